@@ -44,6 +44,7 @@ public final class PeerRequests implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(PeerRequests.class);
   private static final int MOST_THREADS = 128;
   private static final long IDLE_SECONDS = 10;
+  private static final String NOT_RUNNING = "this member does not run yet";
 
   private final Door door;
   private final int longestFrame;
@@ -51,7 +52,7 @@ public final class PeerRequests implements AutoCloseable {
   private volatile RaftServer server;
   private volatile BiFunction<String, byte[], CompletionStage<byte[]>> questions;
   private volatile BiFunction<String, byte[], CompletionStage<byte[]>> administration;
-  private volatile Promises promises = Promises.UNTOLD;
+  private volatile Promises promises;
   private volatile AppendTurn appends = new AppendTurn();
   private volatile Consumer<String> connectionClosed = member -> {};
   private volatile KnownCommit known = KnownCommit.NOTHING;
@@ -116,8 +117,17 @@ public final class PeerRequests implements AutoCloseable {
     promises = told;
   }
 
-  Promises promises() {
-    return promises;
+  /**
+   * Returns who makes this member's votes and acknowledgements durable.
+   *
+   * @throws IOException while Ratis runs and that is not ready: a power cut could undo them
+   */
+  Promises promises() throws IOException {
+    Promises ready = promises;
+    if (ready == null) {
+      throw new IOException(NOT_RUNNING);
+    }
+    return ready;
   }
 
   /** Waits until what leaders have sent is on the disk; for who stands for election. */
@@ -127,6 +137,7 @@ public final class PeerRequests implements AutoCloseable {
 
   void stopServing() {
     server = null;
+    promises = null;
     connectionClosed = member -> {};
   }
 
@@ -207,7 +218,7 @@ public final class PeerRequests implements AutoCloseable {
   private RaftServer serving() throws IOException {
     RaftServer serving = server;
     if (serving == null) {
-      throw new IOException("this member does not run yet");
+      throw new IOException(NOT_RUNNING);
     }
     return serving;
   }
@@ -220,10 +231,11 @@ public final class PeerRequests implements AutoCloseable {
       case VOTE -> {
         RequestVoteRequestProto request = RequestVoteRequestProto.parseFrom(in);
         check(member, serving, request.getServerRequest());
+        Promises durable = promises();
         requireCommitted(request);
         RequestVoteReplyProto reply = Votes.vote(serving, request);
         if (!request.getPreVote()) {
-          promises.voted(); // who only asks whether he would be elected is promised nothing
+          durable.voted(); // who only asks whether he would be elected is promised nothing
         }
         return reply;
       }
@@ -231,14 +243,15 @@ public final class PeerRequests implements AutoCloseable {
         AppendEntriesRequestProto request = AppendEntriesRequestProto.parseFrom(in);
         check(member, serving, request.getServerRequest());
         leaderHeardNanos = System.nanoTime();
-        return appends.append(serving, request, promises);
+        return appends.append(serving, request, promises());
       }
       case SNAPSHOT -> {
         InstallSnapshotRequestProto request = InstallSnapshotRequestProto.parseFrom(in);
         check(member, serving, request.getServerRequest());
         leaderHeardNanos = System.nanoTime();
+        Promises durable = promises();
         InstallSnapshotReplyProto reply = appends.install(serving, request);
-        promises.received(request);
+        durable.received(request);
         return reply;
       }
       case ELECTION -> {

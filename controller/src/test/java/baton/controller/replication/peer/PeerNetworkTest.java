@@ -39,6 +39,8 @@ import javax.net.ssl.KeyManager;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.TrustManager;
 import javax.net.ssl.X509ExtendedKeyManager;
+import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
+import org.apache.ratis.proto.RaftProtos.InstallSnapshotRequestProto;
 import org.apache.ratis.proto.RaftProtos.RaftRpcRequestProto;
 import org.apache.ratis.proto.RaftProtos.RequestVoteRequestProto;
 import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
@@ -381,6 +383,33 @@ final class PeerNetworkTest {
             ExecutionException.class,
             () -> b.call("a", Frame.Kind.VOTE, asC.toByteArray(), PATIENCE).get());
     assertTrue(failure.getMessage().contains("b claims to be c"), failure.getMessage());
+  }
+
+  /** Ratis runs a moment before the mark is kept that makes a vote outlast a power cut. */
+  @Test
+  void aMemberPromisesNothingBeforeItCanKeepIt() throws Exception {
+    PeerNetwork b = client(RelayedPeers.identity(a, "b", Instant.now()));
+    RaftRpcRequestProto fromB =
+        RaftRpcRequestProto.newBuilder()
+            .setRequestorId(ByteString.copyFromUtf8("b"))
+            .setReplyId(ByteString.copyFromUtf8("a"))
+            .build();
+    server.requests().serve(new UnusedRaftServer("a").proxy(), closed -> {});
+    Map<Frame.Kind, byte[]> requests =
+        Map.of(
+            Frame.Kind.VOTE,
+            RequestVoteRequestProto.newBuilder().setServerRequest(fromB).build().toByteArray(),
+            Frame.Kind.APPEND,
+            AppendEntriesRequestProto.newBuilder().setServerRequest(fromB).build().toByteArray(),
+            Frame.Kind.SNAPSHOT,
+            InstallSnapshotRequestProto.newBuilder().setServerRequest(fromB).build().toByteArray());
+    ask(b, "a");
+    requests.forEach(
+        (kind, body) -> {
+          ExecutionException early =
+              assertThrows(ExecutionException.class, () -> b.call("a", kind, body, PATIENCE).get());
+          assertTrue(early.getMessage().contains("does not run yet"), early.getMessage());
+        });
   }
 
   @Test
