@@ -1,12 +1,16 @@
 package baton.controller.replication;
 
+import baton.controller.clock.Background;
 import baton.controller.replication.group.Reason;
 import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.Iterator;
 import java.util.List;
 import java.util.UUID;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.ExecutorService;
 import java.util.concurrent.TimeUnit;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto.AppendResult;
@@ -192,13 +196,19 @@ final class LogSender extends LogAppenderBase {
 
   private AppendEntriesRequestProto requestOf(long first) throws IOException {
     TermIndex previous = getPrevious(first);
+    if (previous == null
+        && first > RaftLog.LEAST_VALID_LOG_INDEX
+        && first != getFollower().getSnapshotIndex() + 1) {
+      // the follower would refuse such a request, however often it is repeated
+      throw replacedBySnapshot(first - 1);
+    }
     List<LogEntryProto> entries = new ArrayList<>();
     long end = getRaftLog().getNextIndex();
     long bytes = 0;
     for (long index = first; index < end; index++) {
       LogEntryProto entry = getRaftLog().get(index);
       if (entry == null) {
-        throw new RaftLogIOException("a snapshot has just taken the place of entry " + index);
+        throw replacedBySnapshot(index);
       }
       bytes += entry.getSerializedSize();
       if (bytes > mostBytes && !entries.isEmpty()) {
@@ -208,6 +218,10 @@ final class LogSender extends LogAppenderBase {
     }
     return getLeaderState()
         .newAppendEntriesRequestProto(getFollower(), entries, previous, CallId.getAndIncrement());
+  }
+
+  private static RaftLogIOException replacedBySnapshot(long index) {
+    return new RaftLogIOException("a snapshot has just taken the place of entry " + index);
   }
 
   private AppendEntriesReplyProto call(AppendEntriesRequestProto request, boolean heartbeat)
@@ -331,13 +345,16 @@ final class LogSender extends LogAppenderBase {
         index,
         getRaftLog().getStartIndex());
     InstallSnapshotReplyProto reply;
+    ExecutorService reader = Background.thread(this + "-snapshot");
     try {
-      reply = sendPieces(snapshot);
+      reply = sendPieces(snapshot, reader);
     } catch (InterruptedIOException e) {
       throw e;
     } catch (IOException | RuntimeException e) {
       failed(new IOException("the snapshot at " + index + " was not sent whole", e));
       return;
+    } finally {
+      reader.shutdown();
     }
     if (reply == null) {
       return;
@@ -355,10 +372,13 @@ final class LogSender extends LogAppenderBase {
   }
 
   /** Returns the last answer; null when this member leads no more. */
-  private InstallSnapshotReplyProto sendPieces(SnapshotInfo snapshot) throws IOException {
+  private InstallSnapshotReplyProto sendPieces(SnapshotInfo snapshot, ExecutorService reader)
+      throws InterruptedException, IOException {
     InstallSnapshotReplyProto reply = null;
-    String id = UUID.randomUUID().toString();
-    for (InstallSnapshotRequestProto piece : newInstallSnapshotRequests(id, snapshot)) {
+    Iterator<InstallSnapshotRequestProto> pieces =
+        newInstallSnapshotRequests(UUID.randomUUID().toString(), snapshot).iterator();
+    while (pieces.hasNext()) {
+      InstallSnapshotRequestProto piece = next(pieces, reader);
       if (!isRunning()) {
         return null;
       }
@@ -371,5 +391,19 @@ final class LogSender extends LogAppenderBase {
       }
     }
     return reply;
+  }
+
+  /**
+   * Ratis takes the member's lock to make a piece, as in {@link #onFollowerTerm}. Another thread
+   * waits for the lock, so that this one can be interrupted when the member steps down.
+   */
+  private static InstallSnapshotRequestProto next(
+      Iterator<InstallSnapshotRequestProto> pieces, ExecutorService reader)
+      throws InterruptedException, IOException {
+    try {
+      return reader.submit(pieces::next).get();
+    } catch (ExecutionException e) {
+      throw new IOException("a piece cannot be read", e.getCause());
+    }
   }
 }

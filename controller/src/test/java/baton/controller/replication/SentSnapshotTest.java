@@ -19,9 +19,11 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Callable;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BooleanSupplier;
@@ -51,11 +53,13 @@ final class SentSnapshotTest {
   private final WatchedNetwork network = new WatchedNetwork(true, this::interrupt);
   private final List<SnapshotChunkProto> pieces = new CopyOnWriteArrayList<>();
   private volatile Callable<?> afterFirstPiece = () -> null;
+  private volatile RaftServer leader;
   private volatile boolean areLost;
   private boolean knowsPacks = true;
 
   private void interrupt(RaftServer caller, String method, Object[] arguments) throws Exception {
     if (method.equals("installSnapshot")) {
+      leader = caller;
       pieces.add(((InstallSnapshotRequestProto) arguments[0]).getSnapshotChunk());
       if (pieces.size() == 1) {
         afterFirstPiece.call();
@@ -203,6 +207,32 @@ final class SentSnapshotTest {
     assertTrue(pieces.size() > 20, pieces.size() + " pieces");
     assertEquals(20, files("c", "sm/blobs").size());
     faults.assertNone();
+  }
+
+  /** A leader that steps down holds its lock, interrupts its senders and waits for their end. */
+  @Test
+  void whoSendsASnapshotCanBeStoppedWhileTheLeadersLockIsHeld() throws Exception {
+    knowsPacks = false; // many pieces
+    formWithoutC(20);
+    CompletableFuture<Thread> sending = new CompletableFuture<>();
+    CountDownLatch locked = new CountDownLatch(1);
+    CountDownLatch goesOn = new CountDownLatch(1);
+    afterFirstPiece =
+        () -> {
+          sending.complete(Thread.currentThread());
+          locked.await();
+          goesOn.countDown();
+          return null;
+        };
+    start("c");
+    Thread sender = get(sending);
+    synchronized (leader.getDivision(leader.getGroupIds().iterator().next())) {
+      locked.countDown();
+      goesOn.await();
+      await(() -> sender.getState() != Thread.State.RUNNABLE);
+      sender.interrupt();
+      await(() -> !sender.isAlive());
+    }
   }
 
   private long transfers() {
