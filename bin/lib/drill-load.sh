@@ -76,7 +76,7 @@ start_probes() {
   done
   # what a program costs that has just been started is not what is measured
   local deadline=$((SECONDS + 60))
-  until [ "$(grep -c . "$work/write.answers")" -gt 50 ] && [ "$(grep -c . "$work/read.answers")" -gt 50 ]; do
+  until [ "$(grep -c . "$work/write.answers")" -gt "${warm_changes:-50}" ] && [ "$(grep -c . "$work/read.answers")" -gt 50 ]; do
     [ $SECONDS -lt $deadline ] || die "the clients that measure got no answers (logs: $dir/log)"
     sleep 0.2
   done

@@ -3,6 +3,7 @@ package baton.controller.replication;
 import baton.controller.clock.Background;
 import baton.controller.fault.FaultHandler;
 import java.io.IOException;
+import java.util.Arrays;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ScheduledFuture;
 import java.util.concurrent.TimeUnit;
@@ -28,6 +29,7 @@ import org.slf4j.LoggerFactory;
  *   <li>the leader is silent, and the member waits for ever for the end of something that came from
  *       it;
  *   <li>the disk has not written the log for seconds;
+ *   <li>the member leads, and its followers have on their disks what its own disk does not write;
  *   <li>the leader is heard, has committed more, and nothing of it is applied here.
  * </ul>
  *
@@ -48,6 +50,9 @@ final class ReplicaWatch implements AutoCloseable {
 
   /** An append may take half a minute, and its repeat as long. */
   private static final int STANDING_LOOKS = 75;
+
+  /** Where all disks are slow, a follower is ahead now and then. */
+  private static final int OVERTAKEN_LOOKS = 4;
 
   private static final long SLOW_NANOS = TimeUnit.SECONDS.toNanos(1);
 
@@ -74,7 +79,9 @@ final class ReplicaWatch implements AutoCloseable {
   private int closedLooks;
   private int stuckLooks;
   private int standingLooks;
+  private int overtakenLooks;
   private long lastApplied;
+  private long lastFlushed;
   private boolean slow;
 
   /**
@@ -128,6 +135,7 @@ final class ReplicaWatch implements AutoCloseable {
       lookForClosed();
       lookForStuckElection();
       lookForSlowDisk();
+      lookForOvertakenLeader();
       lookForStandstill();
       compare.run();
     } catch (IOException | RuntimeException e) {
@@ -146,7 +154,7 @@ final class ReplicaWatch implements AutoCloseable {
   /**
    * A candidate without its thread becomes a follower again, as any vote request of a later term
    * makes it one, and so begins another election when it hears no leader. So does a follower that
-   * waits in vain. The request names this member, with a log that gets no vote.
+   * waits in vain.
    */
   private void lookForStuckElection() throws IOException {
     boolean ended = division.getInfo().isCandidate() && !isElecting();
@@ -158,6 +166,32 @@ final class ReplicaWatch implements AutoCloseable {
         ended
             ? "an election ended without an outcome: the term could not be written. Trying again"
             : "the leader is silent, and no election was begun here. Beginning one");
+    followInLaterTerm();
+  }
+
+  /**
+   * A leader commits nothing that its own disk lacks, and its heartbeats keep the others from an
+   * election. If a flush stalls, it hands the lead over. But its disk can also hang outside a
+   * flush, or before it is ready to hand anything over: each term begins with a new segment.
+   */
+  private void lookForOvertakenLeader() throws IOException {
+    long flushed = division.getRaftLog().getFlushIndex();
+    long[] matched = division.getInfo().getFollowerMatchIndices(); // null unless it leads
+    boolean overtaken =
+        flushed == lastFlushed
+            && (flushNanos() == 0 || !division.getInfo().isLeaderReady())
+            && matched != null
+            && Arrays.stream(matched).anyMatch(index -> index > flushed);
+    overtakenLooks = overtaken ? overtakenLooks + 1 : 0;
+    lastFlushed = flushed;
+    if (overtakenLooks >= OVERTAKEN_LOOKS) {
+      LOG.warn("the disk does not write the log, and a follower's does: giving up the lead");
+      followInLaterTerm();
+    }
+  }
+
+  /** The request names this member, with a log that gets no vote. */
+  private void followInLaterTerm() throws IOException {
     ByteString self = division.getId().toByteString();
     server.requestVote(
         RequestVoteRequestProto.newBuilder()

@@ -5,6 +5,7 @@ import baton.controller.fault.FaultHandler;
 import baton.controller.fault.Quarantine;
 import baton.controller.model.BlobId;
 import baton.controller.model.machine.ControllerProcess;
+import baton.controller.replication.group.ElectionTimeouts;
 import baton.controller.replication.group.ReplicationSettings;
 import baton.controller.replication.lead.Lead;
 import baton.controller.replication.lead.LeadProof;
@@ -264,7 +265,7 @@ public final class Replicator<S, R, D> implements AutoCloseable {
         .setGroup(RatisProperties.group(settings))
         .setOption(RaftStorage.StartupOption.RECOVER)
         .setProperties(RatisProperties.of(settings))
-        .setParameters(GroupRpc.parameters(settings.network()))
+        .setParameters(GroupRpc.parameters(settings.network(), new StoppingFaults()))
         .setStateMachine(stateMachine)
         .build();
   }
@@ -278,6 +279,7 @@ public final class Replicator<S, R, D> implements AutoCloseable {
               () -> new IOException("the log in " + settings.directory() + " cannot be used", e));
     }
     RaftServer.Division started = server.getDivision(groupId);
+    ElectionTimeouts.install(started);
     return started;
   }
 

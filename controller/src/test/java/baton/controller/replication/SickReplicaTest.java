@@ -10,6 +10,9 @@ import baton.controller.fault.RecordingFaultHandler;
 import baton.controller.replication.group.ReplicationSettings;
 import baton.controller.replication.proposal.CommitOutcome;
 import java.io.IOException;
+import java.lang.reflect.AccessibleObject;
+import java.lang.reflect.InvocationTargetException;
+import java.lang.reflect.Method;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -36,6 +39,7 @@ import org.apache.ratis.proto.RaftProtos.RequestVoteRequestProto;
 import org.apache.ratis.proto.RaftProtos.TermIndexProto;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
+import org.apache.ratis.util.CodeInjectionForTesting;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
@@ -50,6 +54,9 @@ final class SickReplicaTest implements WatchedNetwork.Watcher {
   /** No other test has it, so that Ratis' threads can be told apart. */
   private static final String CLUSTER = "sick";
 
+  /** No other test has a member of this name: Ratis' hook for tests serves the whole process. */
+  private static final String HANGING = "hanging";
+
   @TempDir private Path directory;
   private final Map<String, RecordingFaultHandler> faults = new ConcurrentHashMap<>();
   private final Map<String, Replicator<Notebook.Page, Long, String>> group =
@@ -58,6 +65,7 @@ final class SickReplicaTest implements WatchedNetwork.Watcher {
   private final Map<String, RaftServer> servers = new ConcurrentHashMap<>();
   private final Set<String> cut = ConcurrentHashMap.newKeySet();
   private volatile Appending appending = request -> {};
+  private volatile Voting voting = request -> {};
 
   @Override
   public void asked(RaftServer caller, String method, Object[] arguments) throws Exception {
@@ -68,6 +76,14 @@ final class SickReplicaTest implements WatchedNetwork.Watcher {
     if (method.equals("appendEntries")) {
       appending.append((AppendEntriesRequestProto) arguments[0]);
     }
+    if (method.equals("requestVote")) {
+      voting.ask((RequestVoteRequestProto) arguments[0]);
+    }
+  }
+
+  /** What a test does with a request for a vote before it is sent; it throws to lose it. */
+  private interface Voting {
+    void ask(RequestVoteRequestProto request) throws IOException, InterruptedException;
   }
 
   /** What a test does with an append before it is sent. */
@@ -319,6 +335,82 @@ final class SickReplicaTest implements WatchedNetwork.Watcher {
     append("the others go on");
   }
 
+  /** The two calls are those of a follower's timer and of an earlier election's stalled thread. */
+  @Test
+  void aCandidateThatWasNotElectedWritesNothingAsLeader() throws Exception {
+    startAll();
+    append("one");
+    awaitAllHave(1);
+    String sick = MEMBERS.stream().filter(m -> !group.get(m).isLeader()).findFirst().orElseThrow();
+    await(() -> servers.containsKey(sick));
+    RaftServer.Division member = division(sick);
+    Method toCandidate = member.getClass().getDeclaredMethod("changeToCandidate", boolean.class);
+    Method toLeader = member.getClass().getDeclaredMethod("changeToLeader");
+    AccessibleObject.setAccessible(new Method[] {toCandidate, toLeader}, true);
+    synchronized (member) {
+      toCandidate.invoke(member, false);
+      assertThrows(InvocationTargetException.class, () -> toLeader.invoke(member));
+    }
+    assertTrue(
+        faults.get(sick).fatalFaults().get(0).contains("must not lead"),
+        faults.get(sick).fatalFaults().toString());
+    group.remove(sick).close();
+    start(sick, new Notebook());
+    append("two");
+    awaitAllHave(2);
+    assertEquals(1, group.values().stream().map(Replicator::state).distinct().count());
+  }
+
+  /** Each vote takes twice the longest election timeout, as on disks that are all slow. */
+  @Test
+  void slowVotesElectALeader() throws Exception {
+    voting =
+        request -> {
+          if (!request.getPreVote()) {
+            Thread.sleep(1000);
+          }
+        };
+    for (String member : MEMBERS) {
+      start(settings(member).withElections(500), new Notebook());
+    }
+    append("one");
+    awaitAllHave(1);
+  }
+
+  /** The thread that writes its log never gets as far as a flush. */
+  @Test
+  void aLeaderWhoseDiskHangsFromTheStartGivesUpTheLead() throws Exception {
+    Semaphore disk = new Semaphore(0);
+    CodeInjectionForTesting.put(
+        "SegmentedRaftLogWorker.runWorker",
+        (member, remote, arguments) -> {
+          if (String.valueOf(member).equals(HANGING)) {
+            disk.acquireUninterruptibly();
+          }
+          return true;
+        });
+    List<String> members = List.of(HANGING, "b", "c");
+    AtomicBoolean hasLed = new AtomicBoolean();
+    appending = request -> hasLed.set(true);
+    voting =
+        request -> {
+          String candidate = request.getServerRequest().getRequestorId().toStringUtf8();
+          if (candidate.equals(HANGING) == hasLed.get()) {
+            throw new IOException("the one whose disk hangs leads first, and never again");
+          }
+        };
+    try {
+      for (String member : members) {
+        start(settings(member, members), new Notebook());
+      }
+      assertInstanceOf(
+          CommitOutcome.Committed.class,
+          get(group.get("b").propose(Notebook.append("one"), PATIENCE)));
+    } finally {
+      disk.release();
+    }
+  }
+
   private RaftServer.Division division(String member) throws IOException {
     return servers.get(member).getDivision(RatisProperties.groupId(settings(member)));
   }
@@ -334,14 +426,23 @@ final class SickReplicaTest implements WatchedNetwork.Watcher {
   }
 
   private void start(String member, Notebook state) throws IOException {
+    start(settings(member), state);
+  }
+
+  private void start(ReplicationSettings settings, Notebook state) throws IOException {
+    String member = settings.self();
     faults.put(member, new RecordingFaultHandler());
-    group.put(member, Replicator.start(settings(member), state, faults.get(member)));
+    group.put(member, Replicator.start(settings, state, faults.get(member)));
   }
 
   private ReplicationSettings settings(String member) {
+    return settings(member, MEMBERS);
+  }
+
+  private ReplicationSettings settings(String member, List<String> members) {
     return ReplicationSettings.alone(directory.resolve(member), CLUSTER)
         .withElections(Controllers.CALM_ELECTION_MILLIS)
-        .withMembers(member, MEMBERS, network);
+        .withMembers(member, members, network);
   }
 
   private String leader() throws InterruptedException {

@@ -29,11 +29,11 @@ import org.slf4j.LoggerFactory;
 final class PeerEndpoint implements RaftServerRpc {
   private static final Logger LOG = LoggerFactory.getLogger(PeerEndpoint.class);
 
-  /** For what is answered at once: heartbeats, votes. */
+  /** For what is answered at once: heartbeats, pre-votes. */
   private static final Duration QUICK = Duration.ofSeconds(1);
 
-  /** Entries are answered when they are on the disk, which may stall. */
-  private static final Duration APPEND = Duration.ofSeconds(30);
+  /** Entries and votes are answered when they are on the disk, which may stall. */
+  private static final Duration DURABLE = Duration.ofSeconds(30);
 
   /** The last piece of a snapshot is answered when all of it is on the disk and loaded. */
   private static final Duration SNAPSHOT = Duration.ofMinutes(5);
@@ -122,7 +122,11 @@ final class PeerEndpoint implements RaftServerRpc {
       network.requests().promises().voted(); // for itself
     }
     return RequestVoteReplyProto.parseFrom(
-        call(request.getServerRequest(), Frame.Kind.VOTE, request.toByteArray(), QUICK));
+        call(
+            request.getServerRequest(),
+            Frame.Kind.VOTE,
+            request.toByteArray(),
+            request.getPreVote() ? QUICK : DURABLE));
   }
 
   @Override
@@ -133,7 +137,7 @@ final class PeerEndpoint implements RaftServerRpc {
             request.getServerRequest(),
             Frame.Kind.APPEND,
             request.toByteArray(),
-            request.getEntriesCount() == 0 ? QUICK : APPEND));
+            request.getEntriesCount() == 0 ? QUICK : DURABLE));
   }
 
   @Override

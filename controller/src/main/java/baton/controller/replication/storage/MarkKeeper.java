@@ -33,6 +33,7 @@ public final class MarkKeeper implements Promises, AutoCloseable {
 
   // guarded by this
   private LogMark written;
+  private LogMark forced = LogMark.NONE;
 
   /** The last entry that may be on disk, whatever Ratis says: it is cutting off what follows. */
   private long kept = Long.MAX_VALUE;
@@ -55,13 +56,23 @@ public final class MarkKeeper implements Promises, AutoCloseable {
         timer.scheduleWithFixedDelay(this::all, EVERY_MILLIS, EVERY_MILLIS, TimeUnit.MILLISECONDS);
   }
 
-  /** The mark is forced, since a later write of the vote can leave Ratis' own file empty. */
+  /**
+   * The mark is forced, since a later write of the vote can leave Ratis' own file empty. That is
+   * done once for a vote, though a candidate tells of its own for each member that it asks.
+   */
   @Override
   public void voted() throws IOException {
     restoreConfiguration();
     synchronized (this) {
-      note(true);
-      file.getFD().sync();
+      if (closed) {
+        throw new IOException("the replica has stopped");
+      }
+      LogMark now = present();
+      if (!now.tellsTheSameMetadata(forced)) {
+        note(now);
+        file.getFD().sync();
+        forced = now;
+      }
     }
   }
 
@@ -113,7 +124,7 @@ public final class MarkKeeper implements Promises, AutoCloseable {
     try {
       restoreConfiguration();
       synchronized (this) {
-        note(false);
+        note(present());
       }
     } catch (IOException | RuntimeException e) {
       failed(e);
@@ -124,14 +135,19 @@ public final class MarkKeeper implements Promises, AutoCloseable {
    * Notes that, and what Ratis' files without a checksum hold. Ratis forces them and renames them,
    * but not the directory: with the power a vote could go that was told, and the mark be ahead.
    */
-  private void note(boolean voted) throws IOException {
-    Path current = root.resolve("current");
-    StoredMetadata metadata = StoredMetadata.read(current);
-    LogMark now = LogMark.of(onDisk(), metadata);
-    if (voted || !now.tellsTheSameMetadata(written)) {
-      DurableFile.forceDirectory(current);
+  private void note(LogMark now) throws IOException {
+    if (!now.tellsTheSameMetadata(written)) {
+      DurableFile.forceDirectory(current());
     }
     write(now);
+  }
+
+  private LogMark present() throws IOException {
+    return LogMark.of(onDisk(), StoredMetadata.read(current()));
+  }
+
+  private Path current() {
+    return root.resolve("current");
   }
 
   /**
@@ -140,7 +156,7 @@ public final class MarkKeeper implements Promises, AutoCloseable {
    * keeper's lock: who cuts the log holds the log's, and waits for that one.
    */
   private void restoreConfiguration() throws IOException {
-    Path current = root.resolve("current");
+    Path current = current();
     try {
       StoredMetadata unused = StoredMetadata.read(current);
     } catch (DamagedDataException e) {
