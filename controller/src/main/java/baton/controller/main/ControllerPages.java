@@ -53,10 +53,12 @@ final class ControllerPages {
     othersSince = null;
   }
 
-  /** It can do nothing until other controllers run; what is said may change. */
+  /**
+   * It can do nothing until other controllers run; what is said may change. News of its group can
+   * come after it has begun to serve, and change nothing then.
+   */
   void waitsForOthers(Supplier<String> what) {
     waitsFor = what;
-    serving = null;
     if (othersSince == null) {
       othersSince = time.monotonicNanos();
     }

@@ -47,6 +47,15 @@ final class ControllerPagesTest {
     assertEquals("not ready\nthis controller is ending\n", body(get("/readyz")));
   }
 
+  /** On a slow disk, a newcomer serves before it has written down that it is a member. */
+  @Test
+  void lateNewsOfItsGroupLeaveItReady() throws IOException {
+    pages.serves(new ControllerPages.Serving(() -> true, () -> "", () -> "meters"));
+    pages.waitsForOthers(() -> "is a member of the group");
+    assertEquals(200, get("/readyz").status());
+    assertEquals("meters", body(get("/metrics")));
+  }
+
   /** An administrator starts one host after the other, and each start is to return. */
   @Test
   void aStartThatWaitsForOtherHostsIsDoneForSystemd() {
