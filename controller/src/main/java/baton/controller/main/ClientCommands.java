@@ -9,6 +9,7 @@ import baton.controller.model.ClusterState;
 import baton.controller.replication.Replicator;
 import baton.controller.replication.proposal.CommitOutcome;
 import baton.controller.report.RequestLog;
+import baton.controller.rpc.handler.NotCommitted;
 import baton.protocol.error.SlurmError;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
@@ -56,11 +57,17 @@ final class ClientCommands {
     if (submission instanceof CommitOutcome.Committed<Reply> committed) {
       return CompletableFuture.completedStage(committed.reply());
     }
-    if (submission.equals(CommitOutcome.refused(CommitOutcome.Refusal.NO_SPACE))) {
-      return CompletableFuture.completedStage(NO_SPACE);
-    }
-    return submission.equals(CommitOutcome.refused(CommitOutcome.Refusal.TOO_LARGE))
-        ? CompletableFuture.completedStage(TOO_LARGE)
-        : CompletableFuture.failedStage(new IllegalStateException("not committed: " + submission));
+    return switch (((CommitOutcome.Refused<Reply>) submission).refusal()) {
+      case NO_SPACE -> CompletableFuture.completedStage(NO_SPACE);
+      case TOO_LARGE -> CompletableFuture.completedStage(TOO_LARGE);
+      case OVERLOADED -> notCommitted("too many changes wait for the log");
+      case NOT_LEADER -> notCommitted("no controller leads");
+      case STOPPED -> notCommitted("this controller is stopping");
+      case UNDETERMINED -> notCommitted("the leader did not confirm it; it may yet take effect");
+    };
+  }
+
+  private static CompletionStage<Reply> notCommitted(String why) {
+    return CompletableFuture.failedStage(new NotCommitted(why));
   }
 }

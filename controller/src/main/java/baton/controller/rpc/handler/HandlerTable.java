@@ -8,6 +8,7 @@ import baton.protocol.message.MessageType;
 import baton.protocol.net.server.Answer;
 import baton.protocol.net.server.MessageHandler;
 import baton.protocol.net.server.Request;
+import java.time.Duration;
 import java.util.Collections;
 import java.util.EnumMap;
 import java.util.EnumSet;
@@ -15,16 +16,18 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
  * Which handler answers which message, once the gate lets it through. A message that nobody handles
- * is answered EINVAL, as slurmctld does. Immutable; any thread.
+ * is answered EINVAL, as slurmctld does. Thread-safe.
  */
 public final class HandlerTable implements MessageHandler {
   private static final Logger LOG = LoggerFactory.getLogger(HandlerTable.class);
+  private static final Duration BETWEEN_LINES = Duration.ofSeconds(10);
 
   private final Map<MessageType, MessageHandler> handlers;
   private final Map<MessageType, Standing> standings;
@@ -32,6 +35,7 @@ public final class HandlerTable implements MessageHandler {
   private final Gate gate;
   private final RpcCounters counters;
   private final Quarantine quarantine;
+  private final AtomicLong nextLineNanos = new AtomicLong(System.nanoTime());
 
   /** What a client that sends a message can expect. */
   public enum Standing {
@@ -145,17 +149,34 @@ public final class HandlerTable implements MessageHandler {
               : Replies.refusedNow(SlurmError.ESLURM_INTERNAL);
     }
     return answer
-        .exceptionally(HandlerTable::later)
+        .exceptionally(fault -> afterFailure(request, fault))
         .whenComplete((given, fault) -> counters.count(request, System.nanoTime() - began));
   }
 
-  /** sbatch, salloc and srun say so, wait, and ask again when they are told EAGAIN. */
-  private static Answer later(Throwable fault) {
+  private Answer afterFailure(Request request, Throwable fault) {
     Throwable cause = fault instanceof CompletionException ? fault.getCause() : fault;
     if (cause instanceof NameServiceFailure) {
       LOG.warn("A request is refused for now: {}", cause.getMessage());
+      // sbatch, salloc and srun say so, wait, and ask again
       return Answer.returnCode(SlurmError.EAGAIN);
     }
+    if (cause instanceof NotCommitted) {
+      logUnanswered(request, cause);
+      return Answer.none();
+    }
     throw fault instanceof CompletionException known ? known : new CompletionException(fault);
+  }
+
+  /** Hundreds of requests end so at the same moment, and one line tells of them all. */
+  private void logUnanswered(Request request, Throwable cause) {
+    long now = System.nanoTime();
+    long next = nextLineNanos.get();
+    if (now - next >= 0 && nextLineNanos.compareAndSet(next, now + BETWEEN_LINES.toNanos())) {
+      LOG.warn(
+          "{} gets no answer: {}. Further such requests are not logged for {} s",
+          request.type(),
+          cause.getMessage(),
+          BETWEEN_LINES.toSeconds());
+    }
   }
 }

@@ -39,6 +39,9 @@ final class HandlerTableTest {
                       () -> {
                         throw new NameServiceFailure("planted");
                       }))
+          .on(
+              MessageType.REQUEST_UPDATE_JOB,
+              request -> CompletableFuture.failedStage(new NotCommitted("no controller leads")))
           .onReport(MessageType.MESSAGE_EPILOG_COMPLETE, BROKEN)
           .build(Gate.OPEN, new Quarantine(faults, System::nanoTime));
 
@@ -72,6 +75,13 @@ final class HandlerTableTest {
         Answer.returnCode(SlurmError.EAGAIN).messages(),
         ask(MessageType.REQUEST_SUBMIT_BATCH_JOB).messages());
     assertEquals(List.of(), faults.reportedFaults(), "it is no bug");
+  }
+
+  /** A failed answer would count as a bug, and cost the log a stack trace for each request. */
+  @Test
+  void whatIsNotCommittedGetsNoAnswerAndIsNoBug() {
+    assertEquals(Answer.none(), ask(MessageType.REQUEST_UPDATE_JOB));
+    assertEquals(List.of(), faults.reportedFaults());
   }
 
   @Test
