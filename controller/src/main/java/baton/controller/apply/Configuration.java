@@ -7,6 +7,7 @@ import baton.controller.apply.change.Rule;
 import baton.controller.apply.health.NodeReasons;
 import baton.controller.apply.health.Waking;
 import baton.controller.apply.job.Priorities;
+import baton.controller.apply.job.UnsavedWork;
 import baton.controller.apply.node.Clients;
 import baton.controller.apply.node.NodeFailure;
 import baton.controller.apply.notice.Triggers;
@@ -59,6 +60,10 @@ final class Configuration {
       Clients.listenAnew(change);
     } else {
       Triggers.reconfigured(change);
+    }
+    if (command.start() && change.facts().keepsPartitions()) {
+      // the first start since an import by hand: no node could report until now
+      UnsavedWork.awaitNodes(change);
     }
     ClusterFacts facts = change.facts();
     // an import under way was made for the configuration before: its next part is refused

@@ -35,8 +35,14 @@ public final class Completion {
       return Reply.rejected(SlurmError.ESLURM_USER_ID_MISSING);
     }
     Job job = change.job(command.jobId());
-    if (job == null) {
+    if (job == null && !UnsavedWork.mayBeUnsavedTask(change.facts(), command.jobId())) {
       return Reply.rejected(SlurmError.ESLURM_INVALID_JOB_ID);
+    }
+    // no registration shows a script that has told its end
+    UnsavedWork.found(change, command.jobId(), job);
+    job = change.job(command.jobId());
+    if (job == null) {
+      return new Reply.Accepted(SlurmError.ESLURM_INVALID_JOB_ID);
     }
     if (job.batchHost() != null && !job.batchHost().equals(command.node())) {
       // A node that was given up on answers late; the job runs elsewhere now.

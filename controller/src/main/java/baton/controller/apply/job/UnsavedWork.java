@@ -4,11 +4,16 @@ import baton.controller.apply.change.Change;
 import baton.controller.lifecycle.job.Cron;
 import baton.controller.lifecycle.job.JobArrays;
 import baton.controller.lifecycle.job.JobLifecycle;
+import baton.controller.lifecycle.node.NodeLifecycle;
 import baton.controller.model.ClusterFacts;
 import baton.controller.model.Job;
 import baton.controller.model.LaunchState;
+import baton.controller.model.Node;
+import baton.controller.model.NodeRegistration;
+import baton.controller.model.flag.NodeFlag;
 import baton.protocol.type.JobId;
 import baton.protocol.type.NoVal;
+import baton.protocol.type.StepId;
 import java.time.Instant;
 import java.util.List;
 
@@ -42,22 +47,35 @@ public final class UnsavedWork {
             .lastIdInDoubt(next - 1)
             .unsavedAt(change.now())
             .arraysInDoubt(true));
+    for (Job job : List.copyOf(change.jobs().values())) {
+      if (job.launchState() == LaunchState.ACCEPTED && !JobLifecycle.isFinished(job)) {
+        change.put(job.toBuilder().unseen(true));
+      }
+    }
+    awaitNodes(change);
+  }
+
+  /**
+   * Gives nodes the time to report, from now on. A job with a dependency waits too: slurmctld may
+   * have saved the end of the other job, and not the start that followed.
+   */
+  public static void awaitNodes(Change change) {
+    if (change.facts().unsavedAt() == null) {
+      return;
+    }
     Instant later = change.now().plusSeconds(SECONDS_TO_SPEAK);
     for (Job job : List.copyOf(change.jobs().values())) {
       Instant begin = job.request().beginTime();
-      boolean mayStart =
-          JobLifecycle.isPending(job) && job.priority() != 0 && job.dependencySatisfied();
+      boolean mayStart = JobLifecycle.isPending(job) && job.priority() != 0;
       if (mayStart && (begin == null || begin.isBefore(later))) {
         change.put(job.toBuilder().request(job.request().toBuilder().beginTime(later).build()));
-      } else if (job.launchState() == LaunchState.ACCEPTED && !JobLifecycle.isFinished(job)) {
-        change.put(job.toBuilder().unseen(true));
       }
     }
   }
 
   /**
-   * A node runs a job that does not run as far as the state knows. If that waits, slurmctld had
-   * started it, and it is held.
+   * A node runs a job, or reports its end, that does not run as far as the state knows. If that
+   * waits, slurmctld had started it, and it is held.
    *
    * @param job null if it is not known: it may be a task that left its array when it started, and
    *     nobody can tell which
@@ -65,7 +83,7 @@ public final class UnsavedWork {
   public static void found(Change change, JobId id, Job job) {
     if (job != null) {
       holdIfBegun(change, job);
-    } else if (change.facts().arraysInDoubt() && isGivenSince(change.facts(), id)) {
+    } else if (mayBeUnsavedTask(change.facts(), id)) {
       change.put(change.facts().toBuilder().arraysInDoubt(false));
       for (Job one : List.copyOf(change.jobs().values())) {
         if (JobArrays.isUnsplit(one) && one.priority() != 0 && one.dependencySatisfied()) {
@@ -75,8 +93,28 @@ public final class UnsavedWork {
     }
   }
 
-  private static boolean isGivenSince(ClusterFacts facts, JobId id) {
-    return id.value() <= facts.lastIdInDoubt() && id.value() > facts.lastIdInDoubt() - IDS;
+  /** Whether arrays are still to be held for a job that is not known. */
+  static boolean mayBeUnsavedTask(ClusterFacts facts, JobId id) {
+    return facts.arraysInDoubt()
+        && id.value() <= facts.lastIdInDoubt()
+        && id.value() > facts.lastIdInDoubt() - IDS;
+  }
+
+  /**
+   * Whether a node has only the external step of such a job left, and an administrator has resumed
+   * it since it showed that job. The step never ends by itself, and would drain the node for good.
+   *
+   * @param before the node with its previous registration
+   */
+  public static boolean isLeftOver(Change change, Node before, NodeRegistration said, JobId id) {
+    return change.facts().unsavedAt() != null
+        && !NodeLifecycle.has(before, NodeFlag.DRAIN)
+        && before.registration().stream()
+            .flatMap(last -> last.runningSteps().stream())
+            .anyMatch(step -> step.jobId().equals(id))
+        && said.runningSteps().stream()
+            .filter(step -> step.jobId().equals(id))
+            .allMatch(step -> step.stepId() == StepId.EXTERN.value());
   }
 
   /** Nobody has started it since the takeover: it would have been submitted anew. */

@@ -7,6 +7,7 @@ import baton.controller.apply.health.Draining;
 import baton.controller.apply.health.NodeReasons;
 import baton.controller.apply.health.Waking;
 import baton.controller.apply.job.RestoredJobs;
+import baton.controller.apply.job.UnsavedWork;
 import baton.controller.command.NodeRegistered;
 import baton.controller.lifecycle.Settings;
 import baton.controller.lifecycle.StandIn;
@@ -85,7 +86,7 @@ public final class Registration {
     } else {
       accept(change, node, rebooted);
     }
-    spare(change, said);
+    spare(change, node, said);
     NodePower.cameUp(change, node.name());
     return Reply.ACCEPTED;
   }
@@ -191,9 +192,10 @@ public final class Registration {
   }
 
   /** What runs there since the backup that the cluster goes on from gets no company. */
-  private static void spare(Change change, NodeRegistration said) {
+  private static void spare(Change change, Node before, NodeRegistration said) {
     for (RunningStep step : said.runningSteps()) {
-      if (RestoredJobs.mayRunUnknown(change, step.jobId())) {
+      if (RestoredJobs.mayRunUnknown(change, step.jobId())
+          && !UnsavedWork.isLeftOver(change, before, said, step.jobId())) {
         Draining.drain(change, said.node(), UnknownWork.reason(change.facts(), step.jobId()));
       }
     }

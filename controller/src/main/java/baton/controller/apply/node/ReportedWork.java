@@ -62,8 +62,11 @@ final class ReportedWork {
           if (job != null && holds(change, node.name(), step.jobId())) {
             runs(change, job, step, seen);
           } else if (told.add(step.jobId())) {
-            UnsavedWork.found(change, step.jobId(), job);
-            if (!RestoredJobs.mayRunUnknown(change, step.jobId())) {
+            boolean leftOver = UnsavedWork.isLeftOver(change, node, said, step.jobId());
+            if (!leftOver) {
+              UnsavedWork.found(change, step.jobId(), job);
+            }
+            if (leftOver || !RestoredJobs.mayRunUnknown(change, step.jobId())) {
               abort(change, node.name(), step.jobId());
             }
           }
@@ -140,11 +143,14 @@ final class ReportedWork {
    */
   private static int graceSeconds(Change change, Job job, Node before, NodeRegistration said) {
     ClusterConfig config = change.config();
+    // PrologFlags=RunInJob: the external step is there while it runs the prolog
+    boolean inProlog = job.unseen() && job.prologNodes().contains(before.name());
     boolean seen =
         job.missedTime() != null
-            || before.registration().stream()
-                .flatMap(last -> last.runningSteps().stream())
-                .anyMatch(step -> step.jobId().equals(job.id()));
+            || (!inProlog
+                && before.registration().stream()
+                    .flatMap(last -> last.runningSteps().stream())
+                    .anyMatch(step -> step.jobId().equals(job.id())));
     boolean maySitInProlog =
         change.follows(Rule.SCRIPTS_MAY_WAIT_FOR_PROLOGS)
             && (config.hasProlog() || config.prologFlags() != 0)

@@ -5,11 +5,14 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import baton.controller.apply.Fixture;
+import baton.controller.command.BatchScriptCompleted;
+import baton.controller.command.Configure;
 import baton.controller.command.ImportState;
 import baton.controller.lifecycle.node.NodeLifecycle;
 import baton.controller.model.Allocation;
 import baton.controller.model.EffectKind;
 import baton.controller.model.Job;
+import baton.controller.model.JobRequest;
 import baton.controller.model.JobState;
 import baton.controller.model.LaunchState;
 import baton.controller.model.NodeAllocation;
@@ -29,6 +32,7 @@ final class UnsavedWorkTest {
   private static final JobId ID = JobId.of(7);
   private static final long BATCH_STEP = 0xfffffffbL;
   private static final long EXTERN_STEP = 0xfffffffcL;
+  private static final int ALLOC_AND_CONTAIN = 0x5;
   private static final PartitionName MAIN = PartitionName.of("main");
 
   private final Fixture cluster = Fixture.withNodes(2);
@@ -59,15 +63,12 @@ final class UnsavedWorkTest {
 
   /** Takes a job over from a slurmctld that had died, or had ended in good order. */
   private void take(Job.Builder job, boolean unsaved) {
+    take(job, ImportState.builder().unsaved(unsaved));
+  }
+
+  private void take(Job.Builder job, ImportState.Builder last) {
     cluster.apply(ImportState.builder().time(cluster.now()).jobs(List.of(job.build())).build());
-    cluster.apply(
-        ImportState.builder()
-            .time(cluster.now())
-            .part(1)
-            .last(true)
-            .nextJobId(JobId.of(90))
-            .unsaved(unsaved)
-            .build());
+    cluster.apply(last.time(cluster.now()).part(1).last(true).nextJobId(JobId.of(90)).build());
   }
 
   /** The node registers with the scripts of these jobs. */
@@ -197,5 +198,110 @@ final class UnsavedWorkTest {
     take(running(false), false);
     missTwice();
     assertEquals(JobState.NODE_FAIL, cluster.job(ID).state());
+  }
+
+  /** slurmctld had saved the end of the other job, and not the start that followed. */
+  @Test
+  void aJobWhoseDependencyHasEndedWaitsForNodesToo() {
+    JobRequest request =
+        waiting().build().request().toBuilder().dependency("afterany:3(unfulfilled)").build();
+    take(waiting().request(request).dependencySatisfied(false), true);
+    cluster.schedule();
+    assertEquals(JobState.PENDING, cluster.job(ID).state(), "its node may run it");
+    cluster.pass(16);
+    cluster.schedule();
+    assertEquals(JobState.RUNNING, cluster.job(ID).state());
+  }
+
+  /** baton import: no node can register before a controller starts. */
+  @Test
+  void theWaitForNodesBeginsWithTheFirstController() {
+    take(waiting(), ImportState.builder().unsaved(true).keepsPartitions(true));
+    cluster.pass(60);
+    cluster.apply(
+        Configure.builder()
+            .time(cluster.now())
+            .config(cluster.state().config())
+            .start(true)
+            .build());
+    cluster.schedule();
+    assertEquals(JobState.PENDING, cluster.job(ID).state(), "its node may run it");
+    cluster.pass(16);
+    cluster.schedule();
+    assertEquals(JobState.RUNNING, cluster.job(ID).state());
+  }
+
+  /** The script has ended while nobody ran the cluster, and reports that before its node does. */
+  private void scriptEnds(int job) {
+    cluster.pass(1);
+    cluster.apply(
+        BatchScriptCompleted.builder()
+            .time(cluster.now())
+            .caller(Fixture.ROOT)
+            .jobId(JobId.of(job))
+            .node(N1)
+            .build());
+    register();
+    cluster.pass(60);
+    cluster.schedule();
+  }
+
+  @Test
+  void aWaitingJobWhoseScriptEndsIsHeld() {
+    take(waiting(), true);
+    scriptEnds(7);
+    assertEquals(JobState.PENDING, cluster.job(ID).state());
+    assertEquals(0, cluster.job(ID).priority());
+  }
+
+  @Test
+  void anArrayIsHeldIfAnUnknownScriptEnds() {
+    take(waiting().arrayJobId(ID).arrayPendingTasks(BitString.ofIndices(10, 3, 4)), true);
+    scriptEnds(95);
+    assertEquals(1, cluster.state().jobs().size(), "no task starts");
+  }
+
+  private void registerExternal(int job) {
+    cluster.register(N1, RunningStep.builder().jobId(JobId.of(job)).stepId(EXTERN_STEP).build());
+  }
+
+  private boolean isDrained() {
+    return NodeLifecycle.has(cluster.state().nodes().require(N1), NodeFlag.DRAIN);
+  }
+
+  /** PrologFlags=Contain: that step ends only when a controller ends it. */
+  @Test
+  void resumingANodeEndsTheExternalStepThatIsLeft() {
+    take(waiting(), true);
+    registerExternal(95);
+    registerExternal(95);
+    assertTrue(isDrained());
+    assertFalse(owes(EffectKind.ABORT_JOB), "its script may run on another node");
+    cluster.setNode(N1, NodeFlag.RESUME);
+    registerExternal(95);
+    assertFalse(isDrained());
+    assertTrue(owes(EffectKind.ABORT_JOB));
+  }
+
+  @Test
+  void resumingANodeEndsNoScript() {
+    take(waiting(), true);
+    register(95);
+    cluster.setNode(N1, NodeFlag.RESUME);
+    register(95);
+    assertTrue(isDrained());
+    assertFalse(owes(EffectKind.ABORT_JOB));
+  }
+
+  /** PrologFlags=RunInJob: the prolog runs in the external step, and the script waits for it. */
+  @Test
+  void aScriptIsNotMissedWhileItsPrologRuns() {
+    cluster.configure(config -> config.prologFlags(ALLOC_AND_CONTAIN).slurmdTimeoutSeconds(300));
+    take(running(false).launchAnswerTime(cluster.now()).prologNodes(List.of(N1)), true);
+    for (int i = 0; i < 5; i++) {
+      registerExternal(7);
+      cluster.pass(15);
+    }
+    assertEquals(JobState.RUNNING, cluster.job(ID).state());
   }
 }
