@@ -3,8 +3,8 @@ package baton.shadow.takeover;
 import baton.shadow.running.RunningController;
 import baton.shadow.takeover.host.Heartbeat;
 import baton.shadow.takeover.host.SlurmctldLog;
+import baton.shadow.takeover.host.SlurmctldProcess;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
@@ -27,8 +27,6 @@ final class Slurmctld {
   private static final long LOOK_MILLIS = 100;
 
   private static final long ENDS_MILLIS = 10;
-
-  private static final String PROGRAM = "/slurmctld";
 
   /** A sign of life comes at least so often. */
   private static final Duration HEARTBEAT = Duration.ofSeconds(30);
@@ -70,7 +68,7 @@ final class Slurmctld {
    */
   void stop() throws IOException, InterruptedException {
     if (site.stop().isPresent()) {
-      Optional<ProcessHandle> process = process();
+      Optional<SlurmctldProcess> process = process();
       try {
         stop(site.stop().get());
       } catch (IOException failure) {
@@ -105,21 +103,16 @@ final class Slurmctld {
   }
 
   /** The one that runs here, if it has left its number. */
-  private Optional<ProcessHandle> process() {
+  private Optional<SlurmctldProcess> process() {
     String file = site.conf().values().text("SlurmctldPidFile", site.release());
-    try {
-      return ProcessHandle.of(Long.parseLong(Files.readString(Path.of(file)).strip()))
-          .filter(process -> process.info().command().orElse("").endsWith(PROGRAM));
-    } catch (IOException | NumberFormatException noneThere) {
-      return Optional.empty();
-    }
+    return SlurmctldProcess.of(Path.of(file));
   }
 
   /** It closes its port first and saves its state last; the command may not wait for that. */
-  private static void awaitEnd(Optional<ProcessHandle> process)
+  private static void awaitEnd(Optional<SlurmctldProcess> process)
       throws IOException, InterruptedException {
     long end = System.nanoTime() + COMMAND_WITHIN.toNanos();
-    while (process.filter(ProcessHandle::isAlive).isPresent()) {
+    while (process.filter(SlurmctldProcess::runs).isPresent()) {
       if (System.nanoTime() - end > 0) {
         throw new IOException("slurmctld runs still, as process " + process.get().pid());
       }

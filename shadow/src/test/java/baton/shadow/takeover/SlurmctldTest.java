@@ -3,6 +3,7 @@ package baton.shadow.takeover;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+import static org.junit.jupiter.api.Assertions.assertTimeoutPreemptively;
 
 import baton.controller.conf.ConfOutcome;
 import baton.controller.conf.SlurmConf;
@@ -11,6 +12,7 @@ import baton.shadow.running.RunningController;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
@@ -46,15 +48,71 @@ final class SlurmctldTest {
     return new RunningController(Instant.now(), Instant.now(), List.of(), Optional.empty());
   }
 
-  /** It saves its state last, after it has closed its port. */
-  @Test
-  void itIsWaitedForWhereTheCommandDoesNot() throws Exception {
+  /** A slurmctld that only sleeps. */
+  private String program() throws Exception {
     String program = directory.resolve("slurmctld").toString();
     // a copy of this process's own would be busy while another thread starts something
     assertEquals(0, new ProcessBuilder("cp", "/bin/sleep", program).start().waitFor());
-    Process slurmctld = new ProcessBuilder(program, "1").start();
+    return program;
+  }
+
+  private void stop(ProcessHandle slurmctld, String command) throws Exception {
     Path pidFile = Files.writeString(directory.resolve("pid"), slurmctld.pid() + "\n");
-    new Slurmctld(site(pidFile, "true"), SlurmctldTest::nobody).stop();
-    assertFalse(slurmctld.isAlive());
+    new Slurmctld(site(pidFile, command), SlurmctldTest::nobody).stop();
+  }
+
+  /** Linux names no program of a process that has ended, collected or not. */
+  private static boolean runs(ProcessHandle process) {
+    return Files.exists(Path.of("/proc/" + process.pid() + "/exe"));
+  }
+
+  /** It saves its state last, after it has closed its port. */
+  @Test
+  void itIsWaitedForWhereTheCommandDoesNot() throws Exception {
+    ProcessHandle slurmctld = new ProcessBuilder(program(), "1").start().toHandle();
+    stop(slurmctld, "true");
+    assertFalse(runs(slurmctld));
+  }
+
+  /** Its package was upgraded since it started. */
+  @Test
+  void itIsWaitedForWhereItsProgramWasReplaced() throws Exception {
+    String program = program();
+    ProcessHandle slurmctld = new ProcessBuilder(program, "2").start().toHandle();
+    Files.delete(Path.of(program));
+    stop(slurmctld, "true");
+    assertFalse(runs(slurmctld));
+  }
+
+  /** In a container whose first process collects no children. */
+  @Test
+  void aZombieHasEnded() throws Exception {
+    Process parent =
+        new ProcessBuilder("/bin/sh", "-c", "\"$0\" 600 & exec sleep 600", program()).start();
+    try {
+      assertTimeoutPreemptively(
+          Duration.ofMinutes(1),
+          () -> {
+            ProcessHandle slurmctld = slurmctldOf(parent);
+            stop(slurmctld, "kill " + slurmctld.pid());
+          });
+    } finally {
+      parent.children().forEach(ProcessHandle::destroy);
+      parent.destroy();
+    }
+  }
+
+  private static ProcessHandle slurmctldOf(Process parent) throws InterruptedException {
+    while (true) {
+      Optional<ProcessHandle> child =
+          parent
+              .children()
+              .filter(one -> one.info().command().orElse("").endsWith("/slurmctld"))
+              .findFirst();
+      if (child.isPresent() && parent.info().command().orElse("").endsWith("/sleep")) {
+        return child.get();
+      }
+      Thread.sleep(10);
+    }
   }
 }
