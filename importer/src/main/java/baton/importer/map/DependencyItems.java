@@ -5,6 +5,9 @@ import baton.controller.model.job.DependencyTerm;
 import baton.protocol.message.DependencyItem;
 import baton.protocol.state.SavedJobDetails;
 import baton.protocol.type.JobId;
+import baton.protocol.type.NoVal;
+import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 
 /**
@@ -13,6 +16,7 @@ import java.util.List;
  */
 final class DependencyItems {
   private static final int ANY = 1;
+  private static final long FULFILLED = 1;
   private static final long FAILED = 2;
   private static final long SECONDS_OF_MINUTE = 60;
 
@@ -24,11 +28,44 @@ final class DependencyItems {
    * @throws Unmappable if they make no sense
    */
   static String words(SavedJobDetails saved) {
-    DependencyExpression expression = DependencyExpression.parse(saved.dependency());
-    if (expression == null) {
+    if (DependencyExpression.parse(saved.dependency()) != null) {
+      return Form.TEXT.read(saved.dependency());
+    }
+    String words = ofItems(saved.dependencies());
+    if (words == null || DependencyExpression.parse(words) == null) {
       throw new Unmappable("depends on others by " + saved.dependency() + ", which makes no sense");
     }
-    return Form.TEXT.read(saved.dependency());
+    return words;
+  }
+
+  /**
+   * slurmctld lets a user's numbers overflow, and then saves words that it would refuse: a delay of
+   * 0 minutes, an id that no job can have. Null if the items tell nothing either.
+   */
+  private static String ofItems(List<DependencyItem> items) {
+    List<DependencyTerm> terms = new ArrayList<>();
+    boolean any = false;
+    for (DependencyItem item : items == null ? List.<DependencyItem>of() : items) {
+      DependencyTerm.Kind kind =
+          Arrays.stream(DependencyTerm.Kind.values())
+              .filter(one -> number(one) == item.dependencyType())
+              .findFirst()
+              .orElse(null);
+      if (kind == null) {
+        return null;
+      }
+      any |= (item.dependencyFlags() & ANY) != 0;
+      if (item.dependencyState() != FULFILLED) {
+        terms.add(
+            new DependencyTerm(
+                kind,
+                Math.min(item.jobId().value(), NoVal.NO_VAL - 1),
+                item.arrayTaskId(),
+                (item.dependencySeconds() + SECONDS_OF_MINUTE - 1) / SECONDS_OF_MINUTE,
+                item.dependencyState() == FAILED));
+      }
+    }
+    return new DependencyExpression(terms, any).text();
   }
 
   static void update(String now, SavedJobDetails.Builder saved) {
