@@ -24,6 +24,7 @@ import baton.importer.state.StateFormats;
 import baton.protocol.message.PartitionInfo;
 import baton.protocol.message.QosRecord;
 import baton.protocol.state.AccountingSection;
+import baton.protocol.state.Heartbeat;
 import baton.protocol.state.JobStateHeader;
 import baton.protocol.state.PartitionStateHeader;
 import baton.protocol.type.Bytes;
@@ -63,6 +64,9 @@ public final class StateImporter {
 
   /** slurmctld may save jobs once more while it saves the rest. */
   private static final int SAVING_SECONDS = 10;
+
+  /** Its heartbeat goes on while it waits for slurmdbd and for programs that power nodes. */
+  private static final int ENDING_SECONDS = 30;
 
   private final StateDirectory directory;
   private final StateFiles files;
@@ -130,10 +134,7 @@ public final class StateImporter {
    */
   public int run(ClusterState configured, boolean beforeStart) throws IOException {
     ClusterState taken = read(configured);
-    ClusterState state =
-        isLastWord
-            ? UnsentScripts.afterGoodOrder(taken, savedAt())
-            : UnsentScripts.afterDeath(taken);
+    ClusterState state = withUnsent(taken);
     ImportParts parts = new ImportParts(target, before, false);
     parts.begin(
         inOrder(state),
@@ -225,14 +226,24 @@ public final class StateImporter {
     return Instant.ofEpochSecond(header.savedAt());
   }
 
+  private ClusterState withUnsent(ClusterState taken) {
+    if (isLastWord) {
+      return UnsentScripts.afterGoodOrder(taken, savedAt());
+    }
+    ClusterState state = UnsentScripts.afterDeath(taken);
+    return isUnfinished() ? state : UnsentScripts.toBeSeen(state, savedAt());
+  }
+
   /**
    * Whether slurmctld died, and may have done more than it had saved. One that ends saves all files
-   * one after the other, and jobs first; else it saves each when that changes, or after minutes.
+   * one after the other, and jobs first; else it saves each when that changes, or after minutes. It
+   * saves them all every five minutes, too: only a heartbeat tells that it lived on after that.
    */
   private boolean isUnfinished() {
     long jobs = savedAt().getEpochSecond();
     long partitions = files.partitions().header().map(PartitionStateHeader::savedAt).orElse(0L);
-    return !isLastWord && partitions + SAVING_SECONDS < jobs;
+    long alive = directory.header(StateFormats.HEARTBEAT).map(Heartbeat::time).orElse(0L);
+    return !isLastWord && (partitions + SAVING_SECONDS < jobs || jobs + ENDING_SECONDS < alive);
   }
 
   private ClusterState withUnsaved(ClusterState state) {

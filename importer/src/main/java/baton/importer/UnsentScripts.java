@@ -41,19 +41,34 @@ final class UnsentScripts {
     boolean hasProlog = !Settings.value(state.config(), "PrologSlurmctld").isEmpty();
     ClusterState next = state;
     for (Job job : state.jobs().values()) {
-      boolean isSent =
-          job.launchState() == LaunchState.ACCEPTED
-              && JobLifecycle.isRunning(job)
-              && job.launchAnswerTime() != null;
+      boolean isSent = countsAsSent(job);
       if (isSent && DeferredLaunch.isHeld(state.config(), job)) {
         next = next.with(job.toBuilder().launchState(LaunchState.OWED).build());
       } else if (isSent && hasProlog && isWithin(ENDING, job, savedAt)) {
         next = next.with(job.toBuilder().launchState(LaunchState.SENDING).build());
-      } else if (isSent && isWithin(QUEUED, job, savedAt)) {
+      }
+    }
+    return toBeSeen(next, savedAt);
+  }
+
+  /**
+   * Nodes must show the scripts of jobs that began just before slurmctld ended. This sends nothing
+   * by itself, and so is safe where only the files say that it ended in good order.
+   */
+  static ClusterState toBeSeen(ClusterState state, Instant savedAt) {
+    ClusterState next = state;
+    for (Job job : state.jobs().values()) {
+      if (countsAsSent(job) && isWithin(QUEUED, job, savedAt)) {
         next = next.with(job.toBuilder().unseen(true).build());
       }
     }
     return next;
+  }
+
+  private static boolean countsAsSent(Job job) {
+    return job.launchState() == LaunchState.ACCEPTED
+        && JobLifecycle.isRunning(job)
+        && job.launchAnswerTime() != null;
   }
 
   private static boolean isWithin(Duration time, Job job, Instant savedAt) {

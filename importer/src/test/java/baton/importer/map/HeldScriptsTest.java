@@ -24,6 +24,7 @@ import baton.protocol.state.SavedPartition;
 import baton.protocol.type.Release;
 import java.io.IOException;
 import java.io.OutputStream;
+import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
@@ -109,6 +110,12 @@ final class HeldScriptsTest {
     assertTrue(job(taken(begunBefore(2), config -> config, true)).unseen());
   }
 
+  /** An administrator has stopped it, or a takeover that was interrupted. */
+  @Test
+  void whatHasJustBegunMustBeSeenWhoeverStoppedSlurmctld() throws IOException {
+    assertTrue(job(taken(begunBefore(2), config -> config, false)).unseen());
+  }
+
   @Test
   void whatBeganLongAgoWasSent() throws IOException {
     assertFalse(job(taken(begunBefore(200), config -> config, true)).unseen());
@@ -152,5 +159,22 @@ final class HeldScriptsTest {
     // a new one saves them after five minutes
     Files.delete(directory.resolve(StateFormats.PARTITIONS.fileName()));
     assertTrue(isUnsaved(taken(saved, config -> config, false)));
+  }
+
+  /** It saves all of its files every five minutes, too. */
+  @Test
+  void whoDiedAfterSavingAllIsKnownByItsHeartbeat() throws IOException {
+    StateSource saved = ImportedFixture.saved("24.11", fixture.state(), directory);
+    long savedAt = fixture.jobs().header().orElseThrow().savedAt();
+    beat(savedAt + 15);
+    assertFalse(isUnsaved(taken(saved, config -> config, false)), "it ends its heartbeat last");
+    beat(savedAt + 120);
+    assertTrue(isUnsaved(taken(saved, config -> config, false)));
+  }
+
+  private void beat(long time) throws IOException {
+    Files.write(
+        directory.resolve(StateFormats.HEARTBEAT.fileName()),
+        ByteBuffer.allocate(2 * Long.BYTES).putLong(time).array());
   }
 }

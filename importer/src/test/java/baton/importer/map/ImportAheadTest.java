@@ -75,8 +75,13 @@ class ImportAheadTest {
       importer(source, before).run(configured, false);
     }
 
+    /** Without jobs that have just begun: they come again to have their scripts looked for. */
     List<JobId> given() {
-      return parts.stream().flatMap(part -> part.jobs().stream()).map(Job::id).toList();
+      return parts.stream()
+          .flatMap(part -> part.jobs().stream())
+          .filter(job -> !job.unseen())
+          .map(Job::id)
+          .toList();
     }
   }
 

@@ -2,6 +2,7 @@ package baton.shadow.takeover;
 
 import baton.importer.read.SlurmctldFile;
 import baton.importer.read.StateSource;
+import baton.importer.state.StateFormat;
 import baton.importer.state.StateFormats;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -18,17 +19,19 @@ final class SavedAnew {
 
   private final Path state;
   private final Optional<String> before;
+  private final Optional<String> partitionsBefore;
 
   /** Looks what is there while it runs. */
   SavedAnew(Path state) {
     this.state = state;
-    this.before = version(state);
+    this.before = version(StateFormats.JOBS);
+    this.partitionsBefore = version(StateFormats.PARTITIONS);
   }
 
-  /** Nothing where there were no jobs yet. */
-  private static Optional<String> version(Path state) {
+  /** Nothing where it has not saved that yet. */
+  private Optional<String> version(StateFormat<?, ?> file) {
     try {
-      return StateSource.of(state).version(StateFormats.JOBS.fileName());
+      return StateSource.of(state).version(file.fileName());
     } catch (IOException none) {
       return Optional.empty();
     }
@@ -54,10 +57,18 @@ final class SavedAnew {
 
   /** After its end. */
   void require() throws IOException {
-    if (before.isPresent() && before.equals(version(state))) {
+    if (before.isPresent() && before.equals(version(StateFormats.JOBS))) {
       throw new IOException(
           "slurmctld has ended without saving its jobs in %s: its log says why. What stands there is older."
               .formatted(state));
     }
+  }
+
+  /**
+   * After its end: whether it saved all files, as one does that ends in good order. One that was
+   * killed may have saved its jobs just before, as it does every few seconds.
+   */
+  boolean isWhole() {
+    return !partitionsBefore.equals(version(StateFormats.PARTITIONS));
   }
 }

@@ -95,7 +95,7 @@ public final class Takeover {
     move.say("the controllers stand by for %d nodes", configured.nodes().size());
     move.say("slurmctld %s", running.map(place -> "answers at " + place).orElse("does not answer"));
     List<PartitionInfo> told = seen.live().map(partitions).orElse(List.of());
-    manner = new ClusterImport.Manner(false, manner.withoutLost(), told, running.isPresent());
+    manner = new ClusterImport.Manner(false, manner.withoutLost(), told, false);
     if (dryRun) {
       ClusterImport would =
           lastSaved().read(saved -> ClusterImport.look(configured, saved, manner, review()));
@@ -248,6 +248,8 @@ public final class Takeover {
       move.slurmctld().stop();
       if (ran) {
         saved.require();
+        manner =
+            new ClusterImport.Manner(false, manner.withoutLost(), manner.told(), saved.isWhole());
       }
       move.interruption().check();
     } catch (IOException failure) {

@@ -80,7 +80,7 @@ final class PlayedSite implements AutoCloseable {
     state = directory.resolve("state");
     running = directory.resolve("running");
     start = "touch '" + running + "'";
-    stop = "rm '" + running + "' && touch '" + state.resolve("job_state") + "'";
+    stop = "rm '" + running + "' && touch '" + state + "'/*_state";
     copy(FIXTURES.resolve(RELEASE.label()), state);
     Files.createFile(running);
     Path file = directory.resolve("slurm.conf");

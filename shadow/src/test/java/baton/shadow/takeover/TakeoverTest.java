@@ -2,6 +2,8 @@ package baton.shadow.takeover;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNotNull;
+import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -213,5 +215,19 @@ final class TakeoverTest {
     assertEquals(Ownership.ACTIVE, site.ownership());
     assertEquals(Optional.of(ClusterMark.Reason.ELSEWHERE), site.mark());
     assertTrue(site.said().contains("slurmctld does not answer"), site::said);
+  }
+
+  /** It hung when it was to end, and systemd killed it. It had only saved some jobs as usual. */
+  @Test
+  void aSlurmctldThatWasKilledMayNotHaveSavedAll() throws Exception {
+    Files.delete(site.state.resolve("part_state"));
+    takeOver();
+    assertNotNull(site.controllers.state().facts().unsavedAt());
+  }
+
+  @Test
+  void aSlurmctldThatSavedAllLeavesNoDoubt() throws Exception {
+    takeOver();
+    assertNull(site.controllers.state().facts().unsavedAt());
   }
 }
