@@ -8,9 +8,9 @@ BATON_CLUSTERS=${BATON_CLUSTERS:-/tmp/baton-clusters}
 export BATON_CACHE BATON_CLUSTERS
 
 # For JVMs of test clusters, which live for seconds: what makes the ten thousandth request cheap is never repaid, nor is memory that is new,
-# nor an archive of classes at another address each time.
+# nor an archive of classes at another address each time. The quick compiler keeps its priority: on a busy machine it would never run.
 # shellcheck disable=SC2034  # for those who start them
-brief_java='-XX:TieredStopAtLevel=1 -XX:+UseSerialGC -Xmn16m -XX:+UnlockDiagnosticVMOptions -XX:ArchiveRelocationMode=0'
+brief_java='-XX:TieredStopAtLevel=1 -XX:ThreadPriorityPolicy=0 -XX:+UseSerialGC -Xmn16m -XX:+UnlockDiagnosticVMOptions -XX:ArchiveRelocationMode=0'
 
 say() {
   printf '%s %s\n' "$(date +%H:%M:%S)" "$*" >&2
