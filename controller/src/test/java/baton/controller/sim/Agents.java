@@ -94,6 +94,11 @@ final class Agents {
     add(
         new ClientWatch(log, world.clientChannel(life), life.clock(), clientBell, quarantine),
         clientBell);
+    ClusterLog records = world.plant().logOf("slurmdbd", log);
+    world
+        .plant()
+        .slurmdbd()
+        .ifPresent(dbd -> add(new AccountingSender(life, records, dbd), new Doorbell()));
     follow.accept(dispatcher);
     follow.accept(scheduler);
   }

@@ -56,6 +56,8 @@ enum ContainedPlants {
   PLANS_THROW_WITH_A_NODE(PlansThrowWithNode::new),
   /** What is sent to nodes about a certain job makes the code throw. */
   MESSAGES_THROW_FOR_A_JOB(MessagesThrow::new),
+  /** What is sent to slurmdbd about a certain job makes the code throw. */
+  RECORDS_THROW_FOR_A_JOB(RecordsThrow::new),
   /** Commands that have to do with a certain job cannot be carried out. */
   COMMANDS_FAIL_FOR_A_JOB(CommandsFail::new),
   /** Nobody can tell whether time brings something to a certain job. */
@@ -67,7 +69,7 @@ enum ContainedPlants {
   /** Snapshots have no room for what rules have made of a certain node. */
   SNAPSHOTS_HAVE_NO_ROOM_FOR_A_NODE(NoRoomInSnapshots::new);
 
-  private static final JobId POISONED = JobId.of(2);
+  static final JobId POISONED = JobId.of(2);
   private static final NodeName POISONED_NODE = NodeName.of(ClusterShape.nodeName(0));
 
   @SuppressWarnings("ImmutableEnumChecker") // constructors without state

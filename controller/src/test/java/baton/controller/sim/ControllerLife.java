@@ -11,6 +11,7 @@ import baton.controller.fault.Quarantine;
 import baton.controller.journal.ClusterLog;
 import baton.controller.journal.CommandCodec;
 import baton.controller.model.BlobId;
+import baton.controller.model.ClusterConfig;
 import baton.controller.model.ClusterState;
 import baton.controller.model.Format;
 import baton.controller.model.NodeName;
@@ -409,7 +410,8 @@ final class ControllerLife
     }
     if (!configured && !othersLed) {
       configured = true;
-      submit(Configure.builder().time(now()).config(world.shape().config()).start(true).build())
+      ClusterConfig config = world.plant().config(world.shape().config());
+      submit(Configure.builder().time(now()).config(config).start(true).build())
           .thenAccept(
               submission -> configured = submission instanceof CommitOutcome.Committed<Reply>);
     }

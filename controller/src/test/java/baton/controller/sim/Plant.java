@@ -2,15 +2,19 @@ package baton.controller.sim;
 
 import baton.controller.apply.change.Delta;
 import baton.controller.apply.change.Reply;
+import baton.controller.check.Auditor;
 import baton.controller.clock.TimeSource;
 import baton.controller.command.Command;
+import baton.controller.dispatch.dbd.Slurmdbd;
 import baton.controller.dispatch.node.NodeChannel;
 import baton.controller.journal.ClusterLog;
 import baton.controller.leader.SchedulerAgent.Planner;
+import baton.controller.model.ClusterConfig;
 import baton.controller.model.ClusterState;
 import baton.controller.model.Job;
 import baton.controller.replication.proposal.CommitOutcome;
 import baton.controller.replication.state.ReplicatedState;
+import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 
 /**
@@ -20,6 +24,16 @@ import java.util.concurrent.CompletionStage;
 interface Plant {
   /** No bug. */
   Plant NONE = new Plant() {};
+
+  /** The cluster's configuration. */
+  default ClusterConfig config(ClusterConfig sound) {
+    return sound;
+  }
+
+  /** The cluster's slurmdbd, if the bug needs one. */
+  default Optional<Slurmdbd> slurmdbd() {
+    return Optional.empty();
+  }
 
   /** The disk of a machine. */
   default Disk disk(Chance chance) {
@@ -71,6 +85,9 @@ interface Plant {
   default boolean holdsUp(Job job) {
     return false;
   }
+
+  /** The cluster is at rest with the bug in it: looks for what the auditor does not know of. */
+  default void judge(Auditor auditor) {}
 
   /** The bug goes, as with a new version: from now on it keeps nobody from anything. */
   default void mend() {}

@@ -98,6 +98,7 @@ final class Simulation {
     if (!comesToRest()) {
       return;
     }
+    cluster.plant().judge(cluster.auditor());
     cluster.plant().mend();
     if (!comesToRest()) {
       return;
@@ -159,7 +160,7 @@ final class Simulation {
     if (isHeldUp) {
       return true;
     }
-    if (!state.effects().isEmpty()) {
+    if (!state.effects().isEmpty() || !state.dbdMessages().isEmpty()) {
       return false;
     }
     for (ControllerMachine machine : cluster.controllers()) {

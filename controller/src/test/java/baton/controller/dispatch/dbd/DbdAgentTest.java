@@ -278,7 +278,7 @@ class DbdAgentTest {
   }
 
   @Test
-  void aMessageThatCannotBeSentIsNamedWholeAndTheOthersComeInOrder() {
+  void aMessageThatCannotBeSentIsLeftOutAndTheOthersComeInOrder() {
     JobId job = submit();
     cancel(job);
     DbdMessage odd =

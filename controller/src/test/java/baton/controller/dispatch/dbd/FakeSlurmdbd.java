@@ -25,8 +25,8 @@ import java.util.List;
 import java.util.Map;
 
 /** Answers as slurmdbd does, and notes what it was told. What goes wrong is set by the test. */
-final class FakeSlurmdbd implements Slurmdbd {
-  final List<Message> told = new ArrayList<>();
+public final class FakeSlurmdbd implements Slurmdbd {
+  public final List<Message> told = new ArrayList<>();
   final Map<MessageType, Long> refused = new HashMap<>();
   final List<AssociationRecord> associations = new ArrayList<>();
   DbdJobList jobs = DbdJobList.builder().jobs(List.of()).build();
