@@ -54,6 +54,9 @@ final class ReplicaWatch implements AutoCloseable {
   /** Where all disks are slow, a follower is ahead now and then. */
   private static final int OVERTAKEN_LOOKS = 4;
 
+  /** A leader whose flush stalls has handed the lead over by then, if it can. */
+  private static final long HAND_OVER_NANOS = TimeUnit.SECONDS.toNanos(10);
+
   private static final long SLOW_NANOS = TimeUnit.SECONDS.toNanos(1);
 
   /** A disk that took so long once may do so again. */
@@ -172,14 +175,15 @@ final class ReplicaWatch implements AutoCloseable {
   /**
    * A leader commits nothing that its own disk lacks, and its heartbeats keep the others from an
    * election. If a flush stalls, it hands the lead over. But its disk can also hang outside a
-   * flush, or before it is ready to hand anything over: each term begins with a new segment.
+   * flush, or when it cannot hand anything over: before it is ready, or while the membership
+   * changes.
    */
   private void lookForOvertakenLeader() throws IOException {
     long flushed = division.getRaftLog().getFlushIndex();
     long[] matched = division.getInfo().getFollowerMatchIndices(); // null unless it leads
     boolean overtaken =
         flushed == lastFlushed
-            && (flushNanos() == 0 || !division.getInfo().isLeaderReady())
+            && !mayHandOver()
             && matched != null
             && Arrays.stream(matched).anyMatch(index -> index > flushed);
     overtakenLooks = overtaken ? overtakenLooks + 1 : 0;
@@ -188,6 +192,11 @@ final class ReplicaWatch implements AutoCloseable {
       LOG.warn("the disk does not write the log, and a follower's does: giving up the lead");
       followInLaterTerm();
     }
+  }
+
+  private boolean mayHandOver() {
+    long nanos = flushNanos();
+    return nanos > 0 && nanos < HAND_OVER_NANOS && division.getInfo().isLeaderReady();
   }
 
   /** The request names this member, with a log that gets no vote. */

@@ -411,6 +411,37 @@ final class SickReplicaTest implements WatchedNetwork.Watcher {
     }
   }
 
+  /** Ratis hands no lead over while the membership changes, and here nobody asks it to. */
+  @Test
+  void aLeaderWhoseFlushHangsGivesUpTheLead() throws Exception {
+    Map<String, HeldDisk> disks = new HashMap<>();
+    for (String member : MEMBERS) {
+      disks.put(member, new HeldDisk());
+      faults.put(member, new RecordingFaultHandler());
+      group.put(
+          member,
+          Replicator.start(
+              settings(member), new Notebook(), faults.get(member), disks.get(member)));
+    }
+    append("one");
+    String old = leader();
+    voting =
+        request -> {
+          if (request.getServerRequest().getRequestorId().toStringUtf8().equals(old)) {
+            throw new IOException("it is not elected again");
+          }
+        };
+    String other = MEMBERS.stream().filter(m -> !m.equals(old)).findFirst().orElseThrow();
+    disks.get(old).hold();
+    try {
+      assertInstanceOf(
+          CommitOutcome.Committed.class,
+          get(group.get(other).propose(Notebook.append("two"), PATIENCE)));
+    } finally {
+      disks.get(old).release();
+    }
+  }
+
   private RaftServer.Division division(String member) throws IOException {
     return servers.get(member).getDivision(RatisProperties.groupId(settings(member)));
   }

@@ -4,6 +4,7 @@ import java.lang.reflect.Field;
 import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
+import java.util.function.LongSupplier;
 import org.apache.ratis.server.DivisionProperties;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.RaftServerConfigKeys;
@@ -29,11 +30,16 @@ public final class ElectionTimeouts implements DivisionProperties {
 
   private final DivisionProperties configured;
   private final BooleanSupplier isLeaderKnown;
+  private final LongSupplier nanoTime;
 
   // guarded by this
   private long boundMillis;
+  private long grownNanos;
 
-  ElectionTimeouts(DivisionProperties configured, BooleanSupplier isLeaderKnown) {
+  ElectionTimeouts(
+      DivisionProperties configured, BooleanSupplier isLeaderKnown, LongSupplier nanoTime) {
+    this.nanoTime = nanoTime;
+    this.grownNanos = nanoTime.getAsLong();
     this.configured = configured;
     this.isLeaderKnown = isLeaderKnown;
     this.boundMillis = configured.maxRpcTimeoutMs();
@@ -42,7 +48,8 @@ public final class ElectionTimeouts implements DivisionProperties {
   /** Replaces the timeouts of a running member. Ratis 3.3.0 offers no call for that. */
   public static void install(RaftServer.Division member) {
     ElectionTimeouts timeouts =
-        new ElectionTimeouts(member.properties(), () -> member.getInfo().getLeaderId() != null);
+        new ElectionTimeouts(
+            member.properties(), () -> member.getInfo().getLeaderId() != null, System::nanoTime);
     try {
       Field field = member.getClass().getDeclaredField("divisionProperties");
       field.setAccessible(true);
@@ -60,13 +67,19 @@ public final class ElectionTimeouts implements DivisionProperties {
             });
   }
 
-  /** The bound grows by steps, so that one stall of a disk does not slow the next failover. */
+  /**
+   * The bound doubles, and only for a vote that was asked for under the present one. So the votes
+   * that queue up behind one stall of a disk do not slow the next failover.
+   */
   synchronized void voteTook(Duration time) {
     long bound = currentBoundMillis();
-    if (time.toMillis() > configured.minRpcTimeoutMs()
+    long now = nanoTime.getAsLong();
+    if (now - time.toNanos() - grownNanos >= 0
+        && time.toMillis() > configured.minRpcTimeoutMs()
         && bound < Math.min(VOTES_IN_BOUND * time.toMillis(), LONGEST_MILLIS)
         && !isLeaderKnown.getAsBoolean()) {
       boundMillis = Math.min(2 * bound, LONGEST_MILLIS);
+      grownNanos = now;
       LOG.info(
           "a vote took {} ms, so elections wait up to {} ms until there is a leader. If the"
               + " controllers' disks are always this slow, raise --election",

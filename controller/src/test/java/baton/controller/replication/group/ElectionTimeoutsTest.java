@@ -16,11 +16,13 @@ final class ElectionTimeoutsTest {
       TimeDuration rpcSlownessTimeout)
       implements DivisionProperties {}
 
+  private long nanos;
   private boolean isLeaderKnown;
   private final ElectionTimeouts timeouts =
       new ElectionTimeouts(
           new Configured(millis(200), millis(500), millis(25), millis(60_000)),
-          () -> isLeaderKnown);
+          () -> isLeaderKnown,
+          () -> nanos);
 
   private static TimeDuration millis(long count) {
     return TimeDuration.valueOf(count, TimeUnit.MILLISECONDS);
@@ -28,6 +30,7 @@ final class ElectionTimeoutsTest {
 
   private int boundAfter(int votes, long eachMillis) {
     for (int i = 0; i < votes; i++) {
+      nanos += TimeUnit.MILLISECONDS.toNanos(eachMillis);
       timeouts.voteTook(Duration.ofMillis(eachMillis));
     }
     return timeouts.maxRpcTimeoutMs();
@@ -41,6 +44,10 @@ final class ElectionTimeoutsTest {
   @Test
   void oneStallDoublesTheBoundAndNoMore() {
     assertEquals(1000, boundAfter(1, 20_000));
+    for (int queued = 19; queued > 0; queued--) {
+      timeouts.voteTook(Duration.ofSeconds(queued));
+    }
+    assertEquals(1000, timeouts.maxRpcTimeoutMs());
   }
 
   @Test
