@@ -5,7 +5,9 @@ import baton.controller.model.resource.Resources;
 import baton.protocol.type.JobId;
 import baton.protocol.type.Uid;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
+import java.util.function.Predicate;
 
 /**
  * What one job holds on one node: an entry of the index from nodes to jobs, derived from the jobs'
@@ -42,18 +44,32 @@ public record Holding(
    * A null job holds nothing.
    */
   public static List<Holding> heldBy(Job job) {
-    if (job == null || job.allocation().isEmpty()) {
+    if (!holds(job)) {
       return List.of();
     }
-    boolean active = job.state() == JobState.RUNNING || job.state() == JobState.SUSPENDED;
-    boolean completing = (job.stateFlags() & JobFlag.COMPLETING) != 0;
-    if (!active && !completing) {
-      return List.of();
-    }
+    return isCompleting(job)
+        ? on(job, new HashSet<>(job.completingNodes())::contains)
+        : on(job, node -> true);
+  }
+
+  static boolean holds(Job job) {
+    return job != null
+        && !job.allocation().isEmpty()
+        && (job.state() == JobState.RUNNING
+            || job.state() == JobState.SUSPENDED
+            || isCompleting(job));
+  }
+
+  static boolean isCompleting(Job job) {
+    return (job.stateFlags() & JobFlag.COMPLETING) != 0;
+  }
+
+  /** What a job was given on some of its nodes. */
+  static List<Holding> on(Job job, Predicate<NodeName> nodes) {
     Allocation allocation = job.allocation().get(0);
-    List<Holding> held = new ArrayList<>(allocation.nodes().size());
+    List<Holding> held = new ArrayList<>();
     for (NodeAllocation share : allocation.nodes()) {
-      if (!completing || job.completingNodes().contains(share.node())) {
+      if (nodes.test(share.node())) {
         held.add(
             new Holding(
                 job.id(),

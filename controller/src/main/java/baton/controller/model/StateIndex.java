@@ -11,6 +11,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.ToIntFunction;
@@ -235,10 +236,12 @@ public record StateIndex(
   /** The index once {@code next} has replaced {@code old}; null stands for no such debt. */
   StateIndex with(Effect old, Effect next) {
     Table<NodeName, Integer> counts = fences;
-    for (NodeName node : fencesOf(old)) {
+    // mostly a node has answered, and the others are owed what they were
+    Optional<List<NodeName>> answered = HoldingChange.removed(fencesOf(old), fencesOf(next));
+    for (NodeName node : answered.orElse(fencesOf(old))) {
       counts = counted(counts, node, -1);
     }
-    for (NodeName node : fencesOf(next)) {
+    for (NodeName node : answered.isPresent() ? List.<NodeName>of() : fencesOf(next)) {
       counts = counted(counts, node, 1);
     }
     Table<JobId, List<EffectId>> byJob = effectsByJob;
@@ -261,16 +264,12 @@ public record StateIndex(
   }
 
   private Table<NodeName, List<Holding>> holdings(Job old, Job next) {
-    List<Holding> before = Holding.heldBy(old);
-    List<Holding> after = Holding.heldBy(next);
+    HoldingChange change = HoldingChange.between(old, next);
     Table<NodeName, List<Holding>> all = holdings;
-    if (before.equals(after)) {
-      return all;
-    }
-    for (Holding gone : before) {
+    for (Holding gone : change.left()) {
       all = without(all, gone.node(), gone);
     }
-    for (Holding taken : after) {
+    for (Holding taken : change.taken()) {
       all = with(all, taken.node(), taken, Comparator.comparing(Holding::jobId));
     }
     return all;

@@ -26,7 +26,9 @@ import baton.protocol.message.JobInfo;
 import baton.protocol.type.Behaviour;
 import baton.protocol.type.NoVal;
 import baton.protocol.type.Release;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 
 /**
  * How large a job is: what it asks for while it waits, what it holds while it runs, what is still
@@ -101,9 +103,10 @@ final class JobShape {
   }
 
   private long heldCpus() {
+    Set<NodeName> cleaning = new HashSet<>(job.completingNodes());
     long cpus = 0;
     for (NodeAllocation share : shares) {
-      if (!completing || job.completingNodes().contains(share.node())) {
+      if (!completing || cleaning.contains(share.node())) {
         cpus += JobTres.cpus(state, job.allocation().get(0), share);
       }
     }

@@ -25,6 +25,7 @@ public final class Events {
             WithReservations.events(),
             OfAllNodes.events(),
             OfAllTasks.events(),
+            OfAWideJob.events(),
             OwedPrograms.events())
         .flatMap(List::stream)
         .toList();

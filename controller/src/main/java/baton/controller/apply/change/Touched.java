@@ -3,7 +3,7 @@ package baton.controller.apply.change;
 import baton.controller.model.ClusterFacts;
 import baton.controller.model.ClusterState;
 import baton.controller.model.EffectId;
-import baton.controller.model.Holding;
+import baton.controller.model.HoldingChange;
 import baton.controller.model.Job;
 import baton.controller.model.NodeName;
 import baton.controller.model.PartitionName;
@@ -68,8 +68,9 @@ final class Touched {
       stirred.add(job);
     }
     if (from.index().holdings() != to.index().holdings()) {
-      Holding.heldBy(old).forEach(left -> nodes.add(left.node()));
-      Holding.heldBy(next).forEach(taken -> nodes.add(taken.node()));
+      HoldingChange change = HoldingChange.between(old, next);
+      change.left().forEach(left -> nodes.add(left.node()));
+      change.taken().forEach(taken -> nodes.add(taken.node()));
     }
   }
 

@@ -27,6 +27,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.PriorityQueue;
@@ -91,7 +92,7 @@ public final class NodeDebts {
    */
   public void see(ClusterState state, Effect effect, boolean old, long now) {
     NodeDebt debt = debts.computeIfAbsent(effect.id(), NodeDebt::new);
-    debt.shares.keySet().retainAll(effect.nodes());
+    debt.shares.keySet().retainAll(new HashSet<>(effect.nodes()));
     for (NodeName node : effect.nodes()) {
       debt.shares.computeIfAbsent(
           node,
