@@ -1,16 +1,23 @@
 package baton.importer.map;
 
+import baton.controller.model.ClusterConfig;
+import baton.controller.model.NodeDefinition;
 import baton.controller.model.NodeName;
 import baton.controller.model.NodeOrder;
+import baton.controller.model.NodeSet;
 import baton.controller.model.Partition;
 import baton.protocol.message.JobDefault;
 import baton.protocol.message.PartitionInfo;
 import baton.protocol.state.SavedPartition;
+import java.util.Arrays;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * Partitions: part_state has them as they were last, with what was changed by scontrol since
@@ -160,19 +167,20 @@ public final class PartitionFacts {
    * The partition as it was last.
    *
    * @param configured as slurm.conf has it
-   * @param order the cluster's nodes; those that it does not know are left out
+   * @param among the cluster's nodes; those that it does not know are left out
    * @throws Unmappable if it names nodes wrongly
    */
-  static Partition take(SavedPartition saved, Partition configured, NodeOrder order) {
+  static Partition take(SavedPartition saved, Partition configured, Names among) {
     Partition.Builder partition = configured.toBuilder();
     TABLE.take(saved, partition);
     // slurm.conf's own words may name sets of nodes
     if (!Objects.equals(saved.nodes(), configured.nodeSets())) {
-      List<NodeName> members = members(saved.nodes(), order);
+      List<NodeName> members = among.members(saved.nodes());
       if (!members.equals(configured.members())) {
+        String listed = among.namesSets(saved.nodes()) ? Form.ranged(members) : saved.nodes();
         partition
-            .nodes(Form.TEXT.read(saved.nodes()))
-            .nodeSets(ALL.equalsIgnoreCase(saved.nodes()) ? ALL : null)
+            .nodes(Form.TEXT.read(listed))
+            .nodeSets(ALL.equalsIgnoreCase(listed) ? ALL : null)
             .members(members);
       }
     }
@@ -204,49 +212,23 @@ public final class PartitionFacts {
     return Form.TEXT.read(text);
   }
 
-  private static List<NodeName> members(String nodes, NodeOrder order) {
-    if (ALL.equalsIgnoreCase(nodes)) {
-      return order.names();
-    }
-    return Form.nodes(nodes).stream()
-        .distinct()
-        .filter(node -> order.indexOf(node) >= 0)
-        .sorted(Comparator.comparingInt(order::indexOf))
-        .toList();
-  }
-
   /**
    * The record that slurmctld is to load.
    *
    * @param was as it was saved; the defaults for a partition that was not
    * @param began what {@link #take} made of that
    */
-  static SavedPartition update(Partition now, SavedPartition was, Partition began) {
+  static SavedPartition update(Partition now, SavedPartition was, Partition began, Names among) {
     SavedPartition.Builder saved = was.toBuilder().name(now.name().value());
     TABLE.update(now, was, saved);
-    boolean isGone = namesOthers(was.nodes(), now);
-    if (isGone || !Objects.equals(now.members(), began.members())) {
+    if (!among.areKnown(was.nodes()) || !Objects.equals(now.members(), began.members())) {
+      // a NodeSet keeps its name where it can: slurmctld adds nodes to it that register later
       String told = now.nodeSets() == null ? now.nodes() : now.nodeSets();
-      saved.nodes(namesOthers(told, now) ? Form.ranged(now.members()) : told);
+      boolean fits =
+          among.areKnown(told) && Set.copyOf(among.members(told)).equals(Set.copyOf(now.members()));
+      saved.nodes(fits ? told : Form.ranged(now.members()));
     }
     return saved.build();
-  }
-
-  /**
-   * Whether a text names nodes by their own names, and some that the partition does not have: with
-   * one that slurm.conf lost, slurmctld does not start.
-   */
-  private static boolean namesOthers(String nodes, Partition now) {
-    if (nodes == null || nodes.isEmpty() || ALL.equalsIgnoreCase(nodes)) {
-      return false;
-    }
-    if (now.members().isEmpty()) {
-      return true;
-    }
-    Set<NodeName> members = Set.copyOf(now.members());
-    List<NodeName> named = Form.nodes(nodes);
-    // a set of nodes has a name of its own
-    return named.stream().anyMatch(members::contains) && !members.containsAll(named);
   }
 
   /** No more than it needs, for one whose record cannot be written whole. */
@@ -256,5 +238,77 @@ public final class PartitionFacts {
         .nodes(Form.ranged(now.members()))
         .state(now.stateUp())
         .build();
+  }
+
+  /**
+   * What the nodes of a saved partition mean. slurmctld saves them as they were typed, in
+   * slurm.conf or for scontrol: names of nodes and of NodeSets, or ALL.
+   *
+   * <p>Source: 22.05-26.05 src/slurmctld/partition_mgr.c, read_config.c.
+   */
+  static final class Names {
+    private final ClusterConfig config;
+    private final NodeOrder order;
+    private final Map<String, NodeSet> sets = new HashMap<>();
+
+    Names(ClusterConfig config, NodeOrder order) {
+      this.config = config;
+      this.order = order;
+      config.nodeSets().forEach(set -> sets.put(set.name(), set));
+    }
+
+    /**
+     * The nodes that the cluster has of these, in its order.
+     *
+     * @throws Unmappable if the text is no list of names
+     */
+    List<NodeName> members(String typed) {
+      if (ALL.equalsIgnoreCase(typed)) {
+        return order.names();
+      }
+      if (typed != null && typed.contains("{")) {
+        // it would pass for a node that is gone, and leave the partition's jobs without nodes
+        throw new Unmappable("names its nodes by a function, " + typed + ": list them instead");
+      }
+      return Form.nodes(typed).stream()
+          .flatMap(name -> isSet(name) ? of(sets.get(name.value())) : Stream.of(name))
+          .distinct()
+          .filter(this::isNode)
+          .sorted(Comparator.comparingInt(order::indexOf))
+          .toList();
+    }
+
+    boolean namesSets(String typed) {
+      return Form.nodes(typed).stream().anyMatch(this::isSet);
+    }
+
+    /** slurmctld does not start if a partition names something that slurm.conf has lost. */
+    boolean areKnown(String typed) {
+      return ALL.equalsIgnoreCase(typed)
+          || Form.nodes(typed).stream().allMatch(name -> isNode(name) || isSet(name));
+    }
+
+    private Stream<NodeName> of(NodeSet set) {
+      List<NodeName> listed =
+          ALL.equalsIgnoreCase(set.nodes()) ? order.names() : Form.nodes(set.nodes());
+      return Stream.concat(
+          listed.stream(),
+          config.nodes().stream()
+              .filter(node -> has(node, set.feature()))
+              .map(NodeDefinition::name));
+    }
+
+    private static boolean has(NodeDefinition node, String feature) {
+      return node.features() != null
+          && Arrays.asList(node.features().split(",", -1)).contains(feature);
+    }
+
+    private boolean isSet(NodeName name) {
+      return sets.containsKey(name.value());
+    }
+
+    private boolean isNode(NodeName name) {
+      return order.indexOf(name) >= 0;
+    }
   }
 }

@@ -184,11 +184,12 @@ public final class StateExport {
             .filter(one -> one.name().equals(now.name()))
             .findFirst()
             .orElse(Partition.builder().name(now.name()).build());
+    PartitionFacts.Names among = new PartitionFacts.Names(state.config(), state.order());
     Partition began =
         was.name() == null
             ? Partition.builder().name(now.name()).build()
-            : PartitionFacts.take(was, configured, state.order());
-    return translation.of(PartitionFacts.update(now, was, began));
+            : PartitionFacts.take(was, configured, among);
+    return translation.of(PartitionFacts.update(now, was, began, among));
   }
 
   /** All reservations: those that were saved and still stand, then those made since. */

@@ -137,7 +137,8 @@ public final class StateImport {
     Partition known = partitions.get(name);
     Partition before = known == null ? Partition.builder().name(name).build() : known;
     try {
-      partitions.put(name, PartitionFacts.take(saved, before, among));
+      partitions.put(
+          name, PartitionFacts.take(saved, before, new PartitionFacts.Names(config, among)));
     } catch (Unmappable e) {
       tell(StateFormats.PARTITIONS.fileName(), "partition " + name + " " + e.getMessage());
     }

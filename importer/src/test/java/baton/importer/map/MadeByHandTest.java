@@ -21,6 +21,7 @@ import baton.controller.model.NodeName;
 import baton.controller.model.Ownership;
 import baton.controller.model.Partition;
 import baton.controller.model.PartitionName;
+import baton.controller.model.ReservationName;
 import baton.controller.model.collection.SortedTable;
 import baton.controller.model.flag.NodeFlag;
 import baton.importer.ImportAhead;
@@ -31,6 +32,7 @@ import baton.importer.read.StateFiles;
 import baton.importer.read.StateSource;
 import baton.protocol.state.SavedNode;
 import baton.protocol.state.SavedPartition;
+import baton.protocol.state.SavedReservation;
 import baton.protocol.type.Uid;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -83,12 +85,21 @@ class MadeByHandTest {
             .state(3)
             .maxTime(9)
             .build());
+    taken.accept(
+        SavedReservation.builder()
+            .name("kept")
+            .partition(BY_HAND.value())
+            .nodeList("n1")
+            .nodeCount(1)
+            .build());
     ClusterState state = taken.end(fixture.jobs().header().orElseThrow());
     assertEquals(List.of(), taken.faults());
 
     Partition made = state.partitions().require(BY_HAND);
     assertEquals(List.of(NodeName.of("n1"), COME), made.members());
     assertEquals(9, made.maxTimeMinutes());
+    assertEquals(
+        BY_HAND, state.reservations().get(ReservationName.of("kept")).orElseThrow().partition());
     Node node = state.nodes().require(COME);
     assertEquals("10.0.0.1", node.definition().address());
     assertEquals(6818, node.definition().port());

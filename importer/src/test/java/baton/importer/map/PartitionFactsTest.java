@@ -1,41 +1,106 @@
 package baton.importer.map;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import baton.controller.lifecycle.node.DynamicNodes;
+import baton.controller.model.ClusterState;
 import baton.controller.model.NodeName;
 import baton.controller.model.Partition;
 import baton.controller.model.PartitionName;
+import baton.importer.Fixture;
 import baton.protocol.state.SavedPartition;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.List;
-import java.util.stream.Stream;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
-/** Partitions whose nodes slurm.conf has lost meanwhile: slurmctld does not start with one. */
+/** slurmctld saves a partition's nodes as they were typed, and does not start with unknown ones. */
 final class PartitionFactsTest {
-  private static final SavedPartition SAVED =
-      SavedPartition.builder().name("main").nodes("n[1-4]").build();
+  private static final String SETS =
+      """
+      NodeSet=fastones Feature=fast
+      NodeSet=slowones Nodes=n[2-3]
+      NodeSet=joiners Feature=joins
+      PartitionName=single Nodes=fastones
+      PartitionName=dynamic Nodes=joiners
+      """;
 
-  private static Partition partition(String nodes) {
-    List<NodeName> members = Stream.of("n1", "n2", "n3").map(NodeName::of).toList();
-    return Partition.builder().name(PartitionName.of("main")).nodes(nodes).members(members).build();
+  @TempDir Path directory;
+
+  private ImportedFixture fixture;
+
+  @BeforeEach
+  void configure() throws IOException {
+    Path conf = directory.resolve("slurm.conf");
+    Files.writeString(conf, Files.readString(Fixture.ROOT.resolve("slurm.conf")) + SETS);
+    fixture = ImportedFixture.of(Fixture.of("24.11"), conf);
   }
 
-  private static String exported(Partition now) {
-    return PartitionFacts.update(now, SAVED, partition("n[1-4]")).nodes();
+  private static SavedPartition saved(String name, String nodes) {
+    return SavedPartition.builder().name(name).nodes(nodes).state(3).build();
+  }
+
+  private ClusterState taken(SavedPartition saved) {
+    StateImport taken = new StateImport(fixture.configured());
+    taken.accept(saved);
+    assertEquals(List.of(), taken.faults());
+    return taken.end(fixture.jobs().header().orElseThrow());
+  }
+
+  private String exported(ClusterState now, SavedPartition was) {
+    return fixture.export(now).partitions(List.of(was)).get(0).nodes();
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = ' ',
+      value = {
+        "byhand slowones n[2-3]",
+        "byhand n4,fastones n[1,4]",
+        "byhand ALL n[1-4]",
+        "main slowones n[2-3]",
+        "single fastones n1",
+        "dynamic joiners ''",
+      })
+  void nodeSetsAreResolvedAndGoBackByName(String name, String typed, String members) {
+    SavedPartition saved = saved(name, typed);
+    ClusterState state = taken(saved);
+    assertEquals(Form.nodes(members), state.partitions().require(PartitionName.of(name)).members());
+    assertEquals(typed, exported(state, saved));
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = ' ',
+      value = {"n[1-5] n[1-4]", "slowones,n5 n[2-3]", "n1,lostset n1"})
+  void whatSlurmConfHasLostIsNotNamed(String typed, String exported) {
+    SavedPartition saved = saved("byhand", typed);
+    assertEquals(exported, exported(taken(saved), saved));
   }
 
   @Test
-  void aNodeThatIsGoneIsNotNamed() {
-    assertEquals("n[1-3]", exported(partition("n[1-3]")));
-    assertEquals("n[1-3]", exported(partition("n[1-4]")), "nor where nobody changed the partition");
+  void otherNodesAreListed() {
+    SavedPartition saved = saved("byhand", "slowones");
+    ClusterState state = taken(saved);
+    Partition was = state.partitions().require(PartitionName.of("byhand"));
+    Partition now = DynamicNodes.with(was, List.of(NodeName.of("n2")));
+    assertEquals("n2", exported(state.with(now), saved));
   }
 
+  /** Its jobs then refuse the takeover; in a partition without nodes they would never start. */
   @Test
-  void allNodesAndSetsOfThemStayWhatTheyAre() {
-    for (String nodes : List.of("ALL", "fastones")) {
-      SavedPartition saved = SAVED.toBuilder().nodes(nodes).build();
-      Partition now = partition(nodes);
-      assertEquals(nodes, PartitionFacts.update(now, saved, now).nodes());
-    }
+  void aFunctionIsNotTakenForANodeThatIsGone() {
+    StateImport taken = new StateImport(fixture.configured());
+    taken.accept(saved("byhand", "feature{fast}"));
+    assertTrue(taken.faults().toString().contains("feature{fast}"), taken.faults()::toString);
+    ClusterState state = taken.end(fixture.jobs().header().orElseThrow());
+    assertFalse(state.partitions().contains(PartitionName.of("byhand")));
   }
 }
