@@ -8,6 +8,7 @@ import baton.importer.state.JobFiles;
 import baton.importer.state.StateFormat;
 import baton.importer.state.StateFormats;
 import baton.importer.write.StateWriter;
+import baton.protocol.state.AccountingStateHeader;
 import baton.protocol.state.FederationState;
 import baton.protocol.type.Behaviour;
 import baton.protocol.type.Release;
@@ -57,9 +58,11 @@ final class KeptFiles {
    * @param clusterName as slurm.conf has it: the file may have been read while slurmctld was kept
    *     from starting with it
    * @param number by which slurmdbd knows the cluster; 0 for none
+   * @param isAccounted whether the cluster has a slurmdbd
    * @param written paths that are written already
    */
-  void write(String clusterName, int number, Set<String> written) throws IOException {
+  void write(String clusterName, int number, boolean isAccounted, Set<String> written)
+      throws IOException {
     OptionalInt id =
         Behaviour.CLUSTERS_HAVE_A_NUMBER.in(release)
             ? number == 0
@@ -77,6 +80,10 @@ final class KeptFiles {
     }
     // from 26.05 on slurmctld does not start where this is missing
     begin(StateFormats.FEDERATION, FederationState.DEFAULT);
+    // nor, with slurmdbd, where this is; only priority/multifactor counts usage
+    if (isAccounted && !written.contains(StateFormats.ASSOCIATION_USAGE.fileName())) {
+      begin(StateFormats.ASSOCIATION_USAGE, AccountingStateHeader.DEFAULT);
+    }
     for (String path : kept.paths()) {
       if (!done.contains(path) && !path.startsWith(JobFiles.SCRIPTS) && !path.endsWith(PREVIOUS)) {
         write(path);

@@ -156,14 +156,15 @@ public final class StateExporter {
     jobs();
     Set<String> own = crontabs();
     ExportedAccounting accounting = new ExportedAccounting(state, files);
-    if (AccountingSettings.isOn(state.config())) {
+    boolean isAccounted = AccountingSettings.isOn(state.config());
+    if (isAccounted) {
       own.add(accounting.messages());
     }
     if (state.facts().usageResetAt() != null) {
       own.addAll(accounting.usage());
     }
     new KeptFiles(kept, release, target, aside)
-        .write(state.config().clusterName(), state.facts().clusterNumber(), own);
+        .write(state.config().clusterName(), state.facts().clusterNumber(), isAccounted, own);
     aside.writeTo(target);
   }
 
@@ -246,7 +247,9 @@ public final class StateExporter {
   /** From 26.05 on slurmctld does not start where the file is missing. */
   private void triggers() throws IOException {
     StateFile<TriggerStateHeader, SavedTrigger> was = kept.read(StateFormats.TRIGGERS);
-    List<SavedTrigger> triggers = TriggerMap.saved(state, was.records());
+    List<SavedTrigger> triggers =
+        TriggerMap.saved(
+            state, was.records(), reason -> aside.name(StateFormats.TRIGGERS.fileName(), reason));
     if (files.copied(was, StateFormats.TRIGGERS.fileName(), triggers)) {
       return;
     }

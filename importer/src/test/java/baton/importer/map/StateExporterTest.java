@@ -12,6 +12,7 @@ import baton.controller.model.ClusterState;
 import baton.controller.model.Job;
 import baton.controller.model.JobRequest;
 import baton.controller.model.JobState;
+import baton.controller.model.Parameter;
 import baton.importer.Fixture;
 import baton.importer.StateExporter;
 import baton.importer.UnreadableContent;
@@ -127,6 +128,30 @@ class StateExporterTest {
         .filter(job -> job.arrayJobId().value() == 0 && !HetGroups.isComponent(job))
         .findFirst()
         .orElseThrow();
+  }
+
+  /** With slurmdbd, slurmctld 26.05 does not start without it. */
+  @Test
+  void usageIsThereThoughNoneWasCounted() throws IOException {
+    ClusterState state = ImportedFixture.of("26.05").state();
+    Parameter storage =
+        Parameter.builder()
+            .name("AccountingStorageType")
+            .value("accounting_storage/slurmdbd")
+            .build();
+    StateExporter.export(
+        state.toBuilder()
+            .config(state.config().toBuilder().parameters(List.of(storage)).build())
+            .build(),
+        Fixture.of("26.05").with(StateFormats.ASSOCIATION_USAGE.fileName(), null),
+        ImportedFixture.contents("26.05"),
+        Release.V26_05,
+        new WrittenScripts(),
+        directory);
+    StateDirectory saved = StateDirectory.open(StateSource.of(directory)).orElseThrow();
+    assertEquals(
+        Release.V26_05.protocolVersion(),
+        saved.header(StateFormats.ASSOCIATION_USAGE).orElseThrow().protocolVersion());
   }
 
   /** As where no controller answers: an empty copy would be worse than none. */

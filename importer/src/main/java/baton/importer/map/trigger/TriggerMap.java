@@ -3,11 +3,16 @@ package baton.importer.map.trigger;
 import baton.controller.lifecycle.TriggerEvent;
 import baton.controller.model.ClusterState;
 import baton.controller.model.EventTrigger;
+import baton.controller.model.NodeName;
 import baton.controller.model.TriggerId;
 import baton.controller.model.collection.OrderedTable;
 import baton.protocol.state.SavedTrigger;
+import baton.protocol.type.HostList;
+import baton.protocol.type.HostListException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
+import java.util.function.Consumer;
 
 /** What strigger has set, from slurmctld's records and back. */
 public final class TriggerMap {
@@ -52,8 +57,63 @@ public final class TriggerMap {
    * What slurmctld is to load.
    *
    * @param was what it had saved
+   * @param told is told of each that stays behind, whole or in part
    */
-  public static List<SavedTrigger> saved(ClusterState state, List<SavedTrigger> was) {
+  public static List<SavedTrigger> saved(
+      ClusterState state, List<SavedTrigger> was, Consumer<String> told) {
+    List<SavedTrigger> loadable = new ArrayList<>();
+    for (SavedTrigger one : all(state, was)) {
+      loadable(state, one, told).ifPresent(loadable::add);
+    }
+    return loadable;
+  }
+
+  /** slurmctld does not start if a trigger names a job or a node that it does not have. */
+  private static Optional<SavedTrigger> loadable(
+      ClusterState state, SavedTrigger saved, Consumer<String> told) {
+    EventTrigger trigger = taken(saved);
+    if (saved.resourceType() == TriggerEvent.OF_JOB) {
+      if (saved.state() == FIRED || state.jobs().contains(TriggerEvent.jobOf(trigger))) {
+        return Optional.of(saved);
+      }
+      told.accept(name(saved) + " stays behind: there is no job " + saved.resourceId());
+      return Optional.empty();
+    }
+    return saved.resourceType() != TriggerEvent.OF_NODES || TriggerEvent.isOfAll(trigger)
+        ? Optional.of(saved)
+        : withKnownNodes(state, saved, told);
+  }
+
+  private static Optional<SavedTrigger> withKnownNodes(
+      ClusterState state, SavedTrigger saved, Consumer<String> told) {
+    List<String> named = hosts(saved.resourceId());
+    List<String> known =
+        named.stream().filter(node -> state.order().indexOf(NodeName.of(node)) >= 0).toList();
+    if (known.isEmpty()) {
+      told.accept(name(saved) + " stays behind: there is no node " + saved.resourceId());
+      return Optional.empty();
+    }
+    if (known.size() == named.size()) {
+      return Optional.of(saved);
+    }
+    String rest = HostList.of(known).ranged();
+    told.accept(name(saved) + " goes back for " + rest + " alone: its other nodes are gone");
+    return Optional.of(saved.toBuilder().resourceId(rest).build());
+  }
+
+  private static List<String> hosts(String list) {
+    try {
+      return HostList.parse(list).hosts();
+    } catch (HostListException noList) {
+      return List.of();
+    }
+  }
+
+  private static String name(SavedTrigger saved) {
+    return "trigger " + saved.triggerId() + " (" + saved.program() + ")";
+  }
+
+  private static List<SavedTrigger> all(ClusterState state, List<SavedTrigger> was) {
     if (state.facts().lastTriggerId().value() == 0) {
       // taken over by a Baton that only kept them
       return was;

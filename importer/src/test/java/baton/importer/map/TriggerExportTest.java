@@ -1,0 +1,74 @@
+package baton.importer.map;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import baton.controller.lifecycle.TriggerEvent;
+import baton.controller.model.ClusterState;
+import baton.controller.model.EventTrigger;
+import baton.controller.model.TriggerId;
+import baton.importer.Fixture;
+import baton.importer.StateExporter;
+import baton.importer.WrittenScripts;
+import baton.importer.read.StateDirectory;
+import baton.importer.read.StateSource;
+import baton.importer.state.Fault;
+import baton.importer.state.StateFormats;
+import baton.protocol.state.SavedTrigger;
+import baton.protocol.type.Release;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** slurmctld does not start if a trigger names a job or a node that it does not have. */
+class TriggerExportTest {
+  @TempDir Path directory;
+
+  private static ClusterState with(ClusterState state, long id, int type, String resource) {
+    return state
+        .with(state.facts().toBuilder().lastTriggerId(TriggerId.of(id)).build())
+        .with(
+            EventTrigger.builder()
+                .id(TriggerId.of(id))
+                .resourceType(type)
+                .resource(resource)
+                .events(type == TriggerEvent.OF_JOB ? TriggerEvent.FINISHED : TriggerEvent.DOWN)
+                .program("/bin/true")
+                .build());
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"22.05", "24.11", "26.05"})
+  void jobsAndNodesThatAreGoneAreNotNamed(String release) throws IOException {
+    ImportedFixture fixture = ImportedFixture.of(release);
+    String held = Long.toString(fixture.job("held").id().value());
+    ClusterState state = with(fixture.state(), 101, TriggerEvent.OF_JOB, held);
+    state = with(state, 102, TriggerEvent.OF_JOB, "9000");
+    state = with(state, 103, TriggerEvent.OF_NODES, "n[3-5]");
+    state = with(state, 104, TriggerEvent.OF_NODES, "n5");
+    state = with(state, 105, TriggerEvent.OF_NODES, "*");
+    List<Fault> faults =
+        StateExporter.export(
+            state,
+            Fixture.of(release).with(StateFormats.TRIGGERS.fileName(), null),
+            ImportedFixture.contents(release),
+            Release.ofLabel(release).orElseThrow(),
+            new WrittenScripts(),
+            directory);
+    StateDirectory saved = StateDirectory.open(StateSource.of(directory)).orElseThrow();
+    assertEquals(
+        List.of(held, "n[3-4]", "*"),
+        saved.read(StateFormats.TRIGGERS).records().stream()
+            .map(SavedTrigger::resourceId)
+            .toList());
+    assertEquals(
+        List.of(
+            "trigger_state: trigger 102 (/bin/true) stays behind: there is no job 9000",
+            "trigger_state: trigger 103 (/bin/true) goes back for n[3-4] alone:"
+                + " its other nodes are gone",
+            "trigger_state: trigger 104 (/bin/true) stays behind: there is no node n5"),
+        faults.stream().map(Fault::toString).toList());
+  }
+}
