@@ -11,6 +11,7 @@ import baton.controller.model.NodeAllocation;
 import baton.controller.model.NodeDefinition;
 import baton.controller.model.NodeName;
 import baton.controller.model.NodeResources;
+import baton.controller.model.Step;
 import baton.controller.model.resource.Resources;
 import baton.protocol.message.JobResources;
 import baton.protocol.type.Behaviour;
@@ -22,6 +23,7 @@ import baton.protocol.type.Release;
 import baton.protocol.type.Runs;
 import java.util.ArrayList;
 import java.util.BitSet;
+import java.util.Collection;
 import java.util.List;
 
 /**
@@ -89,6 +91,12 @@ public final class JobHoldings {
 
   /** The same with what the job's steps use of them. */
   public static JobResources used(ClusterState state, Job job, JobResources held) {
+    return used(state, job, state.stepsOf(job.id()), held);
+  }
+
+  /** The same with what these of its steps use. */
+  public static JobResources used(
+      ClusterState state, Job job, Collection<Step> steps, JobResources held) {
     if (job.allocation().isEmpty() || held.nodeCount() == NoVal.NO_VAL) {
       return held;
     }
@@ -96,7 +104,7 @@ public final class JobHoldings {
     StepRoom room =
         new StepRoom(
             job,
-            JobLifecycle.isCompleted(job) ? List.of() : state.stepsOf(job.id()),
+            JobLifecycle.isCompleted(job) ? List.of() : steps,
             name -> state.nodes().get(name).orElse(null),
             state.config());
     int[] cpus = new int[shares.size()];

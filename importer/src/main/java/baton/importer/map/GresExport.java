@@ -6,7 +6,6 @@ import baton.controller.lifecycle.gres.StepTres;
 import baton.controller.model.Allocation;
 import baton.controller.model.Job;
 import baton.controller.model.Step;
-import baton.controller.model.flag.StepFlag;
 import baton.controller.model.resource.GresKind;
 import baton.controller.query.WireGres;
 import baton.protocol.message.GresJobState;
@@ -93,7 +92,7 @@ final class GresExport {
     return new ArrayList<>(Collections.nCopies(nodes, GresPerDevice.DEFAULT));
   }
 
-  /** What a job holds, with what its steps use of that. */
+  /** What a job holds, with what these of its steps use of that. */
   static List<GresJobState> allocated(Job job, Collection<Step> steps) {
     if (job.allocation().isEmpty()) {
       return List.of();
@@ -106,9 +105,6 @@ final class GresExport {
       BitString[] bits = new BitString[nodes];
       List<GresPerDevice> perDevice = none(nodes);
       for (Step step : steps) {
-        if ((step.request().flags() & StepFlag.OVERLAP) != 0) {
-          continue;
-        }
         for (GresStepState used : WireGres.ofStep(allocation, step)) {
           if (used.pluginId() == one.pluginId() && sameType(used, one)) {
             add(used, counts, bits, perDevice);

@@ -248,7 +248,9 @@ final class JobExport {
     List<SavedStep> before = sameRun && was.steps() != null ? was.steps() : List.of();
     List<SavedStep> after = steps.of(now, before);
     if (!after.equals(before) || !sameRun) {
-      saved.steps(after).resources(JobHoldings.used(state, now, saved.resources()));
+      saved
+          .steps(after)
+          .resources(JobHoldings.used(state, now, steps.counted(now), saved.resources()));
     }
   }
 
@@ -333,7 +335,7 @@ final class JobExport {
     SavedJob next = saved.build();
     boolean held = !next.resources().equals(was.resources());
     if (held || !next.steps().equals(was.steps())) {
-      saved.gresAllocated(GresExport.allocated(now, state.stepsOf(now.id())));
+      saved.gresAllocated(GresExport.allocated(now, steps.counted(now)));
     }
     if (held || !SavedGres.asksTheSame(next, was)) {
       saved.gresRequested(GresExport.requested(now));

@@ -46,6 +46,7 @@ import java.util.function.Supplier;
 final class StepExport {
   private static final int PROLOG_CONTAIN = 0x4;
   private static final long NO_SWITCH = 100;
+  private static final long UNCOUNTED = StepFlag.OVERLAP | StepFlag.EXTERNAL_LAUNCHER;
 
   private static final FactTable<SavedStep, SavedStep.Builder, Step, Step.Builder> TABLE =
       new FactTable<SavedStep, SavedStep.Builder, Step, Step.Builder>()
@@ -139,6 +140,17 @@ final class StepExport {
       }
     }
     return steps;
+  }
+
+  /**
+   * Those whose resources slurmctld gives back to the job when they end. What another one was saved
+   * as using would stay in use, and later steps would wait for it until the job ends.
+   */
+  List<Step> counted(Job job) {
+    return state.stepsOf(job.id()).stream()
+        .filter(step -> step.stepId() != StepId.INTERACTIVE.value())
+        .filter(step -> (step.request().flags() & UNCOUNTED) == 0)
+        .toList();
   }
 
   /** slurmctld ends a step that it is not told of. */
@@ -251,9 +263,15 @@ final class StepExport {
   private SavedStep withResources(Job job, Step step, SavedStep saved) {
     Tres held = NodeResources.heldBy(step);
     OtherTres others = OtherTres.of(state.accounting(), step);
-    return saved.toBuilder()
-        .tresAllocated(tres.of(held, others))
-        .tresAllocatedFormatted(TresText.ofStep(held, others))
+    SavedStep.Builder counted =
+        saved.toBuilder()
+            .tresAllocated(tres.of(held, others))
+            .tresAllocatedFormatted(TresText.ofStep(held, others));
+    if (step.stepId() == StepId.INTERACTIVE.value()) {
+      // its node gives it the devices of the job
+      return counted.build();
+    }
+    return counted
         .gresRequested(GresExport.requested(job, step))
         .gresAllocated(WireGres.ofStep(job.allocation().get(0), step))
         .build();

@@ -114,7 +114,7 @@ final class StepImport {
         .host(Form.TEXT.read(saved.host()))
         .srunPid(saved.srunPid())
         .reservedPortCount(saved.reservedPortCount())
-        .flags(saved.flags())
+        .flags(flags(saved))
         .name(Form.TEXT.read(saved.name()))
         .network(Form.TEXT.read(saved.network()))
         .container(Form.TEXT.read(saved.container()))
@@ -136,6 +136,12 @@ final class StepImport {
         .standardInput(Form.TEXT.read(saved.standardInput()))
         .standardOutput(Form.TEXT.read(saved.standardOutput()))
         .build();
+  }
+
+  /** An external launcher is saved with all cores of its job, and keeps no other step from them. */
+  private static long flags(SavedStep saved) {
+    boolean isLauncher = (saved.flags() & StepFlag.EXTERNAL_LAUNCHER) != 0;
+    return isLauncher ? saved.flags() | StepFlag.OVERLAP : saved.flags();
   }
 
   private List<StepShare> shares(Job job, SavedStep saved) {

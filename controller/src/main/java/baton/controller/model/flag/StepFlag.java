@@ -23,5 +23,8 @@ public final class StepFlag {
   /** --overlap: what the step uses is not counted as used. */
   public static final long OVERLAP = 1 << 6;
 
+  /** --external-launcher, as mpirun starts its daemons: slurmctld counts nothing as used. */
+  public static final long EXTERNAL_LAUNCHER = 1 << 8;
+
   private StepFlag() {}
 }

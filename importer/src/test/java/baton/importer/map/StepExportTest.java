@@ -1,0 +1,129 @@
+package baton.importer.map;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNull;
+
+import baton.controller.lifecycle.step.StepRoom;
+import baton.controller.model.Allocation;
+import baton.controller.model.ClusterState;
+import baton.controller.model.HeldGres;
+import baton.controller.model.Job;
+import baton.controller.model.JobState;
+import baton.controller.model.LaunchState;
+import baton.controller.model.NodeAllocation;
+import baton.controller.model.NodeName;
+import baton.controller.model.NodeResources;
+import baton.controller.model.Step;
+import baton.controller.model.StepRequest;
+import baton.controller.model.flag.StepFlag;
+import baton.protocol.message.GresJobState;
+import baton.protocol.state.SavedJob;
+import baton.protocol.state.SavedStep;
+import baton.protocol.type.BitString;
+import baton.protocol.type.Longs;
+import baton.protocol.type.StepId;
+import java.time.Instant;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+/** What is saved as in use must be what slurmctld gives back when the steps end. */
+class StepExportTest {
+  private static final NodeAllocation SHARE =
+      NodeAllocation.builder()
+          .node(NodeName.of("n1"))
+          .cores(BitString.ofIndices(4, 1, 2))
+          .cpuCount(2)
+          .memoryMiB(200)
+          .taskCount(1)
+          .gres(
+              List.of(
+                  HeldGres.builder()
+                      .name("gpu")
+                      .type("tesla")
+                      .count(1)
+                      .devices(BitString.ofIndices(2, 1))
+                      .build()))
+          .build();
+
+  private final ImportedFixture fixture = ImportedFixture.of("24.11");
+  private final Instant now = fixture.state().facts().now();
+  private final Job job =
+      fixture.job("later").toBuilder()
+          .state(JobState.RUNNING)
+          .startTime(now)
+          .endTime(now.plusSeconds(60))
+          .batchHost(SHARE.node())
+          .launchState(LaunchState.ACCEPTED)
+          .allocation(List.of(Allocation.builder().nodes(List.of(SHARE)).build()))
+          .build();
+
+  /** The job's record, with one step that has all of it. */
+  private SavedJob savedWith(long stepId, long flags) {
+    Step step =
+        Step.builder()
+            .jobId(job.id())
+            .stepId(stepId)
+            .request(StepRequest.builder().flags(flags).build())
+            .state(JobState.RUNNING)
+            .startTime(now)
+            .shares(
+                List.of(
+                    NodeResources.stepShare(SHARE.node(), NodeResources.heldBy(SHARE))
+                        .taskIds(Longs.of(0))
+                        .build()))
+            .nodeList(SHARE.node().value())
+            .taskCount(1)
+            .build();
+    StateExport export = fixture.export(fixture.state().with(job).with(step));
+    SavedJob saved = export.of(job).orElseThrow();
+    assertEquals(List.of(), export.takeFailures());
+    assertEquals(stepId, last(saved).stepId());
+    return saved;
+  }
+
+  private static SavedStep last(SavedJob saved) {
+    return saved.steps().get(saved.steps().size() - 1);
+  }
+
+  private static void assertNothingUsed(SavedJob saved) {
+    GresJobState gpus = saved.gresAllocated().get(0);
+    assertEquals(Longs.of(0), gpus.stepCountPerNode());
+    assertNull(gpus.stepBitsPerNode().get(0).bits());
+    assertEquals(0, saved.resources().cpusUsed().get(0));
+    assertEquals(0, saved.resources().memoryUsed().get(0));
+    assertEquals(0, saved.resources().coreBitmapUsed().cardinality());
+  }
+
+  @Test
+  void anOrdinaryStepUsesWhatItHas() {
+    SavedJob saved = savedWith(0, 0);
+    assertEquals(Longs.of(1), saved.gresAllocated().get(0).stepCountPerNode());
+    assertEquals(2, saved.resources().cpusUsed().get(0));
+  }
+
+  @Test
+  void anOverlappingStepUsesNothing() {
+    assertNothingUsed(savedWith(0, StepFlag.OVERLAP));
+  }
+
+  @Test
+  void theShellOfSallocUsesNothing() {
+    SavedJob saved = savedWith(StepId.INTERACTIVE.value(), StepFlag.INTERACTIVE);
+    assertNothingUsed(saved);
+    assertEquals(List.of(), last(saved).gresAllocated());
+  }
+
+  @Test
+  void anExternalLauncherUsesNothing() {
+    assertNothingUsed(savedWith(0, StepFlag.EXTERNAL_LAUNCHER));
+  }
+
+  @Test
+  void anExternalLauncherUsesNothingAfterATakeover() {
+    ClusterState state = fixture.state();
+    SavedStep saved = last(savedWith(0, StepFlag.EXTERNAL_LAUNCHER));
+    Step taken = new StepImport(new SavedGres(state.config()), now).of(job, saved);
+    StepRoom room = new StepRoom(job, List.of(taken), state.nodes()::require, state.config());
+    assertEquals(0, room.used(0).cpus());
+  }
+}
