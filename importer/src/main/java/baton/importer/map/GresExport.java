@@ -6,7 +6,6 @@ import baton.controller.lifecycle.gres.StepTres;
 import baton.controller.model.Allocation;
 import baton.controller.model.Job;
 import baton.controller.model.Step;
-import baton.controller.model.resource.GresKind;
 import baton.controller.query.WireGres;
 import baton.protocol.message.GresJobState;
 import baton.protocol.message.GresNodeBits;
@@ -19,6 +18,8 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.List;
+import java.util.Objects;
+import java.util.function.Predicate;
 
 /** Generic resources of jobs and steps as slurmctld saves them. */
 final class GresExport {
@@ -43,22 +44,41 @@ final class GresExport {
               .tasksPerGres(need.tasksEach() == 0 ? NoVal.NO_VAL16 : need.tasksEach())
               .totalGres(need.total(job.request()));
       if (!job.allocation().isEmpty()) {
-        sum(need.kind(), given, job.allocation().get(0).nodes().size(), saved);
+        sum(one -> WireGres.isMeant(need.kind(), one), given, job, saved);
       }
       all.add(saved.build());
+    }
+    // A job with whole nodes counts as asking for all that they have. slurmctld finds nothing else
+    // of it when it loads the job, and logs errors then and at its end.
+    for (GresJobState held : given) {
+      if (job.allocation().get(0).wholeNode() == 1
+          && all.stream().noneMatch(asked -> isSameKind(asked, held))) {
+        GresJobState.Builder saved =
+            GresJobState.builder().pluginId(held.pluginId()).typeName(held.typeName());
+        sum(one -> isSameKind(one, held), given, job, saved);
+        all.add(saved.build());
+      }
     }
     return all;
   }
 
+  private static boolean isSameKind(GresJobState one, GresJobState other) {
+    return one.pluginId() == other.pluginId() && Objects.equals(one.typeName(), other.typeName());
+  }
+
   /** All types together that were given for one. */
   private static void sum(
-      GresKind asked, List<GresJobState> given, int nodes, GresJobState.Builder saved) {
+      Predicate<GresJobState> meant,
+      List<GresJobState> given,
+      Job job,
+      GresJobState.Builder saved) {
+    int nodes = job.allocation().get(0).nodes().size();
     long[] counts = new long[nodes];
     long total = 0;
     BitString[] bits = new BitString[nodes];
     List<GresPerDevice> perDevice = none(nodes);
     for (GresJobState one : given) {
-      if (!WireGres.isMeant(asked, one)) {
+      if (!meant.test(one)) {
         continue;
       }
       total += one.totalGres();

@@ -101,6 +101,18 @@ class StepExportTest {
     assertEquals(2, saved.resources().cpusUsed().get(0));
   }
 
+  /** slurmctld looks for each type of a whole node among what the job asks for. */
+  @Test
+  void aJobWithWholeNodesAsksForTheirDevices() {
+    assertEquals(List.of(), GresExport.requested(job));
+    Allocation whole = Allocation.builder().nodes(List.of(SHARE)).wholeNode(1).build();
+    List<GresJobState> asked =
+        GresExport.requested(job.toBuilder().allocation(List.of(whole)).build());
+    assertEquals(List.of("tesla"), asked.stream().map(GresJobState::typeName).toList());
+    assertEquals(Longs.of(1), asked.get(0).countPerNode());
+    assertEquals(BitString.ofIndices(2, 1), asked.get(0).bitsPerNode().get(0).bits());
+  }
+
   @Test
   void anOverlappingStepUsesNothing() {
     assertNothingUsed(savedWith(0, StepFlag.OVERLAP));
