@@ -1,6 +1,8 @@
 package baton.controller.rpc.job;
 
 import baton.controller.model.StepRequest;
+import baton.controller.model.flag.StepFlag;
+import baton.controller.model.flag.TaskDistribution;
 import baton.protocol.message.JobStepCreateRequest;
 import baton.protocol.type.NoVal;
 import baton.protocol.type.Uid;
@@ -13,6 +15,37 @@ final class StepDescriptions {
   private StepDescriptions() {}
 
   static StepRequest request(JobStepCreateRequest asked, Uid caller) {
+    StepRequest request = asAsked(asked, caller);
+    return (request.flags() & StepFlag.EXTERNAL_LAUNCHER) == 0 ? request : ofLauncher(request);
+  }
+
+  /**
+   * mpirun starts its daemons with --external-launcher: one task on each node, with all that the
+   * job has there, and beside any other step. What srun took from the job's environment is ignored.
+   */
+  private static StepRequest ofLauncher(StepRequest asked) {
+    long nodes = asked.minNodes();
+    return asked.toBuilder()
+        .flags(StepFlag.EXTERNAL_LAUNCHER | StepFlag.OVERLAP | StepFlag.WHOLE)
+        .maxNodes(nodes)
+        .taskCount(nodes)
+        .cpuCount(nodes)
+        .taskDistribution(TaskDistribution.BLOCK)
+        .memory(0)
+        .threadsPerCore(NoVal.NO_VAL16)
+        .tasksPerCore(NoVal.NO_VAL16)
+        .tasksPerGpu(NoVal.NO_VAL16)
+        .cpusPerTres(null)
+        .memoryPerTres(null)
+        .tresBind(null)
+        .tresPerStep(null)
+        .tresPerNode("none") // its nodes give it the job's devices
+        .tresPerSocket(null)
+        .tresPerTask(null)
+        .build();
+  }
+
+  private static StepRequest asAsked(JobStepCreateRequest asked, Uid caller) {
     return StepRequest.builder()
         .stepId(asked.stepId().stepId())
         .hetComponent(asked.stepId().stepHetComponent())
