@@ -26,6 +26,12 @@ public final class HostList implements Iterable<String> {
   /** Longest expression that is read, in characters. */
   public static final int MAX_EXPRESSION = 4 * 1024 * 1024;
 
+  /** Longest name that brackets may make; a name in the DNS has at most 253 characters. */
+  public static final int MAX_NAME = 1024;
+
+  /** Most characters that all names of an expression may have together. */
+  public static final int MAX_CHARACTERS = 64 * MAX_HOSTS;
+
   private static final HostList EMPTY = new HostList(List.of());
 
   private final List<HostRange> ranges;
@@ -54,6 +60,23 @@ public final class HostList implements Iterable<String> {
       return EMPTY;
     }
     return new HostList(new HostListParser(expression).parse());
+  }
+
+  /**
+   * What an expression stands for.
+   *
+   * @param hosts repetitions included
+   * @param characters of all names, each counted as long as the longest of its item
+   */
+  public record Extent(long hosts, long characters) {}
+
+  /** Measures an expression without expanding it; null and what is refused stand for nothing. */
+  public static Extent extent(String expression) {
+    try {
+      return new HostListParser(expression == null ? "" : expression).extent();
+    } catch (HostListException refused) {
+      return new Extent(0, 0);
+    }
   }
 
   /**

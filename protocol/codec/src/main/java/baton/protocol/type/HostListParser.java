@@ -17,6 +17,8 @@ final class HostListParser {
 
   private final String text;
   private final HostList.Gatherer gatherer = new HostList.Gatherer();
+  private long hosts;
+  private long characters;
 
   HostListParser(String text) {
     this.text = text;
@@ -25,10 +27,25 @@ final class HostListParser {
   /** The numbers between one pair of brackets, one after the other. */
   private record Numbers(long low, long high, int width) {}
 
+  /** Literals with a bracket between each two. */
+  private record Item(List<String> literals, List<List<Numbers>> brackets) {}
+
   List<HostRange> parse() throws HostListException {
+    items().forEach(this::expand);
+    return gatherer.ranges;
+  }
+
+  HostList.Extent extent() throws HostListException {
+    items();
+    return new HostList.Extent(hosts, characters);
+  }
+
+  /** Reads and checks the whole text, at a cost that follows its length alone. */
+  private List<Item> items() throws HostListException {
     if (text.length() > HostList.MAX_EXPRESSION) {
       throw new HostListException("host list of " + text.length() + " characters is too long");
     }
+    List<Item> items = new ArrayList<>();
     int start = 0;
     while (start < text.length()) {
       if (SEPARATORS.indexOf(text.charAt(start)) >= 0) {
@@ -36,10 +53,10 @@ final class HostListParser {
         continue;
       }
       int end = endOfItem(start);
-      addItem(text.substring(start, end));
+      items.add(item(text.substring(start, end)));
       start = end;
     }
-    return gatherer.ranges;
+    return items;
   }
 
   private int endOfItem(int start) throws HostListException {
@@ -66,7 +83,7 @@ final class HostListParser {
     return end;
   }
 
-  private void addItem(String item) throws HostListException {
+  private Item item(String item) throws HostListException {
     List<String> literals = new ArrayList<>();
     List<List<Numbers>> brackets = new ArrayList<>();
     int start = 0;
@@ -76,74 +93,94 @@ final class HostListParser {
       brackets.add(numbers(item.substring(open + 1, close)));
       start = close + 1;
     }
-    if (brackets.isEmpty()) {
-      add(HostRange.ofHost(item), item);
-      return;
-    }
-    String suffix = item.substring(start);
-    int last = brackets.size() - 1;
-    checkSize(brackets, item);
-    multiply(literals, brackets, last - 1, literals.get(last), suffix, item);
+    literals.add(item.substring(start));
+    Item read = new Item(literals, brackets);
+    count(read, item);
+    return read;
   }
 
   /** Refuses before expansion, so that brackets that multiply cost nothing. */
-  private static void checkSize(List<List<Numbers>> brackets, String item)
-      throws HostListException {
-    long hosts = 1;
-    for (List<Numbers> bracket : brackets) {
+  private void count(Item item, String written) throws HostListException {
+    long names = 1;
+    long longest = 0;
+    for (String literal : item.literals) {
+      longest += literal.length();
+    }
+    for (List<Numbers> bracket : item.brackets) {
       long count = 0;
+      int digits = 0;
       for (Numbers n : bracket) {
         count += n.high - n.low + 1;
+        digits = Math.max(digits, Math.max(n.width, Long.toString(n.high).length()));
       }
-      hosts *= count;
-      if (hosts > HostList.MAX_HOSTS) {
-        throw tooMany(item);
-      }
+      names = Math.min(names * count, HostList.MAX_HOSTS + 1);
+      longest += digits;
+    }
+    hosts += names;
+    characters += names * longest;
+    if (hosts > HostList.MAX_HOSTS) {
+      throw wrong("host list of more than " + HostList.MAX_HOSTS + " hosts", written);
+    }
+    if (longest > HostList.MAX_NAME && !item.brackets.isEmpty()) {
+      throw wrong("host name of more than " + HostList.MAX_NAME + " characters", written);
+    }
+    if (characters > HostList.MAX_CHARACTERS) {
+      throw wrong("host names of more than " + HostList.MAX_CHARACTERS + " characters", written);
     }
   }
 
-  /**
-   * Puts the numbers of bracket {@code index}, and of those before it, in front of {@code tail},
-   * which is everything between that bracket and the last one.
-   */
-  private void multiply(
-      List<String> literals,
-      List<List<Numbers>> brackets,
-      int index,
-      String tail,
-      String suffix,
-      String item)
-      throws HostListException {
-    if (index < 0) {
-      addRanges(tail, brackets.get(brackets.size() - 1), suffix, item);
+  private void expand(Item item) {
+    int last = item.brackets.size() - 1;
+    if (last < 0) {
+      gatherer.add(HostRange.ofHost(item.literals.get(0)));
       return;
     }
-    for (Numbers n : brackets.get(index)) {
-      HostRange numbers = new HostRange("", n.low, n.high, n.width, false);
-      for (int i = 0; i < numbers.count(); i++) {
-        String longer = literals.get(index) + numbers.host(i) + tail;
-        multiply(literals, brackets, index - 1, longer, suffix, item);
-      }
+    List<List<String>> wheels = new ArrayList<>();
+    for (List<Numbers> bracket : item.brackets.subList(0, last)) {
+      wheels.add(written(bracket));
     }
+    int[] positions = new int[last];
+    do {
+      StringBuilder prefix = new StringBuilder(item.literals.get(0));
+      for (int i = 0; i < last; i++) {
+        prefix.append(wheels.get(i).get(positions[i])).append(item.literals.get(i + 1));
+      }
+      addRanges(prefix.toString(), item.brackets.get(last), item.literals.get(last + 1));
+    } while (advance(positions, wheels));
   }
 
-  private void addRanges(String prefix, List<Numbers> numbers, String suffix, String item)
-      throws HostListException {
+  private static List<String> written(List<Numbers> bracket) {
+    List<String> written = new ArrayList<>();
+    for (Numbers n : bracket) {
+      HostRange numbers = new HostRange("", n.low, n.high, n.width, false);
+      for (int i = 0; i < numbers.count(); i++) {
+        written.add(numbers.host(i));
+      }
+    }
+    return written;
+  }
+
+  /** Goes to the next combination, the first bracket fastest; false after the last one. */
+  private static boolean advance(int[] positions, List<List<String>> wheels) {
+    for (int i = 0; i < positions.length; i++) {
+      if (++positions[i] < wheels.get(i).size()) {
+        return true;
+      }
+      positions[i] = 0;
+    }
+    return false;
+  }
+
+  private void addRanges(String prefix, List<Numbers> numbers, String suffix) {
     for (Numbers n : numbers) {
       HostRange range = new HostRange(prefix, n.low, n.high, n.width, false);
       if (suffix.isEmpty()) {
-        add(range, item);
+        gatherer.add(range);
         continue;
       }
       for (int i = 0; i < range.count(); i++) {
-        add(HostRange.single(range.host(i) + suffix), item);
+        gatherer.add(HostRange.single(range.host(i) + suffix));
       }
-    }
-  }
-
-  private void add(HostRange range, String item) throws HostListException {
-    if (!gatherer.add(range)) {
-      throw tooMany(item);
     }
   }
 
@@ -191,10 +228,6 @@ final class HostListParser {
       throw wrong("invalid range in host list", range);
     }
     return Long.parseLong(digits, start, digits.length(), 10);
-  }
-
-  private static HostListException tooMany(String item) {
-    return wrong("host list of more than " + HostList.MAX_HOSTS + " hosts", item);
   }
 
   private static HostListException wrong(String what, String part) {

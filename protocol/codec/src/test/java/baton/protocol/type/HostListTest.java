@@ -110,6 +110,25 @@ class HostListTest {
         hosts.stream().sorted().toList(), list.sorted().hosts().stream().sorted().toList());
   }
 
+  @Test
+  void bracketsMakeNoNamesOfAnyLength() throws HostListException {
+    assertEquals(List.of("n" + "1".repeat(1023)), HostList.parse("n" + "[1]".repeat(1023)).hosts());
+    assertThrows(HostListException.class, () -> HostList.parse("n" + "[1]".repeat(40_000)));
+    assertThrows(HostListException.class, () -> HostList.parse("x".repeat(100_000) + "[0-65535]"));
+  }
+
+  @Test
+  void allNamesTogetherHaveALimit() throws HostListException {
+    assertEquals(HostList.MAX_HOSTS, HostList.parse("x".repeat(57) + "[0-3]y[0-65535]").size());
+    assertThrows(HostListException.class, () -> HostList.parse("x".repeat(58) + "[0-3]y[0-65535]"));
+  }
+
+  @Test
+  void anExpressionIsMeasuredWithItsRepetitions() {
+    assertEquals(new HostList.Extent(5, 13), HostList.extent("n[10-12],n1,n1"));
+    assertEquals(new HostList.Extent(0, 0), HostList.extent("n[1-"));
+  }
+
   @Property(tries = 2000)
   void anyTextIsReadOrRefused(
       @ForAll @CharRange(from = '+', to = '2') @CharRange(from = '[', to = 'b') String text) {
