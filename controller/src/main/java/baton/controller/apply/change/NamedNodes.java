@@ -17,7 +17,7 @@ public final class NamedNodes {
     if (list == null) {
       return SlurmError.ESLURM_INVALID_NODE_NAME;
     }
-    for (String host : list.hosts()) {
+    for (String host : list) {
       if (change.node(NodeName.of(host)) == null) {
         return SlurmError.ESLURM_INVALID_NODE_NAME;
       }

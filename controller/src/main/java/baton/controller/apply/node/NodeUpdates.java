@@ -90,7 +90,7 @@ public final class NodeUpdates {
   /** One host for each node; null if none are given, or not as many. */
   private static HostList hosts(String text, UpdateNodes command) {
     HostList hosts = isGiven(text) ? NamedNodes.hosts(text) : null;
-    return hosts == null || hosts.hosts().size() != command.nodes().size() ? null : hosts;
+    return hosts == null || hosts.size() != command.nodes().size() ? null : hosts;
   }
 
   /** What slurm.conf says of the node, until it is read again. */

@@ -1,8 +1,13 @@
 package baton.controller.apply.reservation;
 
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Deque;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 
 /**
  * A reservation's users or accounts: names with commas between them; with {@code -} in front of
@@ -51,15 +56,23 @@ public final class NameList {
     List<String> names = names(before);
     // what is taken from nobody is an exception from everybody
     boolean except = names.isEmpty() && changes.stream().anyMatch(one -> one.startsWith(EXCEPT));
+    // the places of each name, so that a long change of a long list searches nothing
+    Map<String, Deque<Integer>> places = new HashMap<>();
+    for (int i = 0; i < names.size(); i++) {
+      places.computeIfAbsent(names.get(i), any -> new ArrayDeque<>(1)).add(i);
+    }
     for (String one : changes) {
       String name = one.substring(one.startsWith("+") || one.startsWith(EXCEPT) ? 1 : 0);
       boolean added = one.startsWith(EXCEPT) == except;
-      if (added && !names.contains(name)) {
+      Deque<Integer> known = places.computeIfAbsent(name, any -> new ArrayDeque<>(1));
+      if (added && known.isEmpty()) {
+        known.add(names.size());
         names.add(name);
-      } else if (!added) {
-        names.remove(name);
+      } else if (!added && !known.isEmpty()) {
+        names.set(known.remove(), null);
       }
     }
+    names.removeIf(Objects::isNull);
     String prefix = except ? EXCEPT : "";
     return names.isEmpty() ? null : prefix + String.join("," + prefix, names);
   }

@@ -19,7 +19,9 @@ import baton.protocol.error.SlurmError;
 import baton.protocol.type.JobId;
 import baton.protocol.type.Uid;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 
 /**
  * scrontab: a user's table, and the jobs of its lines, each of which is requeued for its next time
@@ -54,7 +56,7 @@ public final class Crontabs {
         return new Reply.CrontabRejected(refusal, text, entry);
       }
     }
-    endOthers(change, command.userId(), made);
+    endOthers(change, command.userId(), new HashSet<>(made));
     if (command.text() == null) {
       change.removeCrontab(command.userId());
     } else {
@@ -64,7 +66,7 @@ public final class Crontabs {
   }
 
   /** Jobs of the old table run on if they run, and never again. */
-  private static void endOthers(Change change, Uid userId, List<JobId> made) {
+  private static void endOthers(Change change, Uid userId, Set<JobId> made) {
     for (Job job : List.copyOf(change.jobs().values())) {
       if (!Cron.isOf(job) || !job.request().userId().equals(userId) || made.contains(job.id())) {
         continue;

@@ -25,11 +25,11 @@ import baton.controller.model.accounting.QosId;
 import baton.controller.model.resource.Counts;
 import baton.protocol.error.SlurmError;
 import baton.protocol.type.Behaviour;
-import baton.protocol.type.HostList;
 import baton.protocol.type.NoVal;
 import baton.protocol.type.Release;
 import java.time.Instant;
 import java.util.BitSet;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Set;
@@ -266,7 +266,7 @@ public final class SubmissionCheck {
       return unknown;
     }
     if (request.excludedNodes() != null && request.requiredNodes() != null) {
-      HostList excluded = NamedNodes.hosts(request.excludedNodes());
+      Set<String> excluded = new HashSet<>(NamedNodes.hosts(request.excludedNodes()).hosts());
       for (String host : NamedNodes.hosts(request.requiredNodes()).hosts()) {
         if (excluded.contains(host)) {
           return SlurmError.ESLURM_INVALID_NODE_NAME;

@@ -134,7 +134,7 @@ public final class PartitionLimits {
       return true;
     }
     try {
-      return host != null && HostList.parse(partition.allocNodes()).hosts().contains(host);
+      return host != null && HostList.parse(partition.allocNodes()).contains(host);
     } catch (HostListException notHosts) {
       return false;
     }

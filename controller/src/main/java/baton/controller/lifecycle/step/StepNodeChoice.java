@@ -12,8 +12,10 @@ import baton.protocol.type.HostList;
 import baton.protocol.type.HostListException;
 import baton.protocol.type.NoVal;
 import java.util.BitSet;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Predicate;
 
 /**
@@ -170,7 +172,8 @@ final class StepNodeChoice {
       return null;
     }
     Optional<List<String>> asked = named(request.nodes());
-    boolean both = asked.isEmpty() || asked.get().stream().anyMatch(excluded.get()::contains);
+    Set<String> unwanted = new HashSet<>(excluded.get());
+    boolean both = asked.isEmpty() || asked.get().stream().anyMatch(unwanted::contains);
     return both ? IMPOSSIBLE : null;
   }
 

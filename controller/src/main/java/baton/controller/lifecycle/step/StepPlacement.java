@@ -16,6 +16,7 @@ import baton.protocol.type.HostListException;
 import baton.protocol.type.Longs;
 import baton.protocol.type.NoVal;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Predicate;
@@ -178,7 +179,7 @@ public final class StepPlacement {
     }
     try {
       List<String> hosts = HostList.parse(request.nodes()).hosts();
-      boolean fits = hosts.size() == tasks && names.containsAll(hosts);
+      boolean fits = hosts.size() == tasks && new HashSet<>(names).containsAll(hosts);
       return fits ? Optional.of(TaskMap.arbitrary(names, hosts)) : Optional.empty();
     } catch (HostListException notAList) {
       return Optional.empty();

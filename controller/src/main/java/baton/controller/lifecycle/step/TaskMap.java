@@ -5,7 +5,9 @@ import baton.protocol.type.Longs;
 import baton.protocol.type.NoVal;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 
 /**
@@ -77,9 +79,13 @@ public final class TaskMap {
    */
   static List<Longs> arbitrary(List<String> nodes, List<String> hosts) {
     List<List<Long>> tasks = new ArrayList<>();
-    nodes.forEach(node -> tasks.add(new ArrayList<>()));
+    Map<String, Integer> numbers = new HashMap<>();
+    for (String node : nodes) {
+      numbers.putIfAbsent(node, tasks.size());
+      tasks.add(new ArrayList<>());
+    }
     for (int task = 0; task < hosts.size(); task++) {
-      int node = nodes.indexOf(hosts.get(task));
+      int node = numbers.getOrDefault(hosts.get(task), -1);
       if (node >= 0) {
         tasks.get(node).add((long) task);
       }
