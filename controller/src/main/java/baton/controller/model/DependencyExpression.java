@@ -32,7 +32,7 @@ public record DependencyExpression(List<DependencyTerm> terms, boolean any) {
   public static final JobId NAMESAKES = JobId.of(0);
 
   /** More conditions than this are refused: the text is kept with the job. */
-  private static final int MOST_TERMS = 100_000;
+  public static final int MOST_TERMS = 100_000;
 
   public DependencyExpression {
     terms = List.copyOf(terms);
@@ -48,7 +48,17 @@ public record DependencyExpression(List<DependencyTerm> terms, boolean any) {
     if (text == null || text.isEmpty() || text.equals("0")) {
       return NONE;
     }
-    return new Reader(text).read();
+    return new Reader(text, Long.MAX_VALUE).read();
+  }
+
+  /** The conditions that a text names, repetitions included; counting ends beyond MOST_TERMS. */
+  public static long count(String text) {
+    if (text == null) {
+      return 0;
+    }
+    Reader reader = new Reader(text, MOST_TERMS);
+    reader.read();
+    return reader.named;
   }
 
   /** What a job waits for; nothing unless it is pending. */
@@ -85,21 +95,28 @@ public record DependencyExpression(List<DependencyTerm> terms, boolean any) {
   private static final class Reader {
     private final String text;
     private final Map<DependencyTerm, DependencyTerm> terms = new LinkedHashMap<>();
+    private final long mostNamed;
+    private long named;
     private boolean any;
     private int at;
 
-    Reader(String text) {
+    Reader(String text, long mostNamed) {
       this.text = text;
+      this.mostNamed = mostNamed;
     }
 
     DependencyExpression read() {
       do {
-        if (!group()) {
+        if (!group() || hasTooMany()) {
           return null;
         }
       } while (separator());
-      boolean tooMany = terms.size() > MOST_TERMS;
-      return tooMany ? null : new DependencyExpression(List.copyOf(terms.values()), any);
+      return new DependencyExpression(List.copyOf(terms.values()), any);
+    }
+
+    /** Asked after each job, since a few characters name MOST_TERMS tasks of it. */
+    private boolean hasTooMany() {
+      return terms.size() > MOST_TERMS || named > mostNamed;
     }
 
     /** Steps over what separates two groups. */
@@ -172,6 +189,9 @@ public record DependencyExpression(List<DependencyTerm> terms, boolean any) {
         for (long task : tasks) {
           add(new DependencyTerm(kind, id, task, minutes, failed));
         }
+        if (hasTooMany()) {
+          return false;
+        }
       } while (at < text.length() && text.charAt(at) == ':');
       return true;
     }
@@ -181,6 +201,7 @@ public record DependencyExpression(List<DependencyTerm> terms, boolean any) {
       DependencyTerm condition =
           new DependencyTerm(term.kind(), term.jobId(), term.arrayTask(), 0, false);
       terms.putIfAbsent(condition, term);
+      named++;
     }
 
     /** Which tasks of an array; NO_VAL alone if none are named, null if it makes no sense. */

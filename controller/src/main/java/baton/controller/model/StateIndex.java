@@ -7,6 +7,7 @@ import baton.controller.model.flag.NodeFlag;
 import baton.controller.model.resource.Licenses;
 import baton.protocol.type.JobId;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
@@ -303,9 +304,13 @@ public record StateIndex(
   private static <K, V> Table<K, List<V>> with(
       Table<K, List<V>> table, K key, V value, Comparator<V> order) {
     List<V> values = new ArrayList<>(table.get(key).orElse(List.of()));
-    values.add(value);
-    // as a state loaded from a snapshot has them
-    values.sort(order);
+    // in order, as a state loaded from a snapshot has them
+    int place = Collections.binarySearch(values, value, order);
+    place = place < 0 ? -place - 1 : place;
+    while (place < values.size() && order.compare(values.get(place), value) == 0) {
+      place++;
+    }
+    values.add(place, value);
     return table.with(key, List.copyOf(values));
   }
 

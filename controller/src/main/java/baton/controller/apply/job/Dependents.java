@@ -20,8 +20,10 @@ import baton.controller.model.PartitionName;
 import baton.protocol.type.Behaviour;
 import baton.protocol.type.JobId;
 import baton.protocol.type.Release;
+import baton.protocol.type.Uid;
 import java.time.Instant;
 import java.util.BitSet;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
@@ -92,22 +94,34 @@ public final class Dependents {
 
   private static void update(Change change, List<Job> stirred) {
     Set<JobId> waiting = new TreeSet<>();
+    Set<Namesakes> found = new HashSet<>();
     change.eachUntilDone(
-        "finding who waits for job", stirred, Job::id, job -> find(change, job, waiting));
+        "finding who waits for job", stirred, Job::id, job -> find(change, job, waiting, found));
     change.eachUntilDone(TASK, waiting, id -> id, id -> update(change, change.job(id)));
   }
 
-  private static void find(Change change, Job stirred, Set<JobId> waiting) {
+  /** Jobs of one owner and name. */
+  private record Namesakes(Uid owner, String name) {}
+
+  /**
+   * @param found those whose singletons are among the waiting: all tasks of an array have the same
+   */
+  private static void find(Change change, Job stirred, Set<JobId> waiting, Set<Namesakes> found) {
     waiting.addAll(change.dependents(stirred.id()));
     if (JobArrays.isPart(stirred)) {
       waiting.addAll(change.dependents(stirred.arrayJobId()));
       waiting.addAll(likes(change, stirred));
+    }
+    Namesakes namesakes = new Namesakes(stirred.request().userId(), stirred.request().name());
+    if (found.contains(namesakes)) {
+      return;
     }
     for (JobId id : change.dependents(DependencyExpression.NAMESAKES)) {
       if (Dependencies.areNamesakes(stirred, change.job(id))) {
         waiting.add(id);
       }
     }
+    found.add(namesakes);
   }
 
   /**
@@ -136,8 +150,9 @@ public final class Dependents {
     }
     BitSet tasks = head.arrayPendingTasks().toBitSet();
     tasks.and(candidates);
+    List<JobId> arrays = Dependencies.corresponding(DependencyExpression.of(head));
     for (int task = tasks.nextSetBit(0); task >= 0; task = tasks.nextSetBit(task + 1)) {
-      if (!Dependencies.standsAlone(known(change), head, task)) {
+      if (!Dependencies.standsAlone(known(change), arrays, task)) {
         tasks.clear(task);
       }
     }

@@ -153,18 +153,26 @@ public final class Dependencies {
   /**
    * True if a task that an array's record stands for may know more than the others: its like in
    * another array has ended.
+   *
+   * @param arrays what {@link #corresponding(DependencyExpression)} says of the record
    */
-  public static boolean standsAlone(Known known, Job head, long task) {
-    for (DependencyTerm term : DependencyExpression.of(head).terms()) {
-      Job like =
-          term.kind() == Kind.AFTER_CORRESPONDING
-              ? task(known, JobId.of(term.jobId()), task)
-              : null;
+  public static boolean standsAlone(Known known, List<JobId> arrays, long task) {
+    for (JobId array : arrays) {
+      Job like = task(known, array, task);
       if (like != null && JobArrays.isTask(like) && JobLifecycle.isCompleted(like)) {
         return true;
       }
     }
     return false;
+  }
+
+  /** The arrays in which tasks wait for their likes (aftercorr), each once. */
+  public static List<JobId> corresponding(DependencyExpression expression) {
+    return expression.terms().stream()
+        .filter(term -> term.kind() == Kind.AFTER_CORRESPONDING)
+        .map(term -> JobId.of(term.jobId()))
+        .distinct()
+        .toList();
   }
 
   private static Parsed judge(Known known, Job self, DependencyExpression expression, Instant now) {
@@ -305,8 +313,9 @@ public final class Dependencies {
       return known.jobs().require(own);
     }
     Job head = known.jobs().get(array).orElse(null);
-    boolean stands = head != null && JobArrays.isUnsplit(head);
-    return stands && head.arrayPendingTasks().toBitSet().get((int) number) ? head : null;
+    boolean within =
+        head != null && JobArrays.isUnsplit(head) && number < head.arrayPendingTasks().size();
+    return within && head.arrayPendingTasks().get((int) number) ? head : null;
   }
 
   /** All records of an array; none if it is no array. */
