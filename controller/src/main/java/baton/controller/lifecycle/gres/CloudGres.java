@@ -25,7 +25,7 @@ final class CloudGres {
         continue;
       }
       if (GresKind.isShare(name)) {
-        for (long i = 0; i < gpus; i++) {
+        for (long i = 0; i < Math.min(gpus, GresInventory.MOST_DEVICES); i++) {
           lines.add(line(name, null, configured.count() / gpus));
         }
         continue;

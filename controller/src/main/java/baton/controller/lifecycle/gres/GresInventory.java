@@ -31,7 +31,7 @@ import java.util.Objects;
  * <p>Source of the behaviour: 22.05 src/common/gres.c, 23.02-26.05 src/interfaces/gres.c.
  */
 public final class GresInventory {
-  private static final int MOST_DEVICES = 1024;
+  static final int MOST_DEVICES = 1024;
 
   private final ClusterConfig config;
   private final NodeDefinition node;

@@ -295,8 +295,9 @@ final class CoreBinding {
       ofTask = (ofTask + threads - 1) / threads * threads;
     }
     long needed = (mostTasks * ofTask + threads - 1) / threads;
-    while (needed > there && mostTasks >= leastTasks) {
-      mostTasks--;
+    if (needed > there && mostTasks >= leastTasks) {
+      // not by counting down: with --overcommit a resource without devices serves billions of tasks
+      mostTasks = Math.max(leastTasks - 1, (long) there * threads / ofTask);
       needed = (mostTasks * ofTask + threads - 1) / threads;
     }
     long count = available;
