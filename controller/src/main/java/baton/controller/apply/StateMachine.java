@@ -195,6 +195,11 @@ public final class StateMachine {
     if (change.follows(Rule.RECORDS_HAVE_NAMES) && Nameless.isIn(command)) {
       return change.outcome(Reply.rejected(SlurmError.EINVAL));
     }
+    Reply excess =
+        change.follows(Rule.COMMANDS_ARE_BOUNDED) ? Excess.refusal(state, command) : null;
+    if (excess != null) {
+      return change.outcome(excess);
+    }
     Reply reply = family.apply(change, command);
     if (reply instanceof Reply.Rejected
         || reply instanceof Reply.CrontabRejected

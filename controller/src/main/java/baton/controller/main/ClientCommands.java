@@ -1,5 +1,6 @@
 package baton.controller.main;
 
+import baton.controller.apply.Excess;
 import baton.controller.apply.change.Delta;
 import baton.controller.apply.change.Reply;
 import baton.controller.clock.TimeSource;
@@ -43,6 +44,11 @@ final class ClientCommands {
   CompletionStage<Reply> submit(Command command, Executor answers) {
     if (replicator.isLeader() && !replicator.hasRoom()) {
       return CompletableFuture.completedStage(NO_SPACE);
+    }
+    // Rules of formats before 5 know no such limits, so no such entry may come into their logs.
+    Reply excess = Excess.refusal(log.state(), command);
+    if (excess != null) {
+      return CompletableFuture.completedStage(excess);
     }
     return log.propose(command, patience.get(), answers)
         .thenCompose(ClientCommands::reply)

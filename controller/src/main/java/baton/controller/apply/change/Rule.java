@@ -249,7 +249,10 @@ public enum Rule {
    * Nothing follows for jobs that are taken over ahead, while slurmctld runs on; before, a job
    * could be told that it waits for nobody as the others were to come with the next part.
    */
-  IMPORTS_AHEAD_ARE_INCOMPLETE(Format.V5);
+  IMPORTS_AHEAD_ARE_INCOMPLETE(Format.V5),
+
+  /** A command that would fill the heap, or keep the replicas busy for minutes, is refused. */
+  COMMANDS_ARE_BOUNDED(Format.V5);
 
   private final Format since;
 

@@ -181,6 +181,9 @@ public final class CrontabRequests {
   }
 
   private static Reply detailed(Reply reply, ClusterState state) {
+    if (reply instanceof Reply.Rejected whole) {
+      return new Reply.CrontabRejected(whole.error(), whole.text(), null);
+    }
     if (!(reply instanceof Reply.CrontabRejected rejected) || rejected.entry() == null) {
       return reply;
     }

@@ -1,5 +1,6 @@
 package baton.controller.rpc.job;
 
+import baton.controller.apply.Excess;
 import baton.controller.apply.change.Reply;
 import baton.controller.command.SubmitHetJob;
 import baton.controller.command.SubmitJob;
@@ -25,10 +26,12 @@ import baton.protocol.message.SubmitBatchJobResponse;
 import baton.protocol.net.server.Answer;
 import baton.protocol.net.server.Request;
 import baton.protocol.type.Behaviour;
+import baton.protocol.type.HostList;
 import baton.protocol.type.StepId;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
@@ -101,6 +104,16 @@ public final class HetJobRequests {
       if (!batch && one.immediate() != 0) {
         return SlurmError.ESLURM_CAN_NOT_START_IMMEDIATELY;
       }
+    }
+    // before each component is given the required nodes of all others
+    long named =
+        asked.stream()
+            .map(JobDescription::requiredNodes)
+            .filter(Objects::nonNull)
+            .mapToLong(String::length)
+            .sum();
+    if (asked.size() > Excess.MOST_COMPONENTS || named * asked.size() > HostList.MAX_CHARACTERS) {
+      return SlurmError.ESLURM_PATHNAME_TOO_LONG;
     }
     JobDescription first = asked.get(0);
     if (batch && (first.script() == null || first.script().isEmpty())) {

@@ -1,0 +1,371 @@
+package baton.controller.apply;
+
+import baton.controller.apply.change.Reply;
+import baton.controller.command.Command;
+import baton.controller.command.CreateStep;
+import baton.controller.command.JobChanges;
+import baton.controller.command.NotifyJob;
+import baton.controller.command.PartitionChanges;
+import baton.controller.command.RebootNodes;
+import baton.controller.command.ReservationChanges;
+import baton.controller.command.SetTriggers;
+import baton.controller.command.SubmitHetJob;
+import baton.controller.command.SubmitJob;
+import baton.controller.command.UpdateCrontab;
+import baton.controller.command.UpdateJob;
+import baton.controller.command.UpdateNodes;
+import baton.controller.command.UpdatePartition;
+import baton.controller.command.UpdateReservation;
+import baton.controller.lifecycle.Settings;
+import baton.controller.lifecycle.job.HetGroups;
+import baton.controller.lifecycle.job.JobArrays;
+import baton.controller.model.ClusterConfig;
+import baton.controller.model.ClusterState;
+import baton.controller.model.DependencyExpression;
+import baton.controller.model.Job;
+import baton.controller.model.JobRequest;
+import baton.controller.model.StepRequest;
+import baton.controller.model.job.DependencyTerm;
+import baton.protocol.error.SlurmError;
+import baton.protocol.type.HostList;
+import java.util.BitSet;
+import java.util.List;
+import java.util.Locale;
+
+/**
+ * Whether a command is so large that it would fill the heap, or keep every replica busy for
+ * minutes. Such an entry would do so again at each start (ADR 0004). Judging costs as much as the
+ * command is long. The limits are in docs/reference/limits.md; from format 5 on they are part of
+ * what a log means. Pure; any thread.
+ */
+public final class Excess {
+  /** As many as srun can address. */
+  public static final int MOST_COMPONENTS = 128;
+
+  private static final int MOST_CRON_JOBS = 1000;
+  private static final int MOST_TRIGGERS = 100;
+
+  /** Reading generic resources takes the square of their number. */
+  private static final int GRES = 4 << 10;
+
+  private static final int WORDS = 64 << 10;
+  private static final int TEXT = 1 << 20;
+
+  /** Of one command, where a name that is looked up weighs 1: some seconds of work. */
+  private static final long MOST_WEIGHT = 10_000_000;
+
+  /** So many characters that are only kept weigh 1. */
+  private static final int CHARACTERS = 32;
+
+  /** A condition of a dependency is read again whenever its job changes. */
+  private static final int CONDITION = 10;
+
+  /** The list of those who wait for a job is copied for each newcomer; so many of them weigh 1. */
+  private static final int DEPENDENTS = 2000;
+
+  /** A submission's lists of nodes are sorted, and read by several checks. */
+  private static final int SUBMITTED = 5;
+
+  /** Of the texts of an array's tasks, as many as may have records at a time. */
+  private static final long MOST_ARRAY_CHARACTERS = 512 << 20;
+
+  private static final int TASKS_AT_A_TIME = 1000;
+
+  /** A list that is kept as it was written may have so many names more than twice the nodes. */
+  private static final int SPARE_NAMES = 1024;
+
+  /** What an empty text costs in a list. */
+  private static final int ITEM = 16;
+
+  private Excess() {}
+
+  /** Null if the command is within all limits. */
+  public static Reply.Rejected refusal(ClusterState state, Command command) {
+    if (command instanceof SubmitJob job) {
+      return submissions(state, List.of(job));
+    }
+    if (command instanceof SubmitHetJob job) {
+      return job.components().size() > MOST_COMPONENTS
+          ? tooLarge("more than " + MOST_COMPONENTS + " components")
+          : submissions(state, job.components());
+    }
+    if (command instanceof UpdateCrontab table) {
+      return table.entries().size() > MOST_CRON_JOBS
+          ? tooLarge("more than " + MOST_CRON_JOBS + " jobs in a crontab")
+          : submissions(state, table.entries());
+    }
+    if (command instanceof UpdateJob update) {
+      return update(state, update);
+    }
+    return fits(state, command) ? null : tooLarge("a text or a list is too long");
+  }
+
+  private static Reply.Rejected submissions(ClusterState state, List<SubmitJob> jobs) {
+    long weight = 0;
+    for (SubmitJob job : jobs) {
+      JobRequest asked = job.request();
+      if (!fits(asked)) {
+        return tooLarge("a text is too long");
+      }
+      long conditions = DependencyExpression.count(asked.dependency());
+      if (conditions > DependencyExpression.MOST_TERMS) {
+        return new Reply.Rejected(SlurmError.ESLURM_DEPENDENCY, null);
+      }
+      long tasks = Math.max(1, count(state, asked.arrayIndexes()));
+      if (Math.min(tasks, TASKS_AT_A_TIME) * characters(asked) > MOST_ARRAY_CHARACTERS) {
+        return tooLarge("arguments too long for an array of this size");
+      }
+      weight += SUBMITTED * (nodes(asked.requiredNodes()) + nodes(asked.excludedNodes()));
+      weight += waiting(conditions, splits(asked.dependency()) ? tasks : 1);
+      if (weight > MOST_WEIGHT) {
+        return tooLarge("too many nodes or dependencies for so many jobs");
+      }
+    }
+    return null;
+  }
+
+  /** The texts that slurmctld has no limit for; the others are judged before the log. */
+  private static boolean fits(JobRequest asked) {
+    return fit(
+            WORDS,
+            asked.batchFeatures(),
+            asked.container(),
+            asked.containerId(),
+            asked.originCluster(),
+            asked.responseHost(),
+            asked.selinuxContext(),
+            asked.x11MagicCookie(),
+            asked.x11Target())
+        && fit(TEXT, asked.adminComment());
+  }
+
+  private static Reply.Rejected update(ClusterState state, UpdateJob command) {
+    JobChanges wanted = command.changes();
+    if (!isShort(state, wanted.requiredNodes()) || !isShort(state, wanted.excludedNodes())) {
+      return new Reply.Rejected(SlurmError.ESLURM_INVALID_NODE_NAME, null);
+    }
+    if (!fit(TEXT, wanted.adminComment())) {
+      return tooLarge("a text is too long");
+    }
+    long conditions = DependencyExpression.count(wanted.dependency());
+    if (conditions > DependencyExpression.MOST_TERMS) {
+      return new Reply.Rejected(SlurmError.ESLURM_DEPENDENCY, null);
+    }
+    Job head = state.jobs().get(command.jobId()).orElse(null);
+    long unsplit = head != null && JobArrays.isUnsplit(head) ? JobArrays.jobCount(head) : 0;
+    long split = Math.min(unsplit, count(state, command.arrayTasks()));
+    long records = records(state, command, head, split);
+    long each =
+        nodes(wanted.requiredNodes())
+            + nodes(wanted.excludedNodes())
+            + length(
+                wanted.features(),
+                wanted.prefer(),
+                wanted.licenses(),
+                wanted.partitions(),
+                wanted.tresPerJob(),
+                wanted.tresPerNode(),
+                wanted.tresPerSocket(),
+                wanted.tresPerTask())
+            + length(wanted.adminComment(), wanted.dependency()) / CHARACTERS;
+    long weight =
+        records * each + waiting(conditions, records + (splits(wanted.dependency()) ? unsplit : 0));
+    if (split > 0 && split < unsplit) {
+      weight += weight(head.request(), split);
+    }
+    return weight > MOST_WEIGHT ? tooLarge("too large a change for so many jobs at once") : null;
+  }
+
+  /** How many records an update may change, at most. */
+  private static long records(ClusterState state, UpdateJob command, Job head, long split) {
+    long tasks = state.arrays().tasksOf(command.jobId()).size();
+    if (command.arrayTasks() != null) {
+      return Math.min(count(state, command.arrayTasks()), tasks + split);
+    }
+    if (command.alone()) {
+      return 1;
+    }
+    return head != null && HetGroups.isLeader(head) ? HetGroups.of(state, head).size() : 1 + tasks;
+  }
+
+  /** Of what tasks take along when they get records of their own. */
+  private static long weight(JobRequest request, long tasks) {
+    long each =
+        nodes(request.requiredNodes())
+            + nodes(request.excludedNodes())
+            + characters(request) / CHARACTERS;
+    return tasks * each + waiting(DependencyExpression.count(request.dependency()), tasks);
+  }
+
+  /** Of so many records that have the same conditions. */
+  private static long waiting(long conditions, long records) {
+    return conditions * records * (CONDITION + records / DEPENDENTS);
+  }
+
+  private static boolean fits(ClusterState state, Command command) {
+    if (command instanceof CreateStep step) {
+      return fits(state.config(), step.request());
+    }
+    if (command instanceof NotifyJob notice) {
+      return fit(TEXT, notice.text());
+    }
+    if (command instanceof SetTriggers set) {
+      return set.triggers().size() <= MOST_TRIGGERS
+          && set.triggers().stream()
+              .allMatch(one -> fit(WORDS, one.program()) && isShort(state, one.resource()));
+    }
+    if (command instanceof UpdateNodes nodes) {
+      long each =
+          length(nodes.gres())
+              + length(nodes.features(), nodes.featuresActive()) / 8
+              + length(
+                      nodes.reason(),
+                      nodes.comment(),
+                      nodes.extra(),
+                      nodes.instanceId(),
+                      nodes.instanceType())
+                  / CHARACTERS;
+      return fit(GRES, nodes.gres())
+          && fit(WORDS, nodes.features(), nodes.featuresActive())
+          && fit(
+              TEXT,
+              nodes.reason(),
+              nodes.comment(),
+              nodes.extra(),
+              nodes.instanceId(),
+              nodes.instanceType())
+          && nodes.nodes().size() * each <= MOST_WEIGHT;
+    }
+    if (command instanceof RebootNodes nodes) {
+      return nodes.nodes().size() * length(nodes.reason()) / CHARACTERS <= MOST_WEIGHT;
+    }
+    if (command instanceof UpdatePartition partition) {
+      return fits(partition.changes());
+    }
+    return !(command instanceof UpdateReservation reservation) || fits(reservation.changes());
+  }
+
+  private static boolean fits(ClusterConfig config, StepRequest asked) {
+    long line = (long) Settings.number(config, "SchedulerParameters", "max_submit_line_size", TEXT);
+    return fit(
+            GRES,
+            asked.cpusPerTres(),
+            asked.memoryPerTres(),
+            asked.tresPerStep(),
+            asked.tresPerNode(),
+            asked.tresPerSocket(),
+            asked.tresPerTask())
+        && fit(
+            WORDS,
+            asked.host(),
+            asked.name(),
+            asked.network(),
+            asked.features(),
+            asked.container(),
+            asked.containerId(),
+            asked.tresBind(),
+            asked.tresFrequency(),
+            asked.workDir(),
+            asked.standardError(),
+            asked.standardInput(),
+            asked.standardOutput())
+        // slurmctld 22.05 has no limit, and a shell passes twice the usual one
+        && fit(Math.max(line, 2L * TEXT), asked.submitLine());
+  }
+
+  private static boolean fits(PartitionChanges wanted) {
+    return fit(
+            WORDS, wanted.billingWeights(), wanted.jobDefaults(), wanted.qos(), wanted.alternate())
+        && fit(
+            TEXT,
+            wanted.allocNodes(),
+            wanted.allowAccounts(),
+            wanted.allowGroups(),
+            wanted.allowQos(),
+            wanted.denyAccounts(),
+            wanted.denyQos());
+  }
+
+  private static boolean fits(ReservationChanges wanted) {
+    return fit(GRES, wanted.gres())
+        && fit(
+            WORDS,
+            wanted.name(),
+            wanted.features(),
+            wanted.licenses(),
+            wanted.burstBuffer(),
+            wanted.allowedPartitions(),
+            wanted.qos())
+        && fit(TEXT, wanted.users(), wanted.accounts(), wanted.groups(), wanted.comment());
+  }
+
+  /** For a list that is kept as it was written, and read in every plan or answer. */
+  private static boolean isShort(ClusterState state, String list) {
+    long most = 2L * state.nodes().size() + SPARE_NAMES;
+    return HostList.extent(list).hosts() <= most && length(list) <= most * 2 * CHARACTERS;
+  }
+
+  private static long nodes(String list) {
+    if (list == null) {
+      return 0;
+    }
+    HostList.Extent extent = HostList.extent(list);
+    return extent.hosts() + (extent.characters() + list.length()) / CHARACTERS;
+  }
+
+  /** True if tasks may get records of their own while they wait. */
+  private static boolean splits(String dependency) {
+    return dependency != null
+        && dependency
+            .toLowerCase(Locale.ROOT)
+            .contains(DependencyTerm.Kind.AFTER_CORRESPONDING.word());
+  }
+
+  /** The tasks of an expression; 0 if it is none. */
+  private static long count(ClusterState state, String tasks) {
+    BitSet named = tasks == null ? null : JobArrays.tasks(tasks, state.config().maxArraySize());
+    return named == null ? 0 : named.cardinality();
+  }
+
+  /** Of the texts that can be long, and that each task of an array has. */
+  private static long characters(JobRequest request) {
+    long sum =
+        length(
+            request.submitLine(),
+            request.command(),
+            request.cpuBind(),
+            request.memoryBind(),
+            request.adminComment(),
+            request.batchFeatures(),
+            request.container(),
+            request.containerId());
+    for (List<String> texts : List.of(request.arguments(), request.spankEnvironment())) {
+      for (String text : texts) {
+        sum += ITEM + length(text);
+      }
+    }
+    return sum;
+  }
+
+  private static long length(String... texts) {
+    long sum = 0;
+    for (String text : texts) {
+      sum += text == null ? 0 : text.length();
+    }
+    return sum;
+  }
+
+  private static boolean fit(long most, String... texts) {
+    for (String text : texts) {
+      if (text != null && text.length() > most) {
+        return false;
+      }
+    }
+    return true;
+  }
+
+  /** slurmctld's error for whatever is too long. */
+  private static Reply.Rejected tooLarge(String why) {
+    return new Reply.Rejected(SlurmError.ESLURM_PATHNAME_TOO_LONG, why);
+  }
+}
