@@ -20,6 +20,7 @@ import baton.controller.journal.wire.QosUsageCodec;
 import baton.controller.journal.wire.StepCodec;
 import baton.controller.journal.wire.TresKindCodec;
 import baton.controller.journal.wire.WckeyCodec;
+import baton.controller.lifecycle.job.JobArrays;
 import baton.controller.model.Accounting;
 import baton.controller.model.AccountingUser;
 import baton.controller.model.Association;
@@ -34,6 +35,7 @@ import baton.controller.model.EffectId;
 import baton.controller.model.EventTrigger;
 import baton.controller.model.Format;
 import baton.controller.model.Job;
+import baton.controller.model.JobRequest;
 import baton.controller.model.Node;
 import baton.controller.model.NodeName;
 import baton.controller.model.Partition;
@@ -66,8 +68,10 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.TreeMap;
 import java.util.function.Function;
 
@@ -240,6 +244,7 @@ public final class StateCodec {
     private ClusterConfig config;
     private ClusterFacts facts;
     private final Map<JobId, Job> jobs = new TreeMap<>();
+    private final Map<JobId, JobRequest> arrays = new HashMap<>();
     private final Map<NodeName, Node> nodes = new TreeMap<>();
     private final Map<PartitionName, Partition> partitions = new TreeMap<>();
     private final Map<EffectId, Effect> effects = new TreeMap<>();
@@ -257,7 +262,7 @@ public final class StateCodec {
         case CONFIG -> config = ClusterConfigCodec.decode(from, format);
         case FACTS -> facts = ClusterFactsCodec.decode(from, format);
         case JOB -> {
-          Job job = JobCodec.decode(from, format);
+          Job job = shared(JobCodec.decode(from, format));
           jobs.put(job.id(), job);
         }
         case NODE -> {
@@ -299,6 +304,31 @@ public final class StateCodec {
         }
         default -> throw new IOException("a record of kind " + kind + ", unknown here");
       }
+    }
+
+    /** Tasks share the long texts of their array in memory, and a snapshot repeats them in each. */
+    private Job shared(Job job) {
+      if (!JobArrays.isPart(job)) {
+        return job;
+      }
+      JobRequest own = job.request();
+      JobRequest known = arrays.getOrDefault(job.arrayJobId(), own);
+      JobRequest request =
+          own.equals(known)
+              ? known
+              : own.toBuilder()
+                  .arguments(same(own.arguments(), known.arguments()))
+                  .spankEnvironment(same(own.spankEnvironment(), known.spankEnvironment()))
+                  .submitLine(same(own.submitLine(), known.submitLine()))
+                  .cpuBind(same(own.cpuBind(), known.cpuBind()))
+                  .memoryBind(same(own.memoryBind(), known.memoryBind()))
+                  .build();
+      arrays.put(job.arrayJobId(), request);
+      return job.toBuilder().request(request).build();
+    }
+
+    private static <T> T same(T own, T known) {
+      return Objects.equals(own, known) ? known : own;
     }
 
     ClusterState toState() throws IOException {
