@@ -14,12 +14,17 @@ import baton.protocol.type.Uid;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 
 /** Which jobs an asker gets to see; {@link JobView} tells how one looks. */
 public final class JobAnswers {
   private static final String TASK = "deciding who may see job";
+
+  /** Beyond so many records an answer repeats none: a short question would fill the heap. */
+  private static final int MOST_REPEATED = 100;
 
   private JobAnswers() {}
 
@@ -60,8 +65,11 @@ public final class JobAnswers {
   public static List<Job> named(
       ClusterState state, Asker asker, Collection<Long> ids, Failures failures) {
     List<Job> named = new ArrayList<>();
+    Set<Long> answered = new HashSet<>();
     for (long id : ids) {
-      state.jobs().get(JobId.of(id)).ifPresent(named::add);
+      if (answered.add(id) || named.size() <= MOST_REPEATED) {
+        state.jobs().get(JobId.of(id)).ifPresent(named::add);
+      }
     }
     return shown(state, asker, named, failures);
   }
@@ -139,7 +147,12 @@ public final class JobAnswers {
     if (asked.isEmpty()) {
       state.jobs().values().forEach(jobs::add);
     }
+    Set<List<Long>> answered = new HashSet<>();
     for (JobStateQuery query : asked) {
+      if (!answered.add(List.of(query.jobId().value(), query.arrayTaskId()))
+          && jobs.size() > MOST_REPEATED) {
+        continue;
+      }
       boolean task = query.arrayTaskId() != NoVal.NO_VAL;
       Optional<JobId> own =
           task ? state.arrays().task(query.jobId(), query.arrayTaskId()) : Optional.empty();

@@ -25,6 +25,9 @@ public final class TresOption {
       Pattern.compile(
           "([^/:=,]+)(?:/([^:=,]+(?::[^:=,]*[^:=,0-9][^:=,]*)?))?(?:[=:]([0-9]{1,9}))?");
 
+  /** To find that an item does not match takes the square of its length. */
+  private static final int LONGEST_ITEM = 1024;
+
   private static final String CPU = "cpu";
   private static final String NODE = "node";
   private static final String LICENSE = "license/";
@@ -101,7 +104,7 @@ public final class TresOption {
     Map<String, Long> amounts = new LinkedHashMap<>();
     for (String part : text.split(",", -1)) {
       Matcher item = ITEM.matcher(part.trim());
-      if (!item.matches()) {
+      if (part.length() > LONGEST_ITEM || !item.matches()) {
         return Map.of();
       }
       String name = item.group(1) + (item.group(2) == null ? "" : "/" + item.group(2));

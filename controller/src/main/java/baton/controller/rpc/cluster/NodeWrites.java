@@ -35,6 +35,7 @@ import java.util.concurrent.CompletionStage;
 public final class NodeWrites {
   private static final int REBOOT_SOON = 0x1;
   private static final int REBOOT_BY_FORCE = 0x2;
+  private static final String NODE_NAME = "NODENAME=";
 
   private final RpcContext context;
 
@@ -108,7 +109,9 @@ public final class NodeWrites {
     }
     String words = line == null ? "" : line.toUpperCase(Locale.ROOT);
     boolean allowed = words.contains("STATE=FUTURE") || words.contains("STATE=CLOUD");
-    String name = words.replaceFirst(".*NODENAME=([^ ]*).*", "$1").toLowerCase(Locale.ROOT);
+    int key = words.lastIndexOf(NODE_NAME);
+    String named = key < 0 ? words : words.substring(key + NODE_NAME.length()).split(" ", 2)[0];
+    String name = named.toLowerCase(Locale.ROOT);
     return allowed
         ? Replies.refused(
             SlurmError.ESLURM_NODE_TABLE_FULL,

@@ -11,6 +11,7 @@ import baton.controller.model.NodeAllocation;
 import baton.controller.rpc.handler.Asking;
 import baton.controller.rpc.handler.HandlerTable;
 import baton.controller.rpc.handler.ManyCommands;
+import baton.controller.rpc.handler.Replies;
 import baton.controller.rpc.handler.RpcContext;
 import baton.protocol.error.SlurmError;
 import baton.protocol.message.KillJobs;
@@ -24,9 +25,11 @@ import baton.protocol.type.HostListException;
 import baton.protocol.type.JobId;
 import baton.protocol.type.NoVal;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.CompletionStage;
 
 /**
@@ -38,6 +41,14 @@ import java.util.concurrent.CompletionStage;
 public final class KillJobsHandler {
   private static final int VERBOSE = 0x800;
   private static final long ANY_STATE = 12;
+
+  /**
+   * Records that a request may name beyond those there are: each mention of an array counts all.
+   */
+  private static final int MOST_SURPLUS = 100_000;
+
+  /** Of a filter in the answer, which repeats it for each record. */
+  private static final int QUOTED_LENGTH = 256;
 
   /** The answer carries the text that scancel prints. */
   private static final Map<SlurmError, String> TEXTS =
@@ -73,10 +84,11 @@ public final class KillJobsHandler {
   private CompletionStage<Answer> kill(Request request) {
     KillJobs asked = (KillJobs) request.body();
     ClusterState state = context.snapshots().current();
+    Set<String> nodes = nodes(asked.nodeList());
     List<Verdict> verdicts = new ArrayList<>();
     if (asked.jobIds().isEmpty()) {
       for (Job job : state.jobs().values()) {
-        if (isLive(job) && matches(asked, job)) {
+        if (isLive(job) && matches(asked, nodes, job)) {
           verdicts.add(new Verdict(KillTargets.of(job), null, ""));
         }
       }
@@ -84,10 +96,13 @@ public final class KillJobsHandler {
     for (String text : asked.jobIds()) {
       JobTarget named = JobTarget.of(JobId.of(0), text).orElse(new JobTarget(JobId.of(0), null));
       for (KillTargets.Target target : KillTargets.of(state, named)) {
-        SlurmError unfit = unfit(asked, target.job());
+        SlurmError unfit = unfit(asked, nodes, target.job());
         boolean other = unfit == SlurmError.ESLURM_JOB_SIGNAL_FAILED;
-        String why = other ? mismatch(asked, target.job()) + ": " : "";
+        String why = other ? mismatch(asked, nodes, target.job()) + ": " : "";
         verdicts.add(new Verdict(target, unfit, why));
+      }
+      if (verdicts.size() > state.jobs().size() + MOST_SURPLUS) {
+        return Replies.refusedNow(SlurmError.ESLURM_PATHNAME_TOO_LONG);
       }
     }
     Caller caller = Asking.caller(request, state);
@@ -115,14 +130,14 @@ public final class KillJobsHandler {
   }
 
   /** Why a record that was named is left alone; null if it is signalled. */
-  private static SlurmError unfit(KillJobs asked, Job job) {
+  private static SlurmError unfit(KillJobs asked, Set<String> nodes, Job job) {
     if (job == null) {
       return SlurmError.ESLURM_INVALID_JOB_ID;
     }
     if (!isLive(job)) {
       return SlurmError.ESLURM_ALREADY_DONE;
     }
-    return matches(asked, job) ? null : SlurmError.ESLURM_JOB_SIGNAL_FAILED;
+    return matches(asked, nodes, job) ? null : SlurmError.ESLURM_JOB_SIGNAL_FAILED;
   }
 
   private SignalJob signal(KillJobs asked, Caller caller, KillTargets.Target target) {
@@ -160,12 +175,12 @@ public final class KillJobsHandler {
         || job.state() == JobState.SUSPENDED;
   }
 
-  private static boolean matches(KillJobs asked, Job job) {
-    return mismatch(asked, job) == null;
+  private static boolean matches(KillJobs asked, Set<String> nodes, Job job) {
+    return mismatch(asked, nodes, job) == null;
   }
 
   /** What of a job is not as asked, in slurmctld's words; null if all is. */
-  private static String mismatch(KillJobs asked, Job job) {
+  private static String mismatch(KillJobs asked, Set<String> nodes, Job job) {
     JobRequest request = job.request();
     if (!same(asked.account(), request.account())) {
       return differs("account", request.account(), asked.account());
@@ -188,10 +203,10 @@ public final class KillJobsHandler {
     if (asked.userName() != null && !asked.userId().equals(request.userId())) {
       return differs("user id", request.userId().toString(), asked.userId().toString());
     }
-    if (!onNodes(asked.nodeList(), job)) {
+    if (!onNodes(nodes, job)) {
       return job.allocation().isEmpty()
-          ? "Job does not have nodes but filter has nodes " + asked.nodeList()
-          : "Job nodes do not intersect with filter nodes " + asked.nodeList();
+          ? "Job does not have nodes but filter has nodes " + quoted(asked.nodeList())
+          : "Job nodes do not intersect with filter nodes " + quoted(asked.nodeList());
     }
     return same(asked.wckey(), request.wckey())
         ? null
@@ -206,12 +221,16 @@ public final class KillJobsHandler {
         + " != filter "
         + what
         + " "
-        + asked;
+        + quoted(asked);
   }
 
   private static String lacks(String what, String has, String asked) {
     String of = has == null ? "(null)" : has;
-    return "Job " + what + " " + of + " does not include filter " + what + " " + asked;
+    return "Job " + what + " " + of + " does not include filter " + what + " " + quoted(asked);
+  }
+
+  private static String quoted(String filter) {
+    return filter.length() > QUOTED_LENGTH ? filter.substring(0, QUOTED_LENGTH) + "..." : filter;
   }
 
   private static String stateName(long state) {
@@ -227,18 +246,20 @@ public final class KillJobsHandler {
     return asked == null || asked.isEmpty() || asked.equals(of);
   }
 
-  private static boolean onNodes(String list, Job job) {
-    if (list == null || list.isEmpty()) {
-      return true;
-    }
+  /** The nodes of a filter; null if there is no filter, none if it cannot be read. */
+  private static Set<String> nodes(String list) {
     try {
-      HostList asked = HostList.parse(list);
-      return !job.allocation().isEmpty()
-          && job.allocation().get(0).nodes().stream()
-              .map(NodeAllocation::node)
-              .anyMatch(node -> asked.contains(node.value()));
+      return list == null || list.isEmpty() ? null : new HashSet<>(HostList.parse(list).hosts());
     } catch (HostListException notAList) {
-      return false;
+      return Set.of();
     }
+  }
+
+  private static boolean onNodes(Set<String> nodes, Job job) {
+    return nodes == null
+        || (!job.allocation().isEmpty()
+            && job.allocation().get(0).nodes().stream()
+                .map(NodeAllocation::node)
+                .anyMatch(node -> nodes.contains(node.value())));
   }
 }
