@@ -58,6 +58,9 @@ class AnyCommandTest {
   private static final int COMMANDS = 150;
   private static final int WRITTEN_EACH = 10;
 
+  /** What one command may allocate, garbage included. */
+  private static final long MOST_MIB = 512;
+
   private static final List<Class<? extends Command>> KINDS =
       new ClassFileImporter()
           .importPackages("baton.controller.command").stream()
@@ -134,7 +137,7 @@ class AnyCommandTest {
         }
         try {
           apply(CommandCodec.decode(CommandCodec.encode(command, state)), i);
-        } catch (IOException | RuntimeException | AssertionError e) {
+        } catch (IOException | RuntimeException | AssertionError | StackOverflowError e) {
           throw new AssertionError("seed " + seed + ", command " + i + ": " + command, e);
         }
         now = random.nextInt(5) == 0 ? now.plusSeconds(random.nextInt(100)) : now;
@@ -173,7 +176,8 @@ class AnyCommandTest {
     }
 
     private void apply(Command command, int number) throws IOException {
-      Outcome outcome = Fixture.sound(StateMachine.apply(state, command));
+      Outcome outcome =
+          Fixture.sound(Cost.counted(MOST_MIB, () -> StateMachine.apply(state, command)));
       DeltaAudit.check(state, outcome.delta(), outcome.next());
       state = outcome.next();
       if (kinds == SAID) {

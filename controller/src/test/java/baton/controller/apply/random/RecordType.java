@@ -78,6 +78,14 @@ final class RecordType {
     return properties;
   }
 
+  Object get(Object value, Property property) {
+    try {
+      return value.getClass().getMethod(property.name()).invoke(value);
+    } catch (ReflectiveOperationException e) {
+      throw new IllegalStateException(value.getClass() + " has no " + property.name(), e);
+    }
+  }
+
   /** A copy with some properties replaced. */
   Object with(Object value, Map<Property, Object> changes) {
     try {

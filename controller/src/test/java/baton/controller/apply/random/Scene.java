@@ -22,6 +22,7 @@ import baton.protocol.type.Uid;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
+import java.util.function.UnaryOperator;
 
 /** A cluster that has some of everything; which settings it has is drawn. */
 final class Scene {
@@ -54,8 +55,27 @@ final class Scene {
   }
 
   static Fixture drawn(Random random) {
+    return of(config -> configured(config, random));
+  }
+
+  /** With every setting that makes work, and none that refuses jobs. */
+  static Fixture withAll() {
+    List<Parameter> all = new ArrayList<>(ALWAYS);
+    SOMETIMES.stream().filter(one -> !one.name().equals("PrologSlurmctld")).forEach(all::add);
+    return of(
+        config ->
+            configured(config, new Random(0))
+                .parameters(all)
+                .priorityType("priority/multifactor")
+                .priority(weights())
+                .accountingStorageEnforce(0)
+                .prologFlags(0)
+                .enforcePartLimits(0));
+  }
+
+  private static Fixture of(UnaryOperator<ClusterConfig.Builder> settings) {
     Fixture cluster = Fixture.withNodes(3);
-    cluster.configure(config -> configured(config, random));
+    cluster.configure(settings);
     for (NodeName node : cluster.state().nodes().keys()) {
       cluster.register(node, told -> told.gres(List.of(gpus())));
     }
@@ -104,7 +124,7 @@ final class Scene {
         .build();
   }
 
-  private static GresLine gpus() {
+  static GresLine gpus() {
     return GresLine.builder()
         .name("gpu")
         .type("a100")

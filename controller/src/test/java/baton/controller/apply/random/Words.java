@@ -8,6 +8,9 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Random;
+import java.util.TreeSet;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 
 /** What clients write into texts, by what the text is called: names that are there, and others. */
 final class Words {
@@ -138,6 +141,40 @@ final class Words {
           Map.entry("jobdefaults", List.of("DefCpuPerGPU=2", "DefMemPerGPU=100", "x=1", "")),
           Map.entry("reason", List.of("a fan", "")));
 
+  /** Short texts that stand for much, by what the text is called. */
+  private static final Map<String, List<String>> EXPANDING =
+      Map.of(
+          "node",
+          List.of(
+              "n" + "[1]".repeat(40_000),
+              "x".repeat(100_000) + "[0-65535]",
+              "x".repeat(1000) + "[0-65535]y[0-3]",
+              "n[" + "1,".repeat(60_000) + "2]",
+              "n[" + "1-3,".repeat(30_000) + "2]"),
+          "dependency",
+          List.of(
+              "afterok:1_[0-99999](failed)",
+              "aftercorr:2_[0-99999](failed)",
+              "afterok" + ":2_[0-99999]".repeat(10_000),
+              IntStream.range(1, 8000)
+                  .mapToObj(id -> ":" + id + "_[0-99999]")
+                  .collect(Collectors.joining("", "afterany", ""))),
+          "array",
+          List.of("0-999", "0-999:2,".repeat(500), "0-2147483646", "0-4294967295:2147483647"),
+          "features",
+          List.of("fast*999999999", "[fast*999999999&slow*999999999]"),
+          "tres",
+          List.of("gres:gpu:2147483647", "gres:gpu:4294967297", "gres:gpu:8000p"),
+          "gres",
+          List.of("gpu:2147483647", "gpu:a100:999999999", "gpu:2(S:0-2147483646)"),
+          "license",
+          List.of("matlab:999999999"),
+          "cores",
+          List.of("0-999999", "0-2147483646"));
+
+  /** Of odd texts; they are dear. */
+  private static final int HUGE_EACH = 40;
+
   private final Random random;
 
   Words(Random random) {
@@ -151,7 +188,7 @@ final class Words {
       return null;
     }
     if (kind < 4) {
-      return any(ODD);
+      return random.nextInt(HUGE_EACH) == 0 ? any(repeated(property, 1024)) : any(ODD);
     }
     String name = property.toLowerCase(Locale.ROOT);
     if (name.equals("dependency")) {
@@ -166,6 +203,39 @@ final class Words {
       }
     }
     return random.nextBoolean() ? "text" : "a=b, c";
+  }
+
+  /** Long texts for a property, and those that expand. */
+  static List<String> huge(String property, int length) {
+    String name = property.toLowerCase(Locale.ROOT);
+    List<String> texts = repeated(property, length);
+    for (String key : new TreeSet<>(EXPANDING.keySet())) {
+      if (name.contains(key) && (key.equals("tres") || !name.startsWith("tres"))) {
+        texts.addAll(EXPANDING.get(key));
+      }
+    }
+    return texts;
+  }
+
+  /** Texts for a property that repeat themselves to about a length. */
+  private static List<String> repeated(String property, int length) {
+    String name = property.toLowerCase(Locale.ROOT);
+    List<String> texts = new ArrayList<>();
+    List<String> units = new ArrayList<>(List.of("1", "(a", "a,"));
+    for (String key : new TreeSet<>(BY_NAME.keySet())) {
+      if (name.contains(key)) {
+        String word = BY_NAME.get(key).get(0);
+        units.addAll(List.of(word + ",", word + "|"));
+      }
+    }
+    for (String unit : units) {
+      String text = unit.repeat(length / unit.length());
+      texts.add(text.substring(0, text.length() - 1));
+    }
+    // different names, which a search in a list pays for
+    texts.add(
+        IntStream.range(0, length / 9).mapToObj(i -> "+u" + i).collect(Collectors.joining(",")));
+    return texts;
   }
 
   private String reservation(ClusterState state) {
