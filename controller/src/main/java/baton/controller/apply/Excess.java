@@ -31,6 +31,7 @@ import baton.protocol.type.HostList;
 import java.util.BitSet;
 import java.util.List;
 import java.util.Locale;
+import java.util.regex.Pattern;
 
 /**
  * Whether a command is so large that it would fill the heap, or keep every replica busy for
@@ -76,6 +77,8 @@ public final class Excess {
 
   /** What an empty text costs in a list. */
   private static final int ITEM = 16;
+
+  private static final Pattern ALL = Pattern.compile("(?i)\\bALL(?=[\\s,]|$)");
 
   private Excess() {}
 
@@ -240,7 +243,7 @@ public final class Excess {
       return nodes.nodes().size() * length(nodes.reason()) / CHARACTERS <= MOST_WEIGHT;
     }
     if (command instanceof UpdatePartition partition) {
-      return fits(partition.changes());
+      return fits(partition.changes()) && areFew(state, partition.changes().nodes());
     }
     return !(command instanceof UpdateReservation reservation) || fits(reservation.changes());
   }
@@ -297,6 +300,15 @@ public final class Excess {
             wanted.allowedPartitions(),
             wanted.qos())
         && fit(TEXT, wanted.users(), wanted.accounts(), wanted.groups(), wanted.comment());
+  }
+
+  /** A partition's list is expanded item by item, so the limits of a host list do not bound it. */
+  private static boolean areFew(ClusterState state, String list) {
+    if (length(list) <= SPARE_NAMES) {
+      return true;
+    }
+    long alls = ALL.matcher(list).results().count();
+    return HostList.extent(list).hosts() > 0 && alls * state.nodes().size() <= MOST_WEIGHT;
   }
 
   /** For a list that is kept as it was written, and read in every plan or answer. */

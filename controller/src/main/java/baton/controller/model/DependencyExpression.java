@@ -95,6 +95,7 @@ public record DependencyExpression(List<DependencyTerm> terms, boolean any) {
   private static final class Reader {
     private final String text;
     private final Map<DependencyTerm, DependencyTerm> terms = new LinkedHashMap<>();
+    private final int lastColon;
     private final long mostNamed;
     private long named;
     private boolean any;
@@ -102,6 +103,7 @@ public record DependencyExpression(List<DependencyTerm> terms, boolean any) {
 
     Reader(String text, long mostNamed) {
       this.text = text;
+      this.lastColon = text.lastIndexOf(':');
       this.mostNamed = mostNamed;
     }
 
@@ -140,7 +142,7 @@ public record DependencyExpression(List<DependencyTerm> terms, boolean any) {
         add(new DependencyTerm(Kind.SINGLETON, 0, NoVal.NO_VAL, 0, failed));
         return at == text.length() || text.charAt(at) == ',' || text.charAt(at) == '?';
       }
-      if (text.indexOf(':', at) < 0) {
+      if (lastColon < at) {
         return plain();
       }
       for (Kind kind : Kind.values()) {

@@ -13,12 +13,14 @@ import baton.controller.apply.reservation.NameList;
 import baton.controller.command.Command;
 import baton.controller.command.CreateStep;
 import baton.controller.command.JobChanges;
+import baton.controller.command.PartitionChanges;
 import baton.controller.command.SetTriggers;
 import baton.controller.command.SubmitHetJob;
 import baton.controller.command.SubmitJob;
 import baton.controller.command.UpdateCrontab;
 import baton.controller.command.UpdateJob;
 import baton.controller.command.UpdateNodes;
+import baton.controller.command.UpdatePartition;
 import baton.controller.journal.StateCodec;
 import baton.controller.lifecycle.gres.GresInventory;
 import baton.controller.model.ClusterState;
@@ -31,6 +33,7 @@ import baton.controller.model.JobState;
 import baton.controller.model.Node;
 import baton.controller.model.NodeName;
 import baton.controller.model.Parameter;
+import baton.controller.model.PartitionName;
 import baton.controller.model.StepRequest;
 import baton.protocol.error.SlurmError;
 import baton.protocol.type.JobId;
@@ -233,6 +236,15 @@ class BoundedCommandsTest {
             .nodes(List.of(NodeName.of("n1")))
             .gres(many)
             .build());
+  }
+
+  @Test
+  void theNodesOfAPartitionAreBoundedAsAWhole() {
+    PartitionChanges.Builder main = PartitionChanges.builder().name(PartitionName.of("main"));
+    UpdatePartition.Builder update = UpdatePartition.builder().time(cluster.now()).caller(ROOT);
+    assertEquals(
+        Reply.ACCEPTED, apply(update.changes(main.nodes("+n1,-n2,".repeat(500)).build()).build()));
+    refused(TOO_LONG, update.changes(main.nodes("n[1-3],".repeat(100_000)).build()).build());
   }
 
   private void withGres(String types, String gres) {
