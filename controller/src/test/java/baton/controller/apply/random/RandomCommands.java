@@ -67,7 +67,7 @@ final class RandomCommands {
 
   RandomCommands(long seed) {
     random = new Random(seed);
-    words = new Words(random);
+    words = new Words(random, seed);
   }
 
   /** A command of a kind, to be applied to a state. */

@@ -177,8 +177,12 @@ final class Words {
 
   private final Random random;
 
-  Words(Random random) {
+  /** Apart, so that more or fewer long texts leave the other draws of a seed as they are. */
+  private final Random lengths;
+
+  Words(Random random, long seed) {
     this.random = random;
+    this.lengths = new Random(~seed);
   }
 
   /** A text for a property; null at times. */
@@ -188,7 +192,12 @@ final class Words {
       return null;
     }
     if (kind < 4) {
-      return random.nextInt(HUGE_EACH) == 0 ? any(repeated(property, 1024)) : any(ODD);
+      String odd = any(ODD);
+      if (lengths.nextInt(HUGE_EACH) > 0) {
+        return odd;
+      }
+      List<String> texts = repeated(property, 1024);
+      return texts.get(lengths.nextInt(texts.size()));
     }
     String name = property.toLowerCase(Locale.ROOT);
     if (name.equals("dependency")) {
