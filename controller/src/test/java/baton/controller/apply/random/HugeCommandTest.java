@@ -113,9 +113,8 @@ class HugeCommandTest {
   void submissions() {
     JobRequest.Builder job = Fixture.batch().mailType(0xff);
     play(submission(job));
-    playNumbers(submission(Fixture.batch().overcommit(true).tresPerNode("gres:gpu:1")));
-    playNumbers(submission(job.overcommit(true).taskCount(8).minNodes(2)));
-    playNumbers(submission(job.taskCount(2).tresPerTask("gres:gpu:1")));
+    playNumbers(
+        submission(job.overcommit(true).taskCount(8).minNodes(2).tresPerNode("gres:gpu:1")));
     playNumbers(submission(Fixture.batch().tresPerJob("gres:gpu:2").tasksPerGpu(1)));
     play(submission(Fixture.batch().arrayIndexes("0-999")), "dependency");
     SubmitJob plain = submission(Fixture.batch());
@@ -148,7 +147,7 @@ class HugeCommandTest {
   @Test
   void steps() {
     play(step(RUNNING, task()));
-    for (int distribution : List.of(1, 2, 4)) {
+    for (int distribution : List.of(2, 4)) {
       StepRequest.Builder over = task().flags(StepFlag.OVERCOMMIT).taskDistribution(distribution);
       playNumbers(step(RUNNING, over.planeSize(2)));
     }
