@@ -61,9 +61,6 @@ public final class Excess {
   /** A condition of a dependency is read again whenever its job changes. */
   private static final int CONDITION = 10;
 
-  /** The list of those who wait for a job is copied for each newcomer; so many of them weigh 1. */
-  private static final int DEPENDENTS = 2000;
-
   /** A submission's lists of nodes are sorted, and read by several checks. */
   private static final int SUBMITTED = 5;
 
@@ -202,7 +199,7 @@ public final class Excess {
 
   /** Of so many records that have the same conditions. */
   private static long waiting(long conditions, long records) {
-    return conditions * records * (CONDITION + records / DEPENDENTS);
+    return conditions * records * CONDITION;
   }
 
   private static boolean fits(ClusterState state, Command command) {

@@ -11,7 +11,7 @@ import baton.controller.model.ClusterConfig;
 import baton.controller.model.Job;
 import baton.protocol.type.JobId;
 import java.time.Instant;
-import java.util.List;
+import java.util.Set;
 
 /** Jobs that ended MinJobAge ago are forgotten, but for those that somebody has still to see. */
 final class OldRecords {
@@ -34,7 +34,7 @@ final class OldRecords {
   }
 
   private static boolean isWaitedFor(Change change, Job job) {
-    List<JobId> dependents = change.dependents(job.id());
+    Set<JobId> dependents = change.dependents(job.id());
     for (JobId id : change.facts().unfinished()) {
       Job one = change.job(id);
       boolean isItself = id.equals(job.id());

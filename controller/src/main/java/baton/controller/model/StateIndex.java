@@ -27,8 +27,8 @@ import java.util.function.ToIntFunction;
  * @param fences how many fences ({@link EffectKind#ABORT_JOB}) are owed to each node; absent for a
  *     node that is owed none
  * @param arrays which jobs are tasks of which array
- * @param dependents which pending jobs wait for which job or array, in the order of their ids; see
- *     {@link DependencyExpression#waitsFor}
+ * @param dependents which pending jobs wait for which job or array, each with itself; see {@link
+ *     DependencyExpression#waitsFor}
  * @param unfinished how many jobs have not ended; each task of an array is one
  * @param ageing how many of them wait and become more urgent with age
  * @param licenses how many of each licence jobs hold
@@ -41,7 +41,7 @@ public record StateIndex(
     Table<JobId, List<EffectId>> effectsByJob,
     Table<NodeName, Integer> fences,
     ArrayIndex arrays,
-    Table<JobId, List<JobId>> dependents,
+    Table<JobId, Table<JobId, JobId>> dependents,
     JobSums unfinished,
     JobSums ageing,
     Table<String, Long> licenses,
@@ -67,7 +67,7 @@ public record StateIndex(
   static StateIndex of(
       Iterable<Job> jobs, Iterable<Effect> effects, Iterable<Node> nodes, Accounting accounting) {
     Map<NodeName, List<Holding>> held = new TreeMap<>();
-    Map<JobId, List<JobId>> waiting = new TreeMap<>();
+    Map<JobId, Map<JobId, JobId>> waiting = new TreeMap<>();
     Map<CountedFor, Integer> unfinished = new TreeMap<>();
     Map<CountedFor, Integer> ageing = new TreeMap<>();
     Map<String, Long> licenses = new TreeMap<>();
@@ -83,7 +83,7 @@ public record StateIndex(
         held.computeIfAbsent(holding.node(), name -> new ArrayList<>()).add(holding);
       }
       for (JobId other : DependencyExpression.of(job).waitsFor()) {
-        waiting.computeIfAbsent(other, id -> new ArrayList<>()).add(job.id());
+        waiting.computeIfAbsent(other, id -> new TreeMap<>()).put(job.id(), job.id());
       }
     }
     Map<JobId, List<EffectId>> owed = new TreeMap<>();
@@ -100,14 +100,15 @@ public record StateIndex(
     }
     licenses.values().removeIf(count -> count == 0);
     held.replaceAll((name, holdings) -> List.copyOf(holdings));
-    waiting.replaceAll((id, jobIds) -> List.copyOf(jobIds));
+    Map<JobId, Table<JobId, JobId>> dependents = new TreeMap<>();
+    waiting.forEach((id, jobIds) -> dependents.put(id, SortedTable.copyOf(jobIds)));
     owed.replaceAll((id, effectIds) -> List.copyOf(effectIds));
     return new StateIndex(
         SortedTable.copyOf(held),
         SortedTable.copyOf(owed),
         SortedTable.copyOf(fences),
         ArrayIndex.of(jobs),
-        SortedTable.copyOf(waiting),
+        SortedTable.copyOf(dependents),
         JobSums.of(accounting, unfinished),
         JobSums.of(accounting, ageing),
         SortedTable.copyOf(licenses),
@@ -276,13 +277,13 @@ public record StateIndex(
     return all;
   }
 
-  private Table<JobId, List<JobId>> dependents(Job old, Job next) {
+  private Table<JobId, Table<JobId, JobId>> dependents(Job old, Job next) {
     boolean same =
         old != null
             && next != null
             && old.state() == next.state()
             && Objects.equals(old.request().dependency(), next.request().dependency());
-    Table<JobId, List<JobId>> all = dependents;
+    Table<JobId, Table<JobId, JobId>> all = dependents;
     if (same) {
       return all;
     }
@@ -290,12 +291,13 @@ public record StateIndex(
     Set<JobId> after = next == null ? Set.of() : DependencyExpression.of(next).waitsFor();
     for (JobId other : before) {
       if (!after.contains(other)) {
-        all = without(all, other, old.id());
+        Table<JobId, JobId> left = all.require(other).without(old.id());
+        all = left.isEmpty() ? all.without(other) : all.with(other, left);
       }
     }
     for (JobId other : after) {
       if (!before.contains(other)) {
-        all = with(all, other, next.id(), Comparator.naturalOrder());
+        all = all.with(other, all.get(other).orElse(Table.empty()).with(next.id(), next.id()));
       }
     }
     return all;

@@ -38,6 +38,17 @@ final class AmongManyJobs {
               JobId id = cluster.accepted(Fixture.batch());
               cluster.schedule();
               return Events.command(cluster, end(cluster, id));
+            }),
+        Event.ofAll(
+            "a job ends that all others wait for",
+            size -> {
+              Fixture cluster = Events.cluster(1);
+              JobId id = cluster.accepted(Fixture.batch());
+              cluster.schedule();
+              for (int i = 0; i < size; i++) {
+                cluster.accepted(Fixture.batch().dependency("afterany:" + id));
+              }
+              return Events.command(cluster, end(cluster, id));
             }));
   }
 

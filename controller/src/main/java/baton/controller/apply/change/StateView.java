@@ -34,6 +34,7 @@ import baton.controller.model.machine.Machines;
 import baton.protocol.type.JobId;
 import baton.protocol.type.Uid;
 import java.util.List;
+import java.util.Set;
 
 /** Reads a state as the rules of commands ask: null for what is not there. */
 abstract class StateView {
@@ -75,12 +76,12 @@ abstract class StateView {
   }
 
   /** Pending jobs that wait for a job, an array, or their namesakes. */
-  public List<JobId> dependents(JobId id) {
-    return dependents().get(id).orElse(List.of());
+  public Set<JobId> dependents(JobId id) {
+    return dependents().get(id).map(Table::keys).orElse(Set.of());
   }
 
   /** All that wait for others. */
-  public Table<JobId, List<JobId>> dependents() {
+  public Table<JobId, Table<JobId, JobId>> dependents() {
     return state().index().dependents();
   }
 

@@ -17,6 +17,7 @@ import baton.controller.model.JobReason;
 import baton.controller.model.JobRequest;
 import baton.controller.model.JobState;
 import baton.controller.model.PartitionName;
+import baton.controller.model.collection.Table;
 import baton.protocol.type.Behaviour;
 import baton.protocol.type.JobId;
 import baton.protocol.type.Release;
@@ -166,14 +167,14 @@ public final class Dependents {
   /** Brings up to date all that wait: who they wait for may have ended before it was known here. */
   public static void all(Change change) {
     Set<JobId> waiting = new TreeSet<>();
-    change.dependents().values().forEach(waiting::addAll);
+    change.dependents().values().forEach(ids -> waiting.addAll(ids.keys()));
     waiting.forEach(id -> update(change, change.job(id)));
   }
 
   /** Brings up to date those that wait until another has run for so long. */
   public static void timePassed(Change change) {
     Set<JobId> waiting = new TreeSet<>();
-    change.dependents().values().forEach(waiting::addAll);
+    change.dependents().values().forEach(ids -> waiting.addAll(ids.keys()));
     change.each(
         TASK,
         waiting,
@@ -188,8 +189,8 @@ public final class Dependents {
 
   /** True if a dependency is fulfilled at {@code now} by time alone. */
   public static boolean isDue(ClusterState state, Instant now) {
-    for (List<JobId> waiting : state.index().dependents().values()) {
-      for (JobId id : waiting) {
+    for (Table<JobId, JobId> waiting : state.index().dependents().values()) {
+      for (JobId id : waiting.keys()) {
         Job job = state.jobs().require(id);
         if (isTimed(job)
             && !job.request()
