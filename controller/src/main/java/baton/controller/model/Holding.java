@@ -7,6 +7,9 @@ import baton.protocol.type.Uid;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
 import java.util.function.Predicate;
 
 /**
@@ -52,7 +55,7 @@ public record Holding(
         : on(job, node -> true);
   }
 
-  static boolean holds(Job job) {
+  private static boolean holds(Job job) {
     return job != null
         && !job.allocation().isEmpty()
         && (job.state() == JobState.RUNNING
@@ -60,12 +63,12 @@ public record Holding(
             || isCompleting(job));
   }
 
-  static boolean isCompleting(Job job) {
+  private static boolean isCompleting(Job job) {
     return (job.stateFlags() & JobFlag.COMPLETING) != 0;
   }
 
   /** What a job was given on some of its nodes. */
-  static List<Holding> on(Job job, Predicate<NodeName> nodes) {
+  private static List<Holding> on(Job job, Predicate<NodeName> nodes) {
     Allocation allocation = job.allocation().get(0);
     List<Holding> held = new ArrayList<>();
     for (NodeAllocation share : allocation.nodes()) {
@@ -83,5 +86,65 @@ public record Holding(
       }
     }
     return held;
+  }
+
+  /**
+   * What a job gives up and what it takes when its record is replaced. A job on 10,000 nodes
+   * changes once for each node's prolog and epilog, so such a change must not rebuild all that it
+   * holds.
+   *
+   * @param left what it held before, and no longer holds in this form
+   * @param taken what it holds now, and did not hold in this form
+   */
+  public record Difference(List<Holding> left, List<Holding> taken) {
+    private static final Difference NONE = new Difference(List.of(), List.of());
+
+    /** Null stands for no such job. */
+    public static Difference between(Job old, Job next) {
+      if (holdAlike(old, next)) {
+        if (!isCompleting(old) && !isCompleting(next)) {
+          return NONE;
+        }
+        Optional<Set<NodeName>> cleaned = cleanedUp(old, next);
+        if (cleaned.isPresent()) {
+          return new Difference(on(old, cleaned.get()::contains), List.of());
+        }
+      }
+      List<Holding> before = heldBy(old);
+      List<Holding> after = heldBy(next);
+      return before.equals(after) ? NONE : new Difference(before, after);
+    }
+
+    /** Whether both hold the same on each node that they both hold. */
+    private static boolean holdAlike(Job old, Job next) {
+      return holds(old)
+          && holds(next)
+          && old.allocation().equals(next.allocation())
+          && (old.state() == JobState.SUSPENDED) == (next.state() == JobState.SUSPENDED)
+          && Objects.equals(old.partition(), next.partition())
+          && Objects.equals(old.request().userId(), next.request().userId())
+          && Objects.equals(old.request().mcsLabel(), next.request().mcsLabel());
+    }
+
+    /** The nodes that have cleaned up in between; nothing if more than that has happened. */
+    private static Optional<Set<NodeName>> cleanedUp(Job old, Job next) {
+      return isCompleting(old) && isCompleting(next)
+          ? removed(old.completingNodes(), next.completingNodes()).map(Set::copyOf)
+          : Optional.empty();
+    }
+
+    /** The nodes taken out of a list; nothing if it changed in another way. */
+    static Optional<List<NodeName>> removed(List<NodeName> before, List<NodeName> after) {
+      List<NodeName> removed = new ArrayList<>();
+      int kept = 0;
+      for (NodeName node : before) {
+        if (kept < after.size() && node.equals(after.get(kept))) {
+          kept++;
+        } else {
+          removed.add(node);
+        }
+      }
+      return kept == after.size() ? Optional.of(removed) : Optional.empty();
+    }
   }
 }

@@ -239,7 +239,7 @@ public record StateIndex(
   StateIndex with(Effect old, Effect next) {
     Table<NodeName, Integer> counts = fences;
     // mostly a node has answered, and the others are owed what they were
-    Optional<List<NodeName>> answered = HoldingChange.removed(fencesOf(old), fencesOf(next));
+    Optional<List<NodeName>> answered = Holding.Difference.removed(fencesOf(old), fencesOf(next));
     for (NodeName node : answered.orElse(fencesOf(old))) {
       counts = counted(counts, node, -1);
     }
@@ -266,7 +266,7 @@ public record StateIndex(
   }
 
   private Table<NodeName, List<Holding>> holdings(Job old, Job next) {
-    HoldingChange change = HoldingChange.between(old, next);
+    Holding.Difference change = Holding.Difference.between(old, next);
     Table<NodeName, List<Holding>> all = holdings;
     for (Holding gone : change.left()) {
       all = without(all, gone.node(), gone);

@@ -3,7 +3,7 @@ package baton.controller.apply.change;
 import baton.controller.model.ClusterFacts;
 import baton.controller.model.ClusterState;
 import baton.controller.model.EffectId;
-import baton.controller.model.HoldingChange;
+import baton.controller.model.Holding;
 import baton.controller.model.Job;
 import baton.controller.model.NodeName;
 import baton.controller.model.PartitionName;
@@ -68,7 +68,7 @@ final class Touched {
       stirred.add(job);
     }
     if (from.index().holdings() != to.index().holdings()) {
-      HoldingChange change = HoldingChange.between(old, next);
+      Holding.Difference change = Holding.Difference.between(old, next);
       change.left().forEach(left -> nodes.add(left.node()));
       change.taken().forEach(taken -> nodes.add(taken.node()));
     }
