@@ -29,6 +29,7 @@ import baton.controller.apply.notice.TriggerSetting;
 import baton.controller.apply.notice.Triggers;
 import baton.controller.apply.reservation.ReservationTimes;
 import baton.controller.apply.reservation.ReservationUpdates;
+import baton.controller.apply.size.CommandSize;
 import baton.controller.apply.step.StepCreation;
 import baton.controller.apply.step.Steps;
 import baton.controller.apply.submission.Crontabs;
@@ -196,7 +197,7 @@ public final class StateMachine {
       return change.outcome(Reply.rejected(SlurmError.EINVAL));
     }
     Reply excess =
-        change.follows(Rule.COMMANDS_ARE_BOUNDED) ? Excess.refusal(state, command) : null;
+        change.follows(Rule.COMMANDS_ARE_BOUNDED) ? CommandSize.refusal(state, command) : null;
     if (excess != null) {
       return change.outcome(excess);
     }

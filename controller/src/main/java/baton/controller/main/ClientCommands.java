@@ -1,8 +1,8 @@
 package baton.controller.main;
 
-import baton.controller.apply.Excess;
 import baton.controller.apply.change.Delta;
 import baton.controller.apply.change.Reply;
+import baton.controller.apply.size.CommandSize;
 import baton.controller.clock.TimeSource;
 import baton.controller.command.Command;
 import baton.controller.journal.ReplicatorLog;
@@ -46,7 +46,7 @@ final class ClientCommands {
       return CompletableFuture.completedStage(NO_SPACE);
     }
     // Rules of formats before 5 know no such limits, so no such entry may come into their logs.
-    Reply excess = Excess.refusal(log.state(), command);
+    Reply excess = CommandSize.refusal(log.state(), command);
     if (excess != null) {
       return CompletableFuture.completedStage(excess);
     }

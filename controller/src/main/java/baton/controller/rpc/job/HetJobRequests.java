@@ -1,7 +1,7 @@
 package baton.controller.rpc.job;
 
-import baton.controller.apply.Excess;
 import baton.controller.apply.change.Reply;
+import baton.controller.apply.size.CommandSize;
 import baton.controller.command.SubmitHetJob;
 import baton.controller.command.SubmitJob;
 import baton.controller.lifecycle.StandIn;
@@ -112,7 +112,8 @@ public final class HetJobRequests {
             .filter(Objects::nonNull)
             .mapToLong(String::length)
             .sum();
-    if (asked.size() > Excess.MOST_COMPONENTS || named * asked.size() > HostList.MAX_CHARACTERS) {
+    if (asked.size() > CommandSize.MOST_COMPONENTS
+        || named * asked.size() > HostList.MAX_CHARACTERS) {
       return SlurmError.ESLURM_PATHNAME_TOO_LONG;
     }
     JobDescription first = asked.get(0);
