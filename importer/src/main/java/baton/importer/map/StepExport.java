@@ -215,6 +215,11 @@ final class StepExport {
         .build();
   }
 
+  /** slurmctld gives the ports of a step to others unless it finds their number too. */
+  private static int portCount(Step step) {
+    return step.reservedPorts() == null ? 0 : Form.nodes("p[" + step.reservedPorts() + "]").size();
+  }
+
   private SavedStep made(Job job, Step step) {
     StepRequest asked = StepTres.inForce(job.request(), step.request());
     boolean switched = Behaviour.STEPS_SAVE_A_SWITCH.in(release);
@@ -243,6 +248,7 @@ final class StepExport {
             .totalSuspendTime(step.suspendedSeconds())
             .host(asked.host())
             .reservedPorts(step.reservedPorts())
+            .reservedPortCount(portCount(step))
             .name(step.name())
             .network(step.network())
             .layout(StepAnswers.layout(step))

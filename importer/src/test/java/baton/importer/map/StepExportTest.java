@@ -73,6 +73,7 @@ class StepExportTest {
                         .build()))
             .nodeList(SHARE.node().value())
             .taskCount(1)
+            .reservedPorts("12000-12001,12005")
             .build();
     StateExport export = fixture.export(fixture.state().with(job).with(step));
     SavedJob saved = export.of(job).orElseThrow();
@@ -111,6 +112,11 @@ class StepExportTest {
     assertEquals(List.of("tesla"), asked.stream().map(GresJobState::typeName).toList());
     assertEquals(Longs.of(1), asked.get(0).countPerNode());
     assertEquals(BitString.ofIndices(2, 1), asked.get(0).bitsPerNode().get(0).bits());
+  }
+
+  @Test
+  void aStepKeepsItsPorts() {
+    assertEquals(3, last(savedWith(0, 0)).reservedPortCount());
   }
 
   @Test
