@@ -9,6 +9,7 @@ import baton.controller.model.TriggerId;
 import baton.importer.Fixture;
 import baton.importer.StateExporter;
 import baton.importer.WrittenScripts;
+import baton.importer.map.trigger.TriggerMap;
 import baton.importer.read.StateDirectory;
 import baton.importer.read.StateSource;
 import baton.importer.state.Fault;
@@ -18,6 +19,7 @@ import baton.protocol.type.Release;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -37,6 +39,19 @@ class TriggerExportTest {
                 .events(type == TriggerEvent.OF_JOB ? TriggerEvent.FINISHED : TriggerEvent.DOWN)
                 .program("/bin/true")
                 .build());
+  }
+
+  @Test
+  void aTriggerThatNamesItsJobBySluidIsNotRunAtTheTakeover() {
+    SavedTrigger.Builder ended =
+        SavedTrigger.builder()
+            .resourceType(TriggerEvent.OF_JOB)
+            .triggerType(TriggerEvent.FINISHED)
+            .program("/bin/true");
+    List<SavedTrigger> saved =
+        List.of(ended.resourceId("7").build(), ended.resourceId("sEKNKTV3WPV500").build());
+    assertEquals(
+        List.of("7"), TriggerMap.taken(saved).stream().map(EventTrigger::resource).toList());
   }
 
   @ParameterizedTest

@@ -212,7 +212,7 @@ public final class StateCheck implements Check {
         reading.files().triggers().records().stream()
             .filter(trigger -> !TriggerMap.isHonoured(trigger))
             .count(),
-        "triggers (strigger) of slurmctld, slurmdbd or burst buffers",
+        "triggers (strigger) of slurmctld, slurmdbd or burst buffers, or of jobs named by SLUID",
         "Their programs are not run.",
         "Watch /metrics of Baton instead.");
     return findings;

@@ -29,9 +29,13 @@ public final class TriggerMap {
     return saved.stream().filter(TriggerMap::isTaken).map(TriggerMap::taken).toList();
   }
 
-  /** The others are about slurmctld and slurmdbd themselves, and are only kept. */
+  /**
+   * The others are only kept. They are about slurmctld and slurmdbd themselves, or name their job
+   * by its SLUID: Baton would take that job for ended, and run the program at once.
+   */
   public static boolean isHonoured(SavedTrigger saved) {
-    return saved.resourceType() == TriggerEvent.OF_JOB
+    return (saved.resourceType() == TriggerEvent.OF_JOB
+            && !String.valueOf(saved.resourceId()).startsWith("s"))
         || saved.resourceType() == TriggerEvent.OF_NODES;
   }
 
