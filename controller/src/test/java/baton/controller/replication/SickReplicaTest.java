@@ -13,6 +13,7 @@ import java.io.IOException;
 import java.lang.reflect.AccessibleObject;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Method;
+import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -440,6 +441,31 @@ final class SickReplicaTest implements WatchedNetwork.Watcher {
     } finally {
       disks.get(old).release();
     }
+  }
+
+  /** Linux keeps the pages of a failed fsync as if they had been written. */
+  @Test
+  void aLogThatCouldNotBeForcedIsWrittenAnewAtTheNextStart() throws Exception {
+    startAll();
+    append("one");
+    awaitAllHave(1);
+    String sick = MEMBERS.stream().filter(m -> !group.get(m).isLeader()).findFirst().orElseThrow();
+    await(() -> servers.containsKey(sick));
+    IOException failed = new IOException("Input/output error");
+    failed.setStackTrace(
+        new StackTraceElement[] {new StackTraceElement("FileChannelImpl", "force", null, 1)});
+    division(sick).getStateMachine().event().notifyLogFailed(failed, null);
+    assertTrue(faults.get(sick).fatalFaults().get(0).contains("the log cannot be written"));
+    group.remove(sick).close();
+    Path segment;
+    try (DirectoryStream<Path> open = Files.newDirectoryStream(current(sick), "log_inprogress_*")) {
+      segment = open.iterator().next();
+    }
+    Path before = Files.createLink(directory.resolve("before"), segment);
+    start(sick, new Notebook());
+    assertEquals(1, Files.getAttribute(before, "unix:nlink"), "the log is another file now");
+    append("two");
+    awaitAllHave(2);
   }
 
   private RaftServer.Division division(String member) throws IOException {

@@ -1,0 +1,104 @@
+package baton.controller.query;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNull;
+
+import baton.controller.apply.Fixture;
+import baton.controller.command.ReservationChanges;
+import baton.controller.command.TimePassed;
+import baton.controller.command.UpdateNodes;
+import baton.controller.command.UpdateReservation;
+import baton.controller.fault.Failures;
+import baton.controller.model.Job;
+import baton.controller.model.NodeName;
+import baton.controller.model.NodeState;
+import baton.controller.model.accounting.AssociationId;
+import baton.protocol.message.JobInfo;
+import baton.protocol.message.NodeInfo;
+import baton.protocol.type.JobId;
+import baton.protocol.type.Release;
+import baton.protocol.type.Uid;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+/** Fields that slurmctld shows, and that were empty as soon as Baton ran the cluster. */
+final class ShownAfterTakeoverTest {
+  private static final NodeName N1 = NodeName.of("n1");
+
+  private final Fixture cluster = Fixture.withNodes(2);
+
+  private Asker root() {
+    return new Asker(Uid.ROOT, true, Release.V24_11, 0, cluster.now());
+  }
+
+  private NodeInfo node(int place) {
+    return NodeAnswers.all(cluster.state(), root(), new Failures()).nodes().get(place);
+  }
+
+  private JobInfo shown(Job job) {
+    return JobView.of(cluster.state().with(job), job, root());
+  }
+
+  @Test
+  void aNodeNamesItsReservation() {
+    cluster.apply(
+        UpdateReservation.builder()
+            .time(cluster.now())
+            .caller(Fixture.ROOT)
+            .create(true)
+            .changes(
+                ReservationChanges.builder()
+                    .name("course")
+                    .users("alice")
+                    .nodes("n1")
+                    .start(cluster.now())
+                    .durationMinutes(60)
+                    .build())
+            .build());
+    cluster.pass(1);
+    cluster.apply(TimePassed.builder().time(cluster.now()).build());
+    assertEquals("course", node(0).reservationName());
+    assertNull(node(1).reservationName());
+  }
+
+  @Test
+  void aNodeNamesItsInstance() {
+    cluster.apply(
+        UpdateNodes.builder()
+            .time(cluster.now())
+            .caller(Fixture.ROOT)
+            .nodes(List.of(N1))
+            .instanceId("i-1")
+            .instanceType("big")
+            .build());
+    assertEquals("i-1", node(0).instanceId());
+    assertEquals("big", node(0).instanceType());
+  }
+
+  @Test
+  void aNodeTellsWhatItBecomesAfterItsReboot() {
+    long down = NodeState.DOWN.value();
+    cluster.show(
+        state -> state.with(state.nodes().require(N1).toBuilder().nextState(down).build()));
+    assertEquals(down, node(0).nextState());
+  }
+
+  @Test
+  void aJobNamesItsAssociation() {
+    Job job = cluster.job(cluster.accepted(Fixture.batch()));
+    assertEquals(
+        6, shown(job.toBuilder().associationId(AssociationId.of(6)).build()).associationId());
+  }
+
+  @Test
+  void aJobThatRunsOnWhatItPrefersShowsThatAsItsFeatures() {
+    JobId id = cluster.accepted(Fixture.batch());
+    cluster.schedule();
+    Job job = cluster.job(id);
+    Job.Builder asked =
+        job.toBuilder()
+            .request(job.request().toBuilder().features("fast&ssd").prefer("ssd").build());
+    assertEquals("fast&ssd", shown(asked.build()).features());
+    assertEquals("ssd", shown(asked.preferred(true).build()).features());
+  }
+}
