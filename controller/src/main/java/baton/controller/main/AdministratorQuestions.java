@@ -17,6 +17,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.time.Duration;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
@@ -82,7 +83,7 @@ final class AdministratorQuestions implements AutoCloseable {
 
   private static byte[] outcome(CommitOutcome<Reply> submission) {
     if (!(submission instanceof CommitOutcome.Committed<Reply> committed)) {
-      return AdministratorWire.refused("it could not be committed: " + submission);
+      return AdministratorWire.refused(AdministratorWire.NOT_COMMITTED + submission);
     }
     return committed.reply() instanceof Reply.Rejected rejected
         ? AdministratorWire.refused(
@@ -91,9 +92,21 @@ final class AdministratorQuestions implements AutoCloseable {
   }
 
   private byte[] blob(String name) throws IOException {
-    return log.blob(BlobId.of(name))
+    BlobId id = BlobId.of(name);
+    Optional<byte[]> content = log.blob(id);
+    if (content.isEmpty()) {
+      requireCurrent(); // the state that names it may be from a controller that is further on
+      content = log.blob(id);
+    }
+    return content
         .map(AdministratorWire::done)
         .orElseGet(() -> AdministratorWire.refused(AdministratorWire.NO_BLOB));
+  }
+
+  private void requireCurrent() throws IOException {
+    if (!current.apply(PATIENCE).toCompletableFuture().join()) {
+      throw new IOException(AdministratorWire.NOT_CURRENT);
+    }
   }
 
   private synchronized byte[] state(long number, long offset) throws IOException {
@@ -115,9 +128,7 @@ final class AdministratorQuestions implements AutoCloseable {
   }
 
   private void begin() throws IOException {
-    if (!current.apply(PATIENCE).toCompletableFuture().join()) {
-      throw new IOException("no majority of the controllers answers");
-    }
+    requireCurrent();
     close();
     Path file = Files.createTempFile(directory, "read-", ".state");
     read =

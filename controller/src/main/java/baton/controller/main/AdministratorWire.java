@@ -27,6 +27,12 @@ final class AdministratorWire {
   /** Why a blob is not read that is not there. */
   static final String NO_BLOB = "there is no such blob";
 
+  /** Begins the answer to a command that may or may not be in the log: that is no refusal of it. */
+  static final String NOT_COMMITTED = "it could not be committed: ";
+
+  /** Why a controller says nothing of the state: it may be behind the others. */
+  static final String NOT_CURRENT = "no majority of the controllers answers";
+
   private static final byte REFUSED = 0;
   private static final byte DONE = 1;
 

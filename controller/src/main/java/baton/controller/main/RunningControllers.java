@@ -12,6 +12,7 @@ import baton.controller.model.Format;
 import baton.controller.replication.door.DoorField;
 import baton.controller.replication.door.GroupClient;
 import baton.controller.replication.door.GroupSession;
+import baton.controller.replication.identity.Trust;
 import baton.protocol.type.Release;
 import java.io.BufferedInputStream;
 import java.io.IOException;
@@ -22,8 +23,11 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.Collection;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.Predicate;
 import java.util.zip.InflaterInputStream;
 
 /** Controllers that run, asked by root or SlurmUser over their own port. */
@@ -32,14 +36,24 @@ public final class RunningControllers implements ClusterAccess {
   private static final Duration AGREED_WITHIN = Duration.ofSeconds(10);
   private static final long REST_MILLIS = 200;
 
-  private final Collection<String> addresses;
-  private final MungeTrust trust;
+  /** In the order in which they are asked: who has failed comes last. */
+  private final List<String> addresses;
+
+  private final Trust trust;
+  private final Runnable closeTrust;
+  private final Duration patience;
   private GroupSession session;
   private Format format;
 
-  private RunningControllers(Collection<String> addresses, MungeTrust trust) {
-    this.addresses = addresses;
+  /**
+   * @param patience how long a question is asked again
+   */
+  RunningControllers(
+      Collection<String> addresses, Trust trust, Runnable closeTrust, Duration patience) {
+    this.addresses = new CopyOnWriteArrayList<>(addresses);
     this.trust = trust;
+    this.closeTrust = closeTrust;
+    this.patience = patience;
   }
 
   /**
@@ -52,12 +66,13 @@ public final class RunningControllers implements ClusterAccess {
   public static RunningControllers open(
       Collection<String> addresses, Path slurmConf, Release release)
       throws StartRefused, IOException {
+    MungeTrust trust = MungeTrust.of(slurmConf, release);
     RunningControllers controllers =
-        new RunningControllers(addresses, MungeTrust.of(slurmConf, release));
+        new RunningControllers(addresses, trust, trust::close, ANSWERED_WITHIN);
     boolean opened = false;
     try {
-      Map<String, String> unused = GroupClient.awaitLeader(addresses, controllers.trust);
-      controllers.session = GroupSession.open(addresses, controllers.trust);
+      Map<String, String> unused = GroupClient.awaitLeader(addresses, trust);
+      controllers.session = GroupSession.open(addresses, trust);
       opened = true;
       return controllers;
     } finally {
@@ -68,22 +83,36 @@ public final class RunningControllers implements ClusterAccess {
   }
 
   /**
-   * One that fails is asked no more: the next question may go to another. Who holds a move says so
-   * between the questions of others.
+   * After one has failed, the next question goes to another. Who holds a move says so between the
+   * questions of others.
+   *
+   * @param isFailure tells refusals that are this controller's own, and no word of the group
    */
-  private synchronized byte[] ask(byte[] question) throws IOException {
+  private synchronized byte[] ask(byte[] question, Predicate<String> isFailure) throws IOException {
     if (session == null) {
       session = GroupSession.open(addresses, trust);
     }
     boolean answered = false;
     try {
       byte[] answer = session.ask(question);
+      Optional<String> failure = AdministratorWire.refusal(answer).filter(isFailure);
+      if (failure.isPresent()) {
+        throw new IOException("the controller at " + session.address() + ": " + failure.get());
+      }
       answered = true;
       return answer;
     } finally {
       if (!answered) {
-        drop();
+        passOver();
       }
+    }
+  }
+
+  private synchronized void passOver() throws IOException {
+    if (session != null) {
+      addresses.remove(session.address());
+      addresses.add(session.address());
+      drop();
     }
   }
 
@@ -93,16 +122,19 @@ public final class RunningControllers implements ClusterAccess {
     T ask() throws IOException;
   }
 
-  /** Asks until it is answered, by this controller or the next, for a while. */
-  private static <T> T insist(Question<T> question) throws IOException {
-    long end = System.nanoTime() + ANSWERED_WITHIN.toNanos();
-    while (true) {
+  /**
+   * Asks until it is answered, by this controller or the next: for a while, and at least a majority
+   * of them, as one that is cut off from the others takes all of that time to say so.
+   */
+  private <T> T insist(Question<T> question) throws IOException {
+    long end = System.nanoTime() + patience.toNanos();
+    for (int asked = 1; ; asked++) {
       try {
         return question.ask();
       } catch (InterruptedIOException stopped) {
         throw stopped;
       } catch (IOException e) {
-        if (System.nanoTime() - end > 0) {
+        if (System.nanoTime() - end > 0 && 2 * asked > addresses.size()) {
           throw e;
         }
         Pause.ofMillis(REST_MILLIS);
@@ -128,9 +160,10 @@ public final class RunningControllers implements ClusterAccess {
       awaitMoves();
     }
     byte[] question = AdministratorWire.carryOut(CommandCodec.encode(command, format()));
+    Question<byte[]> once =
+        () -> ask(question, why -> why.startsWith(AdministratorWire.NOT_COMMITTED));
     // a part of an import that has arrived already would not be the next one
-    return AdministratorWire.refusal(
-        command instanceof ImportState ? ask(question) : insist(() -> ask(question)));
+    return AdministratorWire.refusal(command instanceof ImportState ? once.ask() : insist(once));
   }
 
   /** A group that has just formed needs a moment until it writes the format that all know. */
@@ -157,7 +190,8 @@ public final class RunningControllers implements ClusterAccess {
 
   @Override
   public Optional<byte[]> blob(BlobId id) throws IOException {
-    byte[] answer = insist(() -> ask(AdministratorWire.readBlob(id)));
+    byte[] answer =
+        insist(() -> ask(AdministratorWire.readBlob(id), AdministratorWire.NOT_CURRENT::equals));
     Optional<String> refusal = AdministratorWire.refusal(answer);
     if (refusal.isEmpty()) {
       return Optional.of(Arrays.copyOfRange(answer, 1, answer.length));
@@ -165,6 +199,7 @@ public final class RunningControllers implements ClusterAccess {
     if (refusal.get().equals(AdministratorWire.NO_BLOB)) {
       return Optional.empty();
     }
+    passOver(); // another may have it whole
     throw new IOException("blob " + id + ": " + refusal.get());
   }
 
@@ -173,7 +208,7 @@ public final class RunningControllers implements ClusterAccess {
     try {
       drop();
     } finally {
-      trust.close();
+      closeTrust.run();
     }
   }
 
@@ -194,11 +229,7 @@ public final class RunningControllers implements ClusterAccess {
 
     private boolean isAtEnd() throws IOException {
       if (!piece.hasRemaining() && offset < total) {
-        byte[] answer = ask(AdministratorWire.readState(reading, offset));
-        Optional<String> refusal = AdministratorWire.refusal(answer);
-        if (refusal.isPresent()) {
-          throw new IOException(refusal.get());
-        }
+        byte[] answer = ask(AdministratorWire.readState(reading, offset), why -> true);
         AdministratorWire.Piece next = AdministratorWire.piece(answer);
         reading = next.reading();
         total = next.total();

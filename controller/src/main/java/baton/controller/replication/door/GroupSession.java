@@ -49,6 +49,11 @@ public final class GroupSession implements AutoCloseable {
     }
   }
 
+  /** Which of the controllers it is with. */
+  public String address() {
+    return address;
+  }
+
   /**
    * Asks one thing.
    *
