@@ -1,12 +1,14 @@
 package baton.shadow.takeover;
 
 import baton.controller.model.BlobId;
+import baton.controller.snapshot.DurableFile;
 import baton.importer.StateExporter.Contents;
 import java.io.IOException;
-import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Optional;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * What files consist of that slurmctld had saved, in a directory of its own once it was asked for:
@@ -14,6 +16,8 @@ import java.util.Optional;
  * For one thread.
  */
 final class FetchedBlobs implements Contents, AutoCloseable {
+  private static final Logger LOG = LoggerFactory.getLogger(FetchedBlobs.class);
+
   private final Contents controllers;
   private final Path directory;
 
@@ -45,12 +49,12 @@ final class FetchedBlobs implements Contents, AutoCloseable {
   }
 
   @Override
-  public void close() throws IOException {
-    try (DirectoryStream<Path> files = Files.newDirectoryStream(directory)) {
-      for (Path file : files) {
-        Files.delete(file);
-      }
+  public void close() {
+    try {
+      DurableFile.deleteTree(directory);
+    } catch (IOException stays) {
+      // the handback has steps left that matter more
+      LOG.warn("{} is not needed, and cannot be deleted: {}", directory, stays.toString());
     }
-    Files.delete(directory);
   }
 }

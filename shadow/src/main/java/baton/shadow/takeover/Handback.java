@@ -102,7 +102,7 @@ public final class Handback {
         move.say("they can be given to slurmctld");
         last = Optional.of(give(blobs, told));
       } finally {
-        ahead.abandon();
+        abandon(ahead);
       }
     }
     move.own(Ownership.STANDBY);
@@ -200,7 +200,16 @@ public final class Handback {
     try (FetchedBlobs blobs = new FetchedBlobs(move.controllers()::blob)) {
       tellAhead(export(state, blobs, ahead));
     } finally {
-      ahead.abandon();
+      abandon(ahead);
+    }
+  }
+
+  /** A directory that is left over keeps nobody from running the cluster. */
+  private void abandon(StateSwap swap) {
+    try {
+      swap.abandon();
+    } catch (IOException stays) {
+      move.say("%s is not needed, and cannot be deleted: %s", swap.next(), Reason.of(stays));
     }
   }
 
@@ -311,7 +320,7 @@ public final class Handback {
 
   private void serveAgain(StateSwap swap) throws IOException, InterruptedException {
     if (!swap.isCommitted()) {
-      swap.abandon();
+      abandon(swap);
       move.own(Ownership.ACTIVE);
       return;
     }

@@ -13,6 +13,7 @@ import baton.controller.model.flag.NodeFlag;
 import baton.controller.snapshot.BlobStore;
 import baton.protocol.type.Uid;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -79,6 +80,55 @@ final class HandbackTest {
     assertEquals(Ownership.ACTIVE, site.ownership());
     assertEquals(jobs, site.controllers.state().jobs().size());
     assertEquals(Optional.of(ClusterMark.Reason.ELSEWHERE), site.mark());
+  }
+
+  /** As on a file system that has turned read-only: nothing can be written there, or deleted. */
+  @Test
+  void controllersGoOnWhenTheNewStateCanNeitherBeWrittenNorDeleted() throws Exception {
+    new Takeover(site.move()).run(false);
+    site.heard =
+        step -> {
+          if (step.startsWith("the controllers serve no more")) {
+            newDirectories().forEach(HandbackTest::spoil);
+          }
+        };
+    try {
+      String failure = assertThrows(IOException.class, this::handBack).getMessage();
+      assertTrue(failure.startsWith("the cluster stayed with the controllers"), failure);
+      assertEquals(Ownership.ACTIVE, site.ownership());
+      assertTrue(site.said().contains("is not needed, and cannot be deleted"), site::said);
+    } finally {
+      newDirectories().forEach(next -> shell(next, "rm -rf ./*"));
+    }
+  }
+
+  private List<Path> newDirectories() {
+    try (Stream<Path> beside = Files.list(directory)) {
+      return beside.filter(path -> path.getFileName().toString().contains(".next-")).toList();
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
+  /**
+   * Modes do not stop root. This puts a tree in the place of job_state whose paths are too long to
+   * be deleted by name.
+   */
+  private static void spoil(Path next) {
+    String half = ("d".repeat(200) + "/").repeat(12);
+    shell(
+        next,
+        "rm -f job_state && mkdir -p job_state/%1$s rest/%1$s && mv rest job_state/%1$s"
+            .formatted(half));
+  }
+
+  private static void shell(Path where, String command) {
+    try {
+      ProcessBuilder shell = new ProcessBuilder("/bin/sh", "-c", command);
+      assertEquals(0, shell.directory(where.toFile()).start().onExit().join().exitValue());
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
   }
 
   /** slurmctld has nodes kill what it does not know. */
