@@ -40,6 +40,9 @@ public final class NameService implements IdentitySource {
   private static final int MAX_KEPT = 4096;
   private static final Duration KEPT_FOR = Duration.ofMinutes(1);
 
+  /** A name service that is down may say that there is no such user, and his launches fail. */
+  private static final Duration UNKNOWN_FOR = Duration.ofSeconds(1);
+
   /** What the C library may return for an entry that is not there: EPERM, ENOENT, ESRCH, EBADF. */
   private static final Set<Integer> NOT_THERE = Set.of(1, 2, 3, 9);
 
@@ -56,7 +59,11 @@ public final class NameService implements IdentitySource {
   private record Key(Uid user, Gid group) {}
 
   /** What was found, and when. */
-  private record Kept(Identity identity, long nanos) {}
+  private record Kept(Identity identity, long nanos) {
+    boolean counts(long now) {
+      return now - nanos < (isFound(identity) ? KEPT_FOR : UNKNOWN_FOR).toNanos();
+    }
+  }
 
   private final LibC library = Native.load("c", LibC.class);
   private final TimeSource time;
@@ -79,7 +86,7 @@ public final class NameService implements IdentitySource {
     Key key = new Key(user, group);
     long now = time.monotonicNanos();
     Kept known = known(key);
-    if (known != null && now - known.nanos() < KEPT_FOR.toNanos()) {
+    if (known != null && known.counts(now)) {
       return known.identity();
     }
     Identity.Builder builder = Identity.builder().userId(user).groupId(group);
@@ -99,6 +106,11 @@ public final class NameService implements IdentitySource {
       kept.put(key, new Kept(identity, now));
     }
     return identity;
+  }
+
+  /** False for what stands in for a user whom the name service does not know. */
+  static boolean isFound(Identity identity) {
+    return identity.userName() != null;
   }
 
   private Kept known(Key key) {

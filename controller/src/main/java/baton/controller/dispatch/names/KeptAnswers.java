@@ -12,6 +12,7 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.function.Predicate;
 
 /**
  * What the name service says of hosts and users. It may hang or fail for hours, while nodes must go
@@ -46,6 +47,7 @@ public final class KeptAnswers<K, V> {
   private record Known<V>(V answer, long askAgainNanos) {}
 
   private final Question<K, V> question;
+  private final Predicate<V> isFound;
   private final TimeSource time;
   private final Executor executor;
   private final Map<K, Known<V>> known = new ConcurrentHashMap<>();
@@ -58,7 +60,16 @@ public final class KeptAnswers<K, V> {
    * @param executor where the name service is asked, which may take long; it may refuse
    */
   public KeptAnswers(Question<K, V> question, TimeSource time, Executor executor) {
+    this(question, any -> true, time, executor);
+  }
+
+  /**
+   * @param isFound false for an answer that only stands in for one: it is asked for again soon
+   */
+  public KeptAnswers(
+      Question<K, V> question, Predicate<V> isFound, TimeSource time, Executor executor) {
     this.question = question;
+    this.isFound = isFound;
     this.time = time;
     this.executor = executor;
   }
@@ -92,7 +103,7 @@ public final class KeptAnswers<K, V> {
     try {
       V found = question.ask(key);
       hangs = false;
-      keep(key, found, KEPT_FOR);
+      keep(key, found, isFound.test(found) ? KEPT_FOR : ASKED_AGAIN_AFTER);
     } catch (IOException | RuntimeException unknown) {
       // also when the name service does not answer: what it said before still counts
       Known<V> last = known.get(key);
