@@ -59,15 +59,18 @@ final class MissingScripts {
     this.state = last;
     this.open = new TreeMap<>();
     for (Job job : last.jobs().values()) {
-      if (JobLifecycle.isRunning(job)
-          && job.launchState() == LaunchState.SENDING
-          && job.batchHost() != null) {
+      if (JobLifecycle.isRunning(job) && isInDoubt(job) && job.batchHost() != null) {
         open.putIfAbsent(job.batchHost(), job.id());
         if (!job.request().requeue()) {
           onlyOnce.add(job.id().toString());
         }
       }
     }
+  }
+
+  /** Its node has not answered, or has told of a failed launch that may be an earlier one. */
+  private static boolean isInDoubt(Job job) {
+    return job.launchState() == LaunchState.SENDING || job.launchGivenUpTime() != null;
   }
 
   /** Has slurmctld look for them. It runs by now; only this command waits. */
@@ -92,7 +95,7 @@ final class MissingScripts {
       return;
     }
     move.say(
-        "%s had not answered when job %s was sent to it. slurmctld runs the cluster; in %d s it is"
+        "%s has not confirmed the start of job %s. slurmctld runs the cluster; in %d s it is"
             + " made to check whether the job has started",
         nodes(), open.values().iterator().next(), mayStart.toSeconds());
     Thread.sleep(mayStart.toMillis());

@@ -9,6 +9,8 @@ import baton.controller.model.LaunchState;
 import baton.controller.model.NodeName;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
+import baton.controller.lifecycle.job.JobLifecycle;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -35,6 +37,24 @@ final class MissingScriptsTest {
       assertEquals(List.of(sent.batchHost(), sent.batchHost()), asked, "until it answers");
       assertTrue(site.steps.get(before).contains("job " + sent.id()), site::said);
       assertTrue(site.said().endsWith("queues again what did not start"), site::said);
+    }
+  }
+
+  /** The controllers would have asked the node some seconds later. */
+  @Test
+  void aNodeThatToldOfAFailedLaunchRegistersOnceMore() throws Exception {
+    try (PlayedSite site = new PlayedSite(directory)) {
+      new Takeover(site.move()).run(false);
+      ClusterState state = site.controllers.state();
+      Job job =
+          state.jobs().values().stream()
+              .filter(one -> JobLifecycle.isRunning(one) && one.request().batch())
+              .findFirst()
+              .orElseThrow();
+      ClusterState last = state.with(job.toBuilder().launchGivenUpTime(Instant.now()).build());
+      List<NodeName> asked = new ArrayList<>();
+      new MissingScripts(site.move(), last).find(Duration.ZERO, node -> asked.add(node.name()));
+      assertEquals(List.of(job.batchHost()), asked);
     }
   }
 
