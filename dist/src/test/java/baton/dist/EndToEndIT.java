@@ -113,6 +113,11 @@ class EndToEndIT {
   }
 
   @Test
+  void aControllerWithoutMungedLeavesTheClusterToTheOthers() throws Exception {
+    run(5, "bin/lib/drill-munge");
+  }
+
+  @Test
   @Execution(ExecutionMode.CONCURRENT)
   void whetherAClusterCanBeTakenOver() throws Exception {
     run(20, "bin/lib/preflight-check");

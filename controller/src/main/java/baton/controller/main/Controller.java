@@ -120,6 +120,7 @@ public final class Controller implements AutoCloseable {
   private AgentRunner slurmdbdRunner;
   private ExecutorService background;
   private ServicePorts ports;
+  private MungeWatch mungeWatch;
   private final ControllerPages pages = new ControllerPages(TimeSource.system(), memory::standing);
   private volatile Optional<String> rival = Optional.empty();
   private volatile boolean removed;
@@ -370,6 +371,7 @@ public final class Controller implements AutoCloseable {
           .ifPresent(release -> opening.execute(() -> WarmUp.run(binding, client, release)));
     }
     replicator.follow(ports);
+    watchMunge();
     ControllerMetrics metrics =
         new ControllerMetrics(
             replicator,
@@ -380,7 +382,19 @@ public final class Controller implements AutoCloseable {
             memory,
             configurator::isInForceHere,
             quarantine);
-    pages.serves(new ControllerPages.Serving(this::isReady, this::groupStanding, metrics::text));
+    pages.serves(
+        new ControllerPages.Serving(
+            this::isReady, () -> mungeWatch.standing() + groupStanding(), metrics::text));
+  }
+
+  private void watchMunge() {
+    MungeTrust munge = new MungeTrust(authInfo(), configuration.conf().slurmUser().uid().value());
+    toClose.push(munge);
+    mungeWatch =
+        new MungeWatch(
+            munge, time, ports::pause, () -> membership.ifPresent(ControllerGroup::handOver));
+    toClose.push(mungeWatch);
+    mungeWatch.start();
   }
 
   private void tellSystemd(String socket) {
@@ -530,7 +544,7 @@ public final class Controller implements AutoCloseable {
 
   /** True while it can answer and commit. Takes a moment. */
   public boolean isReady() {
-    return isCurrent() && (!replicator.isLeader() || replicator.hasRoom());
+    return !mungeWatch.isAway() && isCurrent() && (!replicator.isLeader() || replicator.hasRoom());
   }
 
   /** True while it leads or follows one that does. */

@@ -45,6 +45,7 @@ final class ServicePorts implements StateFollower<ClusterState, Delta>, AutoClos
   private final ExecutorService executor;
   private final List<SlurmServer> servers = new CopyOnWriteArrayList<>();
   private volatile boolean closed;
+  private volatile boolean paused;
 
   ServicePorts(
       List<InetSocketAddress> addresses,
@@ -59,6 +60,12 @@ final class ServicePorts implements StateFollower<ClusterState, Delta>, AutoClos
 
   private boolean isOwned() {
     return log.state().facts().ownership() == Ownership.ACTIVE;
+  }
+
+  /** Keeps them closed, so that clients and nodes go on to the next controller; or no more. */
+  void pause(boolean pauses) {
+    paused = pauses;
+    lookSoon();
   }
 
   /**
@@ -86,7 +93,7 @@ final class ServicePorts implements StateFollower<ClusterState, Delta>, AutoClos
   @Override
   public void loaded(StateAt<ClusterState> current) {
     boolean owned = current.state().facts().ownership() == Ownership.ACTIVE;
-    if (owned == servers.isEmpty()) {
+    if ((owned && !paused) == servers.isEmpty()) {
       lookSoon();
     }
   }
@@ -108,7 +115,7 @@ final class ServicePorts implements StateFollower<ClusterState, Delta>, AutoClos
     if (closed) {
       return;
     }
-    if (isOwned() && servers.size() < addresses.size()) {
+    if (isOwned() && !paused && servers.size() < addresses.size()) {
       try {
         open();
         LOG.info("the cluster is these controllers' to run: serving");
@@ -121,6 +128,8 @@ final class ServicePorts implements StateFollower<ClusterState, Delta>, AutoClos
     }
     if (!isOwned() && !servers.isEmpty()) {
       LOG.info("the cluster is not these controllers' to run any more");
+      drain();
+    } else if (paused) {
       drain();
     }
   }

@@ -3,6 +3,7 @@ package baton.shadow.takeover;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import baton.controller.lifecycle.job.JobLifecycle;
 import baton.controller.model.ClusterState;
 import baton.controller.model.Job;
 import baton.controller.model.LaunchState;
@@ -10,7 +11,6 @@ import baton.controller.model.NodeName;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
-import baton.controller.lifecycle.job.JobLifecycle;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;

@@ -23,7 +23,11 @@ public final class PromptIdentities implements IdentitySource {
    */
   public PromptIdentities(IdentitySource users, TimeSource time, Executor executor) {
     this.known =
-        new KeptAnswers<>(owner -> users.identity(owner.user(), owner.group()), NameService::isFound, time, executor);
+        new KeptAnswers<>(
+            owner -> users.identity(owner.user(), owner.group()),
+            NameService::isFound,
+            time,
+            executor);
   }
 
   /**
