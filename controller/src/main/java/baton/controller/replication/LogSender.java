@@ -21,7 +21,6 @@ import org.apache.ratis.proto.RaftProtos.InstallSnapshotResult;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.rpc.CallId;
 import org.apache.ratis.server.RaftServer;
-import org.apache.ratis.server.RaftServerConfigKeys;
 import org.apache.ratis.server.leader.FollowerInfo;
 import org.apache.ratis.server.leader.LeaderState;
 import org.apache.ratis.server.leader.LogAppenderBase;
@@ -72,6 +71,12 @@ import org.slf4j.LoggerFactory;
 final class LogSender extends LogAppenderBase {
   private static final Logger LOG = LoggerFactory.getLogger(LogSender.class);
 
+  /**
+   * Of the entries in one request; a larger entry goes alone. A follower that is far behind keeps
+   * what it has received if the lead changes, and takes in no request for long.
+   */
+  static final int MOST_BYTES = 2 << 20;
+
   /** Whether the thread that sends the log is busy with something that may take long. */
   private volatile boolean busy;
 
@@ -81,14 +86,8 @@ final class LogSender extends LogAppenderBase {
   /** Whether the last thing that was sent did not arrive; on the sending thread. */
   private boolean refused;
 
-  /** The most bytes of entries in one request. */
-  private final long mostBytes;
-
   LogSender(RaftServer.Division server, LeaderState leader, FollowerInfo follower) {
     super(server, leader, follower);
-    this.mostBytes =
-        RaftServerConfigKeys.Log.Appender.bufferByteLimit(server.getRaftServer().getProperties())
-            .getSize();
   }
 
   @Override
@@ -211,7 +210,7 @@ final class LogSender extends LogAppenderBase {
         throw replacedBySnapshot(index);
       }
       bytes += entry.getSerializedSize();
-      if (bytes > mostBytes && !entries.isEmpty()) {
+      if (bytes > MOST_BYTES && !entries.isEmpty()) {
         break;
       }
       entries.add(entry);

@@ -468,6 +468,26 @@ final class SickReplicaTest implements WatchedNetwork.Watcher {
     awaitAllHave(2);
   }
 
+  @Test
+  void aFollowerThatIsFarBehindIsSentTheLogInParts() throws Exception {
+    start("a", new Notebook());
+    start("b", new Notebook());
+    int lines = 6;
+    for (int i = 0; i < lines; i++) {
+      assertInstanceOf(
+          CommitOutcome.Committed.class,
+          get(
+              group
+                  .get("a")
+                  .propose(Notebook.append("x".repeat(LogSender.MOST_BYTES / 3)), PATIENCE)));
+    }
+    AtomicInteger largest = new AtomicInteger();
+    appending = request -> largest.accumulateAndGet(request.getSerializedSize(), Math::max);
+    start("c", new Notebook());
+    awaitAllHave(lines);
+    assertTrue(largest.get() < LogSender.MOST_BYTES, largest + " bytes in one request");
+  }
+
   private RaftServer.Division division(String member) throws IOException {
     return servers.get(member).getDivision(RatisProperties.groupId(settings(member)));
   }
