@@ -27,6 +27,7 @@ import baton.controller.http.HttpEndpoint;
 import baton.controller.journal.ReplicatorLog;
 import baton.controller.leader.SightWatch;
 import baton.controller.machine.MachineDesk;
+import baton.controller.main.watch.MungeWatch;
 import baton.controller.model.ClusterState;
 import baton.controller.model.Format;
 import baton.controller.model.Ownership;

@@ -1,10 +1,10 @@
-package baton.controller.main;
+package baton.controller.main.watch;
 
+import baton.controller.clock.Background;
 import baton.controller.clock.TimeSource;
 import baton.controller.replication.identity.Trust;
 import java.io.IOException;
 import java.time.Duration;
-import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ScheduledFuture;
 import java.util.concurrent.TimeUnit;
@@ -17,7 +17,7 @@ import org.slf4j.LoggerFactory;
  * is answered or reached from here, but the group notices nothing, and clients and nodes stay with
  * the first controller that takes their connection.
  */
-final class MungeWatch implements AutoCloseable {
+public final class MungeWatch implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(MungeWatch.class);
   private static final long LOOK_MILLIS = 500;
 
@@ -31,13 +31,7 @@ final class MungeWatch implements AutoCloseable {
   private final TimeSource time;
   private final Consumer<Boolean> changed;
   private final Runnable handOver;
-  private final ScheduledExecutorService executor =
-      Executors.newSingleThreadScheduledExecutor(
-          work -> {
-            Thread thread = new Thread(work, "munge-watch");
-            thread.setDaemon(true);
-            return thread;
-          });
+  private final ScheduledExecutorService executor = Background.timer("munge-watch");
 
   private int failures;
   private long handOverNanos;
@@ -49,14 +43,14 @@ final class MungeWatch implements AutoCloseable {
    * @param changed told true when munged is away, and false when it is back
    * @param handOver hands the lead to another member, if this one has it; may block for seconds
    */
-  MungeWatch(Trust munge, TimeSource time, Consumer<Boolean> changed, Runnable handOver) {
+  public MungeWatch(Trust munge, TimeSource time, Consumer<Boolean> changed, Runnable handOver) {
     this.munge = munge;
     this.time = time;
     this.changed = changed;
     this.handOver = handOver;
   }
 
-  void start() {
+  public void start() {
     ScheduledFuture<?> unused =
         executor.scheduleWithFixedDelay(
             this::look, LOOK_MILLIS, LOOK_MILLIS, TimeUnit.MILLISECONDS);
@@ -103,12 +97,12 @@ final class MungeWatch implements AutoCloseable {
     }
   }
 
-  boolean isAway() {
+  public boolean isAway() {
     return away != null;
   }
 
   /** What {@code /readyz} says of it, in whole lines. */
-  String standing() {
+  public String standing() {
     String why = away;
     return why == null ? "" : "waits for munged: " + why + "\n";
   }

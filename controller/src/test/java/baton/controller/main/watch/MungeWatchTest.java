@@ -1,4 +1,4 @@
-package baton.controller.main;
+package baton.controller.main.watch;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
