@@ -12,6 +12,7 @@ import baton.controller.model.Format;
 import baton.controller.replication.door.DoorField;
 import baton.controller.replication.door.GroupClient;
 import baton.controller.replication.door.GroupSession;
+import baton.controller.replication.door.StatusAnswer;
 import baton.controller.replication.identity.Trust;
 import baton.protocol.type.Release;
 import java.io.BufferedInputStream;
@@ -23,6 +24,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.Collection;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -67,12 +69,17 @@ public final class RunningControllers implements ClusterAccess {
       Collection<String> addresses, Path slurmConf, Release release)
       throws StartRefused, IOException {
     MungeTrust trust = MungeTrust.of(slurmConf, release);
+    return open(addresses, trust, trust::close);
+  }
+
+  static RunningControllers open(Collection<String> addresses, Trust trust, Runnable closeTrust)
+      throws IOException {
     RunningControllers controllers =
-        new RunningControllers(addresses, trust, trust::close, ANSWERED_WITHIN);
+        new RunningControllers(addresses, trust, closeTrust, ANSWERED_WITHIN);
     boolean opened = false;
     try {
-      Map<String, String> unused = GroupClient.awaitLeader(addresses, trust);
-      controllers.session = GroupSession.open(addresses, trust);
+      Map<String, String> unused = controllers.awaitLeader();
+      controllers.session = GroupSession.open(controllers.addresses, trust);
       opened = true;
       return controllers;
     } finally {
@@ -80,6 +87,15 @@ public final class RunningControllers implements ClusterAccess {
         controllers.close();
       }
     }
+  }
+
+  /**
+   * Returns how the group stands. The controller that knew the leader is asked first from now on.
+   */
+  private synchronized Map<String, String> awaitLeader() throws IOException {
+    StatusAnswer led = GroupClient.awaitLed(addresses, trust);
+    Collections.rotate(addresses, -addresses.indexOf(led.address()));
+    return led.fields();
   }
 
   /**
@@ -181,11 +197,18 @@ public final class RunningControllers implements ClusterAccess {
   /** Which format they all know: they may be of an earlier Baton than this process. */
   private Format format() throws IOException {
     if (format == null) {
-      Map<String, String> status =
-          GroupClient.ask(addresses, Map.of(DoorField.OPERATION, DoorField.STATUS), trust);
-      format = Format.of(Long.parseLong(status.getOrDefault("format", "1")));
+      format = insist(this::formatInForce);
     }
     return format;
+  }
+
+  /** Only the leader's word counts: a controller that is starting has not read its log yet. */
+  private Format formatInForce() throws IOException {
+    String told = awaitLeader().get(DoorField.FORMAT);
+    if (told == null) {
+      throw new IOException("the controller that leads is still starting: run this again");
+    }
+    return Format.of(Long.parseLong(told));
   }
 
   @Override

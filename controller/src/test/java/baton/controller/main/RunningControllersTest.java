@@ -80,7 +80,8 @@ final class RunningControllersTest {
         new GroupDoor.Host() {
           @Override
           public Map<String, String> answer(Optional<String> member, DoorWire request) {
-            return Map.of("format", Long.toString(log.state().facts().format().value()));
+            return Map.of(
+                "leader", "a", "format", Long.toString(log.state().facts().format().value()));
           }
         });
     PeerNetwork server =

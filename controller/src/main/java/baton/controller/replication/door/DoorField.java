@@ -77,7 +77,10 @@ public final class DoorField {
   /** In the answer of one whose data is damaged, and that waits to be replaced. */
   public static final String DAMAGED = "damaged";
 
-  /** In the answer to a probe: the newest format of the log that the member knows. */
+  /**
+   * In the answer to a probe: the newest format of the log that the member knows. In a status: the
+   * one in force.
+   */
   public static final String FORMAT = "format";
 
   /** In the answer to a probe: whether the member's disk has room; one of old says nothing. */

@@ -66,13 +66,19 @@ public final class GroupClient {
    */
   public static Map<String, String> awaitLeader(Collection<String> addresses, Trust trust)
       throws IOException {
+    return awaitLed(addresses, trust).fields();
+  }
+
+  /** As {@link #awaitLeader}, and tells which controller knew the leader. */
+  public static StatusAnswer awaitLed(Collection<String> addresses, Trust trust)
+      throws IOException {
     long end = System.nanoTime() + LED_WITHIN.toNanos();
     while (true) {
-      Map<String, String> status =
-          ask(addresses, Map.of(DoorField.OPERATION, DoorField.STATUS), trust);
-      if (!status.getOrDefault("leader", "").isEmpty()) {
-        return status;
+      StatusAnswer answer = StatusAnswer.best(addresses, trust);
+      if (answer.isLed()) {
+        return answer;
       }
+      Map<String, String> status = answer.fields();
       Optional<String> missing = MissingMajority.look(status, trust);
       if (missing.isPresent()) {
         throw new IOException("no controller leads: " + missing.get());
@@ -128,8 +134,7 @@ public final class GroupClient {
   private static Map<String, String> askOnce(
       Collection<String> addresses, Map<String, String> fields, Trust trust) throws IOException {
     if (DoorField.STATUS.equals(fields.get(DoorField.OPERATION))) {
-      return Reaching.any(
-          addresses, address -> DoorClient.ask(address, fields, trust, ANSWER_WITHIN).fields());
+      return StatusAnswer.best(addresses, trust).fields();
     }
     try (SSLSocket controller =
         Reaching.any(

@@ -1,0 +1,130 @@
+package baton.controller.main;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import baton.controller.command.HoldMove;
+import baton.controller.model.Format;
+import baton.controller.replication.door.Answers;
+import baton.controller.replication.door.DoorField;
+import baton.controller.replication.door.DoorWire;
+import baton.controller.replication.door.GroupClient;
+import baton.controller.replication.door.GroupDoor;
+import baton.controller.replication.identity.MemberIdentity;
+import baton.controller.replication.identity.TlsIdentity;
+import baton.controller.replication.identity.Trust;
+import baton.controller.replication.peer.PeerNetwork;
+import baton.controller.replication.peer.SharedSeal;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Supplier;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+
+/** A move begins though the first controller of the list is of no use at that moment. */
+final class StartingControllerTest {
+  private static final Map<String, String> STARTING =
+      Answers.waitFor("this controller is starting");
+  private static final Map<String, String> LED = status("b", Format.newest().value());
+
+  private final Trust seal = new SharedSeal();
+  private final List<PeerNetwork> servers = new ArrayList<>();
+
+  @AfterEach
+  void closeDoors() {
+    servers.forEach(PeerNetwork::close);
+  }
+
+  private static Map<String, String> status(String leader, long format) {
+    return Map.of(
+        DoorField.OUTCOME, DoorField.DONE, "leader", leader, "format", Long.toString(format));
+  }
+
+  /**
+   * Returns its address.
+   *
+   * @param toCommands what it answers to a command; null while it takes none
+   */
+  private String controller(Supplier<Map<String, String>> status, byte[] toCommands)
+      throws IOException {
+    GroupDoor door = new GroupDoor(seal);
+    door.open(
+        new GroupDoor.Host() {
+          @Override
+          public Map<String, String> answer(Optional<String> member, DoorWire request) {
+            return status.get();
+          }
+        });
+    InetSocketAddress anyPort = new InetSocketAddress(InetAddress.getLoopbackAddress(), 0);
+    PeerNetwork server = new PeerNetwork(anyPort, door, TlsIdentity.none());
+    servers.add(server);
+    server.become(
+        MemberIdentity.found(UUID.randomUUID(), "a", Map.of("a", "127.0.0.1:1"), Instant.now()));
+    if (toCommands != null) {
+      server
+          .requests()
+          .answerAdministrators(question -> CompletableFuture.completedStage(toCommands));
+    }
+    return "127.0.0.1:" + server.port();
+  }
+
+  private String serving() throws IOException {
+    return controller(() -> LED, AdministratorWire.done());
+  }
+
+  private void assertMoveBegins(String... addresses) throws IOException {
+    try (RunningControllers group = RunningControllers.open(List.of(addresses), seal, () -> {})) {
+      HoldMove hold = HoldMove.builder().move(1).mover("baton handback").process("1").build();
+      assertEquals(Optional.empty(), group.carryOut(hold));
+    }
+  }
+
+  @Test
+  void oneThatIsStartingIsPassedOver() throws Exception {
+    assertMoveBegins(controller(() -> STARTING, null), serving());
+  }
+
+  @Test
+  void oneThatBeginsToStartMeanwhileIsNotTakenForAnOlderBaton() throws Exception {
+    AtomicInteger asked = new AtomicInteger();
+    assertMoveBegins(
+        controller(() -> asked.getAndIncrement() == 0 ? LED : STARTING, null), serving());
+  }
+
+  @Test
+  void oneThatKnowsTheLeaderAndCatchesUpIsPassedOver() throws Exception {
+    assertMoveBegins(controller(() -> LED, null), serving());
+  }
+
+  @Test
+  void oneThatIsCutOffIsPassedOver() throws Exception {
+    byte[] refusal = AdministratorWire.refused("it could not be committed");
+    assertMoveBegins(controller(() -> status("", 1), refusal), serving());
+  }
+
+  @Test
+  void aLeaderThatIsStartingIsWaitedFor() throws Exception {
+    Map<String, String> early = Map.of(DoorField.OUTCOME, DoorField.DONE, "leader", "a");
+    AtomicInteger asked = new AtomicInteger();
+    assertMoveBegins(
+        controller(() -> asked.getAndIncrement() < 3 ? early : LED, AdministratorWire.done()));
+  }
+
+  @Test
+  void theStatusIsOfWhoKnowsMost() throws Exception {
+    Map<String, String> question = Map.of(DoorField.OPERATION, DoorField.STATUS);
+    String starting = controller(() -> STARTING, null);
+    String cutOff = controller(() -> status("", 1), null);
+    assertEquals("", GroupClient.ask(List.of(starting, cutOff), question, seal).get("leader"));
+    assertEquals(
+        "b", GroupClient.awaitLeader(List.of(starting, cutOff, serving()), seal).get("leader"));
+  }
+}
