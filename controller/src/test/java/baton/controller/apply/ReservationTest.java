@@ -107,6 +107,60 @@ class ReservationTest {
     assertEquals(NodeName.of("n1"), fixture.job(inside).batchHost());
   }
 
+  private Reply update(ReservationChanges.Builder changes) {
+    return fixture
+        .apply(
+            UpdateReservation.builder()
+                .time(fixture.now())
+                .caller(ROOT)
+                .changes(changes.name("hers").build())
+                .build())
+        .reply();
+  }
+
+  /** scontrol makes these of {@code Nodes+=} and {@code Nodes-=}. */
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      value = {
+        "+n3 | [n1, n2, n3] |",
+        "-n1 | [n2] |",
+        "+n[1,3] | [n1, n2, n3] |",
+        "-n[1-2],+n3 | [n3] |",
+        "-n3 | [n1, n2] |",
+        "+n9 | [n1, n2] | ESLURM_INVALID_NODE_NAME",
+        "+ALL | [n1, n2] | ESLURM_INVALID_NODE_NAME",
+        "+ | [n1, n2] | ESLURM_INVALID_NODE_NAME",
+        "-n1,n2 | [n1, n2] | ESLURM_INVALID_NODE_NAME",
+        "-n1,-n2 | [n1, n2] | ESLURM_RESERVATION_INVALID"
+      })
+  void nodesAreAddedAndRemoved(String text, String nodes, SlurmError refusal) {
+    made(wish("hers", "n[1-2]"));
+    assertEquals(
+        refusal == null ? Reply.ACCEPTED : Reply.rejected(refusal),
+        update(ReservationChanges.builder().nodes(text)));
+    assertEquals(nodes, only(fixture.state()).nodes().toString());
+  }
+
+  @ParameterizedTest
+  @CsvSource({"22.05, bob", "24.11, alice"})
+  void aJobIsNotLockedOut(String release, String users) {
+    fixture.show(
+        state ->
+            state.toBuilder().config(state.config().toBuilder().release(release).build()).build());
+    made(wish("hers", "n1"));
+    JobId waits = job("hers", 10);
+    Reply busy =
+        new Reply.Rejected(
+            SlurmError.ESLURM_RESERVATION_BUSY,
+            "Reservation update rejected because of JobId=" + waits);
+    assertEquals(
+        users.equals("bob") ? Reply.ACCEPTED : busy,
+        update(ReservationChanges.builder().users("bob")));
+    assertEquals(users, only(fixture.state()).users());
+    assertEquals(Reply.ACCEPTED, update(ReservationChanges.builder().users("alice,bob")));
+  }
+
   @Test
   void whoWaitsForItsBeginningIsNotEligible() {
     made(wish("hers", "n1").start(fixture.now().plusSeconds(HOUR)));

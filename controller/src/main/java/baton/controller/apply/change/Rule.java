@@ -252,7 +252,12 @@ public enum Rule {
   IMPORTS_AHEAD_ARE_INCOMPLETE(Format.V5),
 
   /** A command that would fill the heap, or keep the replicas busy for minutes, is refused. */
-  COMMANDS_ARE_BOUNDED(Format.V5);
+  COMMANDS_ARE_BOUNDED(Format.V5),
+  /** {@code Nodes+=} and {@code Nodes-=} change a reservation; they were refused as wrong names. */
+  RESERVED_NODES_ARE_ADDED_AND_REMOVED(Format.V5),
+
+  /** A change of a reservation may be refused if it locks out a job that waits or runs there. */
+  RESERVATIONS_STAY_OPEN_TO_THEIR_JOBS(Format.V5);
 
   private final Format since;
 

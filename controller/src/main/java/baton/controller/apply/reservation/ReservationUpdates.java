@@ -11,9 +11,12 @@ import baton.controller.command.ReservationChanges;
 import baton.controller.command.UpdateReservation;
 import baton.controller.lifecycle.StandIn;
 import baton.controller.lifecycle.access.Right;
+import baton.controller.lifecycle.job.JobLifecycle;
 import baton.controller.lifecycle.license.ClusterLicenses;
 import baton.controller.lifecycle.reservation.ReservationAccess;
 import baton.controller.lifecycle.reservation.Reservations;
+import baton.controller.model.ClusterState;
+import baton.controller.model.Job;
 import baton.controller.model.NodeName;
 import baton.controller.model.PartitionName;
 import baton.controller.model.Reservation;
@@ -167,11 +170,34 @@ public final class ReservationUpdates {
     if (!ReservationAccess.isForKnown(change.state(), next.build())) {
       return Reply.rejected(SlurmError.ESLURM_INVALID_ACCOUNT);
     }
+    // who has left a group has left it, whatever jobs he has
+    Job lockedOut = wanted.groupsBefore() == null ? lockedOut(change, before, next.build()) : null;
+    if (lockedOut != null) {
+      return new Reply.Rejected(
+          SlurmError.ESLURM_RESERVATION_BUSY,
+          "Reservation update rejected because of JobId=" + lockedOut.id());
+    }
     if (skips && ReservationTimes.isUsed(change, before)) {
       return Reply.rejected(SlurmError.ESLURM_RESERVATION_BUSY);
     }
     StoredReservations.put(change, next.skipped(skips).build());
     return Reply.ACCEPTED;
+  }
+
+  /** A job that waits or runs in the reservation, and could not use it any more; null for none. */
+  private static Job lockedOut(Change change, Reservation before, Reservation after) {
+    if (!change.follows(Rule.RESERVATIONS_STAY_OPEN_TO_THEIR_JOBS)
+        || !Behaviour.RESERVATIONS_KEEP_THEIR_JOBS.in(StandIn.of(change.config()))) {
+      return null;
+    }
+    ClusterState state = change.state();
+    return state.index().reserved().naming(before.name()).stream()
+        .map(change::job)
+        .filter(job -> JobLifecycle.isPending(job) || JobLifecycle.isRunning(job))
+        .filter(job -> ReservationAccess.isOpenTo(state, before, job.request()))
+        .filter(job -> !ReservationAccess.isOpenTo(state, after, job.request()))
+        .findFirst()
+        .orElse(null);
   }
 
   /** Why PART_NODES cannot be set; null if it can, or is not asked for. */
@@ -278,9 +304,12 @@ public final class ReservationUpdates {
       Change change, ReservationChanges wanted, Reservation.Builder next) {
     Reservation draft = next.build();
     if (wanted.nodes() != null && !wanted.nodes().isEmpty()) {
-      List<NodeName> named = ReservationNodes.named(change, draft, wanted.nodes());
+      List<NodeName> named = ReservationNodes.changed(change, draft, wanted.nodes());
       if (named == null) {
         return SlurmError.ESLURM_INVALID_NODE_NAME;
+      }
+      if (named.isEmpty() && ReservationNodes.hasSign(wanted.nodes()) && needsNodes(draft)) {
+        return SlurmError.ESLURM_RESERVATION_INVALID;
       }
       long flags = draft.flags();
       boolean ofPartition = change.partition(draft.partition()) != null;
@@ -303,6 +332,11 @@ public final class ReservationUpdates {
       next.nodes(new ArrayList<>(chosen));
     }
     return ReservationNodes.refusal(change, next.build());
+  }
+
+  private static boolean needsNodes(Reservation one) {
+    return !Reservations.has(one, ReservationFlag.ANY_NODES)
+        || (one.licenses() == null && one.burstBuffer() == null);
   }
 
   static String orNull(String text) {

@@ -197,6 +197,8 @@ public enum Behaviour {
 
   /** A flag lets its users delete a reservation. */
   USERS_MAY_DELETE_RESERVATIONS(V24_05),
+  /** A change that would lock a job out of its reservation is refused. */
+  RESERVATIONS_KEEP_THEIR_JOBS(V24_11),
   /** A reservation may be for all but some users. */
   RESERVATIONS_MAY_EXCEPT_USERS(V26_05),
   /** A transition that a node cannot make has an error of its own. */

@@ -23,19 +23,54 @@ import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.regex.Pattern;
 
 /** Which nodes a reservation gets: those that are named, or as many as are asked for. */
 public final class ReservationNodes {
+  private static final Pattern COMMA_OUTSIDE_BRACKETS = Pattern.compile(",(?![\\d,-]*+\\])");
+
   private ReservationNodes() {}
+
+  /**
+   * A reservation's nodes after a change: those that are named, or its own with those added that
+   * have + in front, and without those that have -. Null if the text names nodes wrongly.
+   */
+  public static List<NodeName> changed(Change change, Reservation reservation, String text) {
+    if (!hasSign(text) || !change.follows(Rule.RESERVED_NODES_ARE_ADDED_AND_REMOVED)) {
+      return named(change, reservation, text);
+    }
+    Set<NodeName> nodes = new HashSet<>(reservation.nodes());
+    for (String item : COMMA_OUTSIDE_BRACKETS.split(text, -1)) {
+      List<NodeName> meant = hasSign(item) ? listed(change, item.substring(1)) : null;
+      if (meant == null || meant.isEmpty()) {
+        return null;
+      }
+      if (item.startsWith("+")) {
+        nodes.addAll(meant);
+      } else {
+        meant.forEach(nodes::remove);
+      }
+    }
+    return ordered(change, nodes);
+  }
+
+  /** True for what scontrol makes of {@code Nodes+=} and {@code Nodes-=}. */
+  public static boolean hasSign(String text) {
+    return text.startsWith("+") || text.startsWith("-");
+  }
 
   /** Nodes that were named; null if there is none of that name. */
   public static List<NodeName> named(Change change, Reservation reservation, String text) {
-    Set<NodeName> nodes = new HashSet<>();
     if (text.equalsIgnoreCase("ALL")) {
       Partition partition = change.partition(reservation.partition());
       boolean ofPartition = Reservations.has(reservation, ReservationFlag.PARTITION_NODES);
       return ofPartition && partition != null ? partition.members() : change.order().names();
     }
+    return listed(change, text);
+  }
+
+  private static List<NodeName> listed(Change change, String text) {
+    Set<NodeName> nodes = new HashSet<>();
     HostList hosts = NamedNodes.hosts(text);
     if (hosts == null) {
       return null;
