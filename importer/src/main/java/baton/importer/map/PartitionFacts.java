@@ -174,7 +174,7 @@ public final class PartitionFacts {
     Partition.Builder partition = configured.toBuilder();
     TABLE.take(saved, partition);
     // slurm.conf's own words may name sets of nodes
-    if (!Objects.equals(saved.nodes(), configured.nodeSets())) {
+    if (configured.nodeSets() == null || !configured.nodeSets().equals(saved.nodes())) {
       List<NodeName> members = among.members(saved.nodes());
       if (!members.equals(configured.members())) {
         String listed = among.namesSets(saved.nodes()) ? Form.ranged(members) : saved.nodes();
