@@ -5,7 +5,9 @@ import baton.controller.lifecycle.job.JobLifecycle;
 import baton.controller.lifecycle.tres.JobTres;
 import baton.controller.model.ClusterState;
 import baton.controller.model.Job;
+import baton.controller.model.NodeAllocation;
 import baton.controller.model.NodeName;
+import baton.controller.model.NodeResources;
 import baton.controller.model.flag.RequestFlag;
 import baton.controller.query.Asker;
 import baton.controller.query.JobHoldings;
@@ -59,13 +61,35 @@ final class AllocationExport {
     }
   }
 
+  /** slurmctld ends a job whose record gives a node another number of cores than that has now. */
+  private boolean isOnResizedNode(Job job) {
+    boolean holds = JobLifecycle.isRunning(job) || JobLifecycle.isSuspended(job);
+    return holds
+        && job.allocation().stream()
+            .flatMap(held -> held.nodes().stream())
+            .anyMatch(share -> coreCount(state, share) != coresAtStart(share));
+  }
+
+  /** How many cores the node of a share has now; those of then for one that is gone. */
+  static int coreCount(ClusterState state, NodeAllocation share) {
+    return state
+        .nodes()
+        .get(share.node())
+        .map(node -> NodeResources.coreCount(node.definition()))
+        .orElseGet(() -> coresAtStart(share));
+  }
+
+  private static int coresAtStart(NodeAllocation share) {
+    return NodeResources.heldBy(share).cores().size();
+  }
+
   /**
    * Writes what it holds, where that changed.
    *
    * @param own true for a job that was not saved: all of it is written
    */
   void hold(Job now, SavedJob was, SavedJob.Builder saved, boolean own) {
-    if (!own && now.allocation().equals(heldBefore(was))) {
+    if (!own && now.allocation().equals(heldBefore(was)) && !isOnResizedNode(now)) {
       return;
     }
     JobResources held = JobHoldings.of(state, now, asker.release());

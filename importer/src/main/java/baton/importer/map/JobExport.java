@@ -15,6 +15,7 @@ import baton.controller.model.JobReason;
 import baton.controller.model.JobRequest;
 import baton.controller.model.JobState;
 import baton.controller.model.LaunchState;
+import baton.controller.model.PartitionName;
 import baton.controller.model.Reservation;
 import baton.controller.model.Sluid;
 import baton.controller.model.accounting.AssociationId;
@@ -104,6 +105,7 @@ final class JobExport {
     parts.put(
         "part of its request",
         (now, was, saved, own) -> RequestFacts.update(now.request(), was, saved));
+    parts.put("which of its partitions are left", (now, was, saved, own) -> partitions(now, saved));
     parts.put(
         "part of where it stands",
         (now, was, saved, own) -> {
@@ -195,6 +197,19 @@ final class JobExport {
     }
   }
 
+  /** Before 26.05 slurmctld fails a job if any one of its partitions is not there. */
+  private void partitions(Job now, SavedJob.Builder saved) {
+    List<PartitionName> asked = now.request().partitions();
+    PartitionName runsIn = JobLifecycle.isPending(now) ? null : now.partition();
+    List<PartitionName> left =
+        asked.stream()
+            .filter(name -> name.equals(runsIn) || state.partitions().contains(name))
+            .toList();
+    if (!left.isEmpty() && left.size() < asked.size()) {
+      saved.partition(RequestFacts.text(left));
+    }
+  }
+
   /** Those that it prefers count for a job that was started with them, until it waits again. */
   private static void features(Job now, SavedJob.Builder saved) {
     boolean preferred = saved.details().featuresInUse() == PREFERRED;
@@ -247,7 +262,7 @@ final class JobExport {
     boolean sameRun = AllocationExport.isSameRun(now, was);
     List<SavedStep> before = sameRun && was.steps() != null ? was.steps() : List.of();
     List<SavedStep> after = steps.of(now, before);
-    if (!after.equals(before) || !sameRun) {
+    if (!after.equals(before) || !sameRun || !saved.resources().equals(was.resources())) {
       saved
           .steps(after)
           .resources(JobHoldings.used(state, now, steps.counted(now), saved.resources()));

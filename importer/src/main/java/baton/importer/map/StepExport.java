@@ -301,10 +301,10 @@ final class StepExport {
   }
 
   /** Its cores among those of all nodes of the job. */
-  static BitString cores(Job job, Step step) {
+  private BitString cores(Job job, Step step) {
     List<BitString> cores = new ArrayList<>();
     for (NodeAllocation held : job.allocation().get(0).nodes()) {
-      int size = NodeResources.heldBy(held).cores().size();
+      int size = AllocationExport.coreCount(state, held);
       Resources used = Resources.NONE;
       for (StepShare share : step.shares()) {
         used = share.node().equals(held.node()) ? used.plus(NodeResources.heldBy(share)) : used;

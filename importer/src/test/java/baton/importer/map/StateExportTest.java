@@ -18,6 +18,7 @@ import baton.controller.model.NodeDefinition;
 import baton.controller.model.NodeName;
 import baton.controller.model.NodeState;
 import baton.controller.model.Parameter;
+import baton.controller.model.PartitionName;
 import baton.controller.model.Sluid;
 import baton.controller.model.collection.SortedTable;
 import baton.controller.model.flag.NodeFlag;
@@ -106,6 +107,40 @@ class StateExportTest {
     SavedStep batch = saved.steps().get(0);
     assertEquals(StepId.BATCH.value(), batch.stepId());
     assertEquals("n3", batch.layout().nodeList());
+  }
+
+  /** slurmctld ends a job whose record does not agree with slurm.conf about its nodes' cores. */
+  @ParameterizedTest
+  @ValueSource(strings = {"22.05", "23.11", "24.11", "26.05"})
+  void aJobOnANodeThatGrewHasItsCoresAmongThoseOfNow(String release) {
+    ImportedFixture fixture = ImportedFixture.of(release);
+    Job two = fixture.job("two");
+    Node node = fixture.state().nodes().require(two.batchHost());
+    NodeDefinition small = node.definition();
+    NodeDefinition large =
+        small.toBuilder().sockets(2 * small.sockets()).cpus(2 * small.cpus()).build();
+    ClusterState now = fixture.state().with(node.toBuilder().definition(large).build());
+    SavedJob was = fixture.saved(two);
+    SavedJob saved = saved(fixture, now, two).get(0);
+    int cores = was.resources().coreBitmap().size() + small.sockets() * small.coresPerSocket();
+    assertEquals(cores, saved.resources().coreBitmap().size());
+    assertEquals(was.resources().cpus(), saved.resources().cpus());
+    assertEquals(was.steps().size(), saved.steps().size());
+    for (SavedStep step : saved.steps()) {
+      assertEquals(cores, step.cores() == null ? cores : step.cores().size());
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"22.05", "24.11"})
+  void aPartitionThatIsGoneIsNotNamedBesideOthers(String release) {
+    ImportedFixture fixture = ImportedFixture.of(release);
+    for (Job job : List.of(fixture.job("held"), fixture.job("two"))) {
+      List<PartitionName> both = List.of(job.partition(), PartitionName.of("gone"));
+      JobRequest request = job.request().toBuilder().partitions(both).build();
+      SavedJob saved = savedAlone(fixture, job.toBuilder().request(request).build());
+      assertEquals(job.partition().value(), saved.partition());
+    }
   }
 
   private static Job started(Job waits, Instant start, NodeName node) {

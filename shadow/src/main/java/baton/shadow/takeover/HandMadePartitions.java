@@ -80,7 +80,8 @@ record HandMadePartitions(List<String> names, List<String> jobs, List<String> re
     return lost.isEmpty() ? partitions : partitions + ", with " + String.join(" and ", lost);
   }
 
-  private static String list(String what, List<String> all) {
+  /** Such as {@code jobs 2, 3}; of many, the first ones. */
+  static String list(String what, List<String> all) {
     int more = all.size() - MOST_NAMED;
     return (all.size() == 1 ? what + " " : what + "s ")
         + String.join(", ", all.subList(0, Math.min(all.size(), MOST_NAMED)))

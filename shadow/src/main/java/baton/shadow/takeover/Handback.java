@@ -1,13 +1,8 @@
 package baton.shadow.takeover;
 
-import baton.controller.conf.node.ConfiguredNode;
-import baton.controller.lifecycle.job.JobLifecycle;
-import baton.controller.lifecycle.node.DynamicNodes;
 import baton.controller.lifecycle.node.UnknownWork;
 import baton.controller.model.ClusterState;
-import baton.controller.model.Job;
 import baton.controller.model.Node;
-import baton.controller.model.NodeAllocation;
 import baton.controller.model.Ownership;
 import baton.controller.replication.group.Reason;
 import baton.importer.SavedFiles;
@@ -23,7 +18,6 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import java.util.stream.Collectors;
 
 /**
  * From the controllers back to slurmctld, which is not running. Any step can be interrupted, and
@@ -79,7 +73,7 @@ public final class Handback {
     move.site().requireOwnHost(Optional.empty());
     HandMadePartitions made = HandMadePartitions.of(before, move.site().conf());
     requireKept(made);
-    requireNodes(before);
+    StrandedJobs.requireNone(before, move.site().conf());
     requireKnown(before);
     move.say("the controllers have %d jobs", before.jobs().size());
     if (dryRun) {
@@ -127,27 +121,6 @@ public final class Handback {
               + ": slurm.conf does not have them. Add the partitions there, or start slurmctld with"
               + " "
               + StartCommand.advice());
-    }
-  }
-
-  /** slurmctld fails the jobs of nodes that slurm.conf lacks. */
-  private void requireNodes(ClusterState before) throws Refused {
-    Set<String> known =
-        move.site().conf().nodes().stream().map(ConfiguredNode::name).collect(Collectors.toSet());
-    for (Job job : before.jobs().values()) {
-      List<NodeAllocation> held =
-          JobLifecycle.isFinished(job) || job.allocation().isEmpty()
-              ? List.of()
-              : job.allocation().get(0).nodes();
-      for (NodeAllocation share : held) {
-        Node node = before.nodes().get(share.node()).orElse(null);
-        boolean isDynamic = node != null && DynamicNodes.isDynamic(node.definition());
-        if (!isDynamic && !known.contains(share.node().value())) {
-          throw new Refused(
-              "slurmctld would end job %s: slurm.conf does not have node %s any more, where it runs. Add the node there, or wait for the job"
-                  .formatted(job.id(), share.node()));
-        }
-      }
     }
   }
 

@@ -5,12 +5,19 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import baton.controller.model.Allocation;
 import baton.controller.model.BlobId;
+import baton.controller.model.HeldGres;
 import baton.controller.model.Job;
+import baton.controller.model.JobRequest;
+import baton.controller.model.JobState;
 import baton.controller.model.Node;
+import baton.controller.model.NodeAllocation;
 import baton.controller.model.Ownership;
+import baton.controller.model.PartitionName;
 import baton.controller.model.flag.NodeFlag;
 import baton.controller.snapshot.BlobStore;
+import baton.protocol.type.BitString;
 import baton.protocol.type.Uid;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -21,6 +28,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -304,6 +312,59 @@ final class HandbackTest {
     Refused refused = assertThrows(Refused.class, this::handBack);
     assertTrue(refused.getMessage().contains("does not have node n99"), refused.getMessage());
     assertFalse(site.isRunning());
+  }
+
+  @Test
+  void jobsThatNeedWhatSlurmConfHasLostAreNamed() throws Exception {
+    new Takeover(site.move()).run(false);
+    PartitionName gone = PartitionName.of("gone");
+    UnaryOperator<Job> inGone =
+        job ->
+            job.toBuilder()
+                .partition(gone)
+                .request(job.request().toBuilder().partitions(List.of(gone)).build())
+                .build();
+    assertStranded(JobState.RUNNING, inGone, "partition gone");
+    assertStranded(JobState.PENDING, inGone, "partition gone");
+    assertStranded(
+        JobState.PENDING,
+        job ->
+            job.toBuilder().request(job.request().toBuilder().requiredNodes("n99").build()).build(),
+        "node n99");
+    assertStranded(
+        JobState.RUNNING, HandbackTest::withOneOfNineGpus, "the same devices of gres/gpu");
+    Job waits = first(JobState.PENDING);
+    JobRequest either =
+        waits.request().toBuilder().partitions(List.of(gone, waits.partition())).build();
+    site.view = state -> state.with(waits.toBuilder().partition(gone).request(either).build());
+    handBack();
+    assertTrue(site.isRunning());
+  }
+
+  private Job first(JobState state) throws IOException {
+    return site.controllers.state().jobs().values().stream()
+        .filter(job -> job.state() == state)
+        .findFirst()
+        .orElseThrow();
+  }
+
+  private void assertStranded(JobState state, UnaryOperator<Job> change, String lack)
+      throws IOException {
+    Job job = change.apply(first(state));
+    site.view = all -> all.with(job);
+    String said = assertThrows(Refused.class, this::handBack).getMessage();
+    assertTrue(said.contains("job " + job.id() + ": slurm.conf does not have " + lack), said);
+    assertEquals(Ownership.ACTIVE, site.ownership());
+  }
+
+  private static Job withOneOfNineGpus(Job job) {
+    HeldGres gpu =
+        HeldGres.builder().name("gpu").count(1).devices(BitString.ofIndices(9, 8)).build();
+    Allocation held = job.allocation().get(0);
+    NodeAllocation share = held.nodes().get(0).toBuilder().gres(List.of(gpu)).build();
+    return job.toBuilder()
+        .allocation(List.of(held.toBuilder().nodes(List.of(share)).build()))
+        .build();
   }
 
   @Test
