@@ -1,5 +1,11 @@
 package baton.shadow.takeover;
 
+import baton.controller.conf.ClusterConfigs;
+import baton.controller.conf.KnownMembers;
+import baton.controller.conf.SystemGroups;
+import baton.controller.lifecycle.node.DynamicNodes;
+import baton.controller.model.ClusterConfig;
+import baton.controller.report.ConfDifference;
 import baton.controller.conf.SlurmConf;
 import baton.controller.conf.node.ConfiguredNode;
 import baton.controller.model.ClusterState;
@@ -91,6 +97,7 @@ public final class Takeover {
     if (!manner.withoutLost()) {
       requireNodes(configured);
     }
+    requireItsConf(configured, seen.live().isPresent());
     Optional<String> running = seen.live().map(RunningController.Answer::place);
     move.say("the controllers stand by for %d nodes", configured.nodes().size());
     move.say("slurmctld %s", running.map(place -> "answers at " + place).orElse("does not answer"));
@@ -143,6 +150,35 @@ public final class Takeover {
           "the controllers stand by with an older slurm.conf, which lacks %d nodes, such as %s: start them anew (systemctl restart baton), and run this again"
               .formatted(unknown.size(), unknown.get(0)));
     }
+  }
+
+  /**
+   * Controllers that stand by do not hear {@code scontrol reconfigure}. With their older slurm.conf
+   * jobs would wait for good for licences, devices or memory that have come since.
+   *
+   * @param runs whether slurmctld does: otherwise a refusal would leave the cluster to nobody
+   */
+  private void requireItsConf(ClusterState configured, boolean runs) throws Refused {
+    SlurmConf conf = move.site().conf();
+    String digest = configured.facts().confDigest();
+    if (digest == null || digest.equals(conf.digest())) {
+      return;
+    }
+    ClusterConfig theirs = DynamicNodes.without(configured.config());
+    ClusterConfig now = ClusterConfigs.of(conf, new SystemGroups());
+    if (KnownMembers.areSame(theirs, now)) {
+      return;
+    }
+    String differs =
+        "the controllers stand by with another slurm.conf, which differs in: "
+            + ConfDifference.of(theirs, now);
+    if (runs) {
+      throw new Refused(
+          differs
+              + ". Copy this one to their hosts, let them read it (systemctl reload baton), and run"
+              + " this again");
+    }
+    move.say("%s. Run scontrol reconfigure when they have the cluster", differs);
   }
 
   /** It saves its state where slurm.conf said when it started, and not where that says now. */

@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import baton.controller.model.NodeDefinition;
 import baton.controller.model.ClusterConfig;
 import baton.controller.model.ClusterState;
 import baton.controller.model.NodeName;
@@ -188,6 +189,38 @@ final class TakeoverTest {
     site.savesElsewhere = true;
     assertTrue(refusal().startsWith("slurmctld saves its state in /elsewhere"), this::refusal);
     staysWithSlurmctld();
+  }
+
+  @Test
+  void controllersWithAnOlderSlurmConfAreRefusedWhileSlurmctldRuns() throws Exception {
+    site.view = TakeoverTest::beforeMemoryWasAdded;
+    assertTrue(refusal().contains("another slurm.conf, which differs in: nodes n"), this::refusal);
+    staysWithSlurmctld();
+    Files.delete(directory.resolve("running"));
+    site.stop = "true";
+    new Takeover(site.move()).run(true);
+    assertTrue(site.said().contains("Run scontrol reconfigure when they have"), site::said);
+  }
+
+  @Test
+  void aCommentInSlurmConfIsNoChange() throws Exception {
+    site.view = TakeoverTest::ofAnotherFile;
+    new Takeover(site.move()).run(false);
+    assertEquals(Ownership.ACTIVE, site.ownership());
+  }
+
+  private static ClusterState ofAnotherFile(ClusterState state) {
+    return state.with(state.facts().toBuilder().confDigest("older").build());
+  }
+
+  private static ClusterState beforeMemoryWasAdded(ClusterState state) {
+    List<NodeDefinition> nodes =
+        state.config().nodes().stream()
+            .map(node -> node.toBuilder().realMemoryMiB(node.realMemoryMiB() - 1).build())
+            .toList();
+    return ofAnotherFile(state).toBuilder()
+        .config(state.config().toBuilder().nodes(nodes).build())
+        .build();
   }
 
   @Test
