@@ -12,6 +12,7 @@ import baton.controller.lifecycle.access.Right;
 import baton.controller.lifecycle.job.JobDefaults;
 import baton.controller.lifecycle.job.JobLifecycle;
 import baton.controller.lifecycle.priority.BillingWeights;
+import baton.controller.lifecycle.node.NodeSets;
 import baton.controller.model.Job;
 import baton.controller.model.NodeName;
 import baton.controller.model.Partition;
@@ -146,7 +147,7 @@ final class Partitions {
     return parts;
   }
 
-  /** The nodes of a list, or all; null if one of them is unknown. */
+  /** The nodes of a list, which may name sets of them, or all; null if one of them is unknown. */
   private static List<NodeName> nodes(Change change, String list) {
     if (list.equalsIgnoreCase("ALL")) {
       return change.order().names();
@@ -157,10 +158,15 @@ final class Partitions {
     }
     List<NodeName> names = new ArrayList<>();
     for (String host : hosts.hosts()) {
-      if (change.node(NodeName.of(host)) == null) {
+      if (change.node(NodeName.of(host)) != null) {
+        names.add(NodeName.of(host));
+        continue;
+      }
+      List<NodeName> ofSet = NodeSets.members(change.config(), host).orElse(null);
+      if (ofSet == null || !change.follows(Rule.PARTITIONS_ARE_GIVEN_SETS_OF_NODES)) {
         return null;
       }
-      names.add(NodeName.of(host));
+      names.addAll(ofSet);
     }
     return names;
   }

@@ -277,7 +277,7 @@ public final class ClusterConfigs {
       return line.nodes() != null;
     }
     try {
-      return HostList.parse(line.nodes()).unique().size() != line.members().size();
+      return !Set.copyOf(HostList.parse(line.nodes()).hosts()).equals(Set.copyOf(line.members()));
     } catch (HostListException notHosts) {
       return true;
     }

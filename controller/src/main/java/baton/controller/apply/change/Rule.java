@@ -257,7 +257,10 @@ public enum Rule {
   RESERVED_NODES_ARE_ADDED_AND_REMOVED(Format.V5),
 
   /** A change of a reservation may be refused if it locks out a job that waits or runs there. */
-  RESERVATIONS_STAY_OPEN_TO_THEIR_JOBS(Format.V5);
+  RESERVATIONS_STAY_OPEN_TO_THEIR_JOBS(Format.V5),
+
+  /** scontrol may name a NodeSet among the nodes of a partition; it was refused as a wrong name. */
+  PARTITIONS_ARE_GIVEN_SETS_OF_NODES(Format.V5);
 
   private final Format since;
 
