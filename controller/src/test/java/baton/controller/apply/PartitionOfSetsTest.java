@@ -13,11 +13,15 @@ import org.junit.jupiter.params.provider.CsvSource;
 /** Names of NodeSets among the nodes that scontrol gives a partition. */
 final class PartitionOfSetsTest {
   @ParameterizedTest
-  @CsvSource(delimiter = '|', value = {"pair | n[1-2]", "pair,n4 | n[1-2,4]", "-pair | n[3-4]"})
+  @CsvSource(
+      delimiter = '|',
+      value = {"pair | n[1-2]", "pair,n4 | n[1-2,4]", "-pair | n[3-4]"})
   void theyStandForTheirNodes(String typed, String nodes) {
     Fixture fixture = Fixture.withNodes(4);
     List<NodeSet> sets = List.of(NodeSet.builder().name("pair").nodes("n[1-2]").build());
-    fixture.show(state -> state.toBuilder().config(state.config().toBuilder().nodeSets(sets).build()).build());
+    fixture.show(
+        state ->
+            state.toBuilder().config(state.config().toBuilder().nodeSets(sets).build()).build());
     PartitionName name = fixture.state().partitions().keys().iterator().next();
     fixture.apply(
         UpdatePartition.builder()

@@ -10,14 +10,17 @@ import baton.controller.apply.change.Reply;
 import baton.controller.apply.step.Steps;
 import baton.controller.command.BatchScriptCompleted;
 import baton.controller.command.ClientsTold;
+import baton.controller.command.Configure;
 import baton.controller.command.CreateStep;
 import baton.controller.command.EpilogCompleted;
 import baton.controller.command.SignalJob;
 import baton.controller.command.StepCompleted;
 import baton.controller.command.TimePassed;
+import baton.controller.model.ClusterConfig;
 import baton.controller.model.Effect;
 import baton.controller.model.EffectKind;
 import baton.controller.model.JobState;
+import baton.controller.model.NodeDefinition;
 import baton.controller.model.NodeName;
 import baton.controller.model.Parameter;
 import baton.controller.model.RunningStep;
@@ -33,6 +36,7 @@ import baton.protocol.type.BitString;
 import baton.protocol.type.Ints;
 import baton.protocol.type.JobId;
 import baton.protocol.type.Longs;
+import baton.protocol.type.NoVal;
 import baton.protocol.type.Release;
 import baton.protocol.type.Uid;
 import java.util.List;
@@ -98,6 +102,52 @@ class StepLifeTest {
 
   private static void refused(SlurmError error, Reply reply) {
     assertEquals(error, assertInstanceOf(Reply.Rejected.class, reply).error());
+  }
+
+  /** What {@code srun -c} of 24.11 sends without {@code -n}, also with the job's own {@code -c}. */
+  private static StepRequest.Builder asManyAsFit(int nodes, int cpusEach) {
+    return asks(nodes, 1)
+        .taskCount(NoVal.NO_VAL)
+        .cpuCount(NoVal.NO_VAL)
+        .tresPerTask("cpu:" + cpusEach)
+        .flags(StepFlag.EXCLUSIVE);
+  }
+
+  @Test
+  void withoutANumberOfTasksThereAreAsManyAsFit() {
+    refused(SlurmError.ESLURM_TOO_MANY_REQUESTED_CPUS, create(asManyAsFit(2, 5)));
+    Step both = created(asManyAsFit(2, 2));
+    assertEquals(List.of(4L, 8L), List.of(both.taskCount(), both.cpuCount()));
+    assertEquals(new Reply.Accepted(SlurmError.ESLURM_NODES_BUSY), create(asManyAsFit(1, 3)));
+    ended(both, 0, 1, 0);
+    Step one = created(asManyAsFit(1, 3).nodes("n2"));
+    assertEquals(List.of(1L, 3L), List.of(one.taskCount(), one.cpuCount()));
+    assertEquals("n2", one.nodeList());
+  }
+
+  @Test
+  void fiveTasksOfThreeThreadsFitOnEightCores() {
+    Fixture site = new Fixture();
+    ClusterConfig config = Fixture.config(1);
+    NodeDefinition node =
+        config.nodes().get(0).toBuilder().cpus(16).coresPerSocket(8).threadsPerCore(2).build();
+    config = config.toBuilder().release("24.11").nodes(List.of(node)).defaultMemoryMiB(10).build();
+    site.apply(Configure.builder().time(site.now()).config(config).start(true).build());
+    site.show(
+        state ->
+            state.with(
+                cluster.state().nodes().require(node.name()).toBuilder().definition(node).build()));
+    JobId whole = site.accepted(Fixture.batch().minCpus(16).taskCount(16));
+    site.schedule();
+    CreateStep command =
+        CreateStep.builder()
+            .time(site.now())
+            .caller(Fixture.ALICE)
+            .jobId(whole)
+            .request(asks(1, 5).cpuCount(15).memory(0).flags(StepFlag.EXCLUSIVE).build())
+            .protocolVersion(9728)
+            .build();
+    assertInstanceOf(Reply.StepCreated.class, site.apply(command).reply());
   }
 
   @Test

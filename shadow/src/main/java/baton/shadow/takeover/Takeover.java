@@ -2,15 +2,15 @@ package baton.shadow.takeover;
 
 import baton.controller.conf.ClusterConfigs;
 import baton.controller.conf.KnownMembers;
+import baton.controller.conf.SlurmConf;
 import baton.controller.conf.SystemGroups;
+import baton.controller.conf.node.ConfiguredNode;
 import baton.controller.lifecycle.node.DynamicNodes;
 import baton.controller.model.ClusterConfig;
-import baton.controller.report.ConfDifference;
-import baton.controller.conf.SlurmConf;
-import baton.controller.conf.node.ConfiguredNode;
 import baton.controller.model.ClusterState;
 import baton.controller.model.NodeName;
 import baton.controller.model.Ownership;
+import baton.controller.report.ConfDifference;
 import baton.importer.ImportAhead;
 import baton.importer.JobReview;
 import baton.importer.read.StateSource;

@@ -260,7 +260,13 @@ public enum Rule {
   RESERVATIONS_STAY_OPEN_TO_THEIR_JOBS(Format.V5),
 
   /** scontrol may name a NodeSet among the nodes of a partition; it was refused as a wrong name. */
-  PARTITIONS_ARE_GIVEN_SETS_OF_NODES(Format.V5);
+  PARTITIONS_ARE_GIVEN_SETS_OF_NODES(Format.V5),
+
+  /** A step with CPUs per task and no number of tasks has as many as fit; it was refused. */
+  OPEN_TASK_COUNTS_ARE_FILLED(Format.V5),
+
+  /** Tasks of a step may share a core where the release lets them; each had whole cores. */
+  TASKS_OF_A_STEP_SHARE_CORES(Format.V5);
 
   private final Format since;
 

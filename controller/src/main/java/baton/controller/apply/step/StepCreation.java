@@ -12,6 +12,7 @@ import baton.controller.lifecycle.gres.StepTres;
 import baton.controller.lifecycle.job.GenericResources;
 import baton.controller.lifecycle.job.JobLifecycle;
 import baton.controller.lifecycle.job.OverTimeLimit;
+import baton.controller.lifecycle.step.OpenTaskCount;
 import baton.controller.lifecycle.step.StepPlacement;
 import baton.controller.lifecycle.step.StepRoom;
 import baton.controller.model.Allocation;
@@ -30,6 +31,7 @@ import baton.controller.model.StepShare;
 import baton.controller.model.flag.StepFlag;
 import baton.controller.model.flag.TaskDistribution;
 import baton.protocol.error.SlurmError;
+import baton.protocol.type.Behaviour;
 import baton.protocol.type.Longs;
 import baton.protocol.type.NoVal;
 import baton.protocol.type.StepId;
@@ -68,15 +70,25 @@ public final class StepCreation {
     if (refusal != null) {
       return Reply.rejected(refusal);
     }
-    StepGresCheck.Checked checked = withGres(change, job, decided(command.request()));
+    StepRoom room =
+        new StepRoom(job, change.stepsOf(job.id()), change::node, configFor(change, job));
+    OpenTaskCount counted =
+        change.follows(Rule.OPEN_TASK_COUNTS_ARE_FILLED)
+            ? OpenTaskCount.of(room, command.request())
+            : new OpenTaskCount(command.request(), null);
+    if (counted.refusal() != null) {
+      return refused(change, job, command, (int) job.nextStepNode(), counted.refusal());
+    }
+    StepGresCheck.Checked checked = withGres(change, job, decided(counted.request()));
     if (checked.refusal() != null) {
       return new Reply.Rejected(checked.refusal(), checked.text());
     }
     StepRequest request = checked.request();
-    StepRoom room =
-        new StepRoom(job, change.stepsOf(job.id()), change::node, configFor(change, job));
+    boolean sharesCores =
+        change.follows(Rule.TASKS_OF_A_STEP_SHARE_CORES)
+            && Behaviour.TASKS_SHARE_CORES.in(StandIn.of(change.config()));
     StepPlacement.Place place =
-        StepPlacement.of(room, request, checked.gres(), name -> isNode(change, name));
+        StepPlacement.of(room, request, checked.gres(), sharesCores, name -> isNode(change, name));
     if (place.refusal() != null) {
       return refused(change, job, command, place.nextNode(), place.refusal());
     }

@@ -52,7 +52,8 @@ final class CoreTaking {
    * @param among cores of the job, the best ones first
    * @param tasks tasks there, at least 1
    * @param cpusPerTask CPUs of a task; 0 if not known
-   * @param cpusGiven CPUs that come with the step's devices there; 0 for none
+   * @param cpusGiven CPUs there that are counted together, as those that come with devices; 0 to
+   *     count task by task
    * @param cpusPerCore CPUs of a core that the tasks use
    * @param turn where overcommitted cores begin, so that not all meet on the first
    */

@@ -67,12 +67,14 @@ public final class StepPlacement {
   private final GresRequest gres;
   private final long cpusAsked;
   private final int cpusPerTask;
+  private final boolean sharesCores;
 
-  private StepPlacement(StepRoom room, StepRequest asked, GresRequest gres) {
+  private StepPlacement(StepRoom room, StepRequest asked, GresRequest gres, boolean sharesCores) {
     boolean overcommit = (asked.flags() & StepFlag.OVERCOMMIT) != 0;
     boolean noMemory = asked.memory() == PER_CPU || asked.memory() == NoVal.NO_VAL64;
     this.room = room;
     this.gres = gres;
+    this.sharesCores = sharesCores;
     this.cpusAsked = asked.cpuCount();
     this.request =
         asked.toBuilder()
@@ -88,11 +90,16 @@ public final class StepPlacement {
    * @param room what the job has left
    * @param request what is asked, with its distribution decided
    * @param gres what of that are generic resources
+   * @param sharesCores whether threads of one core may be for different tasks
    * @param isNode tells names of the cluster's nodes
    */
   public static Place of(
-      StepRoom room, StepRequest request, GresRequest gres, Predicate<String> isNode) {
-    return new StepPlacement(room, request, gres).place(isNode);
+      StepRoom room,
+      StepRequest request,
+      GresRequest gres,
+      boolean sharesCores,
+      Predicate<String> isNode) {
+    return new StepPlacement(room, request, gres, sharesCores).place(isNode);
   }
 
   /** CPUs of each task, when they divide evenly and the job's nodes have room for all tasks so. */
@@ -251,7 +258,7 @@ public final class StepPlacement {
                   request,
                   here,
                   cpusPerTask,
-                  given,
+                  given == 0 && sharesCores ? (long) here * cpusPerTask : given,
                   cpusOfCore(n),
                   room.job().nextStepId());
       if (cores.refusal() != null) {

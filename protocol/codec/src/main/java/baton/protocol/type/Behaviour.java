@@ -226,6 +226,8 @@ public enum Behaviour {
   REQUEUED_JOBS_HAVE_NEW_PRIORITIES(V24_05),
   /** The exit code of a failed prolog is that of its job. */
   FAILED_PROLOGS_HAVE_EXIT_CODES(V23_11),
+  /** A step's CPUs on a node are rounded up to cores together, not task by task (stepmgr.c). */
+  TASKS_SHARE_CORES(V24_11),
   /** Steps go round a job's nodes (step_mgr.c). */
   STEPS_GO_ROUND_NODES(V24_11),
   /**
