@@ -1,23 +1,19 @@
 package baton.importer.map;
 
+import baton.controller.lifecycle.node.NodeSets;
 import baton.controller.model.ClusterConfig;
-import baton.controller.model.NodeDefinition;
 import baton.controller.model.NodeName;
 import baton.controller.model.NodeOrder;
-import baton.controller.model.NodeSet;
 import baton.controller.model.Partition;
 import baton.protocol.message.JobDefault;
 import baton.protocol.message.PartitionInfo;
 import baton.protocol.state.SavedPartition;
-import java.util.Arrays;
 import java.util.Comparator;
-import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
-import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 
 /**
  * Partitions: part_state has them as they were last, with what was changed by scontrol since
@@ -249,12 +245,12 @@ public final class PartitionFacts {
   static final class Names {
     private final ClusterConfig config;
     private final NodeOrder order;
-    private final Map<String, NodeSet> sets = new HashMap<>();
+    private final Set<String> sets = new HashSet<>();
 
     Names(ClusterConfig config, NodeOrder order) {
       this.config = config;
       this.order = order;
-      config.nodeSets().forEach(set -> sets.put(set.name(), set));
+      config.nodeSets().forEach(set -> sets.add(set.name()));
     }
 
     /**
@@ -271,7 +267,7 @@ public final class PartitionFacts {
         throw new Unmappable("names its nodes by a function, " + typed + ": list them instead");
       }
       return Form.nodes(typed).stream()
-          .flatMap(name -> isSet(name) ? of(sets.get(name.value())) : Stream.of(name))
+          .flatMap(name -> NodeSets.members(config, name.value()).orElse(List.of(name)).stream())
           .distinct()
           .filter(this::isNode)
           .sorted(Comparator.comparingInt(order::indexOf))
@@ -288,23 +284,8 @@ public final class PartitionFacts {
           || Form.nodes(typed).stream().allMatch(name -> isNode(name) || isSet(name));
     }
 
-    private Stream<NodeName> of(NodeSet set) {
-      List<NodeName> listed =
-          ALL.equalsIgnoreCase(set.nodes()) ? order.names() : Form.nodes(set.nodes());
-      return Stream.concat(
-          listed.stream(),
-          config.nodes().stream()
-              .filter(node -> has(node, set.feature()))
-              .map(NodeDefinition::name));
-    }
-
-    private static boolean has(NodeDefinition node, String feature) {
-      return node.features() != null
-          && Arrays.asList(node.features().split(",", -1)).contains(feature);
-    }
-
     private boolean isSet(NodeName name) {
-      return sets.containsKey(name.value());
+      return sets.contains(name.value());
     }
 
     private boolean isNode(NodeName name) {

@@ -85,6 +85,13 @@ final class PartitionFactsTest {
     assertEquals(exported, exported(taken(saved), saved));
   }
 
+  /** After {@code scontrol update PartitionName=main Nodes=} slurmctld saves no text at all. */
+  @Test
+  void aPartitionThatWasEmptiedStaysEmpty() {
+    ClusterState state = taken(saved("main", null));
+    assertEquals(List.of(), state.partitions().require(PartitionName.of("main")).members());
+  }
+
   @Test
   void otherNodesAreListed() {
     SavedPartition saved = saved("byhand", "slowones");

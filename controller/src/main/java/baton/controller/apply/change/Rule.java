@@ -253,6 +253,7 @@ public enum Rule {
 
   /** A command that would fill the heap, or keep the replicas busy for minutes, is refused. */
   COMMANDS_ARE_BOUNDED(Format.V5),
+
   /** {@code Nodes+=} and {@code Nodes-=} change a reservation; they were refused as wrong names. */
   RESERVED_NODES_ARE_ADDED_AND_REMOVED(Format.V5),
 
