@@ -212,13 +212,16 @@ public record Accounting(
 
   /** True if a user coordinates an account, itself or through one above. */
   public boolean coordinates(Uid user, String account) {
+    return coordinatedBy(user).stream().anyMatch(led -> led.account().equalsIgnoreCase(account));
+  }
+
+  /** All accounts that a user coordinates. */
+  public List<CoordinatedAccount> coordinatedBy(Uid user) {
     return of(user).stream()
         .findFirst()
         .flatMap(one -> users.get(one.user()))
-        .filter(
-            one ->
-                one.coordinates().stream().anyMatch(led -> led.account().equalsIgnoreCase(account)))
-        .isPresent();
+        .map(AccountingUser::coordinates)
+        .orElse(List.of());
   }
 
   /** The association above; null for the root's. */

@@ -1,8 +1,10 @@
 package baton.controller.query;
 
 import baton.controller.fault.Failures;
+import baton.controller.lifecycle.AccountingSettings;
 import baton.controller.lifecycle.limit.LimitUse;
 import baton.controller.lifecycle.limit.Used;
+import baton.controller.lifecycle.priority.Multifactor;
 import baton.controller.lifecycle.share.Branch;
 import baton.controller.lifecycle.share.ShareTree;
 import baton.controller.model.Accounting;
@@ -24,10 +26,16 @@ import baton.protocol.message.UsedLimits;
 import baton.protocol.message.UserDetail;
 import baton.protocol.message.UserRecord;
 import baton.protocol.type.BitString;
+import baton.protocol.type.NoVal;
 import baton.protocol.type.Uid;
 import java.util.ArrayList;
 import java.util.BitSet;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.TreeMap;
+import java.util.function.BiFunction;
 import java.util.function.Function;
 import java.util.function.Predicate;
 
@@ -41,6 +49,9 @@ public final class AccountingAnswers {
   private static final int ASSOCIATIONS = 0x1;
   private static final int USERS = 0x2;
   private static final int QOS = 0x4;
+
+  /** NO_VAL64, without a sign, as a double. */
+  private static final double NO_SHARES = 0x1p64;
 
   private final ClusterState state;
   private final Accounting accounting;
@@ -59,8 +70,10 @@ public final class AccountingAnswers {
     this.asked = asked;
     this.failures = failures;
     this.columns = new TresColumns(accounting.tres());
-    this.use = LimitUse.of(state, asker.now());
-    this.counts = new JobCounts(state);
+    // slurmctld counts no jobs where no limit is held against them
+    boolean counted = AccountingSettings.enforcesLimits(state.config());
+    this.use = counted ? LimitUse.of(state, asker.now()) : LimitUse.none(state, asker.now());
+    this.counts = counted ? JobCounts.of(state) : JobCounts.none();
   }
 
   /** What was asked for; of others' an asker sees as much as of their shares. */
@@ -74,25 +87,41 @@ public final class AccountingAnswers {
     return AssociationManagerResponse.builder()
         .tresNames(columns.names())
         .associations((what & ASSOCIATIONS) == 0 ? List.of() : associations())
-        .qos(
-            (what & QOS) == 0
-                ? List.of()
-                : shown(
-                    "showing QOS",
-                    accounting.qos().values(),
-                    Qos::name,
-                    one -> ShareAnswers.isAmong(asked.qosNames(), one.name()),
-                    this::of))
-        .users(
-            (what & USERS) == 0
-                ? List.of()
-                : shown(
-                    "showing user",
-                    accounting.users().values(),
-                    AccountingUser::name,
-                    one -> ShareAnswers.isAmong(asked.users(), one.name()) && maySee(one.userId()),
-                    this::of))
+        .qos((what & QOS) == 0 ? List.of() : qos())
+        .users((what & USERS) == 0 ? List.of() : users())
         .build();
+  }
+
+  /** Those that are named come in the order of the question, each once. */
+  private List<QosWithUsage> qos() {
+    List<Qos> all = List.copyOf(accounting.qos().values());
+    if (asked.qosNames() != null && !asked.qosNames().isEmpty()) {
+      Map<String, Qos> left = new TreeMap<>(String.CASE_INSENSITIVE_ORDER);
+      all.stream().filter(one -> one.name() != null).forEach(one -> left.put(one.name(), one));
+      all =
+          asked.qosNames().stream()
+              .filter(Objects::nonNull)
+              .map(left::remove)
+              .filter(Objects::nonNull)
+              .toList();
+    }
+    return shown("showing QOS", all, Qos::name, any -> true, this::of);
+  }
+
+  private List<UserRecord> users() {
+    AskedNames names = new AskedNames(asked.users());
+    Map<String, String> wckeys = new HashMap<>();
+    for (Wckey key : accounting.wckeys().values()) {
+      if (key.isDefault()) {
+        wckeys.putIfAbsent(key.user(), key.name());
+      }
+    }
+    return shown(
+        "showing user",
+        accounting.users().values(),
+        AccountingUser::name,
+        one -> names.has(one.name()) && maySee(one.userId()),
+        one -> of(one, wckeys.getOrDefault(one.name(), "")));
   }
 
   private <T, R> List<R> shown(
@@ -121,46 +150,34 @@ public final class AccountingAnswers {
   }
 
   private List<AssociationWithUsage> associations() {
+    ShownAssociations shown = new ShownAssociations(state, asker, asked.users(), asked.accounts());
     List<AssociationWithUsage> all = new ArrayList<>();
     failures.each(
         "showing association",
         ShareTree.of(state).branches(),
         one -> one.association().id(),
         one -> {
-          if (isAsked(one) && ShareAnswers.maySee(state, asker, one.association())) {
+          if (shown.has(one.association())) {
             all.add(of(one));
           }
         });
     return all;
   }
 
-  private boolean isAsked(Branch one) {
-    Association association = one.association();
-    // who asks for users sees their accounts, too
-    return ShareAnswers.isAmong(asked.accounts(), association.account())
-        && (!one.isUser() || ShareAnswers.isAmong(asked.users(), association.user()));
-  }
-
   private AssociationWithUsage of(Branch branch) {
     Association one = branch.association();
     Used used = use.of(one);
     JobCounts.Count count = counts.of(one.id());
-    return AssociationWithUsage.builder()
+    return withShares(branch)
         .record(record(branch))
         .accrueCount(count.accruing())
         .groupUsedTres(columns.amounts(used::amount))
         .groupUsedTresRunSeconds(columns.amounts(used::seconds))
         .groupUsedWall(branch.used().wallSeconds())
-        .fairShareFactor(branch.factor())
-        .levelShares(branch.siblingsShares())
-        .sharesNormalized(branch.shares())
-        .usageEffective(TresColumns.text(branch.effective()))
-        .usageNormalized(TresColumns.text(branch.usage()))
         .usageRaw(TresColumns.text(branch.used().billedSeconds()))
         .usageTresRaw(columns.seconds(branch.used()))
         .usedJobs(used.jobs())
         .usedSubmitJobs(count.submitted())
-        .levelFairShare(TresColumns.text(branch.level()))
         .validQos(branch.isUser() ? bits(one.qos()) : null)
         .groupTresMinutes(columns.limits(one.groupTresMinutes()))
         .groupTresRunMinutes(columns.limits(one.groupTresRunMinutes()))
@@ -170,6 +187,26 @@ public final class AccountingAnswers {
         .maxTres(columns.limits(one.maxTresPerJob()))
         .maxTresPerNode(columns.limits(one.maxTresPerNode()))
         .build();
+  }
+
+  /** Without priority/multifactor nothing is shared out, and slurmctld leaves these unset. */
+  private AssociationWithUsage.Builder withShares(Branch branch) {
+    if (!Multifactor.isConfigured(state.config())) {
+      return AssociationWithUsage.builder()
+          .levelShares(NoVal.NO_VAL)
+          .sharesNormalized(NO_SHARES)
+          .usageEffective(TresColumns.text(0))
+          .usageNormalized(TresColumns.text(NoVal.NO_VAL))
+          .levelFairShare(TresColumns.text(0));
+    }
+    boolean isRoot = branch.parent() == null;
+    return AssociationWithUsage.builder()
+        .fairShareFactor(branch.factor())
+        .levelShares(branch.siblingsShares())
+        .sharesNormalized(branch.shares())
+        .usageEffective(TresColumns.text(branch.effective()))
+        .usageNormalized(TresColumns.text(isRoot ? NoVal.NO_VAL : branch.usage()))
+        .levelFairShare(TresColumns.text(branch.level()));
   }
 
   private AssociationRecord record(Branch branch) {
@@ -187,7 +224,7 @@ public final class AccountingAnswers {
         .groupSubmitJobs(one.groupSubmitJobs())
         .groupWall(one.groupWallMinutes())
         .id(one.id().value())
-        .isDefault(one.isDefault() || hasParent ? 1 : 0)
+        .isDefault(one.isDefault() ? 1 : 0)
         .lineage(one.lineage())
         .left(one.left())
         .maxJobs(one.maxJobs())
@@ -207,7 +244,8 @@ public final class AccountingAnswers {
   private QosWithUsage of(Qos one) {
     Usage usage = state.usages().of(one.id());
     Used used = use.of(one);
-    JobCounts.Count count = counts.of(one.id());
+    JobCounts.OfQos jobs = counts.of(one.id());
+    JobCounts.Count count = jobs.all();
     return QosWithUsage.builder()
         .record(record(one))
         .groupTresMinutes(columns.limits(one.groupTresMinutes()))
@@ -229,21 +267,20 @@ public final class AccountingAnswers {
         .groupUsedWall(usage.wallSeconds())
         .usageRaw(TresColumns.text(usage.billedSeconds()))
         .usageTresRaw(columns.seconds(usage))
-        .userLimits(
-            counts.users(one.id()).stream()
-                .map(
-                    user ->
-                        limits(use.of(one, user), counts.of(one.id(), user)).userId(user).build())
-                .toList())
+        .userLimits(each(jobs.users(), (user, its) -> limits(use.of(one, user), its).userId(user)))
         .accountLimits(
-            counts.accounts(one.id()).stream()
-                .map(
-                    account ->
-                        limits(use.of(one, account), counts.of(one.id(), account))
-                            .account(account)
-                            .build())
-                .toList())
+            each(jobs.accounts(), (name, its) -> limits(use.of(one, name), its).account(name)))
         .build();
+  }
+
+  /** Null for nobody: scontrol says "No Users" only where there is no list. */
+  private static <K> List<UsedLimits> each(
+      Map<K, JobCounts.Count> jobs, BiFunction<K, JobCounts.Count, UsedLimits.Builder> view) {
+    return jobs.isEmpty()
+        ? null
+        : jobs.entrySet().stream()
+            .map(one -> view.apply(one.getKey(), one.getValue()).build())
+            .toList();
   }
 
   private UsedLimits.Builder limits(Used used, JobCounts.Count count) {
@@ -284,19 +321,13 @@ public final class AccountingAnswers {
         .build();
   }
 
-  private UserRecord of(AccountingUser one) {
+  private UserRecord of(AccountingUser one, String wckey) {
     String account =
         accounting.of(one.userId()).stream()
             .filter(Association::isDefault)
             .map(Association::account)
             .findFirst()
-            .orElse("");
-    String wckey =
-        accounting.wckeys().values().stream()
-            .filter(key -> key.isDefault() && one.name().equals(key.user()))
-            .map(Wckey::name)
-            .findFirst()
-            .orElse("");
+            .orElse(null);
     return UserRecord.builder()
         .detail(
             UserDetail.builder()

@@ -5,17 +5,23 @@ import baton.controller.lifecycle.job.JobLifecycle;
 import baton.controller.model.Accounting;
 import baton.controller.model.Association;
 import baton.controller.model.ClusterState;
+import baton.controller.model.CountedFor;
 import baton.controller.model.Job;
+import baton.controller.model.Partition;
+import baton.controller.model.PartitionName;
 import baton.controller.model.accounting.AssociationId;
 import baton.controller.model.accounting.QosId;
 import baton.protocol.type.Uid;
 import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Set;
-import java.util.TreeSet;
 
 /**
  * Jobs that have not ended, counted for associations with all above, and for QOS. For one answer.
+ *
+ * <p>Source of the behaviour: 22.05-26.05 src/slurmctld/acct_policy.c.
  */
 final class JobCounts {
   /** How many there are, and how many of them gather age. */
@@ -27,29 +33,76 @@ final class JobCounts {
     }
   }
 
-  /** Of a QOS; with a user or an account only theirs. */
-  private record Of(QosId qos, Uid user, String account) {}
+  /**
+   * The jobs of one QOS. Users and accounts stand in the order of their first jobs, and stay with a
+   * count of 0 while the controller remembers a job of theirs.
+   */
+  static final class OfQos {
+    private final Map<Uid, Count> users = new LinkedHashMap<>();
+    private final Map<String, Count> accounts = new LinkedHashMap<>();
+    private Count all = Count.NONE;
+
+    private void add(Uid user, String account, Count count) {
+      all = all.plus(count);
+      users.merge(user, count, Count::plus);
+      accounts.merge(account, count, Count::plus);
+    }
+
+    Count all() {
+      return all;
+    }
+
+    Map<Uid, Count> users() {
+      return users;
+    }
+
+    Map<String, Count> accounts() {
+      return accounts;
+    }
+  }
 
   private final Map<AssociationId, Count> associations = new HashMap<>();
-  private final Map<Of, Count> qos = new HashMap<>();
+  private final Map<QosId, OfQos> qos = new HashMap<>();
 
-  JobCounts(ClusterState state) {
+  private JobCounts() {}
+
+  /** As if there were no job. */
+  static JobCounts none() {
+    return new JobCounts();
+  }
+
+  static JobCounts of(ClusterState state) {
     Accounting accounting = state.accounting();
+    Map<PartitionName, QosId> limited = new HashMap<>();
+    for (Partition one : state.partitions().values()) {
+      accounting.qos(one.qos()).ifPresent(its -> limited.put(one.name(), its.id()));
+    }
+    JobCounts counts = new JobCounts();
     for (Job job : state.jobs().values()) {
-      if (JobLifecycle.isFinished(job)) {
-        continue;
-      }
-      long tasks = JobArrays.jobCount(job);
-      boolean accrues = JobLifecycle.isPending(job) && job.accrueTime() != null;
-      Count count = new Count(tasks, accrues ? tasks : 0);
-      Association own = accounting.associations().get(job.associationId()).orElse(null);
-      for (Association one = own; one != null; one = accounting.above(one)) {
-        associations.merge(one.id(), count, Count::plus);
-      }
-      qos.merge(new Of(job.qosId(), null, null), count, Count::plus);
-      qos.merge(new Of(job.qosId(), job.request().userId(), null), count, Count::plus);
-      if (own != null) {
-        qos.merge(new Of(job.qosId(), null, own.account()), count, Count::plus);
+      counts.add(accounting, job, limited);
+    }
+    return counts;
+  }
+
+  private void add(Accounting accounting, Job job, Map<PartitionName, QosId> limited) {
+    Association own = accounting.associations().get(job.associationId()).orElse(null);
+    if (own == null) {
+      return;
+    }
+    long tasks = JobLifecycle.isFinished(job) ? 0 : JobArrays.jobCount(job);
+    boolean accrues = JobLifecycle.isPending(job) && job.accrueTime() != null;
+    Count count = new Count(tasks, accrues ? tasks : 0);
+    for (Association one = own; one != null; one = accounting.above(one)) {
+      associations.merge(one.id(), count, Count::plus);
+    }
+    Uid user = job.request().userId();
+    of(job.qosId()).add(user, own.account(), count);
+    // it counts once for the QOS of each partition where it may run, and ages in its own alone
+    Set<QosId> counted = new HashSet<>(Set.of(job.qosId()));
+    for (PartitionName partition : CountedFor.of(job).partitions()) {
+      QosId other = limited.get(partition);
+      if (other != null && counted.add(other)) {
+        of(other).add(user, own.account(), new Count(tasks, 0));
       }
     }
   }
@@ -58,33 +111,7 @@ final class JobCounts {
     return associations.getOrDefault(id, Count.NONE);
   }
 
-  Count of(QosId id) {
-    return qos.getOrDefault(new Of(id, null, null), Count.NONE);
-  }
-
-  Count of(QosId id, Uid user) {
-    return qos.getOrDefault(new Of(id, user, null), Count.NONE);
-  }
-
-  Count of(QosId id, String account) {
-    return qos.getOrDefault(new Of(id, null, account), Count.NONE);
-  }
-
-  /** Who has jobs of a QOS. */
-  Set<Uid> users(QosId id) {
-    Set<Uid> users = new TreeSet<>();
-    qos.keySet().stream()
-        .filter(one -> one.qos().equals(id) && one.user() != null)
-        .forEach(one -> users.add(one.user()));
-    return users;
-  }
-
-  /** For which accounts there are jobs of a QOS. */
-  Set<String> accounts(QosId id) {
-    Set<String> accounts = new TreeSet<>();
-    qos.keySet().stream()
-        .filter(one -> one.qos().equals(id) && one.account() != null)
-        .forEach(one -> accounts.add(one.account()));
-    return accounts;
+  OfQos of(QosId id) {
+    return qos.computeIfAbsent(id, any -> new OfQos());
   }
 }

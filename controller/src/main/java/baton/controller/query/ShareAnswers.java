@@ -7,7 +7,6 @@ import baton.controller.lifecycle.share.Branch;
 import baton.controller.lifecycle.share.ShareTree;
 import baton.controller.model.Association;
 import baton.controller.model.ClusterState;
-import baton.controller.model.flag.PrivateDataFlag;
 import baton.protocol.message.AssociationShares;
 import baton.protocol.message.SharesRequest;
 import baton.protocol.message.SharesResponse;
@@ -39,37 +38,18 @@ public final class ShareAnswers {
       return SharesResponse.builder().build();
     }
     ShareAnswers answers = new ShareAnswers(state, asker);
+    ShownAssociations shown = new ShownAssociations(state, asker, asked.users(), asked.accounts());
     List<AssociationShares> shares = new ArrayList<>();
     failures.each(
         "showing the shares of association",
         ShareTree.of(state).branches(),
         one -> one.association().id(),
         one -> {
-          if (isAsked(asked, one.association()) && maySee(state, asker, one.association())) {
+          if (shown.has(one.association())) {
             shares.add(answers.of(one));
           }
         });
     return SharesResponse.builder().tresNames(answers.columns.names()).associations(shares).build();
-  }
-
-  private static boolean isAsked(SharesRequest asked, Association one) {
-    return (one.user() == null || isAmong(asked.users(), one.user()))
-        && isAmong(asked.accounts(), one.account());
-  }
-
-  static boolean isAmong(List<String> asked, String name) {
-    return asked == null || asked.isEmpty() || asked.stream().anyMatch(name::equalsIgnoreCase);
-  }
-
-  /** True if the usage of others is withheld from the asker. */
-  static boolean isPrivate(ClusterState state, Asker asker) {
-    return !asker.operator() && PrivateDataFlag.has(state.config(), PrivateDataFlag.USAGE);
-  }
-
-  static boolean maySee(ClusterState state, Asker asker, Association one) {
-    return !isPrivate(state, asker)
-        || asker.uid().equals(one.userId())
-        || state.accounting().coordinates(asker.uid(), one.account());
   }
 
   private AssociationShares of(Branch one) {

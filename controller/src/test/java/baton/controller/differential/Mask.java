@@ -38,6 +38,8 @@ final class Mask {
           rule("(?<=AccrueTime=)\\S+", "TIME"),
           rule("(?<=\"accrue_time\": )\\d+", "EPOCH"),
           rule("(\"accrue_time\": \\{[^}]*\"number\": )\\w+", "$1EPOCH"),
+          // What running jobs may use yet is less each second: the first two digits stay.
+          rule("(TRESRunMins\\w*=|\\G(?!\\A)(?=\\),))(\\S*?\\(\\d\\d)\\d+", "$1$2.."),
           // Which of its two schedulers came first is chance.
           rule("(?<=Scheduler=)(Main|Backfill)\\b(:\\*)?", "ANY"),
           rule("\\bSched(Main|Backfill|Submit),", ""),

@@ -1,12 +1,25 @@
 package baton.controller.growth;
 
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
 import baton.controller.apply.Fixture;
 import baton.controller.command.AccountingChanged;
 import baton.controller.command.SubmitJob;
+import baton.controller.command.TimePassed;
+import baton.controller.fault.Failures;
+import baton.controller.model.AccountingUser;
 import baton.controller.model.Association;
+import baton.controller.model.Qos;
 import baton.controller.model.TresKind;
+import baton.controller.model.Wckey;
 import baton.controller.model.accounting.AssociationId;
+import baton.controller.model.accounting.QosId;
+import baton.controller.model.accounting.WckeyId;
+import baton.controller.query.AccountingAnswers;
+import baton.controller.query.Asker;
+import baton.protocol.message.AssociationManagerRequest;
 import baton.protocol.type.JobId;
+import baton.protocol.type.Release;
 import baton.protocol.type.Uid;
 import java.util.ArrayList;
 import java.util.List;
@@ -14,6 +27,7 @@ import java.util.List;
 /** What one user's job does where an account has many users, and limits on all of them. */
 final class AmongManyUsers {
   private static final int LIMITS = 0x3;
+  private static final int ALL_RECORDS = 0x7;
   private static final int MANY = 1_000_000;
   private static final long ALICE = Fixture.ALICE.uid().value();
   private static final AssociationId ROOT = AssociationId.of(1);
@@ -32,6 +46,17 @@ final class AmongManyUsers {
               }
               return Events.command(cluster, submission(cluster, ALICE));
             }),
+        Event.ofAll(
+            "jobs wait for their turn to age",
+            size -> {
+              Fixture cluster = cluster(size, 1);
+              for (int i = 0; i < size; i++) {
+                cluster.apply(submission(cluster, ALICE + i));
+              }
+              cluster.pass(3600);
+              return Events.command(cluster, TimePassed.builder().time(cluster.now()).build());
+            }),
+        Event.ofAll("scontrol show assoc_mgr of users who are named", AmongManyUsers::shown),
         Event.ofOne(
             "a job ends whose usage counts",
             size -> {
@@ -43,8 +68,47 @@ final class AmongManyUsers {
             }));
   }
 
+  /** Each user has a job and a wckey, and there is a QOS for every ten of them. */
+  private static Runnable shown(int size) {
+    Fixture cluster = cluster(size);
+    List<AccountingUser> users = new ArrayList<>();
+    List<Wckey> wckeys = new ArrayList<>();
+    List<Qos> qos = new ArrayList<>();
+    for (int i = 0; i < size; i++) {
+      cluster.apply(submission(cluster, ALICE + i));
+      String name = "user" + i;
+      users.add(AccountingUser.builder().name(name).userId(Uid.of(ALICE + size - 1 - i)).build());
+      wckeys.add(
+          Wckey.builder().id(WckeyId.of(1 + i)).name("key").user(name).isDefault(true).build());
+      if (i % 10 == 0) {
+        qos.add(Qos.builder().id(QosId.of(1 + i)).name("qos" + i).build());
+      }
+    }
+    cluster.apply(
+        AccountingChanged.builder()
+            .time(cluster.now())
+            .users(users)
+            .wckeys(wckeys)
+            .qos(qos)
+            .build());
+    AssociationManagerRequest asked =
+        AssociationManagerRequest.builder()
+            .flags(ALL_RECORDS)
+            .users(users.stream().map(AccountingUser::name).toList())
+            .build();
+    Asker asker = new Asker(Uid.ROOT, true, Release.NEWEST, 0, cluster.now());
+    return () ->
+        assertEquals(
+            size,
+            AccountingAnswers.of(cluster.state(), asker, asked, new Failures()).users().size());
+  }
+
   /** A cluster where each of so many users has an association in one account, Alice the last. */
   private static Fixture cluster(int users) {
+    return cluster(users, MANY);
+  }
+
+  private static Fixture cluster(int users, int mayAge) {
     Fixture cluster = Events.cluster(1).accounted();
     cluster.configure(
         config ->
@@ -60,7 +124,7 @@ final class AmongManyUsers {
             .parentId(ROOT)
             .account("lab")
             .groupSubmitJobs(MANY)
-            .groupJobsAccrue(MANY)
+            .groupJobsAccrue(mayAge)
             .build());
     for (int i = 0; i < users; i++) {
       all.add(

@@ -44,7 +44,7 @@ public final class LimitUse {
   }
 
   /** As if nothing ran: what remains is what a job could never have. */
-  static LimitUse none(ClusterState state, Instant now) {
+  public static LimitUse none(ClusterState state, Instant now) {
     return new LimitUse(state, now);
   }
 
