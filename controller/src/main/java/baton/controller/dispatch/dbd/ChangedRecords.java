@@ -37,7 +37,7 @@ record ChangedRecords(
 
   private static ChangedRecords of(AccountingUpdate told) {
     return switch (told.type()) {
-      case 1, 3, 4, 6, 8 -> ofUsers(each(told.users()));
+      case 1, 3, 4, 6, 8 -> ofUsers(names(told));
       case 2, 5, 7 -> ofAssociations(each(told.associations()));
       case 12, 13, 14 -> ofWckeys(each(told.wckeys()));
       // QOS, licences and TRES; usage is not read
@@ -51,13 +51,18 @@ record ChangedRecords(
     return told == null ? List.of() : told;
   }
 
-  private static ChangedRecords ofUsers(List<UserRecord> told) {
+  /** The users whom a change names. */
+  static Set<String> names(AccountingUpdate told) {
     Set<String> names = new HashSet<>();
-    for (UserRecord one : told) {
+    for (UserRecord one : each(told.users())) {
       if (one.present() && one.detail().name() != null) {
         names.add(one.detail().name());
       }
     }
+    return names;
+  }
+
+  static ChangedRecords ofUsers(Set<String> names) {
     return new ChangedRecords(false, Set.of(), names, Set.of());
   }
 

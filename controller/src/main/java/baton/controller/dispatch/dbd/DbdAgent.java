@@ -28,6 +28,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Queue;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentLinkedQueue;
@@ -64,6 +65,7 @@ public final class DbdAgent implements Agent {
   private final ClusterLog log;
   private final Slurmdbd slurmdbd;
   private final UserIds ids;
+  private final LateCoordinators coordinators;
   private final IntSupplier port;
   private final TimeSource time;
   private final Runnable stop;
@@ -100,6 +102,7 @@ public final class DbdAgent implements Agent {
     this.log = log;
     this.slurmdbd = slurmdbd;
     this.ids = new UserIds(users, time);
+    this.coordinators = new LateCoordinators(time);
     this.port = port;
     this.time = time;
     this.stop = stop;
@@ -120,6 +123,7 @@ public final class DbdAgent implements Agent {
   public CompletionStage<Void> listsChanged(List<AccountingUpdate> told) {
     CompletableFuture<Void> counted = new CompletableFuture<>();
     changed.accumulateAndGet(ChangedRecords.of(told), ChangedRecords::plus);
+    coordinators.pushed(told);
     if (connected) {
       // who has waited long enough is gone, if nothing was read meanwhile
       changes.removeIf(CompletableFuture::isDone);
@@ -159,6 +163,10 @@ public final class DbdAgent implements Agent {
       }
       if ((listsChanged || ids.isDue()) && mayRead()) {
         attempt(READING, this::read);
+      }
+      Set<String> late = coordinators.due(log.state().accounting());
+      if (!late.isEmpty()) {
+        attempt(READING, () -> read(0, ChangedRecords.ofUsers(late)));
       }
       attempt("telling of the cluster", this::tellCluster);
       return sender.sendNext(log.state());

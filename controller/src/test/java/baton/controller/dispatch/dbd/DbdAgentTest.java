@@ -18,14 +18,18 @@ import baton.controller.fault.RecordingFaultHandler;
 import baton.controller.lifecycle.AccountingSettings;
 import baton.controller.model.Association;
 import baton.controller.model.ClusterConfig;
+import baton.controller.model.CoordinatedAccount;
 import baton.controller.model.DbdMessage;
 import baton.controller.model.Parameter;
 import baton.controller.model.accounting.AssociationId;
 import baton.controller.model.accounting.DbdMessageId;
 import baton.protocol.message.AccountingUpdate;
 import baton.protocol.message.AssociationRecord;
+import baton.protocol.message.CoordinatorRecord;
 import baton.protocol.message.DbdJobStart;
 import baton.protocol.message.MessageType;
+import baton.protocol.message.UserDetail;
+import baton.protocol.message.UserRecord;
 import baton.protocol.net.frame.Message;
 import baton.protocol.type.Bytes;
 import baton.protocol.type.JobId;
@@ -37,6 +41,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
@@ -254,6 +259,61 @@ class DbdAgentTest {
         List.of(AccountingUpdate.builder().type(5).associations(List.of(account)).build()));
     work();
     assertTrue(association(8).isPresent(), "what is below an account is not named");
+  }
+
+  /** slurmdbd 24.11 has the old coordinators until all clusters have answered its push. */
+  @Test
+  void coordinatorsAreReadAgainAfterTheAnswer() {
+    slurmdbd.users.add(coordinator("lab"));
+    work();
+    push(AccountingUpdate.builder().type(8).users(List.of(coordinator())));
+    work();
+    assertEquals(List.of("lab"), coordinated(), "another cluster is slow");
+    slurmdbd.users.set(0, coordinator());
+    work();
+    assertEquals(List.of(), coordinated());
+    push(AccountingUpdate.builder().type(3).users(List.of(coordinator("lab"))));
+    slurmdbd.users.set(0, coordinator("lab"));
+    work();
+    assertEquals(List.of("lab"), coordinated());
+  }
+
+  @Test
+  void aNewAccountGetsTheCoordinatorsAboveItAndThenReadingEnds() {
+    slurmdbd.users.add(coordinator("lab"));
+    work();
+    AssociationRecord below = AssociationRecord.builder().id(9).account("bench").build();
+    push(AccountingUpdate.builder().type(2).associations(List.of(below)));
+    slurmdbd.users.set(0, coordinator("lab", "bench"));
+    for (int i = 0; i < 20; i++) {
+      work();
+    }
+    assertEquals(List.of("lab", "bench"), coordinated());
+    slurmdbd.users.set(0, coordinator());
+    time.pass(Duration.ofMinutes(10));
+    work();
+    assertEquals(List.of("lab", "bench"), coordinated(), "nothing was pushed");
+  }
+
+  private void push(AccountingUpdate.Builder change) {
+    CompletableFuture<Void> answered =
+        agent.listsChanged(List.of(change.build())).toCompletableFuture();
+    work();
+    assertTrue(answered.isDone());
+  }
+
+  private static UserRecord coordinator(String... accounts) {
+    List<CoordinatorRecord> led =
+        Stream.of(accounts).map(name -> CoordinatorRecord.builder().name(name).build()).toList();
+    return UserRecord.builder()
+        .detail(UserDetail.builder().name("alice").coordinatedAccounts(led).build())
+        .build();
+  }
+
+  private List<String> coordinated() {
+    return log.state().accounting().users().require("alice").coordinates().stream()
+        .map(CoordinatedAccount::account)
+        .toList();
   }
 
   private Optional<Association> association(long id) {

@@ -14,6 +14,7 @@ import baton.protocol.message.DbdWckeyList;
 import baton.protocol.message.MessageType;
 import baton.protocol.message.OptionalAssociationCondition;
 import baton.protocol.message.PersistReturnCode;
+import baton.protocol.message.UserRecord;
 import baton.protocol.net.frame.Message;
 import baton.protocol.net.frame.PersistentMessage;
 import baton.protocol.type.Bytes;
@@ -29,6 +30,7 @@ public final class FakeSlurmdbd implements Slurmdbd {
   public final List<Message> told = new ArrayList<>();
   final Map<MessageType, Long> refused = new HashMap<>();
   final List<AssociationRecord> associations = new ArrayList<>();
+  final List<UserRecord> users = new ArrayList<>();
   DbdJobList jobs = DbdJobList.builder().jobs(List.of()).build();
   boolean isAway;
 
@@ -100,7 +102,8 @@ public final class FakeSlurmdbd implements Slurmdbd {
         case DBD_GET_QOS ->
             new Message(MessageType.DBD_GOT_QOS, DbdQosList.builder().qos(List.of()).build());
         case DBD_GET_USERS ->
-            new Message(MessageType.DBD_GOT_USERS, DbdUserList.builder().users(List.of()).build());
+            new Message(
+                MessageType.DBD_GOT_USERS, DbdUserList.builder().users(List.copyOf(users)).build());
         case DBD_GET_ASSOCS ->
             new Message(
                 MessageType.DBD_GOT_ASSOCS,
