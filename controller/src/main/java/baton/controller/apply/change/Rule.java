@@ -267,7 +267,10 @@ public enum Rule {
   OPEN_TASK_COUNTS_ARE_FILLED(Format.V5),
 
   /** Tasks of a step may share a core where the release lets them; each had whole cores. */
-  TASKS_OF_A_STEP_SHARE_CORES(Format.V5);
+  TASKS_OF_A_STEP_SHARE_CORES(Format.V5),
+
+  /** SchedulerParameters=requeue_on_resume_failure is honoured; before, it had no effect. */
+  FAILED_RESUMES_MAY_REQUEUE(Format.V5);
 
   private final Format since;
 

@@ -9,6 +9,7 @@ import baton.controller.apply.job.Resizing;
 import baton.controller.apply.notice.ClientNotices;
 import baton.controller.apply.notice.MailOfV1;
 import baton.controller.apply.submission.HetJobs;
+import baton.controller.lifecycle.Settings;
 import baton.controller.lifecycle.StandIn;
 import baton.controller.lifecycle.job.HetGroups;
 import baton.controller.lifecycle.job.JobLifecycle;
@@ -20,6 +21,7 @@ import baton.controller.model.JobReason;
 import baton.controller.model.JobState;
 import baton.controller.model.Node;
 import baton.controller.model.NodeName;
+import baton.controller.model.flag.NodeFlag;
 import baton.protocol.type.Behaviour;
 import baton.protocol.type.JobId;
 import java.util.List;
@@ -32,10 +34,22 @@ public final class NodeFailure {
   private NodeFailure() {}
 
   /** A component of a heterogeneous job goes back into the queue with its leader alone. */
+  private static boolean hasScript(Job job) {
+    return job.request().batch() && (!HetGroups.isComponent(job) || HetGroups.isLeader(job));
+  }
+
   private static boolean mayRequeue(Job job) {
-    return job.request().batch()
-        && job.request().requeue()
-        && (!HetGroups.isComponent(job) || HetGroups.isLeader(job));
+    return hasScript(job) && job.request().requeue();
+  }
+
+  /** A job whose node does not boot has not begun, so a site may overrule its --no-requeue. */
+  private static boolean mustRequeue(Change change, Job job, NodeName name) {
+    Node node = change.node(name);
+    return change.follows(Rule.FAILED_RESUMES_MAY_REQUEUE)
+        && JobLifecycle.isConfiguring(job)
+        && (NodeLifecycle.has(node, NodeFlag.POWERED_DOWN)
+            || NodeLifecycle.has(node, NodeFlag.POWERING_UP))
+        && Settings.has(change.config(), "SchedulerParameters", "requeue_on_resume_failure");
   }
 
   /** A job that runs loses a node that it cannot do without. */
@@ -147,7 +161,8 @@ public final class NodeFailure {
     } else if (Resizing.survives(job, name) && !JobLifecycle.isConfiguring(job)) {
       Resizing.lost(change, job, name);
     } else {
-      failWhole(change, job, name, NodeFailure::mayRequeue);
+      boolean must = mustRequeue(change, job, name);
+      failWhole(change, job, name, must ? NodeFailure::hasScript : NodeFailure::mayRequeue);
     }
   }
 }

@@ -29,6 +29,8 @@ import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Nodes that nobody uses are powered down, and up again for a job. */
 class NodePowerTest {
@@ -198,6 +200,26 @@ class NodePowerTest {
     assertEquals("ResumeTimeout reached", node("n1").reason());
     assertEquals(JobState.PENDING, fixture.job(id).state());
     assertTrue(programs().contains("ResumeFailProgram n1"), programs().toString());
+  }
+
+  @ParameterizedTest
+  @CsvSource({"defer, NODE_FAIL", "requeue_on_resume_failure, PENDING"})
+  void aSiteMayQueueEachJobAgainWhoseNodeDoesNotBoot(String word, JobState expected) {
+    set("SchedulerParameters=" + word);
+    powerDown();
+    JobId id = fixture.accepted(batch().requiredNodes("n1").requeue(false));
+    fixture.schedule();
+    pass(UP_SECONDS + 1);
+    assertEquals(expected, fixture.job(id).state());
+  }
+
+  @Test
+  void aJobThatHasBegunKeepsItsNoRequeue() {
+    set("SchedulerParameters=requeue_on_resume_failure");
+    JobId id = fixture.accepted(batch().requiredNodes("n1").requeue(false));
+    fixture.schedule();
+    fixture.setNode(NodeName.of("n1"), NodeState.DOWN.value());
+    assertEquals(JobState.NODE_FAIL, fixture.job(id).state());
   }
 
   @Test
