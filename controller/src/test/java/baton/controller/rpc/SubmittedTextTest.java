@@ -2,6 +2,7 @@ package baton.controller.rpc;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import baton.controller.command.Configure;
 import baton.protocol.error.SlurmError;
 import baton.protocol.message.JobDescription;
 import baton.protocol.message.MessageType;
@@ -62,6 +63,24 @@ final class SubmittedTextTest {
     assertEquals(
         Message.returnCode(SlurmError.ESLURM_USER_ID_MISSING),
         submit(Release.V23_02, job(NoVal.NO_VAL), ROOT));
+  }
+
+  @Test
+  void fromRelease2511User99SubmitsNothing() {
+    assertEquals(Uid.of(NOBODY), owner(submit(Release.V24_11, job(NOBODY), NOBODY)));
+    controller.apply(
+        Configure.builder()
+            .time(controller.now())
+            .config(AskedController.config().toBuilder().release("25.11").build())
+            .build());
+    Message refusal = Message.returnCode(SlurmError.ESLURM_AUTH_NOBODY);
+    assertEquals(refusal, submit(Release.V25_11, job(NOBODY), NOBODY));
+    assertEquals(
+        List.of(refusal),
+        controller
+            .ask(Release.V25_11, MessageType.REQUEST_JOB_WILL_RUN, job(NOBODY).build(), NOBODY)
+            .messages());
+    assertEquals(Uid.of(ALICE), owner(submit(Release.V25_11, job(NOBODY), ALICE)));
   }
 
   @Test

@@ -37,6 +37,18 @@ final class DescriptionCheck {
         : owned(request, asked);
   }
 
+  /**
+   * As {@link #refusal}, for a batch job or a trial. slurmd takes no credential of nobody: such a
+   * job would wait for its turn, and then fail.
+   */
+  static Reply.Rejected batchRefusal(Request request, JobDescription owned, ClusterConfig config) {
+    boolean isNobody =
+        request.caller().uid().value() == NOBODY || request.caller().gid().value() == NOBODY;
+    return isNobody && Behaviour.NOBODY_IS_REFUSED.in(StandIn.of(config))
+        ? new Reply.Rejected(SlurmError.ESLURM_AUTH_NOBODY, null)
+        : refusal(owned, config);
+  }
+
   /** What is wrong with an owned description, whatever the cluster is like; null if nothing is. */
   static Reply.Rejected refusal(JobDescription owned, ClusterConfig config) {
     if (owned.userId().value() == NoVal.NO_VAL || owned.groupId().value() == NoVal.NO_VAL) {

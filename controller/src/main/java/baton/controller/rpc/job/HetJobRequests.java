@@ -68,7 +68,10 @@ public final class HetJobRequests {
       return Replies.refusedNow(refusal);
     }
     for (int i = 0; i < asked.size(); i++) {
-      Reply.Rejected rejected = DescriptionCheck.refusal(asked.get(i), config);
+      Reply.Rejected rejected =
+          batch
+              ? DescriptionCheck.batchRefusal(request, asked.get(i), config)
+              : DescriptionCheck.refusal(asked.get(i), config);
       if (rejected == null && i > 0 && isLicensedWrongly(asked.get(i), config)) {
         rejected =
             new Reply.Rejected(

@@ -56,7 +56,7 @@ public final class JobWrites {
   private CompletionStage<Answer> submit(Request request) {
     JobDescription asked = DescriptionCheck.owned(request, (JobDescription) request.body());
     Reply.Rejected refusal =
-        DescriptionCheck.refusal(asked, context.snapshots().current().config());
+        DescriptionCheck.batchRefusal(request, asked, context.snapshots().current().config());
     if (refusal != null) {
       return Replies.refusedNow(refusal);
     }

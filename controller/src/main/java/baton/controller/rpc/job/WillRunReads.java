@@ -42,7 +42,7 @@ public final class WillRunReads {
   private CompletionStage<Answer> willRun(Request request) {
     JobDescription asked = DescriptionCheck.owned(request, (JobDescription) request.body());
     ClusterState state = context.snapshots().current();
-    Reply.Rejected refusal = DescriptionCheck.refusal(asked, state.config());
+    Reply.Rejected refusal = DescriptionCheck.batchRefusal(request, asked, state.config());
     if (refusal != null) {
       return Replies.refusedNow(refusal);
     }

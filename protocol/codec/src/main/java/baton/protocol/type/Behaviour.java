@@ -32,6 +32,8 @@ public enum Behaviour {
   KILLS_BY_NODES_ARE_MARKED(V23_11),
   /** A client leaves a job's owner to its credential by naming nobody, user 99; before, NO_VAL. */
   UNNAMED_OWNERS_ARE_NOBODY(V23_02),
+  /** User 99 and group 99 may not submit a batch job, nor ask when one would start (proc_req.c). */
+  NOBODY_IS_REFUSED(V25_11),
   /** A host that calls itself loopback is known by its connection (interfaces/auth.c). */
   LOOPBACK_IS_NO_SUBMIT_HOST(V23_11),
 
