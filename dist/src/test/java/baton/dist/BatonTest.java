@@ -127,4 +127,20 @@ final class BatonTest {
     assertEquals(1, err.toString().lines().count(), "said once: " + err);
     assertTrue(err.toString().contains(conf + ":3: error"), err::toString);
   }
+
+  @Test
+  void aBackupNamesTheDirectoryThatIsNotThere(@TempDir Path directory) {
+    Path missing = directory.resolve("backups");
+    assertEquals(ExitCode.USAGE, run("backup", missing.resolve("cluster").toString()));
+    assertTrue(err.toString().contains("there is no directory " + missing), err::toString);
+  }
+
+  @Test
+  void aRestoreNamesTheFileThatIsNotThere(@TempDir Path directory) {
+    String file = directory.resolve("backup").toString();
+    assertEquals(
+        ExitCode.FAILED, run("restore", file, "--data", directory.resolve("data").toString()));
+    assertEquals(
+        "nothing was restored: " + file + ": no such file or directory", err.toString().strip());
+  }
 }

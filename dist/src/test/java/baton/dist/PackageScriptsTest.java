@@ -9,9 +9,12 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** What the Debian package's scripts do with the jobs of a cluster, below another root. */
 final class PackageScriptsTest {
@@ -92,5 +95,15 @@ final class PackageScriptsTest {
     Files.delete(data.resolve("runs-cluster"));
     assertEquals(0, run("baton.postrm", "purge"), said);
     assertFalse(Files.exists(data));
+  }
+
+  /** With a condition on /etc/slurm/slurm.conf, systemctl start said 0 and started nothing. */
+  @ParameterizedTest
+  @ValueSource(strings = {"baton.service", "baton.baton-shadow.service"})
+  void aUnitStartsWhereverSlurmConfIs(String unit) throws IOException {
+    List<String> lines = Files.readAllLines(SCRIPTS.resolve(unit));
+    assertEquals(List.of(), lines.stream().filter(line -> line.startsWith("Condition")).toList());
+    assertTrue(lines.contains("EnvironmentFile=-/etc/default/baton"));
+    assertTrue(Files.readString(SCRIPTS.resolve("baton.default")).contains("SLURM_CONF="));
   }
 }

@@ -231,12 +231,29 @@ class HetJobTest {
   }
 
   private void prologEnds(JobId id) {
+    prologEnds(id, false);
+  }
+
+  private void prologEnds(JobId id, boolean failed) {
     Effect prolog =
         cluster.state().effectsOf(id).stream()
             .filter(effect -> effect.kind() == EffectKind.RUN_PROLOG)
             .findFirst()
             .orElseThrow();
-    cluster.apply(ScriptEnded.builder().time(cluster.now()).effectId(prolog.id()).build());
+    cluster.apply(
+        ScriptEnded.builder().time(cluster.now()).effectId(prolog.id()).failed(failed).build());
+  }
+
+  @Test
+  void aFailedPrologOfOneComponentQueuesAllAgain() {
+    Parameter prolog = Parameter.builder().name("PrologSlurmctld").value("/bin/true").build();
+    cluster.configure(config -> config.parameters(List.of(prolog)));
+    JobId leader = submitted(1, 1);
+    JobId second = JobId.of(leader.value() + 1);
+    cluster.schedule();
+    prologEnds(second, true);
+    assertEquals(JobState.PENDING, cluster.job(leader).state());
+    assertEquals(JobState.PENDING, cluster.job(second).state());
   }
 
   /** Its srun would not find the others. */

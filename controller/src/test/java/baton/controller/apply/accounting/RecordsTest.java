@@ -19,6 +19,7 @@ import baton.controller.command.SignalJob;
 import baton.controller.command.SuspendJob;
 import baton.controller.command.TellDbdAnew;
 import baton.controller.command.UpdateReservation;
+import baton.controller.lifecycle.accounting.ClusterRecords;
 import baton.controller.model.JobState;
 import baton.controller.model.NodeName;
 import baton.controller.model.Parameter;
@@ -31,6 +32,7 @@ import baton.protocol.message.DbdJobStart;
 import baton.protocol.message.DbdNodeState;
 import baton.protocol.message.DbdReservation;
 import baton.protocol.message.MessageType;
+import baton.protocol.message.TresRecord;
 import baton.protocol.net.frame.Message;
 import baton.protocol.type.JobId;
 import baton.protocol.type.Release;
@@ -110,6 +112,18 @@ class RecordsTest {
     List<Message> all = told();
     DbdJobComplete ended = assertInstanceOf(DbdJobComplete.class, all.get(all.size() - 1).body());
     assertEquals("1=1,2=100,3=18446744073709551614,4=1,5=1", ended.allocatedTres());
+  }
+
+  /** slurmd measures the use of GPUs only where slurmdbd knows these two. */
+  @ParameterizedTest
+  @CsvSource({"22.05, gpu", "24.11, gpu gpumem gpuutil"})
+  void whatSlurmdbdIsAskedToCountOfGpus(String release, String expected) {
+    Parameter gpus = Parameter.builder().name("AccountingStorageTRES").value("gres/gpu").build();
+    cluster.configure(
+        config -> config.release(release).parameters(List.of(Fixture.SLURMDBD, gpus)));
+    assertEquals(
+        List.of(expected.split(" ", -1)),
+        ClusterRecords.missingTres(cluster.state()).stream().map(TresRecord::name).toList());
   }
 
   /** slurmctld 24.11 names the default with its directory, that of 26.05 without. */
