@@ -185,8 +185,9 @@
           <version>3.5.4</version>
           <configuration>
             <trimStackTrace>false</trimStackTrace>
-            <!-- What tests run, they run too briefly for the optimizing compiler to pay: a third of the processor time is saved. -->
-            <argLine>-Xmx2g -XX:TieredStopAtLevel=1 -XX:+UseSerialGC</argLine>
+            <!-- What tests run, they run too briefly for the optimizing compiler to pay: a third of the processor time is saved.
+                 Without it the JVM reserves 48 MB for code, which the controller's tests fill. -->
+            <argLine>-Xmx2g -XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=240m -XX:+UseSerialGC</argLine>
           </configuration>
         </plugin>
         <plugin>
