@@ -54,9 +54,6 @@ final class ReplicaWatch implements AutoCloseable {
   /** Where all disks are slow, a follower is ahead now and then. */
   private static final int OVERTAKEN_LOOKS = 4;
 
-  /** A leader whose flush stalls has handed the lead over by then, if it can. */
-  private static final long HAND_OVER_NANOS = TimeUnit.SECONDS.toNanos(10);
-
   private static final long SLOW_NANOS = TimeUnit.SECONDS.toNanos(1);
 
   /** A disk that took so long once may do so again. */
@@ -195,8 +192,10 @@ final class ReplicaWatch implements AutoCloseable {
   }
 
   private boolean mayHandOver() {
-    long nanos = flushNanos();
-    return nanos > 0 && nanos < HAND_OVER_NANOS && division.getInfo().isLeaderReady();
+    return flushNanos() > 0
+        && division.getInfo().isLeaderReady()
+        && division.getRaftConf().getLogEntryIndex()
+            <= division.getRaftLog().getLastCommittedIndex();
   }
 
   /** The request names this member, with a log that gets no vote. */

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTimeoutPreemptively;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import baton.controller.fault.RecordingFaultHandler;
@@ -23,6 +24,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.UUID;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Semaphore;
@@ -45,15 +47,18 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.Execution;
+import org.junit.jupiter.api.parallel.ExecutionMode;
 
 /** What goes wrong within a member while the others are well, and Ratis tells nobody. */
 @Order(9)
+@Execution(ExecutionMode.CONCURRENT) // they wait for elections and watches most of the time
 final class SickReplicaTest implements WatchedNetwork.Watcher {
   private static final List<String> MEMBERS = List.of("a", "b", "c");
   private static final Duration PATIENCE = Duration.ofMinutes(3);
 
   /** No other test has it, so that Ratis' threads can be told apart. */
-  private static final String CLUSTER = "sick";
+  private final String cluster = "sick-" + UUID.randomUUID();
 
   /** No other test has a member of this name: Ratis' hook for tests serves the whole process. */
   private static final String HANGING = "hanging";
@@ -412,9 +417,9 @@ final class SickReplicaTest implements WatchedNetwork.Watcher {
     }
   }
 
-  /** Ratis hands no lead over while the membership changes, and here nobody asks it to. */
+  /** Ratis hands no lead over while the membership changes. */
   @Test
-  void aLeaderWhoseFlushHangsGivesUpTheLead() throws Exception {
+  void aLeaderWhoseFlushHangsDuringAChangeGivesUpTheLead() throws Exception {
     Map<String, HeldDisk> disks = new HashMap<>();
     for (String member : MEMBERS) {
       disks.put(member, new HeldDisk());
@@ -432,12 +437,13 @@ final class SickReplicaTest implements WatchedNetwork.Watcher {
             throw new IOException("it is not elected again");
           }
         };
-    String other = MEMBERS.stream().filter(m -> !m.equals(old)).findFirst().orElseThrow();
     disks.get(old).hold();
     try {
-      assertInstanceOf(
-          CommitOutcome.Committed.class,
-          get(group.get(other).propose(Notebook.append("two"), PATIENCE)));
+      String other = MEMBERS.stream().filter(m -> !m.equals(old)).findFirst().orElseThrow();
+      assertTimeoutPreemptively(
+          PATIENCE,
+          () -> assertThrows(IOException.class, () -> group.get(old).group().remove(other)));
+      assertFalse(group.get(old).isLeader());
     } finally {
       disks.get(old).release();
     }
@@ -517,7 +523,7 @@ final class SickReplicaTest implements WatchedNetwork.Watcher {
   }
 
   private ReplicationSettings settings(String member, List<String> members) {
-    return ReplicationSettings.alone(directory.resolve(member), CLUSTER)
+    return ReplicationSettings.alone(directory.resolve(member), cluster)
         .withElections(Controllers.CALM_ELECTION_MILLIS)
         .withMembers(member, members, network);
   }
