@@ -126,6 +126,12 @@ class StepLifeTest {
   }
 
   @Test
+  void asManyAsFitStartBesideAnExternalLauncher() {
+    created(asks(2, 2).flags(StepFlag.EXTERNAL_LAUNCHER | StepFlag.OVERLAP | StepFlag.WHOLE));
+    assertEquals(4, created(asManyAsFit(2, 2)).taskCount());
+  }
+
+  @Test
   void fiveTasksOfThreeThreadsFitOnEightCores() {
     Fixture site = new Fixture();
     ClusterConfig config = Fixture.config(1);

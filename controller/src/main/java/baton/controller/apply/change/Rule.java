@@ -270,7 +270,10 @@ public enum Rule {
   TASKS_OF_A_STEP_SHARE_CORES(Format.V5),
 
   /** SchedulerParameters=requeue_on_resume_failure is honoured; before, it had no effect. */
-  FAILED_RESUMES_MAY_REQUEUE(Format.V5);
+  FAILED_RESUMES_MAY_REQUEUE(Format.V5),
+
+  /** The nodes of an external launcher count as idle for other steps; they counted as busy. */
+  LAUNCHERS_LEAVE_NODES_IDLE(Format.V5);
 
   private final Format since;
 

@@ -70,8 +70,7 @@ public final class StepCreation {
     if (refusal != null) {
       return Reply.rejected(refusal);
     }
-    StepRoom room =
-        new StepRoom(job, change.stepsOf(job.id()), change::node, configFor(change, job));
+    StepRoom room = new StepRoom(job, inTheWay(change, job), change::node, configFor(change, job));
     OpenTaskCount counted =
         change.follows(Rule.OPEN_TASK_COUNTS_ARE_FILLED)
             ? OpenTaskCount.of(room, command.request())
@@ -97,6 +96,13 @@ public final class StepCreation {
       return refused(change, job, command, place.nextNode(), ports.refusal());
     }
     return add(change, job, command, request, place, ports);
+  }
+
+  private static List<Step> inTheWay(Change change, Job job) {
+    boolean withLaunchers = !change.follows(Rule.LAUNCHERS_LEAVE_NODES_IDLE);
+    return change.stepsOf(job.id()).stream()
+        .filter(step -> withLaunchers || !has(step.request(), StepFlag.EXTERNAL_LAUNCHER))
+        .toList();
   }
 
   /** What the step asks for of generic resources, and the counts that follow from it. */
