@@ -1,7 +1,10 @@
 package baton.shadow.takeover;
 
 import baton.controller.command.ChangeOwnership;
+import baton.controller.conf.SlurmConf;
 import baton.controller.main.ClusterAccess;
+import baton.controller.main.LoadedConfiguration;
+import baton.controller.main.StartRefused;
 import baton.controller.model.Ownership;
 import baton.importer.state.Fault;
 import java.io.IOException;
@@ -35,6 +38,22 @@ public final class Move {
     this.slurmctld = slurmctld;
     this.mark = new ClusterMark(site.state());
     this.steps = steps;
+  }
+
+  /** The same with slurm.conf as it is now; as it was, if the file cannot be used now. */
+  Move withConfReadAgain() {
+    SlurmConf conf;
+    try {
+      conf = LoadedConfiguration.quietly(site.conf().file(), site.release());
+    } catch (StartRefused unusable) {
+      say("slurm.conf cannot be used now, and counts as it was: %s", unusable.getMessage());
+      return this;
+    }
+    Site now =
+        new Site(conf, site.release(), site.state(), site.stop(), site.start(), site.ownUnits());
+    Move again = new Move(controllers, now, slurmctld, steps);
+    again.post = post;
+    return again;
   }
 
   ClusterAccess controllers() {

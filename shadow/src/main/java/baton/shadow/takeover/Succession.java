@@ -53,7 +53,8 @@ public final class Succession {
           host, whenSilent ? ", and for slurmctld's end" : "");
       while (await(post)) {
         try {
-          new Takeover(move, withoutLost, () -> leave(post)).run(false);
+          // it may have waited for months
+          new Takeover(move.withConfReadAgain(), withoutLost, () -> leave(post)).run(false);
           return;
         } catch (Refused | IOException failure) {
           post.answer(SlurmError.ESLURM_DISABLED);

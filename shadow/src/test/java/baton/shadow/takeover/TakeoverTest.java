@@ -20,6 +20,8 @@ import java.io.UncheckedIOException;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -207,6 +209,16 @@ final class TakeoverTest {
     site.view = TakeoverTest::ofAnotherFile;
     new Takeover(site.move()).run(false);
     assertEquals(Ownership.ACTIVE, site.ownership());
+  }
+
+  /** {@code takeover --wait} would compare the controllers' slurm.conf with its own old copy. */
+  @Test
+  void whoHasWaitedReadsSlurmConfAgain() throws Exception {
+    Move waiting = site.move();
+    Files.writeString(
+        waiting.site().conf().file(), "\nMessageTimeout=33\n", StandardOpenOption.APPEND);
+    assertEquals(
+        Duration.ofSeconds(33), waiting.withConfReadAgain().site().conf().messageTimeout());
   }
 
   private static ClusterState ofAnotherFile(ClusterState state) {
