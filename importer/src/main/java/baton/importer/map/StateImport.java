@@ -31,6 +31,7 @@ import baton.protocol.state.SavedStep;
 import baton.protocol.type.JobId;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -233,6 +234,14 @@ public final class StateImport {
     for (PartitionName partition : job.request().partitions()) {
       if (!partitions.containsKey(partition)) {
         throw new Unmappable("is in partition " + partition + ", which is not there");
+      }
+    }
+    for (String nodes :
+        Arrays.asList(job.request().requiredNodes(), job.request().excludedNodes())) {
+      if (JobLifecycle.isPending(job) && nodes != null && nodes.contains("{")) {
+        // it would pass for a node's name: the job would never start, or start where it must not
+        throw new Unmappable(
+            "names nodes by a function, " + nodes + ": list them with scontrol update job");
       }
     }
     boolean holds = !JobLifecycle.isCompleted(job) && !job.allocation().isEmpty();

@@ -20,8 +20,11 @@ import baton.controller.model.accounting.AssociationId;
 import baton.controller.model.accounting.QosId;
 import baton.controller.model.flag.NodeFlag;
 import baton.protocol.state.SavedJob;
+import baton.protocol.type.JobId;
 import baton.protocol.type.Longs;
 import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -148,5 +151,26 @@ class StateImportTest {
     assertEquals(3, shorter.priorityTier());
     Partition idle = fixture.state().partitions().require(PartitionName.of("idle"));
     assertEquals(0, idle.stateUp());
+  }
+
+  /** The scheduler would wait for a node of that name. */
+  @Test
+  void aWaitingJobThatNamesNodesByAFunctionIsNotTaken() {
+    ImportedFixture fixture = ImportedFixture.of("24.11");
+    JobId held = fixture.job("held").id();
+    SavedJob saved =
+        fixture.jobs().records().stream()
+            .filter(job -> job.jobId().equals(held))
+            .findFirst()
+            .orElseThrow();
+    StateImport taken = new StateImport(fixture.configured());
+    taken
+        .jobs(fixture.jobs().header().orElseThrow(), Map.of(), owner -> JobImport.Blobs.NONE)
+        .accept(
+            saved.toBuilder()
+                .details(saved.details().toBuilder().requiredNodes("feature{fast}").build())
+                .build());
+    assertTrue(
+        taken.faults().toString().contains("names nodes by a function"), taken.faults()::toString);
   }
 }

@@ -117,6 +117,9 @@ final class StrandedJobs {
 
   private Optional<String> lostRequiredNode(Job job) {
     String required = job.request().requiredNodes();
+    if (required != null && required.contains("{")) {
+      return Optional.empty(); // such as feature{gpu}, which slurmctld resolves at each start
+    }
     try {
       return (required == null ? HostList.empty() : HostList.parse(required))
           .hosts().stream()

@@ -341,6 +341,16 @@ final class HandbackTest {
     assertTrue(site.isRunning());
   }
 
+  @Test
+  void nodesThatAJobNamesByTheirFeatureAreNotLost() throws Exception {
+    new Takeover(site.move()).run(false);
+    Job runs = first(JobState.RUNNING);
+    JobRequest byFeature = runs.request().toBuilder().requiredNodes("feature{fast}").build();
+    site.view = state -> state.with(runs.toBuilder().request(byFeature).build());
+    handBack();
+    assertTrue(site.isRunning());
+  }
+
   private Job first(JobState state) throws IOException {
     return site.controllers.state().jobs().values().stream()
         .filter(job -> job.state() == state)
