@@ -11,11 +11,9 @@ import baton.controller.command.ReservationChanges;
 import baton.controller.command.UpdateReservation;
 import baton.controller.lifecycle.StandIn;
 import baton.controller.lifecycle.access.Right;
-import baton.controller.lifecycle.job.JobLifecycle;
 import baton.controller.lifecycle.license.ClusterLicenses;
 import baton.controller.lifecycle.reservation.ReservationAccess;
 import baton.controller.lifecycle.reservation.Reservations;
-import baton.controller.model.ClusterState;
 import baton.controller.model.Job;
 import baton.controller.model.NodeName;
 import baton.controller.model.PartitionName;
@@ -171,7 +169,8 @@ public final class ReservationUpdates {
       return Reply.rejected(SlurmError.ESLURM_INVALID_ACCOUNT);
     }
     // who has left a group has left it, whatever jobs he has
-    Job lockedOut = wanted.groupsBefore() == null ? lockedOut(change, before, next.build()) : null;
+    Job lockedOut =
+        wanted.groupsBefore() == null ? LockedOutJobs.first(change, before, next.build()) : null;
     if (lockedOut != null) {
       return new Reply.Rejected(
           SlurmError.ESLURM_RESERVATION_BUSY,
@@ -182,22 +181,6 @@ public final class ReservationUpdates {
     }
     StoredReservations.put(change, next.skipped(skips).build());
     return Reply.ACCEPTED;
-  }
-
-  /** A job that waits or runs in the reservation, and could not use it any more; null for none. */
-  private static Job lockedOut(Change change, Reservation before, Reservation after) {
-    if (!change.follows(Rule.RESERVATIONS_STAY_OPEN_TO_THEIR_JOBS)
-        || !Behaviour.RESERVATIONS_KEEP_THEIR_JOBS.in(StandIn.of(change.config()))) {
-      return null;
-    }
-    ClusterState state = change.state();
-    return state.index().reserved().naming(before.name()).stream()
-        .map(change::job)
-        .filter(job -> JobLifecycle.isPending(job) || JobLifecycle.isRunning(job))
-        .filter(job -> ReservationAccess.isOpenTo(state, before, job.request()))
-        .filter(job -> !ReservationAccess.isOpenTo(state, after, job.request()))
-        .findFirst()
-        .orElse(null);
   }
 
   /** Why PART_NODES cannot be set; null if it can, or is not asked for. */

@@ -5,13 +5,9 @@ import baton.controller.apply.change.Reply;
 import baton.controller.apply.change.Rule;
 import baton.controller.command.CreateStep;
 import baton.controller.lifecycle.StandIn;
-import baton.controller.lifecycle.access.Right;
 import baton.controller.lifecycle.gres.GresRequest;
 import baton.controller.lifecycle.gres.StepGresCheck;
 import baton.controller.lifecycle.gres.StepTres;
-import baton.controller.lifecycle.job.GenericResources;
-import baton.controller.lifecycle.job.JobLifecycle;
-import baton.controller.lifecycle.job.OverTimeLimit;
 import baton.controller.lifecycle.step.OpenTaskCount;
 import baton.controller.lifecycle.step.StepPlacement;
 import baton.controller.lifecycle.step.StepRoom;
@@ -35,7 +31,6 @@ import baton.protocol.type.Behaviour;
 import baton.protocol.type.Longs;
 import baton.protocol.type.NoVal;
 import baton.protocol.type.StepId;
-import java.time.Instant;
 import java.util.List;
 import java.util.Set;
 
@@ -45,7 +40,6 @@ import java.util.Set;
  */
 public final class StepCreation {
   private static final long INTERACTIVE = 0xfffffffaL;
-  private static final int LONGEST_TEXT = 1024;
 
   /** Refusals after which srun waits. */
   private static final Set<SlurmError> WAITS =
@@ -60,12 +54,12 @@ public final class StepCreation {
 
   public static Reply create(Change change, CreateStep command) {
     Job job = change.job(command.jobId());
-    SlurmError refusal = jobRefuses(change, job, command);
+    SlurmError refusal = StepChecks.jobRefuses(change, job, command);
     if (refusal == null && has(command.request(), StepFlag.INTERACTIVE)) {
       return interactive(change, job, command);
     }
     if (refusal == null) {
-      refusal = requestIsWrong(change, job, command.request());
+      refusal = StepChecks.requestIsWrong(change, job, command.request());
     }
     if (refusal != null) {
       return Reply.rejected(refusal);
@@ -78,7 +72,7 @@ public final class StepCreation {
     if (counted.refusal() != null) {
       return refused(change, job, command, (int) job.nextStepNode(), counted.refusal());
     }
-    StepGresCheck.Checked checked = withGres(change, job, decided(counted.request()));
+    StepGresCheck.Checked checked = withGres(change, job, StepChecks.decided(counted.request()));
     if (checked.refusal() != null) {
       return new Reply.Rejected(checked.refusal(), checked.text());
     }
@@ -135,92 +129,6 @@ public final class StepCreation {
 
   private static boolean isNode(Change change, String name) {
     return !name.isEmpty() && change.node(NodeName.of(name)) != null;
-  }
-
-  private static SlurmError jobRefuses(Change change, Job job, CreateStep command) {
-    StepRequest request = command.request();
-    if (job == null) {
-      return SlurmError.ESLURM_INVALID_JOB_ID;
-    }
-    boolean forOther = !command.caller().uid().equals(request.userId());
-    if (forOther && !change.access(command.caller()).may(Right.CREATE_STEP_FOR_OTHERS)) {
-      return SlurmError.ESLURM_USER_ID_MISSING;
-    }
-    if (!request.userId().equals(job.request().userId())) {
-      return SlurmError.ESLURM_ACCESS_DENIED;
-    }
-    if (request.stepId() != NoVal.NO_VAL && isTaken(change, job, request)) {
-      return SlurmError.ESLURM_DUPLICATE_STEP_ID;
-    }
-    if (JobLifecycle.isSuspended(job)) {
-      return SlurmError.ESLURM_DISABLED;
-    }
-    if (JobLifecycle.isPending(job)) {
-      return SlurmError.ESLURM_DUPLICATE_JOB_ID;
-    }
-    Instant last =
-        job.endTime() == null
-            ? null
-            : job.endTime()
-                .plusSeconds(
-                    OverTimeLimit.seconds(change.config(), change.partition(job.partition())));
-    boolean late = last != null && !last.isAfter(change.now()) && !JobLifecycle.isConfiguring(job);
-    return JobLifecycle.isFinished(job) || job.allocation().isEmpty() || late
-        ? SlurmError.ESLURM_ALREADY_DONE
-        : null;
-  }
-
-  private static boolean isTaken(Change change, Job job, StepRequest request) {
-    return change.stepsOf(job.id()).stream()
-        .filter(step -> step.stepId() == request.stepId())
-        .anyMatch(
-            step ->
-                step.hetComponent() == request.hetComponent()
-                    || step.hetComponent() == NoVal.NO_VAL);
-  }
-
-  private static SlurmError requestIsWrong(Change change, Job job, StepRequest request) {
-    int threads = request.threadsPerCore();
-    if (threads != NoVal.NO_VAL16 && threads > job.request().threadsPerCore()) {
-      return SlurmError.ESLURM_BAD_THREAD_PER_CORE;
-    }
-    if (!TaskDistribution.isKnown(decided(request).taskDistribution())) {
-      return SlurmError.ESLURM_BAD_DIST;
-    }
-    if (!change.follows(Rule.GRES_ARE_COUNTED) && asksForDevices(request)) {
-      return SlurmError.ESLURM_INVALID_GRES;
-    }
-    if (isLong(request.host()) || isLong(request.name()) || isLong(request.network())) {
-      return SlurmError.ESLURM_PATHNAME_TOO_LONG;
-    }
-    if (job.nextStepId() >= change.config().maxStepCount()) {
-      return SlurmError.ESLURM_STEP_LIMIT;
-    }
-    return request.taskCount() < 1 ? SlurmError.ESLURM_BAD_TASK_COUNT : null;
-  }
-
-  /** Before they were counted, nobody could have any. */
-  private static boolean asksForDevices(StepRequest request) {
-    return GenericResources.areAsked(request.tresPerStep())
-        || GenericResources.areAsked(request.tresPerNode())
-        || GenericResources.areAsked(request.tresPerSocket())
-        || GenericResources.areAsked(request.tresPerTask());
-  }
-
-  private static boolean isLong(String text) {
-    return text != null && text.length() > LONGEST_TEXT;
-  }
-
-  /** srun leaves the distribution open when it asks for all memory. */
-  private static StepRequest decided(StepRequest request) {
-    long base = TaskDistribution.base(request.taskDistribution());
-    boolean noMemory =
-        (request.memory() & Long.MAX_VALUE) == 0 || request.memory() == NoVal.NO_VAL64;
-    if (base != TaskDistribution.UNKNOWN || !noMemory) {
-      return request;
-    }
-    long block = TaskDistribution.withBase(request.taskDistribution(), TaskDistribution.BLOCK);
-    return request.toBuilder().taskDistribution(block).build();
   }
 
   /**

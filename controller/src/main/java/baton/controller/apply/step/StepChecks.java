@@ -1,0 +1,108 @@
+package baton.controller.apply.step;
+
+import baton.controller.apply.change.Change;
+import baton.controller.apply.change.Rule;
+import baton.controller.command.CreateStep;
+import baton.controller.lifecycle.access.Right;
+import baton.controller.lifecycle.job.GenericResources;
+import baton.controller.lifecycle.job.JobLifecycle;
+import baton.controller.lifecycle.job.OverTimeLimit;
+import baton.controller.model.Job;
+import baton.controller.model.StepRequest;
+import baton.controller.model.flag.TaskDistribution;
+import baton.protocol.error.SlurmError;
+import baton.protocol.type.NoVal;
+import java.time.Instant;
+
+/** Whether a job may have a step at all, before nodes are looked for. A refusal of null is none. */
+final class StepChecks {
+  private static final int LONGEST_TEXT = 1024;
+
+  private StepChecks() {}
+
+  static SlurmError jobRefuses(Change change, Job job, CreateStep command) {
+    StepRequest request = command.request();
+    if (job == null) {
+      return SlurmError.ESLURM_INVALID_JOB_ID;
+    }
+    boolean forOther = !command.caller().uid().equals(request.userId());
+    if (forOther && !change.access(command.caller()).may(Right.CREATE_STEP_FOR_OTHERS)) {
+      return SlurmError.ESLURM_USER_ID_MISSING;
+    }
+    if (!request.userId().equals(job.request().userId())) {
+      return SlurmError.ESLURM_ACCESS_DENIED;
+    }
+    if (request.stepId() != NoVal.NO_VAL && isTaken(change, job, request)) {
+      return SlurmError.ESLURM_DUPLICATE_STEP_ID;
+    }
+    if (JobLifecycle.isSuspended(job)) {
+      return SlurmError.ESLURM_DISABLED;
+    }
+    if (JobLifecycle.isPending(job)) {
+      return SlurmError.ESLURM_DUPLICATE_JOB_ID;
+    }
+    Instant last =
+        job.endTime() == null
+            ? null
+            : job.endTime()
+                .plusSeconds(
+                    OverTimeLimit.seconds(change.config(), change.partition(job.partition())));
+    boolean late = last != null && !last.isAfter(change.now()) && !JobLifecycle.isConfiguring(job);
+    return JobLifecycle.isFinished(job) || job.allocation().isEmpty() || late
+        ? SlurmError.ESLURM_ALREADY_DONE
+        : null;
+  }
+
+  private static boolean isTaken(Change change, Job job, StepRequest request) {
+    return change.stepsOf(job.id()).stream()
+        .filter(step -> step.stepId() == request.stepId())
+        .anyMatch(
+            step ->
+                step.hetComponent() == request.hetComponent()
+                    || step.hetComponent() == NoVal.NO_VAL);
+  }
+
+  static SlurmError requestIsWrong(Change change, Job job, StepRequest request) {
+    int threads = request.threadsPerCore();
+    if (threads != NoVal.NO_VAL16 && threads > job.request().threadsPerCore()) {
+      return SlurmError.ESLURM_BAD_THREAD_PER_CORE;
+    }
+    if (!TaskDistribution.isKnown(decided(request).taskDistribution())) {
+      return SlurmError.ESLURM_BAD_DIST;
+    }
+    if (!change.follows(Rule.GRES_ARE_COUNTED) && asksForDevices(request)) {
+      return SlurmError.ESLURM_INVALID_GRES;
+    }
+    if (isLong(request.host()) || isLong(request.name()) || isLong(request.network())) {
+      return SlurmError.ESLURM_PATHNAME_TOO_LONG;
+    }
+    if (job.nextStepId() >= change.config().maxStepCount()) {
+      return SlurmError.ESLURM_STEP_LIMIT;
+    }
+    return request.taskCount() < 1 ? SlurmError.ESLURM_BAD_TASK_COUNT : null;
+  }
+
+  /** Before they were counted, nobody could have any. */
+  private static boolean asksForDevices(StepRequest request) {
+    return GenericResources.areAsked(request.tresPerStep())
+        || GenericResources.areAsked(request.tresPerNode())
+        || GenericResources.areAsked(request.tresPerSocket())
+        || GenericResources.areAsked(request.tresPerTask());
+  }
+
+  private static boolean isLong(String text) {
+    return text != null && text.length() > LONGEST_TEXT;
+  }
+
+  /** srun leaves the distribution open when it asks for all memory. */
+  static StepRequest decided(StepRequest request) {
+    long base = TaskDistribution.base(request.taskDistribution());
+    boolean noMemory =
+        (request.memory() & Long.MAX_VALUE) == 0 || request.memory() == NoVal.NO_VAL64;
+    if (base != TaskDistribution.UNKNOWN || !noMemory) {
+      return request;
+    }
+    long block = TaskDistribution.withBase(request.taskDistribution(), TaskDistribution.BLOCK);
+    return request.toBuilder().taskDistribution(block).build();
+  }
+}
