@@ -4,6 +4,7 @@ import baton.controller.dispatch.credential.IdentityText;
 import baton.controller.fault.Failure;
 import baton.controller.journal.JobText;
 import baton.controller.lifecycle.AccountingSettings;
+import baton.controller.lifecycle.job.Cron;
 import baton.controller.model.BlobId;
 import baton.controller.model.ClusterState;
 import baton.controller.model.Crontab;
@@ -37,6 +38,8 @@ import baton.protocol.type.Release;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
+import java.time.Instant;
+import java.time.ZoneId;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -116,13 +119,30 @@ public final class StateExporter {
       SetAside aside = new SetAside();
       ClusterState given =
           new ExportedScripts(state, contents, writer, aside).write(written, target);
-      StateExporter exporter = new StateExporter(given, saved, release, writer, aside);
+      StateExporter exporter =
+          new StateExporter(withCronTimes(given), saved, release, writer, aside);
       exporter.write();
       writer.commit();
       return exporter.faults();
     } catch (UncheckedIOException e) {
       throw e.getCause();
     }
+  }
+
+  /** A job of a crontab that has just ended has no next time yet: slurmctld would not give one. */
+  private static ClusterState withCronTimes(ClusterState state) {
+    ClusterState next = state;
+    for (Job job : state.jobs().values()) {
+      Optional<Instant> begin =
+          job.cronDue() && !job.request().cron().isEmpty()
+              ? Cron.next(job.request().cron().get(0), job.submitTime(), ZoneId.systemDefault())
+              : Optional.empty();
+      if (begin.isPresent()) {
+        JobRequest request = job.request().toBuilder().beginTime(begin.get()).build();
+        next = next.with(job.toBuilder().request(request).eligibleTime(begin.get()).build());
+      }
+    }
+    return next;
   }
 
   private List<Fault> faults() {

@@ -3,6 +3,7 @@ package baton.importer.map;
 import baton.controller.fault.Failures;
 import baton.controller.lifecycle.AccountingSettings;
 import baton.controller.lifecycle.accounting.JobQos;
+import baton.controller.lifecycle.fit.ArbitraryLayout;
 import baton.controller.lifecycle.job.HetGroups;
 import baton.controller.lifecycle.job.JobArrays;
 import baton.controller.lifecycle.job.JobLifecycle;
@@ -21,7 +22,9 @@ import baton.controller.model.Sluid;
 import baton.controller.model.accounting.AssociationId;
 import baton.controller.model.accounting.QosId;
 import baton.controller.model.flag.RequestFlag;
+import baton.controller.model.flag.TaskDistribution;
 import baton.controller.query.JobHoldings;
+import baton.protocol.error.SlurmError;
 import baton.protocol.message.Identity;
 import baton.protocol.state.SavedArray;
 import baton.protocol.state.SavedJob;
@@ -128,6 +131,7 @@ final class JobExport {
         (now, was, saved, own) ->
             inDetails(saved, details -> LaterFacts.update(now.request(), was.details(), details)));
     parts.put("the features that it runs with", (now, was, saved, own) -> features(now, saved));
+    parts.put("its distribution", (now, was, saved, own) -> distribution(saved));
     parts.put("its dependency", (now, was, saved, own) -> dependency(now, saved));
     parts.put("its reservation", this::reservation);
     parts.put("the name of its output", (now, was, saved, own) -> nameOutput(now, saved));
@@ -215,6 +219,26 @@ final class JobExport {
     boolean preferred = saved.details().featuresInUse() == PREFERRED;
     if (now.preferred() != preferred && !JobLifecycle.isPending(now)) {
       inDetails(saved, details -> details.featuresInUse(preferred ? FEATURES : PREFERRED));
+    }
+  }
+
+  /** slurmctld does not start if an arbitrary distribution disagrees with the job's counts. */
+  private void distribution(SavedJob.Builder saved) {
+    SavedJobDetails details = saved.details();
+    long distribution = details.taskDistribution();
+    if (TaskDistribution.base(distribution) != TaskDistribution.ARBITRARY) {
+      return;
+    }
+    SlurmError mismatch =
+        ArbitraryLayout.mismatch(
+            details.requiredNodes(), details.minNodes(), details.taskCount(), release);
+    if (mismatch != null) {
+      long block = TaskDistribution.withBase(distribution, TaskDistribution.BLOCK);
+      inDetails(saved, other -> other.taskDistribution(block));
+      FactTable.Unwritten unwritten = new FactTable.Unwritten();
+      unwritten.addSuppressed(
+          new Unmappable("its node list does not fit its numbers of nodes and tasks"));
+      throw unwritten;
     }
   }
 

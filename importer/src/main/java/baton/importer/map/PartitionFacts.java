@@ -1,5 +1,6 @@
 package baton.importer.map;
 
+import baton.controller.lifecycle.node.HostListFunctions;
 import baton.controller.lifecycle.node.NodeSets;
 import baton.controller.model.ClusterConfig;
 import baton.controller.model.NodeName;
@@ -262,9 +263,10 @@ public final class PartitionFacts {
       if (ALL.equalsIgnoreCase(typed)) {
         return order.names();
       }
-      if (typed != null && typed.contains("{")) {
+      if (HostListFunctions.areIn(typed)) {
         // it would pass for a node that is gone, and leave the partition's jobs without nodes
-        throw new Unmappable("names its nodes by a function, " + typed + ": list them instead");
+        throw new Unmappable(
+            "names its nodes by a function of the topology, " + typed + ": list them instead");
       }
       return Form.nodes(typed).stream()
           .flatMap(name -> NodeSets.members(config, name.value()).orElse(List.of(name)).stream())

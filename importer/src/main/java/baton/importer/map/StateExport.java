@@ -3,6 +3,7 @@ package baton.importer.map;
 import baton.controller.fault.Failure;
 import baton.controller.fault.Failures;
 import baton.controller.lifecycle.job.JobArrays;
+import baton.controller.lifecycle.node.HostListFunctions;
 import baton.controller.lifecycle.reservation.Reservations;
 import baton.controller.model.ClusterState;
 import baton.controller.model.Holding;
@@ -178,7 +179,11 @@ public final class StateExport {
     return partitions;
   }
 
-  private SavedPartition update(Partition now, SavedPartition was) {
+  private SavedPartition update(Partition now, SavedPartition saved) {
+    SavedPartition was =
+        saved.toBuilder()
+            .nodes(HostListFunctions.resolved(saved.nodes(), state.nodes().values()))
+            .build();
     Partition configured =
         state.config().partitions().stream()
             .filter(one -> one.name().equals(now.name()))

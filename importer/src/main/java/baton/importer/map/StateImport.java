@@ -2,10 +2,12 @@ package baton.importer.map;
 
 import baton.controller.lifecycle.job.JobLifecycle;
 import baton.controller.lifecycle.node.DynamicNodes;
+import baton.controller.lifecycle.node.HostListFunctions;
 import baton.controller.model.ClusterConfig;
 import baton.controller.model.ClusterFacts;
 import baton.controller.model.ClusterState;
 import baton.controller.model.Job;
+import baton.controller.model.JobRequest;
 import baton.controller.model.Node;
 import baton.controller.model.NodeAllocation;
 import baton.controller.model.NodeDefinition;
@@ -50,6 +52,7 @@ public final class StateImport {
   private final List<NodeDefinition> dynamic = new ArrayList<>();
   private ClusterConfig config;
   private NodeOrder order;
+  private PartitionFacts.Names partitionNodes;
   private final TreeMap<NodeName, Node> nodes = new TreeMap<>();
   private final Map<NodeName, SavedNode> removed = new HashMap<>();
   private final TreeMap<PartitionName, Partition> partitions = new TreeMap<>();
@@ -121,6 +124,7 @@ public final class StateImport {
     if (order == null) {
       config = DynamicNodes.with(config, dynamic);
       order = NodeOrder.of(config);
+      partitionNodes = new PartitionFacts.Names(config, order);
       config.partitions().forEach(one -> partitions.put(one.name(), one));
     }
     return order;
@@ -128,7 +132,7 @@ public final class StateImport {
 
   /** A partition's state; one that slurm.conf does not have was made by scontrol. */
   public void accept(SavedPartition saved) {
-    NodeOrder among = order();
+    order();
     String text = Objects.requireNonNullElse(saved.name(), "");
     if (text.isEmpty()) {
       tell(StateFormats.PARTITIONS.fileName(), "a partition has no name");
@@ -138,8 +142,8 @@ public final class StateImport {
     Partition known = partitions.get(name);
     Partition before = known == null ? Partition.builder().name(name).build() : known;
     try {
-      partitions.put(
-          name, PartitionFacts.take(saved, before, new PartitionFacts.Names(config, among)));
+      SavedPartition named = saved.toBuilder().nodes(withNodeNames(saved.nodes())).build();
+      partitions.put(name, PartitionFacts.take(named, before, partitionNodes));
     } catch (Unmappable e) {
       tell(StateFormats.PARTITIONS.fileName(), "partition " + name + " " + e.getMessage());
     }
@@ -185,7 +189,8 @@ public final class StateImport {
       try {
         JobId owner = saved.arrayJobId().value() == 0 ? saved.jobId() : saved.arrayJobId();
         boolean batch = saved.batchFlag() != 0;
-        Job job = mapper.of(saved, batch ? blobs.apply(owner) : JobImport.Blobs.NONE);
+        Job job =
+            withNodeNames(mapper.of(saved, batch ? blobs.apply(owner) : JobImport.Blobs.NONE));
         check(job);
         arrays.note(job, saved.arrayTasks());
         if (jobs.putIfAbsent(job.id(), job) != null) {
@@ -229,6 +234,24 @@ public final class StateImport {
         new JobImport(among, gres, savedAt, qosNames), new StepImport(gres, savedAt), blobs);
   }
 
+  /** slurmctld saves host lists as they were typed, with their functions. */
+  private Job withNodeNames(Job job) {
+    JobRequest asked = job.request();
+    if (!HostListFunctions.areIn(asked.requiredNodes())
+        && !HostListFunctions.areIn(asked.excludedNodes())) {
+      return job;
+    }
+    JobRequest.Builder named =
+        asked.toBuilder()
+            .requiredNodes(Form.TEXT.read(withNodeNames(asked.requiredNodes())))
+            .excludedNodes(Form.TEXT.read(withNodeNames(asked.excludedNodes())));
+    return job.toBuilder().request(named.build()).build();
+  }
+
+  private String withNodeNames(String list) {
+    return HostListFunctions.resolved(list, nodes.values());
+  }
+
   /** What a job needs must be there, as at a start of slurmctld. */
   private void check(Job job) {
     for (PartitionName partition : job.request().partitions()) {
@@ -238,10 +261,12 @@ public final class StateImport {
     }
     for (String nodes :
         Arrays.asList(job.request().requiredNodes(), job.request().excludedNodes())) {
-      if (JobLifecycle.isPending(job) && nodes != null && nodes.contains("{")) {
+      if (JobLifecycle.isPending(job) && HostListFunctions.areIn(nodes)) {
         // it would pass for a node's name: the job would never start, or start where it must not
         throw new Unmappable(
-            "names nodes by a function, " + nodes + ": list them with scontrol update job");
+            "names nodes by a function of the topology, "
+                + nodes
+                + ": list them with scontrol update job");
       }
     }
     boolean holds = !JobLifecycle.isCompleted(job) && !job.allocation().isEmpty();

@@ -5,12 +5,14 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import baton.controller.model.ClusterState;
+import baton.controller.model.CronSchedule;
 import baton.controller.model.Job;
 import baton.controller.model.JobRequest;
 import baton.controller.model.NodeName;
 import baton.controller.model.Reservation;
 import baton.controller.model.ReservationName;
 import baton.controller.model.ReservedCores;
+import baton.controller.model.flag.TaskDistribution;
 import baton.importer.Fixture;
 import baton.importer.StateExporter;
 import baton.importer.WrittenScripts;
@@ -26,6 +28,10 @@ import baton.protocol.type.Release;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Instant;
+import java.time.LocalDateTime;
+import java.time.ZoneId;
+import java.time.ZonedDateTime;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Function;
@@ -33,6 +39,7 @@ import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** No record keeps a cluster from going back: it goes without what cannot be written of it. */
@@ -84,6 +91,53 @@ class OddRecordsTest {
     assertEquals(fixture.jobs().records().size(), jobs().size());
     assertEquals("odd", jobs().get(job.id()).name());
     assertTrue(aside().contains("name=odd"));
+  }
+
+  /** slurmctld takes the state for damaged where the list and the counts disagree. */
+  @ParameterizedTest
+  @CsvSource({
+    "22.05, n1, 2, 2, true",
+    "23.11, n1, 2, 2, false",
+    "24.11, 'n1,n1,n2', 2, 3, true",
+    "24.11, 'n1,n2', 2, 3, true",
+    "26.05, 'n1,n1,n2', 2, 3, true",
+    "26.05, 'n1,n2', 2, 3, false",
+    "26.05, , 2, 2, false"
+  })
+  void anArbitraryDistributionGoesBackWhereSlurmctldLoadsIt(
+      String release, String list, int nodes, int tasks, boolean kept) throws IOException {
+    ImportedFixture fixture = ImportedFixture.of(release);
+    Job job = fixture.job("held");
+    JobRequest asked =
+        job.request().toBuilder()
+            .taskDistribution(TaskDistribution.ARBITRARY)
+            .requiredNodes(list)
+            .minNodes(nodes)
+            .taskCount(tasks)
+            .build();
+    List<String> told =
+        export(release, fixture.state().with(job.toBuilder().request(asked).build()));
+    assertEquals(
+        kept ? TaskDistribution.ARBITRARY : TaskDistribution.BLOCK,
+        jobs().get(job.id()).details().taskDistribution());
+    assertEquals(list, jobs().get(job.id()).details().requiredNodes());
+    assertEquals(!kept, told.toString().contains("goes back without its distribution"));
+  }
+
+  /** It would run once more when the delay of a requeued job is over. */
+  @Test
+  void aJobOfACrontabThatHasJustEndedGoesBackWithItsNextTime() throws IOException {
+    ImportedFixture fixture = ImportedFixture.of("24.11");
+    Job job = fixture.job("held");
+    CronSchedule newYear =
+        CronSchedule.builder().minutes(1).hours(1).daysOfMonth(2).months(2).stars(1 << 5).build();
+    JobRequest asked = job.request().toBuilder().cron(List.of(newYear)).build();
+    export("24.11", fixture.state().with(job.toBuilder().request(asked).cronDue(true).build()));
+    ZonedDateTime begin =
+        Instant.ofEpochSecond(jobs().get(job.id()).details().beginTime())
+            .atZone(ZoneId.systemDefault());
+    int year = job.submitTime().atZone(ZoneId.systemDefault()).getYear() + 1;
+    assertEquals(LocalDateTime.of(year, 1, 1, 0, 0), begin.toLocalDateTime());
   }
 
   /** Words that nobody can read: whoever tries throws. */

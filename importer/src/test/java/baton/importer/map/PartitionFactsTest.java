@@ -101,12 +101,22 @@ final class PartitionFactsTest {
     assertEquals("n2", exported(state.with(now), saved));
   }
 
+  @Test
+  void aFeatureStandsForTheNodesThatHaveIt() {
+    SavedPartition saved = saved("byhand", "n4,feature{slow}");
+    ClusterState state = taken(saved);
+    assertEquals(
+        List.of(NodeName.of("n2"), NodeName.of("n3"), NodeName.of("n4")),
+        state.partitions().require(PartitionName.of("byhand")).members());
+    assertEquals("n[2-4]", exported(state, saved));
+  }
+
   /** Its jobs then refuse the takeover; in a partition without nodes they would never start. */
   @Test
   void aFunctionIsNotTakenForANodeThatIsGone() {
     StateImport taken = new StateImport(fixture.configured());
-    taken.accept(saved("byhand", "feature{fast}"));
-    assertTrue(taken.faults().toString().contains("feature{fast}"), taken.faults()::toString);
+    taken.accept(saved("byhand", "switch{leaf}"));
+    assertTrue(taken.faults().toString().contains("switch{leaf}"), taken.faults()::toString);
     ClusterState state = taken.end(fixture.jobs().header().orElseThrow());
     assertFalse(state.partitions().contains(PartitionName.of("byhand")));
   }

@@ -153,10 +153,27 @@ class StateImportTest {
     assertEquals(0, idle.stateUp());
   }
 
+  @Test
+  void aFeatureInTheHostListsOfAJobStandsForTheNodesThatHaveIt() {
+    ImportedFixture fixture = ImportedFixture.of("24.11");
+    StateImport taken = withHeldJob(fixture, "feature{slow}", "n4,feature{ssd}");
+    assertEquals(List.of(), taken.faults());
+    Job job =
+        taken.end(fixture.jobs().header().orElseThrow()).jobs().require(fixture.job("held").id());
+    assertEquals("n[2-3]", job.request().requiredNodes());
+    assertEquals("n[1,4]", job.request().excludedNodes());
+  }
+
   /** The scheduler would wait for a node of that name. */
   @Test
-  void aWaitingJobThatNamesNodesByAFunctionIsNotTaken() {
-    ImportedFixture fixture = ImportedFixture.of("24.11");
+  void aWaitingJobThatNamesNodesByTheTopologyIsNotTaken() {
+    StateImport taken = withHeldJob(ImportedFixture.of("24.11"), "switch{leaf}", null);
+    assertTrue(
+        taken.faults().toString().contains("names nodes by a function"), taken.faults()::toString);
+  }
+
+  private static StateImport withHeldJob(
+      ImportedFixture fixture, String required, String excluded) {
     JobId held = fixture.job("held").id();
     SavedJob saved =
         fixture.jobs().records().stream()
@@ -168,9 +185,12 @@ class StateImportTest {
         .jobs(fixture.jobs().header().orElseThrow(), Map.of(), owner -> JobImport.Blobs.NONE)
         .accept(
             saved.toBuilder()
-                .details(saved.details().toBuilder().requiredNodes("feature{fast}").build())
+                .details(
+                    saved.details().toBuilder()
+                        .requiredNodes(required)
+                        .excludedNodes(excluded)
+                        .build())
                 .build());
-    assertTrue(
-        taken.faults().toString().contains("names nodes by a function"), taken.faults()::toString);
+    return taken;
   }
 }

@@ -4,6 +4,7 @@ import baton.controller.conf.SlurmConf;
 import baton.controller.lifecycle.gres.GresInventory;
 import baton.controller.lifecycle.job.JobLifecycle;
 import baton.controller.lifecycle.node.DynamicNodes;
+import baton.controller.lifecycle.node.HostListFunctions;
 import baton.controller.model.ClusterState;
 import baton.controller.model.HeldGres;
 import baton.controller.model.Job;
@@ -117,7 +118,7 @@ final class StrandedJobs {
 
   private Optional<String> lostRequiredNode(Job job) {
     String required = job.request().requiredNodes();
-    if (required != null && required.contains("{")) {
+    if (HostListFunctions.areIn(required)) {
       return Optional.empty(); // such as feature{gpu}, which slurmctld resolves at each start
     }
     try {

@@ -273,7 +273,10 @@ public enum Rule {
   FAILED_RESUMES_MAY_REQUEUE(Format.V5),
 
   /** The nodes of an external launcher count as idle for other steps; they counted as busy. */
-  LAUNCHERS_LEAVE_NODES_IDLE(Format.V5);
+  LAUNCHERS_LEAVE_NODES_IDLE(Format.V5),
+
+  /** The node list of an arbitrary distribution keeps its repetitions, and fits the counts. */
+  ARBITRARY_LISTS_ARE_KEPT(Format.V5);
 
   private final Format since;
 

@@ -2,9 +2,11 @@ package baton.controller.apply.submission;
 
 import baton.controller.apply.change.Change;
 import baton.controller.apply.change.NamedNodes;
+import baton.controller.apply.change.Rule;
 import baton.controller.lifecycle.StandIn;
 import baton.controller.lifecycle.access.Access;
 import baton.controller.lifecycle.access.Right;
+import baton.controller.lifecycle.fit.ArbitraryLayout;
 import baton.controller.lifecycle.fit.Constraints;
 import baton.controller.model.JobRequest;
 import baton.controller.model.Partition;
@@ -58,9 +60,12 @@ final class Defaults {
     }
     // none and an empty one mean the same, and are shown as they were given
     boolean constrained = asked.features() != null && !asked.features().isEmpty();
+    boolean namesEachTask =
+        ArbitraryLayout.isAskedBy(asked) && change.follows(Rule.ARBITRARY_LISTS_ARE_KEPT);
     return full.features(constrained ? Constraints.normal(asked.features()) : asked.features())
         .prefer(Constraints.normal(asked.prefer()))
-        .requiredNodes(NamedNodes.normal(asked.requiredNodes()))
+        .requiredNodes(
+            namesEachTask ? asked.requiredNodes() : NamedNodes.normal(asked.requiredNodes()))
         .excludedNodes(NamedNodes.normal(asked.excludedNodes()))
         .build();
   }

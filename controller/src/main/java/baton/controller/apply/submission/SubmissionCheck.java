@@ -8,6 +8,7 @@ import baton.controller.lifecycle.Settings;
 import baton.controller.lifecycle.StandIn;
 import baton.controller.lifecycle.access.Access;
 import baton.controller.lifecycle.access.Right;
+import baton.controller.lifecycle.fit.ArbitraryLayout;
 import baton.controller.lifecycle.fit.BatchFeatures;
 import baton.controller.lifecycle.fit.Constraints;
 import baton.controller.lifecycle.gres.GresCheck;
@@ -118,8 +119,12 @@ public final class SubmissionCheck {
     if (unknown != null) {
       return unknown;
     }
-    boolean tooFew = asked.maxNodes() != 0 && asked.minNodes() > asked.maxNodes();
-    return tooFew ? SlurmError.ESLURM_INVALID_NODE_COUNT : null;
+    if (asked.maxNodes() != 0 && asked.minNodes() > asked.maxNodes()) {
+      return SlurmError.ESLURM_INVALID_NODE_COUNT;
+    }
+    return change.follows(Rule.ARBITRARY_LISTS_ARE_KEPT)
+        ? ArbitraryLayout.refusal(asked, change.state())
+        : null;
   }
 
   /** Checks against the partitions; limits bind only where EnforcePartLimits says so. */

@@ -8,6 +8,7 @@ import baton.controller.command.JobChanges;
 import baton.controller.lifecycle.StandIn;
 import baton.controller.lifecycle.access.Access;
 import baton.controller.lifecycle.access.Right;
+import baton.controller.lifecycle.fit.ArbitraryLayout;
 import baton.controller.lifecycle.job.JobLifecycle;
 import baton.controller.lifecycle.node.NodeCapacity;
 import baton.controller.model.Job;
@@ -44,6 +45,9 @@ final class JobFields {
     if (JobLifecycle.isPending(job) && !Objects.equals(reservation, job.request().reservation())) {
       next.reason(JobReason.NONE).stateDescription(null);
     }
+    if (refusal == null && breaksArbitraryLayout(change, job.request(), wanted)) {
+      refusal = SlurmError.ESLURM_NOT_SUPPORTED;
+    }
     if (refusal == null) {
       refusal = nodeLists(change, job, wanted, next, request);
     }
@@ -77,6 +81,14 @@ final class JobFields {
       JobPlacement.texts(change, wanted, request);
     }
     return refusal;
+  }
+
+  private static boolean breaksArbitraryLayout(Change change, JobRequest asked, JobChanges wanted) {
+    return change.follows(Rule.ARBITRARY_LISTS_ARE_KEPT)
+        && ArbitraryLayout.isAskedBy(asked)
+        && Behaviour.ARBITRARY_LISTS_ARE_BINDING.in(StandIn.of(change.config()))
+        && (wanted.minNodes() != NoVal.NO_VAL
+            || JobSettings.isChanged(wanted.requiredNodes(), asked.requiredNodes()));
   }
 
   private static SlurmError nodeLists(

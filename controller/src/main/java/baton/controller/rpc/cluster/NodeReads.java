@@ -1,5 +1,6 @@
 package baton.controller.rpc.cluster;
 
+import baton.controller.lifecycle.node.HostListFunctions;
 import baton.controller.model.ClusterFacts;
 import baton.controller.model.ClusterState;
 import baton.controller.query.Asker;
@@ -32,9 +33,7 @@ public final class NodeReads {
     table.atOnce(MessageType.REQUEST_NODE_INFO_SINGLE, this::node);
     table.atOnce(MessageType.REQUEST_PARTITION_INFO, this::partitions);
     table.atOnce(
-        MessageType.REQUEST_HOSTLIST_EXPANSION,
-        HandlerTable.Standing.UNCONFIGURED,
-        NodeReads::expanded);
+        MessageType.REQUEST_HOSTLIST_EXPANSION, HandlerTable.Standing.UNCONFIGURED, this::expanded);
   }
 
   private Answer nodes(Request request) {
@@ -80,9 +79,12 @@ public final class NodeReads {
         failures -> PartitionAnswers.all(state, asker, failures));
   }
 
-  /** Functions in host lists are of a topology; lists without them stand for themselves. */
-  private static Answer expanded(Request request) {
-    String text = ((HostlistExpansionText) request.body()).text();
+  /** Lists without functions stand for themselves. */
+  private Answer expanded(Request request) {
+    String text =
+        HostListFunctions.resolved(
+            ((HostlistExpansionText) request.body()).text(),
+            context.snapshots().current().nodes().values());
     try {
       return Answer.of(
           MessageType.RESPONSE_HOSTLIST_EXPANSION,

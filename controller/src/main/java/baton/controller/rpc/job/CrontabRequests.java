@@ -168,9 +168,12 @@ public final class CrontabRequests {
       Optional<Identities.Identity> identity) {
     JobDescription theirs =
         line.toBuilder().userId(asked.userId()).groupId(asked.groupId()).build();
+    ClusterState state = context.snapshots().current();
     JobRequest.Builder job =
         JobDescriptions.request(
-            theirs, context.snapshots().current().config(), request.release().protocolVersion())
+            JobDescriptions.withNodeNames(theirs, state),
+            state.config(),
+            request.release().protocolVersion())
             .toBuilder();
     identity.ifPresent(known -> known.into(job));
     return job.bitFlags(theirs.bitFlags() | RequestFlag.CRON_JOB);

@@ -53,8 +53,9 @@ public final class HetJobRequests {
   }
 
   private CompletionStage<Answer> submit(Request request, boolean batch) {
-    ClusterConfig config = context.snapshots().current().config();
-    List<JobDescription> asked =
+    ClusterState state = context.snapshots().current();
+    ClusterConfig config = state.config();
+    List<JobDescription> sent =
         ((JobDescriptionList) request.body())
             .jobs().stream()
                 .map(
@@ -63,6 +64,11 @@ public final class HetJobRequests {
                             ? DescriptionCheck.owned(request, one)
                             : DescriptionCheck.allocated(request, one, config))
                 .toList();
+    // each function costs a pass over all nodes; too many components are refused anyway
+    List<JobDescription> asked =
+        sent.size() > CommandSize.MOST_COMPONENTS
+            ? sent
+            : sent.stream().map(one -> JobDescriptions.withNodeNames(one, state)).toList();
     SlurmError refusal = refusal(asked, batch);
     if (refusal != null) {
       return Replies.refusedNow(refusal);

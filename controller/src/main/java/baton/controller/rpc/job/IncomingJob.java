@@ -33,7 +33,10 @@ final class IncomingJob {
       Request request, JobDescription asked, Optional<Identities.Identity> identity, String host) {
     ClusterState state = context.snapshots().current();
     JobRequest.Builder named =
-        JobDescriptions.request(asked, state.config(), request.release().protocolVersion())
+        JobDescriptions.request(
+                JobDescriptions.withNodeNames(asked, state),
+                state.config(),
+                request.release().protocolVersion())
             .toBuilder()
             .submitHost(host);
     identity.ifPresent(known -> known.into(named));

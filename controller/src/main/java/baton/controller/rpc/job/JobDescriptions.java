@@ -1,15 +1,19 @@
 package baton.controller.rpc.job;
 
 import baton.controller.journal.JobText;
+import baton.controller.lifecycle.StandIn;
+import baton.controller.lifecycle.node.HostListFunctions;
 import baton.controller.lifecycle.node.SystemCores;
 import baton.controller.model.BlobId;
 import baton.controller.model.ClusterConfig;
+import baton.controller.model.ClusterState;
 import baton.controller.model.JobRequest;
 import baton.controller.model.PartitionName;
 import baton.controller.model.flag.ShareMode;
 import baton.controller.model.job.Nice;
 import baton.controller.snapshot.BlobStore;
 import baton.protocol.message.JobDescription;
+import baton.protocol.type.Behaviour;
 import baton.protocol.type.Bytes;
 import baton.protocol.type.HostList;
 import baton.protocol.type.HostListException;
@@ -31,6 +35,20 @@ final class JobDescriptions {
   private static final long LONGEST_SWITCH_WAIT_SECONDS = 300;
 
   private JobDescriptions() {}
+
+  /** The description with names of nodes where it had functions that stand for them. */
+  static JobDescription withNodeNames(JobDescription asked, ClusterState state) {
+    boolean hasFunctions =
+        HostListFunctions.areIn(asked.requiredNodes())
+            || HostListFunctions.areIn(asked.excludedNodes());
+    if (!hasFunctions || !Behaviour.HOST_LISTS_HAVE_FUNCTIONS.in(StandIn.of(state.config()))) {
+      return asked;
+    }
+    return asked.toBuilder()
+        .requiredNodes(HostListFunctions.resolved(asked.requiredNodes(), state.nodes().values()))
+        .excludedNodes(HostListFunctions.resolved(asked.excludedNodes(), state.nodes().values()))
+        .build();
+  }
 
   /** The request of a submission. */
   static JobRequest request(JobDescription asked, ClusterConfig config, int protocolVersion) {

@@ -138,24 +138,24 @@ public final class JobWrites {
   }
 
   private CompletionStage<Answer> update(Request request) {
-    JobDescription asked = (JobDescription) request.body();
-    Optional<JobTarget> target =
-        JobTarget.of(context.snapshots().current(), asked.jobId(), asked.jobIdString());
+    ClusterState state = context.snapshots().current();
+    JobDescription asked = JobDescriptions.withNodeNames((JobDescription) request.body(), state);
+    Optional<JobTarget> target = JobTarget.of(state, asked.jobId(), asked.jobIdString());
     if (target.isEmpty()) {
       return Replies.refusedNow(SlurmError.ESLURM_INVALID_JOB_ID);
     }
-    SlurmError refusal = TextLimits.refusal(asked, context.snapshots().current().config());
+    SlurmError refusal = TextLimits.refusal(asked, state.config());
     if (refusal != null) {
       return Replies.refusedNow(refusal);
     }
     UpdateJob command =
         UpdateJob.builder()
             .time(context.now())
-            .caller(Asking.caller(request, context.snapshots().current()))
+            .caller(Asking.caller(request, state))
             .jobId(target.get().jobId())
             .arrayTasks(target.get().arrayTasks())
             .alone(isNumber(asked.jobIdString()) || isComponent(asked.jobIdString()))
-            .changes(JobChangeRequests.of(asked, context.snapshots().current().config()))
+            .changes(JobChangeRequests.of(asked, state.config()))
             .build();
     return context.commands().submit(command).thenApply(Replies::done);
   }

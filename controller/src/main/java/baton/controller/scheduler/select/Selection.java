@@ -1,5 +1,7 @@
 package baton.controller.scheduler.select;
 
+import baton.controller.lifecycle.StandIn;
+import baton.controller.lifecycle.fit.ArbitraryLayout;
 import baton.controller.lifecycle.fit.Constraints;
 import baton.controller.lifecycle.fit.RequiredNodes;
 import baton.controller.lifecycle.gres.GpuDefaults;
@@ -233,7 +235,27 @@ public final class Selection {
         : allocation(request, taken.keySet().stream().map(runs::at).toList(), taken);
   }
 
+  /** Each named node with the CPUs for its tasks, and no other; null if one lacks them. */
+  private Allocation allocate(List<NodeOffer> offers, Map<NodeName, Integer> tasksByNode) {
+    List<NodeOffer> chosen = new ArrayList<>();
+    Map<Integer, Integer> taken = new HashMap<>();
+    for (NodeOffer offer : offers) {
+      Integer tasks = tasksByNode.get(offer.node().name());
+      if (tasks != null && ArbitraryLayout.cpus(request, tasks) <= offer.cpus()) {
+        chosen.add(offer);
+        taken.put(offer.index(), (int) ArbitraryLayout.cpus(request, tasks));
+      }
+    }
+    return chosen.size() == tasksByNode.size() ? allocation(request, chosen, taken) : null;
+  }
+
   private Allocation allocate(List<NodeOffer> offers) {
+    Map<NodeName, Integer> tasksByNode =
+        ArbitraryLayout.tasksByNode(request, StandIn.of(pool.nodes().snapshot().config()));
+    // where devices are wanted, they decide how many CPUs a node gives
+    if (!tasksByNode.isEmpty() && !wantsDevices) {
+      return allocate(offers, tasksByNode);
+    }
     Set<Integer> places = new HashSet<>();
     for (String host : required.hosts()) {
       places.add(pool.nodes().placeOf(NodeName.of(host)));

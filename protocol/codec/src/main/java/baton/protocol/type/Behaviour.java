@@ -36,6 +36,8 @@ public enum Behaviour {
   NOBODY_IS_REFUSED(V25_11),
   /** A host that calls itself loopback is known by its connection (interfaces/auth.c). */
   LOOPBACK_IS_NO_SUBMIT_HOST(V23_11),
+  /** A host list may have functions, such as {@code feature{gpu}} (node_conf.c). */
+  HOST_LISTS_HAVE_FUNCTIONS(V24_11),
 
   // How slurm.conf is read (read_config.c)
 
@@ -50,6 +52,13 @@ public enum Behaviour {
    * (reservation.c).
    */
   RESERVATIONS_CHOOSE_AS_JOBS(V23_11),
+  /**
+   * The node list of an arbitrary distribution says how many tasks each node gets; it and the
+   * number of nodes agree, and cannot be changed (job_mgr.c).
+   */
+  ARBITRARY_LISTS_ARE_BINDING(V23_11),
+  /** That list has as many entries as the job has tasks (job_record.c). */
+  ARBITRARY_LISTS_NAME_EACH_TASK(V25_11),
   /** Who waits for nodes that a job before him has named is not told which (node_scheduler.c). */
   NAMED_NODES_ARE_FOR_OTHERS(V24_11),
   /** Cores are reserved of as many nodes as there are, unless a number is given (reservation.c). */

@@ -1,0 +1,86 @@
+package baton.controller.lifecycle.fit;
+
+import baton.controller.lifecycle.StandIn;
+import baton.controller.lifecycle.node.NodeCapacity;
+import baton.controller.model.ClusterState;
+import baton.controller.model.JobRequest;
+import baton.controller.model.NodeName;
+import baton.controller.model.flag.TaskDistribution;
+import baton.protocol.error.SlurmError;
+import baton.protocol.type.Behaviour;
+import baton.protocol.type.HostList;
+import baton.protocol.type.HostListException;
+import baton.protocol.type.Release;
+import java.util.HashMap;
+import java.util.Map;
+
+/**
+ * {@code --distribution=arbitrary}: the node list names the node of each task, so it may name a
+ * node several times.
+ *
+ * <p>Source: 23.11 src/slurmctld/job_mgr.c, 24.05-26.05 src/common/job_record.c.
+ */
+public final class ArbitraryLayout {
+  private ArbitraryLayout() {}
+
+  public static boolean isAskedBy(JobRequest request) {
+    return TaskDistribution.base(request.taskDistribution()) == TaskDistribution.ARBITRARY;
+  }
+
+  /** How many tasks each node gets; empty for a job that leaves this to the scheduler. */
+  public static Map<NodeName, Integer> tasksByNode(JobRequest request, Release release) {
+    return isAskedBy(request) && Behaviour.ARBITRARY_LISTS_ARE_BINDING.in(release)
+        ? counted(request.requiredNodes())
+        : Map.of();
+  }
+
+  /** The CPUs that a node needs for so many of a job's tasks. */
+  public static long cpus(JobRequest request, int tasks) {
+    long running = request.overcommit() ? 1 : tasks;
+    return Math.max(running * NodeCapacity.cpusPerTask(request), request.minCpusPerNode());
+  }
+
+  /** Why a submission is refused; null if it is not. All nodes that it names must exist. */
+  public static SlurmError refusal(JobRequest asked, ClusterState state) {
+    if (!isAskedBy(asked) || asked.requiredNodes() == null) {
+      return null;
+    }
+    Release release = StandIn.of(state.config());
+    for (Map.Entry<NodeName, Integer> node : tasksByNode(asked, release).entrySet()) {
+      if (cpus(asked, node.getValue()) > state.nodes().require(node.getKey()).definition().cpus()) {
+        return SlurmError.ESLURM_REQUESTED_NODE_CONFIG_UNAVAILABLE;
+      }
+    }
+    return mismatch(asked.requiredNodes(), asked.minNodes(), asked.taskCount(), release);
+  }
+
+  /**
+   * Why slurmctld would not accept a job with this list and these counts; null if it would. It does
+   * not start on a state that holds such a job, either.
+   */
+  public static SlurmError mismatch(String list, long minNodes, long taskCount, Release release) {
+    if (!Behaviour.ARBITRARY_LISTS_ARE_BINDING.in(release)) {
+      return null;
+    }
+    Map<NodeName, Integer> tasks = counted(list);
+    if (tasks.size() != minNodes) {
+      return SlurmError.ESLURM_INVALID_NODE_COUNT;
+    }
+    boolean differs = taskCount != tasks.values().stream().mapToLong(Integer::longValue).sum();
+    return differs && Behaviour.ARBITRARY_LISTS_NAME_EACH_TASK.in(release)
+        ? SlurmError.ESLURM_BAD_TASK_COUNT
+        : null;
+  }
+
+  private static Map<NodeName, Integer> counted(String list) {
+    Map<NodeName, Integer> tasks = new HashMap<>();
+    try {
+      for (String host : list == null ? HostList.empty() : HostList.parse(list)) {
+        tasks.merge(NodeName.of(host), 1, Integer::sum);
+      }
+    } catch (HostListException notAList) {
+      return Map.of();
+    }
+    return tasks;
+  }
+}

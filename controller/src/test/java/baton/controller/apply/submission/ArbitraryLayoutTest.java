@@ -1,0 +1,67 @@
+package baton.controller.apply.submission;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import baton.controller.apply.Fixture;
+import baton.controller.apply.change.Reply;
+import baton.controller.command.JobChanges;
+import baton.controller.model.JobRequest;
+import baton.controller.model.flag.TaskDistribution;
+import baton.protocol.error.SlurmError;
+import baton.protocol.type.JobId;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+/** {@code --distribution=arbitrary}, on three nodes of four CPUs. */
+final class ArbitraryLayoutTest {
+  private final Fixture cluster = Fixture.withNodes(3);
+
+  private void standInFor(String release) {
+    cluster.configure(config -> config.release(release));
+  }
+
+  private static JobRequest.Builder job(String list, int nodes, int tasks) {
+    return Fixture.batch()
+        .taskDistribution(TaskDistribution.ARBITRARY)
+        .requiredNodes(list)
+        .minNodes(nodes)
+        .taskCount(tasks);
+  }
+
+  @Test
+  void theListIsKeptAndEachNodeGetsTheCpusForItsTasks() {
+    standInFor("24.11");
+    JobId id = cluster.accepted(job("n3,n1,n3,n3", 2, 4));
+    assertEquals("n3,n1,n3,n3", cluster.job(id).request().requiredNodes());
+    cluster.schedule();
+    assertEquals(
+        List.of("n1:1", "n3:3"),
+        cluster.job(id).allocation().get(0).nodes().stream()
+            .map(share -> share.node() + ":" + share.cpuCount())
+            .toList());
+  }
+
+  @Test
+  void aListThatDoesNotFitIsRefused() {
+    standInFor("26.05");
+    assertEquals(
+        Reply.rejected(SlurmError.ESLURM_INVALID_NODE_COUNT),
+        cluster.submit(job("n1,n1,n2", 3, 3).build()));
+    assertEquals(
+        Reply.rejected(SlurmError.ESLURM_BAD_TASK_COUNT),
+        cluster.submit(job("n1,n1,n2", 2, 4).build()));
+    assertEquals(
+        Reply.rejected(SlurmError.ESLURM_REQUESTED_NODE_CONFIG_UNAVAILABLE),
+        cluster.submit(job("n1,n1,n1,n1,n1,n2", 2, 6).build()));
+  }
+
+  @Test
+  void neitherTheListNorTheNumberOfNodesCanBeChanged() {
+    standInFor("24.11");
+    JobId id = cluster.accepted(job("n1,n2", 2, 2));
+    Reply refused = Reply.rejected(SlurmError.ESLURM_NOT_SUPPORTED);
+    assertEquals(refused, cluster.update(id, JobChanges.builder().requiredNodes("n1")));
+    assertEquals(refused, cluster.update(id, JobChanges.builder().minNodes(3)));
+    assertEquals("n1,n2", cluster.job(id).request().requiredNodes());
+  }
+}
