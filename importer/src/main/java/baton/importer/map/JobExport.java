@@ -259,7 +259,13 @@ final class JobExport {
 
   private void associate(Job now, SavedJob was, SavedJob.Builder saved, boolean own) {
     String qos = now.request().qos();
-    if (JobQos.isList(qos) || JobQos.isList(was.details().qosRequested())) {
+    String named = was.details().qosRequested();
+    long qosId =
+        now.qosId().equals(QosId.NONE)
+            ? qosIds.getOrDefault(qos, was.qosId())
+            : now.qosId().value();
+    // slurmctld takes the first QOS that has either this name or this number
+    if (JobQos.isList(qos) || JobQos.isList(named) || (named != null && qosId != was.qosId())) {
       inDetails(saved, details -> details.qosRequested(qos));
     }
     saved
@@ -267,10 +273,7 @@ final class JobExport {
             now.associationId().equals(AssociationId.NONE)
                 ? was.associationId()
                 : now.associationId().value())
-        .qosId(
-            now.qosId().equals(QosId.NONE)
-                ? qosIds.getOrDefault(now.request().qos(), was.qosId())
-                : now.qosId().value())
+        .qosId(qosId)
         .licensesAllocated(
             Behaviour.LICENSES_MAY_BE_ALTERNATIVES.in(release)
                     && !Objects.equals(now.heldLicenses(), heldLicenses(was))

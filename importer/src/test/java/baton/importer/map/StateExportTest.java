@@ -20,6 +20,7 @@ import baton.controller.model.NodeState;
 import baton.controller.model.Parameter;
 import baton.controller.model.PartitionName;
 import baton.controller.model.Sluid;
+import baton.controller.model.accounting.QosId;
 import baton.controller.model.collection.SortedTable;
 import baton.controller.model.flag.NodeFlag;
 import baton.controller.model.flag.RequestFlag;
@@ -224,6 +225,26 @@ class StateExportTest {
     assertNotEquals(fixture.saved(head).databaseIndex(), one.databaseIndex());
     assertEquals(left.toHex(), records.get(1).arrayTasks().taskIds());
     assertEquals(1, records.get(1).arrayTasks().totalRunTasks());
+  }
+
+  /** With the old name beside the new number, slurmctld would give the job its old QOS again. */
+  @ParameterizedTest
+  @ValueSource(strings = {"24.11", "26.05"})
+  void aQosThatWasChangedGoesBackByNameToo(String release) {
+    ImportedFixture fixture = ImportedFixture.of(release);
+    Job held = fixture.job("held");
+    SavedJob was = fixture.saved(held);
+    was = was.toBuilder().details(was.details().toBuilder().qosRequested("normal").build()).build();
+    Job changed =
+        held.toBuilder()
+            .request(held.request().toBuilder().qos("high").build())
+            .qosId(QosId.of(7))
+            .build();
+    StateExport export = fixture.export(with(fixture.state(), changed));
+    export.note(was);
+    SavedJob saved = export.of(was).get(0);
+    assertEquals("high", saved.details().qosRequested());
+    assertEquals(7, saved.qosId());
   }
 
   /** Clients are shown 1.50G of it. */
