@@ -1,11 +1,14 @@
 package baton.dist;
 
 import baton.controller.fault.ProcessFaultHandler;
+import baton.controller.lifecycle.node.UnknownWork;
 import baton.controller.main.ClusterAccess;
 import baton.controller.main.RunningControllers;
 import baton.controller.main.StartRefused;
 import baton.controller.main.StoppedController;
 import baton.controller.model.ClusterState;
+import baton.controller.model.Node;
+import baton.controller.model.Ownership;
 import baton.controller.replication.group.Reason;
 import baton.dist.console.ExitCode;
 import baton.importer.SavedFiles;
@@ -14,10 +17,13 @@ import baton.importer.WrittenScripts;
 import baton.importer.state.Fault;
 import baton.protocol.type.Release;
 import baton.shadow.takeover.ClusterContents;
+import baton.shadow.takeover.StrandedJobs;
+import baton.shadow.takeover.StrandedJobs.Danger;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.ArgGroup;
@@ -36,7 +42,9 @@ import picocli.CommandLine.Spec;
       "Writes the state of a cluster as a StateSaveLocation that slurmctld loads at its start: all"
           + " jobs, those that Baton accepted too, and all that slurmctld had saved beside them.",
       "It is a copy: as long as the controllers run the cluster, or may be started again, slurmctld"
-          + " must not be started on it. baton handback moves a cluster."
+          + " must not be started on it. baton handback moves a cluster.",
+      "Jobs that slurmctld would end at its start do not stop it: they are named, with what to do"
+          + " first."
     },
     footer = {
       "",
@@ -56,7 +64,7 @@ final class ExportCommand implements Callable<Integer> {
     @Option(
         names = "--data",
         paramLabel = "DIR",
-        description = "The data directory of a controller that is alone and does not run.")
+        description = "The data directory of the only controller, which does not run.")
     private Path data;
 
     @Option(
@@ -104,11 +112,12 @@ final class ExportCommand implements Callable<Integer> {
       List<Fault> behind =
           StateExporter.export(
               state, kept, contents, release, new WrittenScripts(), directory.toAbsolutePath());
+      List<Danger> dangers = dangers(state, release);
       PrintWriter out = spec.commandLine().getOut();
       if (json) {
-        SavedStateReport.exportedJson(out, state.jobs().size(), behind);
+        SavedStateReport.exportedJson(out, state.jobs().size(), behind, dangers);
       } else {
-        SavedStateReport.exported(out, state.jobs().size(), behind, directory);
+        SavedStateReport.exported(out, state.jobs().size(), behind, dangers, directory);
       }
       out.flush();
       return ExitCode.DONE;
@@ -119,6 +128,48 @@ final class ExportCommand implements Callable<Integer> {
     } catch (IOException e) {
       return fail(err, ExitCode.FAILED, "nothing was written: " + Reason.of(e));
     }
+  }
+
+  /** What a handback is refused for. The state is written by now, and nothing here undoes that. */
+  private List<Danger> dangers(ClusterState state, Release release) {
+    List<Danger> all = new ArrayList<>();
+    Ownership owner = state.facts().ownership();
+    if (owner == Ownership.STANDBY || owner == Ownership.IMPORTING) {
+      all.add(
+          new Danger(
+              List.of(),
+              "these controllers do not have the cluster, so this is not its state: slurmctld would"
+                  + " kill the jobs that are missing, and run others again",
+              "start slurmctld on its own StateSaveLocation; after a takeover that ended on the"
+                  + " way, run baton handback"));
+    }
+    for (Node node : state.nodes().values()) {
+      if (UnknownWork.isOn(node)) {
+        all.add(
+            new Danger(
+                List.of(),
+                "node %s %s: slurmctld would kill it".formatted(node.name(), node.reason()),
+                "wait until it has ended there"));
+      }
+    }
+    try {
+      all.addAll(
+          slurmConf
+              .load(release)
+              .map(conf -> StrandedJobs.dangers(state, conf))
+              .orElseGet(() -> unchecked("it cannot be used")));
+    } catch (RuntimeException bug) {
+      all.addAll(unchecked("a fault of Baton: " + bug));
+    }
+    return all;
+  }
+
+  private static List<Danger> unchecked(String why) {
+    return List.of(
+        new Danger(
+            List.of(),
+            "the jobs were not compared with slurm.conf: " + why,
+            "make sure that it has the partitions, nodes and GPUs of all jobs"));
   }
 
   private ClusterAccess open(Release release)

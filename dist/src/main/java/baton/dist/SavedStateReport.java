@@ -5,6 +5,7 @@ import baton.dist.console.Json;
 import baton.importer.state.Fault;
 import baton.shadow.preflight.Finding;
 import baton.shadow.takeover.ClusterImport;
+import baton.shadow.takeover.StrandedJobs.Danger;
 import com.fasterxml.jackson.core.JsonGenerator;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -60,17 +61,30 @@ final class SavedStateReport {
   }
 
   /** What became of a cluster's state in a StateSaveLocation. */
-  static void exported(PrintWriter out, int jobs, List<Fault> behind, Path state) {
+  static void exported(
+      PrintWriter out, int jobs, List<Fault> behind, List<Danger> dangers, Path state) {
     list(out, behind, "everything is in it", "stays behind:");
-    out.println(jobs + " records of jobs are in " + state + ": start slurmctld there with -R");
+    if (!dangers.isEmpty()) {
+      out.println("BEFORE SLURMCTLD IS STARTED:");
+    }
+    for (Danger danger : dangers) {
+      String whose =
+          danger.jobs().isEmpty() ? "" : "jobs " + String.join(",", danger.jobs()) + ": ";
+      out.println("  " + whose + PreflightReport.printable(danger.reason()));
+      out.println("    -> " + danger.remedy());
+    }
+    String first = dangers.isEmpty() ? "" : "settle the above, and only then ";
+    out.println(
+        jobs + " records of jobs are in " + state + ": " + first + "start slurmctld there with -R");
   }
 
-  static void exportedJson(PrintWriter out, int jobs, List<Fault> behind) {
+  static void exportedJson(PrintWriter out, int jobs, List<Fault> behind, List<Danger> dangers) {
     Json.print(
         out,
         json -> {
           json.writeNumberField("jobs", jobs);
           Json.array(json, "behind", behind, SavedStateReport::write);
+          Json.array(json, "dangers", dangers, SavedStateReport::write);
         });
   }
 
@@ -119,6 +133,16 @@ final class SavedStateReport {
       json.writeNumber(fault.offset());
     }
     json.writeStringField("reason", fault.reason());
+  }
+
+  private static void write(JsonGenerator json, Danger danger) throws IOException {
+    json.writeArrayFieldStart("jobs");
+    for (String job : danger.jobs()) {
+      json.writeNumber(Long.parseLong(job));
+    }
+    json.writeEndArray();
+    json.writeStringField("reason", danger.reason());
+    json.writeStringField("remedy", danger.remedy());
   }
 
   private static Set<String> files(SavedState saved) {

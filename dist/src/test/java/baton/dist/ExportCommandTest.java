@@ -2,6 +2,7 @@ package baton.dist;
 
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import baton.dist.console.ExitCode;
@@ -10,10 +11,13 @@ import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Set;
+import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
@@ -62,6 +66,51 @@ final class ExportCommandTest {
       Arrays.fill(bytes, SAVED_AT, SAVED_AT + Long.BYTES, (byte) 0);
     }
     return bytes;
+  }
+
+  /** Exports the fixture of 24.11 after slurm.conf was changed; returns what is printed. */
+  private String exportAfter(UnaryOperator<String> edit, String... options) throws IOException {
+    String conf = conf("24.11");
+    String data = directory.resolve("data").toString();
+    if (!Files.exists(Path.of(data))) {
+      String from = FIXTURES.resolve("24.11").toString();
+      assertEquals(
+          ExitCode.DONE,
+          run("import", "--slurm-conf", conf, "--state", from, "--data", data),
+          err::toString);
+    }
+    Files.writeString(Path.of(conf), edit.apply(Files.readString(Path.of(conf))));
+    Path back = Files.createTempDirectory(directory, "back");
+    List<String> export = new ArrayList<>(List.of("export", "--slurm-conf", conf, "--data", data));
+    export.addAll(List.of("--slurm-release", "24.11", "--state", back.toString()));
+    export.addAll(List.of(options));
+    out.getBuffer().setLength(0);
+    assertEquals(ExitCode.DONE, run(export.toArray(String[]::new)), err::toString);
+    assertEquals(files(FIXTURES.resolve("24.11")), files(back));
+    return out.toString();
+  }
+
+  @Test
+  void jobsThatSlurmctldWouldEndAreWrittenAndNamed() throws IOException {
+    String whole = exportAfter(conf -> conf);
+    assertFalse(whole.contains("BEFORE"), whole);
+    UnaryOperator<String> withoutNode =
+        conf ->
+            conf.replaceAll("(?m)^NodeName=n1 .*$", "")
+                .replaceAll("Nodes=n(1|\\[1-3])", "Nodes=n2");
+    String text = exportAfter(withoutNode);
+    assertTrue(
+        text.matches(
+            "(?s).*BEFORE.*jobs [0-9,]+: [^\n]*have node n1 any more\n *-> put that back.*only then.*"),
+        text);
+    String json = exportAfter(withoutNode, "--json").replaceAll("\\s", "");
+    assertTrue(
+        json.matches(
+            "\\{\"jobs\":\\d+,\"behind\":\\[],\"dangers\":\\[\\{\"jobs\":\\[\\d.*noden1.*"),
+        json);
+    String partition = exportAfter(conf -> conf.replaceAll("(?m)^PartitionName=main .*$", ""));
+    assertTrue(
+        partition.contains("without -R: slurm.conf does not have partition main"), partition);
   }
 
   @ParameterizedTest

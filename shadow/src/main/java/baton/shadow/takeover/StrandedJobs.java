@@ -29,8 +29,21 @@ import java.util.stream.Collectors;
  *
  * <p>Source of the behaviour: 22.05-26.05 src/slurmctld/read_config.c.
  */
-final class StrandedJobs {
+public final class StrandedJobs {
   private static final int MOST_NAMED = 10;
+
+  /**
+   * Something to settle before slurmctld is started on an exported state.
+   *
+   * @param jobs ids of all that it would cost; none where the state does not know them
+   * @param reason what slurmctld would do, and why
+   * @param remedy what keeps it from that
+   */
+  public record Danger(List<String> jobs, String reason, String remedy) {
+    public Danger {
+      jobs = List.copyOf(jobs);
+    }
+  }
 
   /** The nodes that slurmctld will have, each with its {@code Gres=} or null. */
   private final Map<String, String> nodes = new HashMap<>();
@@ -55,15 +68,7 @@ final class StrandedJobs {
    * @param conf as slurmctld would read it now
    */
   static void requireNone(ClusterState state, SlurmConf conf) throws Refused {
-    StrandedJobs site = new StrandedJobs(state, conf);
-    Map<String, List<String>> jobsByLack = new LinkedHashMap<>();
-    for (Job job : state.jobs().values()) {
-      if (!JobLifecycle.isFinished(job)) {
-        site.lack(job)
-            .map(lack -> jobsByLack.computeIfAbsent(lack, first -> new ArrayList<>()))
-            .ifPresent(jobs -> jobs.add(job.id().toString()));
-      }
-    }
+    Map<String, List<String>> jobsByLack = new StrandedJobs(state, conf).jobsByLack();
     if (!jobsByLack.isEmpty()) {
       throw new Refused(
           jobsByLack.entrySet().stream()
@@ -74,6 +79,47 @@ final class StrandedJobs {
               + "Put that back into slurm.conf, or let these jobs end; those that wait can be"
               + " changed with scontrol update, or cancelled");
     }
+  }
+
+  /**
+   * What slurm.conf lacks, for an export, which refuses nothing: a handback would be refused for
+   * each of these.
+   *
+   * @param conf as slurmctld would read it now
+   */
+  public static List<Danger> dangers(ClusterState state, SlurmConf conf) {
+    List<Danger> all = new ArrayList<>();
+    new StrandedJobs(state, conf)
+        .jobsByLack()
+        .forEach(
+            (lack, jobs) ->
+                all.add(
+                    new Danger(
+                        jobs,
+                        "slurmctld would end them: slurm.conf does not have " + lack + " any more",
+                        "put that back into slurm.conf")));
+    HandMadePartitions made = HandMadePartitions.of(state, conf);
+    if (!made.jobs().isEmpty() && !HandMadePartitions.areKeptBy(conf)) {
+      all.add(
+          new Danger(
+              made.jobs(),
+              "slurmctld would end them at any start without -R: slurm.conf does not have "
+                  + HandMadePartitions.list("partition", made.names()),
+              "add that to slurm.conf"));
+    }
+    return all;
+  }
+
+  private Map<String, List<String>> jobsByLack() {
+    Map<String, List<String>> jobsByLack = new LinkedHashMap<>();
+    for (Job job : state.jobs().values()) {
+      if (!JobLifecycle.isFinished(job)) {
+        lack(job)
+            .map(lack -> jobsByLack.computeIfAbsent(lack, first -> new ArrayList<>()))
+            .ifPresent(jobs -> jobs.add(job.id().toString()));
+      }
+    }
+    return jobsByLack;
   }
 
   private static String line(List<String> jobs, String lack) {
