@@ -18,7 +18,7 @@ import baton.controller.replication.PlantedState;
 import baton.controller.replication.Replicator;
 import baton.controller.replication.group.Reason;
 import baton.controller.replication.group.ReplicationSettings;
-import baton.controller.replication.membership.GroupOptions;
+import baton.controller.replication.identity.MemberIdentity;
 import baton.controller.replication.proposal.CommitOutcome;
 import baton.controller.snapshot.BackupFile;
 import baton.protocol.type.Gid;
@@ -26,14 +26,14 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Collection;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 
 /**
- * The state of a controller that is alone and does not run, for commands that read or fill its data
- * directory: nothing listens, nothing is sent. When it is closed all belongs to SlurmUser. For one
- * thread.
+ * The state of a controller that is alone, or the only member of its group, and does not run, for
+ * commands that read or fill its data directory: nothing listens, nothing is sent. When it is
+ * closed all belongs to SlurmUser. For one thread.
  */
 public final class StoppedController implements ClusterAccess {
   private static final Duration LEAD_WITHIN = Duration.ofMinutes(5);
@@ -63,17 +63,15 @@ public final class StoppedController implements ClusterAccess {
       throws StartRefused, InterruptedException {
     LoadedConfiguration configuration =
         LoadedConfiguration.read(options.slurmConf(), options.slurmVersion());
-    ReplicationSettings alone =
-        ReplicationSettings.alone(options.data(), configuration.conf().clusterName());
-    if (isOneOfSeveral(options, alone)) {
-      throw refused(
-          options.data() + " is of one of several controllers, and the others may know more:",
-          "ask them while they run, with --controller HOST:PORT.");
-    }
-    PrivateData.keep(options.data());
     Replicator<ClusterState, Reply, Delta> replicator = null;
     try {
+      ReplicationSettings alone = settings(options.data(), configuration.conf().clusterName());
+      PrivateData.keep(options.data());
       replicator = Replicator.start(alone, new ReplicatedCluster(), faults);
+      // the file member learns of a new member a moment after the log
+      if (replicator.group().view().members().size() > 1) {
+        throw oneOfSeveral(options.data());
+      }
       if (replicator.awaitLeading(LEAD_WITHIN)) {
         StoppedController opened = new StoppedController(options.data(), configuration, replicator);
         replicator = null;
@@ -113,10 +111,43 @@ public final class StoppedController implements ClusterAccess {
     return open(options, faults);
   }
 
-  private static boolean isOneOfSeveral(ControllerOptions options, ReplicationSettings alone) {
-    return new GroupOptions(
-            options.data(), Optional.empty(), Map.of(), Optional.empty(), alone.group())
-        .isGroup();
+  /** A log that is not found would be begun anew, and pass for a cluster without jobs. */
+  private static ReplicationSettings settings(Path data, String clusterName)
+      throws StartRefused, IOException {
+    ReplicationSettings alone = ReplicationSettings.alone(data, clusterName);
+    Optional<MemberIdentity> member = MemberIdentity.load(data);
+    if (member.isEmpty()) {
+      Optional<Path> other = Replicator.anotherGroup(data, alone.group());
+      if (other.isPresent()) {
+        throw refused(
+            other.get()
+                + " is not the state of a single controller of cluster "
+                + clusterName
+                + ":",
+            "put the file member back if it is gone, or ClusterName if it has changed in slurm.conf.");
+      }
+      return alone;
+    }
+    MemberIdentity own = member.get();
+    if (!isOnlyMember(own)) {
+      throw oneOfSeveral(data);
+    }
+    if (!Replicator.isBegun(data, own.group())) {
+      throw refused(data + " has the file member, but no log: it holds no state of a cluster");
+    }
+    return alone.inGroup(own.group(), own.name(), List.of(own.name()), alone.network());
+  }
+
+  /** Peers may be expected and never have come; they count only while no voters are recorded. */
+  private static boolean isOnlyMember(MemberIdentity own) {
+    Collection<String> members = own.voters().isEmpty() ? own.peers().keySet() : own.voters();
+    return members.stream().allMatch(own.id()::equals);
+  }
+
+  private static StartRefused oneOfSeveral(Path data) {
+    return refused(
+        data + " is of one of several controllers, and the others may know more:",
+        "ask them while they run, with --controller HOST:PORT.");
   }
 
   private static StartRefused refused(String... lines) {

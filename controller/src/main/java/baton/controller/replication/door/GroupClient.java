@@ -4,6 +4,7 @@ import baton.controller.clock.Pause;
 import baton.controller.replication.group.Reason;
 import baton.controller.replication.identity.MemberIdentity;
 import baton.controller.replication.identity.Trust;
+import baton.controller.replication.storage.StoredLog;
 import java.io.EOFException;
 import java.io.IOException;
 import java.net.SocketException;
@@ -15,6 +16,7 @@ import java.util.Collection;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 import javax.net.ssl.SSLException;
 import javax.net.ssl.SSLSocket;
 
@@ -44,7 +46,7 @@ public final class GroupClient {
   }
 
   /** What is to be done where a data directory names no controllers. */
-  private static String whyUnknown(Path data) {
+  private static String whyUnknown(Path data) throws IOException {
     if (!Files.exists(data)) {
       return "Baton has not run on this host: there is no "
           + data
@@ -54,8 +56,21 @@ public final class GroupClient {
     if (!Files.isExecutable(data)) {
       return data + " is for root and SlurmUser alone: run this as root";
     }
+    if (hasLog(data)) {
+      return data
+          + " is of a single controller that has not been started with --peers, so it has no port"
+          + " at which this command could ask. Stop it if it runs, and start it with --id 0 --peers"
+          + " 0=HOST:6900, or as the service (systemctl start baton); jobs run on meanwhile";
+    }
     return "the controller of this host belongs to no group yet. If it runs, it waits for the other"
         + " controllers: systemctl status baton. If not: systemctl start baton";
+  }
+
+  /** One that waits for its group has no log yet. */
+  private static boolean hasLog(Path data) throws IOException {
+    try (Stream<Path> all = Files.list(data)) {
+      return all.anyMatch(StoredLog::isBegun);
+    }
   }
 
   /**

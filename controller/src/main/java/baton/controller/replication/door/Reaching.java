@@ -28,6 +28,10 @@ final class Reaching {
 
   private static final long REST_MILLIS = 200;
 
+  private static final String NO_PORT =
+      ". If it runs: a controller that was started without --peers has no port for this command;"
+          + " start it anew with --id 0 --peers 0=HOST:PORT";
+
   private Reaching() {}
 
   /** What is wanted of one controller. */
@@ -65,7 +69,8 @@ final class Reaching {
       }
       Duration patience = isThere ? ANSWERS_WITHIN : COMES_WITHIN;
       if (!isNamed || System.nanoTime() - began > patience.toNanos()) {
-        throw new IOException("no controller answers: " + reasons);
+        boolean mayHaveNoPort = addresses.size() == 1 && isNamed && !isThere;
+        throw new IOException("no controller answers: " + reasons + (mayHaveNoPort ? NO_PORT : ""));
       }
       Pause.ofMillis(REST_MILLIS);
     }

@@ -10,6 +10,7 @@ import baton.controller.replication.identity.Trust;
 import baton.controller.replication.peer.PeerNetwork;
 import baton.controller.replication.peer.SharedSeal;
 import java.io.IOException;
+import java.net.ConnectException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
@@ -65,6 +66,20 @@ final class GroupClientTest {
   private Map<String, String> ask() throws IOException {
     return GroupClient.ask(
         List.of("127.0.0.1:" + server.port()), Map.of(DoorField.OPERATION, DoorField.ADD), seal);
+  }
+
+  @Test
+  void whereNobodyListensItSaysWhichControllersHaveAPort() {
+    IOException silent =
+        assertThrows(
+            IOException.class,
+            () ->
+                Reaching.any(
+                    List.of("ctl:6900"),
+                    address -> {
+                      throw new ConnectException("Connection refused");
+                    }));
+    assertTrue(silent.getMessage().contains("started without --peers"), silent::getMessage);
   }
 
   @Test
