@@ -129,7 +129,7 @@ public final class Handback {
     for (Node node : before.nodes().values()) {
       if (UnknownWork.isOn(node)) {
         throw new Refused(
-            "node %s %s: slurmctld would kill it. Wait until it has ended, then run scontrol update nodename=%1$s state=resume"
+            "node %s %s: slurmctld would kill it. Wait until it has ended, then run scontrol update nodename=%1$s state=resume, or give it a new reason if it is to stay drained"
                 .formatted(node.name(), node.reason()));
       }
     }

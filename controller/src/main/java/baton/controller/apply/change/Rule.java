@@ -266,6 +266,9 @@ public enum Rule {
   /** A step with CPUs per task and no number of tasks has as many as fit; it was refused. */
   OPEN_TASK_COUNTS_ARE_FILLED(Format.V5),
 
+  /** A job that the state lacks is named in its node's reason, also if the node had one before. */
+  UNKNOWN_WORK_IS_ALWAYS_NAMED(Format.V5),
+
   /** Tasks of a step may share a core where the release lets them; each had whole cores. */
   TASKS_OF_A_STEP_SHARE_CORES(Format.V5),
 

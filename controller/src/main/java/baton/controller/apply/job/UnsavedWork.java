@@ -109,7 +109,12 @@ public final class UnsavedWork {
   public static boolean isLeftOver(Change change, Node before, NodeRegistration said, JobId id) {
     return change.facts().unsavedAt() != null
         && !NodeLifecycle.has(before, NodeFlag.DRAIN)
-        && before.registration().stream()
+        && hasOnlyExternalStepLeft(before, said, id);
+  }
+
+  /** Whether a node has shown a job before, and now shows nothing of it but the external step. */
+  public static boolean hasOnlyExternalStepLeft(Node before, NodeRegistration said, JobId id) {
+    return before.registration().stream()
             .flatMap(last -> last.runningSteps().stream())
             .anyMatch(step -> step.jobId().equals(id))
         && said.runningSteps().stream()

@@ -12,6 +12,7 @@ import baton.controller.lifecycle.StandIn;
 import baton.controller.lifecycle.access.Right;
 import baton.controller.lifecycle.gres.GresInventory;
 import baton.controller.lifecycle.node.NodeLifecycle;
+import baton.controller.lifecycle.node.UnknownWork;
 import baton.controller.model.Node;
 import baton.controller.model.NodeDefinition;
 import baton.controller.model.NodeName;
@@ -146,6 +147,9 @@ public final class NodeUpdates {
     SlurmError unfit = features(command, node, next);
     if (command.reason() != null && !command.reason().isEmpty()) {
       next.reason(command.reason()).reasonTime(change.now()).reasonUid(command.caller().uid());
+      if (change.follows(Rule.UNKNOWN_WORK_IS_ALWAYS_NAMED) && UnknownWork.isOn(node)) {
+        next.registrationOwed(true); // if the job still runs, the answer names it again
+      }
     }
     if (command.weight() != NoVal.NO_VAL) {
       next.weight(command.weight());

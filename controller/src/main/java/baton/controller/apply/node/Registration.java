@@ -196,8 +196,26 @@ public final class Registration {
     for (RunningStep step : said.runningSteps()) {
       if (RestoredJobs.mayRunUnknown(change, step.jobId())
           && !UnsavedWork.isLeftOver(change, before, said, step.jobId())) {
-        Draining.drain(change, said.node(), UnknownWork.reason(change.facts(), step.jobId()));
+        String reason = UnknownWork.reason(change.facts(), step.jobId());
+        Draining.drain(change, said.node(), reason);
+        if (change.follows(Rule.UNKNOWN_WORK_IS_ALWAYS_NAMED)
+            && !(NodeLifecycle.has(before, NodeFlag.DRAIN)
+                && UnsavedWork.hasOnlyExternalStepLeft(before, said, step.jobId()))) {
+          nameFirst(change, change.node(said.node()), reason);
+        }
       }
+    }
+  }
+
+  /** Draining leaves a node the reason that it has, and the handback goes by the reason. */
+  private static void nameFirst(Change change, Node node, String reason) {
+    if (!UnknownWork.isOn(node)) {
+      change.put(
+          node.toBuilder()
+              .reason(node.reason() == null ? reason : reason + "; before that: " + node.reason())
+              .reasonTime(change.now())
+              .reasonUid(change.config().slurmUserUid())
+              .build());
     }
   }
 }

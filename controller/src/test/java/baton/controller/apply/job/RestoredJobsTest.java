@@ -6,7 +6,9 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import baton.controller.apply.Fixture;
 import baton.controller.command.RestoreCluster;
+import baton.controller.command.UpdateNodes;
 import baton.controller.lifecycle.node.NodeLifecycle;
+import baton.controller.lifecycle.node.UnknownWork;
 import baton.controller.model.EffectKind;
 import baton.controller.model.Job;
 import baton.controller.model.JobReason;
@@ -16,6 +18,8 @@ import baton.controller.model.NodeName;
 import baton.controller.model.RunningStep;
 import baton.controller.model.flag.NodeFlag;
 import baton.protocol.type.JobId;
+import baton.protocol.type.StepId;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 
 /** The cluster goes on from a backup, and knows nothing of what happened since. */
@@ -79,6 +83,44 @@ final class RestoredJobsTest {
     assertFalse(owesAnAbort());
     assertTrue(NodeLifecycle.has(node(), NodeFlag.DRAIN));
     assertEquals("runs job " + waited + ", which is not in the restored backup", node().reason());
+  }
+
+  private void drain(String reason) {
+    cluster.apply(
+        UpdateNodes.builder()
+            .time(cluster.now())
+            .caller(Fixture.ROOT)
+            .nodes(List.of(N1))
+            .state(NodeFlag.DRAIN)
+            .reason(reason)
+            .build());
+    assertEquals(reason, node().reason());
+  }
+
+  @Test
+  void aNodeThatWasDrainedBeforeNamesItToo() {
+    drain("bad disk");
+    restore();
+    cluster.register(N1, script(JobId.of(7)), script(JobId.of(8)));
+    cluster.register(N1, script(JobId.of(7)));
+    assertFalse(owesAnAbort());
+    assertTrue(UnknownWork.isOn(node()));
+    assertEquals(
+        "runs job 7, which is not in the restored backup; before that: bad disk", node().reason());
+  }
+
+  @Test
+  void aNewReasonHidesItOnlyWhenItHasEnded() {
+    JobId id = JobId.of(7);
+    restore();
+    cluster.register(N1, script(id));
+    drain("bad disk");
+    assertTrue(node().registrationOwed());
+    cluster.register(N1, script(id));
+    assertTrue(UnknownWork.isOn(node()));
+    drain("bad disk");
+    cluster.register(N1, RunningStep.builder().jobId(id).stepId(StepId.EXTERN.value()).build());
+    assertEquals("bad disk", node().reason());
   }
 
   @Test
