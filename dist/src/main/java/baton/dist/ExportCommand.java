@@ -18,7 +18,7 @@ import baton.importer.state.Fault;
 import baton.protocol.type.Release;
 import baton.shadow.takeover.ClusterContents;
 import baton.shadow.takeover.StrandedJobs;
-import baton.shadow.takeover.StrandedJobs.Danger;
+import baton.shadow.takeover.danger.Danger;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Files;

@@ -5,7 +5,7 @@ import baton.dist.console.Json;
 import baton.importer.state.Fault;
 import baton.shadow.preflight.Finding;
 import baton.shadow.takeover.ClusterImport;
-import baton.shadow.takeover.StrandedJobs.Danger;
+import baton.shadow.takeover.danger.Danger;
 import com.fasterxml.jackson.core.JsonGenerator;
 import java.io.IOException;
 import java.io.PrintWriter;

@@ -13,6 +13,8 @@ import baton.controller.model.NodeAllocation;
 import baton.controller.model.PartitionName;
 import baton.protocol.type.HostList;
 import baton.protocol.type.HostListException;
+import baton.shadow.takeover.danger.Danger;
+import baton.shadow.takeover.danger.DroppedRecords;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -32,19 +34,6 @@ import java.util.stream.Collectors;
  */
 public final class StrandedJobs {
   private static final int MOST_NAMED = 10;
-
-  /**
-   * Something to settle before slurmctld is started on an exported state.
-   *
-   * @param jobs ids of all that it would cost; none where the state does not know them
-   * @param reason what slurmctld would do, and why
-   * @param remedy what keeps it from that
-   */
-  public record Danger(List<String> jobs, String reason, String remedy) {
-    public Danger {
-      jobs = List.copyOf(jobs);
-    }
-  }
 
   /** The nodes that slurmctld will have, each with its {@code Gres=} or null. */
   private final Map<String, String> nodes = new HashMap<>();
@@ -80,6 +69,14 @@ public final class StrandedJobs {
               + "Put that back into slurm.conf, or let these jobs end; those that wait can be"
               + " changed with scontrol update, or cancelled");
     }
+    List<Danger> dropped = DroppedRecords.of(state, conf);
+    if (!dropped.isEmpty()) {
+      throw new Refused(
+          dropped.stream()
+              .limit(MOST_NAMED)
+              .map(one -> one.reason() + "; " + one.remedy())
+              .collect(Collectors.joining("\n")));
+    }
   }
 
   /**
@@ -108,6 +105,7 @@ public final class StrandedJobs {
                   + HandMadePartitions.list("partition", made.names()),
               "add that to slurm.conf"));
     }
+    all.addAll(DroppedRecords.of(state, conf));
     return all;
   }
 

@@ -1,0 +1,16 @@
+package baton.shadow.takeover.danger;
+
+import java.util.List;
+
+/**
+ * Something to settle before slurmctld is started on an exported state.
+ *
+ * @param jobs ids of all that it would cost; none where the state does not know them
+ * @param reason what slurmctld would do, and why
+ * @param remedy what keeps it from that
+ */
+public record Danger(List<String> jobs, String reason, String remedy) {
+  public Danger {
+    jobs = List.copyOf(jobs);
+  }
+}

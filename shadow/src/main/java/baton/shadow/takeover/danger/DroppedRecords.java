@@ -1,0 +1,91 @@
+package baton.shadow.takeover.danger;
+
+import baton.controller.apply.reservation.NameList;
+import baton.controller.conf.SlurmConf;
+import baton.controller.lifecycle.AccountingSettings;
+import baton.controller.lifecycle.license.ClusterLicenses;
+import baton.controller.lifecycle.node.DynamicNodes;
+import baton.controller.model.ClusterState;
+import baton.controller.model.Reservation;
+import baton.protocol.type.NoVal;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * Records that slurmctld drops while it loads a state, with no more than a line in its log: jobs
+ * and dynamic nodes for which slurm.conf leaves no room, and reservations that name what is gone.
+ *
+ * <p>Source of the behaviour: 22.05-26.05 src/slurmctld/job_mgr.c, node_mgr.c, reservation.c.
+ */
+public final class DroppedRecords {
+  private DroppedRecords() {}
+
+  /**
+   * Finds them.
+   *
+   * @param conf as slurmctld would read it now
+   */
+  public static List<Danger> of(ClusterState state, SlurmConf conf) {
+    List<Danger> all = new ArrayList<>();
+    jobs(state, conf).ifPresent(all::add);
+    nodes(state, conf).ifPresent(all::add);
+    for (Reservation reservation : state.reservations().values()) {
+      lack(state, reservation).map(lack -> deleted(reservation, lack)).ifPresent(all::add);
+    }
+    return all;
+  }
+
+  private static Optional<Danger> jobs(ClusterState state, SlurmConf conf) {
+    return state.jobCount() < conf.maxJobCount()
+        ? Optional.empty()
+        : danger(
+            "slurmctld would lose jobs: there are %d, and MaxJobCount is %d"
+                .formatted(state.jobCount(), conf.maxJobCount()),
+            "raise MaxJobCount in slurm.conf");
+  }
+
+  private static Optional<Danger> nodes(ClusterState state, SlurmConf conf) {
+    long dynamic =
+        state.nodes().values().stream()
+            .filter(node -> DynamicNodes.isDynamic(node.definition()))
+            .count();
+    long needed = conf.nodes().size() + dynamic;
+    long most = conf.values().number("MaxNodeCount", conf.release());
+    return dynamic == 0 || (most != NoVal.NO_VAL && needed <= most)
+        ? Optional.empty()
+        : danger(
+            "slurmctld would lose dynamic nodes, and end their jobs: MaxNodeCount has no room for"
+                + " them",
+            "set MaxNodeCount=" + needed + " or more in slurm.conf");
+  }
+
+  private static Optional<String> lack(ClusterState state, Reservation reservation) {
+    String licenses = reservation.licenses();
+    if (licenses != null && ClusterLicenses.asked(state, licenses, true).isEmpty()) {
+      return Optional.of("the licenses " + licenses);
+    }
+    if (!AccountingSettings.enforcesAssociations(state.config())) {
+      return Optional.empty();
+    }
+    return NameList.names(reservation.accounts()).stream()
+        .filter(
+            account ->
+                state.accounting().associations().values().stream()
+                    .noneMatch(known -> account.equalsIgnoreCase(known.account())))
+        .findFirst()
+        .map(account -> "account " + account);
+  }
+
+  private static Danger deleted(Reservation reservation, String lack) {
+    return new Danger(
+        List.of(),
+        "slurmctld would delete reservation %s: the cluster does not have %s any more"
+            .formatted(reservation.name(), lack),
+        "put that back, or change or delete the reservation with scontrol");
+  }
+
+  private static Optional<Danger> danger(String reason, String remedy) {
+    return Optional.of(new Danger(List.of(), reason, remedy));
+  }
+}
