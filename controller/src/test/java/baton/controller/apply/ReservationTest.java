@@ -260,6 +260,21 @@ class ReservationTest {
   }
 
   @Test
+  void aJobThatNamesTwoEndsWithTheOneThatItRunsIn() {
+    made(wish("long", "n2").durationMinutes(180));
+    made(wish("short", "n1"));
+    JobId id = job("long,short", 300);
+    assertEquals(NodeName.of("n2"), scheduled(id).batchHost());
+    fixture.pass(HOUR + OVERRUN_KILLED_SECONDS);
+    passed();
+    assertEquals(JobState.RUNNING, fixture.job(id).state());
+    assertEquals("long", fixture.job(id).request().reservation());
+    fixture.pass(2 * HOUR);
+    passed();
+    assertEquals(JobState.TIMEOUT, fixture.job(id).state());
+  }
+
+  @Test
   void oneThatRepeatsComesAgain() {
     made(wish("daily", "n1").flags(ReservationFlag.DAILY));
     fixture.pass(HOUR);

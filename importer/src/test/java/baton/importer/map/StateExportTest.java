@@ -19,6 +19,8 @@ import baton.controller.model.NodeName;
 import baton.controller.model.NodeState;
 import baton.controller.model.Parameter;
 import baton.controller.model.PartitionName;
+import baton.controller.model.Reservation;
+import baton.controller.model.ReservationName;
 import baton.controller.model.Sluid;
 import baton.controller.model.accounting.QosId;
 import baton.controller.model.collection.SortedTable;
@@ -245,6 +247,27 @@ class StateExportTest {
     SavedJob saved = export.of(was).get(0);
     assertEquals("high", saved.details().qosRequested());
     assertEquals(7, saved.qosId());
+  }
+
+  /** slurmctld would bind it to the first, and end it with that one. */
+  @Test
+  void aRunningJobGoesBackWithTheReservationThatItRunsIn() {
+    ImportedFixture fixture = ImportedFixture.of("24.11");
+    Job runs = fixture.job("two");
+    Reservation.Builder begun =
+        Reservation.builder()
+            .start(runs.startTime().minusSeconds(60))
+            .end(runs.startTime().plusSeconds(3600));
+    Reservation other = begun.id(41).name(ReservationName.of("other")).build();
+    Reservation own =
+        begun.id(42).name(ReservationName.of("own")).nodes(fixture.state().order().names()).build();
+    Job job =
+        runs.toBuilder()
+            .request(runs.request().toBuilder().reservation("other,own").build())
+            .build();
+    SavedJob saved = saved(fixture, with(fixture.state().with(other).with(own), job), job).get(0);
+    assertEquals("own", saved.reservation());
+    assertEquals(42, saved.reservationId());
   }
 
   /** Clients are shown 1.50G of it. */

@@ -279,7 +279,13 @@ public enum Rule {
   LAUNCHERS_LEAVE_NODES_IDLE(Format.V5),
 
   /** The node list of an arbitrary distribution keeps its repetitions, and fits the counts. */
-  ARBITRARY_LISTS_ARE_KEPT(Format.V5);
+  ARBITRARY_LISTS_ARE_KEPT(Format.V5),
+
+  /** A job that names several reservations ends only with the one that it runs in. */
+  JOBS_END_WITH_THEIR_OWN_RESERVATION(Format.V5),
+
+  /** The most nodes that slurmctld derived from a job's tasks do not limit a change of its size. */
+  IMPLIED_NODE_LIMITS_GIVE_WAY(Format.V5);
 
   private final Format since;
 

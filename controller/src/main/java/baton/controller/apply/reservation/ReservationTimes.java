@@ -2,6 +2,7 @@ package baton.controller.apply.reservation;
 
 import baton.controller.apply.change.Change;
 import baton.controller.apply.change.Reply;
+import baton.controller.apply.change.Rule;
 import baton.controller.apply.job.Ending;
 import baton.controller.apply.reservation.nodes.StoredReservations;
 import baton.controller.command.DeleteReservation;
@@ -225,12 +226,21 @@ public final class ReservationTimes {
     }
     return change.each(
         "ending with its reservation job",
-        change.state().index().reserved().running(over.name()).stream().map(change::job).toList(),
+        change.state().index().reserved().running(over.name()).stream()
+            .map(change::job)
+            .filter(job -> !runsInAnother(change, job))
+            .toList(),
         Job::id,
         job -> {
           Job late = job.toBuilder().reason(JobReason.TIME_LIMIT).stateDescription(null).build();
           Ending.end(change, late, JobState.TIMEOUT, EffectKind.KILL_TIME_LIMIT);
         });
+  }
+
+  private static boolean runsInAnother(Change change, Job job) {
+    return change.follows(Rule.JOBS_END_WITH_THEIR_OWN_RESERVATION)
+        && Reservations.holding(change.reservations(), job).stream()
+            .anyMatch(one -> !isOver(one, change.now()));
   }
 
   /** ResvOverRun: how long jobs may go on after the end. */

@@ -148,6 +148,11 @@ final class JobFields {
           : Resizing.toCount(change, next.build(), wanted.minNodes(), next);
     }
     JobRequest before = job.request();
+    if (change.follows(Rule.IMPLIED_NODE_LIMITS_GIVE_WAY)
+        && (before.bitFlags() & RequestFlag.IMPLICIT_MAX_NODES) != 0) {
+      before = before.toBuilder().maxNodes(0).build();
+      request.bitFlags(request.build().bitFlags() & ~RequestFlag.IMPLICIT_MAX_NODES);
+    }
     if (change.follows(Rule.NEW_TASKS_GET_CPUS)
         && Behaviour.NEW_TASKS_GET_CPUS.in(StandIn.of(change.config()))) {
       return NewSize.of(before, wanted, request);

@@ -3,6 +3,7 @@ package baton.controller.lifecycle.reservation;
 import baton.controller.lifecycle.Settings;
 import baton.controller.lifecycle.StandIn;
 import baton.controller.model.ClusterConfig;
+import baton.controller.model.Job;
 import baton.controller.model.JobRequest;
 import baton.controller.model.NodeName;
 import baton.controller.model.Partition;
@@ -143,6 +144,28 @@ public final class Reservations {
   /** The names that a job gives: it takes the first that it can run in. */
   public static List<String> namesOf(JobRequest request) {
     return ReservedJobs.namedBy(request);
+  }
+
+  /** Those of the reservations that a running job names in which it can be running. */
+  public static List<Reservation> holding(
+      OrderedTable<ReservationName, Reservation> reservations, Job job) {
+    return namesOf(job.request()).stream()
+        .flatMap(name -> find(reservations, name).stream())
+        .filter(one -> holds(one, job))
+        .toList();
+  }
+
+  private static boolean holds(Reservation reservation, Job job) {
+    if (has(reservation, ReservationFlag.FLEXIBLE)) {
+      return true;
+    }
+    Set<NodeName> nodes = new HashSet<>(reservation.nodes());
+    return job.startTime() != null
+        && !reservation.start().isAfter(job.startTime())
+        && (has(reservation, ReservationFlag.ANY_NODES)
+            || job.allocation().stream()
+                .flatMap(allocation -> allocation.nodes().stream())
+                .allMatch(share -> nodes.contains(share.node())));
   }
 
   /** True if a job has named it, which has no name before it is made. */

@@ -13,6 +13,9 @@ public final class RequestFlag {
   /** --spread-job: over as many nodes as it may have. */
   public static final long SPREAD = 1L << 8;
 
+  /** --use-min-nodes: of a range of nodes as few as will do. */
+  public static final long USE_MIN_NODES = 1L << 9;
+
   public static final long KILL_HURRY = 1L << 10;
 
   /** Shown of a job that has ended, once its last step's usage was added up. */
@@ -47,7 +50,10 @@ public final class RequestFlag {
    */
   public static final long STEPS_MADE_ON_NODE = 1L << 41;
 
-  /** Shown from 26.05 of a job that may have as many nodes as it has tasks. */
+  /**
+   * From 26.05 a job may have as many nodes as it has tasks, and gets as few as will do. Only a job
+   * from slurmctld has this bit, with that number as its most nodes; of others it is shown.
+   */
   public static final long IMPLICIT_MAX_NODES = 1L << 47;
 
   /**

@@ -38,7 +38,8 @@ import java.util.Set;
 
 /** Chooses nodes and cores for one job out of what is free in a span of time. */
 public final class Selection {
-  private static final long USE_MIN_NODES = 1 << 9;
+  private static final long FEWEST_NODES =
+      RequestFlag.USE_MIN_NODES | RequestFlag.IMPLICIT_MAX_NODES;
   private static final int CORES_OR_SOCKETS = 0x6;
   private static final int MOST_NODES = 500_000;
   private static final String FOR_OTHERS = "ReqNodeNotAvail, May be reserved for other job";
@@ -295,7 +296,7 @@ public final class Selection {
   private Numbers numbers(int atLeast) {
     int least = atLeast;
     int most = mostNodes();
-    boolean upTo = request.maxNodes() != 0 && (request.bitFlags() & USE_MIN_NODES) == 0;
+    boolean upTo = request.maxNodes() != 0 && (request.bitFlags() & FEWEST_NODES) == 0;
     int wanted = upTo ? most : least;
     if (request.tasksPerNode() > 0 && request.taskCount() != NoVal.NO_VAL) {
       long forTasks = (request.taskCount() + request.tasksPerNode() - 1) / request.tasksPerNode();
