@@ -139,7 +139,7 @@ start_munged() {
     --key-file="$dir/munge/key" --socket="$dir/munge/socket" --pid-file="$dir/munge/pid" \
     --log-file="$dir/log/munged.log" --seed-file="$dir/munge/seed" \
     </dev/null >>"$dir/log/munged.out" 2>&1 &
-  for ((round = 0; round < 100; round++)); do
+  for ((round = 0; round < 1200; round++)); do
     [ ! -S "$dir/munge/socket" ] || return 0
     sleep 0.05
   done

@@ -67,6 +67,16 @@ run_test_class() {
   exec java ${BATON_JAVA_OPTS:-} -XX:-UsePerfData -Dfile.encoding=UTF-8 "${java_options[@]}" -cp "$classes:$top/protocol/codec/target/test-classes:$lib/*" "$class" "$@"
 }
 
+# within SECONDS CONDITION...: waits until it holds, and fails if it has not come to hold by then.
+within() {
+  local within_ends=$((SECONDS + $1))
+  shift
+  until "$@"; do
+    [ $SECONDS -lt $within_ends ] || return 1
+    sleep 0.2
+  done
+}
+
 # await_ready LOG BYTES SECONDS: until a controller says that it serves, after the first BYTES of its log. Nobody looks again and again
 # meanwhile: that would take from the processor time that it starts with.
 await_ready() {

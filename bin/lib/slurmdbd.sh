@@ -52,7 +52,7 @@ run_database() {
 # await_start WHO WORDS LOG: until a program says in its log that it has started.
 await_start() {
   local round
-  for ((round = 0; round < 300; round++)); do
+  for ((round = 0; round < 1800; round++)); do
     ! grep -qs "$2" "$3" || return 0
     sleep 0.1
   done
