@@ -29,6 +29,9 @@ final class NodeFacts {
   /** slurmctld and Baton take no registration from before for the end of it. */
   private static final long BOOTING = NodeFlag.POWERING_UP | NodeFlag.REBOOT_ISSUED;
 
+  /** Where such a node is slurmctld takes from node_state, and of all others from slurm.conf. */
+  private static final long SAVES_ITS_ADDRESS = KIND | NodeFlag.DYNAMIC_FUTURE;
+
   private static final int SLURMD_PORT = 6818;
 
   private static final FactTable<SavedNode, SavedNode.Builder, Node, Node.Builder> TABLE =
@@ -141,14 +144,16 @@ final class NodeFacts {
   static Node take(SavedNode saved, Node configured) {
     Node.Builder node = configured.toBuilder();
     TABLE.take(saved, node);
-    if (isFoundByItself(saved)) {
-      node.definition(
-          configured.definition().toBuilder()
-              .address(saved.nodeAddress())
-              .hostName(saved.nodeHostname())
-              .build());
+    NodeDefinition.Builder definition =
+        configured.definition().toBuilder().cpuBind(saved.cpuBind());
+    boolean told = Form.TEXT.read(saved.nodeAddress()) != null && saved.nodeHostname() != null;
+    if (told && (saved.nodeState() & SAVES_ITS_ADDRESS) != 0) {
+      definition.address(saved.nodeAddress()).hostName(saved.nodeHostname());
     }
-    return node.powerTime(powerTime(saved)).registrationOwed(true).build();
+    return node.definition(definition.build())
+        .powerTime(powerTime(saved))
+        .registrationOwed(true)
+        .build();
   }
 
   /**
@@ -186,14 +191,6 @@ final class NodeFacts {
     return take(saved, Node.builder().name(name).definition(definition).build());
   }
 
-  /** Whether it told where it is: slurm.conf does not know that of nodes of the cloud. */
-  private static boolean isFoundByItself(SavedNode saved) {
-    boolean told = Form.TEXT.read(saved.nodeAddress()) != null && saved.nodeHostname() != null;
-    boolean off = (saved.nodeState() & NodeFlag.POWERED_DOWN) != 0;
-    boolean cloud = (saved.nodeState() & NodeFlag.CLOUD) != 0 && !off;
-    return told && (cloud || (saved.nodeState() & NodeFlag.DYNAMIC_FUTURE) != 0);
-  }
-
   /** Since when it has been powered up or down, or has rebooted; null if it does not. */
   private static Instant powerTime(SavedNode saved) {
     if ((saved.nodeState() & BOOTING) != 0) {
@@ -211,6 +208,10 @@ final class NodeFacts {
   static SavedNode update(Node now, SavedNode was, Use use) {
     SavedNode.Builder saved = was.toBuilder();
     TABLE.update(now, was, saved);
+    saved.cpuBind(now.definition().cpuBind());
+    if ((now.flags() & SAVES_ITS_ADDRESS) != 0) {
+      saved.nodeAddress(now.definition().address()).nodeHostname(now.definition().hostName());
+    }
     if (!Objects.equals(now.powerTime(), powerTime(was))) {
       boolean up = (now.flags() & BOOTING) != 0;
       long since = Form.TIME.write(now.powerTime());
