@@ -273,7 +273,13 @@ public enum Rule {
   FAILED_RESUMES_MAY_REQUEUE(Format.V5),
 
   /** The nodes of an external launcher count as idle for other steps; they counted as busy. */
-  LAUNCHERS_LEAVE_NODES_IDLE(Format.V5);
+  LAUNCHERS_LEAVE_NODES_IDLE(Format.V5),
+
+  /**
+   * A cloud or dynamic node is where it registers from, and a node that is powered down forgets its
+   * instance; before, only scontrol changed either.
+   */
+  NODES_ARE_WHERE_THEY_REGISTER(Format.V5);
 
   private final Format since;
 

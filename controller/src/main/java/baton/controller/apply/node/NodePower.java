@@ -146,7 +146,7 @@ public final class NodePower {
   private static void isOff(Change change, Node node) {
     long flags = node.flags() & ~(NodeFlag.POWERING_DOWN | NodeFlag.INVALID_REGISTRATION);
     change.put(
-        node.toBuilder()
+        NodeAddresses.poweredDown(change, node).toBuilder()
             .flags(flags | NodeFlag.POWERED_DOWN)
             .lastBusy(null)
             .powerTime(null)
@@ -156,7 +156,7 @@ public final class NodePower {
   private static void isLate(Change change, Node node) {
     long flags = node.flags() & ~(NodeFlag.DRAIN | NodeFlag.POWER_DOWN | NodeFlag.POWERING_UP);
     change.put(
-        node.toBuilder()
+        NodeAddresses.withoutInstance(change, node).toBuilder()
             .flags(flags | NodeFlag.POWERED_DOWN)
             .reason(null)
             .lastBusy(null)

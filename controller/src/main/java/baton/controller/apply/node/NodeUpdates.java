@@ -260,7 +260,8 @@ public final class NodeUpdates {
       return SlurmError.ESLURM_INVALID_NODE_STATE;
     }
     NodeTransitions.bring(change, node.toBuilder(), NodeState.DOWN);
-    NodeTransitions.bring(change, node.toBuilder(), NodeState.FUTURE);
+    NodeTransitions.bring(
+        change, NodeAddresses.released(change, node).toBuilder(), NodeState.FUTURE);
     return null;
   }
 

@@ -68,6 +68,7 @@ public final class Registration {
       next.gres(gres.gres());
       fault = joined(gres.fault(), fault);
     }
+    next.definition(NodeAddresses.registered(change, node, command, fault == null));
     boolean wasUp = !NodeLifecycle.has(node, NodeFlag.POWERING_UP);
     boolean rebooted =
         wasUp

@@ -69,6 +69,11 @@ public enum Behaviour {
    * The node table is in the order of slurm.conf under topology/block (slurmctld/read_config.c).
    */
   BLOCKS_KEEP_THE_ORDER_OF_NODES(V23_11, V24_11),
+  /**
+   * A start sorts dynamic nodes in among those of slurm.conf; otherwise they follow these, in the
+   * order of node_state. So from 23.02.2 to 23.11.1 (slurmctld/read_config.c).
+   */
+  STARTS_SORT_DYNAMIC_NODES(V23_02, V23_02),
   /** A slurmd without configuration gets the nodes' prologs and epilogs (fetch_config.c). */
   NODES_ARE_SENT_SCRIPTS(V23_11),
   /** It gets those of tasks too (fetch_config.c). */
@@ -209,6 +214,13 @@ public enum Behaviour {
   POWER_ACTIONS_HAVE_THEIR_ERROR(V26_05),
   /** A drained or maintained node is not down when it was rebooted. */
   DRAINED_NODES_MAY_REBOOT(V23_11),
+  /** cloud_reg_addrs holds for dynamic nodes, too (slurmctld/node_mgr.c). */
+  DYNAMIC_NODES_TELL_ADDRESSES(V23_02),
+  /**
+   * Each registration of a cloud or dynamic node tells where it is; before, a valid one did with
+   * cloud_reg_addrs (slurmctld/node_mgr.c, power_save.c).
+   */
+  REGISTRATIONS_ALWAYS_TELL_ADDRESSES(V23_11),
   /** Without accounting a node that is up again keeps the reason why it was not. */
   NODES_KEEP_REASONS(V23_11, V25_11),
 
@@ -320,6 +332,8 @@ public enum Behaviour {
   NODES_SAVE_CORES(V25_05),
   /** A node's SuspendTime is saved. */
   NODES_SAVE_SUSPEND_TIMES(V26_05),
+  /** A node's place in the table is saved. */
+  NODES_SAVE_THEIR_PLACES(V26_05),
   /** A heterogeneous job asks for licences in its first component only (proc_req.c). */
   LICENSES_ARE_THE_LEADERS(V23_02),
   /**
