@@ -141,7 +141,11 @@ public final class StateExporter {
             .toList();
     OptionalInt cluster = kept.clusterName().map(ClusterName::id).orElse(OptionalInt.empty());
     return new StateExport.Background(
-        kept.release(), kept.read(StateFormats.TRES).records(), qos, cluster);
+        kept.release(),
+        kept.read(StateFormats.NODES).records(),
+        kept.read(StateFormats.TRES).records(),
+        qos,
+        cluster);
   }
 
   private static Optional<Identity> identity(JobRequest request) {

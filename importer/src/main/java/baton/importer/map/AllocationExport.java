@@ -3,6 +3,7 @@ package baton.importer.map;
 import baton.controller.lifecycle.AccountingSettings;
 import baton.controller.lifecycle.job.JobLifecycle;
 import baton.controller.lifecycle.tres.JobTres;
+import baton.controller.model.Allocation;
 import baton.controller.model.ClusterState;
 import baton.controller.model.Job;
 import baton.controller.model.NodeAllocation;
@@ -53,7 +54,7 @@ final class AllocationExport {
         && was.restartCount() == now.restartCount();
   }
 
-  private List<?> heldBefore(SavedJob was) {
+  private List<Allocation> heldBefore(SavedJob was) {
     try {
       return Allocations.of(was, state.order(), gres);
     } catch (Unmappable e) {
@@ -89,7 +90,8 @@ final class AllocationExport {
    * @param own true for a job that was not saved: all of it is written
    */
   void hold(Job now, SavedJob was, SavedJob.Builder saved, boolean own) {
-    if (!own && now.allocation().equals(heldBefore(was)) && !isOnResizedNode(now)) {
+    List<Allocation> before = own ? List.of() : heldBefore(was);
+    if (!own && now.allocation().equals(before) && !isOnResizedNode(now)) {
       return;
     }
     JobResources held = JobHoldings.of(state, now, asker.release());
@@ -103,6 +105,23 @@ final class AllocationExport {
         // more
         .totalNodes(none ? 0 : held.nodeCount())
         .tresAllocated(none ? null : tres.held(JobTres.held(state, now)));
+    if (differsInDevicesAlone(now.allocation(), before)) {
+      // its nodes have changed places, and nothing else in the record shows it
+      saved
+          .gresAllocated(GresExport.allocated(now, StepExport.counted(state, now)))
+          .gresRequested(GresExport.requested(now));
+    }
+  }
+
+  private static boolean differsInDevicesAlone(List<Allocation> one, List<Allocation> other) {
+    return !one.equals(other) && withoutDevices(one).equals(withoutDevices(other));
+  }
+
+  private static List<NodeAllocation> withoutDevices(List<Allocation> held) {
+    return held.stream()
+        .flatMap(one -> one.nodes().stream())
+        .map(share -> share.toBuilder().gres(List.of()).build())
+        .toList();
   }
 
   /**

@@ -1,7 +1,7 @@
 package baton.importer.map;
 
 import baton.controller.lifecycle.Settings;
-import baton.controller.lifecycle.StandIn;
+import baton.controller.lifecycle.node.DynamicNodes;
 import baton.controller.model.Allocation;
 import baton.controller.model.ClusterConfig;
 import baton.controller.model.ClusterState;
@@ -11,10 +11,16 @@ import baton.controller.model.NodeDefinition;
 import baton.controller.model.NodeName;
 import baton.controller.model.NodeOrder;
 import baton.controller.model.collection.SortedTable;
+import baton.protocol.state.SavedNode;
+import baton.protocol.type.Behaviour;
 import baton.protocol.type.JobId;
 import baton.protocol.type.NaturalOrder;
+import baton.protocol.type.Release;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
 
 /**
  * The order in which slurmctld counts nodes. What it saves of each node of a job is a list in this
@@ -43,16 +49,13 @@ final class NodeTable {
   /**
    * The same cluster with its nodes in the table's order: a job that runs since they stood in
    * another holds what it does on each of them.
+   *
+   * @param release of the slurmctld that is to load
+   * @param saved node_state as it was; the export keeps its order
    */
-  static ClusterState counted(ClusterState state) {
-    Comparator<String> table =
-        NodeOrder.ofTable(
-            StandIn.of(state.config()), Settings.value(state.config(), "TopologyPlugin"));
-    List<NodeDefinition> nodes =
-        state.config().nodes().stream()
-            .sorted(Comparator.comparing(node -> node.name().value(), table))
-            .toList();
-    ClusterConfig config = state.config().toBuilder().nodes(nodes).build();
+  static ClusterState counted(ClusterState state, Release release, List<SavedNode> saved) {
+    ClusterConfig config =
+        state.config().toBuilder().nodes(loaded(state.config(), release, saved)).build();
     NodeOrder order = NodeOrder.of(config);
     SortedTable<JobId, Job> jobs = state.jobs();
     boolean same = order.equals(state.order());
@@ -67,5 +70,26 @@ final class NodeTable {
       }
     }
     return same ? state : state.toBuilder().config(config).jobs(jobs).build();
+  }
+
+  /** slurmctld sorts the nodes of slurm.conf, and appends dynamic ones as it reads node_state. */
+  private static List<NodeDefinition> loaded(
+      ClusterConfig config, Release release, List<SavedNode> saved) {
+    Comparator<NodeDefinition> sorted =
+        Comparator.comparing(
+            node -> node.name().value(),
+            NodeOrder.ofTable(release, Settings.value(config, "TopologyPlugin")));
+    if (Behaviour.STARTS_SORT_DYNAMIC_NODES.in(release)) {
+      return config.nodes().stream().sorted(sorted).toList();
+    }
+    Map<String, Integer> places = new HashMap<>();
+    saved.forEach(node -> places.putIfAbsent(node.nodeName(), places.size()));
+    return Stream.concat(
+            config.nodes().stream().filter(node -> !DynamicNodes.isDynamic(node)).sorted(sorted),
+            DynamicNodes.of(config).stream()
+                .sorted(
+                    Comparator.comparingInt(
+                        node -> places.getOrDefault(node.name().value(), places.size()))))
+        .toList();
   }
 }

@@ -74,7 +74,8 @@ final class ReservationFacts {
   static SavedReservation update(ClusterState state, Reservation now, SavedReservation was) {
     Reservation before =
         was.name() == null ? null : take(was, state.order(), new SavedGres(state.config()));
-    if (comparable(now).equals(before)) {
+    boolean moved = !now.cores().isEmpty() && ReservedParts.hasMoved(now, was, state.order());
+    if (comparable(now).equals(before) && !moved) {
       return was;
     }
     boolean floats = (now.flags() & ReservationFlag.FLOATING) != 0;
@@ -113,7 +114,8 @@ final class ReservationFacts {
         || !Objects.equals(before.licenses(), now.licenses())) {
       nodes(state, now, saved);
     }
-    if (!now.cores().isEmpty() && (before == null || !before.cores().equals(now.cores()))) {
+    boolean same = before != null && before.cores().equals(now.cores()) && !moved;
+    if (!now.cores().isEmpty() && !same) {
       ReservedParts.write(state, now, saved);
     }
     return saved.build();

@@ -1,5 +1,6 @@
 package baton.importer.map;
 
+import baton.controller.lifecycle.Settings;
 import baton.controller.lifecycle.StandIn;
 import baton.controller.lifecycle.tres.ReservedTres;
 import baton.controller.model.Allocation;
@@ -15,13 +16,18 @@ import baton.controller.model.ReservedCores;
 import baton.controller.model.resource.Resources;
 import baton.controller.query.JobHoldings;
 import baton.controller.query.WireGres;
+import baton.protocol.message.GresJobState;
 import baton.protocol.message.JobResources;
 import baton.protocol.state.SavedReservation;
 import baton.protocol.type.NoVal;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
 
 /**
  * Cores and generic resources of reservations that have not whole nodes. slurmctld keeps the cores
@@ -42,17 +48,43 @@ final class ReservedParts {
     }
     List<NodeName> names = NodeTable.nodes(held.nodeList(), order);
     int[] counts = Allocations.coreCounts(held, names.size());
+    List<Integer> inUse = placesInUse(saved);
+    List<Integer> places =
+        inUse.size() == names.size() ? inUse : names.stream().map(order::indexOf).toList();
     List<ReservedCores> parts = new ArrayList<>();
     int first = 0;
     for (int i = 0; i < names.size(); i++) {
       Resources cores = Resources.ofCores(held.coreBitmap().part(first, counts[i]));
       parts.add(
           NodeResources.reserved(names.get(i), cores).toBuilder()
-              .gres(gres.ofJob(saved.gresAllocated(), order.indexOf(names.get(i))))
+              .gres(gres.ofJob(saved.gresAllocated(), places.get(i)))
               .build());
       first += counts[i];
     }
     return parts;
+  }
+
+  /**
+   * The places of the table at which it has generic resources. They tell where its nodes stood
+   * better than the order does: a dynamic node that is deleted leaves its place empty.
+   */
+  private static List<Integer> placesInUse(SavedReservation saved) {
+    Set<Integer> places = new TreeSet<>();
+    for (GresJobState one : saved.gresAllocated()) {
+      for (int i = 0; i < one.countPerNode().size(); i++) {
+        if (one.countPerNode().get(i) != 0) {
+          places.add(i);
+        }
+      }
+    }
+    return List.copyOf(places);
+  }
+
+  /** True if its generic resources were saved at other places than their nodes have now. */
+  static boolean hasMoved(Reservation now, SavedReservation was, NodeOrder order) {
+    Set<Integer> places = new HashSet<>();
+    now.cores().forEach(part -> places.add(order.indexOf(part.node())));
+    return !places.containsAll(placesInUse(was));
   }
 
   /** Writes the parts as slurmctld does. */
@@ -70,6 +102,11 @@ final class ReservedParts {
     for (NodeName name : state.order().names()) {
       everywhere.add(NodeResources.share(name, held.getOrDefault(name, Resources.NONE)).build());
     }
+    // slurmctld looks there for nodes that come later, too
+    String most = Settings.value(state.config(), "MaxNodeCount");
+    int places = most.matches("[0-9]{1,6}") ? Integer.parseInt(most) : 0;
+    NodeAllocation vacant = NodeResources.share(NodeName.of("vacant"), Resources.NONE).build();
+    everywhere.addAll(Collections.nCopies(Math.max(0, places - everywhere.size()), vacant));
     Job likeIt =
         Job.builder()
             .partition(now.partition())

@@ -28,6 +28,7 @@ import baton.protocol.state.SavedNode;
 import baton.protocol.state.SavedPartition;
 import baton.protocol.state.SavedReservation;
 import baton.protocol.state.SavedTres;
+import baton.protocol.type.Behaviour;
 import baton.protocol.type.JobId;
 import baton.protocol.type.Release;
 import baton.protocol.type.Uid;
@@ -54,12 +55,17 @@ public final class StateExport {
    * What else was saved that jobs refer to.
    *
    * @param release that saved
+   * @param nodes node_state
    * @param tres last_tres
    * @param qos those of assoc_mgr_state
    * @param cluster the cluster's number, if it has one
    */
   public record Background(
-      Release release, List<SavedTres> tres, List<QosRecord> qos, OptionalInt cluster) {}
+      Release release,
+      List<SavedNode> nodes,
+      List<SavedTres> tres,
+      List<QosRecord> qos,
+      OptionalInt cluster) {}
 
   private static final int SHOW_ALL = 0x1;
 
@@ -83,7 +89,7 @@ public final class StateExport {
       Release release,
       Background background,
       Function<JobRequest, Optional<Identity>> identities) {
-    this.state = NodeTable.counted(now);
+    this.state = NodeTable.counted(now, release, background.nodes());
     this.release = release;
     this.translation = new Translation(state, background.release(), release);
     this.mapper =
@@ -123,16 +129,28 @@ public final class StateExport {
             .ifPresent(nodes::add);
       }
     }
-    // a place is one node's: slurmctld looks up there where its nodes stood, and stand now
-    long next = tableSize(nodes);
     for (NodeName name : state.order().names()) {
       Node node = others.get(name);
       if (node != null) {
-        SavedNode blank = NodeFacts.of(node.definition()).toBuilder().index(next++).build();
+        SavedNode blank = NodeFacts.of(node.definition());
         first(name, node, () -> update(node, blank, completing), () -> blank).ifPresent(nodes::add);
       }
     }
-    return nodes;
+    return Behaviour.NODES_SAVE_THEIR_PLACES.in(release) ? placed(nodes) : nodes;
+  }
+
+  /**
+   * slurmctld finds by a node's place what reservations hold of it, and these are written in the
+   * order of the state. A place is one node's: those that the state lacks come last.
+   */
+  private List<SavedNode> placed(List<SavedNode> nodes) {
+    List<SavedNode> placed = new ArrayList<>();
+    long next = state.order().size();
+    for (SavedNode one : nodes) {
+      int place = isNamed(one.nodeName()) ? state.order().indexOf(NodeName.of(one.nodeName())) : -1;
+      placed.add(one.toBuilder().index(place < 0 ? next++ : place).build());
+    }
+    return placed;
   }
 
   /** How many places the table has that these nodes stood in. */

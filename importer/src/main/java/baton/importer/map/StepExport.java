@@ -34,10 +34,12 @@ import baton.protocol.type.Release;
 import baton.protocol.type.Runs;
 import baton.protocol.type.StepId;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 
 /**
  * The steps of a job that runs: those that were saved and are still there, with what changed, then
@@ -75,6 +77,7 @@ final class StepExport {
   private final Release release;
   private final TresNumbers tres;
   private final Failures failures;
+  private final StepImport mapper;
 
   /**
    * @param failures is told of steps that are not written whole
@@ -84,6 +87,7 @@ final class StepExport {
     this.release = release;
     this.tres = tres;
     this.failures = failures;
+    this.mapper = new StepImport(new SavedGres(state.config()), state.facts().now());
   }
 
   /**
@@ -147,6 +151,10 @@ final class StepExport {
    * as using would stay in use, and later steps would wait for it until the job ends.
    */
   List<Step> counted(Job job) {
+    return counted(state, job);
+  }
+
+  static List<Step> counted(ClusterState state, Job job) {
     return state.stepsOf(job.id()).stream()
         .filter(step -> step.stepId() != StepId.INTERACTIVE.value())
         .filter(step -> (step.request().flags() & UNCOUNTED) == 0)
@@ -173,12 +181,44 @@ final class StepExport {
     if (Behaviour.STEPS_SAVE_CPUS.in(release) && was.cpuAllocationValues().size() == 0) {
       cpus(now, saved);
     }
+    if (isMisread(job, now, was)) {
+      cpus(now, saved);
+      if (was.cores() != null && was.cores().size() > 0) {
+        saved.cores(cores);
+      }
+      if (!was.memoryAllocated().isEmpty()) {
+        saved.memoryAllocated(memory(now));
+      }
+      if (!was.gresAllocated().isEmpty()) {
+        saved.gresAllocated(WireGres.ofStep(job.allocation().get(0), now));
+      }
+    }
     return saved.build();
   }
 
-  private static void cpus(Step step, SavedStep.Builder saved) {
+  /** True if its record says something else where the job's nodes stand as they do now. */
+  private boolean isMisread(Job job, Step now, SavedStep was) {
+    try {
+      return !mapper.shares(job, was).equals(now.shares());
+    } catch (Unmappable e) {
+      return false; // it names a node that the job has lost: no order makes that right
+    }
+  }
+
+  /** What it has of its nodes in the table's order, which need not be that of its layout. */
+  private Stream<Resources> held(Step step) {
+    return step.shares().stream()
+        .sorted(Comparator.comparingInt(share -> state.order().indexOf(share.node())))
+        .map(NodeResources::heldBy);
+  }
+
+  private Longs memory(Step step) {
+    return Longs.copyOf(held(step).map(Resources::memoryMiB).toList());
+  }
+
+  private void cpus(Step step, SavedStep.Builder saved) {
     Runs cpus = new Runs();
-    step.shares().forEach(share -> cpus.add(NodeResources.heldBy(share).cpus()));
+    held(step).forEachOrdered(share -> cpus.add(share.cpus()));
     saved.cpuAllocationValues(cpus.ints(0)).cpuAllocationRepetitions(cpus.repetitions());
   }
 
@@ -255,11 +295,7 @@ final class StepExport {
             .hasSwitch(switched ? 1 : 0)
             .switchPluginId(switched ? NO_SWITCH : 0)
             .selectPluginId(SelectPlugin.idOf(state.config()))
-            .memoryAllocated(
-                Longs.copyOf(
-                    step.shares().stream()
-                        .map(share -> NodeResources.heldBy(share).memoryMiB())
-                        .toList()));
+            .memoryAllocated(memory(step));
     asked(asked, saved);
     cpus(step, saved);
     return saved.build();

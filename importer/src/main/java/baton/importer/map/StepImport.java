@@ -19,6 +19,7 @@ import baton.protocol.type.StepId;
 import baton.protocol.type.Uid;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 
 /**
@@ -144,7 +145,12 @@ final class StepImport {
     return isLauncher ? saved.flags() | StepFlag.OVERLAP : saved.flags();
   }
 
-  private List<StepShare> shares(Job job, SavedStep saved) {
+  /**
+   * What it has on each node, in the order of its layout.
+   *
+   * @throws Unmappable as {@link #of} does
+   */
+  List<StepShare> shares(Job job, SavedStep saved) {
     StepLayout layout = saved.layout();
     List<NodeName> names = Form.nodes(layout.nodeList());
     if (names.size() != layout.tasks().size() || job.allocation().isEmpty()) {
@@ -152,9 +158,13 @@ final class StepImport {
           "has step " + saved.stepId() + " with tasks on other nodes than it names");
     }
     List<NodeAllocation> held = job.allocation().get(0).nodes();
+    // tasks stand in the order of the layout, CPUs and memory in that of the job's nodes
+    int[] places = names.stream().mapToInt(name -> placeOf(name, held)).toArray();
+    int[] counting = Arrays.stream(places).sorted().toArray();
     List<StepShare> shares = new ArrayList<>();
     for (int i = 0; i < names.size(); i++) {
-      int place = placeOf(names.get(i), held);
+      int place = places[i];
+      int rank = Arrays.binarySearch(counting, place);
       if (place < 0) {
         throw new Unmappable(
             "has step " + saved.stepId() + " on " + names.get(i) + ", which it does not hold");
@@ -166,8 +176,8 @@ final class StepImport {
                   names.get(i),
                   new Resources(
                       cores(saved, held, place),
-                      cpus(saved, i, tasks.size(), held, place),
-                      counted ? saved.memoryAllocated().get(i) : 0))
+                      cpus(saved, rank, tasks.size(), held, place),
+                      counted ? saved.memoryAllocated().get(rank) : 0))
               .taskIds(tasks)
               .gres(gres.ofStep(saved.gresAllocated(), place, held.get(place)))
               .build());

@@ -147,7 +147,7 @@ final class Translation {
       return saved;
     }
     NodeDefinition definition = node.definition();
-    SavedNode.Builder other = saved.toBuilder().index(state.order().indexOf(node.name()));
+    SavedNode.Builder other = saved.toBuilder();
     if (!Behaviour.NODES_SAVE_PORTS.in(from)) {
       other.port(definition.port());
     }

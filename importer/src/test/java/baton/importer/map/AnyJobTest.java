@@ -125,7 +125,8 @@ class AnyJobTest {
     return new StateExport(
         state,
         release,
-        new StateExport.Background(release, List.of(), List.of(normal), OptionalInt.empty()),
+        new StateExport.Background(
+            release, List.of(), List.of(), List.of(normal), OptionalInt.empty()),
         request -> Optional.empty());
   }
 

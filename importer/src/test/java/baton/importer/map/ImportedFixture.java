@@ -139,7 +139,11 @@ record ImportedFixture(
         now,
         jobs.release().orElseThrow(),
         new StateExport.Background(
-            jobs.release().orElseThrow(), List.of(), List.of(), OptionalInt.empty()),
+            jobs.release().orElseThrow(),
+            nodes.records(),
+            List.of(),
+            List.of(),
+            OptionalInt.empty()),
         request -> Optional.empty());
   }
 

@@ -139,12 +139,12 @@ class NodeTableTest {
 
   /** slurmctld would take the one for the other in what reservations hold of each. */
   @Test
-  void noTwoNodesHaveOnePlaceInTheTable() throws IOException {
+  void eachNodeHasThePlaceAtWhichReservationsCountIt() throws IOException {
     ImportedFixture now =
         ImportedFixture.of(Fixture.of("26.05"), reordered("NodeName=a CPUs=8", "NodeName=n0"));
     List<SavedNode> nodes = now.export(now.state()).nodes(now.nodes().records());
     assertEquals(
-        List.of("n1 0", "n2 1", "n3 2", "n4 3", "a 4", "n0 5"),
+        List.of("n1 2", "n2 3", "n3 4", "n4 5", "a 0", "n0 1"),
         nodes.stream().map(node -> node.nodeName() + " " + node.index()).toList());
   }
 
