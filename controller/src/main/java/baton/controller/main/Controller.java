@@ -9,6 +9,7 @@ import baton.controller.conf.SlurmUser;
 import baton.controller.conf.SystemUsers;
 import baton.controller.dispatch.client.ClientChannel;
 import baton.controller.dispatch.client.SlurmClientChannel;
+import baton.controller.dispatch.credential.AddressCredentials;
 import baton.controller.dispatch.credential.CredentialSigner;
 import baton.controller.dispatch.credential.NameService;
 import baton.controller.dispatch.credential.PromptIdentities;
@@ -42,6 +43,7 @@ import baton.controller.report.StatusLine;
 import baton.controller.report.SystemdNotifier;
 import baton.controller.rpc.ClientHandlers;
 import baton.controller.rpc.cluster.AccountingPushes;
+import baton.controller.rpc.cluster.NodeAddressReads;
 import baton.controller.rpc.cluster.StatisticsReads;
 import baton.controller.rpc.handler.Gate;
 import baton.controller.rpc.handler.HandlerTable;
@@ -54,6 +56,7 @@ import baton.protocol.auth.Authenticator;
 import baton.protocol.auth.DigestPolicy;
 import baton.protocol.auth.DigestType;
 import baton.protocol.auth.MungeAuthenticator;
+import baton.protocol.auth.MungeDecoded;
 import baton.protocol.auth.MungePool;
 import baton.protocol.error.SlurmError;
 import baton.protocol.message.AccountingUpdate;
@@ -81,6 +84,7 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.function.IntConsumer;
 import java.util.function.IntSupplier;
+import java.util.function.LongSupplier;
 import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -247,7 +251,11 @@ public final class Controller implements AutoCloseable {
     replicator.follow(agents.scheduler());
     JobLog jobs = new JobLog(log::leads, JobLog.writer(), time);
     replicator.follow(jobs);
-    StepCredentials credentials = new StepCredentials(names, signer(munge), userLookUps);
+    StepCredentials credentials =
+        new StepCredentials(
+            names,
+            signer(munge, () -> configuration.conf().slurmdUser().uid().value()),
+            userLookUps);
     serve(loops, munge, authenticator, client, names, userLookUps, credentials);
     toClose.push(RivalWatch.start(rivals, log::isLeader, this::stepAside));
   }
@@ -313,10 +321,11 @@ public final class Controller implements AutoCloseable {
   }
 
   /** Only the nodes' slurmd can open what is signed. */
-  private CredentialSigner signer(MungePool munge) {
+  /** What it signs is for the user whom {@code reader} names at that time. */
+  private static CredentialSigner signer(MungePool munge, LongSupplier reader) {
     return certified ->
         munge
-            .encode(certified, configuration.conf().slurmdUser().uid().value())
+            .encode(certified, reader.getAsLong())
             .thenApply(
                 encoded ->
                     encoded.succeeded() ? Optional.of(encoded.credential()) : Optional.empty());
@@ -357,6 +366,8 @@ public final class Controller implements AutoCloseable {
     statistics.register(table);
     membership.ifPresent(member -> answerOthers(member, statistics));
     new StepRequests(context, credentials).register(table);
+    AddressCredentials addresses = new AddressCredentials(signer(munge, () -> MungeDecoded.ANYONE));
+    new NodeAddressReads(context, targets, addresses, lookUps).register(table);
     HandlerTable handlers = table.build(gate(munge::execute), quarantine);
     // what is answered while they are closed may need the background thread
     ExecutorService opening = Executors.newSingleThreadExecutor(work -> daemon(work, "ports"));

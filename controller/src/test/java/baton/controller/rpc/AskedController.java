@@ -8,7 +8,10 @@ import baton.controller.clock.TimeSource;
 import baton.controller.command.Command;
 import baton.controller.command.Configure;
 import baton.controller.command.NodeRegistered;
+import baton.controller.dispatch.credential.AddressCredentials;
 import baton.controller.dispatch.credential.StepCredentials;
+import baton.controller.dispatch.names.KeptAnswers;
+import baton.controller.dispatch.node.NodeTargets;
 import baton.controller.fault.FaultHandler;
 import baton.controller.fault.Quarantine;
 import baton.controller.journal.ClusterLog;
@@ -25,6 +28,7 @@ import baton.controller.model.PartitionName;
 import baton.controller.model.machine.ControllerProcess;
 import baton.controller.query.Asker;
 import baton.controller.replication.proposal.CommitOutcome;
+import baton.controller.rpc.cluster.NodeAddressReads;
 import baton.controller.rpc.cluster.StatisticsReads;
 import baton.controller.rpc.handler.Administration;
 import baton.controller.rpc.handler.Gate;
@@ -49,8 +53,10 @@ import baton.protocol.type.Release;
 import baton.protocol.type.Uid;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.net.UnknownHostException;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -129,7 +135,25 @@ final class AskedController implements ClusterLog {
             bytes -> CompletableFuture.completedStage(Optional.empty()),
             Runnable::run);
     new StepRequests(context, credentials).register(builder);
+    // what would be signed is told as it is
+    AddressCredentials plain =
+        new AddressCredentials(
+            bytes ->
+                CompletableFuture.completedStage(
+                    Optional.of(HexFormat.of().formatHex(bytes.toByteArray()))));
+    NodeTargets targets =
+        new NodeTargets(
+            new KeptAnswers<>(AskedController::literal, TimeSource.system(), Runnable::run));
+    new NodeAddressReads(context, targets, plain, Runnable::run).register(builder);
     table = builder.build(Gate.OPEN, quarantine);
+  }
+
+  /** No name service is asked. */
+  private static InetAddress literal(String address) throws UnknownHostException {
+    if (!address.matches("[0-9]+([.][0-9]+){3}")) {
+      throw new UnknownHostException(address);
+    }
+    return InetAddress.getByName(address);
   }
 
   /** From now on the scheduler cannot tell what it did. */

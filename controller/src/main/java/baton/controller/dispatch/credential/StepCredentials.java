@@ -107,7 +107,7 @@ public final class StepCredentials {
             () -> CompletableFuture.supplyAsync(() -> identities.of(job.request()), background));
   }
 
-  private static Bytes bytes(Consumer<WireWriter> layout) {
+  static Bytes bytes(Consumer<WireWriter> layout) {
     ByteBuf buffer = Unpooled.buffer();
     try {
       layout.accept(new WireWriter(buffer));

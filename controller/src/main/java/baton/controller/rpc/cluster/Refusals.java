@@ -32,8 +32,7 @@ public final class Refusals {
         table,
         SlurmError.ESLURM_NOT_SUPPORTED,
         MessageType.REQUEST_RESOURCE_LAYOUT,
-        MessageType.REQUEST_STEP_BY_CONTAINER_ID,
-        MessageType.REQUEST_NODE_ALIAS_ADDRS);
+        MessageType.REQUEST_STEP_BY_CONTAINER_ID);
   }
 
   private void administration(HandlerTable.Builder table) {
