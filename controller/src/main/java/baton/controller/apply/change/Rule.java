@@ -285,7 +285,13 @@ public enum Rule {
   JOBS_END_WITH_THEIR_OWN_RESERVATION(Format.V5),
 
   /** The most nodes that slurmctld derived from a job's tasks do not limit a change of its size. */
-  IMPLIED_NODE_LIMITS_GIVE_WAY(Format.V5);
+  IMPLIED_NODE_LIMITS_GIVE_WAY(Format.V5),
+
+  /**
+   * A cloud or dynamic node is where it registers from, and a node that is powered down forgets its
+   * instance; before, only scontrol changed either.
+   */
+  NODES_ARE_WHERE_THEY_REGISTER(Format.V5);
 
   private final Format since;
 
