@@ -47,6 +47,21 @@ final class NodeTable {
   }
 
   /**
+   * The table of the slurmctld that saved these nodes, which it does in the table's order. That
+   * depends on when dynamic nodes came and on whether it has restarted since.
+   *
+   * @param places of the nodes in node_state; others follow
+   */
+  static NodeOrder asSaved(ClusterConfig config, Map<NodeName, Integer> places) {
+    List<NodeDefinition> nodes =
+        config.nodes().stream()
+            .sorted(
+                Comparator.comparingInt(node -> places.getOrDefault(node.name(), places.size())))
+            .toList();
+    return NodeOrder.of(config.toBuilder().nodes(nodes).build());
+  }
+
+  /**
    * The same cluster with its nodes in the table's order: a job that runs since they stood in
    * another holds what it does on each of them.
    *

@@ -54,6 +54,7 @@ public final class StateImport {
   private NodeOrder order;
   private PartitionFacts.Names partitionNodes;
   private final TreeMap<NodeName, Node> nodes = new TreeMap<>();
+  private final Map<NodeName, Integer> places = new HashMap<>();
   private final Map<NodeName, SavedNode> removed = new HashMap<>();
   private final TreeMap<PartitionName, Partition> partitions = new TreeMap<>();
   private final TreeMap<JobId, Job> jobs = new TreeMap<>();
@@ -86,6 +87,7 @@ public final class StateImport {
       return;
     }
     NodeName name = NodeName.of(text);
+    places.putIfAbsent(name, places.size());
     Node known = nodes.get(name);
     try {
       if (known != null) {
@@ -119,12 +121,12 @@ public final class StateImport {
     return node.toBuilder().flags(node.flags() & ~NodeFlag.REBOOT_REQUESTED).build();
   }
 
-  /** All nodes are known: what else there is names them in their order. */
+  /** All nodes are known: what else there is counts them in slurmctld's order. */
   private NodeOrder order() {
     if (order == null) {
       config = DynamicNodes.with(config, dynamic);
-      order = NodeOrder.of(config);
-      partitionNodes = new PartitionFacts.Names(config, order);
+      order = NodeTable.asSaved(config, places);
+      partitionNodes = new PartitionFacts.Names(config, NodeOrder.of(config));
       config.partitions().forEach(one -> partitions.put(one.name(), one));
     }
     return order;

@@ -178,6 +178,10 @@ final class StepExport {
     if (was.cores() != null && was.cores().size() != cores.size()) {
       saved.cores(cores); // the job has other nodes
     }
+    int nodes = job.allocation().isEmpty() ? 0 : job.allocation().get(0).nodes().size();
+    if (nodes > 0 && was.gresAllocated().stream().anyMatch(one -> one.nodeCount() != nodes)) {
+      saved.gresAllocated(WireGres.ofStep(job.allocation().get(0), now));
+    }
     if (Behaviour.STEPS_SAVE_CPUS.in(release) && was.cpuAllocationValues().size() == 0) {
       cpus(now, saved);
     }

@@ -25,6 +25,7 @@ import baton.controller.model.StepRequest;
 import baton.controller.model.StepShare;
 import baton.controller.model.flag.NodeFlag;
 import baton.controller.model.resource.Resources;
+import baton.protocol.state.JobStateHeader;
 import baton.protocol.state.SavedJob;
 import baton.protocol.state.SavedNode;
 import baton.protocol.state.SavedReservation;
@@ -36,9 +37,11 @@ import baton.protocol.type.Release;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.Set;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -202,6 +205,31 @@ class DynamicNodesTest {
     SavedJob now = job(export(state, "26.05", saved("d2", "d1")), was);
     assertEquals(step(job(export(state, "26.05", saved("d2", "d1")))), step(now));
     assertEquals(Ints.of(2, 1), now.resources().cpusUsed());
+  }
+
+  @Test
+  void aStepThatHasLostANodeKeepsItsDevicesOnTheOther() {
+    ClusterState both = withStep(running(share("d1", 2, 0, 1), share("d2", 2, 0, 1)));
+    SavedJob was = job(export(both, "26.05", saved("d1", "d2")));
+    ClusterState shrunk = withStep(running(share("d2", 2, 0, 1)));
+    SavedJob now = job(export(shrunk, "26.05", saved("d1", "d2")), was);
+    assertEquals(Longs.of(2), step(now).gresAllocated().get(0).countPerNode());
+  }
+
+  /** From 23.02.2 to 23.11.1 a restart sorts them among the nodes of slurm.conf. */
+  @Test
+  void aJobIsReadInTheOrderInWhichNodesWereSaved() {
+    ClusterState state = running(share("n1", 4, 1), share("d1", 1, 0));
+    SavedJob sorted = job(export(state, "23.02", saved("d1", "d2")));
+    StateImport taken = new StateImport(FIXTURE.configured());
+    Stream.of("d1", "d2").map(DynamicNodesTest::dynamic).forEach(taken::accept);
+    FIXTURE.nodes().records().forEach(taken::accept);
+    JobStateHeader header = FIXTURE.jobs().header().orElseThrow();
+    taken.jobs(header, Map.of(), owner -> JobImport.Blobs.NONE).accept(sorted);
+    assertEquals(
+        Map.of("d1", 1, "n1", 4),
+        taken.end(header).jobs().require(WAITS.id()).allocation().get(0).nodes().stream()
+            .collect(Collectors.toMap(share -> share.node().value(), NodeAllocation::cpuCount)));
   }
 
   @Test
