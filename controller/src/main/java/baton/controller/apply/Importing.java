@@ -15,6 +15,7 @@ import baton.controller.apply.node.Clients;
 import baton.controller.apply.notice.ControllerScripts;
 import baton.controller.apply.notice.Triggers;
 import baton.controller.command.ImportState;
+import baton.controller.lifecycle.fit.PartitionMemory;
 import baton.controller.lifecycle.job.HetGroups;
 import baton.controller.lifecycle.job.JobLifecycle;
 import baton.controller.lifecycle.node.DynamicNodes;
@@ -25,11 +26,13 @@ import baton.controller.model.ClusterFacts;
 import baton.controller.model.Effect;
 import baton.controller.model.EffectKind;
 import baton.controller.model.Job;
+import baton.controller.model.JobRequest;
 import baton.controller.model.LaunchState;
 import baton.controller.model.Node;
 import baton.controller.model.NodeAllocation;
 import baton.controller.model.NodeDefinition;
 import baton.controller.model.Ownership;
+import baton.controller.model.Partition;
 import baton.controller.model.QosUsage;
 import baton.controller.model.SavedFile;
 import baton.controller.model.Usages;
@@ -184,7 +187,7 @@ final class Importing {
     }
     Priorities.imported(change);
     for (Job job : List.copyOf(change.jobs().values())) {
-      cleanUp(change, job);
+      cleanUp(change, withItsMemory(change, job));
     }
     for (Job job : List.copyOf(change.jobs().values())) {
       if (HetGroups.isLeader(job)) {
@@ -196,6 +199,20 @@ final class Importing {
     }
     Waking.reconfigured(change);
     Dependents.all(change);
+  }
+
+  /** slurmctld saves the default of the first partition, whichever one the job runs in. */
+  private static Job withItsMemory(Change change, Job job) {
+    Partition partition = change.partition(job.partition());
+    if (partition == null || !(JobLifecycle.isRunning(job) || JobLifecycle.isSuspended(job))) {
+      return job;
+    }
+    JobRequest request = PartitionMemory.withDefault(change.state(), partition, job.request());
+    if (!request.equals(job.request())) {
+      change.put(change.job(job.id()).toBuilder().request(request));
+      return change.job(job.id());
+    }
+    return job;
   }
 
   /** What slurmctld had asked of nodes and not heard of is asked again, as at its own start. */

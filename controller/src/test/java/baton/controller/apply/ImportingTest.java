@@ -31,6 +31,7 @@ import baton.controller.model.SavedFile;
 import baton.controller.model.Step;
 import baton.controller.model.flag.JobFlag;
 import baton.controller.model.flag.NodeFlag;
+import baton.controller.model.flag.RequestFlag;
 import baton.protocol.error.SlurmError;
 import baton.protocol.type.BitString;
 import baton.protocol.type.JobId;
@@ -83,6 +84,32 @@ class ImportingTest {
     assertEquals(Reply.ACCEPTED, take(1, last()));
     assertEquals(Ownership.ACTIVE, facts().ownership());
     assertEquals(JobId.of(90), cluster.accepted(Fixture.batch()));
+  }
+
+  @Test
+  void aNewJobRanksBelowThoseThatWereImported() {
+    take(0, jobs(waiting(7).priority(5000), waiting(8).priority(4000), waiting(9).priority(0)));
+    take(1, last());
+    assertEquals(3999, cluster.job(cluster.accepted(Fixture.batch())).priority());
+  }
+
+  /** slurmctld saves what was typed, and adds the CPUs before each start. */
+  @Test
+  void aWaitingJobGetsTheCpusThatItsMemoryNeeds() {
+    cluster.configure(config -> config.maxMemoryMiB(200).maxMemoryPerCpu(true));
+    JobRequest typed =
+        waiting(7).build().request().toBuilder()
+            .bitFlags(RequestFlag.MEMORY_GIVEN)
+            .memoryMiB(600)
+            .memoryPerCpu(true)
+            .build();
+    take(0, jobs(waiting(7).request(typed)));
+    take(1, last());
+    cluster.register(NodeName.of("n1"));
+    cluster.schedule();
+    Job started = cluster.job(JobId.of(7));
+    assertEquals(3, started.allocation().get(0).nodes().get(0).cpuCount());
+    assertEquals(200, started.request().memoryMiB());
   }
 
   @Test

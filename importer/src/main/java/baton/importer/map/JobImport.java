@@ -14,9 +14,11 @@ import baton.controller.model.accounting.AssociationId;
 import baton.controller.model.accounting.QosId;
 import baton.controller.model.job.DependencyTerm;
 import baton.controller.query.CronEntries;
+import baton.protocol.message.GresJobState;
 import baton.protocol.state.SavedJob;
 import baton.protocol.state.SavedJobDetails;
 import baton.protocol.type.JobId;
+import baton.protocol.type.NoVal;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
@@ -89,6 +91,12 @@ public final class JobImport {
     JobRequest.Builder request = JobRequest.builder();
     RequestFacts.take(saved, request);
     DetailFacts.take(details, request);
+    // up to 24.05 --ntasks-per-gpu is saved only with the generic resources
+    saved.gresRequested().stream()
+        .mapToInt(GresJobState::tasksPerGres)
+        .filter(tasks -> tasks != 0 && tasks != NoVal.NO_VAL16)
+        .findFirst()
+        .ifPresent(request::tasksPerGpu);
     Instant begin = Form.TIME.read(details.beginTime());
     boolean later = begin != null && begin.isAfter(savedAt);
     List<CronSchedule> cron = cron(details);

@@ -1,5 +1,6 @@
 package baton.importer.map;
 
+import baton.controller.model.Job;
 import baton.controller.model.flag.ShareMode;
 import baton.protocol.state.SavedJobDetails;
 import baton.protocol.type.Behaviour;
@@ -22,8 +23,9 @@ final class SharingFacts {
 
   private SharingFacts() {}
 
+  /** In a partition that forces sharing, slurmctld marks also exclusive jobs as shared. */
   static int mode(SavedJobDetails saved) {
-    if (saved.shareResources() == ShareMode.SHARED) {
+    if (saved.shareResources() == ShareMode.SHARED && saved.wholeNode() == 0) {
       return ShareMode.SHARED;
     }
     return switch (saved.wholeNode()) {
@@ -33,6 +35,15 @@ final class SharingFacts {
       case TOPOLOGY_BIT -> ShareMode.FOR_TOPOLOGY;
       default -> saved.shareResources() == 0 ? ShareMode.APART : ShareMode.UNSET;
     };
+  }
+
+  /** With select/linear it marks all jobs as wanting whole nodes, also those that share them. */
+  static Job underLinear(Job job, SavedJobDetails saved) {
+    return saved.shareResources() == ShareMode.SHARED
+        ? job.toBuilder()
+            .request(job.request().toBuilder().shareMode(ShareMode.SHARED).build())
+            .build()
+        : job;
   }
 
   static void write(SavedJobDetails.Builder saved, int mode) {

@@ -193,13 +193,20 @@ public final class StateImport {
         boolean batch = saved.batchFlag() != 0;
         Job job =
             withNodeNames(mapper.of(saved, batch ? blobs.apply(owner) : JobImport.Blobs.NONE));
+        if ("select/linear".equals(config.selectType())) {
+          job = SharingFacts.underLinear(job, saved.details());
+        }
         check(job);
         arrays.note(job, saved.arrayTasks());
         if (jobs.putIfAbsent(job.id(), job) != null) {
           throw new Unmappable("stands there twice; the first is taken");
         }
         note(saved);
-        saved.steps().stream().filter(StepImport::isKept).forEach(step -> accept(job, step));
+        for (SavedStep step : saved.steps()) {
+          if (StepImport.isKept(step)) {
+            accept(job, step);
+          }
+        }
       } catch (Unmappable e) {
         String reason = "job " + saved.jobId() + " " + e.getMessage();
         if (JobFacts.hasEnded(saved)) {

@@ -14,6 +14,8 @@ class SharingFactsTest {
     "0, 1, 0", // --exclusive
     "254, 1, 0", // --core-spec
     "1, 0, 1", // --oversubscribe
+    "1, 1, 0", // --exclusive in a partition with OverSubscribe=FORCE
+    "1, 2, 2", // --exclusive=user there
     "254, 2, 2", // --exclusive=user
     "254, 3, 3", // --exclusive=mcs, up to 23.11
     "254, 4, 3", // the same, later

@@ -19,6 +19,8 @@ import baton.controller.model.StepShare;
 import baton.controller.model.accounting.AssociationId;
 import baton.controller.model.accounting.QosId;
 import baton.controller.model.flag.NodeFlag;
+import baton.protocol.message.GresJobState;
+import baton.protocol.state.JobStateHeader;
 import baton.protocol.state.SavedJob;
 import baton.protocol.type.JobId;
 import baton.protocol.type.Longs;
@@ -162,6 +164,20 @@ class StateImportTest {
         taken.end(fixture.jobs().header().orElseThrow()).jobs().require(fixture.job("held").id());
     assertEquals("n[2-3]", job.request().requiredNodes());
     assertEquals("n[1,4]", job.request().excludedNodes());
+  }
+
+  /** No text of such a job names GPUs. */
+  @Test
+  void tasksPerGpuAreKnownFromTheGenericResources() {
+    ImportedFixture fixture = ImportedFixture.of("22.05");
+    Job held = fixture.job("held");
+    GresJobState gpus = GresJobState.builder().gresPerJob(2).tasksPerGres(2).build();
+    StateImport taken = new StateImport(fixture.configured());
+    JobStateHeader header = fixture.jobs().header().orElseThrow();
+    taken
+        .jobs(header, Map.of(), owner -> JobImport.Blobs.NONE)
+        .accept(fixture.saved(held).toBuilder().gresRequested(List.of(gpus)).build());
+    assertEquals(2, taken.end(header).jobs().require(held.id()).request().tasksPerGpu());
   }
 
   /** The scheduler would wait for a node of that name. */

@@ -291,7 +291,10 @@ public enum Rule {
    * A cloud or dynamic node is where it registers from, and a node that is powered down forgets its
    * instance; before, only scontrol changed either.
    */
-  NODES_ARE_WHERE_THEY_REGISTER(Format.V5);
+  NODES_ARE_WHERE_THEY_REGISTER(Format.V5),
+
+  /** With priority/basic new jobs rank below those that were imported; they went ahead of them. */
+  NEW_JOBS_FOLLOW_IMPORTED_ONES(Format.V5);
 
   private final Format since;
 

@@ -68,6 +68,14 @@ public final class Priorities {
       UsageCount.rank(change);
       weigh(change);
     }
+    if (change.follows(Rule.NEW_JOBS_FOLLOW_IMPORTED_ONES)
+        && !Multifactor.isConfigured(change.config())) {
+      change.jobs().values().stream()
+          .filter(job -> job.priority() > 1 && !job.prioritySetByAdmin())
+          .mapToLong(Job::priority)
+          .min()
+          .ifPresent(lowest -> change.put(change.facts().toBuilder().lowestPriority(lowest)));
+    }
   }
 
   private static void weigh(Change change) {

@@ -14,6 +14,7 @@ import baton.controller.command.ApplyPlan;
 import baton.controller.command.JobStart;
 import baton.controller.command.JobWait;
 import baton.controller.lifecycle.fit.BatchFeatures;
+import baton.controller.lifecycle.fit.PartitionMemory;
 import baton.controller.lifecycle.job.HetGroups;
 import baton.controller.lifecycle.job.JobArrays;
 import baton.controller.lifecycle.job.JobLifecycle;
@@ -189,6 +190,7 @@ public final class Starting {
     Job there = Alternatives.inPartition(change, job, start.partition());
     change.put(
         Transitions.bring(change, there.toBuilder(), JobState.RUNNING)
+            .request(PartitionMemory.in(change.state(), partition, there.request()))
             .preferred(start.preferred())
             .reason(JobReason.NONE)
             .stateDescription(null)

@@ -8,6 +8,7 @@ import baton.controller.lifecycle.access.Access;
 import baton.controller.lifecycle.access.Right;
 import baton.controller.lifecycle.fit.ArbitraryLayout;
 import baton.controller.lifecycle.fit.Constraints;
+import baton.controller.lifecycle.fit.PartitionMemory;
 import baton.controller.model.JobRequest;
 import baton.controller.model.Partition;
 import baton.controller.model.PartitionName;
@@ -34,10 +35,7 @@ final class Defaults {
     flags |= memoryGiven ? RequestFlag.MEMORY_GIVEN : 0;
     full.bitFlags(flags | (tasksGiven ? RequestFlag.TASKS_GIVEN : 0));
     if (!memoryGiven) {
-      boolean fromPartition = first.defaultMemoryMiB() != 0;
-      full.memoryMiB(fromPartition ? first.defaultMemoryMiB() : change.config().defaultMemoryMiB())
-          .memoryPerCpu(
-              fromPartition ? first.defaultMemoryPerCpu() : change.config().defaultMemoryPerCpu());
+      full = PartitionMemory.defaultOf(change.config(), first, full.build()).toBuilder();
     }
     if (full.build().memoryMiB() == 0) {
       full.memoryPerCpu(false);

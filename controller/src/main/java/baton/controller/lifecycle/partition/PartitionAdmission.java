@@ -2,6 +2,7 @@ package baton.controller.lifecycle.partition;
 
 import baton.controller.lifecycle.StandIn;
 import baton.controller.lifecycle.fit.MemoryLimits;
+import baton.controller.lifecycle.fit.PartitionMemory;
 import baton.controller.model.ClusterState;
 import baton.controller.model.CountedFor;
 import baton.controller.model.Format;
@@ -137,7 +138,8 @@ public final class PartitionAdmission {
   }
 
   private Bar memory(Applicant job, Partition partition) {
-    return MemoryLimits.within(job.request(), partition, state).isPresent()
+    JobRequest request = PartitionMemory.withDefault(state, partition, job.request());
+    return MemoryLimits.within(request, partition, state).isPresent()
         ? null
         : new Bar(JobReason.MAX_MEMORY_PER_LIMIT, SlurmError.ESLURM_INVALID_TASK_MEMORY);
   }

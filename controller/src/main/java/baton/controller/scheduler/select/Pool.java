@@ -159,7 +159,7 @@ public final class Pool {
       Instant last,
       Duration time,
       NavigableSet<Instant> changes) {
-    JobRequest request = job.request();
+    JobRequest request = Selection.asked(this, job, partition);
     Profile ahead = nodes.profile(request.reservation() != null);
     Slots slots = ahead.slots();
     Need need =

@@ -3,6 +3,7 @@ package baton.controller.scheduler.select;
 import baton.controller.lifecycle.StandIn;
 import baton.controller.lifecycle.fit.ArbitraryLayout;
 import baton.controller.lifecycle.fit.Constraints;
+import baton.controller.lifecycle.fit.PartitionMemory;
 import baton.controller.lifecycle.fit.RequiredNodes;
 import baton.controller.lifecycle.gres.GpuDefaults;
 import baton.controller.lifecycle.gres.GresRequest;
@@ -53,8 +54,14 @@ public final class Selection {
   private final boolean wantsDevices;
   private final ReservedNodes reserved;
 
-  private Selection(Pool pool, JobRequest request, Partition partition) {
-    this(pool, request, partition, pool.reserved(request, partition));
+  private static Selection of(Pool pool, Job job, Partition partition) {
+    JobRequest request = asked(pool, job, partition);
+    return new Selection(pool, request, partition, pool.reserved(request, partition));
+  }
+
+  /** What a job asks for in this partition. */
+  static JobRequest asked(Pool pool, Job job, Partition partition) {
+    return PartitionMemory.in(pool.nodes().snapshot(), partition, job.request());
   }
 
   private Selection(Pool pool, JobRequest asked, Partition partition, ReservedNodes reserved) {
@@ -84,7 +91,7 @@ public final class Selection {
 
   /** What a job can have of a partition now; if nothing, why. */
   public static Answer choose(Pool pool, Job job, Partition partition) {
-    Selection selection = new Selection(pool, job.request(), partition);
+    Selection selection = of(pool, job, partition);
     if (selection.mostNodes() < selection.leastNodes()) {
       return new Answer(null, JobReason.PARTITION_NODE_LIMIT, null);
     }
@@ -108,8 +115,7 @@ public final class Selection {
       return new Answer(null, JobReason.NODE_NOT_AVAILABLE, FOR_OTHERS, true);
     }
     String down = selection.unavailable(false);
-    boolean idle =
-        down == null || new Selection(pool.idle(), job.request(), partition).allocate() != null;
+    boolean idle = down == null || of(pool.idle(), job, partition).allocate() != null;
     return idle ? new Answer(null, JobReason.RESOURCES, null) : notAvailable(down);
   }
 
@@ -117,20 +123,20 @@ public final class Selection {
   private static boolean isEverOpen(
       Pool pool, Job job, Partition partition, ReservedNodes reserved) {
     Pool idle = pool.idle();
-    return new Selection(idle, job.request(), partition, reserved).allocate() != null
-        || new Selection(idle, job.request(), partition).allocate() == null;
+    return new Selection(idle, asked(idle, job, partition), partition, reserved).allocate() != null
+        || of(idle, job, partition).allocate() == null;
   }
 
   /** Nodes that a job names and that are down or drained; null if it can have them all. */
   public static String misses(Pool pool, Job job, Partition partition) {
     return job.request().requiredNodes() == null
         ? null
-        : new Selection(pool, job.request(), partition).unavailable(true);
+        : of(pool, job, partition).unavailable(true);
   }
 
   /** What a job can have of a partition in the pool's span of time; null for nothing. */
   public static Allocation find(Pool pool, Job job, Partition partition) {
-    Selection selection = new Selection(pool, job.request(), partition);
+    Selection selection = of(pool, job, partition);
     boolean never =
         selection.mostNodes() < selection.leastNodes() || selection.reserved.hindrance() != null;
     return never ? null : selection.allocate();

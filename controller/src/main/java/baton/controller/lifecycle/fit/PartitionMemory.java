@@ -1,0 +1,56 @@
+package baton.controller.lifecycle.fit;
+
+import baton.controller.model.ClusterConfig;
+import baton.controller.model.ClusterState;
+import baton.controller.model.Format;
+import baton.controller.model.JobRequest;
+import baton.controller.model.Partition;
+import baton.controller.model.flag.RequestFlag;
+
+/**
+ * What a job's memory comes to in the partition that is tried. That need not be the one that it was
+ * submitted to, and the settings may have changed since.
+ *
+ * <p>Source of the behaviour: 22.05-26.05 src/slurmctld/job_mgr.c, job_limits_check().
+ */
+public final class PartitionMemory {
+  private PartitionMemory() {}
+
+  /** With the default memory there if it names none, and the CPUs that MaxMemPerCPU adds. */
+  public static JobRequest in(ClusterState state, Partition partition, JobRequest request) {
+    if (isSettled(state, request)) {
+      return request;
+    }
+    JobRequest asked = withDefault(state, partition, request);
+    return MemoryLimits.within(asked, partition, state).orElse(asked);
+  }
+
+  /** With the default memory there if it names none. */
+  public static JobRequest withDefault(
+      ClusterState state, Partition partition, JobRequest request) {
+    boolean given = (request.bitFlags() & RequestFlag.MEMORY_GIVEN) != 0;
+    return given || isSettled(state, request)
+        ? request
+        : defaultOf(state.config(), partition, request);
+  }
+
+  /** The request with DefMemPerCPU or DefMemPerNode of the partition, else of the cluster. */
+  public static JobRequest defaultOf(
+      ClusterConfig config, Partition partition, JobRequest request) {
+    boolean own = partition.defaultMemoryMiB() != 0;
+    long memoryMiB = own ? partition.defaultMemoryMiB() : config.defaultMemoryMiB();
+    boolean perCpu =
+        memoryMiB != 0 && (own ? partition.defaultMemoryPerCpu() : config.defaultMemoryPerCpu());
+    return memoryMiB == request.memoryMiB() && perCpu == request.memoryPerCpu()
+        ? request
+        : request.toBuilder().memoryMiB(memoryMiB).memoryPerCpu(perCpu).build();
+  }
+
+  /**
+   * A job that was given CPUs for its memory no longer knows what it had asked for. Before format 5
+   * the submission settled it for all jobs.
+   */
+  private static boolean isSettled(ClusterState state, JobRequest request) {
+    return request.addedCpus() > 0 || !state.facts().format().atLeast(Format.V5);
+  }
+}

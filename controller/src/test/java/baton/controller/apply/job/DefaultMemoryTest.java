@@ -1,0 +1,73 @@
+package baton.controller.apply.job;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import baton.controller.apply.Fixture;
+import baton.controller.command.JobChanges;
+import baton.controller.model.Job;
+import baton.controller.model.JobRequest;
+import baton.controller.model.NodeName;
+import baton.controller.model.Partition;
+import baton.controller.model.PartitionName;
+import baton.protocol.type.JobId;
+import baton.protocol.type.NoVal;
+import java.util.List;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+/** A job that names no memory gets the default of the partition in which it starts. */
+final class DefaultMemoryTest {
+  private static final PartitionName SMALL = PartitionName.of("small");
+  private static final PartitionName BIG = PartitionName.of("big");
+
+  private final Fixture cluster = Fixture.withNodes(2);
+
+  @BeforeEach
+  void twoPartitions() {
+    cluster.configure(
+        config ->
+            config.partitions(List.of(partition(SMALL, "n1", 50), partition(BIG, "n2", 200))));
+  }
+
+  private static Partition partition(PartitionName name, String node, long memoryMiB) {
+    return Partition.builder()
+        .name(name)
+        .members(List.of(NodeName.of(node)))
+        .defaultMemoryMiB(memoryMiB)
+        .defaultMemoryPerCpu(true)
+        .build();
+  }
+
+  private static JobRequest.Builder job(PartitionName... partitions) {
+    return Fixture.batch().memoryMiB(NoVal.NO_VAL64).partitions(List.of(partitions));
+  }
+
+  private void assertStartsInBigWith(long memoryMiB, JobId id) {
+    cluster.schedule();
+    Job started = cluster.job(id);
+    assertEquals(BIG, started.partition());
+    assertEquals(memoryMiB, started.allocation().get(0).nodes().get(0).memoryMiB());
+    assertEquals(memoryMiB, started.request().memoryMiB());
+  }
+
+  @Test
+  void whenItsPartitionWasChanged() {
+    JobId id = cluster.accepted(job(SMALL));
+    cluster.update(id, JobChanges.builder().partitions("big"));
+    assertStartsInBigWith(200, id);
+  }
+
+  @Test
+  void whenItStartsInTheSecondOfTwo() {
+    cluster.accepted(job(SMALL).taskCount(4));
+    cluster.schedule();
+    assertStartsInBigWith(200, cluster.accepted(job(SMALL, BIG)));
+  }
+
+  @Test
+  void butNotWhenItNamesItsMemory() {
+    JobId id = cluster.accepted(job(SMALL).memoryMiB(70));
+    cluster.update(id, JobChanges.builder().partitions("big"));
+    assertStartsInBigWith(70, id);
+  }
+}
