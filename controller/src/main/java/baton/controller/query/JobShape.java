@@ -3,6 +3,7 @@ package baton.controller.query;
 import baton.controller.lifecycle.SelectPlugin;
 import baton.controller.lifecycle.StandIn;
 import baton.controller.lifecycle.fit.ImplicitNodes;
+import baton.controller.lifecycle.fit.NodeCounts;
 import baton.controller.lifecycle.gres.GpuDefaults;
 import baton.controller.lifecycle.gres.GresText;
 import baton.controller.lifecycle.job.JobLifecycle;
@@ -78,6 +79,7 @@ final class JobShape {
         .maxCpus(started || request.maxCpus() == NoVal.NO_VAL ? 0 : request.maxCpus())
         .numNodes(started ? heldNodes() : askedNodes())
         .maxNodes(started ? 0 : mostNodes())
+        .jobSizes(NodeCounts.bits(request))
         .numTasks(tasks());
     requested(info);
     if (started) {

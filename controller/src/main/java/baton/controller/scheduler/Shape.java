@@ -65,6 +65,7 @@ final class Shape {
         request.tresPerTask(),
         request.cpusPerTres(),
         request.memoryPerTres(),
+        request.nodeCounts(),
         request.features(),
         request.requiredNodes(),
         request.excludedNodes(),

@@ -1,8 +1,10 @@
 package baton.importer.map;
 
+import baton.controller.lifecycle.fit.NodeCounts;
 import baton.controller.model.JobRequest;
 import baton.protocol.message.MultiCoreData;
 import baton.protocol.state.SavedJobDetails;
+import baton.protocol.type.BitString;
 import baton.protocol.type.NoVal;
 import java.util.function.BiConsumer;
 import java.util.function.Function;
@@ -78,6 +80,11 @@ final class DetailFacts {
                   SavedJobDetails.Builder::maxNodes,
                   JobRequest::maxNodes,
                   JobRequest.Builder::maxNodes)
+              .add(
+                  DetailFacts::nodeCounts,
+                  SavedJobDetails.Builder::jobSizes,
+                  NodeCounts::bits,
+                  (request, bits) -> request.nodeCounts(bits == null ? null : bits.ranges()))
               .add(
                   Form.FLAG,
                   SavedJobDetails::contiguous,
@@ -291,6 +298,11 @@ final class DetailFacts {
                   JobRequest.Builder::arguments);
 
   private DetailFacts() {}
+
+  /** With as many bits as the job's most nodes call for: they are written anew if those change. */
+  private static BitString nodeCounts(SavedJobDetails saved) {
+    return saved.jobSizes() == null ? null : NodeCounts.of(saved.jobSizes()).bits(saved.maxNodes());
+  }
 
   static void take(SavedJobDetails saved, JobRequest.Builder request) {
     TABLE.take(saved, request);

@@ -1,11 +1,14 @@
 package baton.importer.map;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import baton.controller.apply.StateMachine;
 import baton.controller.command.Caller;
+import baton.controller.command.JobChanges;
 import baton.controller.command.SubmitJob;
+import baton.controller.command.UpdateJob;
 import baton.controller.journal.wire.JobRequestCodec;
 import baton.controller.lifecycle.job.JobArrays;
 import baton.controller.lifecycle.job.JobLifecycle;
@@ -28,6 +31,7 @@ import baton.protocol.state.JobStateHeader;
 import baton.protocol.state.SavedArray;
 import baton.protocol.state.SavedJob;
 import baton.protocol.type.Behaviour;
+import baton.protocol.type.BitString;
 import baton.protocol.type.Gid;
 import baton.protocol.type.JobId;
 import baton.protocol.type.NoVal;
@@ -84,6 +88,10 @@ class AnyJobTest {
           .qos("normal")
           .build();
 
+  /** A list of node counts needs a most that goes with it, which chance would hardly bring. */
+  private static final JobRequest LISTED =
+      PLAIN.toBuilder().nodeCounts("1,3").minNodes(1).maxNodes(3).build();
+
   /** What is said there, beside what nobody would. */
   private static final Map<String, List<?>> USUAL =
       Map.ofEntries(
@@ -95,6 +103,7 @@ class AnyJobTest {
           Map.entry("features", List.of("fast", "fast|slow", "slow&ssd")),
           Map.entry("memoryMiB", List.of(512L, 1536L, 2560L)),
           Map.entry("minTmpDiskMiB", List.of(1L, 1000L)),
+          Map.entry("nodeCounts", List.of("1,3", "2,4", "1-2,4")),
           Map.entry("prefer", List.of("ssd")),
           Map.entry("qos", List.of("normal")),
           Map.entry("requiredNodes", List.of("n1", "n[1-2]")),
@@ -194,7 +203,7 @@ class AnyJobTest {
     for (int i = 0; i < RUNS; i++) {
       JobRequest asked =
           records.of(
-              PLAIN,
+              i % 10 == 0 ? LISTED : PLAIN,
               1 + random.nextInt(MOST_CHANGED),
               one ->
                   JobRequestCodec.encode(one, new WireWriter(Unpooled.buffer()), Format.newest()));
@@ -217,10 +226,32 @@ class AnyJobTest {
     assertTrue(accepted > RUNS / 2, "only " + accepted + " were accepted");
   }
 
+  @ParameterizedTest
+  @ValueSource(strings = {"23.11", "24.11", "26.05"})
+  void aListOfNodeCountsGoesBackAsItIsNow(String label) {
+    Release release = Release.ofLabel(label).orElseThrow();
+    ImportedFixture fixture = ImportedFixture.of(label);
+    ClusterState state = fixture.state();
+    JobId id = state.facts().nextJobId();
+    SubmitJob submit =
+        SubmitJob.builder().time(state.facts().now()).caller(ROOT).request(LISTED).build();
+    ClusterState next = StateMachine.apply(state, submit).next();
+    SavedJob saved = export(next, release).of(next.jobs().require(id)).orElseThrow();
+    assertEquals(BitString.ofIndices(4, 1, 3), saved.details().jobSizes());
+
+    JobChanges one = JobChanges.builder().minNodes(1).maxNodes(1).build();
+    UpdateJob update =
+        UpdateJob.builder().time(state.facts().now()).caller(ROOT).jobId(id).changes(one).build();
+    StateExport export =
+        export(StateMachine.apply(imported(fixture, saved), update).next(), release);
+    export.note(saved);
+    assertNull(export.of(saved).get(0).details().jobSizes());
+  }
+
   private static JobRequest sayable(JobRequest asked, Release release) {
     JobRequest.Builder said = asked.toBuilder();
     if (!release.atLeast(Release.V23_02)) {
-      said.extra(null).containerId(null);
+      said.extra(null).containerId(null).nodeCounts(null);
     }
     if (!release.atLeast(Release.V24_11)) {
       said.tasksPerGpu(NoVal.NO_VAL16).x11(0).x11MagicCookie(null).x11Target(null).x11TargetPort(0);
@@ -262,6 +293,7 @@ class AnyJobTest {
                 .identity(null)
                 .maxCpus(asked.maxCpus() == 0 ? NoVal.NO_VAL : asked.maxCpus())
                 .minCpusPerNode(Math.min(asked.minCpusPerNode(), NoVal.NO_VAL16 - 1))
+                .minTmpDiskMiB(asked.minTmpDiskMiB() == NoVal.NO_VAL ? 0 : asked.minTmpDiskMiB())
                 .partitionGiven(true)
                 .warnFlags(asked.warnFlags() & ~JobFacts.WARN_SENT)
                 .planeSize(orNone(asked.planeSize()))

@@ -291,7 +291,10 @@ public enum Rule {
    * A cloud or dynamic node is where it registers from, and a node that is powered down forgets its
    * instance; before, only scontrol changed either.
    */
-  NODES_ARE_WHERE_THEY_REGISTER(Format.V5);
+  NODES_ARE_WHERE_THEY_REGISTER(Format.V5),
+
+  /** A job may list its numbers of nodes; any from the least to the most did. */
+  NODE_COUNTS_ARE_LISTED(Format.V5);
 
   private final Format since;
 

@@ -104,7 +104,8 @@ public final class CommandSize {
         || !FieldSizes.isShort(state, wanted.excludedNodes())) {
       return new Reply.Rejected(SlurmError.ESLURM_INVALID_NODE_NAME, null);
     }
-    if (!FieldSizes.fit(TEXT, wanted.adminComment())) {
+    if (!FieldSizes.fit(TEXT, wanted.adminComment())
+        || !FieldSizes.fit(FieldSizes.WORDS, wanted.nodeCounts())) {
       return tooLarge("a text is too long");
     }
     long conditions = DependencyExpression.count(wanted.dependency());
@@ -122,6 +123,7 @@ public final class CommandSize {
                 wanted.features(),
                 wanted.prefer(),
                 wanted.licenses(),
+                wanted.nodeCounts(),
                 wanted.partitions(),
                 wanted.tresPerJob(),
                 wanted.tresPerNode(),
@@ -194,6 +196,7 @@ public final class CommandSize {
             request.memoryBind(),
             request.adminComment(),
             request.batchFeatures(),
+            request.nodeCounts(),
             request.container(),
             request.containerId());
     for (List<String> texts : List.of(request.arguments(), request.spankEnvironment())) {

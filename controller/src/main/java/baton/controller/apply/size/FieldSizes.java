@@ -31,7 +31,7 @@ final class FieldSizes {
   /** Reading generic resources takes the square of their number. */
   private static final int GRES = 4 << 10;
 
-  private static final int WORDS = 64 << 10;
+  static final int WORDS = 64 << 10;
   static final int TEXT = 1 << 20;
 
   /** A list that is kept as it was written may have so many names more than twice the nodes. */
@@ -48,6 +48,7 @@ final class FieldSizes {
             asked.batchFeatures(),
             asked.container(),
             asked.containerId(),
+            asked.nodeCounts(),
             asked.originCluster(),
             asked.responseHost(),
             asked.selinuxContext(),

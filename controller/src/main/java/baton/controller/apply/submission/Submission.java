@@ -93,6 +93,10 @@ public final class Submission {
     if (refusal != null) {
       return Reply.rejected(refusal);
     }
+    request = AskedNodeCounts.kept(change, request);
+    if (request == null) {
+      return Reply.rejected(SlurmError.ESLURM_INVALID_NODE_COUNT);
+    }
     Dependencies.Parsed dependency =
         Dependents.parse(change, null, choice.names().get(0), request.dependency());
     refusal = dependency.refusal();

@@ -109,7 +109,7 @@ public final class SubmissionCheck {
     }
     return full.minNodes(minNodes)
         .minCpus(minNodes == 0 ? minCpus : Math.max(minCpus, 1))
-        .taskCount(tasks)
+        .taskCount(AskedNodeCounts.leaveTasksOpen(change, asked) ? asked.taskCount() : tasks)
         .minCpusPerNode(Math.max(perNode, cpusPerTask))
         .build();
   }

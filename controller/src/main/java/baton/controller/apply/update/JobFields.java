@@ -54,6 +54,10 @@ final class JobFields {
     if (refusal == null) {
       refusal = size(change, job, wanted, next, request);
     }
+    if (change.follows(Rule.NODE_COUNTS_ARE_LISTED)) {
+      NewNodeCounts.dropOutdated(job, request);
+      refusal = refusal == null ? NewNodeCounts.take(job, wanted, request) : refusal;
+    }
     if (refusal == null) {
       refusal = timeLimit(change, caller, job, wanted, next, request);
     }

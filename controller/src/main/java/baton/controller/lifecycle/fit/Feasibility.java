@@ -87,7 +87,8 @@ public record Feasibility(ClusterState state) {
     long most = mostNodes(request, required.hosts().size());
     long minCpus = request.overcommit() ? 0 : request.minCpus();
     String text = null;
-    FeatureFit fit = new FeatureFit(wanted, Set.copyOf(required.hosts()));
+    FeatureFit fit =
+        new FeatureFit(wanted, Set.copyOf(required.hosts()), NodeCounts.of(request).orElse(null));
     for (NodeName name : among) {
       Node node = state.nodes().get(name).orElse(null);
       if (!named.allows(name.value())) {
@@ -131,7 +132,11 @@ public record Feasibility(ClusterState state) {
 
   private long mostNodes(JobRequest request, int named) {
     if (request.maxNodes() != 0) {
-      return request.maxNodes();
+      // no node goes without a task, so larger numbers of a list are of no use
+      boolean capped = request.nodeCounts() != null && request.taskCount() > 0;
+      return capped
+          ? Math.min(request.maxNodes(), Math.max(request.taskCount(), request.minNodes()))
+          : request.maxNodes();
     }
     boolean byTasks =
         !Constraints.of(request.features()).isNone()

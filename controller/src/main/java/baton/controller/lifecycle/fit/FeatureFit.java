@@ -15,17 +15,24 @@ final class FeatureFit {
 
   private final Constraints wanted;
   private final Set<String> required;
+  private final NodeCounts listed;
   private final List<Candidate> candidates = new ArrayList<>();
   private final boolean anyWillDo;
   private long cpusSoFar;
 
   /**
    * @param required names of nodes that the job must have
+   * @param listed the numbers of nodes that it may have; null for any
    */
-  FeatureFit(Constraints wanted, Set<String> required) {
+  FeatureFit(Constraints wanted, Set<String> required, NodeCounts listed) {
+    this.listed = listed;
     this.wanted = wanted;
     this.required = required;
-    this.anyWillDo = required.isEmpty() && wanted.counts().isEmpty() && wanted.alternatives() == 0;
+    this.anyWillDo =
+        listed == null
+            && required.isEmpty()
+            && wanted.counts().isEmpty()
+            && wanted.alternatives() == 0;
   }
 
   /**
@@ -68,7 +75,7 @@ final class FeatureFit {
     }
     long cpus = counted.isEmpty() ? minCpus : Math.max(minCpus, all.size());
     if (wanted.alternatives() == 0 || wanted.isApart()) {
-      return holds(candidates, all, least, cpus);
+      return holds(candidates, all, least, mostNodes, cpus);
     }
     for (int i = 0; i < wanted.alternatives(); i++) {
       int alternative = i;
@@ -76,17 +83,29 @@ final class FeatureFit {
           candidates.stream()
               .filter(one -> all.contains(one.name()) || wanted.isOf(alternative, one.features()))
               .toList();
-      if (holds(fit, all, least, cpus)) {
+      if (holds(fit, all, least, mostNodes, cpus)) {
         return true;
       }
     }
     return false;
   }
 
-  private static boolean holds(List<Candidate> some, Set<String> all, long least, long minCpus) {
+  private boolean holds(
+      List<Candidate> some, Set<String> all, long least, long most, long minCpus) {
+    if (listed != null && !holdsListed(some, Math.max(least, all.size()), most, minCpus)) {
+      return false;
+    }
     long cpus = some.stream().mapToLong(Candidate::cpus).sum();
     long found = some.stream().filter(one -> all.contains(one.name())).count();
     return some.size() >= least && cpus >= minCpus && found == all.size();
+  }
+
+  /** True if the largest listed number that these nodes allow gives enough CPUs. */
+  private boolean holdsListed(List<Candidate> some, long least, long most, long minCpus) {
+    int count = listed.largestUpTo(Math.min(most, some.size()));
+    return count >= least
+        && some.stream().mapToLong(Candidate::cpus).sorted().skip(some.size() - count).sum()
+            >= minCpus;
   }
 
   /** The nodes that counts would take, the lightest first; null if there are too few. */

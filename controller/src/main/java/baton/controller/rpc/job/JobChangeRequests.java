@@ -109,6 +109,7 @@ final class JobChangeRequests {
         .minCpus(asked.minCpus())
         .minCpusPerNode(asked.minCpusPerNode())
         .minNodes(asked.minNodes())
+        .nodeCounts(asked.jobSizeString())
         .minTmpDiskMiB(asked.minTemporaryDisk())
         .nice(asked.nice())
         .priority(asked.priority())

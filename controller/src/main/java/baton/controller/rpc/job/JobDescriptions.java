@@ -174,6 +174,7 @@ final class JobDescriptions {
     request
         .minNodes(least)
         .maxNodes(orDefault(asked.maxNodes(), 0))
+        .nodeCounts(asked.jobSizeString())
         .minCpus(orDefault(asked.minCpus(), least))
         .maxCpus(asked.maxCpus())
         .taskCount(asked.numTasks())

@@ -3,6 +3,7 @@ package baton.controller.scheduler.select;
 import baton.controller.lifecycle.StandIn;
 import baton.controller.lifecycle.fit.ArbitraryLayout;
 import baton.controller.lifecycle.fit.Constraints;
+import baton.controller.lifecycle.fit.NodeCounts;
 import baton.controller.lifecycle.fit.RequiredNodes;
 import baton.controller.lifecycle.gres.GpuDefaults;
 import baton.controller.lifecycle.gres.GresRequest;
@@ -42,6 +43,7 @@ public final class Selection {
       RequestFlag.USE_MIN_NODES | RequestFlag.IMPLICIT_MAX_NODES;
   private static final int CORES_OR_SOCKETS = 0x6;
   private static final int MOST_NODES = 500_000;
+  private static final int ANY_COUNT = 0;
   private static final String FOR_OTHERS = "ReqNodeNotAvail, May be reserved for other job";
 
   private final Pool pool;
@@ -153,9 +155,50 @@ public final class Selection {
   }
 
   private Allocation allocate() {
+    NodeCounts listed = NodeCounts.of(request).orElse(null);
+    if (listed != null) {
+      return allocate(listed);
+    }
     Allocation own = allocate(false);
-    boolean shares = !exclusive && NodeOffer.sharesCores(request, partition);
-    return own == null && shares ? allocate(true) : own;
+    return own == null && mayShare() ? allocate(true) : own;
+  }
+
+  private boolean mayShare() {
+    return !exclusive && NodeOffer.sharesCores(request, partition);
+  }
+
+  /** The largest listed number of nodes that fits, even where a smaller would need no sharing. */
+  private Allocation allocate(NodeCounts listed) {
+    List<List<NodeOffer>> ways = new ArrayList<>();
+    for (boolean share : mayShare() ? List.of(false, true) : List.of(false)) {
+      if (wantsDevices) {
+        ways.add(offers(share, true));
+      }
+      ways.add(offers(share, false));
+    }
+    Numbers numbers = numbers(Math.max(leastNodes(), required.size()));
+    int offered = ways.stream().mapToInt(List::size).max().orElseThrow();
+    int forCpus = ways.stream().mapToInt(this::fewestForCpus).min().orElseThrow();
+    return CountSearch.largest(
+        listed.between(Math.max(numbers.least(), forCpus), Math.min(numbers.most(), offered)),
+        count ->
+            ways.stream()
+                .map(offers -> allocate(offers, count))
+                .filter(Objects::nonNull)
+                .findFirst()
+                .orElse(null));
+  }
+
+  /** With fewer of these nodes the job lacks CPUs; more than there are if it does with all. */
+  private int fewestForCpus(List<NodeOffer> offers) {
+    int[] cpus = offers.stream().mapToInt(NodeOffer::cpus).sorted().toArray();
+    long missing = request.overcommit() ? 0 : request.minCpus();
+    int count = 0;
+    while (missing > 0 && count < cpus.length) {
+      count++;
+      missing -= cpus[cpus.length - count];
+    }
+    return missing > 0 ? count + 1 : count;
   }
 
   private Allocation allocate(boolean share) {
@@ -251,6 +294,14 @@ public final class Selection {
   }
 
   private Allocation allocate(List<NodeOffer> offers) {
+    return allocate(offers, ANY_COUNT);
+  }
+
+  /**
+   * @param count of nodes that it must be; {@link #ANY_COUNT} for as the job's least and most say
+   */
+  private Allocation allocate(List<NodeOffer> offers, int count) {
+    int most = count == ANY_COUNT ? mostNodes() : count;
     Map<NodeName, Integer> tasksByNode =
         ArbitraryLayout.tasksByNode(request, StandIn.of(pool.nodes().snapshot().config()));
     // where devices are wanted, they decide how many CPUs a node gives
@@ -264,7 +315,7 @@ public final class Selection {
     Constraints constraints = Constraints.of(request.features());
     FeatureChoice features =
         new FeatureChoice(pool.nodes()::featuresOf, constraints, exclusive, offers);
-    Set<Integer> counted = features.counted(request, mostNodes());
+    Set<Integer> counted = features.counted(request, most);
     if (counted == null) {
       return null;
     }
@@ -275,11 +326,11 @@ public final class Selection {
       least = Math.max(least, places.size());
       long minCpus = Math.max(request.minCpus(), places.size());
       sized = request.toBuilder().minCpus(minCpus).build();
-      if (least > mostNodes()) {
+      if (least > most) {
         return null;
       }
     }
-    Numbers numbers = numbers(least);
+    Numbers numbers = count == ANY_COUNT ? numbers(least) : new Numbers(count, count, count);
     Map<Integer, Integer> taken =
         features.choose(sized, places, numbers.least(), numbers.most(), numbers.wanted());
     return taken == null
