@@ -1,8 +1,10 @@
 package baton.importer.map;
 
+import baton.controller.lifecycle.gres.ChangedGres;
 import baton.controller.lifecycle.gres.GresInventory;
 import baton.controller.model.ClusterConfig;
 import baton.controller.model.HeldGres;
+import baton.controller.model.Node;
 import baton.controller.model.NodeAllocation;
 import baton.controller.model.resource.GresKind;
 import baton.controller.query.WireGres;
@@ -10,7 +12,9 @@ import baton.protocol.message.GresJobState;
 import baton.protocol.message.GresNodeBits;
 import baton.protocol.message.GresPerDevice;
 import baton.protocol.message.GresStepState;
+import baton.protocol.state.GresNodeState;
 import baton.protocol.state.SavedJob;
+import baton.protocol.state.SavedNode;
 import baton.protocol.type.BitString;
 import baton.protocol.type.Longs;
 import java.util.ArrayList;
@@ -21,13 +25,38 @@ import java.util.Objects;
 
 /**
  * The devices that jobs and steps hold, as slurmctld saved them: by the number of a resource, with
- * a place for each node of the job.
+ * a place for each node of the job. And what nodes have.
  */
 final class SavedGres {
   private final Map<Long, String> names = new HashMap<>();
 
   SavedGres(ClusterConfig config) {
     GresInventory.names(config).forEach(name -> names.put(WireGres.id(name), name));
+  }
+
+  /**
+   * A node of slurm.conf as {@code scontrol update Gres=} would have left it under Baton. A
+   * resource of which nothing was saved stays as slurm.conf has it.
+   */
+  static Node ofNode(SavedNode saved, Node node, ClusterConfig config) {
+    String gres = node.definition().gres();
+    for (String name : GresInventory.names(config)) {
+      for (GresNodeState one : saved.gresState()) {
+        // NO_VAL64 is below 0
+        if (one.pluginId() == WireGres.id(name) && one.available() >= 0) {
+          boolean devices = one.bitCount() > 0;
+          gres =
+              ChangedGres.of(
+                  gres, new ChangedGres.Kept(name, one.available(), devices, saved.gres()));
+        }
+      }
+    }
+    if (Objects.equals(gres, node.definition().gres())) {
+      return node;
+    }
+    Node changed =
+        node.toBuilder().definition(node.definition().toBuilder().gres(gres).build()).build();
+    return changed.toBuilder().gres(GresInventory.of(config, changed, List.of()).gres()).build();
   }
 
   /** What a job holds of its node at this place. */

@@ -91,7 +91,7 @@ public final class StateImport {
     Node known = nodes.get(name);
     try {
       if (known != null) {
-        nodes.put(name, notRebooting(NodeFacts.take(saved, known)));
+        nodes.put(name, notRebooting(withGres(saved, NodeFacts.take(saved, known))));
       } else if ((saved.nodeState() & NodeFlag.DYNAMIC_NORM) != 0) {
         Node made = notRebooting(NodeFacts.take(saved, config));
         nodes.put(name, made);
@@ -103,6 +103,23 @@ public final class StateImport {
     } catch (Unmappable e) {
       tell(StateFormats.NODES.fileName(), "node " + name + " " + e.getMessage());
     }
+  }
+
+  /** Told, as an edit of slurm.conf that slurmctld has not read looks the same as scontrol's. */
+  private Node withGres(SavedNode saved, Node node) {
+    Node taken = SavedGres.ofNode(saved, node, config);
+    if (!taken.definition().equals(node.definition())) {
+      changes.add(
+          Fault.of(
+              StateFormats.NODES.fileName(),
+              "node "
+                  + node.name()
+                  + " keeps Gres="
+                  + Objects.requireNonNullElse(taken.definition().gres(), "(null)")
+                  + " as slurmctld had it; scontrol reconfigure or a restart gives it slurm.conf's "
+                  + Objects.requireNonNullElse(node.definition().gres(), "(null)")));
+    }
+    return taken;
   }
 
   /** Nobody would reboot it, and no job would start there until then. */

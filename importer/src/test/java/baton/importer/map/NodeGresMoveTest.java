@@ -1,0 +1,77 @@
+package baton.importer.map;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNull;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import baton.controller.lifecycle.gres.ChangedGres;
+import baton.controller.model.Node;
+import baton.controller.model.NodeName;
+import baton.protocol.state.SavedNode;
+import java.util.List;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** What {@code scontrol update NodeName=n1 Gres=} did; slurm.conf gives n1 gpu:tesla:2. */
+class NodeGresMoveTest {
+  private StateImport taken;
+
+  private Node take(String release, String text, long count) {
+    ImportedFixture fixture = ImportedFixture.of(release);
+    taken = new StateImport(fixture.configured());
+    for (SavedNode node : fixture.nodes().records()) {
+      taken.accept(
+          "n1".equals(node.nodeName())
+              ? node.toBuilder()
+                  .gres(text)
+                  .gresState(List.of(node.gresState().get(0).toBuilder().available(count).build()))
+                  .build()
+              : node);
+    }
+    return taken.end(fixture.jobs().header().orElseThrow()).nodes().require(NodeName.of("n1"));
+  }
+
+  private List<String> told() {
+    return taken.changes().stream().map(Object::toString).filter(t -> t.contains("Gres=")).toList();
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"22.05", "23.11", "24.11", "26.05"})
+  void whatWasWithdrawnStaysWithdrawn(String release) {
+    Node node = take(release, null, 0);
+    assertNull(node.definition().gres());
+    assertEquals(List.of(), node.gres());
+    assertEquals(1, told().size());
+    assertTrue(told().get(0).contains("node n1 keeps Gres=(null)"), told()::toString);
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"22.05", "26.05"})
+  void anotherCountIsTaken(String release) {
+    assertEquals(4, take(release, "gpu:tesla:4", 4).gres().get(0).count());
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"gpu:tesla:2(S:0,2)", "gpu:tesla:1(S:0)"})
+  void whatTheNodeFoundIsNoChange(String text) {
+    assertEquals("gpu:tesla:2", take("24.11", text, 2).definition().gres());
+    assertEquals(List.of(), told());
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = ';',
+      value = {
+        "gpu:2,bw:4; 0; gpu:2(S:0,2); gpu:2",
+        "gpu:2,bw:4; 8; gpu:t4:2(S:0,2),bw:8; gpu:2,bw:8",
+        "; 2048; bw:2K; bw:2048",
+        "bw:no_consume:4; 2; bw:2; bw:no_consume:2",
+        "bw:a:2,bw:b:2; 4; bw:a:3,bw:b:1; bw:a:3,bw:b:1",
+        "bw:4; 4; bw:a:4; bw:4",
+        "bw:4; 6; bw:4; bw:6"
+      })
+  void onlyTheChangedResourceIsSaidAnew(String configured, long count, String text, String now) {
+    assertEquals(now, ChangedGres.of(configured, new ChangedGres.Kept("bw", count, false, text)));
+  }
+}
