@@ -294,7 +294,10 @@ public enum Rule {
   NODES_ARE_WHERE_THEY_REGISTER(Format.V5),
 
   /** With priority/basic new jobs rank below those that were imported; they went ahead of them. */
-  NEW_JOBS_FOLLOW_IMPORTED_ONES(Format.V5);
+  NEW_JOBS_FOLLOW_IMPORTED_ONES(Format.V5),
+
+  /** A job may list its numbers of nodes; any from the least to the most did. */
+  NODE_COUNTS_ARE_LISTED(Format.V5);
 
   private final Format since;
 
