@@ -108,15 +108,19 @@ final class ReservationFacts {
     if (before == null || !before.start().equals(now.start())) {
       saved.controllerFlags(was.controllerFlags() & ~SCRIPTS_RAN);
     }
-    if (before == null
-        || !before.nodes().equals(now.nodes())
-        || !Objects.equals(before.licenses(), now.licenses())) {
+    if (before == null || !holdsTheSame(now, before)) {
       nodes(state, now, saved);
-    }
-    if (!now.cores().isEmpty() && (before == null || !before.cores().equals(now.cores()))) {
-      ReservedParts.write(state, now, saved);
+      if (!now.cores().isEmpty()) {
+        ReservedParts.write(state, now, saved);
+      }
     }
     return saved.build();
+  }
+
+  private static boolean holdsTheSame(Reservation one, Reservation two) {
+    return one.nodes().equals(two.nodes())
+        && one.cores().equals(two.cores())
+        && Objects.equals(one.licenses(), two.licenses());
   }
 
   private static boolean isForTheSame(Reservation one, Reservation two) {

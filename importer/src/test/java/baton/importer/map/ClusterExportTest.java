@@ -97,6 +97,10 @@ class ClusterExportTest {
     assertEquals("1=2", saved.tres());
     SavedGres gres = new SavedGres(state.config());
     assertEquals(made.cores(), ReservationFacts.take(saved, state.order(), gres).cores());
+
+    Reservation licensed = made.toBuilder().licenses("matlab:1").build();
+    SavedReservation again = ReservationFacts.update(state, licensed, saved);
+    assertEquals(made.cores(), ReservationFacts.take(again, state.order(), gres).cores());
   }
 
   /** With -R slurmctld does not look there itself. */
