@@ -90,7 +90,7 @@ public final class ReservationAnswers {
             .licenses(reservation.licenses())
             .burstBuffer(reservation.burstBuffer())
             .comment(reservation.comment())
-            .qos(reservation.qos())
+            .qos("".equals(reservation.qos()) ? null : reservation.qos())
             .allowedPartitions(reservation.allowedPartitions())
             .maxStartDelay(reservation.maxStartDelaySeconds())
             .purgeCompletionTime(reservation.purgeAfterSeconds())

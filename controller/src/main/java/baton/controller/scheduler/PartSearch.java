@@ -4,6 +4,7 @@ import baton.controller.command.ReservationChanges;
 import baton.controller.lifecycle.StandIn;
 import baton.controller.lifecycle.node.NodeLists;
 import baton.controller.lifecycle.partition.DefaultPartition;
+import baton.controller.lifecycle.reservation.ReservationAccess;
 import baton.controller.lifecycle.reservation.ReservedNodes;
 import baton.controller.model.Allocation;
 import baton.controller.model.ClusterState;
@@ -214,9 +215,13 @@ public final class PartSearch {
 
   /** The one that was named, or the default one; null if there is none. */
   private Partition partition() {
-    return wanted.partition() == null || wanted.partition().isEmpty()
+    PartitionName name =
+        wanted.partition() == null || wanted.partition().isEmpty()
+            ? ReservationAccess.firstPartition(state, wanted.allowedPartitions())
+            : PartitionName.of(wanted.partition());
+    return name == null
         ? DefaultPartition.among(state.partitions())
-        : state.partitions().get(PartitionName.of(wanted.partition())).orElse(null);
+        : state.partitions().get(name).orElse(null);
   }
 
   /** The nodes by name; null if there is none of a name. */

@@ -52,6 +52,7 @@ final class Shape {
           request.taskDistribution(),
           request.bitFlags(),
           request.tasksPerGpu(),
+          request.reservation() == null ? 0 : job.qosId().value(),
           partition.minNodes(),
           partition.maxNodes(),
           (request.contiguous() ? 1 : 0)

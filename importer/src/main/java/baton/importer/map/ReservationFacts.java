@@ -1,6 +1,7 @@
 package baton.importer.map;
 
 import baton.controller.lifecycle.accounting.ClusterRecords;
+import baton.controller.lifecycle.reservation.AllowedNames;
 import baton.controller.lifecycle.tres.ReservedTres;
 import baton.controller.model.ClusterState;
 import baton.controller.model.NodeName;
@@ -19,6 +20,11 @@ import java.util.Objects;
 final class ReservationFacts {
   /** slurmctld's own flags: the prolog and the epilog have run. */
   private static final long SCRIPTS_RAN = 0x30;
+
+  /** slurmctld's own flags: the names are exceptions. It does not look at their signs for that. */
+  private static final long EXCEPT_QOS = 0x40;
+
+  private static final long EXCEPT_PARTITIONS = 0x80;
 
   private ReservationFacts() {}
 
@@ -71,7 +77,8 @@ final class ReservationFacts {
    *
    * @param was the default record for a reservation that was made since
    */
-  static SavedReservation update(ClusterState state, Reservation now, SavedReservation was) {
+  static SavedReservation update(ClusterState state, Reservation current, SavedReservation was) {
+    Reservation now = loadable(state, current);
     Reservation before =
         was.name() == null ? null : take(was, state.order(), new SavedGres(state.config()));
     if (comparable(now).equals(before)) {
@@ -108,6 +115,10 @@ final class ReservationFacts {
     if (before == null || !before.start().equals(now.start())) {
       saved.controllerFlags(was.controllerFlags() & ~SCRIPTS_RAN);
     }
+    saved.controllerFlags(
+        (saved.build().controllerFlags() & ~(EXCEPT_QOS | EXCEPT_PARTITIONS))
+            | (hasExceptions(now.qos()) ? EXCEPT_QOS : 0)
+            | (hasExceptions(now.allowedPartitions()) ? EXCEPT_PARTITIONS : 0));
     if (before == null || !holdsTheSame(now, before)) {
       nodes(state, now, saved);
       if (!now.cores().isEmpty()) {
@@ -115,6 +126,25 @@ final class ReservationFacts {
       }
     }
     return saved.build();
+  }
+
+  /**
+   * Without partitions that were deleted, for which slurmctld may drop the reservation. One that
+   * was for those alone keeps them: it is better dropped than open to all.
+   */
+  private static Reservation loadable(ClusterState state, Reservation one) {
+    String left =
+        AllowedNames.of(one.allowedPartitions())
+            .only(name -> state.partitions().get(PartitionName.of(name)).isPresent())
+            .text();
+    return one.toBuilder()
+        .qos(isSet(one.qos()) ? one.qos() : null)
+        .allowedPartitions("".equals(left) ? one.allowedPartitions() : left)
+        .build();
+  }
+
+  private static boolean hasExceptions(String names) {
+    return names != null && AllowedNames.of(names).except();
   }
 
   private static boolean holdsTheSame(Reservation one, Reservation two) {

@@ -26,6 +26,7 @@ import java.util.Arrays;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Nodes, partitions and reservations that slurmctld is to load. */
@@ -101,6 +102,27 @@ class ClusterExportTest {
     Reservation licensed = made.toBuilder().licenses("matlab:1").build();
     SavedReservation again = ReservationFacts.update(state, licensed, saved);
     assertEquals(made.cores(), ReservationFacts.take(again, state.order(), gres).cores());
+  }
+
+  /** slurmctld takes exceptions from its flags, and drops what names a partition that is gone. */
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      value = {"-low | main,tmp | main | 64", "low | -main,-tmp | -main | 128", "low | -tmp | | 0"})
+  void qosAndPartitionsOfAReservationGoBack(String qos, String allowed, String left, long flags) {
+    ClusterState state = ImportedFixture.of("26.05").state();
+    Reservation made =
+        Reservation.builder()
+            .name(ReservationName.of("some"))
+            .start(state.facts().now())
+            .end(state.facts().now().plusSeconds(60))
+            .qos(qos)
+            .allowedPartitions(allowed)
+            .build();
+    SavedReservation was = SavedReservation.DEFAULT.toBuilder().controllerFlags(0x80).build();
+    SavedReservation saved = ReservationFacts.update(state, made, was);
+    assertEquals(left, saved.allowedPartitions());
+    assertEquals(flags | ReservedParts.WHOLE_NODES, saved.controllerFlags());
   }
 
   /** With -R slurmctld does not look there itself. */

@@ -6,12 +6,14 @@ import baton.controller.apply.change.Rule;
 import baton.controller.command.AccountingChanged;
 import baton.controller.lifecycle.job.JobLifecycle;
 import baton.controller.lifecycle.limit.WallLimits;
+import baton.controller.lifecycle.reservation.AllowedNames;
 import baton.controller.model.Accounting;
 import baton.controller.model.Association;
 import baton.controller.model.Job;
 import baton.controller.model.JobRequest;
 import baton.controller.model.Partition;
 import baton.controller.model.RemoteLicense;
+import baton.controller.model.Reservation;
 import baton.controller.model.accounting.AssociationId;
 import baton.protocol.type.NoVal;
 import java.util.List;
@@ -44,6 +46,7 @@ public final class AccountingLists {
             next,
             (all, gone) -> {
               change.put(change.usages().without(gone));
+              all.qos().get(gone).ifPresent(one -> takeFromReservations(change, one.name()));
               return all.without(gone);
             });
     next = each(change, "user", command.removedUsers(), next, Accounting::withoutUser);
@@ -77,6 +80,20 @@ public final class AccountingLists {
       change.put(change.facts().toBuilder().clusterNumber(command.clusterNumber()));
     }
     return Reply.ACCEPTED;
+  }
+
+  /** A reservation that was for this QOS alone is then for none. */
+  private static void takeFromReservations(Change change, String qos) {
+    if (!change.follows(Rule.RESERVATIONS_ARE_FOR_QOS_AND_PARTITIONS)) {
+      return;
+    }
+    for (Reservation one : change.reservations().values()) {
+      AllowedNames allowed = AllowedNames.of(one.qos());
+      if (allowed.names().contains(qos)) {
+        change.put(one.toBuilder().qos(allowed.only(name -> !name.equals(qos)).text()).build());
+        change.put(change.facts().toBuilder().reservationsChanged(change.now()));
+      }
+    }
   }
 
   /** Takes over what slurmdbd keeps, record by record. */

@@ -257,6 +257,9 @@ public enum Rule {
   /** {@code Nodes+=} and {@code Nodes-=} change a reservation; they were refused as wrong names. */
   RESERVED_NODES_ARE_ADDED_AND_REMOVED(Format.V5),
 
+  /** QOS and AllowedPartitions of a reservation are checked and hold; they were mere texts. */
+  RESERVATIONS_ARE_FOR_QOS_AND_PARTITIONS(Format.V5),
+
   /** A change of a reservation may be refused if it locks out a job that waits or runs there. */
   RESERVATIONS_STAY_OPEN_TO_THEIR_JOBS(Format.V5),
 

@@ -28,6 +28,7 @@ import baton.controller.model.Node;
 import baton.controller.model.NodeAllocation;
 import baton.controller.model.NodeName;
 import baton.controller.model.Partition;
+import baton.controller.model.accounting.QosId;
 import baton.controller.model.flag.JobFlag;
 import baton.protocol.type.JobId;
 import baton.protocol.type.NoVal;
@@ -153,7 +154,9 @@ public final class Starting {
     }
     Instant now = change.now();
     Instant end = RunLimit.endAfter(now, RunLimit.minutes(change, job, partition));
-    if (!ReservedNodes.of(change.state(), job.request(), partition, now, now, end)
+    Job asChosen =
+        start.qos().equals(QosId.NONE) ? job : job.toBuilder().qosId(start.qos()).build();
+    if (!ReservedNodes.of(change.state(), asChosen, partition, now, now, end)
         .allows(start.allocation().nodes())) {
       return false;
     }

@@ -51,7 +51,10 @@ final class ReservationCreation {
       refusal = partition(change, wanted, made);
     }
     if (refusal == null) {
-      refusal = people(wanted, made);
+      refusal = people(change, wanted, made);
+    }
+    if (refusal == null) {
+      refusal = AllowedJobs.set(change, wanted, made);
     }
     Reservation draft = made.build();
     boolean floats = Reservations.has(draft, ReservationFlag.FLOATING);
@@ -145,14 +148,16 @@ final class ReservationCreation {
     return ofPartition && !all ? SlurmError.ESLURM_INVALID_NODE_NAME : null;
   }
 
-  private static SlurmError people(ReservationChanges wanted, Reservation.Builder made) {
+  private static SlurmError people(
+      Change change, ReservationChanges wanted, Reservation.Builder made) {
     String users = ReservationUpdates.orNull(wanted.users());
     String groups = ReservationUpdates.orNull(wanted.groups());
     String accounts = ReservationUpdates.orNull(wanted.accounts());
     if (users != null && groups != null) {
       return SlurmError.ESLURM_RESERVATION_USER_GROUP;
     }
-    if (users == null && groups == null && accounts == null) {
+    boolean forJobs = AllowedJobs.areNamed(change, wanted.qos(), wanted.allowedPartitions());
+    if (users == null && groups == null && accounts == null && !forJobs) {
       return SlurmError.ESLURM_RESERVATION_EMPTY;
     }
     if (accounts != null && !NameList.isUniform(accounts)) {
@@ -214,9 +219,13 @@ final class ReservationCreation {
         && !Constraints.of(text).wantsOneOfAll();
   }
 
-  /** Gives it the default partition if it names none. */
+  /** If it names no partition, gives it the first of AllowedPartitions, or the default one. */
   static SlurmError usualPartition(Change change, Reservation.Builder made) {
-    PartitionName named = made.build().partition();
+    Reservation draft = made.build();
+    PartitionName named =
+        draft.partition() == null
+            ? ReservationAccess.firstPartition(change.state(), draft.allowedPartitions())
+            : draft.partition();
     PartitionName partition = named == null ? PartitionChoice.defaultPartition(change) : named;
     made.partition(partition);
     return partition == null ? SlurmError.ESLURM_DEFAULT_PARTITION_NOT_SET : null;

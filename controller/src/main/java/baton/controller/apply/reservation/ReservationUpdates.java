@@ -6,7 +6,6 @@ import baton.controller.apply.change.Rule;
 import baton.controller.apply.reservation.nodes.ReplacedNodes;
 import baton.controller.apply.reservation.nodes.ReservationNodes;
 import baton.controller.apply.reservation.nodes.StoredReservations;
-import baton.controller.apply.submission.PartitionChoice;
 import baton.controller.command.ReservationChanges;
 import baton.controller.command.UpdateReservation;
 import baton.controller.lifecycle.StandIn;
@@ -96,8 +95,6 @@ public final class ReservationUpdates {
   static void others(ReservationChanges wanted, Reservation.Builder next) {
     set(wanted.burstBuffer(), next::burstBuffer);
     set(wanted.comment(), next::comment);
-    set(wanted.qos(), next::qos);
-    set(wanted.allowedPartitions(), next::allowedPartitions);
     if (wanted.maxStartDelaySeconds() != NoVal.NO_VAL) {
       next.maxStartDelaySeconds(wanted.maxStartDelaySeconds());
     }
@@ -149,7 +146,7 @@ public final class ReservationUpdates {
       refusal = SlurmError.ESLURM_NOT_SUPPORTED;
     }
     if (refusal == null) {
-      refusal = changedPeople(wanted, before, next);
+      refusal = changedPeople(change, wanted, before, next);
     }
     if (refusal == null) {
       refusal = ChangedTimes.take(change.now(), wanted, asked, next);
@@ -262,7 +259,7 @@ public final class ReservationUpdates {
   }
 
   private static SlurmError changedPeople(
-      ReservationChanges wanted, Reservation before, Reservation.Builder next) {
+      Change change, ReservationChanges wanted, Reservation before, Reservation.Builder next) {
     if (wanted.accounts() != null) {
       next.accounts(NameList.changed(before.accounts(), wanted.accounts()));
     }
@@ -275,12 +272,18 @@ public final class ReservationUpdates {
     if (wanted.users() != null) {
       next.users(NameList.changed(before.users(), wanted.users()));
     }
-    Reservation now = next.build();
-    if (now.users() != null && now.groups() != null) {
+    if (next.build().users() != null && next.build().groups() != null) {
       return SlurmError.ESLURM_RESERVATION_USER_GROUP;
     }
+    SlurmError refusal = AllowedJobs.change(change, wanted, next);
+    if (refusal != null) {
+      return refusal;
+    }
+    Reservation now = next.build();
     boolean nobody = now.users() == null && now.accounts() == null && now.groups() == null;
-    return nobody ? SlurmError.ESLURM_RESERVATION_EMPTY : null;
+    return nobody && !AllowedJobs.areNamed(change, orNull(now.qos()), now.allowedPartitions())
+        ? SlurmError.ESLURM_RESERVATION_EMPTY
+        : null;
   }
 
   private static SlurmError changedNodes(
@@ -302,12 +305,11 @@ public final class ReservationUpdates {
                   ofPartition ? flags : flags & ~ReservationFlag.PARTITION_NODES, wanted.nodes()));
     } else if (ReservationNodes.isGiven(wanted.nodeCount())) {
       long ofAll = ReservationFlag.PARTITION_NODES | ReservationFlag.ALL_NODES;
-      PartitionName partition =
-          draft.partition() == null ? PartitionChoice.defaultPartition(change) : draft.partition();
-      if (partition == null) {
-        return SlurmError.ESLURM_DEFAULT_PARTITION_NOT_SET;
+      SlurmError refusal = ReservationCreation.usualPartition(change, next);
+      if (refusal != null) {
+        return refusal;
       }
-      next.partition(partition).flags(draft.flags() & ~ofAll);
+      next.flags(draft.flags() & ~ofAll);
       List<NodeName> chosen = ReservationNodes.resized(change, next.build(), wanted.nodeCount());
       if (chosen == null) {
         return SlurmError.ESLURM_NODES_BUSY;

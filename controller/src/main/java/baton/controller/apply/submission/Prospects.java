@@ -9,8 +9,10 @@ import baton.controller.lifecycle.fit.RequiredNodes;
 import baton.controller.lifecycle.partition.JobsPartition;
 import baton.controller.lifecycle.partition.PartitionAdmission;
 import baton.controller.lifecycle.partition.PartitionLimits;
+import baton.controller.lifecycle.reservation.ReservationAccess;
 import baton.controller.lifecycle.reservation.Reservations;
 import baton.controller.model.CountedFor;
+import baton.controller.model.Job;
 import baton.controller.model.JobReason;
 import baton.controller.model.JobRequest;
 import baton.controller.model.NodeName;
@@ -37,7 +39,11 @@ final class Prospects {
         : request.toBuilder().features(request.prefer()).build();
   }
 
-  static Feasibility.Verdict verdict(Change change, JobRequest request) {
+  static Feasibility.Verdict verdict(Change change, JobRequest request, Job job) {
+    if (request.minNodes() != 0 && ReservationAccess.barEverywhere(change.state(), job) != null) {
+      return new Feasibility.Verdict(
+          SlurmError.ESLURM_REQUESTED_NODE_CONFIG_UNAVAILABLE, Reservations.PROBLEM, true);
+    }
     Feasibility.Verdict verdict = check(change, judgedFor(request));
     boolean again = verdict != null && SubmissionCheck.ignoresPreference(change);
     return again ? check(change, request) : verdict;

@@ -247,7 +247,7 @@ public final class Submission {
             && stranger == null
             && !isForOthers
             && (limit == null || Prospects.isJudged(change, limit));
-    Feasibility.Verdict verdict = judged ? Prospects.verdict(change, request) : null;
+    Feasibility.Verdict verdict = judged ? Prospects.verdict(change, request, job.build()) : null;
     if (verdict != null
         && verdict.text() == null
         && Prospects.isWiderThanAllowed(change, request, standing.qos())) {

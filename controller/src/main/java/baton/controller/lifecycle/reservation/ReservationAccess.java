@@ -1,13 +1,19 @@
 package baton.controller.lifecycle.reservation;
 
 import baton.controller.lifecycle.AccountingSettings;
+import baton.controller.lifecycle.StandIn;
+import baton.controller.lifecycle.accounting.JobQos;
 import baton.controller.model.Association;
 import baton.controller.model.ClusterState;
 import baton.controller.model.Format;
+import baton.controller.model.Job;
 import baton.controller.model.JobRequest;
 import baton.controller.model.PartitionName;
+import baton.controller.model.Qos;
 import baton.controller.model.Reservation;
+import baton.controller.model.flag.ReservationFlag;
 import baton.protocol.error.SlurmError;
+import baton.protocol.type.Behaviour;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collection;
@@ -74,7 +80,72 @@ public final class ReservationAccess {
 
   /** True if the owner of a job may use it. */
   public static boolean isOpenTo(ClusterState state, Reservation reservation, JobRequest request) {
-    return Reservations.isOpenTo(reservation, request, accounts(state, reservation, request));
+    return isOfRoot(state, request)
+        ? !Reservations.has(reservation, ReservationFlag.FLOATING)
+        : Reservations.isOpenTo(reservation, request, accounts(state, reservation, request));
+  }
+
+  /** Why its QOS or AllowedPartitions keep a job from starting there; null if they do not. */
+  static SlurmError bar(
+      ClusterState state, Reservation reservation, Job job, PartitionName partition) {
+    if ((reservation.qos() == null && reservation.allowedPartitions() == null)
+        || !state.facts().format().atLeast(Format.V5)
+        || isOfRoot(state, job.request())) {
+      return null;
+    }
+    Qos own = state.accounting().qos().get(job.qosId()).orElse(null);
+    if (reservation.qos() != null
+        && (own == null || !AllowedNames.of(reservation.qos()).allows(own.name()))) {
+      return SlurmError.ESLURM_INVALID_QOS;
+    }
+    return AllowedNames.of(reservation.allowedPartitions()).allows(partition.value())
+        ? null
+        : SlurmError.ESLURM_INVALID_PARTITION_NAME;
+  }
+
+  /**
+   * The same for all reservations, QOS and partitions that a job names: null if it can start with
+   * one of each, or names no reservation.
+   */
+  public static SlurmError barEverywhere(ClusterState state, Job job) {
+    List<Reservation> named =
+        Reservations.namesOf(job.request()).stream()
+            .flatMap(name -> Reservations.find(state.reservations(), name).stream())
+            .toList();
+    SlurmError last = null;
+    for (Reservation reservation : named) {
+      for (Job one : JobQos.each(state, job)) {
+        for (PartitionName partition : job.request().partitions()) {
+          last = bar(state, reservation, one, partition);
+          if (last == null) {
+            return null;
+          }
+        }
+      }
+    }
+    return last;
+  }
+
+  /**
+   * Where nodes are looked for if a reservation names no partition: in the first by name of its
+   * AllowedPartitions, as with slurmctld even if that is an exception. Null if there is none.
+   */
+  public static PartitionName firstPartition(ClusterState state, String allowed) {
+    return !state.facts().format().atLeast(Format.V5)
+        ? null
+        : AllowedNames.of(allowed).names().stream()
+            .sorted()
+            .map(PartitionName::of)
+            .filter(name -> state.partitions().get(name).isPresent())
+            .findFirst()
+            .orElse(null);
+  }
+
+  private static boolean isOfRoot(ClusterState state, JobRequest request) {
+    long user = request.userId().value();
+    return (user == 0 || user == state.config().slurmUserUid().value())
+        && state.facts().format().atLeast(Format.V5)
+        && Behaviour.RESERVATIONS_ARE_OPEN_TO_ROOT.in(StandIn.of(state.config()));
   }
 
   /** The job's account, and those above it if they count. */

@@ -2,6 +2,7 @@ package baton.controller.lifecycle.reservation;
 
 import baton.controller.lifecycle.reservation.Reservations.Span;
 import baton.controller.model.ClusterState;
+import baton.controller.model.Job;
 import baton.controller.model.JobReason;
 import baton.controller.model.JobRequest;
 import baton.controller.model.NodeAllocation;
@@ -56,12 +57,8 @@ public final class ReservedNodes {
    * @param until when it would end by its limit
    */
   public static ReservedNodes of(
-      ClusterState state,
-      JobRequest request,
-      Partition partition,
-      Instant now,
-      Instant from,
-      Instant until) {
+      ClusterState state, Job job, Partition partition, Instant now, Instant from, Instant until) {
+    JobRequest request = job.request();
     OrderedTable<ReservationName, Reservation> reservations = state.reservations();
     if (request.reservation() == null) {
       return reservations.isEmpty()
@@ -70,7 +67,9 @@ public final class ReservedNodes {
     }
     for (String name : Reservations.namesOf(request)) {
       Reservation mine = Reservations.find(reservations, name).orElse(null);
-      if (mine != null && isUsable(state, mine, request, from)) {
+      if (mine != null
+          && isUsable(state, mine, request, from)
+          && ReservationAccess.bar(state, mine, job, partition.name()) == null) {
         return inside(state, mine, now, from, until);
       }
     }

@@ -4,6 +4,7 @@ import baton.controller.apply.StateMachine;
 import baton.controller.apply.change.Outcome;
 import baton.controller.apply.change.Reply;
 import baton.controller.command.SubmitJob;
+import baton.controller.lifecycle.reservation.ReservationAccess;
 import baton.controller.lifecycle.reservation.Reservations;
 import baton.controller.model.ClusterState;
 import baton.controller.model.JobRequest;
@@ -77,7 +78,9 @@ public final class WillRunReads {
     Outcome outcome = StateMachine.apply(open, free);
     if (outcome.reply() instanceof Reply.JobFailed failed
         && Reservations.PROBLEM.equals(failed.text())) {
-      return Answer.returnCode(SlurmError.ESLURM_RESERVATION_INVALID);
+      SlurmError bar =
+          ReservationAccess.barEverywhere(open, outcome.next().jobs().require(failed.jobId()));
+      return Answer.returnCode(bar == null ? SlurmError.ESLURM_RESERVATION_INVALID : bar);
     }
     Optional<WillRun.Expectation> expected =
         outcome.reply() instanceof Reply.JobAccepted accepted

@@ -82,10 +82,10 @@ public final class Pool {
   }
 
   /** What reservations leave to a job in this span of time; nothing is reserved in an idle pool. */
-  ReservedNodes reserved(JobRequest request, Partition partition) {
+  ReservedNodes reserved(Job job, Partition partition) {
     return isIdle()
         ? ReservedNodes.NONE
-        : ReservedNodes.of(nodes.snapshot(), request, partition, nodes.now(), from, until);
+        : ReservedNodes.of(nodes.snapshot(), job, partition, nodes.now(), from, until);
   }
 
   PlannedNodes nodes() {

@@ -52,8 +52,8 @@ public final class Selection {
   private final boolean wantsDevices;
   private final ReservedNodes reserved;
 
-  private Selection(Pool pool, JobRequest request, Partition partition) {
-    this(pool, request, partition, pool.reserved(request, partition));
+  private Selection(Pool pool, Job job, Partition partition) {
+    this(pool, job.request(), partition, pool.reserved(job, partition));
   }
 
   private Selection(Pool pool, JobRequest asked, Partition partition, ReservedNodes reserved) {
@@ -83,7 +83,7 @@ public final class Selection {
 
   /** What a job can have of a partition now; if nothing, why. */
   public static Answer choose(Pool pool, Job job, Partition partition) {
-    Selection selection = new Selection(pool, job.request(), partition);
+    Selection selection = new Selection(pool, job, partition);
     if (selection.mostNodes() < selection.leastNodes()) {
       return new Answer(null, JobReason.PARTITION_NODE_LIMIT, null);
     }
@@ -107,8 +107,7 @@ public final class Selection {
       return new Answer(null, JobReason.NODE_NOT_AVAILABLE, FOR_OTHERS, true);
     }
     String down = selection.unavailable(false);
-    boolean idle =
-        down == null || new Selection(pool.idle(), job.request(), partition).allocate() != null;
+    boolean idle = down == null || new Selection(pool.idle(), job, partition).allocate() != null;
     return idle ? new Answer(null, JobReason.RESOURCES, null) : notAvailable(down);
   }
 
@@ -117,19 +116,19 @@ public final class Selection {
       Pool pool, Job job, Partition partition, ReservedNodes reserved) {
     Pool idle = pool.idle();
     return new Selection(idle, job.request(), partition, reserved).allocate() != null
-        || new Selection(idle, job.request(), partition).allocate() == null;
+        || new Selection(idle, job, partition).allocate() == null;
   }
 
   /** Nodes that a job names and that are down or drained; null if it can have them all. */
   public static String misses(Pool pool, Job job, Partition partition) {
     return job.request().requiredNodes() == null
         ? null
-        : new Selection(pool, job.request(), partition).unavailable(true);
+        : new Selection(pool, job, partition).unavailable(true);
   }
 
   /** What a job can have of a partition in the pool's span of time; null for nothing. */
   public static Allocation find(Pool pool, Job job, Partition partition) {
-    Selection selection = new Selection(pool, job.request(), partition);
+    Selection selection = new Selection(pool, job, partition);
     boolean never =
         selection.mostNodes() < selection.leastNodes() || selection.reserved.hindrance() != null;
     return never ? null : selection.allocate();

@@ -8,7 +8,6 @@ import baton.controller.model.Allocation;
 import baton.controller.model.ClusterState;
 import baton.controller.model.Holding;
 import baton.controller.model.Job;
-import baton.controller.model.JobRequest;
 import baton.controller.model.Node;
 import baton.controller.model.NodeAllocation;
 import baton.controller.model.NodeDefinition;
@@ -104,10 +103,10 @@ public final class ReferencePool {
   }
 
   /** What reservations leave to a job in this span of time; nothing is reserved in an idle pool. */
-  ReservedNodes reserved(JobRequest request, Partition partition) {
+  ReservedNodes reserved(Job job, Partition partition) {
     return from.equals(Instant.MAX)
         ? ReservedNodes.NONE
-        : ReservedNodes.of(snapshot, request, partition, now, from, until);
+        : ReservedNodes.of(snapshot, job, partition, now, from, until);
   }
 
   Node node(NodeName name) {

@@ -41,8 +41,8 @@ public final class ReferenceSelection {
   private final boolean exclusive;
   private final ReservedNodes reserved;
 
-  private ReferenceSelection(ReferencePool pool, JobRequest request, Partition partition) {
-    this(pool, request, partition, pool.reserved(request, partition));
+  private ReferenceSelection(ReferencePool pool, Job job, Partition partition) {
+    this(pool, job.request(), partition, pool.reserved(job, partition));
   }
 
   private ReferenceSelection(
@@ -72,7 +72,7 @@ public final class ReferenceSelection {
 
   /** What a job can have of a partition now; if nothing, why. */
   public static Answer choose(ReferencePool pool, Job job, Partition partition) {
-    ReferenceSelection selection = new ReferenceSelection(pool, job.request(), partition);
+    ReferenceSelection selection = new ReferenceSelection(pool, job, partition);
     if (selection.mostNodes() < selection.leastNodes()) {
       return new Answer(null, JobReason.PARTITION_NODE_LIMIT, null);
     }
@@ -95,8 +95,7 @@ public final class ReferenceSelection {
     }
     String down = selection.unavailable(false);
     boolean idle =
-        down == null
-            || new ReferenceSelection(pool.idle(), job.request(), partition).allocate() != null;
+        down == null || new ReferenceSelection(pool.idle(), job, partition).allocate() != null;
     return idle ? new Answer(null, JobReason.RESOURCES, null) : notAvailable(down);
   }
 
@@ -105,19 +104,19 @@ public final class ReferenceSelection {
       ReferencePool pool, Job job, Partition partition, ReservedNodes reserved) {
     ReferencePool idle = pool.idle();
     return new ReferenceSelection(idle, job.request(), partition, reserved).allocate() != null
-        || new ReferenceSelection(idle, job.request(), partition).allocate() == null;
+        || new ReferenceSelection(idle, job, partition).allocate() == null;
   }
 
   /** Nodes that a job names and that are down or drained; null if it can have them all. */
   public static String misses(ReferencePool pool, Job job, Partition partition) {
     return job.request().requiredNodes() == null
         ? null
-        : new ReferenceSelection(pool, job.request(), partition).unavailable(true);
+        : new ReferenceSelection(pool, job, partition).unavailable(true);
   }
 
   /** What a job can have of a partition in the pool's span of time; null for nothing. */
   public static Allocation find(ReferencePool pool, Job job, Partition partition) {
-    ReferenceSelection selection = new ReferenceSelection(pool, job.request(), partition);
+    ReferenceSelection selection = new ReferenceSelection(pool, job, partition);
     boolean never =
         selection.mostNodes() < selection.leastNodes() || selection.reserved.hindrance() != null;
     return never ? null : selection.allocate();

@@ -210,6 +210,8 @@ public enum Behaviour {
   USERS_MAY_DELETE_RESERVATIONS(V24_05),
   /** A change that would lock a job out of its reservation is refused. */
   RESERVATIONS_KEEP_THEIR_JOBS(V24_11),
+  /** Jobs of root and SlurmUser may use any reservation that does not float. */
+  RESERVATIONS_ARE_OPEN_TO_ROOT(V23_11),
   /** A reservation may be for all but some users. */
   RESERVATIONS_MAY_EXCEPT_USERS(V26_05),
   /** A transition that a node cannot make has an error of its own. */
