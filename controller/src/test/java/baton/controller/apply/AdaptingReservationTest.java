@@ -180,9 +180,7 @@ class AdaptingReservationTest {
         ((Reply.Rejected) submit(ReservationChanges.builder().name("hers").nodes("n1"), false))
             .error());
     Reply fixed =
-        submit(
-            ReservationChanges.builder().name("hers").flags(ReservationFlag.STATIC).nodeCount(0),
-            false);
+        submit(ReservationChanges.builder().name("hers").flags(ReservationFlag.STATIC), false);
     assertEquals(!says, fixed == Reply.ACCEPTED);
   }
 

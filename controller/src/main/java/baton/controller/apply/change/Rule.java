@@ -260,6 +260,12 @@ public enum Rule {
   /** QOS and AllowedPartitions of a reservation are checked and hold; they were mere texts. */
   RESERVATIONS_ARE_FOR_QOS_AND_PARTITIONS(Format.V5),
 
+  /**
+   * What slurmctld refuses of a reservation is refused: several ways to repeat, an overlap at a
+   * later time, more licences than others leave, no nodes, names that cannot be taken out.
+   */
+  RESERVATIONS_ARE_CHECKED_IN_FULL(Format.V5),
+
   /** A change of a reservation may be refused if it locks out a job that waits or runs there. */
   RESERVATIONS_STAY_OPEN_TO_THEIR_JOBS(Format.V5),
 

@@ -1,13 +1,16 @@
 package baton.controller.apply.reservation;
 
+import baton.controller.lifecycle.reservation.AllowedNames;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Deque;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 
 /**
  * A reservation's users or accounts: names with commas between them; with {@code -} in front of
@@ -37,6 +40,44 @@ public final class NameList {
   }
 
   /**
+   * What counts of a change: names without a sign do not, in front of one that has. Null if one
+   * comes after it.
+   */
+  public static String meant(String change) {
+    List<String> signed =
+        AllowedNames.items(change).stream().dropWhile(one -> !hasSign(one)).toList();
+    if (signed.isEmpty()) {
+      return change;
+    }
+    return signed.stream().allMatch(NameList::hasSign) ? String.join(",", signed) : null;
+  }
+
+  private static boolean hasSign(String item) {
+    return item.startsWith(EXCEPT) || item.startsWith("+");
+  }
+
+  /** What is taken from nobody is an exception from everybody. */
+  static boolean becomesExceptions(String before, String change) {
+    return names(before).isEmpty()
+        && AllowedNames.items(change).stream().anyMatch(one -> one.startsWith(EXCEPT));
+  }
+
+  /** The same where exceptions stay such, and only a change that adds nobody makes them. */
+  static boolean staysExceptions(String before, String change) {
+    return names(before).isEmpty()
+        ? AllowedNames.items(change).stream().allMatch(one -> one.startsWith(EXCEPT))
+        : before.startsWith(EXCEPT);
+  }
+
+  /** False if a change takes out a name that is not there. */
+  static boolean hasAllThatGo(String before, String change, boolean except) {
+    Set<String> names = new HashSet<>(names(before));
+    return AllowedNames.items(change).stream()
+        .filter(one -> one.startsWith(except ? "+" : EXCEPT))
+        .allMatch(one -> names.remove(one.substring(1)));
+  }
+
+  /**
    * Changes a list.
    *
    * @param before null for none
@@ -45,6 +86,15 @@ public final class NameList {
    * @return the list; null for an empty one
    */
   public static String changed(String before, String change) {
+    return changed(before, change, becomesExceptions(before, change));
+  }
+
+  /**
+   * The same.
+   *
+   * @param except whether the names are exceptions, which - adds to and + takes away from
+   */
+  public static String changed(String before, String change, boolean except) {
     if (change.isEmpty()) {
       return null;
     }
@@ -54,8 +104,6 @@ public final class NameList {
       return change;
     }
     List<String> names = names(before);
-    // what is taken from nobody is an exception from everybody
-    boolean except = names.isEmpty() && changes.stream().anyMatch(one -> one.startsWith(EXCEPT));
     // the places of each name, so that a long change of a long list searches nothing
     Map<String, Deque<Integer>> places = new HashMap<>();
     for (int i = 0; i < names.size(); i++) {

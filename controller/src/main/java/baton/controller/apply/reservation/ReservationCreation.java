@@ -40,10 +40,17 @@ final class ReservationCreation {
   private ReservationCreation() {}
 
   static Reply create(Change change, ReservationChanges wanted, long flags) {
+    Reply ofCores = ReservationParts.refusalOfCores(change, wanted);
+    if (ofCores != null) {
+      return ofCores;
+    }
     Instant now = change.now();
     Reservation.Builder made = Reservation.builder().flags(flags);
     SlurmError refusal = times(now, wanted, made);
-    Reply ofFlags = refusal == null ? ReplacedNodes.refusalOfNew(change, wanted, flags) : null;
+    Reply ofFlags = refusal == null ? RepeatFlags.refusalOfNew(change, flags) : null;
+    if (refusal == null && ofFlags == null) {
+      ofFlags = ReplacedNodes.refusalOfNew(change, wanted, flags);
+    }
     if (ofFlags != null) {
       return ofFlags;
     }
@@ -59,10 +66,10 @@ final class ReservationCreation {
     Reservation draft = made.build();
     boolean floats = Reservations.has(draft, ReservationFlag.FLOATING);
     if (refusal == null) {
-      refusal = ReservationUpdates.licenses(change, wanted, made);
+      refusal = ReservedLicenses.set(change, wanted, made);
     }
     if (refusal == null && floats && Reservations.has(draft, ReservationFlag.REPEATING)) {
-      refusal = SlurmError.ESLURM_NOT_SUPPORTED;
+      return RepeatFlags.floating(change);
     }
     if (refusal == null) {
       refusal = nodes(change, wanted, made);

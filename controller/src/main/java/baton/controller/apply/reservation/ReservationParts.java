@@ -1,9 +1,11 @@
 package baton.controller.apply.reservation;
 
 import baton.controller.apply.change.Change;
+import baton.controller.apply.change.Reply;
 import baton.controller.apply.change.Rule;
 import baton.controller.apply.reservation.nodes.ReservationNodes;
 import baton.controller.command.ReservationChanges;
+import baton.controller.lifecycle.StandIn;
 import baton.controller.lifecycle.reservation.Reservations;
 import baton.controller.lifecycle.reservation.ReservedNodes;
 import baton.controller.lifecycle.tres.TresOption;
@@ -11,6 +13,7 @@ import baton.controller.model.Reservation;
 import baton.controller.model.ReservedCores;
 import baton.controller.model.flag.ReservationFlag;
 import baton.protocol.error.SlurmError;
+import baton.protocol.type.Behaviour;
 import baton.protocol.type.NoVal;
 import java.util.List;
 
@@ -20,6 +23,19 @@ final class ReservationParts {
 
   static boolean areAskedFor(Change change, ReservationChanges wanted) {
     return change.follows(Rule.PARTS_ARE_RESERVED) && TresOption.isForParts(wanted);
+  }
+
+  /** Why cores cannot be counted in this cluster; null if they can, or are not. */
+  static Reply refusalOfCores(Change change, ReservationChanges wanted) {
+    boolean refused =
+        wanted.coreCount() != NoVal.NO_VAL
+            && "select/linear".equals(change.config().selectType())
+            && change.follows(Rule.RESERVATIONS_ARE_CHECKED_IN_FULL)
+            && Behaviour.RESERVED_CORES_NEED_CONS_TRES.in(StandIn.of(change.config()));
+    return refused
+        ? new Reply.Rejected(
+            SlurmError.ESLURM_NOT_SUPPORTED, "CoreCnt only supported with cons_tres.")
+        : null;
   }
 
   /** Gives a reservation its parts, unless others have reserved them in the meantime. */

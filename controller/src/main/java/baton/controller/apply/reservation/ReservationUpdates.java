@@ -10,7 +10,6 @@ import baton.controller.command.ReservationChanges;
 import baton.controller.command.UpdateReservation;
 import baton.controller.lifecycle.StandIn;
 import baton.controller.lifecycle.access.Right;
-import baton.controller.lifecycle.license.ClusterLicenses;
 import baton.controller.lifecycle.reservation.ReservationAccess;
 import baton.controller.lifecycle.reservation.Reservations;
 import baton.controller.model.Job;
@@ -114,14 +113,23 @@ public final class ReservationUpdates {
     if (wanted.groupsBefore() != null && !wanted.groupsBefore().equals(before.groups())) {
       return Reply.ACCEPTED;
     }
-    boolean ofParts = !before.cores().isEmpty() && ReservationNodes.isChanged(wanted);
+    Reply ofCores = ReservationParts.refusalOfCores(change, wanted);
+    if (ofCores != null) {
+      return ofCores;
+    }
+    boolean inFull = change.follows(Rule.RESERVATIONS_ARE_CHECKED_IN_FULL);
+    boolean moves = ReservationNodes.isChanged(wanted) || (inFull && wanted.nodeCount() == 0);
+    boolean ofParts = !before.cores().isEmpty() && moves;
     if (ofParts || ReservationNodes.isGiven(wanted.coreCount())) {
       boolean says = Behaviour.CORE_RESERVATIONS_SAY_WHAT_STAYS.in(StandIn.of(change.config()));
       return new Reply.Rejected(
           SlurmError.ESLURM_CORE_RESERVATION_UPDATE,
           says ? "Updating core/node TRES not supported for core-based reservations" : null);
     }
-    Reply ofFlags = ReplacedNodes.refusalOfFlags(change, before, asked);
+    Reply ofFlags = RepeatFlags.refusal(change, before, asked);
+    if (ofFlags == null) {
+      ofFlags = ReplacedNodes.refusalOfFlags(change, before, asked);
+    }
     if (ofFlags != null) {
       return ofFlags;
     }
@@ -136,17 +144,23 @@ public final class ReservationUpdates {
     if (skips && !Reservations.has(before, ReservationFlag.REPEATING)) {
       return Reply.rejected(SlurmError.ESLURM_RESERVATION_NO_SKIP);
     }
+    if (inFull
+        && "".equals(wanted.partition())
+        && Behaviour.RESERVATIONS_KEEP_THEIR_PARTITION.in(StandIn.of(change.config()))) {
+      return new Reply.Rejected(
+          SlurmError.ESLURM_INVALID_PARTITION_NAME, "Reservation partition cannot be removed");
+    }
     Reservation.Builder next = before.toBuilder().flags(flags(change, before.flags(), asked));
     others(wanted, next);
     SlurmError refusal = changedPartition(change, wanted, next);
     if (refusal == null) {
-      refusal = licenses(change, wanted, next);
+      refusal = ReservedLicenses.change(change, wanted, next);
     }
     if (refusal == null && wanted.features() != null && !wanted.features().isEmpty()) {
       refusal = SlurmError.ESLURM_NOT_SUPPORTED;
     }
     if (refusal == null) {
-      refusal = changedPeople(change, wanted, before, next);
+      refusal = ChangedPeople.take(change, wanted, next);
     }
     if (refusal == null) {
       refusal = ChangedTimes.take(change.now(), wanted, asked, next);
@@ -173,6 +187,9 @@ public final class ReservationUpdates {
           SlurmError.ESLURM_RESERVATION_BUSY,
           "Reservation update rejected because of JobId=" + lockedOut.id());
     }
+    if (inFull && next.build().nodes().isEmpty() && needsNodes(next.build())) {
+      return Reply.rejected(SlurmError.ESLURM_RESERVATION_INVALID);
+    }
     if (skips && ReservationTimes.isUsed(change, before)) {
       return Reply.rejected(SlurmError.ESLURM_RESERVATION_BUSY);
     }
@@ -195,19 +212,6 @@ public final class ReservationUpdates {
     return judged && ((before.flags() | asked) & ReservationFlag.REPLACING) != 0
         ? SlurmError.ESLURM_NOT_SUPPORTED
         : null;
-  }
-
-  /** Null leaves them, an empty text gives them up. */
-  static SlurmError licenses(Change change, ReservationChanges wanted, Reservation.Builder next) {
-    if (wanted.licenses() == null) {
-      return null;
-    }
-    boolean known =
-        wanted.licenses().isEmpty()
-            || (change.follows(Rule.LICENSES_ARE_COUNTED)
-                && ClusterLicenses.asked(change.state(), wanted.licenses(), true).isPresent());
-    next.licenses(orNull(wanted.licenses()));
-    return known ? null : SlurmError.ESLURM_INVALID_LICENSES;
   }
 
   private static long settable(Change change) {
@@ -258,34 +262,6 @@ public final class ReservationUpdates {
     return change.partition(name) == null ? SlurmError.ESLURM_INVALID_PARTITION_NAME : null;
   }
 
-  private static SlurmError changedPeople(
-      Change change, ReservationChanges wanted, Reservation before, Reservation.Builder next) {
-    if (wanted.accounts() != null) {
-      next.accounts(NameList.changed(before.accounts(), wanted.accounts()));
-    }
-    if (wanted.groups() != null) {
-      next.groups(orNull(wanted.groups())).memberIds(wanted.memberIds());
-      if (!wanted.groups().isEmpty() && wanted.memberIds().isEmpty()) {
-        return SlurmError.ESLURM_GROUP_ID_MISSING;
-      }
-    }
-    if (wanted.users() != null) {
-      next.users(NameList.changed(before.users(), wanted.users()));
-    }
-    if (next.build().users() != null && next.build().groups() != null) {
-      return SlurmError.ESLURM_RESERVATION_USER_GROUP;
-    }
-    SlurmError refusal = AllowedJobs.change(change, wanted, next);
-    if (refusal != null) {
-      return refusal;
-    }
-    Reservation now = next.build();
-    boolean nobody = now.users() == null && now.accounts() == null && now.groups() == null;
-    return nobody && !AllowedJobs.areNamed(change, orNull(now.qos()), now.allowedPartitions())
-        ? SlurmError.ESLURM_RESERVATION_EMPTY
-        : null;
-  }
-
   private static SlurmError changedNodes(
       Change change, ReservationChanges wanted, Reservation.Builder next) {
     Reservation draft = next.build();
@@ -303,20 +279,31 @@ public final class ReservationUpdates {
           .flags(
               named(
                   ofPartition ? flags : flags & ~ReservationFlag.PARTITION_NODES, wanted.nodes()));
-    } else if (ReservationNodes.isGiven(wanted.nodeCount())) {
-      long ofAll = ReservationFlag.PARTITION_NODES | ReservationFlag.ALL_NODES;
+    }
+    boolean counted =
+        change.follows(Rule.RESERVATIONS_ARE_CHECKED_IN_FULL)
+            ? wanted.nodeCount() != NoVal.NO_VAL
+            : orNull(wanted.nodes()) == null && ReservationNodes.isGiven(wanted.nodeCount());
+    SlurmError refusal = counted ? resized(change, wanted.nodeCount(), next) : null;
+    return refusal == null ? ReservationNodes.refusal(change, next.build()) : refusal;
+  }
+
+  /** Only one that grows needs a partition. */
+  private static SlurmError resized(Change change, long count, Reservation.Builder next) {
+    Reservation draft = next.build();
+    if (count > draft.nodes().size() || !change.follows(Rule.RESERVATIONS_ARE_CHECKED_IN_FULL)) {
       SlurmError refusal = ReservationCreation.usualPartition(change, next);
       if (refusal != null) {
         return refusal;
       }
-      next.flags(draft.flags() & ~ofAll);
-      List<NodeName> chosen = ReservationNodes.resized(change, next.build(), wanted.nodeCount());
-      if (chosen == null) {
-        return SlurmError.ESLURM_NODES_BUSY;
-      }
-      next.nodes(new ArrayList<>(chosen));
     }
-    return ReservationNodes.refusal(change, next.build());
+    next.flags(draft.flags() & ~(ReservationFlag.PARTITION_NODES | ReservationFlag.ALL_NODES));
+    List<NodeName> chosen = ReservationNodes.resized(change, next.build(), count);
+    if (chosen == null) {
+      return SlurmError.ESLURM_NODES_BUSY;
+    }
+    next.nodes(new ArrayList<>(chosen));
+    return null;
   }
 
   private static boolean needsNodes(Reservation one) {

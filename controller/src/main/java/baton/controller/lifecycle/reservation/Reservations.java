@@ -81,7 +81,14 @@ public final class Reservations {
     if (has(reservation, ReservationFlag.HOURLY)) {
       return new Span(reservation.start().plus(HOUR), reservation.end().plus(HOUR));
     }
-    DayOfWeek today = now.atZone(zone).getDayOfWeek();
+    int days = daysToNext(reservation, now.atZone(zone).getDayOfWeek());
+    return new Span(
+        reservation.start().atZone(zone).plusDays(days).toInstant(),
+        reservation.end().atZone(zone).plusDays(days).toInstant());
+  }
+
+  /** For one that does not come hourly. */
+  static int daysToNext(Reservation reservation, DayOfWeek today) {
     int days = WEEK_DAYS;
     if (has(reservation, ReservationFlag.DAILY)) {
       days = 1;
@@ -91,13 +98,11 @@ public final class Reservations {
       int toSaturday = DayOfWeek.SATURDAY.getValue() - today.getValue();
       days = today == DayOfWeek.SUNDAY ? 6 : Math.max(1, toSaturday);
     }
-    return new Span(
-        reservation.start().atZone(zone).plusDays(days).toInstant(),
-        reservation.end().atZone(zone).plusDays(days).toInstant());
+    return days;
   }
 
-  /** True if they ever hold at once within a week, however often they come again. */
-  public static boolean meet(Reservation one, Reservation two, Instant now) {
+  /** True if they hold at once within a week, coming again by the hour or by the day. */
+  static boolean meetWithinAWeek(Reservation one, Reservation two, Instant now) {
     Span first = span(one, now);
     Span second = span(two, now);
     List<Duration> shifts = shifts(one);

@@ -158,7 +158,7 @@ public final class ReservedNodes {
   public static ReservedNodes besides(ClusterState state, Reservation wanted, Instant now) {
     ReservedNodes left = new ReservedNodes(null, null);
     for (Reservation one : state.reservations().values()) {
-      if (one.id() != wanted.id() && Reservations.meet(one, wanted, now)) {
+      if (one.id() != wanted.id() && Meetings.meet(state, one, wanted, now)) {
         left.close(one);
       }
     }

@@ -34,6 +34,7 @@ import baton.protocol.type.Longs;
 import baton.protocol.type.NoVal;
 import baton.protocol.type.WireTimes;
 import java.time.Instant;
+import java.time.ZoneId;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -122,24 +123,26 @@ public final class ReservationRequests {
   }
 
   private CompletionStage<Answer> submit(
-      Request request, ClusterState state, ReservationChanges changes, boolean create) {
+      Request request, ClusterState state, ReservationChanges asked, boolean create) {
+    ReservationChanges changes = create ? asked : withAllGroups(state, asked);
+    if (changes == null) {
+      return Replies.refusedNow(SlurmError.ESLURM_GROUP_ID_MISSING);
+    }
     List<String> groups = NameList.names(changes.groups());
     CompletionStage<List<Long>> members =
         groups.isEmpty()
             ? CompletableFuture.completedStage(List.of())
             : context.identities().members(groups);
     return members
-        .thenCompose(
+        .thenApply(
             ids ->
-                context
-                    .commands()
-                    .submit(
-                        UpdateReservation.builder()
-                            .time(context.now())
-                            .caller(Asking.caller(request, state))
-                            .create(create)
-                            .changes(changes.toBuilder().memberIds(members(state, ids)).build())
-                            .build()))
+                UpdateReservation.builder()
+                    .time(context.now())
+                    .caller(Asking.caller(request, state))
+                    .create(create)
+                    .changes(changes.toBuilder().memberIds(members(state, ids)).build())
+                    .build())
+        .thenCompose(command -> unlessInTheWay(state, command))
         .thenApply(
             reply ->
                 reply instanceof Reply.ReservationMade made
@@ -147,6 +150,37 @@ public final class ReservationRequests {
                         MessageType.RESPONSE_CREATE_RESERVATION,
                         ReservationName.builder().name(made.name()).build())
                     : Replies.done(reply));
+  }
+
+  private CompletionStage<Reply> unlessInTheWay(ClusterState state, UpdateReservation command) {
+    if (!LocalDays.matter(state, command)) {
+      return context.commands().submit(command);
+    }
+    return CompletableFuture.supplyAsync(
+            () -> LocalDays.overlap(state, command, ZoneId.systemDefault()))
+        .thenCompose(
+            overlap ->
+                overlap
+                    ? CompletableFuture.completedStage(
+                        Reply.rejected(SlurmError.ESLURM_RESERVATION_OVERLAP))
+                    : context.commands().submit(command));
+  }
+
+  /**
+   * Works out {@code Groups+=} and {@code Groups-=}: the members of all that remain are looked up
+   * here. Null if the text is wrong.
+   */
+  static ReservationChanges withAllGroups(ClusterState state, ReservationChanges asked) {
+    Reservation before = Reservations.find(state.reservations(), asked.name()).orElse(null);
+    if (before == null || asked.groups() == null) {
+      return asked;
+    }
+    String meant = NameList.meant(asked.groups());
+    if (meant == null) {
+      return null;
+    }
+    String groups = NameList.changed(before.groups(), meant, false);
+    return asked.toBuilder().groups(groups == null ? "" : groups).build();
   }
 
   private static Longs members(ClusterState state, List<Long> found) {

@@ -212,6 +212,26 @@ public enum Behaviour {
   RESERVATIONS_KEEP_THEIR_JOBS(V24_11),
   /** Jobs of root and SlurmUser may use any reservation that does not float. */
   RESERVATIONS_ARE_OPEN_TO_ROOT(V23_11),
+  /** A reservation has one of the flags that repeat it at most, and none if it floats. */
+  RESERVATIONS_REPEAT_IN_ONE_WAY(V23_02),
+  /** A change may name the flag by which a reservation repeats already. */
+  REPEATING_MAY_BE_SAID_AGAIN(V23_11),
+  /**
+   * Reservations overlap whenever one comes again; before, only hourly and daily ones, within a
+   * week.
+   */
+  RESERVATIONS_MEET_AT_ANY_TIME(V23_02),
+  /** One that repeats does not meet maintenance that is more than a week ahead. */
+  DISTANT_MAINTENANCE_IS_IGNORED(V25_11),
+  /**
+   * Exceptions among users and accounts stay such in a change, and a user must be there to be taken
+   * out.
+   */
+  RESERVED_NAMES_CHANGE_ALIKE(V24_11),
+  /** A reservation's partition cannot be taken away. */
+  RESERVATIONS_KEEP_THEIR_PARTITION(V26_05),
+  /** CoreCnt is refused in so many words under select/linear. */
+  RESERVED_CORES_NEED_CONS_TRES(V23_11),
   /** A reservation may be for all but some users. */
   RESERVATIONS_MAY_EXCEPT_USERS(V26_05),
   /** A transition that a node cannot make has an error of its own. */

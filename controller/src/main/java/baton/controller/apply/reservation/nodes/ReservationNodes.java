@@ -7,6 +7,7 @@ import baton.controller.command.ReservationChanges;
 import baton.controller.lifecycle.fit.Constraints;
 import baton.controller.lifecycle.job.JobLifecycle;
 import baton.controller.lifecycle.node.NodeLifecycle;
+import baton.controller.lifecycle.reservation.Meetings;
 import baton.controller.lifecycle.reservation.Reservations;
 import baton.controller.model.Holding;
 import baton.controller.model.Job;
@@ -162,7 +163,7 @@ public final class ReservationNodes {
                   || !Reservations.has(
                       other, ReservationFlag.MAINTENANCE | ReservationFlag.OVERLAP))
               && Reservations.hasAny(other, nodes);
-      if (counts && Reservations.meet(wanted, other, change.now())) {
+      if (counts && Meetings.meet(change.state(), wanted, other, change.now())) {
         return other;
       }
     }

@@ -1,0 +1,153 @@
+package baton.controller.apply.reservation;
+
+import static baton.controller.apply.reservation.Reserving.of;
+import static baton.controller.model.flag.ReservationFlag.ANY_NODES;
+import static baton.controller.model.flag.ReservationFlag.DAILY;
+import static baton.controller.model.flag.ReservationFlag.FLOATING;
+import static baton.controller.model.flag.ReservationFlag.WEEKLY;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNull;
+
+import baton.controller.apply.change.Reply;
+import baton.controller.command.ReservationChanges;
+import baton.controller.model.Format;
+import baton.controller.model.Parameter;
+import baton.protocol.error.SlurmError;
+import java.time.Duration;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** What slurmctld refuses of reservations, release by release. */
+class RefusalsTest {
+  private static ReservationChanges.Builder hers(Reserving site, String name) {
+    return site.wish(name).users("alice");
+  }
+
+  private static SlurmError refusedIf(boolean refused, SlurmError error) {
+    return refused ? error : null;
+  }
+
+  @ParameterizedTest
+  @CsvSource({"22.05, false, false", "23.02, true, true", "23.11, true, false"})
+  void itRepeatsInOneWay(String release, boolean another, boolean same) {
+    Reserving site = new Reserving(release);
+    SlurmError no = SlurmError.ESLURM_NOT_SUPPORTED;
+    site.make(hers(site, "r").flags(DAILY));
+    assertEquals(refusedIf(same, no), site.update(of("r").flags(DAILY)));
+    assertEquals(refusedIf(another, no), site.update(of("r").flags(WEEKLY)));
+    assertNull(site.update(of("r").flags(DAILY << 1 | WEEKLY)));
+    assertEquals(
+        refusedIf(another, no), site.make(hers(site, "two").nodes("n2").flags(DAILY | WEEKLY)));
+    site.make(hers(site, "floats").nodes("n3").flags(FLOATING));
+    assertEquals(refusedIf(another, no), site.update(of("floats").flags(DAILY)));
+  }
+
+  /** Flags: 1 is MAINT, 4 DAILY, 16 WEEKLY. */
+  @ParameterizedTest
+  @CsvSource({
+    "22.05, 16, 14, 0, false",
+    "23.02, 16, 14, 0, true",
+    "23.02, 16, 15, 0, false",
+    "23.02, 16, 2, 4, true",
+    "26.05, 4, 3650, 0, true",
+    "26.05, 4, 30, 1, false"
+  })
+  void itOverlapsWhenItComesAgain(
+      String release, long flag, long days, long ofOther, boolean overlaps) {
+    Reserving site = new Reserving(release);
+    assertNull(site.make(hers(site, "r")));
+    assertNull(
+        site.make(
+            hers(site, "later")
+                .flags(ofOther)
+                .start(site.cluster.now().plus(Duration.ofDays(days)))));
+    assertEquals(
+        refusedIf(overlaps, SlurmError.ESLURM_RESERVATION_OVERLAP),
+        site.update(of("r").flags(flag)));
+  }
+
+  @ParameterizedTest
+  @CsvSource({"25.05, true", "25.11, false"})
+  void nodesOfDistantMaintenanceCanBeChosen(String release, boolean busy) {
+    Reserving site = new Reserving(release);
+    site.make(
+        hers(site, "m").nodes("ALL").flags(1).start(site.cluster.now().plus(Duration.ofDays(30))));
+    assertEquals(
+        refusedIf(busy, SlurmError.ESLURM_NODES_BUSY),
+        site.make(hers(site, "r").nodes(null).nodeCount(1).flags(DAILY)));
+  }
+
+  @Test
+  void licencesAreReservedOnce() {
+    Reserving site = new Reserving("26.05");
+    Parameter licenses = Parameter.builder().name("Licenses").value("a:4,b:1").build();
+    site.cluster.configure(config -> config.parameters(List.of(licenses)));
+    SlurmError no = SlurmError.ESLURM_INVALID_LICENSES;
+    assertNull(site.make(hers(site, "r").nodes(null).flags(ANY_NODES).licenses("a:3")));
+    assertEquals(no, site.make(hers(site, "s").licenses("a:2")));
+    assertEquals(no, site.make(hers(site, "s").licenses("a:1|b:1")));
+    assertNull(
+        site.make(hers(site, "s").licenses("a:2").start(site.cluster.now().plusSeconds(3600))));
+    assertEquals(no, site.update(of("r").licenses("")));
+    assertEquals(SlurmError.ESLURM_RESERVATION_INVALID, site.update(of("r").flags(ANY_NODES << 1)));
+  }
+
+  @Test
+  void itKeepsNodesAndItsPartition() {
+    Reserving site = new Reserving("26.05");
+    site.make(hers(site, "r"));
+    assertEquals(SlurmError.ESLURM_RESERVATION_INVALID, site.update(of("r").nodeCount(0)));
+    assertEquals(SlurmError.ESLURM_NODES_BUSY, site.update(of("r").nodes("n2").nodeCount(4)));
+    assertEquals(
+        new Reply.Rejected(
+            SlurmError.ESLURM_INVALID_PARTITION_NAME, "Reservation partition cannot be removed"),
+        site.reply(of("r").partition(""), false));
+  }
+
+  @Test
+  void coresAreNotCountedWhereNodesAreWhole() {
+    Reserving site = new Reserving("24.11");
+    site.cluster.configure(config -> config.selectType("select/linear"));
+    assertEquals(SlurmError.ESLURM_NOT_SUPPORTED, site.make(hers(site, "r").coreCount(1)));
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      value = {
+        "22.05 | alice | -bob | alice",
+        "24.11 | alice | -bob |",
+        "22.05 | alice | +bob,carol |",
+        "24.11 | alice,bob | carol,-bob | alice",
+        "24.11 | -bob | -alice | -bob,-alice",
+        "24.11 | -bob,-alice | +bob | -alice",
+        "24.11 | -bob | +alice |"
+      })
+  void usersAreChanged(String release, String before, String asked, String after) {
+    Reserving site = new Reserving(release);
+    site.make(site.wish("r").users(before));
+    assertEquals(
+        refusedIf(after == null, SlurmError.ESLURM_USER_ID_MISSING),
+        site.update(of("r").users(asked)));
+    assertEquals(after == null ? before : after, site.get("r").users());
+  }
+
+  @Test
+  void anAccountMustBeThereToBeTakenOut() {
+    Reserving site = new Reserving("22.05");
+    site.make(site.wish("r").accounts("physics"));
+    assertEquals(SlurmError.ESLURM_INVALID_ACCOUNT, site.update(of("r").accounts("-art")));
+  }
+
+  @Test
+  void earlierFormatsTakeWhatTheyTook() {
+    Reserving site = new Reserving("26.05");
+    site.inFormat(Format.V4);
+    site.make(hers(site, "r").flags(DAILY));
+    site.make(hers(site, "later").start(site.cluster.now().plus(Duration.ofDays(14))));
+    assertNull(site.update(of("r").flags(WEEKLY).partition("").users("-bob").nodeCount(0)));
+    assertEquals(2, site.cluster.state().reservations().size());
+  }
+}
