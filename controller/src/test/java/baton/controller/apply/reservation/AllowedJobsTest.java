@@ -1,7 +1,7 @@
 package baton.controller.apply.reservation;
 
 import static baton.controller.apply.Fixture.batch;
-import static baton.controller.apply.reservation.Reserving.of;
+import static baton.controller.apply.reservation.Reserving.changeOf;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
 
@@ -92,7 +92,7 @@ class AllowedJobsTest {
       })
   void aListIsChanged(String before, String asked, String after) {
     site.make(site.wish("r").qos(before));
-    SlurmError refusal = site.update(of("r").qos(asked));
+    SlurmError refusal = site.update(changeOf("r").qos(asked));
     assertEquals(after == null ? SlurmError.ESLURM_INVALID_QOS : null, refusal);
     assertEquals(after == null ? before : after, site.get("r").qos());
   }
@@ -104,8 +104,8 @@ class AllowedJobsTest {
     assertEquals(invalid, site.make(site.wish("r").allowedPartitions("-")));
     assertNull(site.make(site.wish("r").nodes(null).nodeCount(1).allowedPartitions("other")));
     assertEquals(List.of(NodeName.of("n3")), site.get("r").nodes());
-    assertEquals(invalid, site.update(of("r").allowedPartitions("-other")));
-    assertNull(site.update(of("r").allowedPartitions("+main")));
+    assertEquals(invalid, site.update(changeOf("r").allowedPartitions("-other")));
+    assertNull(site.update(changeOf("r").allowedPartitions("+main")));
     assertEquals("main,other", site.get("r").allowedPartitions());
   }
 
@@ -141,7 +141,7 @@ class AllowedJobsTest {
     site.make(site.wish("r").qos("high,low"));
     JobId low = cluster.accepted(job("low"));
     JobId high = cluster.accepted(job("high"));
-    assertNull(site.update(of("r").qos("-low")));
+    assertNull(site.update(changeOf("r").qos("-low")));
     cluster.schedule();
     assertEquals(JobReason.RESERVATION, cluster.job(low).reason());
     assertEquals(JobState.RUNNING, cluster.job(high).state());

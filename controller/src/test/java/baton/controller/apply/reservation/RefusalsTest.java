@@ -1,6 +1,6 @@
 package baton.controller.apply.reservation;
 
-import static baton.controller.apply.reservation.Reserving.of;
+import static baton.controller.apply.reservation.Reserving.changeOf;
 import static baton.controller.model.flag.ReservationFlag.ANY_NODES;
 import static baton.controller.model.flag.ReservationFlag.DAILY;
 import static baton.controller.model.flag.ReservationFlag.FLOATING;
@@ -35,13 +35,13 @@ class RefusalsTest {
     Reserving site = new Reserving(release);
     SlurmError no = SlurmError.ESLURM_NOT_SUPPORTED;
     site.make(hers(site, "r").flags(DAILY));
-    assertEquals(refusedIf(same, no), site.update(of("r").flags(DAILY)));
-    assertEquals(refusedIf(another, no), site.update(of("r").flags(WEEKLY)));
-    assertNull(site.update(of("r").flags(DAILY << 1 | WEEKLY)));
+    assertEquals(refusedIf(same, no), site.update(changeOf("r").flags(DAILY)));
+    assertEquals(refusedIf(another, no), site.update(changeOf("r").flags(WEEKLY)));
+    assertNull(site.update(changeOf("r").flags(DAILY << 1 | WEEKLY)));
     assertEquals(
         refusedIf(another, no), site.make(hers(site, "two").nodes("n2").flags(DAILY | WEEKLY)));
     site.make(hers(site, "floats").nodes("n3").flags(FLOATING));
-    assertEquals(refusedIf(another, no), site.update(of("floats").flags(DAILY)));
+    assertEquals(refusedIf(another, no), site.update(changeOf("floats").flags(DAILY)));
   }
 
   /** Flags: 1 is MAINT, 4 DAILY, 16 WEEKLY. */
@@ -65,7 +65,7 @@ class RefusalsTest {
                 .start(site.cluster.now().plus(Duration.ofDays(days)))));
     assertEquals(
         refusedIf(overlaps, SlurmError.ESLURM_RESERVATION_OVERLAP),
-        site.update(of("r").flags(flag)));
+        site.update(changeOf("r").flags(flag)));
   }
 
   @ParameterizedTest
@@ -90,20 +90,21 @@ class RefusalsTest {
     assertEquals(no, site.make(hers(site, "s").licenses("a:1|b:1")));
     assertNull(
         site.make(hers(site, "s").licenses("a:2").start(site.cluster.now().plusSeconds(3600))));
-    assertEquals(no, site.update(of("r").licenses("")));
-    assertEquals(SlurmError.ESLURM_RESERVATION_INVALID, site.update(of("r").flags(ANY_NODES << 1)));
+    assertEquals(no, site.update(changeOf("r").licenses("")));
+    assertEquals(
+        SlurmError.ESLURM_RESERVATION_INVALID, site.update(changeOf("r").flags(ANY_NODES << 1)));
   }
 
   @Test
   void itKeepsNodesAndItsPartition() {
     Reserving site = new Reserving("26.05");
     site.make(hers(site, "r"));
-    assertEquals(SlurmError.ESLURM_RESERVATION_INVALID, site.update(of("r").nodeCount(0)));
-    assertEquals(SlurmError.ESLURM_NODES_BUSY, site.update(of("r").nodes("n2").nodeCount(4)));
+    assertEquals(SlurmError.ESLURM_RESERVATION_INVALID, site.update(changeOf("r").nodeCount(0)));
+    assertEquals(SlurmError.ESLURM_NODES_BUSY, site.update(changeOf("r").nodes("n2").nodeCount(4)));
     assertEquals(
         new Reply.Rejected(
             SlurmError.ESLURM_INVALID_PARTITION_NAME, "Reservation partition cannot be removed"),
-        site.reply(of("r").partition(""), false));
+        site.reply(changeOf("r").partition(""), false));
   }
 
   @Test
@@ -130,7 +131,7 @@ class RefusalsTest {
     site.make(site.wish("r").users(before));
     assertEquals(
         refusedIf(after == null, SlurmError.ESLURM_USER_ID_MISSING),
-        site.update(of("r").users(asked)));
+        site.update(changeOf("r").users(asked)));
     assertEquals(after == null ? before : after, site.get("r").users());
   }
 
@@ -138,7 +139,7 @@ class RefusalsTest {
   void anAccountMustBeThereToBeTakenOut() {
     Reserving site = new Reserving("22.05");
     site.make(site.wish("r").accounts("physics"));
-    assertEquals(SlurmError.ESLURM_INVALID_ACCOUNT, site.update(of("r").accounts("-art")));
+    assertEquals(SlurmError.ESLURM_INVALID_ACCOUNT, site.update(changeOf("r").accounts("-art")));
   }
 
   @Test
@@ -147,7 +148,7 @@ class RefusalsTest {
     site.inFormat(Format.V4);
     site.make(hers(site, "r").flags(DAILY));
     site.make(hers(site, "later").start(site.cluster.now().plus(Duration.ofDays(14))));
-    assertNull(site.update(of("r").flags(WEEKLY).partition("").users("-bob").nodeCount(0)));
+    assertNull(site.update(changeOf("r").flags(WEEKLY).partition("").users("-bob").nodeCount(0)));
     assertEquals(2, site.cluster.state().reservations().size());
   }
 }

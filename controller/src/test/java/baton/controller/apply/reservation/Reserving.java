@@ -26,7 +26,7 @@ final class Reserving {
         .durationMinutes(60);
   }
 
-  static ReservationChanges.Builder of(String name) {
+  static ReservationChanges.Builder changeOf(String name) {
     return ReservationChanges.builder().name(name);
   }
 
