@@ -3,6 +3,7 @@ package baton.controller.apply.submission;
 import baton.controller.apply.change.Change;
 import baton.controller.apply.change.Rule;
 import baton.controller.lifecycle.StandIn;
+import baton.controller.lifecycle.accounting.JobQos;
 import baton.controller.lifecycle.fit.Feasibility;
 import baton.controller.lifecycle.fit.MemoryLimits;
 import baton.controller.lifecycle.fit.RequiredNodes;
@@ -40,7 +41,9 @@ final class Prospects {
   }
 
   static Feasibility.Verdict verdict(Change change, JobRequest request, Job job) {
-    if (request.minNodes() != 0 && ReservationAccess.barEverywhere(change.state(), job) != null) {
+    if (request.minNodes() != 0
+        && ReservationAccess.barEverywhere(change.state(), JobQos.each(change.state(), job))
+            != null) {
       return new Feasibility.Verdict(
           SlurmError.ESLURM_REQUESTED_NODE_CONFIG_UNAVAILABLE, Reservations.PROBLEM, true);
     }

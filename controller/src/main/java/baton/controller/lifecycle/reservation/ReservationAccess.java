@@ -2,7 +2,6 @@ package baton.controller.lifecycle.reservation;
 
 import baton.controller.lifecycle.AccountingSettings;
 import baton.controller.lifecycle.StandIn;
-import baton.controller.lifecycle.accounting.JobQos;
 import baton.controller.model.Association;
 import baton.controller.model.ClusterState;
 import baton.controller.model.Format;
@@ -106,15 +105,18 @@ public final class ReservationAccess {
   /**
    * The same for all reservations, QOS and partitions that a job names: null if it can start with
    * one of each, or names no reservation.
+   *
+   * @param each the job as it would start with each of its QOS
    */
-  public static SlurmError barEverywhere(ClusterState state, Job job) {
+  public static SlurmError barEverywhere(ClusterState state, List<Job> each) {
+    Job job = each.get(0);
     List<Reservation> named =
         Reservations.namesOf(job.request()).stream()
             .flatMap(name -> Reservations.find(state.reservations(), name).stream())
             .toList();
     SlurmError last = null;
     for (Reservation reservation : named) {
-      for (Job one : JobQos.each(state, job)) {
+      for (Job one : each) {
         for (PartitionName partition : job.request().partitions()) {
           last = bar(state, reservation, one, partition);
           if (last == null) {

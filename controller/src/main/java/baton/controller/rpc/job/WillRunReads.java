@@ -4,6 +4,7 @@ import baton.controller.apply.StateMachine;
 import baton.controller.apply.change.Outcome;
 import baton.controller.apply.change.Reply;
 import baton.controller.command.SubmitJob;
+import baton.controller.lifecycle.accounting.JobQos;
 import baton.controller.lifecycle.reservation.ReservationAccess;
 import baton.controller.lifecycle.reservation.Reservations;
 import baton.controller.model.ClusterState;
@@ -79,7 +80,8 @@ public final class WillRunReads {
     if (outcome.reply() instanceof Reply.JobFailed failed
         && Reservations.PROBLEM.equals(failed.text())) {
       SlurmError bar =
-          ReservationAccess.barEverywhere(open, outcome.next().jobs().require(failed.jobId()));
+          ReservationAccess.barEverywhere(
+              open, JobQos.each(open, outcome.next().jobs().require(failed.jobId())));
       return Answer.returnCode(bar == null ? SlurmError.ESLURM_RESERVATION_INVALID : bar);
     }
     Optional<WillRun.Expectation> expected =
