@@ -40,10 +40,17 @@ final class ReservationCreation {
   private ReservationCreation() {}
 
   static Reply create(Change change, ReservationChanges wanted, long flags) {
+    Reply ofCores = ReservationParts.refusalOfCores(change, wanted);
+    if (ofCores != null) {
+      return ofCores;
+    }
     Instant now = change.now();
     Reservation.Builder made = Reservation.builder().flags(flags);
     SlurmError refusal = times(now, wanted, made);
-    Reply ofFlags = refusal == null ? ReplacedNodes.refusalOfNew(change, wanted, flags) : null;
+    Reply ofFlags = refusal == null ? RepeatFlags.refusalOfNew(change, flags) : null;
+    if (refusal == null && ofFlags == null) {
+      ofFlags = ReplacedNodes.refusalOfNew(change, wanted, flags);
+    }
     if (ofFlags != null) {
       return ofFlags;
     }
@@ -51,15 +58,18 @@ final class ReservationCreation {
       refusal = partition(change, wanted, made);
     }
     if (refusal == null) {
-      refusal = people(wanted, made);
+      refusal = people(change, wanted, made);
+    }
+    if (refusal == null) {
+      refusal = AllowedJobs.set(change, wanted, made);
     }
     Reservation draft = made.build();
     boolean floats = Reservations.has(draft, ReservationFlag.FLOATING);
     if (refusal == null) {
-      refusal = ReservationUpdates.licenses(change, wanted, made);
+      refusal = ReservedLicenses.set(change, wanted, made);
     }
     if (refusal == null && floats && Reservations.has(draft, ReservationFlag.REPEATING)) {
-      refusal = SlurmError.ESLURM_NOT_SUPPORTED;
+      return RepeatFlags.floating(change);
     }
     if (refusal == null) {
       refusal = nodes(change, wanted, made);
@@ -145,14 +155,16 @@ final class ReservationCreation {
     return ofPartition && !all ? SlurmError.ESLURM_INVALID_NODE_NAME : null;
   }
 
-  private static SlurmError people(ReservationChanges wanted, Reservation.Builder made) {
+  private static SlurmError people(
+      Change change, ReservationChanges wanted, Reservation.Builder made) {
     String users = ReservationUpdates.orNull(wanted.users());
     String groups = ReservationUpdates.orNull(wanted.groups());
     String accounts = ReservationUpdates.orNull(wanted.accounts());
     if (users != null && groups != null) {
       return SlurmError.ESLURM_RESERVATION_USER_GROUP;
     }
-    if (users == null && groups == null && accounts == null) {
+    boolean forJobs = AllowedJobs.areNamed(change, wanted.qos(), wanted.allowedPartitions());
+    if (users == null && groups == null && accounts == null && !forJobs) {
       return SlurmError.ESLURM_RESERVATION_EMPTY;
     }
     if (accounts != null && !NameList.isUniform(accounts)) {
@@ -214,9 +226,13 @@ final class ReservationCreation {
         && !Constraints.of(text).wantsOneOfAll();
   }
 
-  /** Gives it the default partition if it names none. */
+  /** If it names no partition, gives it the first of AllowedPartitions, or the default one. */
   static SlurmError usualPartition(Change change, Reservation.Builder made) {
-    PartitionName named = made.build().partition();
+    Reservation draft = made.build();
+    PartitionName named =
+        draft.partition() == null
+            ? ReservationAccess.firstPartition(change.state(), draft.allowedPartitions())
+            : draft.partition();
     PartitionName partition = named == null ? PartitionChoice.defaultPartition(change) : named;
     made.partition(partition);
     return partition == null ? SlurmError.ESLURM_DEFAULT_PARTITION_NOT_SET : null;

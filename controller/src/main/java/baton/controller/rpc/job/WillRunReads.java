@@ -4,6 +4,8 @@ import baton.controller.apply.StateMachine;
 import baton.controller.apply.change.Outcome;
 import baton.controller.apply.change.Reply;
 import baton.controller.command.SubmitJob;
+import baton.controller.lifecycle.accounting.JobQos;
+import baton.controller.lifecycle.reservation.ReservationAccess;
 import baton.controller.lifecycle.reservation.Reservations;
 import baton.controller.model.ClusterState;
 import baton.controller.model.JobRequest;
@@ -77,7 +79,10 @@ public final class WillRunReads {
     Outcome outcome = StateMachine.apply(open, free);
     if (outcome.reply() instanceof Reply.JobFailed failed
         && Reservations.PROBLEM.equals(failed.text())) {
-      return Answer.returnCode(SlurmError.ESLURM_RESERVATION_INVALID);
+      SlurmError bar =
+          ReservationAccess.barEverywhere(
+              open, JobQos.each(open, outcome.next().jobs().require(failed.jobId())));
+      return Answer.returnCode(bar == null ? SlurmError.ESLURM_RESERVATION_INVALID : bar);
     }
     Optional<WillRun.Expectation> expected =
         outcome.reply() instanceof Reply.JobAccepted accepted

@@ -57,8 +57,8 @@ public final class Selection {
   private final ReservedNodes reserved;
 
   private static Selection of(Pool pool, Job job, Partition partition) {
-    JobRequest request = asked(pool, job, partition);
-    return new Selection(pool, request, partition, pool.reserved(request, partition));
+    return new Selection(
+        pool, asked(pool, job, partition), partition, pool.reserved(job, partition));
   }
 
   /** What a job asks for in this partition. */
