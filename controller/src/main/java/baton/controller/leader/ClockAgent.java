@@ -49,6 +49,9 @@ public final class ClockAgent implements Agent {
   private static final String CRON = "looking for the next run of job";
   private static final long ROUND_NANOS = Duration.ofSeconds(1).toNanos();
 
+  /** For nodes and clients to answer again, once this controller can ask them. */
+  private static final long ANSWERS_NANOS = Duration.ofSeconds(15).toNanos();
+
   /** Of one command. */
   private static final int MAX_STARTS = 1000;
 
@@ -60,6 +63,8 @@ public final class ClockAgent implements Agent {
   private final MinutesWatch minutes = new MinutesWatch();
   private int underWay;
   private long roundNanos;
+  private volatile boolean cutOff;
+  private long heldUntilNanos;
 
   /** {@code zone} is whose wall clock crontabs mean. */
   public ClockAgent(
@@ -70,6 +75,16 @@ public final class ClockAgent implements Agent {
     this.quarantine = quarantine;
     this.submitter = new Submitter(log, doorbell);
     this.roundNanos = time.monotonicNanos();
+    this.heldUntilNanos = roundNanos;
+  }
+
+  /**
+   * Says whether this controller can reach nobody, as when its munged is away. No limit or timeout
+   * falls due meanwhile: nodes and clients would count as silent, and their jobs would be ended.
+   * Any thread.
+   */
+  public void cutOff(boolean is) {
+    cutOff = is;
   }
 
   @Override
@@ -81,13 +96,18 @@ public final class ClockAgent implements Agent {
   public int doWork() {
     int done = submitter.takeUp();
     long now = time.monotonicNanos();
+    if (cutOff) {
+      heldUntilNanos = now + ANSWERS_NANOS;
+    }
     if (!log.isLeader() || underWay > 0 || now - roundNanos < 0) {
       return done;
     }
     roundNanos = now + ROUND_NANOS;
     Instant instant = log.now();
     int before = underWay;
-    attempt("limits and deadlines", () -> passTime(log.state(), instant));
+    if (now - heldUntilNanos >= 0) {
+      attempt("limits and deadlines", () -> passTime(log.state(), instant));
+    }
     attempt("crontabs", () -> startCron(log.state(), instant));
     attempt("reservations", () -> repeatReservations(log.state(), instant));
     attempt("the period of usage", () -> resetUsage(log.state(), instant));

@@ -42,6 +42,7 @@ final class Agents implements AutoCloseable {
   private final NodeWatch watch;
   private final Dispatcher dispatcher;
   private final SchedulerAgent scheduler;
+  private final ClockAgent clock;
 
   /** Starts them all; they rest while this controller does not lead. */
   Agents(
@@ -92,7 +93,8 @@ final class Agents implements AutoCloseable {
     run(watch, watchBell);
     run(dispatcher, dispatchBell);
     run(scheduler, scheduleBell);
-    run(new ClockAgent(log, time, ZoneId.systemDefault(), clockBell, quarantine), clockBell);
+    clock = new ClockAgent(log, time, ZoneId.systemDefault(), clockBell, quarantine);
+    run(clock, clockBell);
     run(new ClientWatch(log, clients, time, clientBell, quarantine), clientBell);
     run(groups, new Doorbell());
   }
@@ -133,6 +135,10 @@ final class Agents implements AutoCloseable {
 
   Dispatcher dispatcher() {
     return dispatcher;
+  }
+
+  ClockAgent clock() {
+    return clock;
   }
 
   SchedulerAgent scheduler() {

@@ -404,7 +404,13 @@ public final class Controller implements AutoCloseable {
     toClose.push(munge);
     mungeWatch =
         new MungeWatch(
-            munge, time, ports::pause, () -> membership.ifPresent(ControllerGroup::handOver));
+            munge,
+            time,
+            away -> {
+              agents.clock().cutOff(away);
+              ports.pause(away);
+            },
+            () -> membership.ifPresent(ControllerGroup::handOver));
     toClose.push(mungeWatch);
     mungeWatch.start();
   }

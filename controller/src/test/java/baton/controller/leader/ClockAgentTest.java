@@ -1,23 +1,28 @@
 package baton.controller.leader;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import baton.controller.clock.Doorbell;
 import baton.controller.command.Command;
 import baton.controller.command.CronStarts;
+import baton.controller.command.NodeSilence;
+import baton.controller.command.NodesSilent;
 import baton.controller.command.TimePassed;
 import baton.controller.dispatch.HandTime;
 import baton.controller.dispatch.LocalLog;
 import baton.controller.dispatch.OneNode;
 import baton.controller.fault.Quarantine;
 import baton.controller.fault.RecordingFaultHandler;
+import baton.controller.lifecycle.node.NodeLifecycle;
 import baton.controller.model.ClusterState;
 import baton.controller.model.CronSchedule;
 import baton.controller.model.Crontab;
 import baton.controller.model.Job;
 import baton.controller.model.JobRequest;
 import baton.controller.model.JobState;
+import baton.controller.model.Node;
 import baton.controller.model.PartitionName;
 import baton.protocol.type.JobId;
 import baton.protocol.type.Uid;
@@ -62,6 +67,22 @@ final class ClockAgentTest {
       int unused = agent.doWork();
     }
     return log.commands();
+  }
+
+  @Test
+  void noNodeIsSetDownWhileThisControllerCanReachNobody() {
+    Node node = log.state().nodes().values().iterator().next();
+    NodeSilence silence =
+        NodeSilence.builder().node(node.name()).askedTime(time.now().plusSeconds(5)).build();
+    time.pass(Duration.ofSeconds(10));
+    log.apply(NodesSilent.builder().time(time.now()).nodes(List.of(silence)).build());
+    agent.cutOff(true);
+    after(1000);
+    agent.cutOff(false);
+    after(10);
+    assertFalse(NodeLifecycle.isDown(log.state().nodes().require(node.name())));
+    after(10);
+    assertTrue(NodeLifecycle.isDown(log.state().nodes().require(node.name())));
   }
 
   @Test

@@ -31,6 +31,7 @@ import java.util.Optional;
  */
 public final class ClientWatch implements Agent {
   private static final String TASK = "asking for the client of job";
+  private static final long ASKED_AGAIN_NANOS = Duration.ofSeconds(2).toNanos();
   private static final long REPORT_NANOS = Duration.ofSeconds(1).toNanos();
 
   private final ClusterLog log;
@@ -141,6 +142,9 @@ public final class ClientWatch implements Agent {
         !(outcome instanceof SendFailure failure) || failure.reason() == SendFailure.Reason.CLOSED;
     if (there) {
       seen.add(id);
+    } else if (((SendFailure) outcome).reason().isOfTheSender()) {
+      // it was not asked, and a round may be a third of InactiveLimit away
+      roundNanos = time.monotonicNanos() + ASKED_AGAIN_NANOS;
     }
   }
 

@@ -26,6 +26,7 @@ import baton.protocol.message.MessageType;
 import baton.protocol.message.PingSlurmdResponse;
 import baton.protocol.net.client.NodeTarget;
 import baton.protocol.net.client.Replied;
+import baton.protocol.net.client.SendFailure;
 import baton.protocol.net.client.SendOutcome;
 import baton.protocol.net.frame.Message;
 import baton.protocol.type.Release;
@@ -413,6 +414,13 @@ public final class NodeWatch implements Agent {
       return;
     }
     sight.underWay = false;
+    if (outcome instanceof SendFailure failure && failure.reason().isOfTheSender()) {
+      // nobody has asked it: a munged that is away here must not end its jobs
+      LOG.debug("{} was not asked: {}", name, outcome);
+      sight.askNanos = time.monotonicNanos() + POSTPONED_BY.toNanos();
+      sight.pingNanos = sight.askNanos;
+      return;
+    }
     if (!(outcome instanceof Replied reply)) {
       LOG.debug("{}: {}", name, outcome);
       failed(name, sight, asked);

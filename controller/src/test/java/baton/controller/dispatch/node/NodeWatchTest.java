@@ -28,6 +28,7 @@ import baton.controller.model.Parameter;
 import baton.controller.model.flag.NodeFlag;
 import baton.controller.scheduler.Scheduler;
 import baton.protocol.message.MessageType;
+import baton.protocol.net.client.SendFailure;
 import baton.protocol.type.JobId;
 import java.net.InetAddress;
 import java.time.Duration;
@@ -73,6 +74,22 @@ final class NodeWatchTest {
   void theLeaderAsksWhoHasNotRegistered() {
     pass(2);
     assertEquals(1, asked());
+  }
+
+  /** It would be set down, and its jobs queued again, because munged is away here. */
+  @Test
+  void aNodeThatCouldNotBeAskedIsNotSilent() {
+    pass(2);
+    channel
+        .last(MessageType.REQUEST_NODE_REGISTRATION_STATUS)
+        .fail(SendFailure.Reason.NO_CREDENTIAL);
+    pass(4);
+    assertEquals(0, log.state().nodes().require(N1).flags() & NodeFlag.NO_RESPOND);
+    assertEquals(2, asked());
+    channel.last(MessageType.REQUEST_NODE_REGISTRATION_STATUS).fail(SendFailure.Reason.TIMEOUT);
+    pass(2);
+    assertEquals(
+        NodeFlag.NO_RESPOND, log.state().nodes().require(N1).flags() & NodeFlag.NO_RESPOND);
   }
 
   @Test

@@ -276,6 +276,10 @@ final class Exchange extends ChannelInboundHandlerAdapter {
   }
 
   private void timedOut() {
+    if (channel == null) {
+      fail(Reason.NO_CREDENTIAL, "no credential within " + options.timeout().toSeconds() + " s");
+      return;
+    }
     Reason reason = written ? Reason.TIMEOUT : Reason.UNREACHABLE;
     fail(reason, peer + ": no answer within " + options.timeout().toSeconds() + " s");
   }

@@ -36,6 +36,11 @@ public record SendFailure(Reason reason, String detail) implements SendOutcome {
     public boolean mayHaveArrived() {
       return compareTo(CLOSED) >= 0;
     }
+
+    /** Whether the sender did not get as far as asking, so that it says nothing of the peer. */
+    public boolean isOfTheSender() {
+      return this == NO_CREDENTIAL || this == TOO_MANY || this == STOPPED;
+    }
   }
 
   /** As people read it, in the middle of a sentence. */
