@@ -10,6 +10,7 @@ import baton.controller.command.JobChanges;
 import baton.controller.command.SubmitJob;
 import baton.controller.command.UpdateJob;
 import baton.controller.journal.wire.JobRequestCodec;
+import baton.controller.lifecycle.fit.ArbitraryLayout;
 import baton.controller.lifecycle.job.JobArrays;
 import baton.controller.lifecycle.job.JobLifecycle;
 import baton.controller.model.BlobId;
@@ -207,6 +208,9 @@ class AnyJobTest {
               1 + random.nextInt(MOST_CHANGED),
               one ->
                   JobRequestCodec.encode(one, new WireWriter(Unpooled.buffer()), Format.newest()));
+      if (ArbitraryLayout.isAskedBy(asked) && asked.requiredNodes() == null) {
+        continue; // slurmctld would not load it; it goes back in blocks (OddRecordsTest)
+      }
       SubmitJob submit =
           SubmitJob.builder().time(state.facts().now()).caller(ROOT).request(asked).build();
       ClusterState next = StateMachine.apply(state, submit).next();

@@ -1,16 +1,19 @@
 package baton.shadow.takeover;
 
+import baton.controller.apply.reservation.NameList;
 import baton.controller.conf.SlurmConf;
 import baton.controller.conf.node.PartitionLine;
 import baton.controller.lifecycle.job.JobLifecycle;
 import baton.controller.model.ClusterState;
 import baton.controller.model.PartitionName;
+import baton.controller.model.Reservation;
 import baton.protocol.type.Behaviour;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * Partitions that scontrol has made, and slurm.conf does not have, with what depends on them.
@@ -46,11 +49,17 @@ record HandMadePartitions(List<String> names, List<String> jobs, List<String> re
             .toList();
     List<String> reservations =
         state.reservations().values().stream()
-            .filter(one -> one.partition() != null && made.contains(one.partition()))
+            .filter(one -> partitionsOf(one).anyMatch(made::contains))
             .map(one -> one.name().value())
             .toList();
     return new HandMadePartitions(
         made.stream().map(PartitionName::value).sorted().toList(), jobs, reservations);
+  }
+
+  private static Stream<PartitionName> partitionsOf(Reservation reservation) {
+    return Stream.concat(
+        Stream.ofNullable(reservation.partition()),
+        NameList.names(reservation.allowedPartitions()).stream().map(PartitionName::of));
   }
 
   /** From 24.05 on slurm.conf can say that each start keeps them. */

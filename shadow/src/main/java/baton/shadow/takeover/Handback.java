@@ -224,8 +224,8 @@ public final class Handback {
       return last;
     } catch (IOException failure) {
       throw takeBack(swap, failure);
-    } catch (RuntimeException bug) {
-      throw takeBack(swap, new IOException("a fault of Baton: " + bug, bug));
+    } catch (RuntimeException | OutOfMemoryError | StackOverflowError thrown) {
+      throw takeBack(swap, Move.failure(thrown));
     }
   }
 

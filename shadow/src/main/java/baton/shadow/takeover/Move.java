@@ -15,6 +15,8 @@ import java.util.function.Consumer;
 
 /** Both sides of a move, and where its steps are told. For one thread. */
 public final class Move {
+  private static final long HEAP_MIB = Runtime.getRuntime().maxMemory() >> 20;
+
   private final ClusterAccess controllers;
   private final Site site;
   private final Slurmctld slurmctld;
@@ -75,9 +77,21 @@ public final class Move {
     try (MoveHold taken = MoveHold.take(controllers, command)) {
       hold = taken;
       steps.take();
+    } catch (OutOfMemoryError full) {
+      throw failure(full);
     } finally {
       hold = null;
     }
+  }
+
+  /** What is said of a step that threw what it should not. The move goes back all the same. */
+  static IOException failure(Throwable thrown) {
+    String what =
+        thrown instanceof OutOfMemoryError
+            ? "this command has too little memory for the cluster's jobs; give it more than its %d MiB, such as with BATON_JAVA_OPTS=-Xmx%dm"
+                .formatted(HEAP_MIB, 4 * HEAP_MIB)
+            : "a fault of Baton: " + thrown;
+    return new IOException(what, thrown);
   }
 
   /** Goes before each step that the controllers do not see: another may have taken over. */

@@ -290,20 +290,22 @@ public final class Takeover {
       move.interruption().check();
     } catch (IOException failure) {
       giveUp(failure, ran);
-    } catch (RuntimeException bug) {
-      giveUp(fault(bug), ran);
+    } catch (RuntimeException | OutOfMemoryError | StackOverflowError thrown) {
+      giveUp(Move.failure(thrown), ran);
     }
-  }
-
-  private static IOException fault(RuntimeException bug) {
-    return new IOException("a fault of Baton: " + bug, bug);
   }
 
   private void giveUp(IOException failure, boolean ran) throws IOException, InterruptedException {
     unmark(failure);
-    if (ran) {
-      startAgain(failure);
+    if (!ran && move.slurmctld().answering().isEmpty()) {
+      move.interruption().arrives("nobody runs");
+      throw new IOException(
+          "NOBODY RUNS THE CLUSTER, as before this command: "
+              + failure.getMessage()
+              + "\nMend that, and run this again or start slurmctld.",
+          failure);
     }
+    startAgain(failure);
     throw stayed(failure);
   }
 
@@ -362,8 +364,8 @@ public final class Takeover {
       tell(made);
     } catch (IOException failure) {
       abort(failure);
-    } catch (RuntimeException bug) {
-      abort(fault(bug));
+    } catch (RuntimeException | OutOfMemoryError | StackOverflowError thrown) {
+      abort(Move.failure(thrown));
     }
     owned.run();
     awaitControllers();

@@ -342,6 +342,22 @@ final class HandbackTest {
   }
 
   @Test
+  void theControllersServeAgainWhenTheCommandRunsOutOfMemory() throws Exception {
+    new Takeover(site.move()).run(false);
+    site.view =
+        state -> {
+          if (state.facts().ownership() == Ownership.HANDED_BACK) {
+            throw new OutOfMemoryError("Java heap space");
+          }
+          return state;
+        };
+    String failure = assertThrows(IOException.class, this::handBack).getMessage();
+    assertTrue(failure.startsWith("the cluster stayed with the controllers"), failure);
+    assertTrue(failure.contains("BATON_JAVA_OPTS=-Xmx"), failure);
+    assertEquals(Ownership.ACTIVE, site.ownership());
+  }
+
+  @Test
   void nodesThatAJobNamesByTheirFeatureAreNotLost() throws Exception {
     new Takeover(site.move()).run(false);
     Job runs = first(JobState.RUNNING);

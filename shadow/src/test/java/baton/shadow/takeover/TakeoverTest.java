@@ -168,6 +168,29 @@ final class TakeoverTest {
     staysWithSlurmctld();
   }
 
+  @Test
+  void aSlurmctldThatWasDeadIsNotSaidToRunAgain() throws Exception {
+    Files.delete(directory.resolve("running"));
+    // the mark cannot be written, as on a full disk
+    site.heard =
+        step -> {
+          if (step.startsWith("what it saved last")) {
+            block(site.state.resolve("clustername"));
+          }
+        };
+    String failure = assertThrows(IOException.class, this::takeOver).getMessage();
+    assertTrue(failure.startsWith("NOBODY RUNS THE CLUSTER, as before"), failure);
+  }
+
+  private static void block(Path file) {
+    try {
+      Files.delete(file);
+      Files.createDirectories(file.resolve("in the way"));
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
   /** It says that it has ended, and somebody has started it again. */
   @Test
   void aSlurmctldThatStillAnswersKeepsTheCluster() throws Exception {

@@ -6,6 +6,7 @@ import baton.controller.lifecycle.AccountingSettings;
 import baton.controller.lifecycle.license.ClusterLicenses;
 import baton.controller.lifecycle.node.DynamicNodes;
 import baton.controller.model.ClusterState;
+import baton.controller.model.Parameter;
 import baton.controller.model.Reservation;
 import baton.protocol.type.NoVal;
 import java.util.ArrayList;
@@ -19,6 +20,8 @@ import java.util.Optional;
  * <p>Source of the behaviour: 22.05-26.05 src/slurmctld/job_mgr.c, node_mgr.c, reservation.c.
  */
 public final class DroppedRecords {
+  private static final String LICENSES = "Licenses";
+
   private DroppedRecords() {}
 
   /**
@@ -30,10 +33,22 @@ public final class DroppedRecords {
     List<Danger> all = new ArrayList<>();
     jobs(state, conf).ifPresent(all::add);
     nodes(state, conf).ifPresent(all::add);
+    ClusterState loaded = withLicensesOf(conf, state);
     for (Reservation reservation : state.reservations().values()) {
-      lack(state, reservation).map(lack -> deleted(reservation, lack)).ifPresent(all::add);
+      lack(loaded, reservation).map(lack -> deleted(reservation, lack)).ifPresent(all::add);
     }
     return all;
+  }
+
+  /** The controllers may not have read this slurm.conf. */
+  private static ClusterState withLicensesOf(SlurmConf conf, ClusterState state) {
+    List<Parameter> parameters = new ArrayList<>(state.config().parameters());
+    parameters.removeIf(one -> one.name().equalsIgnoreCase(LICENSES));
+    String licenses = conf.values().text(LICENSES, conf.release());
+    parameters.add(Parameter.builder().name(LICENSES).value(licenses).build());
+    return state.toBuilder()
+        .config(state.config().toBuilder().parameters(parameters).build())
+        .build();
   }
 
   private static Optional<Danger> jobs(ClusterState state, SlurmConf conf) {

@@ -74,13 +74,14 @@ final class DroppedRecordsTest {
 
   @Test
   void aReservationOfMoreLicensesThanThereAre() throws IOException {
-    ClusterState state = with("Licenses", "x:2");
-    assertEquals(List.of(), reasons(state.with(reservation().licenses("x:2").build()), ""));
+    ClusterState state = with("Licenses", "x:9");
+    assertEquals(
+        List.of(), reasons(state.with(reservation().licenses("x:2").build()), "Licenses=x:2"));
     assertEquals(
         List.of(
             "slurmctld would delete reservation r: the cluster does not have the licenses x:3 any"
                 + " more"),
-        reasons(state.with(reservation().licenses("x:3").build()), ""));
+        reasons(state.with(reservation().licenses("x:3").build()), "Licenses=x:2"));
   }
 
   @Test
