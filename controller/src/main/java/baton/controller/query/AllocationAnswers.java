@@ -2,6 +2,7 @@ package baton.controller.query;
 
 import baton.controller.lifecycle.SelectPlugin;
 import baton.controller.lifecycle.accounting.JobQos;
+import baton.controller.lifecycle.node.NodeAliases;
 import baton.controller.lifecycle.node.NodeLists;
 import baton.controller.model.Allocation;
 import baton.controller.model.ClusterState;
@@ -37,7 +38,7 @@ public final class AllocationAnswers {
   public static ResourceAllocationResponse granted(
       ClusterState state, Job job, Release release, SlurmError note) {
     ResourceAllocationResponse.Builder answer =
-        describe(state, job).errorCode(note == null ? 0 : note.wireNumber());
+        describe(state, job, release).errorCode(note == null ? 0 : note.wireNumber());
     int submitter = job.request().submitProtocolVersion();
     answer
         .startProtocolVersion(Math.min(submitter, lowest(state, job, submitter)))
@@ -54,7 +55,7 @@ public final class AllocationAnswers {
    * they speak, or it would launch its steps in words that they do not know.
    */
   public static ResourceAllocationResponse described(ClusterState state, Job job, Release release) {
-    ResourceAllocationResponse.Builder answer = describe(state, job);
+    ResourceAllocationResponse.Builder answer = describe(state, job, release);
     int lowest = lowest(state, job, release.protocolVersion());
     boolean older = lowest < release.protocolVersion();
     if (older && Release.of(lowest).filter(release::knows).isPresent()) {
@@ -77,13 +78,15 @@ public final class AllocationAnswers {
     return lowest;
   }
 
-  private static ResourceAllocationResponse.Builder describe(ClusterState state, Job job) {
+  private static ResourceAllocationResponse.Builder describe(
+      ClusterState state, Job job, Release release) {
     JobRequest request = job.request();
     ResourceAllocationResponse.Builder answer =
         ResourceAllocationResponse.builder()
             .jobId(job.id())
             .sluid(job.sluid().value())
             .account(request.account())
+            .aliasList(NodeAliases.ofAllocation(state, job, release))
             .partition(job.partition().value())
             .qos(JobQos.name(state, job))
             .reservation(request.reservation())

@@ -5,6 +5,7 @@ import baton.controller.apply.change.Rule;
 import baton.controller.command.NodeRegistered;
 import baton.controller.lifecycle.Settings;
 import baton.controller.lifecycle.StandIn;
+import baton.controller.lifecycle.node.NodeAliases;
 import baton.controller.lifecycle.node.NodeLifecycle;
 import baton.controller.model.Node;
 import baton.controller.model.NodeDefinition;
@@ -75,8 +76,7 @@ final class NodeAddresses {
       return false;
     }
     if (isAlwaysTold(change)) {
-      return (node.flags() & (NodeFlag.CLOUD | NodeFlag.DYNAMIC_NORM | NodeFlag.DYNAMIC_FUTURE))
-          != 0;
+      return NodeAliases.isNotInFiles(node);
     }
     boolean dynamic =
         NodeLifecycle.has(node, NodeFlag.DYNAMIC_NORM)

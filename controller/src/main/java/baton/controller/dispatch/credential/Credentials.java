@@ -3,6 +3,7 @@ package baton.controller.dispatch.credential;
 import baton.controller.lifecycle.accounting.JobQos;
 import baton.controller.lifecycle.fit.Constraints;
 import baton.controller.lifecycle.job.TaskCount;
+import baton.controller.lifecycle.node.NodeAliases;
 import baton.controller.model.Allocation;
 import baton.controller.model.ClusterState;
 import baton.controller.model.Job;
@@ -177,6 +178,7 @@ public final class Credentials {
         .jobGres(WireGres.ofJob(allocation(job)))
         .coreSpec(request.coreSpecialization())
         .account(request.account())
+        .aliasList(NodeAliases.of(state, job, release))
         .comment(request.comment())
         .constraints(Constraints.inForce(job))
         .endTime(WireTimes.seconds(job.endTime()))

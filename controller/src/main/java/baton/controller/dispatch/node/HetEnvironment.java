@@ -3,6 +3,7 @@ package baton.controller.dispatch.node;
 import baton.controller.dispatch.credential.Credentials;
 import baton.controller.lifecycle.StandIn;
 import baton.controller.lifecycle.gres.GpuDefaults;
+import baton.controller.lifecycle.node.NodeAliases;
 import baton.controller.model.ClusterState;
 import baton.controller.model.Job;
 import baton.controller.model.JobRequest;
@@ -10,6 +11,7 @@ import baton.controller.model.NodeAllocation;
 import baton.controller.model.NodeResources;
 import baton.controller.model.Qos;
 import baton.protocol.type.Behaviour;
+import baton.protocol.type.Release;
 import baton.protocol.type.Runs;
 import java.util.ArrayList;
 import java.util.List;
@@ -26,11 +28,11 @@ final class HetEnvironment {
   private HetEnvironment() {}
 
   /** The variables of all components, under today's name and under the one of old. */
-  static List<String> of(ClusterState state, List<Job> components) {
+  static List<String> of(ClusterState state, List<Job> components, Release release) {
     List<String> variables = new ArrayList<>();
     for (String suffix : List.of("_HET_GROUP_", "_PACK_GROUP_")) {
       for (Job job : components) {
-        component(variables, state, job, suffix + job.hetOffset());
+        component(variables, state, job, suffix + job.hetOffset(), release);
       }
     }
     variables.add("SLURM_HET_SIZE=" + components.size());
@@ -39,7 +41,7 @@ final class HetEnvironment {
   }
 
   private static void component(
-      List<String> variables, ClusterState state, Job job, String suffix) {
+      List<String> variables, ClusterState state, Job job, String suffix, Release release) {
     JobRequest request = GpuDefaults.of(state, job);
     set(variables, "SLURM_JOB_ACCOUNT" + suffix, request.account());
     set(
@@ -58,6 +60,7 @@ final class HetEnvironment {
       String name = request.memoryPerCpu() ? "SLURM_MEM_PER_CPU" : "SLURM_MEM_PER_NODE";
       set(variables, name + suffix, Long.toString(request.memoryMiB()));
     }
+    set(variables, "SLURM_NODE_ALIASES" + suffix, NodeAliases.of(state, job, release));
     set(
         variables,
         "SLURM_TASKS_PER_NODE" + suffix,

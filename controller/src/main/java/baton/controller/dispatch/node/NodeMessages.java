@@ -7,6 +7,7 @@ import baton.controller.lifecycle.accounting.JobQos;
 import baton.controller.lifecycle.gres.GpuDefaults;
 import baton.controller.lifecycle.job.HetGroups;
 import baton.controller.lifecycle.job.TaskCount;
+import baton.controller.lifecycle.node.NodeAliases;
 import baton.controller.model.Allocation;
 import baton.controller.model.ClusterState;
 import baton.controller.model.Effect;
@@ -69,7 +70,7 @@ final class NodeMessages {
     List<String> variables =
         new ArrayList<>(BatchEnvironment.of(job, JobText.toEnvironment(environment), release));
     if (HetGroups.isLeader(job)) {
-      variables.addAll(HetEnvironment.of(state, HetGroups.of(state, job)));
+      variables.addAll(HetEnvironment.of(state, HetGroups.of(state, job), release));
     }
     BatchJobLaunch body =
         BatchJobLaunch.builder()
@@ -93,6 +94,7 @@ final class NodeMessages {
             .cpuCountRepetitions(cpus.repetitions())
             .cpuBind(request.cpuBind())
             .nodes(Credentials.hosts(job))
+            .aliasList(NodeAliases.of(state, job, release))
             .script(JobText.toScript(script))
             .workDirectory(request.workDir())
             .standardError(request.standardError())
@@ -132,6 +134,7 @@ final class NodeMessages {
             .userId(request.userId())
             .groupId(request.groupId())
             .nodes(Credentials.hosts(job))
+            .aliasList(NodeAliases.of(state, job, release))
             .standardError(request.standardError())
             .standardOutput(Credentials.standardOutput(job, release))
             .workDirectory(request.workDir())

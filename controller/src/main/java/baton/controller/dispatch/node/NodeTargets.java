@@ -1,10 +1,10 @@
 package baton.controller.dispatch.node;
 
 import baton.controller.dispatch.names.KeptAnswers;
+import baton.controller.lifecycle.node.NodeAliases;
 import baton.controller.model.ClusterState;
 import baton.controller.model.Node;
 import baton.controller.model.NodeName;
-import baton.controller.model.flag.NodeFlag;
 import baton.protocol.net.client.NodeTarget;
 import baton.protocol.type.Release;
 import java.net.InetAddress;
@@ -15,9 +15,6 @@ import java.util.Optional;
 
 /** Where nodes are and what they speak. Thread-safe. */
 public final class NodeTargets {
-  private static final long NOT_IN_FILES =
-      NodeFlag.CLOUD | NodeFlag.DYNAMIC_NORM | NodeFlag.DYNAMIC_FUTURE;
-
   private final KeptAnswers<String, InetAddress> addresses;
 
   public NodeTargets(KeptAnswers<String, InetAddress> addresses) {
@@ -43,7 +40,7 @@ public final class NodeTargets {
                     name.value(),
                     new InetSocketAddress(address, node.definition().port()),
                     release,
-                    (node.flags() & NOT_IN_FILES) == 0));
+                    !NodeAliases.isNotInFiles(node)));
   }
 
   /** What a node registered with; before that, what this controller stands in for. */

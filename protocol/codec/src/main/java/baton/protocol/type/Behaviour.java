@@ -230,6 +230,13 @@ public enum Behaviour {
    * cloud_reg_addrs (slurmctld/node_mgr.c, power_save.c).
    */
   REGISTRATIONS_ALWAYS_TELL_ADDRESSES(V23_11),
+  /** Programs learn from a job's alias list where cloud and dynamic nodes are; later they ask. */
+  JOBS_CARRY_NODE_ALIASES(V22_05, V23_02),
+  /**
+   * Dynamic nodes stay in a job's alias list with cloud_dns, and their boot does not make it "TBD"
+   * (slurmctld/node_scheduler.c).
+   */
+  ALIASES_TELL_DYNAMIC_FROM_CLOUD(V23_11),
   /** Without accounting a node that is up again keeps the reason why it was not. */
   NODES_KEEP_REASONS(V23_11, V25_11),
 
