@@ -291,7 +291,10 @@ public enum Rule {
    * A cloud or dynamic node is where it registers from, and a node that is powered down forgets its
    * instance; before, only scontrol changed either.
    */
-  NODES_ARE_WHERE_THEY_REGISTER(Format.V5);
+  NODES_ARE_WHERE_THEY_REGISTER(Format.V5),
+
+  /** A change of nodes sets GRES, then weight, last and only if nothing before was refused. */
+  REFUSED_NODES_KEEP_WEIGHT_AND_GRES(Format.V5);
 
   private final Format since;
 

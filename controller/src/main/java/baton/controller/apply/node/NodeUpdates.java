@@ -55,6 +55,7 @@ public final class NodeUpdates {
     if (command.state() == NodeFlag.RESUME) {
       Triggers.resumed(change, command.nodes());
     }
+    boolean last = change.follows(Rule.REFUSED_NODES_KEEP_WEIGHT_AND_GRES);
     SlurmError note = null;
     int index = 0;
     for (NodeName name : command.nodes()) {
@@ -65,8 +66,11 @@ public final class NodeUpdates {
           addresses == null ? null : addresses.hosts().get(index),
           hostNames == null ? null : hostNames.hosts().get(index));
       index++;
-      SlurmError wrongGres = gres(change, command, change.node(name));
-      note = wrongGres == null ? note : wrongGres;
+      if (!last) {
+        SlurmError wrongGres = gres(change, command, change.node(name));
+        note = wrongGres == null ? note : wrongGres;
+        weigh(change, command, change.node(name));
+      }
       SlurmError unfit = describe(change, command, change.node(name));
       note = unfit == null ? note : unfit;
       if (command.state() != NoVal.NO_VAL) {
@@ -77,6 +81,9 @@ public final class NodeUpdates {
       if (!power || !change.follows(Rule.POWER_GOES_AT_ONCE)) {
         forgetReason(change, change.node(name));
       }
+    }
+    if (last && note == null) {
+      note = gresAndWeight(change, command);
     }
     if (command.features() != null || command.featuresActive() != null) {
       Impossible.releaseAll(change);
@@ -108,6 +115,25 @@ public final class NodeUpdates {
       next.cpuBind(command.cpuBind() == CPU_BIND_OFF ? 0 : command.cpuBind());
     }
     change.put(node.toBuilder().definition(next.build()).build());
+  }
+
+  /** No node gets the weight if one cannot have the GRES. */
+  private static SlurmError gresAndWeight(Change change, UpdateNodes command) {
+    SlurmError note = null;
+    for (NodeName name : command.nodes()) {
+      SlurmError wrong = gres(change, command, change.node(name));
+      note = wrong == null ? note : wrong;
+    }
+    if (note == null) {
+      command.nodes().forEach(name -> weigh(change, command, change.node(name)));
+    }
+    return note;
+  }
+
+  private static void weigh(Change change, UpdateNodes command, Node node) {
+    if (command.weight() != NoVal.NO_VAL) {
+      change.put(node.toBuilder().weight(command.weight()).build());
+    }
   }
 
   /** Where there are devices, none can be added or taken away one by one. */
@@ -150,9 +176,6 @@ public final class NodeUpdates {
       if (change.follows(Rule.UNKNOWN_WORK_IS_ALWAYS_NAMED) && UnknownWork.isOn(node)) {
         next.registrationOwed(true); // if the job still runs, the answer names it again
       }
-    }
-    if (command.weight() != NoVal.NO_VAL) {
-      next.weight(command.weight());
     }
     if (command.resumeAfterSeconds() != NoVal.NO_VAL) {
       boolean never = command.resumeAfterSeconds() == NoVal.INFINITE;
