@@ -60,14 +60,17 @@ final class ClusterCommand implements Runnable {
           String address) {
     return access.ask(
         Map.of(DoorField.OPERATION, DoorField.ADD, DoorField.ID, id, DoorField.ADDRESS, address),
-        (out, answer) -> {
-          out.println(answer.get(DoorField.TOKEN));
-          out.flush();
-          // beside the token, which a script may keep
-          PrintWriter err = spec.commandLine().getErr();
-          err.println(HOW_TO_JOIN.formatted(id, id, address));
-          err.flush();
-        });
+        (out, answer) ->
+            printToken(out, spec.commandLine().getErr(), answer.get(DoorField.TOKEN), id, address));
+  }
+
+  /** What to do with it is said beside the token, which a script may keep. */
+  static void printToken(
+      PrintWriter out, PrintWriter err, String token, String id, String address) {
+    out.println(token);
+    out.flush();
+    err.println(HOW_TO_JOIN.formatted(id, id, address));
+    err.flush();
   }
 
   @Command(

@@ -39,6 +39,16 @@ final class BatonTest {
   }
 
   @Test
+  void aTokenComesWithWhatToDoWithIt() {
+    ClusterCommand.printToken(
+        new PrintWriter(out), new PrintWriter(err), "token", "d", "ctl4:6900");
+    assertEquals("token\n", out.toString());
+    assertTrue(
+        err.toString().contains("munge has the cluster's key: add d=ctl4:6900"), err::toString);
+    assertTrue(err.toString().contains("--join-file FILE"), err::toString);
+  }
+
+  @Test
   void aCommandAloneIsTheSameAsAmongAll() {
     for (String name : Baton.commandLine().getSubcommands().keySet()) {
       run(name, "--help");

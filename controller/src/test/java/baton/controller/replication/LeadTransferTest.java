@@ -1,12 +1,16 @@
 package baton.controller.replication;
 
+import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import baton.controller.replication.door.DoorField;
+import baton.controller.replication.door.GroupClient;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Map;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -52,6 +56,17 @@ final class LeadTransferTest {
       }
     }
     assertTrue(isTaken);
+  }
+
+  @Test
+  void theAnswerNamesWhoLeadsAlsoIfItDidBefore() throws Exception {
+    String leader = group.leader();
+    Map<String, String> answer =
+        GroupClient.ask(
+            GroupClient.addresses(group.data(leader)),
+            Map.of(DoorField.OPERATION, DoorField.TRANSFER, DoorField.ID, leader),
+            group.trust());
+    assertEquals(leader, answer.get(DoorField.ID), answer::toString);
   }
 
   @Test

@@ -105,7 +105,7 @@ public final class Rehearsal {
    * @throws Refused if what slurmctld saved is damaged
    */
   public int run() throws IOException, Refused, InterruptedException {
-    requireNamespaces();
+    requireNamespaces(NAMESPACES);
     new LastSaved(site.state(), () -> true).read(LastSaved::whole);
     Path work = Files.createTempDirectory("baton-rehearsal-");
     try {
@@ -127,8 +127,9 @@ public final class Rehearsal {
   }
 
   /** Most containers have no right to make them, and root without it is told so by nobody else. */
-  private static void requireNamespaces() throws IOException, Refused, InterruptedException {
-    List<String> command = new ArrayList<>(NAMESPACES);
+  static void requireNamespaces(List<String> unshare)
+      throws IOException, Refused, InterruptedException {
+    List<String> command = new ArrayList<>(unshare);
     command.addAll(List.of("ip", "link", "add", "rehearsal", "type", "bridge"));
     Process probe =
         new ProcessBuilder(command)

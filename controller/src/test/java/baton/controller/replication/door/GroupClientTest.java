@@ -13,6 +13,7 @@ import java.io.IOException;
 import java.net.ConnectException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.ArrayDeque;
@@ -139,6 +140,14 @@ final class GroupClientTest {
     assertTrue(fresh.contains("systemctl start baton"), fresh);
     String waits = whyNoAddresses(data);
     assertTrue(waits.contains("waits for the other controllers"), waits);
+  }
+
+  /** Root may enter every directory: a file that nobody may execute stands for a closed one. */
+  @Test
+  void whoMayNotLookIntoTheDirectoryIsToldSo(@TempDir Path directory) throws IOException {
+    Path closed = Files.createFile(directory.resolve("data"));
+    assertEquals(
+        closed + " is for root and SlurmUser alone: run this as root", whyNoAddresses(closed));
   }
 
   private static String whyNoAddresses(Path data) {

@@ -222,6 +222,7 @@ class LoopbackTest {
                 Message.empty(MessageType.REQUEST_PING),
                 options().within(Duration.ofSeconds(2))));
     assertEquals(Reason.TIMEOUT, reason(outcome));
+    assertTrue(outcome.toString().endsWith(": no answer within 2 s"), outcome::toString);
   }
 
   @Test
