@@ -306,7 +306,10 @@ public enum Rule {
   NEW_JOBS_FOLLOW_IMPORTED_ONES(Format.V5),
 
   /** A job may list its numbers of nodes; any from the least to the most did. */
-  NODE_COUNTS_ARE_LISTED(Format.V5);
+  NODE_COUNTS_ARE_LISTED(Format.V5),
+
+  /** A change of nodes sets GRES, then weight, last and only if nothing before was refused. */
+  REFUSED_NODES_KEEP_WEIGHT_AND_GRES(Format.V5);
 
   private final Format since;
 
