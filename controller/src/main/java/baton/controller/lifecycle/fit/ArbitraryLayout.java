@@ -10,6 +10,7 @@ import baton.protocol.error.SlurmError;
 import baton.protocol.type.Behaviour;
 import baton.protocol.type.HostList;
 import baton.protocol.type.HostListException;
+import baton.protocol.type.NoVal;
 import baton.protocol.type.Release;
 import java.util.HashMap;
 import java.util.Map;
@@ -27,11 +28,14 @@ public final class ArbitraryLayout {
     return TaskDistribution.base(request.taskDistribution()) == TaskDistribution.ARBITRARY;
   }
 
-  /** How many tasks each node gets; empty for a job that leaves this to the scheduler. */
+  /** How many tasks each node gets; empty where the list does not say that of all tasks. */
   public static Map<NodeName, Integer> tasksByNode(JobRequest request, Release release) {
-    return isAskedBy(request) && Behaviour.ARBITRARY_LISTS_ARE_BINDING.in(release)
-        ? counted(request.requiredNodes())
-        : Map.of();
+    if (!isAskedBy(request) || !Behaviour.ARBITRARY_LISTS_ARE_BINDING.in(release)) {
+      return Map.of();
+    }
+    Map<NodeName, Integer> tasks = counted(request.requiredNodes());
+    boolean hasMore = request.taskCount() != NoVal.NO_VAL && request.taskCount() > sum(tasks);
+    return hasMore ? Map.of() : tasks;
   }
 
   /** The CPUs that a node needs for so many of a job's tasks. */
@@ -66,10 +70,14 @@ public final class ArbitraryLayout {
     if (tasks.size() != minNodes) {
       return SlurmError.ESLURM_INVALID_NODE_COUNT;
     }
-    boolean differs = taskCount != tasks.values().stream().mapToLong(Integer::longValue).sum();
+    boolean differs = taskCount != sum(tasks);
     return differs && Behaviour.ARBITRARY_LISTS_NAME_EACH_TASK.in(release)
         ? SlurmError.ESLURM_BAD_TASK_COUNT
         : null;
+  }
+
+  private static long sum(Map<NodeName, Integer> tasks) {
+    return tasks.values().stream().mapToLong(Integer::longValue).sum();
   }
 
   private static Map<NodeName, Integer> counted(String list) {

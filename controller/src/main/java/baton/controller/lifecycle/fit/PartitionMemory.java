@@ -29,7 +29,7 @@ public final class PartitionMemory {
   public static JobRequest withDefault(
       ClusterState state, Partition partition, JobRequest request) {
     boolean given = (request.bitFlags() & RequestFlag.MEMORY_GIVEN) != 0;
-    return given || isSettled(state, request)
+    return given || isSettled(state, request) || isDividedDefault(state, request)
         ? request
         : defaultOf(state.config(), partition, request);
   }
@@ -44,6 +44,21 @@ public final class PartitionMemory {
     return memoryMiB == request.memoryMiB() && perCpu == request.memoryPerCpu()
         ? request
         : request.toBuilder().memoryMiB(memoryMiB).memoryPerCpu(perCpu).build();
+  }
+
+  /** True if MaxMemPerCPU has spread a default over more CPUs: it must not do so once more. */
+  private static boolean isDividedDefault(ClusterState state, JobRequest request) {
+    return request.memoryPerCpu()
+        && request.partitions().stream()
+            .flatMap(name -> state.partitions().get(name).stream())
+            .anyMatch(
+                partition -> {
+                  JobRequest whole = defaultOf(state.config(), partition, request);
+                  return whole.memoryMiB() > request.memoryMiB()
+                      && MemoryLimits.within(whole, partition, state)
+                          .filter(divided -> divided.memoryMiB() == request.memoryMiB())
+                          .isPresent();
+                });
   }
 
   /**

@@ -6,6 +6,7 @@ import baton.controller.apply.Fixture;
 import baton.controller.command.JobChanges;
 import baton.controller.model.Job;
 import baton.controller.model.JobRequest;
+import baton.controller.model.NodeAllocation;
 import baton.controller.model.NodeName;
 import baton.controller.model.Partition;
 import baton.controller.model.PartitionName;
@@ -14,6 +15,8 @@ import baton.protocol.type.NoVal;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** A job that names no memory gets the default of the partition in which it starts. */
 final class DefaultMemoryTest {
@@ -62,6 +65,19 @@ final class DefaultMemoryTest {
     cluster.accepted(job(SMALL).taskCount(4));
     cluster.schedule();
     assertStartsInBigWith(200, cluster.accepted(job(SMALL, BIG)));
+  }
+
+  @ParameterizedTest
+  @ValueSource(longs = {NoVal.NO_VAL, 1})
+  void aDefaultAboveMaxMemPerCpuIsSpreadOnce(long tasks) {
+    cluster.configure(config -> config.maxMemoryMiB(100).maxMemoryPerCpu(true));
+    JobId id = cluster.accepted(job(BIG).taskCount(tasks));
+    cluster.update(id, JobChanges.builder().minNodes(1));
+    cluster.schedule();
+    NodeAllocation share = cluster.job(id).allocation().get(0).nodes().get(0);
+    assertEquals(2, share.cpuCount());
+    assertEquals(200, share.memoryMiB());
+    assertEquals(2, cluster.job(id).request().cpusPerTask());
   }
 
   @Test

@@ -6,6 +6,7 @@ import baton.controller.apply.Fixture;
 import baton.controller.apply.change.Reply;
 import baton.controller.command.JobChanges;
 import baton.controller.model.JobRequest;
+import baton.controller.model.NodeAllocation;
 import baton.controller.model.flag.TaskDistribution;
 import baton.protocol.error.SlurmError;
 import baton.protocol.type.JobId;
@@ -38,6 +39,18 @@ final class ArbitraryLayoutTest {
         List.of("n1:1", "n3:3"),
         cluster.job(id).allocation().get(0).nodes().stream()
             .map(share -> share.node() + ":" + share.cpuCount())
+            .toList());
+  }
+
+  @Test
+  void moreTasksThanTheListNamesGetTheirCpus() {
+    standInFor("24.11");
+    JobId id = cluster.accepted(job("n1,n2", 2, 8));
+    cluster.schedule();
+    assertEquals(
+        List.of(4, 4),
+        cluster.job(id).allocation().get(0).nodes().stream()
+            .map(NodeAllocation::cpuCount)
             .toList());
   }
 
