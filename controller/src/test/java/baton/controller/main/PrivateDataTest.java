@@ -23,13 +23,14 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Nobody but its owner reads what is in a data directory, however it came to be. */
 final class PrivateDataTest {
-  /** Before anything changed it. */
+  /** That of the parent process: another test may have changed this one's already. */
   private static final String MASK = mask();
 
   @TempDir Path directory;
 
   private static String mask() {
-    try (Stream<String> status = Files.lines(Path.of("/proc/self/status"))) {
+    long parent = ProcessHandle.current().parent().orElseThrow().pid();
+    try (Stream<String> status = Files.lines(Path.of("/proc/" + parent + "/status"))) {
       return status
           .filter(line -> line.startsWith("Umask:"))
           .map(line -> line.substring("Umask:".length()).strip())

@@ -16,6 +16,9 @@ public final class UsageSums {
 
   private static final int LEVEL_BITS = 20;
 
+  /** Far above any real usage, and finite still when a layout has multiplied it. */
+  private static final double MOST = 0x1p900;
+
   private UsageSums() {}
 
   public static Usage plus(Usage one, Usage other) {
@@ -102,6 +105,7 @@ public final class UsageSums {
   private static double rounded(double number, int bits) {
     int dropped = DOUBLE_BITS - bits;
     long half = 1L << (dropped - 1);
-    return Double.longBitsToDouble((Double.doubleToLongBits(number) + half) & -(1L << dropped));
+    double bounded = Math.max(-MOST, Math.min(MOST, number));
+    return Double.longBitsToDouble((Double.doubleToLongBits(bounded) + half) & -(1L << dropped));
   }
 }
