@@ -136,6 +136,10 @@ final class Importing {
     if (part.ahead() && owner != Ownership.STANDBY && owner != Ownership.IMPORTING) {
       return Optional.of("the cluster is " + owner + ", and waits for no import");
     }
+    if (change.follows(Rule.IMPORTED_RESERVATIONS_HAVE_TIMES)
+        && part.reservations().stream().anyMatch(one -> one.start() == null || one.end() == null)) {
+      return Optional.of("a reservation has no start or no end");
+    }
     boolean next = part.part() == facts.importedParts() && part.importId() == facts.importId();
     return part.part() == 0 || next
         ? Optional.empty()

@@ -4,6 +4,7 @@ import baton.controller.fault.Failures;
 import baton.controller.lifecycle.AccountingSettings;
 import baton.controller.lifecycle.accounting.JobQos;
 import baton.controller.lifecycle.fit.ArbitraryLayout;
+import baton.controller.lifecycle.fit.PartitionMemory;
 import baton.controller.lifecycle.job.HetGroups;
 import baton.controller.lifecycle.job.JobArrays;
 import baton.controller.lifecycle.job.JobLifecycle;
@@ -132,6 +133,7 @@ final class JobExport {
         (now, was, saved, own) ->
             inDetails(saved, details -> LaterFacts.update(now.request(), was.details(), details)));
     parts.put("the features that it runs with", (now, was, saved, own) -> features(now, saved));
+    parts.put("that its memory is settled", (now, was, saved, own) -> memory(now, saved));
     parts.put("its distribution", (now, was, saved, own) -> distribution(saved));
     parts.put("its dependency", (now, was, saved, own) -> dependency(now, saved));
     parts.put("its reservation", this::reservation);
@@ -223,6 +225,13 @@ final class JobExport {
     }
   }
 
+  /** slurmctld would take the default anew, and multiply the CPUs for it once more. */
+  private void memory(Job now, SavedJob.Builder saved) {
+    if (PartitionMemory.isSpreadDefault(state, now.request())) {
+      saved.bitFlags(saved.bitFlags() | RequestFlag.MEMORY_GIVEN);
+    }
+  }
+
   /** slurmctld does not start if an arbitrary distribution disagrees with the job's counts. */
   private void distribution(SavedJob.Builder saved) {
     SavedJobDetails details = saved.details();
@@ -300,7 +309,7 @@ final class JobExport {
     if (!after.equals(before) || !sameRun || !saved.resources().equals(was.resources())) {
       saved
           .steps(after)
-          .resources(JobHoldings.used(state, now, steps.counted(now), saved.resources()));
+          .resources(JobHoldings.used(state, now, steps.asFreed(now), saved.resources()));
     }
   }
 

@@ -5,6 +5,7 @@ import baton.controller.lifecycle.SelectPlugin;
 import baton.controller.lifecycle.gres.StepTres;
 import baton.controller.lifecycle.job.HetGroups;
 import baton.controller.lifecycle.job.JobLifecycle;
+import baton.controller.lifecycle.node.NodeCapacity;
 import baton.controller.lifecycle.tres.OtherTres;
 import baton.controller.model.ClusterState;
 import baton.controller.model.Job;
@@ -152,6 +153,40 @@ final class StepExport {
    */
   List<Step> counted(Job job) {
     return counted(state, job);
+  }
+
+  /** The same, with as many CPUs as slurmctld takes off their job's when they end. */
+  List<Step> asFreed(Job job) {
+    if (!Behaviour.TASKS_SHARE_CORES.in(release)) {
+      return counted(job);
+    }
+    return counted(job).stream()
+        .map(
+            step ->
+                step.toBuilder()
+                    .shares(step.shares().stream().map(share -> inCores(job, share)).toList())
+                    .build())
+        .toList();
+  }
+
+  private StepShare inCores(Job job, StepShare share) {
+    long threads =
+        state
+            .nodes()
+            .get(share.node())
+            .map(node -> NodeCapacity.cpusOfCore(node.definition()))
+            .orElse(1);
+    if (share.cpuCount() % threads == 0) {
+      return share;
+    }
+    long held =
+        job.allocation().stream()
+            .flatMap(allocation -> allocation.nodes().stream())
+            .filter(one -> one.node().equals(share.node()))
+            .mapToLong(NodeAllocation::cpuCount)
+            .sum();
+    long rounded = Math.min(held, (share.cpuCount() + threads - 1) / threads * threads);
+    return share.toBuilder().cpuCount(Math.max(share.cpuCount(), rounded)).build();
   }
 
   static List<Step> counted(ClusterState state, Job job) {

@@ -176,7 +176,7 @@ final class StepImport {
                   names.get(i),
                   new Resources(
                       cores(saved, held, place),
-                      cpus(saved, rank, tasks.size(), held, place),
+                      cpus(job, saved, rank, tasks.size(), held, place),
                       counted ? saved.memoryAllocated().get(rank) : 0))
               .taskIds(tasks)
               .gres(gres.ofStep(saved.gresAllocated(), place, held.get(place)))
@@ -207,9 +207,9 @@ final class StepImport {
     return saved.cores().part(first, ofNode.size());
   }
 
-  /** Up to 23.02 it follows from the cores, or from the tasks of a step that has no cores. */
+  /** Up to 23.02 it is not saved: as many as slurmctld frees at the end of the step. */
   private static int cpus(
-      SavedStep saved, int node, int tasks, List<NodeAllocation> held, int place) {
+      Job job, SavedStep saved, int node, int tasks, List<NodeAllocation> held, int place) {
     int from = 0;
     for (int run = 0; run < saved.cpuAllocationValues().size(); run++) {
       from += (int) Math.min(Integer.MAX_VALUE - from, saved.cpuAllocationRepetitions().get(run));
@@ -217,11 +217,16 @@ final class StepImport {
         return saved.cpuAllocationValues().get(run);
       }
     }
-    Resources job = NodeResources.heldBy(held.get(place));
-    if (saved.cores() == null || saved.cores().size() == 0) {
-      return (int) Math.min(job.cpus(), (long) tasks * Math.max(1, saved.cpusPerTask()));
+    Resources ofJob = NodeResources.heldBy(held.get(place));
+    if ((saved.flags() & StepFlag.WHOLE) != 0) {
+      return ofJob.cpus();
     }
-    int threads = Math.max(1, job.cpus() / Math.max(1, job.cores().cardinality()));
-    return (int) Math.min(job.cpus(), (long) threads * cores(saved, held, place).cardinality());
+    long cpus = (long) tasks * Math.max(1, saved.cpusPerTask());
+    int threads = Math.max(1, ofJob.cpus() / Math.max(1, ofJob.cores().cardinality()));
+    int used = job.request().threadsPerCore();
+    if (used != 0 && used < threads) {
+      cpus = (cpus + used - 1) / used * threads;
+    }
+    return (int) Math.min(ofJob.cpus(), cpus);
   }
 }

@@ -270,6 +270,17 @@ class StateExportTest {
     assertEquals(42, saved.reservationId());
   }
 
+  /** slurmctld would take the default anew, and give it twice the CPUs again. */
+  @Test
+  void aDefaultThatWasSpreadOverMoreCpusGoesBackAsGiven() {
+    ImportedFixture fixture = ImportedFixture.of("24.11");
+    Job held = fixture.job("held");
+    assertEquals(0, fixture.saved(held).bitFlags() & RequestFlag.MEMORY_GIVEN);
+    JobRequest spread = held.request().toBuilder().cpusPerTask(2).minCpus(2).addedCpus(1).build();
+    SavedJob saved = savedAlone(fixture, held.toBuilder().request(spread).build());
+    assertEquals(RequestFlag.MEMORY_GIVEN, saved.bitFlags() & RequestFlag.MEMORY_GIVEN);
+  }
+
   /** Clients are shown 1.50G of it. */
   @ParameterizedTest
   @ValueSource(strings = {"22.05", "23.11", "24.11", "26.05"})

@@ -10,21 +10,27 @@ import baton.controller.model.HeldGres;
 import baton.controller.model.Job;
 import baton.controller.model.JobState;
 import baton.controller.model.LaunchState;
+import baton.controller.model.Node;
 import baton.controller.model.NodeAllocation;
+import baton.controller.model.NodeDefinition;
 import baton.controller.model.NodeName;
 import baton.controller.model.NodeResources;
 import baton.controller.model.Step;
 import baton.controller.model.StepRequest;
 import baton.controller.model.flag.StepFlag;
+import baton.controller.model.resource.Resources;
 import baton.protocol.message.GresJobState;
 import baton.protocol.state.SavedJob;
 import baton.protocol.state.SavedStep;
 import baton.protocol.type.BitString;
+import baton.protocol.type.Ints;
 import baton.protocol.type.Longs;
 import baton.protocol.type.StepId;
 import java.time.Instant;
 import java.util.List;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** What is saved as in use must be what slurmctld gives back when the steps end. */
 class StepExportTest {
@@ -80,6 +86,47 @@ class StepExportTest {
     assertEquals(List.of(), export.takeFailures());
     assertEquals(stepId, last(saved).stepId());
     return saved;
+  }
+
+  /** A step of one task with one CPU, on a core of two threads. */
+  private Step onOneThread() {
+    Resources thread = new Resources(BitString.ofIndices(2, 0), 1, 100);
+    return Step.builder()
+        .jobId(job.id())
+        .request(StepRequest.DEFAULT)
+        .state(JobState.RUNNING)
+        .startTime(now)
+        .shares(List.of(NodeResources.stepShare(SHARE.node(), thread).taskIds(Longs.of(0)).build()))
+        .nodeList(SHARE.node().value())
+        .taskCount(1)
+        .cpusPerTask(1)
+        .build();
+  }
+
+  /** What slurmctld does not free stays in use, and the job's next step waits for it. */
+  @ParameterizedTest
+  @CsvSource({"22.05, 1", "24.11, 2"})
+  void aStepUsesAsManyCpusAsSlurmctldFrees(String release, int used) {
+    ImportedFixture of = ImportedFixture.of(release);
+    Node node = of.state().nodes().require(SHARE.node());
+    NodeDefinition threads =
+        node.definition().toBuilder().sockets(1).coresPerSocket(2).threadsPerCore(2).build();
+    NodeAllocation share =
+        SHARE.toBuilder().cores(BitString.ofIndices(2, 0, 1)).cpuCount(4).gres(List.of()).build();
+    Job runs =
+        job.toBuilder()
+            .allocation(List.of(Allocation.builder().nodes(List.of(share)).build()))
+            .build();
+    ClusterState state =
+        of.state()
+            .with(node.toBuilder().definition(threads).build())
+            .with(runs)
+            .with(onOneThread());
+    SavedJob saved = of.export(state).of(runs).orElseThrow();
+    assertEquals(Ints.of(used), saved.resources().cpusUsed());
+    SavedStep uncounted = last(saved).toBuilder().cpuAllocationValues(Ints.of()).build();
+    StepImport mapper = new StepImport(new SavedGres(state.config()), now);
+    assertEquals(1, mapper.shares(runs, uncounted).get(0).cpuCount());
   }
 
   private static SavedStep last(SavedJob saved) {

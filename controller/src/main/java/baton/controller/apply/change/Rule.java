@@ -309,7 +309,13 @@ public enum Rule {
   NODE_COUNTS_ARE_LISTED(Format.V5),
 
   /** A change of nodes sets GRES, then weight, last and only if nothing before was refused. */
-  REFUSED_NODES_KEEP_WEIGHT_AND_GRES(Format.V5);
+  REFUSED_NODES_KEEP_WEIGHT_AND_GRES(Format.V5),
+
+  /** Other CPUs for a task are said in its TRES, too; srun failed where the two differed. */
+  TRES_FOLLOW_CPUS_PER_TASK(Format.V5),
+
+  /** An import is refused that brings a reservation without start or end. */
+  IMPORTED_RESERVATIONS_HAVE_TIMES(Format.V5);
 
   private final Format since;
 

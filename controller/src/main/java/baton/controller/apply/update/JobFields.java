@@ -11,6 +11,7 @@ import baton.controller.lifecycle.access.Right;
 import baton.controller.lifecycle.fit.ArbitraryLayout;
 import baton.controller.lifecycle.job.JobLifecycle;
 import baton.controller.lifecycle.node.NodeCapacity;
+import baton.controller.lifecycle.tres.TresPerTask;
 import baton.controller.model.Job;
 import baton.controller.model.JobReason;
 import baton.controller.model.JobRequest;
@@ -53,6 +54,9 @@ final class JobFields {
     }
     if (refusal == null) {
       refusal = size(change, job, wanted, next, request);
+    }
+    if (wanted.cpusPerTask() != NoVal.NO_VAL16 && change.follows(Rule.TRES_FOLLOW_CPUS_PER_TASK)) {
+      request.tresPerTask(TresPerTask.agreed(request.build()).tresPerTask());
     }
     if (change.follows(Rule.NODE_COUNTS_ARE_LISTED)) {
       NewNodeCounts.dropOutdated(job, request);

@@ -2,6 +2,7 @@ package baton.controller.lifecycle.fit;
 
 import baton.controller.lifecycle.StandIn;
 import baton.controller.lifecycle.node.NodeCapacity;
+import baton.controller.lifecycle.tres.TresPerTask;
 import baton.controller.model.ClusterConfig;
 import baton.controller.model.ClusterState;
 import baton.controller.model.Format;
@@ -64,14 +65,17 @@ public final class MemoryLimits {
     }
     NodeDefinition first = first(partition, state.nodes());
     boolean tasksGrow = Behaviour.MEMORY_ENLARGES_TASKS.in(StandIn.of(config));
+    boolean current = state.facts().format().atLeast(Format.V5);
     // before, a job without tasks counted as one with a task on each node
-    boolean nodesAreTasks = !state.facts().format().atLeast(Format.V5);
+    boolean nodesAreTasks = !current;
     MemoryLimits limits =
         new MemoryLimits(request, partition, first, limitMiB, tasksGrow, nodesAreTasks);
     if (perCpu) {
       Optional<JobRequest> shaped =
           request.memoryPerCpu() ? Optional.of(limits.fewerForEach()) : limits.moreCpus();
-      return shaped.map(limits::counted);
+      return shaped
+          .map(limits::counted)
+          .map(more -> current && !more.equals(request) ? TresPerTask.agreed(more) : more);
     }
     long wanted = limits.ofNode() * (request.memoryPerCpu() ? limits.cpusOfNode() : 1);
     return wanted <= limitMiB ? Optional.of(request) : Optional.empty();

@@ -46,6 +46,12 @@ public final class PartitionMemory {
         : request.toBuilder().memoryMiB(memoryMiB).memoryPerCpu(perCpu).build();
   }
 
+  /** True if it names no memory, and MaxMemPerCPU has given it more CPUs for the default. */
+  public static boolean isSpreadDefault(ClusterState state, JobRequest request) {
+    return (request.bitFlags() & RequestFlag.MEMORY_GIVEN) == 0
+        && (request.addedCpus() > 0 || isDividedDefault(state, request));
+  }
+
   /** True if MaxMemPerCPU has spread a default over more CPUs: it must not do so once more. */
   private static boolean isDividedDefault(ClusterState state, JobRequest request) {
     return request.memoryPerCpu()

@@ -80,6 +80,17 @@ final class DefaultMemoryTest {
     assertEquals(2, cluster.job(id).request().cpusPerTask());
   }
 
+  /** srun refuses to start where the job's two counts differ. */
+  @Test
+  void otherCpusForATaskAreSaidInItsTresToo() {
+    cluster.configure(config -> config.maxMemoryMiB(100).maxMemoryPerCpu(true));
+    JobId raised = cluster.accepted(job(BIG).cpusPerTask(2).tresPerTask("cpu=2"));
+    assertEquals("cpu=4", cluster.job(raised).request().tresPerTask());
+    JobId changed = cluster.accepted(job(SMALL).cpusPerTask(2).tresPerTask("cpu=2"));
+    cluster.update(changed, JobChanges.builder().cpusPerTask(3));
+    assertEquals("cpu=3", cluster.job(changed).request().tresPerTask());
+  }
+
   @Test
   void butNotWhenItNamesItsMemory() {
     JobId id = cluster.accepted(job(SMALL).memoryMiB(70));
