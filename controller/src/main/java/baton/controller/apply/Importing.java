@@ -136,7 +136,7 @@ final class Importing {
     if (part.ahead() && owner != Ownership.STANDBY && owner != Ownership.IMPORTING) {
       return Optional.of("the cluster is " + owner + ", and waits for no import");
     }
-    if (change.follows(Rule.IMPORTED_RESERVATIONS_HAVE_TIMES)
+    if (change.follows(Rule.RESERVATIONS_HAVE_TIMES)
         && part.reservations().stream().anyMatch(one -> one.start() == null || one.end() == null)) {
       return Optional.of("a reservation has no start or no end");
     }

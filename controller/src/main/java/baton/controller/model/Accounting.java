@@ -252,13 +252,14 @@ public record Accounting(
    * A user's association with an account. One for the partition comes before one for any.
    *
    * @param account null or empty for his default
+   * @param partition null where none is known yet
    */
   public Optional<Association> association(Uid user, String account, PartitionName partition) {
     boolean open = account == null || account.isEmpty();
     Association found = null;
     for (Association one : of(user)) {
       boolean meant = open ? one.isDefault() : one.account().equalsIgnoreCase(account);
-      if (meant && partition.equals(one.partition())) {
+      if (meant && partition != null && partition.equals(one.partition())) {
         return Optional.of(one);
       }
       if (meant && one.partition() == null) {

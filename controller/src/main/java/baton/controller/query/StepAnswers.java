@@ -17,6 +17,7 @@ import baton.controller.model.NodeAllocation;
 import baton.controller.model.NodeName;
 import baton.controller.model.NodeResources;
 import baton.controller.model.Parameter;
+import baton.controller.model.Partition;
 import baton.controller.model.Step;
 import baton.controller.model.StepRequest;
 import baton.controller.model.StepShare;
@@ -292,7 +293,10 @@ public final class StepAnswers {
     return layout(state, job, stepId, hetComponent).map(StepLayout::nodeList);
   }
 
-  /** How tasks bind to CPUs when srun does not say: as the job, its nodes, or the cluster. */
+  /**
+   * How tasks bind to CPUs when srun does not say: as the job, its nodes, its partition, or the
+   * cluster.
+   */
   public static long defaultCpuBind(ClusterState state, Job job) {
     int ofJob = job.request().cpuBindType();
     if (ofJob == NoVal.NO_VAL16) {
@@ -309,7 +313,9 @@ public final class StepAnswers {
             .filter(bind -> bind != 0)
             .distinct()
             .toList();
-    return (ofJob & BIND_VERBOSE) | (ofNodes.size() == 1 ? ofNodes.get(0) : ofCluster(state));
+    long ofPartition = state.partitions().get(job.partition()).map(Partition::cpuBind).orElse(0L);
+    long otherwise = ofPartition == 0 ? ofCluster(state) : ofPartition;
+    return (ofJob & BIND_VERBOSE) | (ofNodes.size() == 1 ? ofNodes.get(0) : otherwise);
   }
 
   private static long ofCluster(ClusterState state) {

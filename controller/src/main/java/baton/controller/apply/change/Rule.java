@@ -314,8 +314,8 @@ public enum Rule {
   /** Other CPUs for a task are said in its TRES, too; srun failed where the two differed. */
   TRES_FOLLOW_CPUS_PER_TASK(Format.V5),
 
-  /** An import is refused that brings a reservation without start or end. */
-  IMPORTED_RESERVATIONS_HAVE_TIMES(Format.V5);
+  /** Neither an import nor a repetition leaves a reservation without start or end. */
+  RESERVATIONS_HAVE_TIMES(Format.V5);
 
   private final Format since;
 

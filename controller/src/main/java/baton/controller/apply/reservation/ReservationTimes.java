@@ -148,6 +148,10 @@ public final class ReservationTimes {
   }
 
   private static void repeat(Change change, Occurrence next) {
+    if (change.follows(Rule.RESERVATIONS_HAVE_TIMES)
+        && (next.start() == null || next.end() == null)) {
+      return;
+    }
     for (Reservation one : change.reservations().values()) {
       if (one.id() == next.reservationId() && isOver(one, change.now())) {
         StoredReservations.put(

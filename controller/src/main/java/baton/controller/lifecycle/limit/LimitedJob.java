@@ -63,6 +63,10 @@ record LimitedJob(
 
   /** What the first QOS that says so makes of limits of associations; 0 for nothing. */
   double limitFactor() {
+    return limitFactor(qos);
+  }
+
+  static double limitFactor(List<Qos> qos) {
     for (Qos one : qos) {
       if (one.limitFactor() > 0 && one.limitFactor() < NoVal.NO_VAL) {
         return one.limitFactor();

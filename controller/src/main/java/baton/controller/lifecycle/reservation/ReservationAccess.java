@@ -161,8 +161,7 @@ public final class ReservationAccess {
             && state.facts().format().atLeast(Format.V5)
             && AccountingSettings.enforcesAssociations(state.config());
     if (inherits) {
-      PartitionName partition =
-          request.partitions().isEmpty() ? PartitionName.of("") : request.partitions().get(0);
+      PartitionName partition = request.partitions().isEmpty() ? null : request.partitions().get(0);
       Association own =
           state
               .accounting()

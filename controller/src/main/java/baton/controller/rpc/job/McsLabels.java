@@ -1,8 +1,12 @@
 package baton.controller.rpc.job;
 
 import baton.controller.lifecycle.Settings;
+import baton.controller.model.Accounting;
+import baton.controller.model.Association;
 import baton.controller.model.ClusterConfig;
+import baton.controller.model.ClusterState;
 import baton.controller.model.JobRequest;
+import baton.controller.model.PartitionName;
 import baton.controller.rpc.handler.RpcContext;
 import baton.protocol.type.NoVal;
 import baton.protocol.type.Uid;
@@ -20,19 +24,22 @@ final class McsLabels {
   private static final int FOR_LABEL = 3;
 
   private final ClusterConfig config;
+  private final Accounting accounting;
   private final List<String> groups;
 
   /**
    * @param groups those of MCSParameters that the owner is in, in their order
    */
-  McsLabels(ClusterConfig config, List<String> groups) {
+  McsLabels(ClusterConfig config, Accounting accounting, List<String> groups) {
     this.config = config;
+    this.accounting = accounting;
     this.groups = List.copyOf(groups);
   }
 
   /** Those of a job's owner. */
   static CompletionStage<McsLabels> of(RpcContext context, Uid owner) {
-    ClusterConfig config = context.snapshots().current().config();
+    ClusterState state = context.snapshots().current();
+    ClusterConfig config = state.config();
     CompletionStage<List<String>> own = CompletableFuture.completedStage(List.of());
     for (String group :
         "mcs/group".equals(config.mcsPlugin()) ? groups(config) : List.<String>of()) {
@@ -41,7 +48,7 @@ final class McsLabels {
               context.identities().members(List.of(group)),
               (found, members) -> members.contains(owner.value()) ? with(found, group) : found);
     }
-    return own.thenApply(found -> new McsLabels(config, found));
+    return own.thenApply(found -> new McsLabels(config, state.accounting(), found));
   }
 
   /** MCSParameters names them after its options: {@code enforced,select:one|other}. */
@@ -63,7 +70,7 @@ final class McsLabels {
     List<String> possible =
         switch (plugin) {
           case "mcs/group" -> groups;
-          case "mcs/account" -> known(job.account());
+          case "mcs/account" -> known(account(job));
           case "mcs/user" -> known(job.userName());
           default -> null;
         };
@@ -81,6 +88,18 @@ final class McsLabels {
       return plugin.equals("mcs/group") ? null : job;
     }
     return apart.toBuilder().mcsLabel(possible.get(0)).build();
+  }
+
+  /** The one that it names, or else its owner's default. */
+  private String account(JobRequest job) {
+    if (job.account() != null) {
+      return job.account();
+    }
+    PartitionName partition = job.partitions().isEmpty() ? null : job.partitions().get(0);
+    return accounting
+        .association(job.userId(), null, partition)
+        .map(Association::account)
+        .orElse(null);
   }
 
   private static List<String> known(String name) {

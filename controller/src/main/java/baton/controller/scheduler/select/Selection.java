@@ -8,9 +8,11 @@ import baton.controller.lifecycle.fit.PartitionMemory;
 import baton.controller.lifecycle.fit.RequiredNodes;
 import baton.controller.lifecycle.gres.GpuDefaults;
 import baton.controller.lifecycle.gres.GresRequest;
+import baton.controller.lifecycle.limit.NodeRanges;
 import baton.controller.lifecycle.node.NodeCapacity;
 import baton.controller.lifecycle.reservation.ReservedNodes;
 import baton.controller.model.Allocation;
+import baton.controller.model.ClusterState;
 import baton.controller.model.Job;
 import baton.controller.model.JobReason;
 import baton.controller.model.JobRequest;
@@ -63,7 +65,8 @@ public final class Selection {
 
   /** What a job asks for in this partition. */
   static JobRequest asked(Pool pool, Job job, Partition partition) {
-    return PartitionMemory.in(pool.nodes().snapshot(), partition, job.request());
+    ClusterState state = pool.nodes().snapshot();
+    return PartitionMemory.in(state, partition, NodeRanges.within(state, job, partition));
   }
 
   private Selection(Pool pool, JobRequest asked, Partition partition, ReservedNodes reserved) {

@@ -302,6 +302,14 @@ class StartLimitsTest {
   }
 
   @Test
+  void ofARangeOfNodesAJobGetsAsManyAsItsLimitAllows() {
+    limited.qos(one -> one.maxTresPerJob(TresAmounts.of("4=1")));
+    JobId id = cluster.accepted(Fixture.batch().minNodes(1).maxNodes(2));
+    cluster.schedule();
+    assertEquals(1, cluster.job(id).allocation().get(0).nodes().size());
+  }
+
+  @Test
   void noNodesAreKeptForWhoDoesNotReserve() {
     JobId id = cluster.accepted(Fixture.batch());
     StartLimits limits = new StartLimits(cluster.state(), cluster.now());

@@ -3,6 +3,8 @@ package baton.controller.rpc.job;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
 
+import baton.controller.apply.Fixture;
+import baton.controller.lifecycle.limit.LimitedCluster;
 import baton.controller.model.ClusterConfig;
 import baton.controller.model.JobRequest;
 import baton.controller.model.Parameter;
@@ -20,7 +22,8 @@ final class McsLabelsTest {
             .parameters(
                 List.of(Parameter.builder().name("MCSParameters").value(parameters).build()))
             .build();
-    return new McsLabels(config, List.of(groups));
+    return new McsLabels(
+        config, new LimitedCluster().cluster.state().accounting(), List.of(groups));
   }
 
   private static JobRequest.Builder job() {
@@ -29,6 +32,12 @@ final class McsLabelsTest {
 
   private static String label(McsLabels labels, JobRequest.Builder job) {
     return labels.labelled(job.build()).mcsLabel();
+  }
+
+  @Test
+  void aJobThatNamesNoAccountHasItsOwnersDefaultForALabel() {
+    JobRequest.Builder job = job().userId(Fixture.ALICE.uid()).account(null).shareMode(FOR_LABEL);
+    assertEquals("lab", label(labels("mcs/account", "ondemand"), job));
   }
 
   @Test
