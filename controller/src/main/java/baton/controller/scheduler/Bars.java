@@ -1,6 +1,7 @@
 package baton.controller.scheduler;
 
 import baton.controller.lifecycle.fit.Feasibility;
+import baton.controller.lifecycle.partition.JobsPartition;
 import baton.controller.lifecycle.partition.PartitionAdmission;
 import baton.controller.lifecycle.reservation.Reservations;
 import baton.controller.model.ClusterState;
@@ -46,7 +47,10 @@ final class Bars {
 
   /** Why the partition does not take the job; null if it does. */
   JobReason of(Job job, Partition partition) {
-    PartitionAdmission.Bar bar = admission.bar(PartitionAdmission.Applicant.of(job), partition);
+    PartitionAdmission.Applicant applicant =
+        PartitionAdmission.Applicant.of(job)
+            .withTimeLimit(JobsPartition.timeLimitMinutes(job, partition));
+    PartitionAdmission.Bar bar = admission.bar(applicant, partition);
     return bar == null ? null : bar.reason();
   }
 

@@ -2,6 +2,7 @@ package baton.controller.scheduler;
 
 import baton.controller.fault.Failures;
 import baton.controller.lifecycle.accounting.JobQos;
+import baton.controller.lifecycle.fit.RequiredNodes;
 import baton.controller.lifecycle.job.HetGroups;
 import baton.controller.lifecycle.job.JobArrays;
 import baton.controller.lifecycle.partition.JobsPartition;
@@ -9,6 +10,8 @@ import baton.controller.lifecycle.priority.Multifactor;
 import baton.controller.lifecycle.reservation.MagneticReservations;
 import baton.controller.model.ClusterState;
 import baton.controller.model.Job;
+import baton.controller.model.JobRequest;
+import baton.controller.model.NodeName;
 import baton.controller.model.Partition;
 import baton.controller.model.PartitionName;
 import baton.protocol.type.JobId;
@@ -95,9 +98,9 @@ final class Queue {
       ofComponent(snapshot, job).ifPresent(waiting::add);
       return;
     }
-    List<PartitionName> names = job.request().partitions();
+    List<PartitionName> names = withItsNodes(snapshot, job.request());
     List<Job> each = JobQos.each(snapshot, job);
-    boolean differ = names.size() * each.size() > 1 && factors != null;
+    boolean differ = job.request().partitions().size() * each.size() > 1 && factors != null;
     boolean fixed = job.priority() == 0 || job.prioritySetByAdmin();
     for (PartitionName name : names) {
       for (Job one : each) {
@@ -112,6 +115,24 @@ final class Queue {
         add(waiting, one, name, partition, priority);
       }
     }
+  }
+
+  /**
+   * Those of a job's partitions that have all nodes that it names; all if none has. In another it
+   * would wait for these nodes, and so keep them from itself.
+   */
+  private static List<PartitionName> withItsNodes(ClusterState snapshot, JobRequest request) {
+    List<PartitionName> all = request.partitions();
+    if (all.size() < 2 || request.requiredNodes() == null) {
+      return all;
+    }
+    List<NodeName> named =
+        RequiredNodes.of(request).all().hosts().stream().map(NodeName::of).toList();
+    List<PartitionName> fitting =
+        all.stream()
+            .filter(name -> named.stream().allMatch(node -> snapshot.has(name, node)))
+            .toList();
+    return fitting.isEmpty() ? all : fitting;
   }
 
   /** The partition as it is for this job; null if it is gone. */

@@ -1,5 +1,6 @@
 package baton.controller.scheduler;
 
+import baton.controller.lifecycle.partition.JobsPartition;
 import baton.controller.model.Job;
 import baton.controller.model.JobRequest;
 import baton.controller.model.Partition;
@@ -99,7 +100,7 @@ final class Shape {
   }
 
   private static long minutes(Job job, Partition partition) {
-    long minutes = job.timeLimitMinutes();
+    long minutes = JobsPartition.timeLimitMinutes(job, partition);
     if (minutes == NoVal.NO_VAL) {
       minutes = partition.defaultTimeMinutes();
     }

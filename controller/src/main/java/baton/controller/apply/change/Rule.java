@@ -315,7 +315,10 @@ public enum Rule {
   TRES_FOLLOW_CPUS_PER_TASK(Format.V5),
 
   /** Neither an import nor a repetition leaves a reservation without start or end. */
-  RESERVATIONS_HAVE_TIMES(Format.V5);
+  RESERVATIONS_HAVE_TIMES(Format.V5),
+
+  /** A job whose --time-min fits its partition runs for the partition's MaxTime; it never ran. */
+  TIME_LIMITS_SHRINK_TO_THE_PARTITION(Format.V5);
 
   private final Format since;
 

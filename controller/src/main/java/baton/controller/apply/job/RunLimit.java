@@ -1,6 +1,7 @@
 package baton.controller.apply.job;
 
 import baton.controller.apply.change.Change;
+import baton.controller.apply.change.Rule;
 import baton.controller.lifecycle.partition.JobsPartition;
 import baton.controller.model.Job;
 import baton.controller.model.Partition;
@@ -16,7 +17,12 @@ final class RunLimit {
 
   /** The limit that a started job gets; a deadline cuts it short. */
   static long minutes(Change change, Job job, Partition partition) {
-    long minutes = limitMinutes(job, JobsPartition.of(change.state(), job, partition));
+    Partition own = JobsPartition.of(change.state(), job, partition);
+    long asked =
+        change.follows(Rule.TIME_LIMITS_SHRINK_TO_THE_PARTITION)
+            ? JobsPartition.timeLimitMinutes(job, own)
+            : job.timeLimitMinutes();
+    long minutes = limitMinutes(asked, own);
     Instant deadline = job.request().deadline();
     if (deadline == null) {
       return minutes;
@@ -26,10 +32,9 @@ final class RunLimit {
   }
 
   /** Its own limit, else the partition's default, else its maximum. */
-  private static long limitMinutes(Job job, Partition partition) {
-    boolean fits = job.timeLimitMinutes() <= partition.maxTimeMinutes();
-    if (job.timeLimitMinutes() != NoVal.NO_VAL && fits) {
-      return job.timeLimitMinutes();
+  private static long limitMinutes(long asked, Partition partition) {
+    if (asked != NoVal.NO_VAL && asked <= partition.maxTimeMinutes()) {
+      return asked;
     }
     return partition.defaultTimeMinutes() != NoVal.NO_VAL
         ? partition.defaultTimeMinutes()

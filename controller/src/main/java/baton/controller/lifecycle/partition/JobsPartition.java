@@ -32,6 +32,18 @@ public final class JobsPartition {
     return of(lifted(state, qos), request, request.timeLimitMinutes(), partition);
   }
 
+  /** A job's time limit in a partition: cut to MaxTime where its --time-min allows that. */
+  public static long timeLimitMinutes(Job job, Partition partition) {
+    long least = job.request().timeMinMinutes();
+    long limit = job.timeLimitMinutes();
+    boolean shrinks =
+        partition != null
+            && limit != NoVal.NO_VAL
+            && least > 0
+            && least <= partition.maxTimeMinutes();
+    return shrinks ? Math.min(limit, partition.maxTimeMinutes()) : limit;
+  }
+
   private static long lifted(ClusterState state, QosId qos) {
     return state.accounting().qos().get(qos).map(Qos::flags).orElse(0L);
   }

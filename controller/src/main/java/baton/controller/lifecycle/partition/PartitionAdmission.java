@@ -10,9 +10,11 @@ import baton.controller.model.Job;
 import baton.controller.model.JobReason;
 import baton.controller.model.JobRequest;
 import baton.controller.model.Partition;
+import baton.controller.model.flag.RequestFlag;
 import baton.controller.model.resource.Tres;
 import baton.protocol.error.SlurmError;
 import baton.protocol.type.Behaviour;
+import baton.protocol.type.NoVal;
 import java.util.List;
 
 /**
@@ -60,6 +62,10 @@ public final class PartitionAdmission {
     public static Applicant of(Job job) {
       boolean root = job.request().userId().value() == 0;
       return new Applicant(job.request(), job.timeLimitMinutes(), CountedFor.of(job), root);
+    }
+
+    public Applicant withTimeLimit(long minutes) {
+      return new Applicant(request, minutes, whose, superUser);
     }
   }
 
@@ -127,9 +133,25 @@ public final class PartitionAdmission {
       long cpus = Math.max(1, request.minCpus() - request.addedCpus());
       request = request.toBuilder().minCpus(cpus).build();
     }
+    if (takesMinNodes(request, partition)) {
+      request = request.toBuilder().minNodes(partition.minNodes()).build();
+    }
     SlurmError refusal =
         PartitionLimits.refusal(request, job.superUser(), job.timeLimitMinutes(), partition, size);
     return refusal == null ? null : new Bar(PartitionLimits.reason(refusal), refusal);
+  }
+
+  /** True if it names fewer nodes than MinNodes, or none, and may have so many. */
+  private boolean takesMinNodes(JobRequest request, Partition partition) {
+    long least = partition.minNodes();
+    if (request.minNodes() >= least || !state.facts().format().atLeast(Format.V5)) {
+      return false;
+    }
+    boolean isOpen =
+        request.maxNodes() == 0 || (request.bitFlags() & RequestFlag.IMPLICIT_MAX_NODES) != 0;
+    boolean hasTasks = request.taskCount() == NoVal.NO_VAL || request.taskCount() >= least;
+    return hasTasks
+        && (isOpen || (request.maxNodes() >= least && state.config().enforcePartLimits() == 0));
   }
 
   private Bar state(Applicant job, Partition partition) {

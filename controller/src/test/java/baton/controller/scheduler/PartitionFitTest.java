@@ -1,0 +1,74 @@
+package baton.controller.scheduler;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import baton.controller.apply.Fixture;
+import baton.controller.model.Job;
+import baton.controller.model.JobReason;
+import baton.controller.model.JobRequest;
+import baton.controller.model.JobState;
+import baton.controller.model.NodeName;
+import baton.controller.model.Partition;
+import baton.controller.model.PartitionName;
+import baton.protocol.type.JobId;
+import java.util.List;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+/** Jobs that do not fit a partition as they stand, and that slurmctld starts all the same. */
+final class PartitionFitTest {
+  private final Fixture cluster = Fixture.withNodes(3);
+
+  @BeforeEach
+  void partitions() {
+    cluster.configure(
+        config ->
+            config.partitions(
+                List.of(
+                    partition("short", "n1").maxTimeMinutes(60).defaultTimeMinutes(5).build(),
+                    partition("wide", "n2", "n3").minNodes(2).build(),
+                    partition("last", "n3").build())));
+  }
+
+  private static Partition.Builder partition(String name, String... nodes) {
+    return Partition.builder()
+        .name(PartitionName.of(name))
+        .members(Stream.of(nodes).map(NodeName::of).toList());
+  }
+
+  private Job scheduled(JobRequest.Builder request, String... partitions) {
+    JobId id =
+        cluster.accepted(request.partitions(Stream.of(partitions).map(PartitionName::of).toList()));
+    cluster.schedule();
+    return cluster.job(id);
+  }
+
+  @Test
+  void aTimeLimitIsCutToMaxTimeWhereTimeMinAllows() {
+    Job cut = scheduled(Fixture.batch().timeLimitMinutes(100).timeMinMinutes(10), "short");
+    assertEquals(JobState.RUNNING, cut.state());
+    assertEquals(60, cut.timeLimitMinutes());
+    assertEquals(
+        JobReason.PARTITION_TIME_LIMIT,
+        scheduled(Fixture.batch().timeLimitMinutes(100), "short").reason());
+  }
+
+  @Test
+  void aJobThatNamesNoNumberOfNodesGetsMinNodes() {
+    Job open = scheduled(Fixture.batch(), "wide");
+    assertEquals(JobState.RUNNING, open.state());
+    assertEquals(
+        List.of(1, 1),
+        open.allocation().get(0).nodes().stream().map(one -> one.cpuCount()).toList());
+    assertEquals(
+        JobReason.PARTITION_NODE_LIMIT, scheduled(Fixture.batch().maxNodes(1), "wide").reason());
+  }
+
+  @Test
+  void aJobStartsInThatOfItsPartitionsWhichHasTheNodeThatItNames() {
+    Job job = scheduled(Fixture.batch().requiredNodes("n3"), "short", "last");
+    assertEquals(JobState.RUNNING, job.state());
+    assertEquals(PartitionName.of("last"), job.partition());
+  }
+}
