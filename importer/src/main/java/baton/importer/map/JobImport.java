@@ -1,6 +1,7 @@
 package baton.importer.map;
 
 import baton.controller.lifecycle.accounting.JobQos;
+import baton.controller.lifecycle.gres.GresRequest;
 import baton.controller.lifecycle.job.Cron;
 import baton.controller.model.BlobId;
 import baton.controller.model.CronSchedule;
@@ -91,8 +92,10 @@ public final class JobImport {
     JobRequest.Builder request = JobRequest.builder();
     RequestFacts.take(saved, request);
     DetailFacts.take(details, request);
-    // up to 24.05 --ntasks-per-gpu is saved only with the generic resources
+    // up to 24.05 --ntasks-per-gpu is saved only with the generic resources that it stands for
+    boolean namesNone = GresRequest.of(request.build()).isNone();
     saved.gresRequested().stream()
+        .filter(gres -> namesNone)
         .mapToInt(GresJobState::tasksPerGres)
         .filter(tasks -> tasks != 0 && tasks != NoVal.NO_VAL16)
         .findFirst()

@@ -318,7 +318,12 @@ public enum Rule {
   RESERVATIONS_HAVE_TIMES(Format.V5),
 
   /** A job whose --time-min fits its partition runs for the partition's MaxTime; it never ran. */
-  TIME_LIMITS_SHRINK_TO_THE_PARTITION(Format.V5);
+  TIME_LIMITS_SHRINK_TO_THE_PARTITION(Format.V5),
+
+  /**
+   * Steps run in a job that asks for none of a resource that the cluster lacks; they were refused.
+   */
+  STEPS_INHERIT_NO_UNKNOWN_GRES(Format.V5);
 
   private final Format since;
 

@@ -106,6 +106,9 @@ public final class StepCreation {
     }
     StepRequest inForm = StepTres.inForm(StandIn.of(change.config()), asked);
     StepRequest inForce = StepTres.inForce(job.request(), inForm);
+    if (change.follows(Rule.STEPS_INHERIT_NO_UNKNOWN_GRES)) {
+      inForce = StepTres.withoutUnknownZeros(change.config(), inForce);
+    }
     return StepGresCheck.of(change.config(), job.request(), inForce);
   }
 

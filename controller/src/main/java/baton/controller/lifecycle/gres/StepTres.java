@@ -1,10 +1,13 @@
 package baton.controller.lifecycle.gres;
 
+import baton.controller.model.ClusterConfig;
 import baton.controller.model.JobRequest;
 import baton.controller.model.StepRequest;
 import baton.protocol.type.Release;
 import java.util.Arrays;
+import java.util.List;
 import java.util.function.Predicate;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -17,6 +20,7 @@ import java.util.stream.Stream;
 public final class StepTres {
   private static final String GRES = "gres";
   private static final Pattern ZERO = Pattern.compile(".*:0+");
+  private static final Pattern NONE_OF = Pattern.compile("gres[:/]([^:=]+)(?::[^:=]+)?[:=]0+");
 
   private StepTres() {}
 
@@ -54,6 +58,22 @@ public final class StepTres {
         only(asked.tresPerNode(), some),
         only(asked.tresPerSocket(), some),
         only(asked.tresPerTask(), some));
+  }
+
+  /** Without what it asks for none of, where the cluster has no such resource. */
+  public static StepRequest withoutUnknownZeros(ClusterConfig config, StepRequest asked) {
+    List<String> known = ConfiguredGres.names(config);
+    Predicate<String> counts =
+        item -> {
+          Matcher none = NONE_OF.matcher(item);
+          return !none.matches() || known.contains(none.group(1));
+        };
+    return with(
+        asked,
+        only(asked.tresPerStep(), counts),
+        only(asked.tresPerNode(), counts),
+        only(asked.tresPerSocket(), counts),
+        only(asked.tresPerTask(), counts));
   }
 
   private static StepRequest with(
