@@ -7,6 +7,7 @@ import baton.protocol.state.SavedArray;
 import baton.protocol.type.BitString;
 import baton.protocol.type.JobId;
 import baton.protocol.type.NoVal;
+import java.util.BitSet;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Objects;
@@ -17,6 +18,9 @@ import java.util.Objects;
  * with all records, then asked for each. For one thread.
  */
 final class ArrayFacts {
+  /** The highest MaxArraySize that slurmctld takes. */
+  private static final long MOST_TASKS = 4_000_001;
+
   private final Map<JobId, SavedArray> arrays = new HashMap<>();
   private final Map<JobId, Integer> ended = new HashMap<>();
 
@@ -31,9 +35,13 @@ final class ArrayFacts {
     if (!unsplit) {
       return null;
     }
+    String mask = Objects.requireNonNullElse(saved.taskIds(), "");
+    if (mask.isEmpty() && saved.bitCount() <= MOST_TASKS) {
+      // all that waited were cancelled; jobs that depend on the array still need the record
+      return BitString.of((int) saved.bitCount(), new BitSet());
+    }
     try {
-      return BitString.parseHex(
-          Math.toIntExact(saved.bitCount()), Objects.requireNonNullElse(saved.taskIds(), ""));
+      return BitString.parseHex(Math.toIntExact(saved.bitCount()), mask);
     } catch (IllegalArgumentException | ArithmeticException e) {
       throw new Unmappable("stands for tasks of an array that cannot be read: " + e.getMessage());
     }

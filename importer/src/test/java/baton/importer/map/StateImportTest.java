@@ -166,6 +166,23 @@ class StateImportTest {
     assertEquals("n[1,4]", job.request().excludedNodes());
   }
 
+  /** Without it afterok would hold for the array, and afternotok never. */
+  @Test
+  void theRecordOfALargeArrayWhoseWaitingTasksWereCancelledIsTaken() {
+    ImportedFixture fixture = ImportedFixture.of("24.11");
+    SavedJob waits = fixture.saved(fixture.job("waitsarray"));
+    SavedJob cancelled =
+        waits.toBuilder()
+            .jobState(JobState.CANCELLED.value())
+            .arrayTasks(waits.arrayTasks().toBuilder().bitCount(101).taskIds(null).build())
+            .build();
+    StateImport taken = new StateImport(fixture.configured());
+    JobStateHeader header = fixture.jobs().header().orElseThrow();
+    taken.jobs(header, Map.of(), owner -> JobImport.Blobs.NONE).accept(cancelled);
+    assertEquals(List.of(), taken.faults());
+    assertEquals(JobState.CANCELLED, taken.end(header).jobs().require(waits.jobId()).state());
+  }
+
   /** No text of such a job names GPUs. */
   @Test
   void tasksPerGpuAreKnownFromTheGenericResources() {

@@ -99,7 +99,7 @@ public final class Handback {
         abandon(ahead);
       }
     }
-    move.own(Ownership.STANDBY);
+    standBy();
     if (!made.names().isEmpty() && !HandMadePartitions.areKeptBy(move.site().conf())) {
       move.say(
           "slurm.conf does not have %s: add this there before slurmctld is started again or"
@@ -108,6 +108,18 @@ public final class Handback {
     }
     if (last.isPresent() && move.site().start().isPresent()) {
       new MissingScripts(move, last.get()).find();
+    }
+  }
+
+  private void standBy() throws IOException {
+    try {
+      move.own(Ownership.STANDBY);
+    } catch (IOException silent) {
+      throw new IOException(
+          "the cluster is slurmctld's, but the controllers were not told to stand by: "
+              + Reason.of(silent)
+              + "\nRun this again when they answer; baton status is wrong until then.",
+          silent);
     }
   }
 
