@@ -116,6 +116,29 @@ class GresTest {
     assertEquals("4", job.allocation().get(0).nodes().get(0).cores().ranges());
   }
 
+  @ParameterizedTest
+  @CsvSource({
+    "22.05, gpu:1, , false",
+    "22.05, gpu:a100:2, , true",
+    "26.05, gpu:1, , false",
+    "26.05, gpu:a100:2, , true",
+    "26.05, gpu:4, gres:gpu:1, false"
+  })
+  void aWholeNodeComesWithTheCoresFarFromTheDevicesToo(
+      String release, String gres, String cpusPerGpu, boolean bound) {
+    cluster.configure(config -> config.release(release));
+    Job job =
+        started(
+            gpus(gres)
+                .shareMode(0)
+                .cpusPerTres(cpusPerGpu)
+                .bitFlags(bound ? RequestFlag.GRES_ENFORCE_BINDING : 0)
+                .memoryMiB(100)
+                .memoryPerCpu(true));
+    assertEquals("0-7", cores(job));
+    assertEquals(800, job.allocation().get(0).nodes().get(0).memoryMiB());
+  }
+
   @Test
   void whoIsBoundToDevicesWaitsForTheirCores() {
     Job busy = started(bound().taskCount(4).minCpus(4));

@@ -31,9 +31,16 @@ import java.util.Objects;
  * @param cpus CPUs that the job can use there
  * @param gres generic resources; null if it asks for none
  * @param share what it can have of them beside certain cores; null until those are chosen
+ * @param allCores the free cores, near its devices or not: what it gets with the whole node
  */
 record NodeOffer(
-    Node node, int index, NodeCapacity capacity, int cpus, GresOffer gres, GresOffer.Share share) {
+    Node node,
+    int index,
+    NodeCapacity capacity,
+    int cpus,
+    GresOffer gres,
+    GresOffer.Share share,
+    BitString allCores) {
   private static final int FORCE = 0x8000;
   private static final long POWER_UP_WEIGHT = 0xfffffffeL;
   private static final int EXCLUSIVE_USER = 2;
@@ -141,7 +148,7 @@ record NodeOffer(
                     rules.memory() ? capacity.free().memoryMiB() : -1,
                     capacity.free().cores().toBitSet(),
                     exclusive));
-    return enough ? new NodeOffer(node, place, capacity, cpus, gres, null) : null;
+    return enough ? new NodeOffer(node, place, capacity, cpus, gres, null, free.cores()) : null;
   }
 
   /** True if the job is to have only cores near its devices, though it need not. */
@@ -161,12 +168,13 @@ record NodeOffer(
       return null;
     }
     BitString cores = BitString.of(capacity.free().cores().size(), beside.cores());
-    return new NodeOffer(node, index, capacity.withCores(cores), beside.cpus(), gres, beside);
+    return new NodeOffer(
+        node, index, capacity.withCores(cores), beside.cpus(), gres, beside, allCores);
   }
 
   /** What another node offers that is built like this one, when nobody uses either. */
   NodeOffer ofTwin(Node twin, int place) {
-    return new NodeOffer(twin, place, capacity, cpus, gres, share);
+    return new NodeOffer(twin, place, capacity, cpus, gres, share, allCores);
   }
 
   static boolean excludes(Holding other, JobRequest request, Partition partition) {

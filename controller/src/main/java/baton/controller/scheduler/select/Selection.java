@@ -402,7 +402,7 @@ public final class Selection {
   private BitString coresOf(NodeOffer offer, int cpus) {
     int parameters = pool.selectParameters(partition);
     return exclusive
-        ? offer.capacity().free().cores()
+        ? offer.allCores()
         : CoreChoice.choose(request, offer.capacity(), cpus, parameters);
   }
 

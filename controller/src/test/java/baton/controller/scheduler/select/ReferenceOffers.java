@@ -81,7 +81,8 @@ final class ReferenceOffers {
     }
     return cpus == 0
         ? null
-        : new NodeOffer(node, pool.orderOf(node.name()), capacity, cpus, null, null);
+        : new NodeOffer(
+            node, pool.orderOf(node.name()), capacity, cpus, null, null, capacity.free().cores());
   }
 
   /** True if the job gets whole nodes. */

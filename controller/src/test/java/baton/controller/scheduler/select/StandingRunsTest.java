@@ -29,7 +29,7 @@ class StandingRunsTest {
             .coresPerSocket(MOST_CPUS)
             .build();
     Node node = Node.builder().name(defined.name()).definition(defined).weight(weight).build();
-    return new NodeOffer(node, place, null, cpus, null, null);
+    return new NodeOffer(node, place, null, cpus, null, null, null);
   }
 
   private static NodeChoice choice(JobRequest request, int nodes, int most) {
