@@ -4,6 +4,7 @@ import baton.controller.lifecycle.SelectPlugin;
 import baton.controller.lifecycle.accounting.JobQos;
 import baton.controller.lifecycle.node.NodeAliases;
 import baton.controller.lifecycle.node.NodeLists;
+import baton.controller.lifecycle.step.TasksPerNode;
 import baton.controller.model.Allocation;
 import baton.controller.model.ClusterState;
 import baton.controller.model.Job;
@@ -45,7 +46,9 @@ public final class AllocationAnswers {
         .tresPerNode(job.request().tresPerNode())
         .tresPerTask(job.request().tresPerTask());
     if (Behaviour.TASKS_PER_NODE_ARE_TOLD.in(release) && !job.allocation().isEmpty()) {
-      answer.environment(List.of("SLURM_TASKS_PER_NODE=" + tasksPerNode(state, job)));
+      List<NodeAllocation> shares = state.order().sorted(job.allocation().get(0).nodes());
+      String tasks = TasksPerNode.of(state, job.request(), shares);
+      answer.environment(List.of("SLURM_TASKS_PER_NODE=" + tasks));
     }
     return answer.build();
   }
@@ -128,14 +131,5 @@ public final class AllocationAnswers {
       return 0;
     }
     return request.memoryPerCpu() ? request.memoryMiB() | PER_CPU : request.memoryMiB();
-  }
-
-  /** Tasks of each node, equal neighbours counted: {@code 2,1(x3)}. */
-  private static String tasksPerNode(ClusterState state, Job job) {
-    Runs tasks = new Runs();
-    for (NodeAllocation share : state.order().sorted(job.allocation().get(0).nodes())) {
-      tasks.add(Math.max(1, share.taskCount()));
-    }
-    return tasks.text();
   }
 }

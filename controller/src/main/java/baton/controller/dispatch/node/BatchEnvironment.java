@@ -2,12 +2,13 @@ package baton.controller.dispatch.node;
 
 import baton.controller.dispatch.credential.Credentials;
 import baton.controller.lifecycle.job.JobArrays;
+import baton.controller.lifecycle.step.TasksPerNode;
+import baton.controller.model.ClusterState;
 import baton.controller.model.Job;
 import baton.controller.model.JobRequest;
 import baton.controller.model.NodeAllocation;
 import baton.protocol.type.Behaviour;
 import baton.protocol.type.Release;
-import baton.protocol.type.Runs;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -15,7 +16,7 @@ import java.util.List;
 final class BatchEnvironment {
   private BatchEnvironment() {}
 
-  static List<String> of(Job job, List<String> submitted, Release release) {
+  static List<String> of(ClusterState state, Job job, List<String> submitted, Release release) {
     List<String> variables = new ArrayList<>(submitted);
     job.request().addedEnvironment().forEach(added -> set(variables, added));
     if (JobArrays.isTask(job) && job.request().arrayIndexes() != null) {
@@ -32,7 +33,8 @@ final class BatchEnvironment {
     set(variables, "SLURM_JOB_DEPENDENCY", request.dependency());
     set(variables, "SLURM_NETWORK", request.network());
     if (Behaviour.TASKS_PER_NODE_ARE_TOLD.in(release)) {
-      set(variables, "SLURM_TASKS_PER_NODE", tasksPerNode(job));
+      List<NodeAllocation> shares = Credentials.allocation(job).nodes();
+      set(variables, "SLURM_TASKS_PER_NODE", TasksPerNode.of(state, request, shares));
     }
     return variables;
   }
@@ -47,13 +49,5 @@ final class BatchEnvironment {
       variables.removeIf(variable -> variable.startsWith(name + "="));
       variables.add(name + "=" + value);
     }
-  }
-
-  private static String tasksPerNode(Job job) {
-    Runs tasks = new Runs();
-    for (NodeAllocation share : Credentials.allocation(job).nodes()) {
-      tasks.add(Math.max(1, share.taskCount()));
-    }
-    return tasks.text();
   }
 }

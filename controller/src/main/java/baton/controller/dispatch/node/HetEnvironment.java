@@ -4,6 +4,7 @@ import baton.controller.dispatch.credential.Credentials;
 import baton.controller.lifecycle.StandIn;
 import baton.controller.lifecycle.gres.GpuDefaults;
 import baton.controller.lifecycle.node.NodeAliases;
+import baton.controller.lifecycle.step.TasksPerNode;
 import baton.controller.model.ClusterState;
 import baton.controller.model.Job;
 import baton.controller.model.JobRequest;
@@ -64,7 +65,9 @@ final class HetEnvironment {
     set(
         variables,
         "SLURM_TASKS_PER_NODE" + suffix,
-        each(job, share -> Math.max(1, share.taskCount())));
+        Behaviour.TASKS_PER_NODE_ARE_TOLD.in(release)
+            ? TasksPerNode.of(state, job.request(), Credentials.allocation(job).nodes())
+            : each(job, share -> Math.max(1, share.taskCount())));
   }
 
   /** Up to 23.11 slurmctld says how a QOS is described, which is its name unless somebody cared. */

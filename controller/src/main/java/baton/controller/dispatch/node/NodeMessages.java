@@ -68,7 +68,8 @@ final class NodeMessages {
       cpus.add(NodeResources.heldBy(share).cpus());
     }
     List<String> variables =
-        new ArrayList<>(BatchEnvironment.of(job, JobText.toEnvironment(environment), release));
+        new ArrayList<>(
+            BatchEnvironment.of(state, job, JobText.toEnvironment(environment), release));
     if (HetGroups.isLeader(job)) {
       variables.addAll(HetEnvironment.of(state, HetGroups.of(state, job), release));
     }

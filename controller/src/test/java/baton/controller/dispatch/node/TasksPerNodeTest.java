@@ -1,0 +1,103 @@
+package baton.controller.dispatch.node;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import baton.controller.apply.Fixture;
+import baton.controller.lifecycle.step.TasksPerNode;
+import baton.controller.model.Job;
+import baton.controller.model.JobRequest;
+import baton.controller.model.NodeDefinition;
+import baton.controller.model.NodeName;
+import baton.controller.model.flag.TaskDistribution;
+import baton.controller.query.AllocationAnswers;
+import baton.protocol.type.JobId;
+import baton.protocol.type.Release;
+import java.util.List;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+/** A script and salloc are told how many tasks each node is for: mpirun starts so many. */
+class TasksPerNodeTest {
+  private final Fixture cluster = Fixture.withNodes(2);
+
+  @BeforeEach
+  void configure() {
+    List<NodeName> names = List.of(NodeName.of("n1"), NodeName.of("n2"));
+    List<NodeDefinition> nodes = names.stream().map(TasksPerNodeTest::defined).toList();
+    cluster.configure(config -> config.nodes(nodes));
+    for (NodeName name : names) {
+      cluster.register(
+          name,
+          told -> told.cpus(16).sockets(2).coresPerSocket(4).threadsPerCore(2).realMemoryMiB(4000));
+    }
+  }
+
+  private static NodeDefinition defined(NodeName name) {
+    return NodeDefinition.builder()
+        .name(name)
+        .cpus(16)
+        .sockets(2)
+        .coresPerSocket(4)
+        .threadsPerCore(2)
+        .realMemoryMiB(4000)
+        .build();
+  }
+
+  private static JobRequest.Builder twoNodes() {
+    return Fixture.batch().minNodes(2).maxNodes(2).minCpus(2);
+  }
+
+  private Job running(JobRequest.Builder request) {
+    JobId id = cluster.accepted(request);
+    cluster.schedule();
+    return cluster.job(id);
+  }
+
+  private void assertTold(String tasks, JobRequest.Builder request) {
+    Job job = running(request);
+    List<String> expected = List.of("SLURM_TASKS_PER_NODE=" + tasks);
+    assertEquals(
+        expected,
+        BatchEnvironment.of(cluster.state(), job, List.of(), Release.NEWEST).stream()
+            .filter(variable -> variable.startsWith("SLURM_TASKS_PER_NODE="))
+            .toList());
+    assertEquals(
+        expected,
+        AllocationAnswers.granted(cluster.state(), job, Release.NEWEST, null).environment());
+  }
+
+  @Test
+  void withoutANumberAsManyAsFit() {
+    assertTold("16(x2)", twoNodes().shareMode(0));
+  }
+
+  @Test
+  void threadsThatWereNotAskedForRunNone() {
+    assertTold("4(x2)", twoNodes().shareMode(0).threadsPerCore(1).cpusPerTask(2).minCpus(4));
+  }
+
+  @Test
+  void aNumberForEachNodeHolds() {
+    assertTold("3(x2)", twoNodes().shareMode(0).tasksPerNode(3).minCpus(6));
+  }
+
+  @Test
+  void overcommittedTasksAreAllCounted() {
+    assertTold("10(x2)", twoNodes().overcommit(true).taskCount(20));
+  }
+
+  @Test
+  void packedTasksFillTheFirstNode() {
+    long packed = TaskDistribution.BLOCK | TaskDistribution.PACK_NODES;
+    assertTold("9,1", twoNodes().shareMode(0).taskCount(10).minCpus(10).taskDistribution(packed));
+  }
+
+  @Test
+  void billionsAreNotDealtOneByOne() {
+    Job job = running(twoNodes());
+    JobRequest many = job.request().toBuilder().overcommit(true).taskCount(4_000_000_001L).build();
+    assertEquals(
+        "2000000001,2000000000",
+        TasksPerNode.of(cluster.state(), many, job.allocation().get(0).nodes()));
+  }
+}
