@@ -61,6 +61,12 @@ public final class GpuDefaults {
     return full.build();
   }
 
+  /** True if slurm.conf has DefCpuPerGPU for any partition. */
+  public static boolean giveCpusSomewhere(ClusterConfig config) {
+    return config.partitions().stream()
+        .anyMatch(partition -> value(config, partition, CPUS, "DefCpuPerGPU") > 0);
+  }
+
   /** Memory that a job asks for by its GPUs; {@code otherwise} if it does not. */
   public static long memoryAsked(
       ClusterConfig config, Partition partition, JobRequest request, long otherwise) {

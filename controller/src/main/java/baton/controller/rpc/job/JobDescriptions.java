@@ -2,6 +2,7 @@ package baton.controller.rpc.job;
 
 import baton.controller.journal.JobText;
 import baton.controller.lifecycle.StandIn;
+import baton.controller.lifecycle.gres.GpuDefaults;
 import baton.controller.lifecycle.node.HostListFunctions;
 import baton.controller.lifecycle.node.SystemCores;
 import baton.controller.model.BlobId;
@@ -23,6 +24,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.stream.Stream;
 
 /**
  * What a client asks for, turned into the model's terms: NO_VAL and empty texts become what they
@@ -32,6 +34,7 @@ import java.util.Locale;
 final class JobDescriptions {
   private static final long MEMORY_PER_CPU = 0x8000000000000000L;
   private static final long CYCLIC = 1;
+  private static final int ONE_TASK_PER_CORE = 0x100;
   private static final long LONGEST_SWITCH_WAIT_SECONDS = 300;
 
   private JobDescriptions() {}
@@ -181,7 +184,7 @@ final class JobDescriptions {
         .cpusPerTask(asked.cpusPerTask())
         .tasksPerNode(orZero16(asked.ntasksPerNode()))
         .tasksPerSocket(orUnlimited16(asked.ntasksPerSocket()))
-        .tasksPerCore(orUnlimited16(asked.ntasksPerCore()))
+        .tasksPerCore(tasksPerCore(asked, config))
         .tasksPerBoard(orZero16(asked.ntasksPerBoard()))
         .boardsPerNode(asked.boardsPerNode())
         .socketsPerBoard(asked.socketsPerBoard())
@@ -194,6 +197,24 @@ final class JobDescriptions {
         .memoryPerCpu(given && (memory & MEMORY_PER_CPU) != 0)
         .minTmpDiskMiB(orDefault(asked.minTemporaryDisk(), 0))
         .coreSpecialization(hasReservedCores(asked, config) ? asked.coreSpec() : NoVal.NO_VAL16);
+  }
+
+  /** CR_ONE_TASK_PER_CORE stands for {@code --ntasks-per-core=1} where a job does not say. */
+  private static int tasksPerCore(JobDescription asked, ClusterConfig config) {
+    boolean one =
+        asked.ntasksPerCore() == NoVal.NO_VAL16
+            && (config.selectTypeParameters() & ONE_TASK_PER_CORE) != 0
+            && !mayGetCpusWithGpus(asked, config);
+    return one ? 1 : orUnlimited16(asked.ntasksPerCore());
+  }
+
+  /** CPUs that come with GPUs are all threads of their cores, in spite of CR_ONE_TASK_PER_CORE. */
+  private static boolean mayGetCpusWithGpus(JobDescription asked, ClusterConfig config) {
+    boolean gpus =
+        Stream.of(
+                asked.tresPerJob(), asked.tresPerNode(), asked.tresPerSocket(), asked.tresPerTask())
+            .anyMatch(tres -> tres != null && tres.contains("gpu"));
+    return orNull(asked.cpusPerTres()) != null || (gpus && GpuDefaults.giveCpusSomewhere(config));
   }
 
   /**
