@@ -85,7 +85,11 @@ final class Partitions {
       boolean there =
           job.partition().equals(command.name())
               || job.request().partitions().contains(command.name());
-      if (there && !JobLifecycle.isCompleted(job)) {
+      boolean isOver =
+          change.follows(Rule.ENDED_JOBS_USE_NO_PARTITION)
+              ? JobLifecycle.isFinished(job)
+              : JobLifecycle.isCompleted(job);
+      if (there && !isOver) {
         return Reply.rejected(SlurmError.ESLURM_PARTITION_IN_USE);
       }
     }

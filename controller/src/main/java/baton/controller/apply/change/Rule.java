@@ -323,7 +323,10 @@ public enum Rule {
   /**
    * Steps run in a job that asks for none of a resource that the cluster lacks; they were refused.
    */
-  STEPS_INHERIT_NO_UNKNOWN_GRES(Format.V5);
+  STEPS_INHERIT_NO_UNKNOWN_GRES(Format.V5),
+
+  /** A job that has ended does not keep its partition from being deleted while nodes clean up. */
+  ENDED_JOBS_USE_NO_PARTITION(Format.V5);
 
   private final Format since;
 

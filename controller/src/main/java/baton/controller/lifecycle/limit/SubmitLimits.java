@@ -6,6 +6,7 @@ import baton.controller.lifecycle.tres.JobTres;
 import baton.controller.model.Accounting;
 import baton.controller.model.Association;
 import baton.controller.model.ClusterState;
+import baton.controller.model.Format;
 import baton.controller.model.Job;
 import baton.controller.model.JobReason;
 import baton.controller.model.PartitionName;
@@ -127,23 +128,28 @@ public final class SubmitLimits {
   private JobReason tooMany() {
     CountedJobs there = CountedJobs.submitted(state);
     boolean groupIsSet = false;
-    boolean eachIsSet = false;
+    boolean perAccountIsSet = false;
+    boolean perUserIsSet = false;
+    // where a QOS sets a limit, the one after it does not; before format 5 both did
+    boolean both = !state.facts().format().atLeast(Format.V5);
     for (Qos qos : QosOrder.of(state, partition, job.qosId())) {
-      if (exceeds(qos.groupSubmitJobs(), () -> there.of(qos))) {
+      if ((both || !groupIsSet) && exceeds(qos.groupSubmitJobs(), () -> there.of(qos))) {
         return JobReason.QOS_GRP_SUB_JOB;
       }
       String account = association == null ? null : association.account();
-      if (exceeds(qos.maxSubmitJobsPerAccount(), () -> there.of(qos, account))) {
+      if ((both || !perAccountIsSet)
+          && exceeds(qos.maxSubmitJobsPerAccount(), () -> there.of(qos, account))) {
         return JobReason.QOS_MAX_SUB_JOB_PER_ACCT;
       }
-      if (exceeds(qos.maxSubmitJobsPerUser(), () -> there.of(qos, job.request().userId()))) {
+      if ((both || !perUserIsSet)
+          && exceeds(qos.maxSubmitJobsPerUser(), () -> there.of(qos, job.request().userId()))) {
         return JobReason.QOS_MAX_SUB_JOB;
       }
       groupIsSet |= QosOrder.isSet(qos.groupSubmitJobs());
-      eachIsSet |=
-          QosOrder.isSet(qos.maxSubmitJobsPerUser())
-              || QosOrder.isSet(qos.maxSubmitJobsPerAccount());
+      perAccountIsSet |= QosOrder.isSet(qos.maxSubmitJobsPerAccount());
+      perUserIsSet |= QosOrder.isSet(qos.maxSubmitJobsPerUser());
     }
+    boolean eachIsSet = perAccountIsSet || perUserIsSet;
     for (Association one = association; one != null; one = accounting.above(one)) {
       AssociationId id = one.id();
       if (!groupIsSet && exceeds(one.groupSubmitJobs(), () -> there.below(id))) {

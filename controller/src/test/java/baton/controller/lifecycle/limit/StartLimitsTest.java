@@ -310,6 +310,14 @@ class StartLimitsTest {
   }
 
   @Test
+  void aSubmitLimitOfThePartitionsQosHidesThatOfTheJobs() {
+    limited.qos(one -> one.groupSubmitJobs(1)).partitionQos(one -> one.groupSubmitJobs(2));
+    cluster.accepted(Fixture.batch());
+    cluster.accepted(Fixture.batch());
+    assertInstanceOf(Reply.Rejected.class, cluster.submit(Fixture.batch().build()));
+  }
+
+  @Test
   void noNodesAreKeptForWhoDoesNotReserve() {
     JobId id = cluster.accepted(Fixture.batch());
     StartLimits limits = new StartLimits(cluster.state(), cluster.now());
