@@ -47,11 +47,18 @@ final class Bars {
 
   /** Why the partition does not take the job; null if it does. */
   JobReason of(Job job, Partition partition) {
-    PartitionAdmission.Applicant applicant =
-        PartitionAdmission.Applicant.of(job)
-            .withTimeLimit(JobsPartition.timeLimitMinutes(job, partition));
+    PartitionAdmission.Applicant applicant = PartitionAdmission.Applicant.of(job);
+    if (job.request().timeMinMinutes() > 0 && !hasAllItsTimeSomewhere(job)) {
+      applicant = applicant.withTimeLimit(JobsPartition.timeLimitMinutes(job, partition));
+    }
     PartitionAdmission.Bar bar = admission.bar(applicant, partition);
     return bar == null ? null : bar.reason();
+  }
+
+  private boolean hasAllItsTimeSomewhere(Job job) {
+    return job.request().partitions().stream()
+        .map(name -> Queue.partition(snapshot, job, name))
+        .anyMatch(one -> one != null && job.timeLimitMinutes() <= one.maxTimeMinutes());
   }
 
   /**

@@ -66,6 +66,14 @@ final class PartitionFitTest {
   }
 
   @Test
+  void aJobIsNotChangedWhereAnotherOfItsPartitionsTakesItAsItIs() {
+    Job whole =
+        scheduled(Fixture.batch().timeLimitMinutes(100).timeMinMinutes(10), "short", "last");
+    assertEquals(100, whole.timeLimitMinutes());
+    assertEquals(PartitionName.of("last"), scheduled(Fixture.batch(), "wide", "last").partition());
+  }
+
+  @Test
   void aJobStartsInThatOfItsPartitionsWhichHasTheNodeThatItNames() {
     Job job = scheduled(Fixture.batch().requiredNodes("n3"), "short", "last");
     assertEquals(JobState.RUNNING, job.state());

@@ -1,5 +1,6 @@
 package baton.controller.lifecycle.fit;
 
+import baton.controller.lifecycle.node.NodeCapacity;
 import baton.controller.model.ClusterConfig;
 import baton.controller.model.ClusterState;
 import baton.controller.model.Format;
@@ -54,6 +55,7 @@ public final class PartitionMemory {
 
   /** True if MaxMemPerCPU has spread a default over more CPUs: it must not do so once more. */
   private static boolean isDividedDefault(ClusterState state, JobRequest request) {
+    int perTask = NodeCapacity.cpusPerTask(request);
     return request.memoryPerCpu()
         && request.partitions().stream()
             .flatMap(name -> state.partitions().get(name).stream())
@@ -63,6 +65,10 @@ public final class PartitionMemory {
                   return whole.memoryMiB() > request.memoryMiB()
                       && MemoryLimits.within(whole, partition, state)
                           .filter(divided -> divided.memoryMiB() == request.memoryMiB())
+                          .filter(
+                              divided ->
+                                  perTask % Math.max(1, NodeCapacity.cpusPerTask(divided) / perTask)
+                                      == 0)
                           .isPresent();
                 });
   }

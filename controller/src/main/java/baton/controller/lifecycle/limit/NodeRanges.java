@@ -1,6 +1,7 @@
 package baton.controller.lifecycle.limit;
 
 import baton.controller.lifecycle.AccountingSettings;
+import baton.controller.lifecycle.fit.Feasibility;
 import baton.controller.lifecycle.tres.TresId;
 import baton.controller.model.Association;
 import baton.controller.model.ClusterState;
@@ -36,7 +37,12 @@ public final class NodeRanges {
     long least = Math.max(request.minNodes(), partition.minNodes());
     long most =
         Math.max(least, most(state, job, QosOrder.of(state, partition.name(), job.qosId())));
-    return most < request.maxNodes() ? request.toBuilder().maxNodes(most).build() : request;
+    if (most >= request.maxNodes()) {
+      return request;
+    }
+    // where so few nodes cannot run it, it waits for the limit, and holds nobody up
+    JobRequest fewer = request.toBuilder().maxNodes(most).build();
+    return new Feasibility(state).check(fewer, partition) == null ? fewer : request;
   }
 
   /** Where a QOS sets a kind of limit, those after it do not. */

@@ -147,6 +147,12 @@ public final class PartitionAdmission {
     if (request.minNodes() >= least || !state.facts().format().atLeast(Format.V5)) {
       return false;
     }
+    // it is raised to the least that any of its partitions wants
+    if (request.partitions().stream()
+        .flatMap(name -> state.partitions().get(name).stream())
+        .anyMatch(other -> other.minNodes() < least)) {
+      return false;
+    }
     boolean isOpen =
         request.maxNodes() == 0 || (request.bitFlags() & RequestFlag.IMPLICIT_MAX_NODES) != 0;
     boolean hasTasks = request.taskCount() == NoVal.NO_VAL || request.taskCount() >= least;

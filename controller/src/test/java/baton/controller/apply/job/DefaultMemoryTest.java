@@ -92,6 +92,16 @@ final class DefaultMemoryTest {
   }
 
   @Test
+  void anotherPartitionsDefaultDoesNotPassForOneThatWasSpread() {
+    cluster.configure(config -> config.maxMemoryMiB(50).maxMemoryPerCpu(true));
+    cluster.accepted(job(SMALL).taskCount(4));
+    cluster.schedule();
+    JobId id = cluster.accepted(job(SMALL, BIG));
+    cluster.schedule();
+    assertEquals(200, cluster.job(id).allocation().get(0).nodes().get(0).memoryMiB());
+  }
+
+  @Test
   void butNotWhenItNamesItsMemory() {
     JobId id = cluster.accepted(job(SMALL).memoryMiB(70));
     cluster.update(id, JobChanges.builder().partitions("big"));

@@ -318,6 +318,14 @@ class StartLimitsTest {
   }
 
   @Test
+  void aJobThatNeedsMoreOfItsRangeThanItsLimitAllowsWaitsForThat() {
+    limited.qos(one -> one.maxTresPerJob(TresAmounts.of("4=1")));
+    JobId id = cluster.accepted(Fixture.batch().minNodes(1).maxNodes(2).taskCount(8));
+    cluster.schedule();
+    assertEquals(JobReason.QOS_MAX_NODE_PER_JOB, cluster.job(id).reason());
+  }
+
+  @Test
   void noNodesAreKeptForWhoDoesNotReserve() {
     JobId id = cluster.accepted(Fixture.batch());
     StartLimits limits = new StartLimits(cluster.state(), cluster.now());
