@@ -320,7 +320,6 @@ public final class Controller implements AutoCloseable {
     return configuration.conf().messageTimeout().dividedBy(2);
   }
 
-  /** Only the nodes' slurmd can open what is signed. */
   /** What it signs is for the user whom {@code reader} names at that time. */
   private static CredentialSigner signer(MungePool munge, LongSupplier reader) {
     return certified ->

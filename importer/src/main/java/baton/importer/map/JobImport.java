@@ -93,13 +93,13 @@ public final class JobImport {
     RequestFacts.take(saved, request);
     DetailFacts.take(details, request);
     // up to 24.05 --ntasks-per-gpu is saved only with the generic resources that it stands for
-    boolean namesNone = GresRequest.of(request.build()).isNone();
-    saved.gresRequested().stream()
-        .filter(gres -> namesNone)
-        .mapToInt(GresJobState::tasksPerGres)
-        .filter(tasks -> tasks != 0 && tasks != NoVal.NO_VAL16)
-        .findFirst()
-        .ifPresent(request::tasksPerGpu);
+    if (!saved.gresRequested().isEmpty() && GresRequest.of(request.build()).isNone()) {
+      saved.gresRequested().stream()
+          .mapToInt(GresJobState::tasksPerGres)
+          .filter(tasks -> tasks != 0 && tasks != NoVal.NO_VAL16)
+          .findFirst()
+          .ifPresent(request::tasksPerGpu);
+    }
     Instant begin = Form.TIME.read(details.beginTime());
     boolean later = begin != null && begin.isAfter(savedAt);
     List<CronSchedule> cron = cron(details);

@@ -1,5 +1,6 @@
 package baton.importer.map;
 
+import baton.controller.lifecycle.SelectPlugin;
 import baton.controller.lifecycle.job.JobLifecycle;
 import baton.controller.lifecycle.node.DynamicNodes;
 import baton.controller.lifecycle.node.HostListFunctions;
@@ -210,7 +211,7 @@ public final class StateImport {
         boolean batch = saved.batchFlag() != 0;
         Job job =
             withNodeNames(mapper.of(saved, batch ? blobs.apply(owner) : JobImport.Blobs.NONE));
-        if ("select/linear".equals(config.selectType())) {
+        if (SelectPlugin.isLinear(config)) {
           job = SharingFacts.underLinear(job, saved.details());
         }
         check(job);

@@ -5,6 +5,7 @@ import baton.controller.apply.change.Reply;
 import baton.controller.apply.change.Rule;
 import baton.controller.apply.reservation.nodes.ReservationNodes;
 import baton.controller.command.ReservationChanges;
+import baton.controller.lifecycle.SelectPlugin;
 import baton.controller.lifecycle.StandIn;
 import baton.controller.lifecycle.reservation.Reservations;
 import baton.controller.lifecycle.reservation.ReservedNodes;
@@ -29,7 +30,7 @@ final class ReservationParts {
   static Reply refusalOfCores(Change change, ReservationChanges wanted) {
     boolean refused =
         wanted.coreCount() != NoVal.NO_VAL
-            && "select/linear".equals(change.config().selectType())
+            && SelectPlugin.isLinear(change.config())
             && change.follows(Rule.RESERVATIONS_ARE_CHECKED_IN_FULL)
             && Behaviour.RESERVED_CORES_NEED_CONS_TRES.in(StandIn.of(change.config()));
     return refused

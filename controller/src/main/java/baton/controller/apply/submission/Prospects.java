@@ -53,10 +53,7 @@ final class Prospects {
   }
 
   private static Feasibility.Verdict check(Change change, JobRequest request) {
-    List<Reservation> reservations =
-        Reservations.namesOf(request).stream()
-            .flatMap(name -> Reservations.find(change.reservations(), name).stream())
-            .toList();
+    List<Reservation> reservations = Reservations.namedBy(change.reservations(), request).toList();
     if (reservations.isEmpty()
         || request.minNodes() == 0
         || !change.follows(Rule.RESERVATIONS_LIMIT_PROSPECTS)) {

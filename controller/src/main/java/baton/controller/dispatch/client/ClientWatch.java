@@ -138,11 +138,10 @@ public final class ClientWatch implements Agent {
 
   private void told(JobId id, SendOutcome outcome) {
     // one that took the ping and closed is there, whatever it thinks of pings
-    boolean there =
-        !(outcome instanceof SendFailure failure) || failure.reason() == SendFailure.Reason.CLOSED;
-    if (there) {
+    if (!(outcome instanceof SendFailure failure)
+        || failure.reason() == SendFailure.Reason.CLOSED) {
       seen.add(id);
-    } else if (((SendFailure) outcome).reason().isOfTheSender()) {
+    } else if (failure.reason().isOfTheSender()) {
       // it was not asked, and a round may be a third of InactiveLimit away
       roundNanos = time.monotonicNanos() + ASKED_AGAIN_NANOS;
     }

@@ -184,8 +184,7 @@ public final class JobRecords {
   }
 
   private static long reservation(ClusterState state, JobRequest request) {
-    return Reservations.namesOf(request).stream()
-        .flatMap(name -> Reservations.find(state.reservations(), name).stream())
+    return Reservations.namedBy(state.reservations(), request)
         .map(reservation -> reservation.id())
         .findFirst()
         .orElse(0L);

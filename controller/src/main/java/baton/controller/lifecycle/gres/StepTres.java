@@ -51,13 +51,7 @@ public final class StepTres {
       return with(
           asked, job.tresPerJob(), job.tresPerNode(), job.tresPerSocket(), job.tresPerTask());
     }
-    Predicate<String> some = item -> !ZERO.matcher(item).matches();
-    return with(
-        asked,
-        only(asked.tresPerStep(), some),
-        only(asked.tresPerNode(), some),
-        only(asked.tresPerSocket(), some),
-        only(asked.tresPerTask(), some));
+    return withOnly(asked, item -> !ZERO.matcher(item).matches());
   }
 
   /** Without what it asks for none of, where the cluster has no such resource. */
@@ -68,12 +62,16 @@ public final class StepTres {
           Matcher none = NONE_OF.matcher(item);
           return !none.matches() || known.contains(none.group(1));
         };
+    return withOnly(asked, counts);
+  }
+
+  private static StepRequest withOnly(StepRequest asked, Predicate<String> kept) {
     return with(
         asked,
-        only(asked.tresPerStep(), counts),
-        only(asked.tresPerNode(), counts),
-        only(asked.tresPerSocket(), counts),
-        only(asked.tresPerTask(), counts));
+        only(asked.tresPerStep(), kept),
+        only(asked.tresPerNode(), kept),
+        only(asked.tresPerSocket(), kept),
+        only(asked.tresPerTask(), kept));
   }
 
   private static StepRequest with(

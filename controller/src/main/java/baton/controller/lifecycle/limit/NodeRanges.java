@@ -78,7 +78,7 @@ public final class NodeRanges {
 
   private static long scaled(TresAmounts limits, double factor) {
     long nodes = nodes(limits);
-    return nodes < 0 ? Long.MAX_VALUE : factor == 0 ? nodes : (long) (nodes * factor);
+    return nodes < 0 ? Long.MAX_VALUE : TresLimits.scaled(nodes, factor);
   }
 
   private static long nodes(TresAmounts limits) {

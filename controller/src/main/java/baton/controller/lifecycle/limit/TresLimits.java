@@ -147,7 +147,12 @@ final class TresLimits {
   private static TresAmounts scaled(TresAmounts limits, double factor) {
     return limits == null || factor == 0
         ? limits
-        : limits.withEach((id, limit) -> limit < 0 ? limit : (long) (limit * factor));
+        : limits.withEach((id, limit) -> scaled(limit, factor));
+  }
+
+  /** A limit of an association under a QOS's LimitFactor, which is 0 where none is set. */
+  static long scaled(long limit, double factor) {
+    return limit < 0 || factor == 0 ? limit : (long) (limit * factor);
   }
 
   /**

@@ -110,10 +110,7 @@ public final class ReservationAccess {
    */
   public static SlurmError barEverywhere(ClusterState state, List<Job> each) {
     Job job = each.get(0);
-    List<Reservation> named =
-        Reservations.namesOf(job.request()).stream()
-            .flatMap(name -> Reservations.find(state.reservations(), name).stream())
-            .toList();
+    List<Reservation> named = Reservations.namedBy(state.reservations(), job.request()).toList();
     SlurmError last = null;
     for (Reservation reservation : named) {
       for (Job one : each) {

@@ -25,6 +25,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Stream;
 
 /** What a reservation means: when it holds, and who may use it. */
 public final class Reservations {
@@ -151,13 +152,16 @@ public final class Reservations {
     return ReservedJobs.namedBy(request);
   }
 
+  /** Those of the reservations that a job names which exist, in the job's order. */
+  public static Stream<Reservation> namedBy(
+      OrderedTable<ReservationName, Reservation> reservations, JobRequest request) {
+    return namesOf(request).stream().flatMap(name -> find(reservations, name).stream());
+  }
+
   /** Those of the reservations that a running job names in which it can be running. */
   public static List<Reservation> holding(
       OrderedTable<ReservationName, Reservation> reservations, Job job) {
-    return namesOf(job.request()).stream()
-        .flatMap(name -> find(reservations, name).stream())
-        .filter(one -> holds(one, job))
-        .toList();
+    return namedBy(reservations, job.request()).filter(one -> holds(one, job)).toList();
   }
 
   private static boolean holds(Reservation reservation, Job job) {
@@ -183,8 +187,7 @@ public final class Reservations {
       OrderedTable<ReservationName, Reservation> reservations,
       JobRequest request,
       Partition partition) {
-    List<Reservation> named =
-        namesOf(request).stream().flatMap(name -> find(reservations, name).stream()).toList();
+    List<Reservation> named = namedBy(reservations, request).toList();
     if (named.isEmpty()) {
       return false;
     }
@@ -202,10 +205,8 @@ public final class Reservations {
    */
   public static boolean haveBegun(
       OrderedTable<ReservationName, Reservation> reservations, JobRequest request, Instant now) {
-    List<String> names = namesOf(request);
-    return names.isEmpty()
-        || names.stream()
-            .flatMap(name -> find(reservations, name).stream())
+    return namesOf(request).isEmpty()
+        || namedBy(reservations, request)
             .anyMatch(one -> has(one, ReservationFlag.FLEXIBLE) || isActive(one, now));
   }
 

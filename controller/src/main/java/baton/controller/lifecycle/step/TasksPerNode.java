@@ -1,5 +1,6 @@
 package baton.controller.lifecycle.step;
 
+import baton.controller.lifecycle.fit.ArbitraryLayout;
 import baton.controller.lifecycle.node.NodeCapacity;
 import baton.controller.model.ClusterState;
 import baton.controller.model.JobRequest;
@@ -7,7 +8,6 @@ import baton.controller.model.Node;
 import baton.controller.model.NodeAllocation;
 import baton.controller.model.NodeResources;
 import baton.controller.model.flag.RequestFlag;
-import baton.controller.model.flag.TaskDistribution;
 import baton.protocol.type.Longs;
 import baton.protocol.type.NoVal;
 import baton.protocol.type.Runs;
@@ -49,8 +49,7 @@ public final class TasksPerNode {
   /** Empty where CPUs do not decide it. */
   private static Optional<int[]> counts(
       ClusterState state, JobRequest request, List<NodeAllocation> shares) {
-    long distribution = request.taskDistribution();
-    if (shares.isEmpty() || TaskDistribution.base(distribution) == TaskDistribution.ARBITRARY) {
+    if (shares.isEmpty() || ArbitraryLayout.isAskedBy(request)) {
       return Optional.empty();
     }
     int nodes = shares.size();
@@ -63,7 +62,7 @@ public final class TasksPerNode {
     int[] each = new int[nodes];
     Arrays.fill(each, perTask);
     boolean pack = (state.config().selectTypeParameters() & PACK_NODES) != 0;
-    return TaskMap.of(distribution, request.planeSize(), dealt, cpus, each, pack)
+    return TaskMap.of(request.taskDistribution(), request.planeSize(), dealt, cpus, each, pack)
         .map(map -> map.stream().mapToInt(ids -> count(ids, evenly)).toArray());
   }
 

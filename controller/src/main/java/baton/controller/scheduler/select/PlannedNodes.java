@@ -1,6 +1,7 @@
 package baton.controller.scheduler.select;
 
 import baton.controller.lifecycle.SchedulerParameters;
+import baton.controller.lifecycle.SelectPlugin;
 import baton.controller.lifecycle.StandIn;
 import baton.controller.lifecycle.fit.Constraints;
 import baton.controller.lifecycle.fit.RequiredNodes;
@@ -125,7 +126,7 @@ final class PlannedNodes {
     this.rules =
         new Rules(
             (snapshot.config().selectTypeParameters() & MEMORY) != 0,
-            snapshot.config().selectType().equals("select/linear"),
+            SelectPlugin.isLinear(snapshot.config()),
             Behaviour.NODES_OFFER_WHOLE_TASKS.in(StandIn.of(snapshot.config())),
             Behaviour.GIVEN_TASKS_ARE_LAID_OUT.in(StandIn.of(snapshot.config())),
             SystemCores.of(snapshot.config()));
