@@ -18,8 +18,6 @@ import java.util.List;
  */
 final class Allocations {
   private static final long PER_CPU = 0x8000000000000000L;
-  private static final int LABEL_BIT = 4;
-  private static final int WHOLE_FOR_LABEL = 3;
   private static final long OPEN_TO_OTHERS = 0;
 
   private Allocations() {}
@@ -65,7 +63,7 @@ final class Allocations {
     return List.of(
         Allocation.builder()
             .nodes(shares)
-            .wholeNode(held.wholeNode() == LABEL_BIT ? WHOLE_FOR_LABEL : held.wholeNode())
+            .wholeNode(SharingFacts.wholeNode(held.wholeNode(), saved.details()))
             .memoryPerCpu((saved.details().originalMinMemoryPerNode() & PER_CPU) != 0)
             .startProtocolVersion(saved.startProtocolVersion())
             .oversubscribed(held.nodeRequirement() == OPEN_TO_OTHERS)

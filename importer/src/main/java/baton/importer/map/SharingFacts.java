@@ -28,13 +28,27 @@ final class SharingFacts {
     if (saved.shareResources() == ShareMode.SHARED && saved.wholeNode() == 0) {
       return ShareMode.SHARED;
     }
-    return switch (saved.wholeNode()) {
+    return switch (wholeNode(saved.wholeNode(), saved)) {
       case WHOLE -> ShareMode.ALONE;
       case WHOLE_FOR_USER -> ShareMode.FOR_USER;
-      case WHOLE_FOR_LABEL, LABEL_BIT -> ShareMode.FOR_LABEL;
+      case WHOLE_FOR_LABEL -> ShareMode.FOR_LABEL;
       case TOPOLOGY_BIT -> ShareMode.FOR_TOPOLOGY;
       default -> saved.shareResources() == 0 ? ShareMode.APART : ShareMode.UNSET;
     };
+  }
+
+  /**
+   * Whose the nodes are, as one of the numbers that Baton stores. From 24.05 on slurmctld adds
+   * {@link #WHOLE} to what the job asked for, for example in an exclusive partition. For a user's
+   * nodes the sum is the old number of a label's; such a job shares no cores, which tells them
+   * apart.
+   *
+   * @param number of the job's request, or of what it holds
+   */
+  static int wholeNode(int number, SavedJobDetails saved) {
+    boolean isLabel =
+        number == LABEL_BIT || (number == WHOLE_FOR_LABEL && saved.shareResources() != 0);
+    return isLabel ? WHOLE_FOR_LABEL : (number & WHOLE) != 0 ? WHOLE : number;
   }
 
   /** With select/linear it marks all jobs as wanting whole nodes, also those that share them. */
@@ -61,7 +75,7 @@ final class SharingFacts {
   /** {@code --exclusive=mcs} has another number from 24.05 on. */
   static SavedJobDetails in(Release release, SavedJobDetails saved) {
     boolean bits = Behaviour.WHOLE_NODES_ARE_BITS.in(release);
-    return saved.wholeNode() == (bits ? WHOLE_FOR_LABEL : LABEL_BIT)
+    return wholeNode(saved.wholeNode(), saved) == WHOLE_FOR_LABEL
         ? saved.toBuilder().wholeNode(bits ? LABEL_BIT : WHOLE_FOR_LABEL).build()
         : saved;
   }

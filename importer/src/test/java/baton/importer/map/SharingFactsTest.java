@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import baton.protocol.state.SavedJobDetails;
 import baton.protocol.type.Release;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -20,6 +21,9 @@ class SharingFactsTest {
     "254, 3, 3", // --exclusive=mcs, up to 23.11
     "254, 4, 3", // the same, later
     "254, 8, 4", // --exclusive=topo
+    "0, 3, 0", // --exclusive=user in a partition with OverSubscribe=EXCLUSIVE, from 24.05 on
+    "0, 5, 0", // --exclusive=mcs there
+    "0, 9, 0", // --exclusive=topo there
     "254, 0, 65534", // nothing was said
     "0, 0, 256", // scontrol update OverSubscribe=no
   })
@@ -35,10 +39,17 @@ class SharingFactsTest {
   void nodesForOneLabel(String label, int wholeNode) {
     Release release = Release.ofLabel(label).orElseThrow();
     for (int other : new int[] {3, 4}) {
-      SavedJobDetails saved = SavedJobDetails.builder().wholeNode(other).build();
+      SavedJobDetails saved =
+          SavedJobDetails.builder().shareResources(254).wholeNode(other).build();
       assertEquals(wholeNode, SharingFacts.in(release, saved).wholeNode());
     }
     assertEquals(
         8, SharingFacts.in(release, SavedJobDetails.builder().wholeNode(8).build()).wholeNode());
+  }
+
+  @Test
+  void wholeNodesOfOneUserDoNotBecomeThoseOfALabel() {
+    SavedJobDetails saved = SavedJobDetails.builder().shareResources(0).wholeNode(3).build();
+    assertEquals(saved, SharingFacts.in(Release.ofLabel("24.11").orElseThrow(), saved));
   }
 }
