@@ -31,6 +31,7 @@ import baton.protocol.type.Uid;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.EnumMap;
 import java.util.EnumSet;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -85,6 +86,7 @@ public final class Forecast {
   private final ClusterState begin;
   private final Instant from;
   private final Map<JobId, String> strange = new TreeMap<>();
+  private final Map<JobReason, List<JobId>> left = new EnumMap<>(JobReason.class);
   private final Set<JobId> ended = new HashSet<>();
   private final Map<JobId, Instant> starts = new HashMap<>();
   private ClusterState world;
@@ -97,6 +99,7 @@ public final class Forecast {
    * @param until the moment to which it was looked ahead
    * @param whole whether nothing more would happen afterwards
    * @param strange jobs that would not start, or not end as they should, with the reason
+   * @param left the other jobs that would still wait in the end, by their reason
    * @param planned jobs for which slurmctld has planned a start, and that came to run
    */
   public record Outlook(
@@ -104,6 +107,7 @@ public final class Forecast {
       Instant until,
       boolean whole,
       Map<JobId, String> strange,
+      Map<JobReason, List<JobId>> left,
       List<Planned> planned) {}
 
   /**
@@ -161,7 +165,7 @@ public final class Forecast {
             .filter(JobLifecycle::isPending)
             .filter(job -> ended.contains(job.id()) || hasStarted(job.id()))
             .count();
-    return new Outlook((int) started, now, next == null, Map.copyOf(strange), planned());
+    return new Outlook((int) started, now, next == null, Map.copyOf(strange), left, planned());
   }
 
   /** An array starts with the first of its tasks. */
@@ -271,11 +275,14 @@ public final class Forecast {
     for (Job job : world.jobs().values()) {
       Job before = begin.jobs().get(job.id()).orElse(null);
       boolean waits = before != null && JobLifecycle.isPending(before) && before.priority() != 0;
-      if (!waits || !JobLifecycle.isPending(job) || !PASSES.contains(before.reason())) {
+      if (!waits || !JobLifecycle.isPending(job)) {
         continue;
       }
-      if (!busy || !BEHIND_OTHERS.contains(job.reason())) {
+      if (PASSES.contains(before.reason()) && !(busy && BEHIND_OTHERS.contains(job.reason()))) {
         strange.put(job.id(), "would never start (" + job.reason() + ")");
+      } else {
+        // its saved reason does not tell whether slurmctld would ever start it
+        left.computeIfAbsent(job.reason(), any -> new ArrayList<>()).add(job.id());
       }
     }
   }

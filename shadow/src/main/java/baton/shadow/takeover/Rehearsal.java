@@ -8,6 +8,7 @@ import baton.importer.state.StateFormats;
 import baton.importer.write.FileOwner;
 import baton.importer.write.RecordWriter;
 import baton.protocol.state.TriggerStateHeader;
+import baton.protocol.type.JobId;
 import baton.shadow.compare.Forecast;
 import java.io.IOException;
 import java.io.InputStream;
@@ -33,6 +34,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.Predicate;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -63,8 +65,8 @@ public final class Rehearsal {
   /** As the script says it of jobs that are gone. */
   private static final int STRANGE = 3;
 
-  /** Jobs that are named because they would start at another time. */
-  private static final int MOST_SHIFTED = 20;
+  /** Jobs that are named in one list. */
+  private static final int MOST_NAMED = 20;
 
   /** A queue of weeks takes long to play. */
   private static final Duration LOOK_AHEAD = Duration.ofSeconds(30);
@@ -164,8 +166,17 @@ public final class Rehearsal {
             + " would start"
             + (outlook.whole() ? "" : " by " + outlook.until() + "; it was looked no further"));
     outlook.strange().forEach((job, what) -> say("  job " + job + " " + what));
+    outlook
+        .left()
+        .forEach((reason, jobs) -> say("  would still wait (" + reason + "): " + some(jobs)));
     compareWithPlan(outlook.planned(), from);
     return outlook.strange().isEmpty();
+  }
+
+  private static String some(List<JobId> jobs) {
+    String named =
+        jobs.stream().limit(MOST_NAMED).map(JobId::toString).collect(Collectors.joining(", "));
+    return named + (jobs.size() > MOST_NAMED ? " and " + (jobs.size() - MOST_NAMED) + " more" : "");
   }
 
   /** slurmctld saves what its backfill scheduler has worked out in the same way. */
@@ -186,7 +197,7 @@ public final class Rehearsal {
             + " earlier, "
             + later
             + " later");
-    for (Forecast.Planned one : shifted.subList(0, Math.min(MOST_SHIFTED, shifted.size()))) {
+    for (Forecast.Planned one : shifted.subList(0, Math.min(MOST_NAMED, shifted.size()))) {
       say("  job " + one.job() + " at " + local(one.ours()) + " instead of " + local(one.theirs()));
     }
   }

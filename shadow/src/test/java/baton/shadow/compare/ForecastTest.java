@@ -140,6 +140,16 @@ final class ForecastTest {
     assertTrue(look().strange().isEmpty(), first::toString);
   }
 
+  /** slurmctld had not looked at it yet, for its dependency. */
+  @Test
+  void aJobThatAPartitionsLimitKeepsWaitingIsNamed() {
+    JobId first = submit(job());
+    JobId second = submit(job().timeLimitMinutes(600).dependency("afterok:" + first));
+    Partition main = state.partitions().require(PartitionName.of("main"));
+    state = state.with(main.toBuilder().maxTimeMinutes(120).build());
+    assertEquals(Map.of(JobReason.PARTITION_TIME_LIMIT, List.of(second)), look().left());
+  }
+
   private void plan(JobId id, Instant start) {
     state = state.with(state.jobs().require(id).toBuilder().expectedStart(start).build());
   }
