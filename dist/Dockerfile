@@ -1,20 +1,20 @@
-# Baton's image: a Java runtime with what Baton needs of it, and munged, both run by SlurmUser. What was built in dist/target is used,
+# Baton's image: a Java runtime with what Baton needs of it, and munged. What was built in dist/target is used,
 # else it is built here. From the top of the repository: bin/package image
 FROM debian:bookworm-slim AS build
 RUN apt-get update \
- && DEBIAN_FRONTEND=noninteractive apt-get install -y --no-install-recommends openjdk-17-jdk-headless
+ && DEBIAN_FRONTEND=noninteractive apt-get install -y --no-install-recommends openjdk-17-jdk-headless \
+ && jlink --output /opt/baton/runtime --strip-java-debug-attributes --no-header-files --no-man-pages --compress=2 \
+      --add-modules java.desktop,java.logging,java.management,java.naming,java.sql,jdk.crypto.ec,jdk.httpserver,jdk.jfr,jdk.management,jdk.net,jdk.security.auth,jdk.unsupported
 COPY . /src
 RUN [ -d /src/dist/target/baton/lib ] || { \
       DEBIAN_FRONTEND=noninteractive apt-get install -y --no-install-recommends maven \
       && cd /src && mvn -B -q -ntp -P fast -DskipTests package; }
-RUN mkdir -p /opt/baton \
- && cp -r /src/dist/target/baton/lib /src/dist/src/main/bin /opt/baton \
- && jlink --output /opt/baton/runtime --strip-java-debug-attributes --no-header-files --no-man-pages --compress=2 \
-      --add-modules java.desktop,java.logging,java.management,java.naming,java.sql,jdk.crypto.ec,jdk.httpserver,jdk.jfr,jdk.management,jdk.net,jdk.security.auth,jdk.unsupported
+RUN cp -r /src/dist/target/baton/lib /src/dist/src/main/bin /opt/baton
 
 FROM debian:bookworm-slim
-# The number that Debian's Slurm has for its user.
+# The number that Debian's Slurm has for its user; munge's is known to image-entry.
 RUN groupadd -g 64030 slurm && useradd -u 64030 -g slurm -d /var/lib/slurm -s /usr/sbin/nologin slurm \
+ && groupadd -g 64031 munge && useradd -u 64031 -g munge -d /nonexistent -s /usr/sbin/nologin munge \
  && apt-get update \
  && DEBIAN_FRONTEND=noninteractive apt-get install -y --no-install-recommends curl munge \
  && rm -rf /var/lib/apt/lists/* /etc/munge/munge.key \
@@ -23,7 +23,6 @@ RUN groupadd -g 64030 slurm && useradd -u 64030 -g slurm -d /var/lib/slurm -s /u
 COPY --from=build /opt/baton /opt/baton
 RUN ln -s /opt/baton/bin/baton /usr/local/bin/baton
 COPY dist/src/main/bin/image-entry /usr/local/bin/
-USER slurm
 VOLUME /var/lib/baton
 EXPOSE 6817 6900 8080
 HEALTHCHECK --interval=5s --timeout=3s --start-period=60s CMD curl -fs http://127.0.0.1:8080/healthz || exit 1

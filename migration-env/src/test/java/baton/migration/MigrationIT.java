@@ -20,6 +20,7 @@ import org.testcontainers.containers.wait.strategy.Wait;
 final class MigrationIT {
   private static final File COMPOSE = new File("docker-compose.migration.yml");
   private static final String RUNNER = "test-runner";
+  private static final String CONTROLLER = "baton-controller";
   private static final Duration UP_WITHIN = Duration.ofMinutes(3);
 
   /** Where a machine lets no Docker engine run, that is said, and the test counts as not run. */
@@ -48,12 +49,24 @@ final class MigrationIT {
   void theClusterMovesToBatonAndBack() throws IOException, InterruptedException {
     try (DockerComposeContainer<?> trial = new DockerComposeContainer<>("migration", COMPOSE)) {
       trial.withPull(false); // what it builds on is here
+      trial.withBuild(true); // an image of an earlier run holds an earlier Baton
       trial.waitingFor(RUNNER, Wait.forHealthcheck().withStartupTimeout(UP_WITHIN));
       trial.start();
       ContainerState runner = trial.getContainerByServiceName(RUNNER).orElseThrow();
       ExecResult phases = runner.execInContainer("/scripts/test-migration.sh");
       System.out.println(phases.getStdout());
       assertEquals(0, phases.getExitCode(), () -> phases.getStdout() + phases.getStderr());
+      assertKeyIsMungedsAlone(trial.getContainerByServiceName(CONTROLLER).orElseThrow());
     }
+  }
+
+  /** The controller runs programs of the site. Who has munge's key can act as any user. */
+  private static void assertKeyIsMungedsAlone(ContainerState controller)
+      throws IOException, InterruptedException {
+    String owners =
+        "for p in /proc/[0-9]*; do [ \"$(cat $p/comm)\" != java ] || stat -c %U $p/attr; done;"
+            + " setpriv --reuid slurm --regid slurm --clear-groups"
+            + " find /munge /var/lib/munge -name '*key' -readable";
+    assertEquals("slurm\n", controller.execInContainer("sh", "-c", owners).getStdout());
   }
 }
