@@ -57,11 +57,17 @@ final class ReservationFacts {
         .allowedPartitions(Form.TEXT.read(saved.allowedPartitions()))
         .maxStartDelaySeconds(saved.maxStartDelay())
         .purgeAfterSeconds(saved.purgeCompTime())
+        .idleSince(isPurged(saved.flags()) ? Form.TIME.read(saved.idleStartTime()) : null)
         .recordStart(
             floats || saved.startTime() == saved.startTimeFirst()
                 ? null
                 : Instant.ofEpochSecond(saved.startTime()))
         .build();
+  }
+
+  /** slurmctld notes for all reservations since when they are idle; Baton only where it counts. */
+  private static boolean isPurged(long flags) {
+    return (flags & ReservationFlag.PURGE_WHEN_IDLE) != 0;
   }
 
   private static boolean isSet(String text) {
@@ -109,7 +115,8 @@ final class ReservationFacts {
             .qos(now.qos())
             .allowedPartitions(now.allowedPartitions())
             .maxStartDelay(now.maxStartDelaySeconds())
-            .purgeCompTime(now.purgeAfterSeconds());
+            .purgeCompTime(now.purgeAfterSeconds())
+            .idleStartTime(Form.TIME.write(now.idleSince()));
     if (before == null || !isForTheSame(now, before)) {
       saved.associations(null); // slurmctld finds them anew
     }
@@ -162,12 +169,7 @@ final class ReservationFacts {
 
   /** Without what slurmctld does not save. */
   private static Reservation comparable(Reservation now) {
-    return now.toBuilder()
-        .begun(false)
-        .skipped(false)
-        .idleSince(null)
-        .memberIds(Longs.EMPTY)
-        .build();
+    return now.toBuilder().begun(false).skipped(false).memberIds(Longs.EMPTY).build();
   }
 
   private static void nodes(ClusterState state, Reservation now, SavedReservation.Builder saved) {
@@ -176,6 +178,9 @@ final class ReservationFacts {
         .nodeList(Form.NODES.write(now.nodes()))
         .nodeCount(now.nodes().size())
         .coreCount(tres.cores())
+        // slurmctld confines jobs to saved cores, whatever the flag says
+        .cores(SavedReservation.DEFAULT.cores())
+        .gresAllocated(SavedReservation.DEFAULT.gresAllocated())
         .tres(tres.byNumber())
         .tresFormatted(tres.byName())
         .controllerFlags(saved.build().controllerFlags() | ReservedParts.WHOLE_NODES);

@@ -18,6 +18,8 @@ import baton.controller.model.Reservation;
 import baton.controller.model.ReservationName;
 import baton.controller.model.Sluid;
 import baton.controller.model.collection.OrderedTable;
+import baton.controller.model.flag.NodeFlag;
+import baton.controller.model.flag.ReservationFlag;
 import baton.controller.query.Asker;
 import baton.controller.query.JobAnswers;
 import baton.importer.state.Fault;
@@ -76,6 +78,7 @@ public final class StateExport {
   private final JobExport jobs;
   private final JobImport mapper;
   private final Set<JobId> saved = new HashSet<>();
+  private final Set<NodeName> maintained = new HashSet<>();
   private final List<Fault> faults = new ArrayList<>();
   private final Failures failures = new Failures();
 
@@ -108,6 +111,9 @@ public final class StateExport {
                 .collect(Collectors.toMap(QosRecord::name, QosRecord::id, (a, b) -> a)),
             identities,
             failures);
+    state.reservations().values().stream()
+        .filter(one -> Reservations.has(one, ReservationFlag.MAINTENANCE))
+        .forEach(one -> maintained.addAll(one.nodes()));
   }
 
   /** All nodes: those that were saved in their order, then those that came since. */
@@ -165,10 +171,28 @@ public final class StateExport {
             .map(Holding::jobId)
             .map(state.jobs()::require)
             .anyMatch(job -> job.state() == JobState.RUNNING);
-    return NodeFacts.update(
-        now,
-        Translation.sized(now.definition(), was),
-        new NodeFacts.Use(held, completing.contains(now.name())));
+    SavedNode saved =
+        NodeFacts.update(
+            now,
+            Translation.sized(now.definition(), was),
+            new NodeFacts.Use(held, completing.contains(now.name())));
+    return withoutPastMarks(saved, now.name());
+  }
+
+  /**
+   * slurmctld marks a node for its reservations and jobs by itself. It takes a mark away only when
+   * it sees one of them end.
+   */
+  private SavedNode withoutPastMarks(SavedNode saved, NodeName name) {
+    SavedNode.Builder now = saved.toBuilder();
+    if (!maintained.contains(name)) {
+      now.nodeState(saved.nodeState() & ~NodeFlag.MAINTENANCE);
+    }
+    if (state.holdingsOn(name).stream()
+        .noneMatch(held -> Objects.equals(held.mcsLabel(), saved.mcsLabel()))) {
+      now.mcsLabel(null);
+    }
+    return now.build();
   }
 
   private static boolean isNamed(String name) {
@@ -220,7 +244,9 @@ public final class StateExport {
     OrderedTable<ReservationName, Reservation> others = state.reservations();
     List<SavedReservation> reservations = new ArrayList<>();
     for (SavedReservation one : was) {
-      Optional<Reservation> now = Reservations.find(others, one.name());
+      // one that was made since under the same name inherits nothing
+      Optional<Reservation> now =
+          Reservations.find(others, one.name()).filter(same -> same.id() == one.reservationId());
       if (now.isPresent()) {
         others = others.without(now.get().name());
         reservation(now.get(), one).ifPresent(reservations::add);

@@ -36,9 +36,11 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Function;
 
@@ -58,6 +60,7 @@ public final class StateImport {
   private final Map<NodeName, Integer> places = new HashMap<>();
   private final Map<NodeName, SavedNode> removed = new HashMap<>();
   private final TreeMap<PartitionName, Partition> partitions = new TreeMap<>();
+  private final Set<PartitionName> savedPartitions = new HashSet<>();
   private final TreeMap<JobId, Job> jobs = new TreeMap<>();
   private final TreeMap<StepKey, Step> steps = new TreeMap<>();
   private OrderedTable<ReservationName, Reservation> reservations = OrderedTable.empty();
@@ -159,6 +162,7 @@ public final class StateImport {
       return;
     }
     PartitionName name = PartitionName.of(text);
+    savedPartitions.add(name);
     Partition known = partitions.get(name);
     Partition before = known == null ? Partition.builder().name(name).build() : known;
     try {
@@ -346,7 +350,20 @@ public final class StateImport {
 
   /** What was taken, and is otherwise from now on. */
   public List<Fault> changes() {
-    return List.copyOf(changes);
+    List<Fault> all = new ArrayList<>(changes);
+    for (PartitionName name : partitions.keySet()) {
+      // a new slurmctld has not saved any yet
+      if (!savedPartitions.isEmpty() && !savedPartitions.contains(name)) {
+        all.add(
+            Fault.of(
+                StateFormats.PARTITIONS.fileName(),
+                "partition "
+                    + name
+                    + " is as slurm.conf has it, though slurmctld did not have it;"
+                    + " if it was deleted on purpose, delete it again and take it out of slurm.conf"));
+      }
+    }
+    return List.copyOf(all);
   }
 
   /** What could not be taken, in the order in which it came. */
