@@ -283,7 +283,7 @@ public final class JobView {
         .minCpusPerNode(request.minCpusPerNode())
         .minTemporaryDisk(request.minTmpDiskMiB())
         .ntasksPerNode(request.tasksPerNode())
-        .oomKillStep(NoVal.NO_VAL16)
+        .oomKillStep(request.oomKillStep())
         .cpuFrequencyMin(request.cpuFrequencyMin())
         .cpuFrequencyMax(request.cpuFrequencyMax())
         .cpuFrequencyGovernor(request.cpuFrequencyGovernor())

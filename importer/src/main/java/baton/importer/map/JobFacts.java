@@ -233,7 +233,10 @@ final class JobFacts {
     TABLE.take(saved, job);
     DETAILS.take(saved.details(), job);
     job.id(saved.jobId()).launchState(launchState(saved));
-    job.partition(RequestFacts.partitions(saved.partition()).get(0));
+    job.partition(
+        RequestFacts.partitions(saved.partition()).stream()
+            .findFirst()
+            .orElseThrow(() -> new Unmappable("is in no partition")));
     if (!isPending(saved)) {
       Instant start = Form.TIME.read(saved.startTime());
       boolean told =

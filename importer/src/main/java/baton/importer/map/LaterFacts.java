@@ -21,6 +21,11 @@ final class LaterFacts {
                   JobRequest::tasksPerGpu,
                   JobRequest.Builder::tasksPerGpu)
               .add(
+                  SavedJobDetails::oomKillStep,
+                  SavedJobDetails.Builder::oomKillStep,
+                  JobRequest::oomKillStep,
+                  JobRequest.Builder::oomKillStep)
+              .add(
                   SavedJobDetails::x11,
                   SavedJobDetails.Builder::x11,
                   JobRequest::x11,

@@ -46,6 +46,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.Random;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -162,6 +163,7 @@ class AnyJobTest {
                   .batchFlag(was.batchFlag())
                   .startTime(was.startTime())
                   .restartCount(was.restartCount())
+                  .preemptTime(was.preemptTime())
                   .jobId(was.jobId())
                   .hetJobId(was.hetJobId())
                   .hasDetails(was.hasDetails())
@@ -252,6 +254,13 @@ class AnyJobTest {
     assertNull(export.of(saved).get(0).details().jobSizes());
   }
 
+  @Test
+  void aJobInNoPartitionCostsThatJobAlone() {
+    ImportedFixture fixture = ImportedFixture.of("24.11");
+    SavedJob saved = fixture.saved(fixture.job("later")).toBuilder().partition(",").build();
+    assertEquals(0, imported(fixture, saved).jobs().size());
+  }
+
   private static JobRequest sayable(JobRequest asked, Release release) {
     JobRequest.Builder said = asked.toBuilder();
     if (!release.atLeast(Release.V23_02)) {
@@ -259,6 +268,7 @@ class AnyJobTest {
     }
     if (!release.atLeast(Release.V24_11)) {
       said.tasksPerGpu(NoVal.NO_VAL16).x11(0).x11MagicCookie(null).x11Target(null).x11TargetPort(0);
+      said.oomKillStep(NoVal.NO_VAL16);
     }
     return said.build();
   }
@@ -292,6 +302,8 @@ class AnyJobTest {
                 .command(null)
                 .cpusPerTask(orNone(asked.cpusPerTask()))
                 .cronSpecification(null)
+                .delayBootSeconds(
+                    asked.delayBootSeconds() == NoVal.NO_VAL ? 0 : asked.delayBootSeconds())
                 .environment(asked.batch() ? asked.environment() : null)
                 .groupName(null)
                 .identity(null)
@@ -299,6 +311,7 @@ class AnyJobTest {
                 .minCpusPerNode(Math.min(asked.minCpusPerNode(), NoVal.NO_VAL16 - 1))
                 .minTmpDiskMiB(asked.minTmpDiskMiB() == NoVal.NO_VAL ? 0 : asked.minTmpDiskMiB())
                 .partitionGiven(true)
+                .waitAllNodes(asked.waitAllNodes() == NoVal.NO_VAL16 ? 0 : asked.waitAllNodes())
                 .warnFlags(asked.warnFlags() & ~JobFacts.WARN_SENT)
                 .planeSize(orNone(asked.planeSize()))
                 .priorityAsked(asked.priorityAsked() == 0 ? NoVal.NO_VAL : asked.priorityAsked())
@@ -310,6 +323,7 @@ class AnyJobTest {
                 .standardOutput(JobArrays.standardOutput(job, release))
                 .taskCount(asked.taskCount() == 0 ? NoVal.NO_VAL : asked.taskCount())
                 .tasksPerGpu(orNone(asked.tasksPerGpu()))
+                .timeMinMinutes(asked.timeMinMinutes() == NoVal.NO_VAL ? 0 : asked.timeMinMinutes())
                 .build())
         .build();
   }

@@ -3,6 +3,7 @@ package baton.controller.dispatch.node;
 import baton.controller.dispatch.credential.Credentials;
 import baton.controller.journal.JobText;
 import baton.controller.lifecycle.SelectPlugin;
+import baton.controller.lifecycle.Settings;
 import baton.controller.lifecycle.accounting.JobQos;
 import baton.controller.lifecycle.gres.GpuDefaults;
 import baton.controller.lifecycle.job.HetGroups;
@@ -121,8 +122,16 @@ final class NodeMessages {
             .cpuFrequencyMin(request.cpuFrequencyMin())
             .cpuFrequencyMax(request.cpuFrequencyMax())
             .cpuFrequencyGovernor(request.cpuFrequencyGovernor())
+            .oomKillStep(killsStepOnOom(state, request))
             .build();
     return new Message(MessageType.REQUEST_BATCH_JOB_LAUNCH, body);
+  }
+
+  /** The node puts it into the script's environment, where it holds for each srun as well. */
+  private static boolean killsStepOnOom(ClusterState state, JobRequest request) {
+    return request.oomKillStep() == NoVal.NO_VAL16
+        ? Settings.has(state.config(), "TaskPluginParam", "OOMKillStep")
+        : request.oomKillStep() != 0;
   }
 
   /** REQUEST_LAUNCH_PROLOG. */

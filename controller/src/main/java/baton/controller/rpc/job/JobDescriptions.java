@@ -152,6 +152,7 @@ final class JobDescriptions {
         .bitFlags(asked.bitFlags())
         .profile(asked.profile())
         .waitAllNodes(asked.waitAllNodes())
+        .oomKillStep(asked.oomKillStep())
         .warnFlags(orZero16(asked.warnFlags()))
         .warnSignal(orZero16(asked.warnSignal()))
         .warnTimeSeconds(orZero16(asked.warnTime()))
