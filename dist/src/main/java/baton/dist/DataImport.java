@@ -48,7 +48,7 @@ final class DataImport {
               target,
               target.state(),
               source,
-              new ClusterImport.Manner(true, withoutLost, List.of(), false),
+              new ClusterImport.Manner(true, withoutLost),
               ClusterImport.nothingAhead(),
               () -> {});
       SlurmVersion.remember(data, slurmVersion);

@@ -240,6 +240,7 @@ public final class StateExporter {
     StateFile<PartitionStateHeader, SavedPartition> was = kept.read(StateFormats.PARTITIONS);
     List<SavedPartition> partitions = export.partitions(was.records());
     tell(StateFormats.PARTITIONS.fileName(), "partition");
+    UnsavedSettings.of(state).forEach(line -> aside.name(StateFormats.PARTITIONS.fileName(), line));
     if (files.copied(was, StateFormats.PARTITIONS.fileName(), partitions)) {
       return;
     }

@@ -27,6 +27,7 @@ import baton.protocol.state.AccountingSection;
 import baton.protocol.state.Heartbeat;
 import baton.protocol.state.JobStateHeader;
 import baton.protocol.state.PartitionStateHeader;
+import baton.protocol.state.ReservationStateHeader;
 import baton.protocol.type.Bytes;
 import baton.protocol.type.JobId;
 import java.io.ByteArrayOutputStream;
@@ -78,7 +79,7 @@ public final class StateImporter {
   private final boolean withoutLost;
   private final List<PartitionInfo> told;
   private JobReview review = JobReview.NONE;
-  private boolean isLastWord;
+  private SlurmctldEnd end = SlurmctldEnd.UNKNOWN;
   private BesideJobs beside;
   private JobId lastOwner;
   private BlobId lastScript;
@@ -112,12 +113,9 @@ public final class StateImporter {
     return this;
   }
 
-  /**
-   * Says that slurmctld saved this after it had sent its last message: what it knows to be unsent
-   * was not sent.
-   */
-  public StateImporter ofLastWord(boolean last) {
-    isLastWord = last;
+  /** Says how slurmctld ended, which decides whether its files tell all that it did. */
+  public StateImporter after(SlurmctldEnd known) {
+    end = known;
     return this;
   }
 
@@ -227,7 +225,7 @@ public final class StateImporter {
   }
 
   private ClusterState withUnsent(ClusterState taken) {
-    if (isLastWord) {
+    if (end == SlurmctldEnd.ORDERLY) {
       return UnsentScripts.afterGoodOrder(taken, savedAt());
     }
     ClusterState state = UnsentScripts.afterDeath(taken);
@@ -240,10 +238,16 @@ public final class StateImporter {
    * saves them all every five minutes, too: only a heartbeat tells that it lived on after that.
    */
   private boolean isUnfinished() {
+    if (end != SlurmctldEnd.UNKNOWN) {
+      return end == SlurmctldEnd.DIED;
+    }
     long jobs = savedAt().getEpochSecond();
     long partitions = files.partitions().header().map(PartitionStateHeader::savedAt).orElse(0L);
+    long reservations =
+        files.reservations().header().map(ReservationStateHeader::savedAt).orElse(jobs);
     long alive = directory.header(StateFormats.HEARTBEAT).map(Heartbeat::time).orElse(0L);
-    return !isLastWord && (partitions + SAVING_SECONDS < jobs || jobs + ENDING_SECONDS < alive);
+    return Math.min(partitions, reservations) + SAVING_SECONDS < jobs
+        || jobs + ENDING_SECONDS < alive;
   }
 
   private ClusterState withUnsaved(ClusterState state) {

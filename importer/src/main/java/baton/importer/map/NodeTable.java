@@ -27,6 +27,8 @@ import java.util.stream.Stream;
  * order, whatever that of the host list beside it.
  */
 final class NodeTable {
+  private static final List<String> RANKS = List.of("SwitchAsNodeRank", "BlockAsNodeRank");
+
   private NodeTable() {}
 
   /**
@@ -94,17 +96,20 @@ final class NodeTable {
         Comparator.comparing(
             node -> node.name().value(),
             NodeOrder.ofTable(release, Settings.value(config, "TopologyPlugin")));
+    Map<String, Integer> places = new HashMap<>();
+    saved.forEach(node -> places.putIfAbsent(node.nodeName(), places.size()));
+    Comparator<NodeDefinition> asSaved =
+        Comparator.comparingInt(node -> places.getOrDefault(node.name().value(), places.size()));
+    if (RANKS.stream().anyMatch(rank -> Settings.has(config, "TopologyParam", rank))) {
+      // the network decides, which Baton does not read: the table is as it was at the takeover
+      return config.nodes().stream().sorted(asSaved.thenComparing(sorted)).toList();
+    }
     if (Behaviour.STARTS_SORT_DYNAMIC_NODES.in(release)) {
       return config.nodes().stream().sorted(sorted).toList();
     }
-    Map<String, Integer> places = new HashMap<>();
-    saved.forEach(node -> places.putIfAbsent(node.nodeName(), places.size()));
     return Stream.concat(
             config.nodes().stream().filter(node -> !DynamicNodes.isDynamic(node)).sorted(sorted),
-            DynamicNodes.of(config).stream()
-                .sorted(
-                    Comparator.comparingInt(
-                        node -> places.getOrDefault(node.name().value(), places.size()))))
+            DynamicNodes.of(config).stream().sorted(asSaved))
         .toList();
   }
 }

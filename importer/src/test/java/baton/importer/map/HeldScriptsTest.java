@@ -13,6 +13,7 @@ import baton.controller.model.JobState;
 import baton.controller.model.LaunchState;
 import baton.controller.model.Parameter;
 import baton.importer.ImportAhead;
+import baton.importer.SlurmctldEnd;
 import baton.importer.StateImporter;
 import baton.importer.read.StateDirectory;
 import baton.importer.read.StateFiles;
@@ -20,6 +21,7 @@ import baton.importer.read.StateSource;
 import baton.importer.state.StateFormats;
 import baton.importer.write.RecordWriter;
 import baton.protocol.state.PartitionStateHeader;
+import baton.protocol.state.ReservationStateHeader;
 import baton.protocol.state.SavedPartition;
 import baton.protocol.type.Release;
 import java.io.IOException;
@@ -68,7 +70,7 @@ final class HeldScriptsTest {
     List<ImportState> parts = new ArrayList<>();
     new StateImporter(
             files, StateFiles.read(files), ImportAhead.none(1), parts::add, false, List.of())
-        .ofLastWord(isLastWord)
+        .after(isLastWord ? SlurmctldEnd.ORDERLY : SlurmctldEnd.UNKNOWN)
         .run(set, false);
     return parts;
   }
@@ -158,6 +160,20 @@ final class HeldScriptsTest {
     assertFalse(isUnsaved(taken(saved, config -> config, true)));
     // a new one saves them after five minutes
     Files.delete(directory.resolve(StateFormats.PARTITIONS.fileName()));
+    assertTrue(isUnsaved(taken(saved, config -> config, false)));
+  }
+
+  /** A change of a partition saves no reservations. */
+  @Test
+  void whoDiedJustAfterSavingPartitionsIsKnownToo() throws IOException {
+    StateSource saved = ImportedFixture.saved("24.11", fixture.state(), directory);
+    ReservationStateHeader header =
+        StateDirectory.open(saved).orElseThrow().header(StateFormats.RESERVATIONS).orElseThrow();
+    try (OutputStream out =
+        Files.newOutputStream(directory.resolve(StateFormats.RESERVATIONS.fileName()))) {
+      ReservationStateHeader older = header.toBuilder().savedAt(header.savedAt() - 200).build();
+      new RecordWriter<>(StateFormats.RESERVATIONS, older, Release.V24_11, out).flush();
+    }
     assertTrue(isUnsaved(taken(saved, config -> config, false)));
   }
 

@@ -15,6 +15,7 @@ import baton.controller.model.LaunchState;
 import baton.controller.model.NodeAllocation;
 import baton.controller.model.NodeDefinition;
 import baton.controller.model.NodeName;
+import baton.controller.model.Parameter;
 import baton.importer.Fixture;
 import baton.importer.ImportAhead;
 import baton.importer.StateImporter;
@@ -28,6 +29,7 @@ import baton.protocol.state.SavedNode;
 import baton.protocol.type.BitString;
 import baton.protocol.type.Ints;
 import baton.protocol.type.JobId;
+import baton.protocol.type.Release;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -195,5 +197,21 @@ class NodeTableTest {
     // up to 25.11 the first of these is where slurmctld looks for the script
     assertEquals("n[3,2]", saved.nodes());
     assertEquals("n3", saved.steps().get(0).layout().nodeList());
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"SwitchAsNodeRank", "RoutePart,BlockAsNodeRank"})
+  void nodesThatTheNetworkRanksAreCountedAsTheyWereSaved(String setting) {
+    ImportedFixture fixture = ImportedFixture.of("24.11");
+    Parameter ranks = Parameter.builder().name("TopologyParam").value(setting).build();
+    ClusterConfig config = fixture.state().config().toBuilder().parameters(List.of(ranks)).build();
+    List<SavedNode> saved = new ArrayList<>(fixture.nodes().records());
+    Collections.reverse(saved);
+    ClusterState counted =
+        NodeTable.counted(
+            fixture.state().toBuilder().config(config).build(), Release.V24_11, saved);
+    assertEquals(
+        saved.stream().map(SavedNode::nodeName).toList(),
+        counted.order().names().stream().map(NodeName::value).toList());
   }
 }

@@ -4,6 +4,7 @@ import baton.controller.main.ClusterAccess;
 import baton.controller.model.ClusterState;
 import baton.importer.ImportAhead;
 import baton.importer.JobReview;
+import baton.importer.SlurmctldEnd;
 import baton.importer.StateImporter;
 import baton.importer.read.StateDirectory;
 import baton.importer.read.StateFiles;
@@ -37,10 +38,19 @@ public record ClusterImport(int jobs, List<Fault> left, List<Fault> changes, Lis
    * @param beforeStart true if no controller runs on the target
    * @param withoutLost whether to go on without jobs and reservations that cannot be taken
    * @param told partitions as slurmctld showed them last; empty if it was not asked
-   * @param lastWord whether slurmctld has ended in good order, so that it saved this last
+   * @param end how slurmctld ended
    */
   public record Manner(
-      boolean beforeStart, boolean withoutLost, List<PartitionInfo> told, boolean lastWord) {}
+      boolean beforeStart, boolean withoutLost, List<PartitionInfo> told, SlurmctldEnd end) {
+    /** For files that are all there is to go by. */
+    public Manner(boolean beforeStart, boolean withoutLost) {
+      this(beforeStart, withoutLost, List.of(), SlurmctldEnd.UNKNOWN);
+    }
+
+    Manner after(SlurmctldEnd known) {
+      return new Manner(beforeStart, withoutLost, told, known);
+    }
+  }
 
   /** Says why a cluster takes no import now; empty if it does. */
   public static Optional<String> obstacle(ClusterState state) {
@@ -127,7 +137,7 @@ public record ClusterImport(int jobs, List<Fault> left, List<Fault> changes, Lis
     StateDirectory state = open(source);
     return new StateImporter(
             state, StateFiles.read(state), before, target, manner.withoutLost(), manner.told())
-        .ofLastWord(manner.lastWord());
+        .after(manner.end());
   }
 
   static StateDirectory open(StateSource source) throws IOException {

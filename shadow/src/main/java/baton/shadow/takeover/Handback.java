@@ -309,9 +309,10 @@ public final class Handback {
       move.own(Ownership.ACTIVE);
       return;
     }
+    SavedAnew saved = new SavedAnew(move.site().state());
     move.slurmctld().stop();
     if (hasRunOn()) {
-      new Takeover(move, true).take(move.controllers().state(), System.nanoTime());
+      new Takeover(move, true).takeBack(saved.end());
     } else {
       move.mark(ClusterMark.Reason.ELSEWHERE);
       move.own(Ownership.ACTIVE);

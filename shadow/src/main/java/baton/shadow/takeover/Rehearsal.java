@@ -153,7 +153,7 @@ public final class Rehearsal {
         cluster,
         cluster.state(),
         StateSource.of(state),
-        new ClusterImport.Manner(false, withoutLost, List.of(), false),
+        new ClusterImport.Manner(false, withoutLost),
         ClusterImport.nothingAhead(),
         () -> {});
     long end = System.nanoTime() + LOOK_AHEAD.toNanos();

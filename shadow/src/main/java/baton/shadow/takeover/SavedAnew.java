@@ -1,5 +1,6 @@
 package baton.shadow.takeover;
 
+import baton.importer.SlurmctldEnd;
 import baton.importer.read.SlurmctldFile;
 import baton.importer.read.StateSource;
 import baton.importer.state.StateFormat;
@@ -68,7 +69,9 @@ final class SavedAnew {
    * After its end: whether it saved all files, as one does that ends in good order. One that was
    * killed may have saved its jobs just before, as it does every few seconds.
    */
-  boolean isWhole() {
-    return !partitionsBefore.equals(version(StateFormats.PARTITIONS));
+  SlurmctldEnd end() {
+    return partitionsBefore.equals(version(StateFormats.PARTITIONS))
+        ? SlurmctldEnd.DIED
+        : SlurmctldEnd.ORDERLY;
   }
 }

@@ -13,10 +13,12 @@ import baton.controller.model.Ownership;
 import baton.controller.report.ConfDifference;
 import baton.importer.ImportAhead;
 import baton.importer.JobReview;
+import baton.importer.SlurmctldEnd;
 import baton.importer.read.StateSource;
 import baton.protocol.message.ClusterConfiguration;
 import baton.protocol.message.PartitionInfo;
 import baton.shadow.running.RunningController;
+import baton.shadow.takeover.host.SlurmctldLog;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -66,7 +68,7 @@ public final class Takeover {
       Function<RunningController.Answer, List<PartitionInfo>> partitions,
       Runnable owned) {
     this.move = move;
-    this.manner = new ClusterImport.Manner(false, withoutLost, List.of(), false);
+    this.manner = new ClusterImport.Manner(false, withoutLost);
     this.partitions = partitions;
     this.owned = owned;
   }
@@ -102,7 +104,7 @@ public final class Takeover {
     move.say("the controllers stand by for %d nodes", configured.nodes().size());
     move.say("slurmctld %s", running.map(place -> "answers at " + place).orElse("does not answer"));
     List<PartitionInfo> told = seen.live().map(partitions).orElse(List.of());
-    manner = new ClusterImport.Manner(false, manner.withoutLost(), told, false);
+    manner = new ClusterImport.Manner(false, manner.withoutLost(), told, SlurmctldEnd.UNKNOWN);
     if (dryRun) {
       ClusterImport would =
           lastSaved().read(saved -> ClusterImport.look(configured, saved, manner, review()));
@@ -284,8 +286,9 @@ public final class Takeover {
       move.slurmctld().stop();
       if (ran) {
         saved.require();
-        manner =
-            new ClusterImport.Manner(false, manner.withoutLost(), manner.told(), saved.isWhole());
+        manner = manner.after(saved.end());
+      } else if (SlurmctldLog.showsDeath(move.site().conf(), move.site().release())) {
+        manner = manner.after(SlurmctldEnd.DIED);
       }
       move.interruption().check();
     } catch (IOException failure) {
@@ -336,6 +339,12 @@ public final class Takeover {
             + ": "
             + failure.getMessage(),
         failure);
+  }
+
+  /** Takes the cluster back from a slurmctld that had it for a moment, and has ended so. */
+  void takeBack(SlurmctldEnd end) throws IOException, InterruptedException {
+    manner = manner.after(end);
+    take(move.controllers().state(), System.nanoTime());
   }
 
   /**

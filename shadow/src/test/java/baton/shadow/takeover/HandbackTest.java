@@ -2,6 +2,8 @@ package baton.shadow.takeover;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNotNull;
+import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -189,6 +191,17 @@ final class HandbackTest {
     String failure = assertThrows(IOException.class, this::handBack).getMessage();
     assertTrue(failure.startsWith("the cluster stayed with the controllers"), failure);
     assertEquals(Ownership.ACTIVE, site.ownership());
+  }
+
+  /** Its files are all of one time, as after an orderly end. */
+  @Test
+  void aSlurmctldThatDiesInAHandbackMayHaveStartedJobs() throws Exception {
+    new Takeover(site.move()).run(false);
+    assertNull(site.controllers.state().facts().unsavedAt());
+    site.start = "touch -d '1 minute' '" + site.state + "/job_state'; exit 7";
+    site.stop = "true";
+    assertThrows(IOException.class, this::handBack);
+    assertNotNull(site.controllers.state().facts().unsavedAt());
   }
 
   /** slurmctld writes some files before it loads its jobs. */

@@ -2,6 +2,8 @@ package baton.shadow.takeover.danger;
 
 import baton.controller.apply.reservation.NameList;
 import baton.controller.conf.SlurmConf;
+import baton.controller.conf.SystemGroups;
+import baton.controller.conf.SystemUsers;
 import baton.controller.lifecycle.AccountingSettings;
 import baton.controller.lifecycle.license.ClusterLicenses;
 import baton.controller.lifecycle.node.DynamicNodes;
@@ -79,6 +81,14 @@ public final class DroppedRecords {
     String licenses = reservation.licenses();
     if (licenses != null && ClusterLicenses.asked(state, licenses, true).isEmpty()) {
       return Optional.of("the licenses " + licenses);
+    }
+    List<String> users = NameList.names(reservation.users());
+    if (!users.isEmpty() && new SystemUsers().uids(users).isEmpty()) {
+      return Optional.of("the users " + reservation.users() + " (by this host's name service)");
+    }
+    List<String> groups = NameList.names(reservation.groups());
+    if (!groups.isEmpty() && new SystemGroups().members(groups).isEmpty()) {
+      return Optional.of("members of " + reservation.groups() + " (by this host's name service)");
     }
     if (!AccountingSettings.enforcesAssociations(state.config())) {
       return Optional.empty();

@@ -9,11 +9,14 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
+import java.util.regex.Pattern;
 
 /** What slurmctld writes to its log from a moment on: why it does not start stands there. */
 public final class SlurmctldLog {
   private static final int MOST_BYTES = 64 << 10;
   private static final int MOST_LINES = 8;
+  private static final String ENDS = "Saving all slurm state";
+  private static final Pattern STARTS = Pattern.compile("(Started|Allocate) JobId=");
 
   private final Optional<Path> file;
   private final long from;
@@ -29,6 +32,20 @@ public final class SlurmctldLog {
     Optional<Path> file =
         Optional.ofNullable(path).filter(name -> name.startsWith("/")).map(Path::of);
     return new SlurmctldLog(file, file.map(SlurmctldLog::size).orElse(0L));
+  }
+
+  /**
+   * Whether its log has the start of a job after the last orderly end. Files cannot tell a death
+   * soon after a periodic save from such an end, and backfill starts jobs without saving them.
+   *
+   * <p>Source: 22.05-26.05 src/slurmctld/controller.c, job_scheduler.c, backfill.c.
+   */
+  public static boolean showsDeath(SlurmConf conf, Release release) {
+    boolean started = false;
+    for (String line : new SlurmctldLog(from(conf, release).file, 0).lines()) {
+      started = !line.contains(ENDS) && (started || STARTS.matcher(line).find());
+    }
+    return started;
   }
 
   private static long size(Path path) {

@@ -100,6 +100,16 @@ final class DroppedRecordsTest {
         reasons(state.with(reservation().accounts("a,b").build()), ""));
   }
 
+  @Test
+  void aReservationForNobodyWhomTheHostKnows() throws IOException {
+    ClusterState state = ClusterState.empty();
+    assertEquals(List.of(), reasons(state.with(reservation().users("gone_1,root").build()), ""));
+    assertEquals(List.of(), reasons(state.with(reservation().users("-root").build()), ""));
+    assertEquals(List.of(), reasons(state.with(reservation().groups("root").build()), ""));
+    assertEquals(1, reasons(state.with(reservation().users("gone_1").build()), "").size());
+    assertEquals(1, reasons(state.with(reservation().groups("gone_1").build()), "").size());
+  }
+
   private static Reservation.Builder reservation() {
     return Reservation.builder().name(ReservationName.of("r"));
   }

@@ -79,4 +79,16 @@ final class SlurmctldLogTest {
     assertFalse(none.isFatal());
     assertTrue(none.end().contains("journalctl"), none.end());
   }
+
+  @Test
+  void aJobThatStartedAfterTheLastOrderlyEndShowsADeath() throws IOException {
+    SlurmConf conf = conf("SlurmctldLogFile=" + file);
+    String start = "sched/backfill: _start_job: Started JobId=7 in main on n1\n";
+    String end = "Saving all slurm state\n";
+    assertFalse(SlurmctldLog.showsDeath(conf, Release.V24_11));
+    Files.writeString(file, start + end);
+    assertFalse(SlurmctldLog.showsDeath(conf, Release.V24_11));
+    Files.writeString(file, end + start + "Node n2 now responding\n");
+    assertTrue(SlurmctldLog.showsDeath(conf, Release.V24_11));
+  }
 }

@@ -1,0 +1,39 @@
+package baton.importer;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import baton.controller.model.ClusterConfig;
+import baton.controller.model.ClusterState;
+import baton.controller.model.Partition;
+import baton.controller.model.PartitionName;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+class UnsavedSettingsTest {
+  private static final Partition CONFIGURED =
+      Partition.builder()
+          .name(PartitionName.of("big"))
+          .maxMemoryMiB(900)
+          .jobDefaults("DefMemPerGPU=10,DefCpuPerGPU=2")
+          .build();
+
+  private static List<String> of(Partition.Builder now) {
+    ClusterConfig config = ClusterConfig.builder().partitions(List.of(CONFIGURED)).build();
+    return UnsavedSettings.of(ClusterState.builder().config(config).build().with(now.build()));
+  }
+
+  @Test
+  void whatSlurmConfSaysIsNotNamed() {
+    assertEquals(
+        List.of(), of(CONFIGURED.toBuilder().jobDefaults("DefCpuPerGPU=2,DefMemPerGPU=10")));
+  }
+
+  @Test
+  void whatScontrolChangedIsNamed() {
+    assertEquals(
+        List.of(
+            "partition big has DefMemPerCPU=333 MaxMemPerNode=0, which slurmctld does not save:"
+                + " unless slurm.conf says so, set it again with scontrol update; jobs start without it until then"),
+        of(CONFIGURED.toBuilder().defaultMemoryMiB(333).defaultMemoryPerCpu(true).maxMemoryMiB(0)));
+  }
+}
