@@ -14,6 +14,7 @@ import baton.controller.model.BlobId;
 import baton.controller.model.ClusterConfig;
 import baton.controller.model.ClusterState;
 import baton.controller.model.Format;
+import baton.controller.model.Job;
 import baton.controller.model.JobReason;
 import baton.controller.model.JobRequest;
 import baton.controller.model.NodeDefinition;
@@ -167,19 +168,31 @@ final class ForecastTest {
                 .build());
   }
 
-  /** As after an import that did not know the names of users. */
-  @Test
-  void aJobThatIsNotLetIntoItsReservationIsFound() {
+  /** A job in a reservation for alice, as an import has named its owner. */
+  private JobId reservedFor(String owner) {
     reserve("alice");
     JobId id = submit(job().reservation("course"));
-    assertEquals(Map.of(), look().strange());
-    var nameless = state.jobs().require(id);
+    Job job = state.jobs().require(id);
     state =
         state.with(
-            nameless.toBuilder()
+            job.toBuilder()
                 .reason(JobReason.RESERVATION)
-                .request(nameless.request().toBuilder().userName(null).build())
+                .request(job.request().toBuilder().userName(owner).build())
                 .build());
+    return id;
+  }
+
+  @Test
+  void aJobThatIsNotLetIntoItsReservationIsFound() {
+    JobId id = reservedFor("bob");
     assertEquals(List.of(id), List.copyOf(look().strange().keySet()), () -> "" + look());
+  }
+
+  /** As after a takeover while the name service was away. */
+  @Test
+  void aJobWhoseOwnerHasNoNameStartsInItsReservation() {
+    reservedFor(null);
+    assertEquals(Map.of(), look().strange());
+    assertEquals(1, look().started());
   }
 }

@@ -84,6 +84,16 @@ public final class ReservationAccess {
         : Reservations.isOpenTo(reservation, request, accounts(state, reservation, request));
   }
 
+  /**
+   * The same for a job that was accepted for it. One that was taken over while the name service was
+   * away has no name for its owner; slurmctld has compared that with the reservation's users.
+   */
+  static boolean isStillOpenTo(ClusterState state, Reservation reservation, JobRequest request) {
+    boolean nameless = request.userName() == null && state.facts().format().atLeast(Format.V5);
+    return isOpenTo(state, reservation, request)
+        || (nameless && isOpenTo(state, reservation.toBuilder().users(null).build(), request));
+  }
+
   /** Why its QOS or AllowedPartitions keep a job from starting there; null if they do not. */
   static SlurmError bar(
       ClusterState state, Reservation reservation, Job job, PartitionName partition) {

@@ -79,7 +79,7 @@ public final class ReservedNodes {
   /** Its nodes can be had in its time alone, unless it is a flexible one. */
   private static boolean isUsable(
       ClusterState state, Reservation mine, JobRequest request, Instant from) {
-    if (!ReservationAccess.isOpenTo(state, mine, request)) {
+    if (!ReservationAccess.isStillOpenTo(state, mine, request)) {
       return false;
     }
     boolean has = Reservations.has(mine, ReservationFlag.ANY_NODES) || !mine.nodes().isEmpty();
