@@ -2,10 +2,12 @@ package baton.importer;
 
 import baton.controller.command.AccountingChanged;
 import baton.controller.command.ImportState;
+import baton.controller.journal.wire.CrontabCodec;
 import baton.controller.journal.wire.JobCodec;
 import baton.controller.journal.wire.StepCodec;
 import baton.controller.model.AssociationUsage;
 import baton.controller.model.BlobId;
+import baton.controller.model.Crontab;
 import baton.controller.model.DbdMessage;
 import baton.controller.model.Format;
 import baton.controller.model.Job;
@@ -19,6 +21,7 @@ import baton.controller.model.collection.SortedTable;
 import baton.controller.snapshot.BlobStore;
 import baton.importer.StateImporter.Target;
 import baton.importer.state.DbdMessages;
+import baton.importer.state.JobFiles;
 import baton.protocol.buffer.WireWriter;
 import baton.protocol.type.Bytes;
 import baton.protocol.type.JobId;
@@ -48,6 +51,7 @@ final class ImportParts {
   private final ByteBuf scratch = Unpooled.buffer();
   private final List<Job> jobs = new ArrayList<>();
   private final List<Step> steps = new ArrayList<>();
+  private final List<Crontab> crontabs = new ArrayList<>();
   private final List<SavedFile> files = new ArrayList<>();
   private final List<DbdMessage> dbdMessages = new ArrayList<>();
   private final List<AccountingChanged> accounting = new ArrayList<>();
@@ -97,6 +101,28 @@ final class ImportParts {
       bytes += sizeOf(step);
     }
     sendIfFull();
+  }
+
+  /** Begins a new part if this one would be too full with so much more. */
+  void makeRoom(long more) throws IOException {
+    if (bytes > 0 && bytes + more > FULL_BYTES) {
+      send(ImportState.builder());
+    }
+  }
+
+  /** Adds a user's crontab; false for one that fits no part. */
+  boolean add(Crontab crontab) throws IOException {
+    scratch.clear();
+    CrontabCodec.encode(crontab, new WireWriter(scratch), Format.newest());
+    int size = scratch.readableBytes();
+    if (size > JobFiles.MOST_BYTES) {
+      return false;
+    }
+    makeRoom(size);
+    crontabs.add(crontab);
+    bytes += size;
+    sendIfFull();
+    return true;
   }
 
   /** Adds the content of something that the next job or file names, and names it. */
@@ -154,7 +180,7 @@ final class ImportParts {
     }
   }
 
-  /** Ends with what stands in one part: crontabs, reservations, triggers and counters. */
+  /** Ends with what stands in one part: reservations, triggers and counters. */
   void end(ImportState.Builder last) throws IOException {
     send(last.last(true));
     scratch.release();
@@ -186,6 +212,7 @@ final class ImportParts {
             .part(number++)
             .jobs(List.copyOf(jobs))
             .steps(List.copyOf(steps))
+            .crontabs(List.copyOf(crontabs))
             .files(List.copyOf(files))
             .dbdMessages(List.copyOf(dbdMessages))
             .accounting(List.copyOf(accounting))
@@ -196,6 +223,7 @@ final class ImportParts {
             .build());
     jobs.clear();
     steps.clear();
+    crontabs.clear();
     files.clear();
     dbdMessages.clear();
     accounting.clear();

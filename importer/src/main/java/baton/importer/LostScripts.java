@@ -1,6 +1,7 @@
 package baton.importer;
 
 import baton.controller.apply.StateMachine;
+import baton.controller.apply.job.CronJobs;
 import baton.controller.command.Caller;
 import baton.controller.command.SignalJob;
 import baton.controller.lifecycle.job.HetGroups;
@@ -58,7 +59,7 @@ record LostScripts(ClusterState state, List<Fault> losses, List<Fault> changes) 
         if (JobLifecycle.isPending(job)) {
           losses.add(told(name + " cannot start: " + one.getValue()));
           changes.add(told(name + " cannot start, and is cancelled: " + one.getValue()));
-          next = cancelled(next, job.id(), time);
+          next = cancelled(next.with(runsOnce(job)), job.id(), time);
         } else {
           changes.add(told(name + " runs on, but not again: " + one.getValue()));
           next = next.with(runsOnce(job));
@@ -79,9 +80,9 @@ record LostScripts(ClusterState state, List<Fault> losses, List<Fault> changes) 
         && (!HetGroups.isComponent(job) || HetGroups.isLeader(job));
   }
 
-  /** The job as one that is never queued again. */
+  /** The job as one that is never queued again, not by a crontab either. */
   static Job runsOnce(Job job) {
-    JobRequest request = job.request().toBuilder().requeue(false).build();
+    JobRequest request = CronJobs.once(job.request()).toBuilder().requeue(false).build();
     return job.toBuilder().request(request).build();
   }
 

@@ -44,6 +44,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.stream.Stream;
 
 /**
  * Gives a cluster what slurmctld had saved: all that Baton understands as its state, and the files
@@ -140,9 +141,15 @@ public final class StateImporter {
         before.jobs().keys().stream().filter(job -> !state.jobs().contains(job)).toList());
     add(state, parts);
     Set<String> paths = new TreeSet<>(directory.pathsBesideScripts());
-    List<Crontab> crontabs = SavedCrontabs.of(directory, paths);
-    // a crontab that the cluster has is the cluster's to change, and to delete
-    crontabs.forEach(one -> paths.remove(JobFiles.crontabPath(one.userId())));
+    for (Crontab crontab : SavedCrontabs.of(directory, paths)) {
+      String path = JobFiles.crontabPath(crontab.userId());
+      if (parts.add(crontab)) {
+        // a crontab that the cluster has is the cluster's to change, and to delete
+        paths.remove(path);
+      } else {
+        faults.add(Fault.of(path, "is too large to be shown by scrontab; its jobs go on"));
+      }
+    }
     keep(paths, parts);
     if (AccountingSettings.isOn(configured.config())) {
       parts.addAccounting(beside.accounting());
@@ -151,7 +158,6 @@ public final class StateImporter {
     }
     parts.end(
         beside.counters().toBuilder()
-            .crontabs(crontabs)
             .nextJobId(state.facts().nextJobId())
             .reservations(GroupUsers.ofReservations(state))
             .keepsPartitions(beforeStart)
@@ -329,9 +335,18 @@ public final class StateImporter {
     JobId owner = ExportedScripts.ownerOf(job);
     if (!owner.equals(lastOwner)) {
       lastOwner = owner;
-      lastScript = content(directory.script(owner).map(Bytes::toByteArray), parts);
-      lastEnvironment =
-          content(directory.environment(owner).map(StateImporter::environment), parts);
+      JobFiles saved = directory.jobFiles(owner);
+      boolean fit = !saved.areTooLarge(); // LostScripts has named the others
+      Optional<byte[]> script = saved.script().filter(any -> fit).map(Bytes::toByteArray);
+      Optional<byte[]> environment =
+          saved.environment().filter(any -> fit).map(StateImporter::environment);
+      parts.makeRoom(
+          Stream.of(script, environment)
+              .flatMap(Optional::stream)
+              .mapToLong(one -> one.length)
+              .sum());
+      lastScript = content(script, parts);
+      lastEnvironment = content(environment, parts);
     }
     return named(job, lastScript, lastEnvironment);
   }

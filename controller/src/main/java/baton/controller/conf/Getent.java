@@ -24,6 +24,11 @@ final class Getent {
 
   private Getent() {}
 
+  /** Whether it can be asked for. Directories have names such as {@code AD\domain users}. */
+  static boolean isName(String name) {
+    return name.matches("[^-:\\p{Cntrl}][^:\\p{Cntrl}]{0,255}");
+  }
+
   /**
    * Returns entries by their columns; none for keys that nobody has.
    *

@@ -23,7 +23,7 @@ public final class SystemGroups implements ClusterConfigs.GroupLookup {
     Set<String> names = new HashSet<>();
     Set<String> ids = new HashSet<>();
     for (String group : groups) {
-      if (!group.matches("[A-Za-z0-9_.@$-]+") || group.startsWith("-")) {
+      if (!Getent.isName(group)) {
         continue;
       }
       for (String[] entry : Getent.ask("group", List.of(group), TIMEOUT)) {

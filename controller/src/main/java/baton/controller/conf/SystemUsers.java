@@ -31,7 +31,7 @@ public final class SystemUsers implements UserLookup {
     if (isNumber(name)) {
       return OptionalLong.of(Long.parseLong(name));
     }
-    if (!isName(name)) {
+    if (!Getent.isName(name)) {
       return OptionalLong.empty();
     }
     return Getent.ask("passwd", List.of(name), TIMEOUT).stream()
@@ -47,7 +47,7 @@ public final class SystemUsers implements UserLookup {
     Map<String, Long> ids = new HashMap<>();
     names.stream().filter(SystemUsers::isNumber).forEach(one -> ids.put(one, Long.parseLong(one)));
     List<String> asked =
-        names.stream().filter(name -> !isNumber(name) && isName(name)).distinct().toList();
+        names.stream().filter(name -> !isNumber(name) && Getent.isName(name)).distinct().toList();
     for (int from = 0; from < asked.size(); from += MOST_NAMES) {
       List<String> some = asked.subList(from, Math.min(asked.size(), from + MOST_NAMES));
       Map<String, Long> found = new TreeMap<>(String.CASE_INSENSITIVE_ORDER);
@@ -64,10 +64,6 @@ public final class SystemUsers implements UserLookup {
 
   private static boolean isNumber(String name) {
     return name.matches("[0-9]{1,10}");
-  }
-
-  private static boolean isName(String name) {
-    return name.matches("[A-Za-z0-9_.@$-]+") && !name.startsWith("-");
   }
 
   private static boolean hasUid(String[] entry) {

@@ -8,6 +8,7 @@ import baton.protocol.program.TestProgram;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -59,5 +60,14 @@ final class GetentTest {
   @Timeout(300)
   void aServiceThatSaysTooMuchIsGivenUp() {
     assertThrows(NameServiceFailure.class, () -> ask("exec cat /dev/zero", LONG));
+  }
+
+  @Test
+  void namesOfADirectoryCanBeAskedForAndOptionsCannot() {
+    assertEquals(
+        List.of("domain users", "AD\\alice"),
+        Stream.of("domain users", "AD\\alice", "", "-s", "a\nb", "a\0b")
+            .filter(Getent::isName)
+            .toList());
   }
 }

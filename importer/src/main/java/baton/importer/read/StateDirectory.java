@@ -286,6 +286,12 @@ public final class StateDirectory {
                         : JobFiles.environmentPath(job);
                 Fault gone = Fault.of(missing, "is missing");
                 lost.put(job, reader.faults.stream().findFirst().orElse(gone).toString());
+              } else if (files.areTooLarge()) {
+                lost.put(
+                    job,
+                    "its script and environment have more than "
+                        + (JobFiles.MOST_BYTES >> 20)
+                        + " MiB");
               }
             });
     return lost;

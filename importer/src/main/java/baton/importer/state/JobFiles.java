@@ -28,7 +28,21 @@ public record JobFiles(Optional<Bytes> script, Optional<List<Bytes>> environment
   /** What paths of crontabs begin with; the number of the user follows. */
   public static final String CRONTABS = "crontab/crontab.";
 
-  private static final Pattern DISABLED = Pattern.compile("(\\d{1,9}-\\d{1,9},)*");
+  /**
+   * The most that Baton takes over of one job's script and environment, or of one crontab. They
+   * must fit an entry of its log, beside the job; slurmctld has no such limit.
+   */
+  public static final int MOST_BYTES = 15 << 20;
+
+  /** Possessive, or each repetition would take a frame of the stack. */
+  private static final Pattern DISABLED = Pattern.compile("(?:\\d{1,9}-\\d{1,9},)*+");
+
+  /** Whether they are more than {@link #MOST_BYTES} together. */
+  public boolean areTooLarge() {
+    long variables =
+        environment.stream().flatMap(List::stream).mapToLong(one -> one.length() + 1L).sum();
+    return script.map(Bytes::length).orElse(0) + variables > MOST_BYTES;
+  }
 
   /** Where the script of a job is. */
   public static String scriptPath(JobId job) {

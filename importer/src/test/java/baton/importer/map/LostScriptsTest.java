@@ -5,26 +5,32 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import baton.controller.lifecycle.job.Cron;
 import baton.controller.model.ClusterState;
 import baton.controller.model.Job;
 import baton.controller.model.JobState;
+import baton.controller.model.flag.RequestFlag;
 import baton.importer.Fixture;
 import baton.importer.ImportAhead;
 import baton.importer.LeftBehind;
 import baton.importer.StateImporter;
 import baton.importer.read.StateDirectory;
 import baton.importer.read.StateFiles;
+import baton.importer.read.StateSource;
 import baton.importer.state.JobFiles;
 import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.List;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Batch jobs whose script or environment slurmctld has lost. */
 class LostScriptsTest {
-  private static StateImporter importer(Fixture saved, boolean withoutLost) {
+  private static StateImporter importer(StateSource saved, boolean withoutLost) {
     StateDirectory directory = StateDirectory.open(saved).orElseThrow();
     return new StateImporter(
         directory,
@@ -58,12 +64,7 @@ class LostScriptsTest {
   @Test
   void oneThatRunsGoesOnAndIsNotQueuedAgain() throws IOException {
     ImportedFixture fixture = ImportedFixture.of("24.11");
-    Job runs =
-        fixture.state().jobs().values().stream()
-            .filter(job -> job.state() == JobState.RUNNING && job.request().batch())
-            .filter(job -> job.arrayJobId().value() == 0)
-            .findFirst()
-            .orElseThrow();
+    Job runs = running(fixture);
     Fixture damaged = Fixture.of("24.11").with(JobFiles.environmentPath(runs.id()), null);
     StateImporter importer = importer(damaged, false);
     Job taken = importer.read(fixture.configured()).jobs().require(runs.id());
@@ -72,5 +73,28 @@ class LostScriptsTest {
     assertTrue(
         importer.changes().toString().contains("job " + runs.id() + " runs on"),
         importer.changes()::toString);
+  }
+
+  /** slurmctld queues a crontab's job again whatever Requeue says, and ends when it launches it. */
+  @Test
+  void oneOfACrontabIsNotQueuedAgainEither(@TempDir Path directory) throws IOException {
+    ImportedFixture fixture = ImportedFixture.of("24.11");
+    Job runs = running(fixture);
+    long flags = runs.request().bitFlags() | RequestFlag.CRON_JOB;
+    Job cron = runs.toBuilder().request(runs.request().toBuilder().bitFlags(flags).build()).build();
+    StateSource saved = ImportedFixture.saved("24.11", fixture.state().with(cron), directory);
+    assertTrue(
+        Cron.isOf(importer(saved, false).read(fixture.configured()).jobs().require(runs.id())));
+    Files.delete(directory.resolve(JobFiles.scriptPath(runs.id())));
+    assertFalse(
+        Cron.isOf(importer(saved, false).read(fixture.configured()).jobs().require(runs.id())));
+  }
+
+  private static Job running(ImportedFixture fixture) {
+    return fixture.state().jobs().values().stream()
+        .filter(job -> job.state() == JobState.RUNNING && job.request().batch())
+        .filter(job -> job.arrayJobId().value() == 0)
+        .findFirst()
+        .orElseThrow();
   }
 }

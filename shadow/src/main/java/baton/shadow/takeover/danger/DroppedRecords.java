@@ -1,6 +1,7 @@
 package baton.shadow.takeover.danger;
 
 import baton.controller.apply.reservation.NameList;
+import baton.controller.conf.NameServiceFailure;
 import baton.controller.conf.SlurmConf;
 import baton.controller.conf.SystemGroups;
 import baton.controller.conf.SystemUsers;
@@ -37,7 +38,16 @@ public final class DroppedRecords {
     nodes(state, conf).ifPresent(all::add);
     ClusterState loaded = withLicensesOf(conf, state);
     for (Reservation reservation : state.reservations().values()) {
-      lack(loaded, reservation).map(lack -> deleted(reservation, lack)).ifPresent(all::add);
+      try {
+        lack(loaded, reservation).map(lack -> deleted(reservation, lack)).ifPresent(all::add);
+      } catch (NameServiceFailure silent) {
+        danger(
+                "slurmctld may delete reservation %s, whose users cannot be looked up: %s"
+                    .formatted(reservation.name(), silent.getMessage()),
+                "try again when the name service answers")
+            .ifPresent(all::add);
+        break; // each further question would wait as long
+      }
     }
     return all;
   }
