@@ -1,5 +1,6 @@
 package baton.importer;
 
+import baton.controller.lifecycle.fit.MemoryLimits;
 import baton.controller.model.ClusterState;
 import baton.controller.model.Partition;
 import java.util.ArrayList;
@@ -48,12 +49,16 @@ final class UnsavedSettings {
   }
 
   private static String memory(String kind, boolean perCpu, long mebibytes) {
+    if (MemoryLimits.isUnlimited(mebibytes)) {
+      return kind + "MemPerNode=UNLIMITED";
+    }
     return kind + (perCpu && mebibytes != 0 ? "MemPerCPU=" : "MemPerNode=") + mebibytes;
   }
 
   /** slurmctld tells lists in its own order and case. */
   private static List<String> words(String setting) {
     return Stream.of(setting.toLowerCase(Locale.ROOT).replaceFirst("=", ",").split(",", -1))
+        .filter(word -> !word.isEmpty() && !word.endsWith("pergpu=0")) // it does not tell of these
         .sorted()
         .toList();
   }

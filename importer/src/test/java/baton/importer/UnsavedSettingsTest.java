@@ -29,6 +29,21 @@ class UnsavedSettingsTest {
   }
 
   @Test
+  void noLimitIsTheSameHoweverItIsSaid() {
+    Partition unlimited =
+        CONFIGURED.toBuilder().maxMemoryMiB(-1).jobDefaults("DefCpuPerGPU=0").build();
+    Partition told =
+        unlimited.toBuilder()
+            .maxMemoryMiB(Long.MAX_VALUE)
+            .maxMemoryPerCpu(true)
+            .jobDefaults(null)
+            .build();
+    ClusterConfig config = ClusterConfig.builder().partitions(List.of(unlimited)).build();
+    assertEquals(
+        List.of(), UnsavedSettings.of(ClusterState.builder().config(config).build().with(told)));
+  }
+
+  @Test
   void whatScontrolChangedIsNamed() {
     assertEquals(
         List.of(

@@ -57,15 +57,18 @@ public final class MemoryLimits {
   public static Optional<JobRequest> within(
       JobRequest request, Partition partition, ClusterState state) {
     ClusterConfig config = state.config();
-    boolean own = partition.maxMemoryMiB() != 0;
+    boolean current = state.facts().format().atLeast(Format.V5);
+    // a partition's MaxMemPerCPU=0 lifts the cluster's limit; its MaxMemPerNode=0 says nothing
+    boolean own = partition.maxMemoryMiB() != 0 || (current && partition.maxMemoryPerCpu());
     long limitMiB = own ? partition.maxMemoryMiB() : config.maxMemoryMiB();
     boolean perCpu = own ? partition.maxMemoryPerCpu() : config.maxMemoryPerCpu();
-    if (limitMiB == 0 || request.memoryMiB() == NoVal.NO_VAL64) {
+    if (limitMiB == 0
+        || (current && isUnlimited(limitMiB))
+        || request.memoryMiB() == NoVal.NO_VAL64) {
       return Optional.of(request);
     }
     NodeDefinition first = first(partition, state.nodes());
     boolean tasksGrow = Behaviour.MEMORY_ENLARGES_TASKS.in(StandIn.of(config));
-    boolean current = state.facts().format().atLeast(Format.V5);
     // before, a job without tasks counted as one with a task on each node
     boolean nodesAreTasks = !current;
     MemoryLimits limits =
@@ -79,6 +82,11 @@ public final class MemoryLimits {
     }
     long wanted = limits.ofNode() * (request.memoryPerCpu() ? limits.cpusOfNode() : 1);
     return wanted <= limitMiB ? Optional.of(request) : Optional.empty();
+  }
+
+  /** UNLIMITED has all bits set; on the wire the top one is taken for "per CPU". */
+  public static boolean isUnlimited(long mebibytes) {
+    return mebibytes == -1 || mebibytes == Long.MAX_VALUE;
   }
 
   private static NodeDefinition first(Partition partition, SortedTable<NodeName, Node> nodes) {
