@@ -8,10 +8,12 @@ import baton.controller.model.NodeDefinition;
 import baton.controller.model.NodeName;
 import baton.controller.model.NodeTotals;
 import baton.controller.model.resource.GresKind;
+import baton.controller.query.WireGres;
 import baton.protocol.message.GresJobState;
 import baton.protocol.message.GresPerDevice;
 import baton.protocol.message.GresStepState;
 import baton.protocol.message.JobResources;
+import baton.protocol.state.GresNodeState;
 import baton.protocol.state.SavedJob;
 import baton.protocol.state.SavedJobDetails;
 import baton.protocol.state.SavedNode;
@@ -23,6 +25,7 @@ import baton.protocol.type.NoVal;
 import baton.protocol.type.Release;
 import java.util.BitSet;
 import java.util.Collections;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
@@ -169,9 +172,31 @@ final class Translation {
    */
   private static SavedNode withGres(NodeDefinition now, SavedNode was) {
     NodeDefinition before = now.toBuilder().gres(Form.TEXT.read(was.gres())).build();
-    return gres(now).equals(gres(before))
-        ? was
-        : was.toBuilder().gres(now.gres()).gresState(List.of()).build();
+    Map<GresKind, Long> configured = gres(now);
+    Map<GresKind, Long> told = gres(before);
+    if (configured.equals(told)) {
+      return was;
+    }
+    // slurmctld crashes on a job with gres/mps whose node has no saved state for that
+    List<GresNodeState> kept =
+        was.gresState().stream().filter(one -> isUnchanged(one, configured, told)).toList();
+    return was.toBuilder().gres(now.gres()).gresState(kept).build();
+  }
+
+  /** The saved text is slurmd's: it has types that slurm.conf leaves out, and no count for mps. */
+  private static boolean isUnchanged(
+      GresNodeState saved, Map<GresKind, Long> configured, Map<GresKind, Long> told) {
+    Map<GresKind, Long> now = only(saved, configured);
+    boolean untyped = now.size() == 1 && now.keySet().iterator().next().type() == null;
+    return untyped
+        ? now.containsValue(saved.available())
+        : !now.isEmpty() && now.equals(only(saved, told));
+  }
+
+  private static Map<GresKind, Long> only(GresNodeState saved, Map<GresKind, Long> counts) {
+    Map<GresKind, Long> own = new HashMap<>(counts);
+    own.keySet().removeIf(kind -> WireGres.id(kind.name()) != saved.pluginId());
+    return own;
   }
 
   private static Map<GresKind, Long> gres(NodeDefinition node) {

@@ -6,13 +6,16 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import baton.controller.model.ClusterState;
+import baton.controller.model.NodeDefinition;
 import baton.controller.model.NodeName;
 import baton.controller.model.Reservation;
 import baton.controller.model.ReservationName;
 import baton.controller.model.ReservedCores;
 import baton.controller.model.flag.NodeFlag;
 import baton.controller.model.flag.ReservationFlag;
+import baton.controller.query.WireGres;
 import baton.importer.state.Fault;
+import baton.protocol.state.GresNodeState;
 import baton.protocol.state.SavedNode;
 import baton.protocol.state.SavedPartition;
 import baton.protocol.state.SavedReservation;
@@ -111,5 +114,20 @@ class PastFactsTest {
             .toList();
     assertEquals(1, named.size(), named::toString);
     assertTrue(named.get(0).contains("partition " + saved.get(0).name() + " "), named::toString);
+  }
+
+  /** slurmd adds a type to mps, and leaves its count out. */
+  @Test
+  void aNodeKeepsTheSavedStateOfResourcesThatAreTheSame() {
+    GresNodeState mps = GresNodeState.builder().pluginId(WireGres.id("mps")).available(400).build();
+    GresNodeState disk = GresNodeState.builder().pluginId(WireGres.id("disk")).available(8).build();
+    NodeDefinition node =
+        state.nodes().require(NODE).definition().toBuilder().gres("mps:400,disk:9").build();
+    SavedNode was =
+        NodeFacts.of(node).toBuilder()
+            .gres("mps:a100:0,disk:8")
+            .gresState(List.of(mps, disk))
+            .build();
+    assertEquals(List.of(mps), Translation.sized(node, was).gresState());
   }
 }
