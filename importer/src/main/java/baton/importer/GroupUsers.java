@@ -65,6 +65,7 @@ final class GroupUsers {
     return groups == null
         ? Longs.EMPTY
         : members(groups)
+            .filter(found -> !found.isEmpty()) // a name service that is away may say so
             .map(found -> GroupMembers.ofPartition(found, config.slurmUserUid()))
             .orElse(Longs.EMPTY);
   }

@@ -3,6 +3,7 @@ package baton.controller.conf;
 import baton.controller.model.ClusterConfig;
 import baton.controller.model.ClusterState;
 import baton.controller.model.Partition;
+import baton.controller.model.Reservation;
 import baton.protocol.type.Longs;
 import java.util.Objects;
 
@@ -16,6 +17,11 @@ public final class KnownMembers {
   /** Whether nobody could be asked yet who is in a partition's groups. */
   public static boolean areUnknown(Partition partition) {
     return partition.allowGroups() != null && partition.allowUids().isEmpty();
+  }
+
+  /** The same of a reservation. */
+  public static boolean areUnknown(Reservation reservation) {
+    return reservation.groups() != null && reservation.memberIds().isEmpty();
   }
 
   /** The configuration with the members that the cluster knew until now where it has none. */

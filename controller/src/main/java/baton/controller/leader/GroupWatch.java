@@ -99,6 +99,7 @@ public final class GroupWatch implements Agent {
     }
     GroupUpdates wanted = updates.get();
     isOpen |= log.state().partitions().values().stream().anyMatch(KnownMembers::areUnknown);
+    isOpen |= log.state().reservations().values().stream().anyMatch(KnownMembers::areUnknown);
     boolean isSoon = isOpen && (wanted.every().isZero() || wanted.every().compareTo(AGAIN) > 0);
     Duration pause = isSoon ? AGAIN : wanted.every();
     long now = time.monotonicNanos();

@@ -19,6 +19,7 @@ import baton.controller.model.NodeDefinition;
 import baton.controller.model.NodeName;
 import baton.controller.model.Partition;
 import baton.controller.model.PartitionName;
+import baton.controller.model.Reservation;
 import baton.protocol.type.Gid;
 import baton.protocol.type.Longs;
 import baton.protocol.type.Uid;
@@ -186,6 +187,29 @@ final class GroupWatchTest {
 
   @Test
   void aReservationFollowsItsGroupToo() {
+    reserve(Longs.of(0, 7, SLURM));
+    groups.put("chem", List.of(7L, 8L));
+    later(Duration.ofMinutes(10));
+    assertEquals(Longs.of(0, 7, 8, SLURM), reserved());
+  }
+
+  /** As after a takeover while the name service was away. */
+  @Test
+  void aReservationWithoutMembersIsLookedUpAlsoWithoutGroupUpdateTime() {
+    updates = new GroupUpdates(Duration.ZERO, false);
+    reserve(Longs.of(7));
+    Reservation made = log.state().reservations().values().iterator().next();
+    log.show(state -> state.with(made.toBuilder().memberIds(Longs.EMPTY).build()));
+    later(Duration.ofMinutes(1));
+    log.show(state -> state);
+    assertEquals(Longs.of(0, 7, SLURM), reserved());
+  }
+
+  private Longs reserved() {
+    return log.state().reservations().values().iterator().next().memberIds();
+  }
+
+  private void reserve(Longs members) {
     Caller root = Caller.builder().uid(Uid.ROOT).gid(Gid.of(0)).operator(true).build();
     ReservationChanges made =
         ReservationChanges.builder()
@@ -194,7 +218,7 @@ final class GroupWatchTest {
             .durationMinutes(60)
             .nodes("n1")
             .groups("chem")
-            .memberIds(Longs.of(0, 7, SLURM))
+            .memberIds(members)
             .build();
     log.apply(
         UpdateReservation.builder()
@@ -203,11 +227,6 @@ final class GroupWatchTest {
             .create(true)
             .changes(made)
             .build());
-    groups.put("chem", List.of(7L, 8L));
-    later(Duration.ofMinutes(10));
-    assertEquals(
-        Longs.of(0, 7, 8, SLURM),
-        log.state().reservations().values().iterator().next().memberIds());
   }
 
   @Test

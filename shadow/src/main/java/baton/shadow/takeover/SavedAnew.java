@@ -56,21 +56,13 @@ final class SavedAnew {
     }
   }
 
-  /** After its end. */
-  void require() throws IOException {
-    if (before.isPresent() && before.equals(version(StateFormats.JOBS))) {
-      throw new IOException(
-          "slurmctld has ended without saving its jobs in %s: its log says why. What stands there is older."
-              .formatted(state));
-    }
-  }
-
   /**
    * After its end: whether it saved all files, as one does that ends in good order. One that was
    * killed may have saved its jobs just before, as it does every few seconds.
    */
   SlurmctldEnd end() {
-    return partitionsBefore.equals(version(StateFormats.PARTITIONS))
+    return before.equals(version(StateFormats.JOBS))
+            || partitionsBefore.equals(version(StateFormats.PARTITIONS))
         ? SlurmctldEnd.DIED
         : SlurmctldEnd.ORDERLY;
   }

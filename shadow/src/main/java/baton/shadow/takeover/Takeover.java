@@ -120,7 +120,11 @@ public final class Takeover {
     prepare(configured);
     long began = System.nanoTime();
     stop(running.isPresent());
-    if (running.isPresent()) {
+    if (manner.end() == SlurmctldEnd.DIED) {
+      // started again, it would know no more than its files, and kill what they lack
+      move.say(
+          "slurmctld has ended without saving its state: its log says why. The nodes are asked what they run");
+    } else if (running.isPresent()) {
       move.say("slurmctld has saved its state and ended: %d ms", Move.millisSince(began));
     }
     take(configured, began);
@@ -285,7 +289,6 @@ public final class Takeover {
       move.mark(ClusterMark.Reason.MOVING);
       move.slurmctld().stop();
       if (ran) {
-        saved.require();
         manner = manner.after(saved.end());
       } else if (SlurmctldLog.showsDeath(move.site().conf(), move.site().release())) {
         manner = manner.after(SlurmctldEnd.DIED);

@@ -2,8 +2,6 @@ package baton.shadow.takeover;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
-import static org.junit.jupiter.api.Assertions.assertNotNull;
-import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -38,6 +36,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Who runs the cluster after {@code baton handback}, whatever was in its way. */
 @Execution(ExecutionMode.CONCURRENT)
@@ -193,15 +193,15 @@ final class HandbackTest {
     assertEquals(Ownership.ACTIVE, site.ownership());
   }
 
-  /** Its files are all of one time, as after an orderly end. */
-  @Test
-  void aSlurmctldThatDiesInAHandbackMayHaveStartedJobs() throws Exception {
+  /** The times in its files are the same both ways: what the command saw of its end decides. */
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void aSlurmctldThatDiesInAHandbackMayHaveStartedJobs(boolean dies) throws Exception {
     new Takeover(site.move()).run(false);
-    assertNull(site.controllers.state().facts().unsavedAt());
     site.start = "touch -d '1 minute' '" + site.state + "/job_state'; exit 7";
-    site.stop = "true";
+    site.stop = dies ? "true" : "touch -d '2 minutes' '" + site.state + "'/*_state";
     assertThrows(IOException.class, this::handBack);
-    assertNotNull(site.controllers.state().facts().unsavedAt());
+    assertEquals(dies, site.controllers.state().facts().unsavedAt() != null);
   }
 
   /** slurmctld writes some files before it loads its jobs. */

@@ -200,13 +200,14 @@ final class TakeoverTest {
     staysWithSlurmctld();
   }
 
-  /** As where its disk is full: what stands there is older than what it knew. */
+  /** Started again, it would kill the jobs that it had started and not saved. */
   @Test
-  void aSlurmctldThatEndsWithoutSavingKeepsTheCluster() throws Exception {
+  void aSlurmctldThatEndsWithoutSavingIsTakenForDead() throws Exception {
     site.stop = "rm '" + directory.resolve("running") + "'";
-    String failure = assertThrows(IOException.class, this::takeOver).getMessage();
-    assertTrue(failure.contains("slurmctld has ended without saving its jobs"), failure);
-    staysWithSlurmctld();
+    takeOver();
+    assertTrue(site.said().contains("slurmctld has ended without saving its state"), site::said);
+    assertFalse(site.isRunning());
+    assertNotNull(site.controllers.state().facts().unsavedAt());
   }
 
   @Test

@@ -33,6 +33,14 @@ public final class FailedLaunch {
     return (command.flags() & JobFlag.LAUNCH_FAILED) != 0 && command.caller().operator();
   }
 
+  /**
+   * True for a launch of the slurmctld before, which its node has not shown yet. The node gives it
+   * up if that slurmctld ended before the answer, and nothing is wrong with the job.
+   */
+  static boolean wasSlurmctlds(Change change, Job job) {
+    return job.unseen() && change.follows(Rule.UNANSWERED_LAUNCHES_ARE_OVER);
+  }
+
   /** True if the job is queued again although it may not be requeued otherwise. */
   static boolean isForced(Change change) {
     return change.follows(Rule.FAILED_LAUNCHES_HOLD_JOBS)
@@ -94,6 +102,12 @@ public final class FailedLaunch {
 
   /** What {@link #noted} was about is true. */
   public static void confirmed(Change change, Job job, NodeRegistration said) {
+    // after slurmctld's death this run may have ended unheard, and the node mean an earlier one
+    if (wasSlurmctlds(change, job) && change.facts().unsavedAt() == null) {
+      Ending.end(
+          change, NextRun.again(change, job).build(), JobState.PENDING, EffectKind.TERMINATE_JOB);
+      return;
+    }
     if (!job.request().requeue() && !isForced(change)) {
       Ending.end(change, job, JobState.CANCELLED, EffectKind.TERMINATE_JOB);
       return;

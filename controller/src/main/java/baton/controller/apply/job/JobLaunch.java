@@ -128,7 +128,7 @@ public final class JobLaunch {
     boolean alone =
         !HetGroups.isComponent(job) || (HetGroups.isLeader(job) && othersAreReady(change, job));
     boolean batch = job.request().batch() && alone;
-    boolean prolog = (change.config().prologFlags() & PROLOG_AT_ALLOCATION) != 0;
+    boolean prolog = hasPrologAtAllocation(change);
     change.put(
         job.toBuilder()
             .stateFlags(job.stateFlags() & ~JobFlag.CONFIGURING)
@@ -201,6 +201,11 @@ public final class JobLaunch {
     Instant last = change.before().facts().now();
     boolean isLater = last != null && last.isAfter(change.now());
     return isLater && change.follows(Rule.LAUNCHES_ARE_YOUNGER_THAN_FENCES) ? last : change.now();
+  }
+
+  /** PrologFlags=Alloc, which Contain and others imply. */
+  static boolean hasPrologAtAllocation(Change change) {
+    return (change.config().prologFlags() & PROLOG_AT_ALLOCATION) != 0;
   }
 
   /** PrologFlags=NoHold: the client may go on while prologs run. */

@@ -61,7 +61,9 @@ public final class NextRun {
       boolean neverSeen =
           draft.launchState() == LaunchState.SENDING && !isFencedBlindly(change, draft);
       long delaySeconds =
-          neverSeen ? afterFenceSeconds(change.config(), draft) : lifetimeSeconds(change) + 1;
+          neverSeen && !mayHaveHadProlog(change)
+              ? afterFenceSeconds(change.config(), draft)
+              : lifetimeSeconds(change) + 1;
       request = request.toBuilder().beginTime(now.plusSeconds(delaySeconds)).build();
     }
     Instant submitted = submittedAnew(change, draft.submitTime());
@@ -184,6 +186,15 @@ public final class NextRun {
   private static boolean isFencedBlindly(Change change, Job job) {
     return change.effectsOf(job.id()).stream()
         .anyMatch(effect -> effect.kind() == EffectKind.ABORT_JOB);
+  }
+
+  /**
+   * A node remembers that it has run a job's prolog for as long as the credential lives. Before
+   * that it may leave the next run's prolog out, and then wait for it in vain.
+   */
+  private static boolean mayHaveHadProlog(Change change) {
+    return JobLaunch.hasPrologAtAllocation(change)
+        && change.follows(Rule.UNANSWERED_LAUNCHES_ARE_OVER);
   }
 
   private static long afterFenceSeconds(ClusterConfig config, Job job) {

@@ -42,7 +42,7 @@ public final class Requeueing {
     boolean completing = JobLifecycle.isCompleting(job);
     boolean holding = JobLifecycle.isRunning(job) || JobLifecycle.isSuspended(job);
     Job.Builder next = NextRun.again(change, job);
-    if (isOfUnansweredLaunch(job, command)) {
+    if (isOfUnansweredLaunch(change, job, command)) {
       next.nothingLate(change.follows(Rule.UNANSWERED_LAUNCHES_ARE_OVER));
     } else {
       heldIfAsked(next, command.flags());
@@ -69,8 +69,9 @@ public final class Requeueing {
    * to hold the job. Nothing is wrong with the job, nor with the node: it may run again. A launch
    * whose prolog failed had been answered before.
    */
-  private static boolean isOfUnansweredLaunch(Job job, RequeueJob command) {
-    return FailedLaunch.isMeant(command) && job.launchState() == LaunchState.SENDING;
+  private static boolean isOfUnansweredLaunch(Change change, Job job, RequeueJob command) {
+    return FailedLaunch.isMeant(command)
+        && (job.launchState() == LaunchState.SENDING || FailedLaunch.wasSlurmctlds(change, job));
   }
 
   /** A job whose node failed under it goes back into the queue once its nodes have cleaned up. */
@@ -125,7 +126,11 @@ public final class Requeueing {
     if (change.partition(job.partition()) == null) {
       return SlurmError.ESLURM_DISABLED;
     }
-    if (!job.request().requeue() && !(ofNode && FailedLaunch.isForced(change))) {
+    // its script never ran, so that this is no second run
+    boolean neverRan =
+        isOfUnansweredLaunch(change, job, command)
+            && change.follows(Rule.UNANSWERED_LAUNCHES_ARE_OVER);
+    if (!job.request().requeue() && !neverRan && !(ofNode && FailedLaunch.isForced(change))) {
       return SlurmError.ESLURM_DISABLED;
     }
     if (!job.request().batch()) {

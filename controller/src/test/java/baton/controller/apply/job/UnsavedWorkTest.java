@@ -7,7 +7,9 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import baton.controller.apply.Fixture;
 import baton.controller.command.BatchScriptCompleted;
 import baton.controller.command.Configure;
+import baton.controller.command.EpilogCompleted;
 import baton.controller.command.ImportState;
+import baton.controller.command.RequeueJob;
 import baton.controller.lifecycle.node.NodeLifecycle;
 import baton.controller.model.Allocation;
 import baton.controller.model.EffectKind;
@@ -19,12 +21,15 @@ import baton.controller.model.NodeAllocation;
 import baton.controller.model.NodeName;
 import baton.controller.model.PartitionName;
 import baton.controller.model.RunningStep;
+import baton.controller.model.flag.JobFlag;
 import baton.controller.model.flag.NodeFlag;
 import baton.protocol.type.BitString;
 import baton.protocol.type.JobId;
 import java.util.Arrays;
 import java.util.List;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** No job runs twice, and none is killed, for what slurmctld had done and not saved. */
 final class UnsavedWorkTest {
@@ -303,5 +308,34 @@ final class UnsavedWorkTest {
       cluster.pass(15);
     }
     assertEquals(JobState.RUNNING, cluster.job(ID).state());
+  }
+
+  private Job givenUpByItsNode() {
+    cluster.apply(
+        RequeueJob.builder()
+            .time(cluster.now())
+            .caller(Fixture.ROOT)
+            .jobId(ID)
+            .flags(JobFlag.LAUNCH_FAILED | JobFlag.REQUEUE_HOLD)
+            .build());
+    cluster.apply(EpilogCompleted.builder().time(cluster.now()).jobId(ID).node(N1).build());
+    return cluster.job(ID);
+  }
+
+  /** slurmd was paused, and finds nobody to answer when it goes on. */
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void aLaunchThatSlurmctldSentJustBeforeItsEndIsMadeAgain(boolean requeue) {
+    take(running(requeue).unseen(true), false);
+    Job job = givenUpByItsNode();
+    assertEquals(JobState.PENDING, job.state());
+    assertEquals(1000, job.priority());
+  }
+
+  @Test
+  void aLaunchIsMadeAgainOnlyWhenNodesHaveForgottenItsProlog() {
+    cluster.configure(config -> config.prologFlags(ALLOC_AND_CONTAIN));
+    take(running(true).launchState(LaunchState.SENDING), false);
+    assertEquals(cluster.now().plusSeconds(121), givenUpByItsNode().request().beginTime());
   }
 }
