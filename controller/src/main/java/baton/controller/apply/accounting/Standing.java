@@ -41,13 +41,26 @@ public record Standing(
   /**
    * Looks it up.
    *
-   * @param partition the first that the job may run in
+   * @param partitions those that the job may run in
    * @param operator whether any QOS may be given
    */
   public static Standing of(
-      Change change, JobRequest request, PartitionName partition, boolean operator) {
+      Change change, JobRequest request, List<PartitionName> partitions, boolean operator) {
     if (!change.follows(Rule.SLURMDBD_IS_TOLD) || !AccountingSettings.isOn(change.config())) {
       return new Standing(null, request, AssociationId.NONE, QosId.NONE);
+    }
+    Standing standing = new Standing(null, request, AssociationId.NONE, QosId.NONE);
+    return standing
+        .withAssociation(change, partitions.get(0))
+        .inAll(change, partitions)
+        .withQos(change, operator)
+        .withWckey(change);
+  }
+
+  /** With the association that the request's account has in a partition. */
+  public Standing withAssociation(Change change, PartitionName partition) {
+    if (refusal != null) {
+      return this;
     }
     Accounting accounting = change.accounting();
     Optional<Association> found =
@@ -56,36 +69,78 @@ public record Standing(
       return refused(SlurmError.ESLURM_INVALID_ACCOUNT, request);
     }
     // who is not to be refused counts for his default account rather than for one that is not his
-    Association association =
+    Association own =
         found.or(() -> accounting.association(request.userId(), null, partition)).orElse(null);
+    return own == null
+        ? new Standing(null, request, AssociationId.NONE, qos)
+        : new Standing(null, request.toBuilder().account(own.account()).build(), own.id(), qos);
+  }
+
+  /**
+   * Refused unless the association is the job's in each of these partitions: it keeps that one
+   * wherever it starts, and would escape the limits of the others, or run where it has none.
+   */
+  public Standing inAll(Change change, List<PartitionName> partitions) {
+    Accounting accounting = change.accounting();
+    Association own = accounting.associations().get(association).orElse(null);
+    if (own == null || partitions.size() < 2 || !change.follows(Rule.PARTITIONS_ADMIT_ALIKE)) {
+      return this;
+    }
+    for (PartitionName name : partitions) {
+      Optional<Association> there = accounting.association(request.userId(), own.account(), name);
+      if (there.isEmpty() || !there.get().id().equals(association)) {
+        return refused(SlurmError.ESLURM_PARTITION_ASSOC, request);
+      }
+    }
+    return this;
+  }
+
+  /**
+   * With the QOS that the request names, or else the default of the association.
+   *
+   * @param operator whether any QOS may be given
+   */
+  public Standing withQos(Change change, boolean operator) {
+    if (refusal != null) {
+      return this;
+    }
+    Accounting accounting = change.accounting();
+    Association own = accounting.associations().get(association).orElse(null);
     boolean chooses = JobQos.isList(request.qos()) && mayChoose(change);
-    List<Qos> qos =
+    List<Qos> named =
         chooses
             ? JobQos.listed(accounting, request.qos())
-            : qos(accounting, request.qos(), association).stream().toList();
+            : qos(accounting, request.qos(), own).stream().toList();
     boolean enforced = AccountingSettings.enforcesQos(change.config());
     boolean asked = request.qos() != null && !request.qos().isEmpty();
-    boolean unknown = chooses ? qos.size() < 2 : qos.isEmpty() && asked && enforced;
-    boolean denied = enforced && association != null && !operator && !areAllowed(association, qos);
-    if (unknown || denied || qos.stream().anyMatch(one -> isForOthers(change, one, request))) {
+    boolean unknown = chooses ? named.size() < 2 : named.isEmpty() && asked && enforced;
+    boolean denied = enforced && own != null && !operator && !areAllowed(own, named);
+    if (unknown || denied || named.stream().anyMatch(one -> isForOthers(change, one, request))) {
       return refused(SlurmError.ESLURM_INVALID_QOS, request);
     }
-    JobRequest.Builder full = request.toBuilder();
-    if (association != null) {
-      full.account(association.account());
-    }
-    if (AccountingSettings.tracksWckeys(change.config())) {
-      Optional<String> wckey = wckey(accounting, request);
-      if (wckey.isEmpty() && AccountingSettings.enforcesWckeys(change.config())) {
-        return refused(SlurmError.ESLURM_INVALID_WCKEY, request);
-      }
-      full.wckey(wckey.orElse(request.wckey()));
-    }
     return new Standing(
-        null,
-        full.build(),
-        association == null ? AssociationId.NONE : association.id(),
-        qos.isEmpty() ? QosId.NONE : qos.get(0).id());
+        null, request, association, named.isEmpty() ? QosId.NONE : named.get(0).id());
+  }
+
+  /** With the wckey that the request names, or else the user's default. */
+  public Standing withWckey(Change change) {
+    if (refusal != null || !AccountingSettings.tracksWckeys(change.config())) {
+      return this;
+    }
+    Optional<String> wckey = wckey(change.accounting(), request);
+    if (wckey.isEmpty() && AccountingSettings.enforcesWckeys(change.config())) {
+      return refused(SlurmError.ESLURM_INVALID_WCKEY, request);
+    }
+    JobRequest full = request.toBuilder().wckey(wckey.orElse(request.wckey())).build();
+    return new Standing(null, full, association, qos);
+  }
+
+  /** Refused if the QOS is for reservations and the request has none. */
+  public Standing keepingQos(Change change) {
+    Qos own = change.accounting().qos().get(qos).orElse(null);
+    return own != null && isForOthers(change, own, request)
+        ? refused(SlurmError.ESLURM_INVALID_QOS, request)
+        : this;
   }
 
   private static boolean mayChoose(Change change) {

@@ -190,7 +190,7 @@ public enum Rule {
 
   /**
    * Each partition is asked once whether it takes a job, accounts, QOS and memory included, and
-   * EnforcePartLimits=ANY wants one that does in every respect.
+   * EnforcePartLimits=ANY wants one that does in every respect. All must give it one association.
    */
   PARTITIONS_ADMIT_ALIKE(Format.V5),
 
@@ -326,7 +326,10 @@ public enum Rule {
   STEPS_INHERIT_NO_UNKNOWN_GRES(Format.V5),
 
   /** A job that has ended does not keep its partition from being deleted while nodes clean up. */
-  ENDED_JOBS_USE_NO_PARTITION(Format.V5);
+  ENDED_JOBS_USE_NO_PARTITION(Format.V5),
+
+  /** An update is judged by its new values, and keeps QOS, wckey and hold unless it names them. */
+  UPDATES_ARE_JUDGED_AS_A_WHOLE(Format.V5);
 
   private final Format since;
 

@@ -70,7 +70,7 @@ public final class Submission {
     }
     boolean anyQos =
         caller.may(Right.FAVOUR_JOBS) && !change.follows(Rule.RIGHTS_STAND_IN_ONE_TABLE);
-    Standing standing = Standing.of(change, asked, choice.names().get(0), anyQos);
+    Standing standing = Standing.of(change, asked, choice.names(), anyQos);
     if (standing.refusal() != null) {
       return Reply.rejected(standing.refusal());
     }

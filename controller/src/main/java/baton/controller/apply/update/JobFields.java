@@ -7,7 +7,6 @@ import baton.controller.apply.job.Resizing;
 import baton.controller.command.JobChanges;
 import baton.controller.lifecycle.StandIn;
 import baton.controller.lifecycle.access.Access;
-import baton.controller.lifecycle.access.Right;
 import baton.controller.lifecycle.fit.ArbitraryLayout;
 import baton.controller.lifecycle.job.JobLifecycle;
 import baton.controller.lifecycle.node.NodeCapacity;
@@ -15,19 +14,15 @@ import baton.controller.lifecycle.tres.TresPerTask;
 import baton.controller.model.Job;
 import baton.controller.model.JobReason;
 import baton.controller.model.JobRequest;
-import baton.controller.model.Partition;
 import baton.controller.model.flag.RequestFlag;
 import baton.controller.model.resource.Counts;
 import baton.protocol.error.SlurmError;
 import baton.protocol.type.Behaviour;
 import baton.protocol.type.NoVal;
-import java.time.Instant;
 import java.util.Objects;
 
 /** A job's update, in slurmctld's order: the fields checked before its priority, and after. */
 final class JobFields {
-  private static final long YEAR_MINUTES = 365L * 24 * 60;
-
   private JobFields() {}
 
   static SlurmError beforePriority(
@@ -63,10 +58,10 @@ final class JobFields {
       refusal = refusal == null ? NewNodeCounts.take(job, wanted, request) : refusal;
     }
     if (refusal == null) {
-      refusal = timeLimit(change, caller, job, wanted, next, request);
+      refusal = NewPartitions.admitted(change, caller, job, wanted, next.build(), request.build());
     }
     if (refusal == null) {
-      refusal = ends(change, caller, job, wanted, next, request);
+      refusal = NewTimes.change(change, caller, job, wanted, next, request);
     }
     if (refusal == null && wanted.requeue() != NoVal.NO_VAL16) {
       request.requeue(wanted.requeue() != 0);
@@ -218,84 +213,6 @@ final class JobFields {
         .taskCount(tasks)
         .minCpusPerNode(minPerNode)
         .addedCpus(0);
-    return null;
-  }
-
-  private static SlurmError timeLimit(
-      Change change,
-      Access caller,
-      Job job,
-      JobChanges wanted,
-      Job.Builder next,
-      JobRequest.Builder request) {
-    long asked = wanted.timeLimitMinutes();
-    if (asked != NoVal.NO_VAL && asked != job.timeLimitMinutes()) {
-      Partition partition = change.partition(job.partition());
-      boolean within =
-          JobLifecycle.isPending(job) && partition != null && partition.maxTimeMinutes() >= asked;
-      if (!caller.may(Right.FAVOUR_JOBS) && job.timeLimitMinutes() <= asked && !within) {
-        return SlurmError.ESLURM_ACCESS_DENIED;
-      }
-      if (asked < Math.max(request.build().timeMinMinutes(), or(wanted.timeMinMinutes(), 0))) {
-        return SlurmError.ESLURM_INVALID_TIME_MIN_LIMIT;
-      }
-      next.timeLimitMinutes(asked);
-      request.timeLimitMinutes(asked);
-      if (!JobLifecycle.isPending(job)) {
-        next.endTime(newEnd(change, job, asked));
-      }
-    }
-    if (wanted.timeMinMinutes() != NoVal.NO_VAL && JobLifecycle.isPending(job)) {
-      if (wanted.timeMinMinutes() > next.build().timeLimitMinutes()) {
-        return SlurmError.ESLURM_INVALID_TIME_MIN_LIMIT;
-      }
-      request.timeMinMinutes(wanted.timeMinMinutes());
-    }
-    return null;
-  }
-
-  /** The end moves with the limit, so that time spent suspended stays counted. */
-  private static Instant newEnd(Change change, Job job, long minutes) {
-    long before = job.timeLimitMinutes() == NoVal.INFINITE ? YEAR_MINUTES : job.timeLimitMinutes();
-    Instant end =
-        minutes == NoVal.INFINITE
-            ? change.now().plusSeconds(YEAR_MINUTES * 60)
-            : job.endTime().plusSeconds((minutes - before) * 60);
-    return end.isBefore(change.now()) ? change.now() : end;
-  }
-
-  private static SlurmError ends(
-      Change change,
-      Access caller,
-      Job job,
-      JobChanges wanted,
-      Job.Builder next,
-      JobRequest.Builder request) {
-    if (wanted.endTime() != null) {
-      if (!JobLifecycle.isRunning(job)) {
-        return SlurmError.ESLURM_JOB_NOT_RUNNING;
-      }
-      if (wanted.endTime().isBefore(change.now())) {
-        return SlurmError.ESLURM_INVALID_TIME_VALUE;
-      }
-      if (!caller.may(Right.FAVOUR_JOBS) && !job.endTime().isAfter(wanted.endTime())) {
-        return SlurmError.ESLURM_ACCESS_DENIED;
-      }
-      long seconds = wanted.endTime().getEpochSecond() - job.endTime().getEpochSecond();
-      next.endTime(wanted.endTime());
-      if (job.timeLimitMinutes() != NoVal.INFINITE) {
-        next.timeLimitMinutes(Math.max(0, job.timeLimitMinutes() + (seconds + 30) / 60));
-      }
-    }
-    if (wanted.deadline() != null && !JobLifecycle.isRunning(job)) {
-      if (wanted.deadline().isBefore(change.now())) {
-        return SlurmError.ESLURM_INVALID_TIME_VALUE;
-      }
-      if (!caller.may(Right.FAVOUR_JOBS)) {
-        return SlurmError.ESLURM_ACCESS_DENIED;
-      }
-      request.deadline(wanted.deadline());
-    }
     return null;
   }
 

@@ -1,14 +1,10 @@
 package baton.controller.apply.update;
 
-import baton.controller.apply.accounting.Standing;
 import baton.controller.apply.change.Change;
 import baton.controller.apply.change.Reply;
 import baton.controller.apply.change.Rule;
 import baton.controller.apply.job.Impossible;
-import baton.controller.apply.job.PartitionOrder;
 import baton.controller.apply.job.Priorities;
-import baton.controller.apply.submission.PartitionChoice;
-import baton.controller.apply.submission.SubmissionCheck;
 import baton.controller.command.JobChanges;
 import baton.controller.command.UpdateJob;
 import baton.controller.lifecycle.AccountingSettings;
@@ -17,26 +13,16 @@ import baton.controller.lifecycle.access.Access;
 import baton.controller.lifecycle.access.Right;
 import baton.controller.lifecycle.job.Cron;
 import baton.controller.lifecycle.job.JobLifecycle;
-import baton.controller.lifecycle.limit.SubmitLimits;
-import baton.controller.lifecycle.partition.JobsPartition;
-import baton.controller.lifecycle.partition.PartitionAdmission;
-import baton.controller.lifecycle.partition.PartitionLimits;
 import baton.controller.lifecycle.priority.Multifactor;
-import baton.controller.model.CountedFor;
 import baton.controller.model.Job;
 import baton.controller.model.JobReason;
 import baton.controller.model.JobRequest;
-import baton.controller.model.Partition;
-import baton.controller.model.PartitionName;
 import baton.controller.model.flag.JobFlag;
 import baton.controller.model.job.Nice;
 import baton.protocol.error.SlurmError;
 import baton.protocol.type.Behaviour;
 import baton.protocol.type.NoVal;
 import java.time.Instant;
-import java.util.ArrayList;
-import java.util.List;
-import java.util.Objects;
 
 /**
  * scontrol update, hold and release of a job, checked in slurmctld's order. Unlike there, a refused
@@ -58,7 +44,10 @@ final class JobUpdates {
     Job.Builder next = job.toBuilder();
     JobRequest.Builder request = job.request().toBuilder();
     if (refusal == null) {
-      refusal = partitions(change, caller, job, wanted, next, request);
+      refusal = NewPartitions.change(change, caller, job, wanted, next, request);
+    }
+    if (refusal == null && change.follows(Rule.UPDATES_ARE_JUDGED_AS_A_WHOLE)) {
+      refusal = NewStanding.first(change, caller, job, wanted, next, request);
     }
     if (refusal == null) {
       refusal = JobFields.beforePriority(change, caller, job, wanted, next, request);
@@ -87,44 +76,22 @@ final class JobUpdates {
     if (refusal != null) {
       return Reply.rejected(refusal);
     }
-    if (AccountingSettings.isOn(change.config())) {
-      request
-          .account(wanted.account() == null ? job.request().account() : wanted.account())
-          .qos(wanted.qos() == null ? job.request().qos() : wanted.qos());
-    }
     Job updated = next.request(request.build()).build();
-    if (AccountingSettings.isOn(change.config()) && isForOthers(job.request(), updated.request())) {
-      Standing standing =
-          Standing.of(
-              change, updated.request(), updated.partition(), caller.may(Right.FAVOUR_JOBS));
-      if (standing.refusal() != null) {
-        return Reply.rejected(standing.refusal());
-      }
-      next.request(standing.request()).associationId(standing.association()).qosId(standing.qos());
-      if (!caller.may(Right.FAVOUR_JOBS) && goesBeyondLimits(change, job, next.build())) {
-        return Reply.rejected(SlurmError.ESLURM_ACCOUNTING_POLICY);
-      }
+    if (change.follows(Rule.UPDATES_ARE_JUDGED_AS_A_WHOLE)) {
+      refusal = NewStanding.last(change, caller, job, wanted, next);
+      refusal = refusal == null ? NewPartitions.barred(change, job, next.build()) : refusal;
+    } else if (AccountingSettings.isOn(change.config())) {
+      updated = NewStanding.named(job, wanted, next);
+      refusal = NewStanding.anew(change, caller, job, next);
+    }
+    if (refusal != null) {
+      return Reply.rejected(refusal);
     }
     if (change.follows(Rule.OPERATORS_LIFT_LIMITS)) {
       LiftedLimits.change(caller, job, wanted, next);
     }
     change.put(next.priority(Priorities.now(change, updated)));
     return note == null ? Reply.ACCEPTED : new Reply.Accepted(note);
-  }
-
-  /** True if limits would refuse it where it is to count now, and did not where it counted. */
-  private static boolean goesBeyondLimits(Change change, Job before, Job now) {
-    return SubmitLimits.refusal(change.state(), now, change.now()) != null
-        && SubmitLimits.refusal(change.state(), before, change.now()) == null;
-  }
-
-  /** True if it may count for another account, QOS or wckey from now on. */
-  private static boolean isForOthers(JobRequest before, JobRequest now) {
-    return !Objects.equals(before.account(), now.account())
-        || !Objects.equals(before.qos(), now.qos())
-        || !Objects.equals(before.wckey(), now.wckey())
-        || !Objects.equals(before.reservation(), now.reservation())
-        || !before.partitions().equals(now.partitions());
   }
 
   private static SlurmError mayChange(Change change, Access caller, Job job, JobChanges wanted) {
@@ -154,74 +121,6 @@ final class JobUpdates {
         || caller.may(Right.MANAGE_JOB, job.request().userId())
         || caller.coordinates(account)
         || !change.follows(Rule.RIGHTS_STAND_IN_ONE_TABLE);
-  }
-
-  private static SlurmError partitions(
-      Change change,
-      Access caller,
-      Job job,
-      JobChanges wanted,
-      Job.Builder next,
-      JobRequest.Builder request) {
-    List<PartitionName> names = new ArrayList<>();
-    if (wanted.partitions() != null) {
-      for (String text : wanted.partitions().split(",", -1)) {
-        if (text.isEmpty()) {
-          return SlurmError.ESLURM_INVALID_PARTITION_NAME;
-        }
-        names.add(PartitionName.of(text));
-      }
-    }
-    if (names.isEmpty() || names.equals(job.request().partitions())) {
-      return null;
-    }
-    if (!JobLifecycle.isPending(job)) {
-      return SlurmError.ESLURM_JOB_NOT_PENDING;
-    }
-    PartitionChoice.Choice choice = PartitionChoice.partitions(change, names);
-    if (choice.refusal() != null) {
-      return choice.refusal();
-    }
-    boolean together = change.follows(Rule.PARTITIONS_ADMIT_ALIKE);
-    boolean enforced =
-        !together
-            || (!caller.may(Right.FAVOUR_JOBS)
-                && AccountingSettings.enforcesLimits(change.config()));
-    SlurmError refusal =
-        enforced
-            ? SubmissionCheck.admitted(
-                change, caller, job.request(), CountedFor.of(job), choice.names())
-            : null;
-    if (refusal != null) {
-      return refusal;
-    }
-    List<PartitionName> ordered = ordered(change, choice.names());
-    if ((together || ordered.size() > 1) && isBarred(change, job, ordered.get(0))) {
-      return SlurmError.ESLURM_REQUESTED_PART_CONFIG_UNAVAILABLE;
-    }
-    request.partitions(ordered).partitionGiven(true);
-    next.partition(ordered.get(0));
-    return null;
-  }
-
-  /** True if a partition does not take a job that is moved there; too long a job may wait. */
-  private static boolean isBarred(Change change, Job job, PartitionName name) {
-    Partition partition = JobsPartition.of(change.state(), job, change.partition(name));
-    PartitionAdmission.Bar bar =
-        new PartitionAdmission(change.state())
-            .limits(PartitionAdmission.Applicant.of(job), partition);
-    // An owner who is not in the groups of a partition may be no bar to naming it.
-    boolean strangerWaits =
-        Behaviour.STRANGERS_MAY_QUEUE.in(StandIn.of(change.config()))
-            && PartitionLimits.isStranger(job.request(), partition);
-    return bar != null && bar.reason() == JobReason.PARTITION_CONFIG && !strangerWaits;
-  }
-
-  /** A change may put them in the order in which they are tried: by PriorityTier. */
-  private static List<PartitionName> ordered(Change change, List<PartitionName> names) {
-    return Behaviour.CHANGED_PARTITIONS_ARE_ORDERED.in(StandIn.of(change.config()))
-        ? PartitionOrder.byTier(change, names)
-        : names;
   }
 
   private static SlurmError priority(

@@ -1,0 +1,134 @@
+package baton.controller.apply.update;
+
+import baton.controller.apply.change.Change;
+import baton.controller.apply.change.Rule;
+import baton.controller.apply.job.PartitionOrder;
+import baton.controller.apply.submission.PartitionChoice;
+import baton.controller.apply.submission.SubmissionCheck;
+import baton.controller.command.JobChanges;
+import baton.controller.lifecycle.AccountingSettings;
+import baton.controller.lifecycle.StandIn;
+import baton.controller.lifecycle.access.Access;
+import baton.controller.lifecycle.access.Right;
+import baton.controller.lifecycle.job.JobLifecycle;
+import baton.controller.lifecycle.partition.JobsPartition;
+import baton.controller.lifecycle.partition.PartitionAdmission;
+import baton.controller.lifecycle.partition.PartitionLimits;
+import baton.controller.model.CountedFor;
+import baton.controller.model.Job;
+import baton.controller.model.JobReason;
+import baton.controller.model.JobRequest;
+import baton.controller.model.Partition;
+import baton.controller.model.PartitionName;
+import baton.protocol.error.SlurmError;
+import baton.protocol.type.Behaviour;
+import baton.protocol.type.NoVal;
+import java.util.ArrayList;
+import java.util.List;
+
+/** A job's update: other partitions, and whether they take the job. */
+final class NewPartitions {
+  private NewPartitions() {}
+
+  static SlurmError change(
+      Change change,
+      Access caller,
+      Job job,
+      JobChanges wanted,
+      Job.Builder next,
+      JobRequest.Builder request) {
+    List<PartitionName> names = new ArrayList<>();
+    if (wanted.partitions() != null) {
+      for (String text : wanted.partitions().split(",", -1)) {
+        if (text.isEmpty()) {
+          return SlurmError.ESLURM_INVALID_PARTITION_NAME;
+        }
+        names.add(PartitionName.of(text));
+      }
+    }
+    if (names.isEmpty() || names.equals(job.request().partitions())) {
+      return null;
+    }
+    if (!JobLifecycle.isPending(job)) {
+      return SlurmError.ESLURM_JOB_NOT_PENDING;
+    }
+    PartitionChoice.Choice choice = PartitionChoice.partitions(change, names);
+    if (choice.refusal() != null) {
+      return choice.refusal();
+    }
+    List<PartitionName> ordered = ordered(change, choice.names());
+    if (!change.follows(Rule.UPDATES_ARE_JUDGED_AS_A_WHOLE)) {
+      SlurmError refusal =
+          SubmissionCheck.admitted(
+              change, caller, job.request(), CountedFor.of(job), choice.names());
+      if (refusal != null) {
+        return refusal;
+      }
+      if (ordered.size() > 1 && isBarred(change, job, ordered.get(0))) {
+        return SlurmError.ESLURM_REQUESTED_PART_CONFIG_UNAVAILABLE;
+      }
+    }
+    request.partitions(ordered).partitionGiven(true);
+    next.partition(ordered.get(0));
+    return null;
+  }
+
+  /**
+   * Why its partitions refuse a job that gets other ones, another association or another QOS; null
+   * if they do not.
+   *
+   * @param next the job with those three
+   * @param sized its request with the new size; time and memory are changed later
+   */
+  static SlurmError admitted(
+      Change change, Access caller, Job job, JobChanges wanted, Job next, JobRequest sized) {
+    if (!change.follows(Rule.UPDATES_ARE_JUDGED_AS_A_WHOLE)
+        || caller.may(Right.FAVOUR_JOBS)
+        || !AccountingSettings.enforcesLimits(change.config())
+        || !NewStanding.isMoved(job, next.toBuilder().request(sized).build())) {
+      return null;
+    }
+    JobRequest.Builder request =
+        sized.toBuilder()
+            .timeLimitMinutes(JobFields.or(wanted.timeLimitMinutes(), sized.timeLimitMinutes()))
+            .timeMinMinutes(JobFields.or(wanted.timeMinMinutes(), sized.timeMinMinutes()))
+            .deadline(wanted.deadline());
+    if (wanted.memoryMiB() != NoVal.NO_VAL64) {
+      request.memoryMiB(wanted.memoryMiB()).memoryPerCpu(wanted.memoryPerCpu());
+    }
+    // A job may still name a partition that a reconfiguration has taken away.
+    List<PartitionName> names =
+        sized.partitions().stream().filter(name -> change.partition(name) != null).toList();
+    return names.isEmpty()
+        ? null
+        : SubmissionCheck.admitted(change, caller, request.build(), CountedFor.of(next), names);
+  }
+
+  /** The refusal of a job that was moved where it could not run as it is now; null for none. */
+  static SlurmError barred(Change change, Job before, Job now) {
+    boolean moved = !before.request().partitions().equals(now.request().partitions());
+    return moved && isBarred(change, now, now.partition())
+        ? SlurmError.ESLURM_REQUESTED_PART_CONFIG_UNAVAILABLE
+        : null;
+  }
+
+  /** True if a partition does not take a job that is moved there; too long a job may wait. */
+  private static boolean isBarred(Change change, Job job, PartitionName name) {
+    Partition partition = JobsPartition.of(change.state(), job, change.partition(name));
+    PartitionAdmission.Bar bar =
+        new PartitionAdmission(change.state())
+            .limits(PartitionAdmission.Applicant.of(job), partition);
+    // An owner who is not in the groups of a partition may be no bar to naming it.
+    boolean strangerWaits =
+        Behaviour.STRANGERS_MAY_QUEUE.in(StandIn.of(change.config()))
+            && PartitionLimits.isStranger(job.request(), partition);
+    return bar != null && bar.reason() == JobReason.PARTITION_CONFIG && !strangerWaits;
+  }
+
+  /** A change may put them in the order in which they are tried: by PriorityTier. */
+  private static List<PartitionName> ordered(Change change, List<PartitionName> names) {
+    return Behaviour.CHANGED_PARTITIONS_ARE_ORDERED.in(StandIn.of(change.config()))
+        ? PartitionOrder.byTier(change, names)
+        : names;
+  }
+}

@@ -1,0 +1,113 @@
+package baton.controller.apply.update;
+
+import static baton.controller.apply.update.JobFields.or;
+
+import baton.controller.apply.change.Change;
+import baton.controller.apply.change.Rule;
+import baton.controller.command.JobChanges;
+import baton.controller.lifecycle.access.Access;
+import baton.controller.lifecycle.access.Right;
+import baton.controller.lifecycle.job.JobLifecycle;
+import baton.controller.model.Job;
+import baton.controller.model.JobRequest;
+import baton.controller.model.Partition;
+import baton.protocol.error.SlurmError;
+import baton.protocol.type.NoVal;
+import java.time.Instant;
+
+/** A job's update: its time limit, its end and its deadline. */
+final class NewTimes {
+  private static final long YEAR_MINUTES = 365L * 24 * 60;
+
+  private NewTimes() {}
+
+  static SlurmError change(
+      Change change,
+      Access caller,
+      Job job,
+      JobChanges wanted,
+      Job.Builder next,
+      JobRequest.Builder request) {
+    SlurmError refusal = timeLimit(change, caller, job, wanted, next, request);
+    return refusal != null ? refusal : ends(change, caller, job, wanted, next, request);
+  }
+
+  private static SlurmError timeLimit(
+      Change change,
+      Access caller,
+      Job job,
+      JobChanges wanted,
+      Job.Builder next,
+      JobRequest.Builder request) {
+    long asked = wanted.timeLimitMinutes();
+    if (asked != NoVal.NO_VAL && asked != job.timeLimitMinutes()) {
+      Job there = change.follows(Rule.UPDATES_ARE_JUDGED_AS_A_WHOLE) ? next.build() : job;
+      Partition partition = change.partition(there.partition());
+      boolean within =
+          JobLifecycle.isPending(job) && partition != null && partition.maxTimeMinutes() >= asked;
+      if (!caller.may(Right.FAVOUR_JOBS) && job.timeLimitMinutes() <= asked && !within) {
+        return SlurmError.ESLURM_ACCESS_DENIED;
+      }
+      if (asked < Math.max(request.build().timeMinMinutes(), or(wanted.timeMinMinutes(), 0))) {
+        return SlurmError.ESLURM_INVALID_TIME_MIN_LIMIT;
+      }
+      next.timeLimitMinutes(asked);
+      request.timeLimitMinutes(asked);
+      if (!JobLifecycle.isPending(job)) {
+        next.endTime(newEnd(change, job, asked));
+      }
+    }
+    if (wanted.timeMinMinutes() != NoVal.NO_VAL && JobLifecycle.isPending(job)) {
+      if (wanted.timeMinMinutes() > next.build().timeLimitMinutes()) {
+        return SlurmError.ESLURM_INVALID_TIME_MIN_LIMIT;
+      }
+      request.timeMinMinutes(wanted.timeMinMinutes());
+    }
+    return null;
+  }
+
+  /** The end moves with the limit, so that time spent suspended stays counted. */
+  private static Instant newEnd(Change change, Job job, long minutes) {
+    long before = job.timeLimitMinutes() == NoVal.INFINITE ? YEAR_MINUTES : job.timeLimitMinutes();
+    Instant end =
+        minutes == NoVal.INFINITE
+            ? change.now().plusSeconds(YEAR_MINUTES * 60)
+            : job.endTime().plusSeconds((minutes - before) * 60);
+    return end.isBefore(change.now()) ? change.now() : end;
+  }
+
+  private static SlurmError ends(
+      Change change,
+      Access caller,
+      Job job,
+      JobChanges wanted,
+      Job.Builder next,
+      JobRequest.Builder request) {
+    if (wanted.endTime() != null) {
+      if (!JobLifecycle.isRunning(job)) {
+        return SlurmError.ESLURM_JOB_NOT_RUNNING;
+      }
+      if (wanted.endTime().isBefore(change.now())) {
+        return SlurmError.ESLURM_INVALID_TIME_VALUE;
+      }
+      if (!caller.may(Right.FAVOUR_JOBS) && !job.endTime().isAfter(wanted.endTime())) {
+        return SlurmError.ESLURM_ACCESS_DENIED;
+      }
+      long seconds = wanted.endTime().getEpochSecond() - job.endTime().getEpochSecond();
+      next.endTime(wanted.endTime());
+      if (job.timeLimitMinutes() != NoVal.INFINITE) {
+        next.timeLimitMinutes(Math.max(0, job.timeLimitMinutes() + (seconds + 30) / 60));
+      }
+    }
+    if (wanted.deadline() != null && !JobLifecycle.isRunning(job)) {
+      if (wanted.deadline().isBefore(change.now())) {
+        return SlurmError.ESLURM_INVALID_TIME_VALUE;
+      }
+      if (!caller.may(Right.FAVOUR_JOBS)) {
+        return SlurmError.ESLURM_ACCESS_DENIED;
+      }
+      request.deadline(wanted.deadline());
+    }
+    return null;
+  }
+}
