@@ -13,6 +13,7 @@ import baton.controller.apply.change.Reply;
 import baton.controller.apply.reservation.NameList;
 import baton.controller.apply.reservation.ReservationTimes;
 import baton.controller.command.DeleteReservation;
+import baton.controller.command.JobChanges;
 import baton.controller.command.Occurrence;
 import baton.controller.command.RepeatReservations;
 import baton.controller.command.ReservationChanges;
@@ -30,6 +31,7 @@ import baton.controller.model.Reservation;
 import baton.controller.model.flag.ReservationFlag;
 import baton.protocol.error.SlurmError;
 import baton.protocol.type.JobId;
+import baton.protocol.type.NoVal;
 import java.time.Instant;
 import java.time.ZoneId;
 import java.util.List;
@@ -227,6 +229,22 @@ class ReservationTest {
     assertEquals(0, held.priority());
     assertEquals(JobReason.RESERVATION_DELETED, held.reason());
     assertEquals("Reservation later was deleted", held.stateDescription());
+  }
+
+  @ParameterizedTest(name = "moved to another first: {0}")
+  @ValueSource(booleans = {false, true})
+  void whoIsHeldAtItsEndIsReleasedByHisOwner(boolean moved) {
+    made(wish("later", "n1").start(fixture.now().plusSeconds(HOUR)));
+    JobId id = job("later", 30);
+    fixture.pass(2 * HOUR);
+    passed();
+    if (moved) {
+      made(wish("next", "n1"));
+      assertEquals(Reply.ACCEPTED, fixture.update(id, JobChanges.builder().reservation("next")));
+    }
+    assertEquals(JobReason.RESERVATION_DELETED, scheduled(id).reason());
+    assertEquals(Reply.ACCEPTED, fixture.update(id, JobChanges.builder().priority(NoVal.INFINITE)));
+    assertEquals(JobState.RUNNING, scheduled(id).state());
   }
 
   @Test

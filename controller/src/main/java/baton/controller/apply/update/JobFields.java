@@ -38,7 +38,11 @@ final class JobFields {
       next.heldLicenses(licenses);
     }
     String reservation = request.build().reservation();
-    if (JobLifecycle.isPending(job) && !Objects.equals(reservation, job.request().reservation())) {
+    // The reason of a held job says who may release it.
+    boolean held = job.priority() == 0 && change.follows(Rule.UPDATES_ARE_JUDGED_AS_A_WHOLE);
+    if (JobLifecycle.isPending(job)
+        && !held
+        && !Objects.equals(reservation, job.request().reservation())) {
       next.reason(JobReason.NONE).stateDescription(null);
     }
     if (refusal == null && breaksArbitraryLayout(change, job.request(), wanted)) {

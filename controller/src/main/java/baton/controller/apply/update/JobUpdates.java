@@ -134,10 +134,13 @@ final class JobUpdates {
       }
       return null;
     }
-    boolean heldByUser = job.reason() == JobReason.HELD_BY_USER;
+    boolean ownerMay =
+        job.reason() == JobReason.HELD_BY_USER
+            || (job.reason() == JobReason.RESERVATION_DELETED
+                && change.follows(Rule.RIGHTS_STAND_IN_ONE_TABLE));
     if (job.priority() == 0
         && asked == NoVal.INFINITE
-        && (caller.may(Right.FAVOUR_JOBS) || heldByUser)) {
+        && (caller.may(Right.FAVOUR_JOBS) || ownerMay)) {
       release(change, job, next);
       return null;
     }
