@@ -88,7 +88,7 @@ final class JobUpdates {
       return Reply.rejected(refusal);
     }
     if (change.follows(Rule.OPERATORS_LIFT_LIMITS)) {
-      LiftedLimits.change(caller, job, wanted, next);
+      LiftedLimits.change(change, caller, job, wanted, next);
     }
     change.put(next.priority(Priorities.now(change, updated)));
     return note == null ? Reply.ACCEPTED : new Reply.Accepted(note);

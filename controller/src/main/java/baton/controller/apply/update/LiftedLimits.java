@@ -1,8 +1,11 @@
 package baton.controller.apply.update;
 
+import baton.controller.apply.change.Change;
+import baton.controller.apply.change.Rule;
 import baton.controller.command.JobChanges;
 import baton.controller.lifecycle.access.Access;
 import baton.controller.lifecycle.access.Right;
+import baton.controller.lifecycle.accounting.JobQos;
 import baton.controller.model.Job;
 import baton.controller.model.JobRequest;
 import baton.controller.model.flag.LiftedLimit;
@@ -15,7 +18,8 @@ final class LiftedLimits {
   private LiftedLimits() {}
 
   /** Notes it of a job that has been changed. */
-  static void change(Access caller, Job before, JobChanges wanted, Job.Builder next) {
+  static void change(
+      Change change, Access caller, Job before, JobChanges wanted, Job.Builder next) {
     Job now = next.build();
     JobRequest asked = now.request();
     JobRequest was = before.request();
@@ -25,9 +29,13 @@ final class LiftedLimits {
             || wanted.deadline() != null;
     boolean cpus = asked.minCpus() != was.minCpus() || asked.maxCpus() != was.maxCpus();
     boolean nodes = asked.minNodes() != was.minNodes() || asked.maxNodes() != was.maxNodes();
+    // A list may begin with the QOS that the job has, and still bring others.
+    boolean qos =
+        !now.qosId().equals(before.qosId())
+            || (JobQos.isList(wanted.qos()) && change.follows(Rule.UPDATES_ARE_JUDGED_AS_A_WHOLE));
     int touched =
         (time ? LiftedLimit.TIME : 0)
-            | (now.qosId().equals(before.qosId()) ? 0 : LiftedLimit.QOS)
+            | (qos ? LiftedLimit.QOS : 0)
             | (cpus ? LiftedLimit.CPUS : 0)
             | (asked.memoryMiB() == was.memoryMiB() ? 0 : LiftedLimit.MEMORY)
             | (nodes ? LiftedLimit.NODES : 0);

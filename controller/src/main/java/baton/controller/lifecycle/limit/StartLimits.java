@@ -14,6 +14,7 @@ import baton.controller.model.PartitionName;
 import baton.controller.model.Qos;
 import baton.controller.model.accounting.AssociationId;
 import baton.controller.model.accounting.QosId;
+import baton.controller.model.flag.LiftedLimit;
 import baton.controller.model.flag.QosFlag;
 import baton.protocol.type.NoVal;
 import java.time.Instant;
@@ -58,7 +59,7 @@ public final class StartLimits {
       return JobReason.INVALID_ACCOUNT;
     }
     boolean hasQos = !job.qosId().equals(QosId.NONE);
-    if (allowed && hasQos && !accounting.qos().contains(job.qosId())) {
+    if (allowed && hasQos && !mayUseQos(job)) {
       return JobReason.INVALID_QOS;
     }
     if (!on) {
@@ -83,6 +84,14 @@ public final class StartLimits {
     return wall == null
         ? new TresLimits(books, limited, Amounts.of(JobTres.asked(state, job)), null).met()
         : wall;
+  }
+
+  /** False if its QOS is gone, or is not one of its association and no operator gave it. */
+  private boolean mayUseQos(Job job) {
+    Association own = accounting.associations().get(job.associationId()).orElse(null);
+    boolean given = (job.liftedLimits() & LiftedLimit.QOS) != 0;
+    return accounting.qos().contains(job.qosId())
+        && (given || own == null || own.qos().contains(job.qosId()));
   }
 
   /** The limit that keeps it from having just this: often more than it asked for; null for none. */

@@ -1,0 +1,53 @@
+package baton.controller.apply.update;
+
+import static baton.controller.apply.update.AccountedCluster.HIGH;
+import static baton.controller.apply.update.AccountedCluster.NORMAL;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import baton.controller.apply.Fixture;
+import baton.controller.command.JobChanges;
+import baton.controller.model.JobReason;
+import baton.controller.model.JobState;
+import baton.protocol.type.JobId;
+import org.junit.jupiter.api.Test;
+
+/** Jobs whose QOS their association does not have, or not any more. */
+final class WithdrawnQosTest {
+  private final AccountedCluster accounted = new AccountedCluster();
+  private final Fixture cluster = accounted.cluster;
+
+  @Test
+  void aJobWaitsUntilItsQosIsGivenBack() {
+    JobId job = cluster.accepted(Fixture.batch().qos("high"));
+    JobId array = cluster.accepted(Fixture.batch().qos("high").arrayIndexes("1-2"));
+    accounted.allow(NORMAL);
+    cluster.schedule();
+    assertEquals(JobReason.INVALID_QOS, cluster.job(job).reason());
+    assertEquals(JobReason.INVALID_QOS, cluster.job(array).reason());
+    accounted.allow(NORMAL, HIGH);
+    cluster.schedule();
+    assertEquals(JobState.RUNNING, cluster.job(job).state());
+    assertEquals(JobState.RUNNING, cluster.job(array).state());
+  }
+
+  @Test
+  void ofSeveralItStartsWithOneThatIsLeft() {
+    JobId job = cluster.accepted(Fixture.batch().qos("high,normal"));
+    accounted.allow(NORMAL);
+    cluster.schedule();
+    assertEquals(JobState.RUNNING, cluster.job(job).state());
+    assertEquals(NORMAL, cluster.job(job).qosId());
+  }
+
+  @Test
+  void whatAnOperatorGaveServes() {
+    JobId job = cluster.accepted(Fixture.batch());
+    JobId listed = cluster.accepted(Fixture.batch());
+    accounted.byRoot(job, JobChanges.builder().qos("secret"));
+    accounted.byRoot(listed, JobChanges.builder().qos("normal,secret"));
+    accounted.allow(HIGH);
+    cluster.schedule();
+    assertEquals(JobState.RUNNING, cluster.job(job).state());
+    assertEquals(JobState.RUNNING, cluster.job(listed).state());
+  }
+}
