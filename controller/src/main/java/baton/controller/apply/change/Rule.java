@@ -135,7 +135,10 @@ public enum Rule {
   /** A job is not eligible, and does not age, before its reservation begins. */
   RESERVATIONS_MAKE_ELIGIBLE(Format.V5),
 
-  /** A job without a time limit takes the one that is set for its association or QOS later. */
+  /**
+   * A job without a time limit takes the one that is set for its association or QOS later. Limits
+   * on minutes of resources give it one too, or refuse it; before, it counted for no minutes.
+   */
   OPEN_JOBS_FOLLOW_LIMITS(Format.V5),
 
   /**

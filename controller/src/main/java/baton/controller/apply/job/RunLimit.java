@@ -2,6 +2,7 @@ package baton.controller.apply.job;
 
 import baton.controller.apply.change.Change;
 import baton.controller.apply.change.Rule;
+import baton.controller.lifecycle.limit.MinuteLimits;
 import baton.controller.lifecycle.partition.JobsPartition;
 import baton.controller.model.Job;
 import baton.controller.model.Partition;
@@ -25,7 +26,9 @@ final class RunLimit {
     long minutes = limitMinutes(asked, own);
     Instant deadline = job.request().deadline();
     if (deadline == null) {
-      return minutes;
+      return minutes == NoVal.INFINITE && change.follows(Rule.OPEN_JOBS_FOLLOW_LIMITS)
+          ? MinuteLimits.ofEndless(change.state(), job, partition.name(), change.now())
+          : minutes;
     }
     long left = Duration.between(change.now(), deadline).toMinutes();
     return left > 0 ? Math.min(minutes, left) : minutes;

@@ -18,6 +18,7 @@ import baton.controller.lifecycle.job.Dependencies;
 import baton.controller.lifecycle.job.Expansion;
 import baton.controller.lifecycle.job.JobArrays;
 import baton.controller.lifecycle.job.JobLifecycle;
+import baton.controller.lifecycle.limit.MinuteLimits;
 import baton.controller.lifecycle.limit.SubmitLimits;
 import baton.controller.lifecycle.limit.WallLimits;
 import baton.controller.lifecycle.partition.PartitionAdmission;
@@ -110,6 +111,14 @@ public final class Submission {
       request = Expansion.like(request, change.job(dependency.expands()), change.now());
     }
     boolean follows = full.timeLimitMinutes() != open.timeLimitMinutes();
+    if (open.timeLimitMinutes() == NoVal.NO_VAL && change.follows(Rule.OPEN_JOBS_FOLLOW_LIMITS)) {
+      // Only now is it known how much the job counts for.
+      long minutes = MinuteLimits.given(change.state(), request, whose, change.now());
+      if (minutes != NoVal.NO_VAL && minutes < request.timeLimitMinutes()) {
+        request = request.toBuilder().timeLimitMinutes(minutes).build();
+        follows = true;
+      }
+    }
     Reply reply = accept(change, request, follows, dependency, standing);
     return reply instanceof Reply.JobAccepted accepted && !request.batch()
         ? allocation(change, command, accepted)

@@ -17,6 +17,9 @@ final class Amounts {
 
   private static final int NODES = 0;
 
+  /** Beyond any limit in use, and a few of them can still be added. */
+  private static final long MOST = Long.MAX_VALUE / 4;
+
   /** Never written to: amounts that know the same resources share it. */
   private long[] ids;
 
@@ -75,6 +78,20 @@ final class Amounts {
 
   Amounts times(long factor) {
     return each(amount -> amount * factor);
+  }
+
+  /**
+   * For times that may be endless: no more than {@link #MOST}, where the product would overflow.
+   */
+  Amounts timesBounded(long factor) {
+    return each(amount -> factor > 0 && amount > MOST / factor ? MOST : amount * factor);
+  }
+
+  /** Keeps a sum of many bounded products from overflowing. */
+  void bound() {
+    for (int i = 0; i < amounts.length; i++) {
+      amounts[i] = Math.min(amounts[i], MOST);
+    }
   }
 
   Amounts dividedBy(long divisor) {

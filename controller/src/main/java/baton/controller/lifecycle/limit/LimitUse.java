@@ -66,10 +66,12 @@ public final class LimitUse {
 
   private void addRunning(Job job) {
     Allocation allocation = job.allocation().get(0);
-    long seconds =
-        job.endTime() == null || job.timeLimitMinutes() == NoVal.INFINITE
-            ? 0
-            : Math.max(0, Duration.between(now, job.endTime()).toSeconds());
+    // The end that an unlimited job shows, a year on, is not what it may use.
+    Instant end =
+        job.timeLimitMinutes() == NoVal.INFINITE && job.startTime() != null
+            ? job.startTime().plus(Duration.ofMinutes(NoVal.INFINITE))
+            : job.endTime();
+    long seconds = end == null ? 0 : Math.max(0, Duration.between(now, end).toSeconds());
     add(job, job.partition(), Amounts.of(JobTres.held(state, job)), seconds, nodes(allocation));
   }
 
@@ -89,7 +91,8 @@ public final class LimitUse {
   void add(Job job, PartitionName partition, Amounts held, long secondsLeft, BitSet nodes) {
     Qos own = accounting.qos().get(job.qosId()).orElse(null);
     boolean counts = own != null && own.usageFactor() >= 0;
-    Amounts left = held.times(counts ? (long) (secondsLeft * own.usageFactor()) : secondsLeft);
+    Amounts left =
+        held.timesBounded(counts ? (long) (secondsLeft * own.usageFactor()) : secondsLeft);
     Association association = accounting.associations().get(job.associationId()).orElse(null);
     for (Association one = association; one != null; one = accounting.above(one)) {
       associations.computeIfAbsent(one.id(), id -> new Used()).add(held, left, nodes);

@@ -22,10 +22,16 @@ record LimitedJob(
     Job job, Association association, List<Qos> qos, long minutes, double usageFactor) {
 
   static LimitedJob of(LimitBooks books, Job job, PartitionName partition) {
+    Partition there = books.state().partitions().get(partition).orElse(null);
+    return of(books, job, partition, minutes(job, there));
+  }
+
+  /** The same if it may run for so many minutes. */
+  static LimitedJob of(LimitBooks books, Job job, PartitionName partition, long limitMinutes) {
     ClusterState state = books.state();
     Qos own = state.accounting().qos().get(job.qosId()).orElse(null);
     double factor = own != null && own.usageFactor() >= 0 ? own.usageFactor() : 1;
-    long minutes = minutes(job, state.partitions().get(partition).orElse(null));
+    long minutes = limitMinutes;
     boolean counts = own != null && (own.flags() & QosFlag.USAGE_FACTOR_SAFE) != 0;
     if (counts && (minutes != NoVal.INFINITE || factor < 1)) {
       minutes = (long) (minutes * factor);

@@ -82,7 +82,9 @@ public final class StartLimits {
     }
     JobReason wall = counts.walls();
     return wall == null
-        ? new TresLimits(books, limited, Amounts.of(JobTres.asked(state, job)), null).met()
+        ? new TresLimits(
+                books, asStarted(job, partition), Amounts.of(JobTres.asked(state, job)), null)
+            .met()
         : wall;
   }
 
@@ -99,7 +101,7 @@ public final class StartLimits {
     return on
         ? new TresLimits(
                 books,
-                LimitedJob.of(books, job, partition.name()),
+                asStarted(job, partition.name()),
                 Amounts.of(JobTres.of(state, job, partition, allocation)),
                 books.use().nodes(allocation))
             .met()
@@ -111,15 +113,27 @@ public final class StartLimits {
     if (!on) {
       return;
     }
-    long minutes = LimitedJob.minutes(job, partition);
+    long minutes = minutes(job, partition.name());
     books
         .use()
         .add(
             job,
             partition.name(),
             Amounts.of(JobTres.of(state, job, partition, allocation)),
-            minutes == NoVal.INFINITE ? 0 : minutes * SECONDS_A_MINUTE,
+            minutes * SECONDS_A_MINUTE,
             books.use().nodes(allocation));
+  }
+
+  /** The job with the time limit that it would start with. */
+  private LimitedJob asStarted(Job job, PartitionName partition) {
+    return LimitedJob.of(books, job, partition, minutes(job, partition));
+  }
+
+  private long minutes(Job job, PartitionName partition) {
+    long minutes = LimitedJob.minutes(job, state.partitions().get(partition).orElse(null));
+    return minutes == NoVal.INFINITE
+        ? MinuteLimits.ofEndless(state, job, partition, books.now())
+        : minutes;
   }
 
   /** What a job would get. */

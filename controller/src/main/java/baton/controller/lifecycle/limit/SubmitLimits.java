@@ -12,6 +12,7 @@ import baton.controller.model.JobReason;
 import baton.controller.model.PartitionName;
 import baton.controller.model.Qos;
 import baton.controller.model.accounting.AssociationId;
+import baton.controller.model.accounting.QosId;
 import baton.controller.model.flag.QosFlag;
 import java.time.Instant;
 import java.util.HashMap;
@@ -85,7 +86,7 @@ public final class SubmitLimits {
 
   /** What it is too large or too long for, whatever else runs, if that is not let in; or null. */
   private JobReason tooLarge(Amounts asked) {
-    if (!isStrict()) {
+    if (!areStrict(state, partition, job.qosId())) {
       return null;
     }
     LimitBooks books = LimitBooks.ofNothing(state, now);
@@ -116,8 +117,9 @@ public final class SubmitLimits {
     return ofEach ? wall : other;
   }
 
-  private boolean isStrict() {
-    List<Qos> some = QosOrder.of(state, partition, job.qosId());
+  /** True where a job that is too large for a limit is refused, and does not wait. */
+  static boolean areStrict(ClusterState state, PartitionName partition, QosId qos) {
+    List<Qos> some = QosOrder.of(state, partition, qos);
     return some.isEmpty() || some.stream().anyMatch(SubmitLimits::denies);
   }
 

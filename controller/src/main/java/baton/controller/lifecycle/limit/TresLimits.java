@@ -4,6 +4,7 @@ import baton.controller.lifecycle.limit.Precedence.Kind;
 import baton.controller.lifecycle.tres.TresId;
 import baton.controller.model.Accounting;
 import baton.controller.model.Association;
+import baton.controller.model.Format;
 import baton.controller.model.JobReason;
 import baton.controller.model.Qos;
 import baton.controller.model.accounting.TresAmounts;
@@ -41,6 +42,9 @@ final class TresLimits {
   private final BitSet nodes;
   private final Precedence before;
 
+  /** Submissions ask too, so the format decides (Rule.OPEN_JOBS_FOLLOW_LIMITS). */
+  private final boolean endlessCounts;
+
   /**
    * @param nodes those that it would have; null while that is not known
    */
@@ -49,7 +53,11 @@ final class TresLimits {
     this.accounting = books.state().accounting();
     this.limited = limited;
     this.asked = asked;
-    this.time = asked.times(limited.minutes() == NoVal.INFINITE ? 0 : limited.minutes());
+    this.endlessCounts = books.state().facts().format().atLeast(Format.V5);
+    this.time =
+        endlessCounts
+            ? asked.timesBounded(limited.minutes())
+            : asked.times(limited.minutes() == NoVal.INFINITE ? 0 : limited.minutes());
     this.nodes = nodes;
     this.before = Precedence.of(limited.job());
   }
@@ -86,7 +94,12 @@ final class TresLimits {
     Used ofUser = books.use().of(one, limited.job().request().userId());
     Used ofAccount = books.use().of(one, limited.account());
     JobReason ofMinutes =
-        overPast(one.groupTresMinutes(), all, id -> books.past().minutes(one, id), QOS_MINUTES);
+        overPast(
+            one.groupTresMinutes(),
+            all,
+            id -> books.past().minutes(one, id),
+            QOS_MINUTES,
+            submitted);
     JobReason ofGroup = hiding(Kind.GROUP, one.groupTres(), id -> held(all, id), QOS_GROUP);
     JobReason perAccount =
         hiding(Kind.ACCOUNT, one.maxTresPerAccount(), id -> held(ofAccount, id), QOS_ACCOUNT);
@@ -129,7 +142,12 @@ final class TresLimits {
     TresAmounts groupTres = scaled(one.groupTres(), factor);
     JobReason ofGroup =
         first(
-            overPast(one.groupTresMinutes(), all, id -> books.past().minutes(one, id), MINUTES),
+            overPast(
+                one.groupTresMinutes(),
+                all,
+                id -> books.past().minutes(one, id),
+                MINUTES,
+                submitted),
             above(Kind.GROUP, groupTres, id -> held(all, id), GROUP),
             above(
                 Kind.RUN_MINUTES, one.groupTresRunMinutes(), id -> minutes(all, id), RUN_MINUTES));
@@ -173,7 +191,15 @@ final class TresLimits {
 
   /** What all used up to now; to be safe, with what those that run and this one may still use. */
   private JobReason overPast(
-      TresAmounts limits, Used running, LongUnaryOperator past, LimitReasons reasons) {
+      TresAmounts limits,
+      Used running,
+      LongUnaryOperator past,
+      LimitReasons reasons,
+      boolean submitted) {
+    if (submitted && endlessCounts) {
+      // What was used decays or is reset: it makes a job wait, and refuses none.
+      return above(Kind.GROUP_MINUTES, limits, time::of, reasons);
+    }
     return reason(
         Kind.GROUP_MINUTES,
         limits,

@@ -28,6 +28,7 @@ public final class Used {
     jobs++;
     tres.add(held);
     seconds.add(secondsLeft);
+    seconds.bound();
     nodes.or(itsNodes);
   }
 

@@ -56,10 +56,11 @@ class SpentLimitsTest {
 
   @Test
   void minutesOfAJobCountByWhatItHas() {
-    limited.qos(one -> one.maxTresMinutesPerJob(FOUR));
     JobId small = running(1);
     pass(30);
     JobId large = running(2);
+    // Set earlier, it would have kept both from starting: they have no time limit.
+    limited.qos(one -> one.maxTresMinutesPerJob(FOUR));
     pass(119);
     assertEquals(JobState.RUNNING, state(large));
     pass(1);
@@ -72,8 +73,8 @@ class SpentLimitsTest {
 
   @Test
   void aStopCountsNothing() {
-    limited.alice(one -> one.maxTresMinutesPerJob(FOUR));
     JobId id = running(2);
+    limited.alice(one -> one.maxTresMinutesPerJob(FOUR));
     pass(60);
     suspend(id, true);
     pass(100);

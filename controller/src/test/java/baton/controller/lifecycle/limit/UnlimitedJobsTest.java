@@ -1,0 +1,114 @@
+package baton.controller.lifecycle.limit;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNull;
+
+import baton.controller.apply.Fixture;
+import baton.controller.apply.change.Reply;
+import baton.controller.command.JobChanges;
+import baton.controller.model.JobReason;
+import baton.controller.model.JobState;
+import baton.controller.model.accounting.TresAmounts;
+import baton.controller.model.flag.QosFlag;
+import baton.protocol.error.SlurmError;
+import baton.protocol.type.JobId;
+import baton.protocol.type.NoVal;
+import org.junit.jupiter.api.Test;
+
+/** Limits on the minutes of resources, for jobs that have no time limit. */
+class UnlimitedJobsTest {
+  private static final TresAmounts TWENTY = TresAmounts.of("1=20");
+  private static final int SAFE_LIMITS = 0x13;
+
+  private final LimitedCluster limited = new LimitedCluster();
+  private final Fixture cluster = limited.cluster;
+
+  @Test
+  void theyAreBeyondEachLimitOnWhatTheyMayUse() {
+    JobId open = cluster.accepted(Fixture.batch());
+    JobId endless = cluster.accepted(Fixture.batch().timeLimitMinutes(NoVal.INFINITE));
+    limited.account(one -> one.groupTresMinutes(TWENTY));
+    assertNull(limited.reason(open), "without safe only what was used counts");
+    limited.configure(config -> config.accountingStorageEnforce(SAFE_LIMITS));
+    assertEquals(JobReason.ASSOC_GRP_CPU_MIN, limited.reason(open));
+    limited.qos(one -> one.maxTresMinutesPerJob(TWENTY));
+    assertEquals(JobReason.QOS_MAX_CPU_MINS_PER_JOB, limited.reason(endless));
+    limited.qos(one -> one.groupTresRunMinutes(TWENTY));
+    assertEquals(JobReason.QOS_GRP_CPU_RUN_MIN, limited.reason(endless));
+  }
+
+  @Test
+  void aLimitOnWhatTheyDoNotAskForLetsThemStart() {
+    limited.qos(one -> one.maxTresMinutesPerJob(TresAmounts.of("1001=20")));
+    assertNull(limited.reason(cluster.accepted(Fixture.batch())));
+  }
+
+  @Test
+  void oneThatRunsLeavesNothingOfWhatRunningJobsMayUse() {
+    limited.qos(one -> one.usageFactor(1));
+    cluster.accepted(Fixture.batch());
+    cluster.schedule();
+    limited.alice(one -> one.groupTresRunMinutes(TresAmounts.of("1=1000000")));
+    assertEquals(
+        JobReason.ASSOC_GRP_CPU_RUN_MIN,
+        limited.reason(cluster.accepted(Fixture.batch().timeLimitMinutes(5))));
+  }
+
+  @Test
+  void muchMemoryForEverIsNotLittle() {
+    JobId job = cluster.accepted(Fixture.batch().priorityAsked(0));
+    cluster.update(job, JobChanges.builder().memoryMiB(3L << 30));
+    limited.qos(one -> one.maxTresMinutesPerJob(TresAmounts.of("2=1000")));
+    assertEquals(JobReason.QOS_MAX_MEM_MINS_PER_JOB, limited.reason(job));
+  }
+
+  @Test
+  void aDeadlineIsATimeLimit() {
+    limited.qos(one -> one.maxTresMinutesPerJob(TWENTY));
+    JobId soon = cluster.accepted(Fixture.batch().deadline(cluster.now().plusSeconds(15 * 60)));
+    JobId late = cluster.accepted(Fixture.batch().deadline(cluster.now().plusSeconds(25 * 60)));
+    assertNull(limited.reason(soon));
+    assertEquals(JobReason.QOS_MAX_CPU_MINS_PER_JOB, limited.reason(late));
+  }
+
+  @Test
+  void withALeastTimeTheyRunForThat() {
+    JobId free = cluster.accepted(Fixture.batch().timeMinMinutes(5));
+    cluster.schedule();
+    assertEquals(NoVal.INFINITE, cluster.job(free).timeLimitMinutes());
+    limited.qos(one -> one.maxTresMinutesPerJob(TWENTY));
+    JobId job = cluster.accepted(Fixture.batch().timeMinMinutes(5));
+    cluster.schedule();
+    assertEquals(JobState.RUNNING, cluster.job(job).state());
+    assertEquals(5, cluster.job(job).timeLimitMinutes());
+  }
+
+  @Test
+  void underDenyOnLimitTheyGetTheTimeThatIsLeft() {
+    limited.qos(one -> one.flags(QosFlag.DENY_ON_LIMIT).maxTresMinutesPerJob(TWENTY));
+    JobId job = cluster.accepted(Fixture.batch().minCpus(2));
+    assertEquals(10, cluster.job(job).timeLimitMinutes());
+    limited.account(one -> one.groupTresRunMinutes(TresAmounts.of("1=15")));
+    assertEquals(7, cluster.job(job).timeLimitMinutes(), "it follows the limits while it waits");
+    cluster.schedule();
+    assertEquals(JobState.RUNNING, cluster.job(job).state());
+    Reply reply = cluster.submit(Fixture.batch().timeLimitMinutes(NoVal.INFINITE).build());
+    assertEquals(SlurmError.ESLURM_ACCOUNTING_POLICY, ((Reply.Rejected) reply).error());
+  }
+
+  @Test
+  void thatTimeIsNoMoreThanThePartitionAllows() {
+    limited.partition(one -> one.maxTimeMinutes(8));
+    limited.qos(one -> one.flags(QosFlag.DENY_ON_LIMIT).groupTresMinutes(TWENTY));
+    assertEquals(8, cluster.job(cluster.accepted(Fixture.batch())).timeLimitMinutes());
+  }
+
+  @Test
+  void theyMayBeMovedToAQosThatDenies() {
+    limited.partitionQos(one -> one.flags(QosFlag.DENY_ON_LIMIT).maxTresMinutesPerJob(TWENTY));
+    limited.partition(one -> one.qos(null));
+    JobId job = cluster.accepted(Fixture.batch());
+    assertEquals(Reply.ACCEPTED, cluster.update(job, JobChanges.builder().qos("ofmain")));
+    assertEquals(JobReason.QOS_MAX_CPU_MINS_PER_JOB, limited.reason(job));
+  }
+}
