@@ -176,7 +176,7 @@ public enum Rule {
   /** A job's update is refused that says to which clusters of a federation it may go. */
   NO_JOB_IS_FEDERATED(Format.V5),
 
-  /** A waiting job whose number of tasks changes gets as many CPUs. */
+  /** A waiting job whose tasks change, in number or in size, gets the CPUs for them. */
   NEW_TASKS_GET_CPUS(Format.V5),
 
   /**

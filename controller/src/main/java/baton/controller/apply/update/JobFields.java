@@ -54,6 +54,9 @@ final class JobFields {
     if (refusal == null) {
       refusal = size(change, job, wanted, next, request);
     }
+    if (refusal == null && change.follows(Rule.NEW_TASKS_GET_CPUS)) {
+      NewSize.serveAllTasks(job.request(), wanted, request);
+    }
     if (wanted.cpusPerTask() != NoVal.NO_VAL16 && change.follows(Rule.TRES_FOLLOW_CPUS_PER_TASK)) {
       request.tresPerTask(TresPerTask.agreed(request.build()).tresPerTask());
     }
@@ -129,8 +132,14 @@ final class JobFields {
   private static SlurmError size(
       Change change, Job job, JobChanges wanted, Job.Builder next, JobRequest.Builder request) {
     boolean nodes = wanted.minNodes() != NoVal.NO_VAL || wanted.maxNodes() != NoVal.NO_VAL;
+    boolean tasksGetCpus =
+        change.follows(Rule.NEW_TASKS_GET_CPUS)
+            && Behaviour.NEW_TASKS_GET_CPUS.in(StandIn.of(change.config()));
     boolean asked =
         nodes
+            || (tasksGetCpus
+                && wanted.tasksPerNode() != NoVal.NO_VAL16
+                && JobLifecycle.isPending(job))
             || wanted.minCpus() != NoVal.NO_VAL
             || wanted.maxCpus() != NoVal.NO_VAL
             || wanted.taskCount() != NoVal.NO_VAL
@@ -160,8 +169,7 @@ final class JobFields {
       before = before.toBuilder().maxNodes(0).build();
       request.bitFlags(request.build().bitFlags() & ~RequestFlag.IMPLICIT_MAX_NODES);
     }
-    if (change.follows(Rule.NEW_TASKS_GET_CPUS)
-        && Behaviour.NEW_TASKS_GET_CPUS.in(StandIn.of(change.config()))) {
+    if (tasksGetCpus) {
       return NewSize.of(before, wanted, request);
     }
     long tasks = or(wanted.taskCount(), before.taskCount());

@@ -5,6 +5,7 @@ import static baton.controller.apply.update.JobFields.or;
 import baton.controller.command.JobChanges;
 import baton.controller.lifecycle.node.NodeCapacity;
 import baton.controller.model.JobRequest;
+import baton.controller.model.resource.Counts;
 import baton.protocol.error.SlurmError;
 import baton.protocol.type.NoVal;
 
@@ -38,9 +39,28 @@ final class NewSize {
       long ofNodes = cpusPerNode * or(wanted.minNodes(), before.minNodes());
       minCpus = perNode ? ofNodes : changed ? tasks : before.minCpus();
     }
+    if (wanted.tasksPerNode() != NoVal.NO_VAL16) {
+      cpusPerNode = Math.max(cpusPerNode, wanted.tasksPerNode());
+    }
     long kept = changed ? tasks : before.taskCount();
     SlurmError refusal = JobFields.sized(before, wanted, request, minCpus, kept, cpusPerNode);
     return refusal == null && changed && tasks == 0 ? SlurmError.ESLURM_BAD_TASK_COUNT : refusal;
+  }
+
+  /**
+   * Several tasks that have grown get all the CPUs that they need, or the job would start with room
+   * for fewer of them. slurmctld keeps the old sum, and such a job waits.
+   */
+  static void serveAllTasks(JobRequest before, JobChanges wanted, JobRequest.Builder request) {
+    JobRequest now = request.build();
+    boolean grown =
+        wanted.cpusPerTask() != NoVal.NO_VAL16
+            && wanted.cpusPerTask() > NodeCapacity.cpusPerTask(before);
+    if (grown && now.taskCount() != NoVal.NO_VAL && now.taskCount() > 1) {
+      request
+          .minCpus(Counts.kept(NodeCapacity.cpusAsked(now)))
+          .minCpusPerNode(Math.max(now.minCpusPerNode(), wanted.cpusPerTask()));
+    }
   }
 
   /** As asked for, or as many as a fixed number of nodes has of them; NO_VAL if neither is said. */

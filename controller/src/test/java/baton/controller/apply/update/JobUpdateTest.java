@@ -5,6 +5,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import baton.controller.apply.Fixture;
 import baton.controller.apply.change.Reply;
 import baton.controller.command.JobChanges;
+import baton.controller.command.UpdateJob;
+import baton.controller.lifecycle.tres.JobTres;
 import baton.controller.model.Job;
 import baton.controller.model.JobReason;
 import baton.controller.model.JobState;
@@ -13,6 +15,8 @@ import baton.protocol.error.SlurmError;
 import baton.protocol.type.JobId;
 import java.util.List;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** {@code scontrol update} of a job that waits. */
 final class JobUpdateTest {
@@ -29,6 +33,37 @@ final class JobUpdateTest {
     assertEquals(JobState.PENDING, job.state());
     assertEquals(JobReason.HELD_BY_USER, job.reason());
     assertEquals(Nice.OFFSET + 100, job.request().nice());
+  }
+
+  @Test
+  void otherTasksPerNodeGetTheirCpus() {
+    cluster.configure(config -> config.release("24.11"));
+    JobId job = cluster.accepted(Fixture.batch().minNodes(2).maxNodes(2).minCpus(2).taskCount(2));
+    JobChanges changes = JobChanges.builder().tasksPerNode(3).build();
+    cluster.apply(
+        UpdateJob.builder()
+            .time(cluster.now())
+            .caller(Fixture.ROOT)
+            .jobId(job)
+            .changes(changes)
+            .build());
+    assertEquals(6, cluster.job(job).request().taskCount());
+    assertEquals(3, cluster.job(job).request().minCpusPerNode());
+    assertEquals(6, cpusAtItsStart(job));
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"22.05", "24.11"})
+  void allTasksGetMoreCpusPerTask(String release) {
+    cluster.configure(config -> config.release(release));
+    JobId job = cluster.accepted(Fixture.batch().taskCount(2).cpusPerTask(2).minCpus(4));
+    assertEquals(Reply.ACCEPTED, cluster.update(job, JobChanges.builder().cpusPerTask(3)));
+    assertEquals(6, cpusAtItsStart(job));
+  }
+
+  private long cpusAtItsStart(JobId job) {
+    cluster.schedule();
+    return JobTres.held(cluster.state(), cluster.job(job)).tres().cpus();
   }
 
   @Test
