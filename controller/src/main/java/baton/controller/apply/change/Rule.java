@@ -135,7 +135,10 @@ public enum Rule {
   /** A job is not eligible, and does not age, before its reservation begins. */
   RESERVATIONS_MAKE_ELIGIBLE(Format.V5),
 
-  /** A job without a time limit takes the one that is set for its association or QOS later. */
+  /**
+   * A job without a time limit takes the one that is set for its association or QOS later. Limits
+   * on minutes of resources give it one too, or refuse it; before, it counted for no minutes.
+   */
   OPEN_JOBS_FOLLOW_LIMITS(Format.V5),
 
   /**
@@ -173,7 +176,7 @@ public enum Rule {
   /** A job's update is refused that says to which clusters of a federation it may go. */
   NO_JOB_IS_FEDERATED(Format.V5),
 
-  /** A waiting job whose number of tasks changes gets as many CPUs. */
+  /** A waiting job whose tasks change, in number or in size, gets the CPUs for them. */
   NEW_TASKS_GET_CPUS(Format.V5),
 
   /**
@@ -190,7 +193,7 @@ public enum Rule {
 
   /**
    * Each partition is asked once whether it takes a job, accounts, QOS and memory included, and
-   * EnforcePartLimits=ANY wants one that does in every respect.
+   * EnforcePartLimits=ANY wants one that does in every respect. All must give it one association.
    */
   PARTITIONS_ADMIT_ALIKE(Format.V5),
 
@@ -326,7 +329,10 @@ public enum Rule {
   STEPS_INHERIT_NO_UNKNOWN_GRES(Format.V5),
 
   /** A job that has ended does not keep its partition from being deleted while nodes clean up. */
-  ENDED_JOBS_USE_NO_PARTITION(Format.V5);
+  ENDED_JOBS_USE_NO_PARTITION(Format.V5),
+
+  /** An update is judged by its new values, and keeps QOS, wckey and hold unless it names them. */
+  UPDATES_ARE_JUDGED_AS_A_WHOLE(Format.V5);
 
   private final Format since;
 

@@ -14,6 +14,7 @@ import baton.controller.model.PartitionName;
 import baton.controller.model.Qos;
 import baton.controller.model.accounting.AssociationId;
 import baton.controller.model.accounting.QosId;
+import baton.controller.model.flag.LiftedLimit;
 import baton.controller.model.flag.QosFlag;
 import baton.protocol.type.NoVal;
 import java.time.Instant;
@@ -58,7 +59,7 @@ public final class StartLimits {
       return JobReason.INVALID_ACCOUNT;
     }
     boolean hasQos = !job.qosId().equals(QosId.NONE);
-    if (allowed && hasQos && !accounting.qos().contains(job.qosId())) {
+    if (allowed && hasQos && !mayUseQos(job)) {
       return JobReason.INVALID_QOS;
     }
     if (!on) {
@@ -81,8 +82,18 @@ public final class StartLimits {
     }
     JobReason wall = counts.walls();
     return wall == null
-        ? new TresLimits(books, limited, Amounts.of(JobTres.asked(state, job)), null).met()
+        ? new TresLimits(
+                books, asStarted(job, partition), Amounts.of(JobTres.asked(state, job)), null)
+            .met()
         : wall;
+  }
+
+  /** False if its QOS is gone, or is not one of its association and no operator gave it. */
+  private boolean mayUseQos(Job job) {
+    Association own = accounting.associations().get(job.associationId()).orElse(null);
+    boolean given = (job.liftedLimits() & LiftedLimit.QOS) != 0;
+    return accounting.qos().contains(job.qosId())
+        && (given || own == null || own.qos().contains(job.qosId()));
   }
 
   /** The limit that keeps it from having just this: often more than it asked for; null for none. */
@@ -90,7 +101,7 @@ public final class StartLimits {
     return on
         ? new TresLimits(
                 books,
-                LimitedJob.of(books, job, partition.name()),
+                asStarted(job, partition.name()),
                 Amounts.of(JobTres.of(state, job, partition, allocation)),
                 books.use().nodes(allocation))
             .met()
@@ -102,15 +113,27 @@ public final class StartLimits {
     if (!on) {
       return;
     }
-    long minutes = LimitedJob.minutes(job, partition);
+    long minutes = minutes(job, partition.name());
     books
         .use()
         .add(
             job,
             partition.name(),
             Amounts.of(JobTres.of(state, job, partition, allocation)),
-            minutes == NoVal.INFINITE ? 0 : minutes * SECONDS_A_MINUTE,
+            minutes * SECONDS_A_MINUTE,
             books.use().nodes(allocation));
+  }
+
+  /** The job with the time limit that it would start with. */
+  private LimitedJob asStarted(Job job, PartitionName partition) {
+    return LimitedJob.of(books, job, partition, minutes(job, partition));
+  }
+
+  private long minutes(Job job, PartitionName partition) {
+    long minutes = LimitedJob.minutes(job, state.partitions().get(partition).orElse(null));
+    return minutes == NoVal.INFINITE
+        ? MinuteLimits.ofEndless(state, job, partition, books.now())
+        : minutes;
   }
 
   /** What a job would get. */
