@@ -8,8 +8,10 @@ import baton.controller.apply.notice.MailOfV1;
 import baton.controller.command.RequeueJob;
 import baton.controller.lifecycle.access.Access;
 import baton.controller.lifecycle.access.Right;
+import baton.controller.lifecycle.job.HetGroups;
 import baton.controller.lifecycle.job.JobLifecycle;
 import baton.controller.model.EffectKind;
+import baton.controller.model.Holding;
 import baton.controller.model.Job;
 import baton.controller.model.JobReason;
 import baton.controller.model.JobState;
@@ -71,7 +73,17 @@ public final class Requeueing {
    */
   private static boolean isOfUnansweredLaunch(Change change, Job job, RequeueJob command) {
     return FailedLaunch.isMeant(command)
-        && (job.launchState() == LaunchState.SENDING || FailedLaunch.wasSlurmctlds(change, job));
+        && (job.launchState() == LaunchState.SENDING
+            || (FailedLaunch.wasSlurmctlds(change, job) && isOfBatchHost(change, job)));
+  }
+
+  /**
+   * The request does not say which node sent it. With PrologFlags=Alloc any node whose prolog fails
+   * does, while the script may run on the first.
+   */
+  private static boolean isOfBatchHost(Change change, Job job) {
+    return !JobLaunch.hasPrologAtAllocation(change)
+        || (Holding.heldBy(job).size() == 1 && !HetGroups.isComponent(job));
   }
 
   /** A job whose node failed under it goes back into the queue once its nodes have cleaned up. */
@@ -129,6 +141,7 @@ public final class Requeueing {
     // its script never ran, so that this is no second run
     boolean neverRan =
         isOfUnansweredLaunch(change, job, command)
+            && isOfBatchHost(change, job)
             && change.follows(Rule.UNANSWERED_LAUNCHES_ARE_OVER);
     if (!job.request().requeue() && !neverRan && !(ofNode && FailedLaunch.isForced(change))) {
       return SlurmError.ESLURM_DISABLED;

@@ -338,4 +338,15 @@ final class UnsavedWorkTest {
     take(running(true).launchState(LaunchState.SENDING), false);
     assertEquals(cluster.now().plusSeconds(121), givenUpByItsNode().request().beginTime());
   }
+
+  /** Its script may run on the first node, while the prolog fails on the second. */
+  @Test
+  void aJobWithoutRequeueIsNotQueuedAgainForAnotherNodesProlog() {
+    cluster.configure(config -> config.prologFlags(ALLOC_AND_CONTAIN));
+    NodeAllocation first = running(false).build().allocation().get(0).nodes().get(0);
+    NodeAllocation second = first.toBuilder().node(NodeName.of("n2")).build();
+    Allocation both = Allocation.builder().nodes(List.of(first, second)).build();
+    take(running(false).unseen(true).allocation(List.of(both)), false);
+    assertEquals(0, givenUpByItsNode().restartCount());
+  }
 }
