@@ -29,10 +29,13 @@ final class LiftedLimits {
             || wanted.deadline() != null;
     boolean cpus = asked.minCpus() != was.minCpus() || asked.maxCpus() != was.maxCpus();
     boolean nodes = asked.minNodes() != was.minNodes() || asked.maxNodes() != was.maxNodes();
-    // A list may begin with the QOS that the job has, and still bring others.
+    // A list may begin with the QOS that the job has, and still bring others. An operator may name
+    // the job's own, which its association has lost.
+    boolean named =
+        JobQos.isList(wanted.qos()) || (wanted.qos() != null && caller.may(Right.FAVOUR_JOBS));
     boolean qos =
         !now.qosId().equals(before.qosId())
-            || (JobQos.isList(wanted.qos()) && change.follows(Rule.UPDATES_ARE_JUDGED_AS_A_WHOLE));
+            || (named && change.follows(Rule.UPDATES_ARE_JUDGED_AS_A_WHOLE));
     int touched =
         (time ? LiftedLimit.TIME : 0)
             | (qos ? LiftedLimit.QOS : 0)

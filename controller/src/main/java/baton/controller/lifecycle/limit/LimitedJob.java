@@ -44,6 +44,12 @@ record LimitedJob(
         factor);
   }
 
+  /** The same with no more minutes than it may really run. */
+  LimitedJob withoutFactor(Partition partition) {
+    return new LimitedJob(
+        job, association, qos, Math.min(minutes, minutes(job, partition)), usageFactor);
+  }
+
   /** As long as the job may run: its limit, or the partition's. */
   static long minutes(Job job, Partition partition) {
     if (job.timeLimitMinutes() != NoVal.NO_VAL || partition == null) {

@@ -49,7 +49,7 @@ public final class MinuteLimits {
       allowed = Math.max(allowed, partition == null ? 0 : partition.maxTimeMinutes());
       if (SubmitLimits.areStrict(state, name, whose.qos())) {
         Amounts asked = Amounts.of(JobTres.asked(state, request, firstPartition(state, request)));
-        least = Math.min(least, new MinuteLimits(asked).of(books, whose, name, true));
+        least = Math.min(least, new MinuteLimits(asked).of(books, whose, name));
       }
     }
     // With more than MaxTime it would never start.
@@ -80,19 +80,17 @@ public final class MinuteLimits {
       return NoVal.INFINITE;
     }
     LimitBooks books = LimitBooks.ofNothing(state, now);
-    MinuteLimits limits = new MinuteLimits(Amounts.of(JobTres.asked(state, job)));
-    return limits.of(books, CountedFor.of(job), partition, books.isSafe()) == NoVal.NO_VAL
+    LimitedJob endless = LimitedJob.of(books, job, partition, NoVal.INFINITE);
+    Amounts asked = Amounts.of(JobTres.asked(state, job));
+    return new TresLimits(books, endless, asked, null).met() == null
         ? NoVal.INFINITE
         : request.timeMinMinutes();
   }
 
-  /**
-   * @param total whether GrpTRESMins counts
-   */
-  private long of(LimitBooks books, CountedFor whose, PartitionName partition, boolean total) {
+  private long of(LimitBooks books, CountedFor whose, PartitionName partition) {
     for (Qos one : books.qos(partition, whose.qos())) {
       hiding(Kind.JOB_MINUTES, one.maxTresMinutesPerJob());
-      hiding(Kind.GROUP_MINUTES, total ? one.groupTresMinutes() : null);
+      hiding(Kind.GROUP_MINUTES, one.groupTresMinutes());
       hiding(Kind.RUN_MINUTES, one.groupTresRunMinutes());
       hiding(Kind.ACCOUNT_RUN, one.maxTresRunMinutesPerAccount());
       hiding(Kind.USER_RUN, one.maxTresRunMinutesPerUser());
@@ -101,7 +99,7 @@ public final class MinuteLimits {
     Association own = accounting.associations().get(whose.association()).orElse(null);
     add(Kind.JOB_MINUTES, own == null ? null : own.maxTresMinutesPerJob());
     for (Association one = own; one != null; one = accounting.above(one)) {
-      add(Kind.GROUP_MINUTES, total ? one.groupTresMinutes() : null);
+      add(Kind.GROUP_MINUTES, one.groupTresMinutes());
       add(Kind.RUN_MINUTES, one.groupTresRunMinutes());
     }
     return minutes;

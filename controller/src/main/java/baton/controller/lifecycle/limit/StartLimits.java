@@ -7,6 +7,7 @@ import baton.controller.model.Allocation;
 import baton.controller.model.Association;
 import baton.controller.model.AssociationUsage;
 import baton.controller.model.ClusterState;
+import baton.controller.model.Format;
 import baton.controller.model.Job;
 import baton.controller.model.JobReason;
 import baton.controller.model.Partition;
@@ -91,7 +92,9 @@ public final class StartLimits {
   /** False if its QOS is gone, or is not one of its association and no operator gave it. */
   private boolean mayUseQos(Job job) {
     Association own = accounting.associations().get(job.associationId()).orElse(null);
-    boolean given = (job.liftedLimits() & LiftedLimit.QOS) != 0;
+    // before format 5 operators submitted with any QOS, and nothing noted it
+    boolean given =
+        (job.liftedLimits() & LiftedLimit.QOS) != 0 || !state.facts().format().atLeast(Format.V5);
     return accounting.qos().contains(job.qosId())
         && (given || own == null || own.qos().contains(job.qosId()));
   }

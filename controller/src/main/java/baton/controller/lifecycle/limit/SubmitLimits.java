@@ -91,9 +91,14 @@ public final class SubmitLimits {
     }
     LimitBooks books = LimitBooks.ofNothing(state, now);
     LimitedJob limited = LimitedJob.of(books, job, partition);
+    // a usage factor may make a job wait, and refuses none
+    LimitedJob asIs =
+        state.facts().format().atLeast(Format.V5)
+            ? limited.withoutFactor(state.partitions().get(partition).orElse(null))
+            : limited;
     return first(
         new CountLimits(books, limited).walls(),
-        new TresLimits(books, limited, asked, null).refused());
+        new TresLimits(books, asIs, asked, null).refused());
   }
 
   /**

@@ -50,4 +50,13 @@ final class WithdrawnQosTest {
     assertEquals(JobState.RUNNING, cluster.job(job).state());
     assertEquals(JobState.RUNNING, cluster.job(listed).state());
   }
+
+  @Test
+  void anOperatorMayGiveAJobItsOwnAgain() {
+    JobId job = cluster.accepted(Fixture.batch().qos("high"));
+    accounted.allow(NORMAL);
+    accounted.byRoot(job, JobChanges.builder().qos("high"));
+    cluster.schedule();
+    assertEquals(JobState.RUNNING, cluster.job(job).state());
+  }
 }

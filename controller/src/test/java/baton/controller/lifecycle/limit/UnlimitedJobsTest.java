@@ -111,4 +111,24 @@ class UnlimitedJobsTest {
     assertEquals(Reply.ACCEPTED, cluster.update(job, JobChanges.builder().qos("ofmain")));
     assertEquals(JobReason.QOS_MAX_CPU_MINS_PER_JOB, limited.reason(job));
   }
+
+  @Test
+  void aLeastTimeDoesNotCutThoseThatNoLimitHoldsBack() {
+    limited.qos(
+        one -> one.flags(QosFlag.USAGE_FACTOR_SAFE).usageFactor(0).maxTresMinutesPerJob(TWENTY));
+    JobId job = cluster.accepted(Fixture.batch().timeMinMinutes(5));
+    cluster.schedule();
+    assertEquals(JobState.RUNNING, cluster.job(job).state());
+    assertEquals(NoVal.INFINITE, cluster.job(job).timeLimitMinutes());
+  }
+
+  @Test
+  void aUsageFactorDoesNotRefuseTheTimeThatTheyWereGiven() {
+    limited.qos(
+        one ->
+            one.flags(QosFlag.DENY_ON_LIMIT | QosFlag.USAGE_FACTOR_SAFE)
+                .usageFactor(2)
+                .groupTresMinutes(TWENTY));
+    assertEquals(20, cluster.job(cluster.accepted(Fixture.batch())).timeLimitMinutes());
+  }
 }
