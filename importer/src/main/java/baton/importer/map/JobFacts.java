@@ -97,7 +97,7 @@ final class JobFacts {
               Job::failedNode,
               Job.Builder::failedNode)
           .add(
-              SavedJob::databaseIndex,
+              JobFacts::databaseIndex,
               SavedJob.Builder::databaseIndex,
               Job::databaseIndex,
               Job.Builder::databaseIndex)
@@ -224,6 +224,14 @@ final class JobFacts {
     return Math.max(
         saved.endTime(),
         saved.startTime() + minutes * SECONDS_OF_MINUTE + saved.totalSuspendTime());
+  }
+
+  /**
+   * slurmctld marks a job with NO_VAL64 while it asks slurmdbd for the number. If it ended then,
+   * the question may never have arrived, and slurmdbd is to be told again.
+   */
+  private static long databaseIndex(SavedJob saved) {
+    return saved.databaseIndex() == NoVal.NO_VAL64 && !hasEnded(saved) ? 0 : saved.databaseIndex();
   }
 
   static void take(SavedJob saved, Job.Builder job) {

@@ -261,6 +261,14 @@ class AnyJobTest {
     assertEquals(0, imported(fixture, saved).jobs().size());
   }
 
+  @Test
+  void aJobWhoseNumberSlurmdbdHadNotToldYetHasNone() {
+    ImportedFixture fixture = ImportedFixture.of("22.05");
+    SavedJob saved =
+        fixture.saved(fixture.job("held")).toBuilder().databaseIndex(NoVal.NO_VAL64).build();
+    assertEquals(0, imported(fixture, saved).jobs().require(saved.jobId()).databaseIndex());
+  }
+
   private static JobRequest sayable(JobRequest asked, Release release) {
     JobRequest.Builder said = asked.toBuilder();
     if (!release.atLeast(Release.V23_02)) {
