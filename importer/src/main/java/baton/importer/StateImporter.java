@@ -44,7 +44,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import java.util.stream.Stream;
 
 /**
  * Gives a cluster what slurmctld had saved: all that Baton understands as its state, and the files
@@ -336,17 +335,12 @@ public final class StateImporter {
     if (!owner.equals(lastOwner)) {
       lastOwner = owner;
       JobFiles saved = directory.jobFiles(owner);
-      boolean fit = !saved.areTooLarge(); // LostScripts has named the others
-      Optional<byte[]> script = saved.script().filter(any -> fit).map(Bytes::toByteArray);
-      Optional<byte[]> environment =
-          saved.environment().filter(any -> fit).map(StateImporter::environment);
-      parts.makeRoom(
-          Stream.of(script, environment)
-              .flatMap(Optional::stream)
-              .mapToLong(one -> one.length)
-              .sum());
-      lastScript = content(script, parts);
-      lastEnvironment = content(environment, parts);
+      if (saved.areTooLarge()) {
+        saved = new JobFiles(Optional.empty(), Optional.empty()); // LostScripts has named it
+      }
+      parts.makeRoom(saved.bytes());
+      lastScript = content(saved.script().map(Bytes::toByteArray), parts);
+      lastEnvironment = content(saved.environment().map(StateImporter::environment), parts);
     }
     return named(job, lastScript, lastEnvironment);
   }

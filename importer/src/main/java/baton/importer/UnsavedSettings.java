@@ -3,6 +3,7 @@ package baton.importer;
 import baton.controller.lifecycle.fit.MemoryLimits;
 import baton.controller.model.ClusterState;
 import baton.controller.model.Partition;
+import baton.importer.map.PartitionFacts;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -28,11 +29,7 @@ final class UnsavedSettings {
   static List<String> of(ClusterState state) {
     List<String> lines = new ArrayList<>();
     for (Partition now : state.partitions().values()) {
-      Partition configured =
-          state.config().partitions().stream()
-              .filter(one -> one.name().equals(now.name()))
-              .findFirst()
-              .orElse(Partition.builder().name(now.name()).build());
+      Partition configured = PartitionFacts.configured(state.config(), now.name());
       List<String> changed =
           SETTINGS.stream()
               .filter(

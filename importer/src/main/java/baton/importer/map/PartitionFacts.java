@@ -6,6 +6,7 @@ import baton.controller.model.ClusterConfig;
 import baton.controller.model.NodeName;
 import baton.controller.model.NodeOrder;
 import baton.controller.model.Partition;
+import baton.controller.model.PartitionName;
 import baton.protocol.message.JobDefault;
 import baton.protocol.message.PartitionInfo;
 import baton.protocol.state.SavedPartition;
@@ -182,6 +183,14 @@ public final class PartitionFacts {
       }
     }
     return partition.build();
+  }
+
+  /** A partition as slurm.conf has it; with the defaults if scontrol has made it. */
+  public static Partition configured(ClusterConfig config, PartitionName name) {
+    return config.partitions().stream()
+        .filter(one -> one.name().equals(name))
+        .findFirst()
+        .orElse(Partition.builder().name(name).build());
   }
 
   /** The partition with what slurmctld does not save, but told while it ran. */

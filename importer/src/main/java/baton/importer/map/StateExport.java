@@ -226,11 +226,7 @@ public final class StateExport {
         saved.toBuilder()
             .nodes(HostListFunctions.resolved(saved.nodes(), state.nodes().values()))
             .build();
-    Partition configured =
-        state.config().partitions().stream()
-            .filter(one -> one.name().equals(now.name()))
-            .findFirst()
-            .orElse(Partition.builder().name(now.name()).build());
+    Partition configured = PartitionFacts.configured(state.config(), now.name());
     PartitionFacts.Names among = new PartitionFacts.Names(state.config(), state.order());
     Partition began =
         was.name() == null

@@ -39,9 +39,14 @@ public record JobFiles(Optional<Bytes> script, Optional<List<Bytes>> environment
 
   /** Whether they are more than {@link #MOST_BYTES} together. */
   public boolean areTooLarge() {
+    return bytes() > MOST_BYTES;
+  }
+
+  /** Their size as Baton keeps them: each variable with a NUL behind it. */
+  public long bytes() {
     long variables =
         environment.stream().flatMap(List::stream).mapToLong(one -> one.length() + 1L).sum();
-    return script.map(Bytes::length).orElse(0) + variables > MOST_BYTES;
+    return script.map(Bytes::length).orElse(0) + variables;
   }
 
   /** Where the script of a job is. */

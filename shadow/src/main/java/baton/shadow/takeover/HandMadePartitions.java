@@ -91,9 +91,13 @@ record HandMadePartitions(List<String> names, List<String> jobs, List<String> re
 
   /** Such as {@code jobs 2, 3}; of many, the first ones. */
   static String list(String what, List<String> all) {
-    int more = all.size() - MOST_NAMED;
-    return (all.size() == 1 ? what + " " : what + "s ")
-        + String.join(", ", all.subList(0, Math.min(all.size(), MOST_NAMED)))
+    return (all.size() == 1 ? what + " " : what + "s ") + first(all, MOST_NAMED);
+  }
+
+  /** Such as {@code 2, 3 and 5 more}. */
+  static String first(List<?> all, int most) {
+    int more = all.size() - most;
+    return all.stream().limit(most).map(Object::toString).collect(Collectors.joining(", "))
         + (more > 0 ? " and " + more + " more" : "");
   }
 }

@@ -8,7 +8,6 @@ import baton.importer.state.StateFormats;
 import baton.importer.write.FileOwner;
 import baton.importer.write.RecordWriter;
 import baton.protocol.state.TriggerStateHeader;
-import baton.protocol.type.JobId;
 import baton.shadow.compare.Forecast;
 import java.io.IOException;
 import java.io.InputStream;
@@ -34,7 +33,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.Predicate;
 import java.util.regex.Pattern;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -168,15 +166,15 @@ public final class Rehearsal {
     outlook.strange().forEach((job, what) -> say("  job " + job + " " + what));
     outlook
         .left()
-        .forEach((reason, jobs) -> say("  would still wait (" + reason + "): " + some(jobs)));
+        .forEach(
+            (reason, jobs) ->
+                say(
+                    "  would still wait ("
+                        + reason
+                        + "): "
+                        + HandMadePartitions.first(jobs, MOST_NAMED)));
     compareWithPlan(outlook.planned(), from);
     return outlook.strange().isEmpty();
-  }
-
-  private static String some(List<JobId> jobs) {
-    String named =
-        jobs.stream().limit(MOST_NAMED).map(JobId::toString).collect(Collectors.joining(", "));
-    return named + (jobs.size() > MOST_NAMED ? " and " + (jobs.size() - MOST_NAMED) + " more" : "");
   }
 
   /** slurmctld saves what its backfill scheduler has worked out in the same way. */

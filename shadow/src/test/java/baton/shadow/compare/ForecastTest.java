@@ -172,6 +172,7 @@ final class ForecastTest {
   private JobId reservedFor(String owner) {
     reserve("alice");
     JobId id = submit(job().reservation("course"));
+    assertEquals(Map.of(), look().strange());
     Job job = state.jobs().require(id);
     state =
         state.with(

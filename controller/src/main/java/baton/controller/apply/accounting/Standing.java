@@ -46,10 +46,10 @@ public record Standing(
    */
   public static Standing of(
       Change change, JobRequest request, List<PartitionName> partitions, boolean operator) {
-    if (!change.follows(Rule.SLURMDBD_IS_TOLD) || !AccountingSettings.isOn(change.config())) {
-      return new Standing(null, request, AssociationId.NONE, QosId.NONE);
-    }
     Standing standing = new Standing(null, request, AssociationId.NONE, QosId.NONE);
+    if (!change.follows(Rule.SLURMDBD_IS_TOLD) || !AccountingSettings.isOn(change.config())) {
+      return standing;
+    }
     return standing
         .withAssociation(change, partitions.get(0))
         .inAll(change, partitions)

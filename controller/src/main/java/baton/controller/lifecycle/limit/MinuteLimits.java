@@ -41,13 +41,13 @@ public final class MinuteLimits {
     if (!AccountingSettings.enforcesLimits(state.config())) {
       return NoVal.NO_VAL;
     }
-    LimitBooks books = LimitBooks.ofNothing(state, now);
     long least = NoVal.NO_VAL;
     long allowed = 0;
     for (PartitionName name : request.partitions()) {
       Partition partition = state.partitions().get(name).orElse(null);
       allowed = Math.max(allowed, partition == null ? 0 : partition.maxTimeMinutes());
       if (SubmitLimits.areStrict(state, name, whose.qos())) {
+        LimitBooks books = LimitBooks.ofNothing(state, now);
         Amounts asked = Amounts.of(JobTres.asked(state, request, firstPartition(state, request)));
         least = Math.min(least, new MinuteLimits(asked).of(books, whose, name));
       }

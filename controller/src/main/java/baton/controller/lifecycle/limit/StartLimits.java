@@ -82,11 +82,14 @@ public final class StartLimits {
       return JobReason.QOS_USAGE_THRESHOLD;
     }
     JobReason wall = counts.walls();
-    return wall == null
-        ? new TresLimits(
-                books, asStarted(job, partition), Amounts.of(JobTres.asked(state, job)), null)
-            .met()
-        : wall;
+    if (wall != null) {
+      return wall;
+    }
+    // only a job without a time limit may start with another one
+    boolean endless =
+        LimitedJob.minutes(job, state.partitions().get(partition).orElse(null)) == NoVal.INFINITE;
+    LimitedJob started = endless ? asStarted(job, partition) : limited;
+    return new TresLimits(books, started, Amounts.of(JobTres.asked(state, job)), null).met();
   }
 
   /** False if its QOS is gone, or is not one of its association and no operator gave it. */

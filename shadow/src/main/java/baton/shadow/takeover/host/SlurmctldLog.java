@@ -28,10 +28,13 @@ public final class SlurmctldLog {
 
   /** Begins now. */
   public static SlurmctldLog from(SlurmConf conf, Release release) {
-    String path = conf.values().text("SlurmctldLogFile", release);
-    Optional<Path> file =
-        Optional.ofNullable(path).filter(name -> name.startsWith("/")).map(Path::of);
+    Optional<Path> file = fileOf(conf, release);
     return new SlurmctldLog(file, file.map(SlurmctldLog::size).orElse(0L));
+  }
+
+  private static Optional<Path> fileOf(SlurmConf conf, Release release) {
+    String path = conf.values().text("SlurmctldLogFile", release);
+    return Optional.ofNullable(path).filter(name -> name.startsWith("/")).map(Path::of);
   }
 
   /**
@@ -42,7 +45,7 @@ public final class SlurmctldLog {
    */
   public static boolean showsDeath(SlurmConf conf, Release release) {
     boolean started = false;
-    for (String line : new SlurmctldLog(from(conf, release).file, 0).lines()) {
+    for (String line : new SlurmctldLog(fileOf(conf, release), 0).lines()) {
       started = !line.contains(ENDS) && (started || STARTS.matcher(line).find());
     }
     return started;
