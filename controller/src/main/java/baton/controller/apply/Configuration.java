@@ -2,8 +2,9 @@ package baton.controller.apply;
 
 import baton.controller.apply.accounting.UsageCount;
 import baton.controller.apply.change.Change;
+import baton.controller.apply.change.JobRule;
+import baton.controller.apply.change.NodeRule;
 import baton.controller.apply.change.Reply;
-import baton.controller.apply.change.Rule;
 import baton.controller.apply.health.NodeReasons;
 import baton.controller.apply.health.Waking;
 import baton.controller.apply.job.Priorities;
@@ -47,7 +48,7 @@ final class Configuration {
     ClusterConfig config = before;
     if (!OutdatedConf.is(change, asked)) {
       config =
-          change.follows(Rule.DYNAMIC_NODES_STAY)
+          change.follows(NodeRule.DYNAMIC_NODES_STAY)
               ? DynamicNodes.with(asked.config(), DynamicNodes.of(before))
               : asked.config();
       OutdatedConf.replace(change, asked.digest());
@@ -106,7 +107,7 @@ final class Configuration {
               ? created(command.config(), definition, command.time())
               : kept(known, definition(change, known, definition), command);
       boolean counted =
-          change.follows(Rule.GRES_ARE_COUNTED)
+          change.follows(JobRule.GRES_ARE_COUNTED)
               && change.attempt(
                   "counting the devices of node",
                   node,
@@ -156,7 +157,7 @@ final class Configuration {
     boolean cloud =
         NodeLifecycle.has(known, NodeFlag.CLOUD)
             && !NodeLifecycle.has(known, NodeFlag.POWERED_DOWN);
-    return change.follows(Rule.DYNAMIC_NODES_STAY) && (dynamic || cloud)
+    return change.follows(NodeRule.DYNAMIC_NODES_STAY) && (dynamic || cloud)
         ? configured.toBuilder()
             .address(known.definition().address())
             .hostName(known.definition().hostName())

@@ -1,7 +1,7 @@
 package baton.controller.apply;
 
 import baton.controller.apply.change.Change;
-import baton.controller.apply.change.Rule;
+import baton.controller.apply.change.ClusterRule;
 import baton.controller.command.Configure;
 import baton.controller.lifecycle.Settings;
 import baton.controller.lifecycle.job.JobLifecycle;
@@ -42,7 +42,7 @@ final class ConfiguredPartitions {
   static void configure(Change change, Configure command, ClusterConfig before) {
     boolean keepAll = change.facts().keepsPartitions() || keeps(command, "KeepPartInfo");
     boolean keepState = keepAll || keeps(command, "KeepPartState");
-    boolean byHand = change.follows(Rule.PARTITIONS_BY_HAND_OUTLIVE_STARTS);
+    boolean byHand = change.follows(ClusterRule.PARTITIONS_BY_HAND_OUTLIVE_STARTS);
     Map<PartitionName, Partition> was = byHand ? byName(before) : Map.of();
     Map<PartitionName, Partition> defined = byName(command.config());
     for (Partition partition : command.config().partitions()) {

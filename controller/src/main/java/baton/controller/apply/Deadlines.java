@@ -1,8 +1,9 @@
 package baton.controller.apply;
 
 import baton.controller.apply.change.Change;
+import baton.controller.apply.change.JobRule;
+import baton.controller.apply.change.NodeRule;
 import baton.controller.apply.change.Reply;
-import baton.controller.apply.change.Rule;
 import baton.controller.apply.change.Transitions;
 import baton.controller.apply.health.Draining;
 import baton.controller.apply.job.Dependents;
@@ -134,7 +135,7 @@ public final class Deadlines {
           if (isResumed(node, change.now())) {
             resumed.add(node);
           } else if (isSilent(change.config(), node, change.now())
-              && !(isWaking(node) && change.follows(Rule.WAKING_NODES_MAY_BE_SILENT))) {
+              && !(isWaking(node) && change.follows(NodeRule.WAKING_NODES_MAY_BE_SILENT))) {
             silent.add(node.name());
           }
         });
@@ -209,7 +210,7 @@ public final class Deadlines {
     Partition partition = change.partition(job.partition());
     Instant now = change.now();
     boolean waits =
-        change.follows(Rule.TIME_WAITS_FOR_NODES)
+        change.follows(JobRule.TIME_WAITS_FOR_NODES)
             && LaunchLifecycle.awaitsNodes(change.state(), job);
     if (!waits && isTimedOut(change.config(), partition, job, now)) {
       timeOut(change, job);

@@ -3,8 +3,10 @@ package baton.controller.apply;
 import baton.controller.apply.accounting.AccountingLists;
 import baton.controller.apply.accounting.UsageCount;
 import baton.controller.apply.change.Change;
+import baton.controller.apply.change.ClusterRule;
+import baton.controller.apply.change.NodeRule;
 import baton.controller.apply.change.Reply;
-import baton.controller.apply.change.Rule;
+import baton.controller.apply.change.ReservationRule;
 import baton.controller.apply.health.Waking;
 import baton.controller.apply.job.Dependents;
 import baton.controller.apply.job.Ending;
@@ -108,7 +110,7 @@ final class Importing {
 
   /** What was made by hand before the cluster was handed back may be gone since. */
   private static void forgetOthers(Change change) {
-    if (change.follows(Rule.PARTITIONS_BY_HAND_OUTLIVE_STARTS)) {
+    if (change.follows(ClusterRule.PARTITIONS_BY_HAND_OUTLIVE_STARTS)) {
       DynamicNodes.of(change.config()).forEach(node -> change.removeNode(node.name()));
       change.put(DynamicNodes.without(change.config()));
       ConfiguredPartitions.reset(change);
@@ -117,7 +119,7 @@ final class Importing {
 
   /** Nodes that slurm.conf does not have count among all others. */
   private static void know(Change change, List<Node> nodes) {
-    if (change.follows(Rule.DYNAMIC_NODES_STAY)) {
+    if (change.follows(NodeRule.DYNAMIC_NODES_STAY)) {
       List<NodeDefinition> dynamic =
           nodes.stream().map(Node::definition).filter(DynamicNodes::isDynamic).toList();
       change.put(DynamicNodes.with(change.config(), dynamic));
@@ -136,7 +138,7 @@ final class Importing {
     if (part.ahead() && owner != Ownership.STANDBY && owner != Ownership.IMPORTING) {
       return Optional.of("the cluster is " + owner + ", and waits for no import");
     }
-    if (change.follows(Rule.RESERVATIONS_HAVE_TIMES)
+    if (change.follows(ReservationRule.RESERVATIONS_HAVE_TIMES)
         && part.reservations().stream().anyMatch(one -> one.start() == null || one.end() == null)) {
       return Optional.of("a reservation has no start or no end");
     }
@@ -198,7 +200,7 @@ final class Importing {
         JobLaunch.componentsTaken(change, job);
       }
     }
-    if (change.follows(Rule.IMPORTED_JOBS_ARE_ASKED_FOR)) {
+    if (change.follows(ClusterRule.IMPORTED_JOBS_ARE_ASKED_FOR)) {
       Clients.listenAnew(change);
     }
     Waking.reconfigured(change);
@@ -221,7 +223,8 @@ final class Importing {
 
   /** What slurmctld had asked of nodes and not heard of is asked again, as at its own start. */
   private static void cleanUp(Change change, Job job) {
-    if (JobLifecycle.isCompleting(job) && change.follows(Rule.IMPORTED_JOBS_COME_TO_THEIR_END)) {
+    if (JobLifecycle.isCompleting(job)
+        && change.follows(ClusterRule.IMPORTED_JOBS_COME_TO_THEIR_END)) {
       Ending.endedElsewhere(change, job);
     }
     if (JobLifecycle.isCompleting(job) && !job.completingNodes().isEmpty()) {
@@ -232,7 +235,7 @@ final class Importing {
               .restartCount(job.restartCount())
               .nodes(job.completingNodes()));
     }
-    if (change.follows(Rule.IMPORTED_JOBS_ARE_ASKED_FOR)
+    if (change.follows(ClusterRule.IMPORTED_JOBS_ARE_ASKED_FOR)
         && JobLaunch.mayAwaitPrologs(change, job)) {
       JobLaunch.lookForScript(change, job);
     } else if (JobLifecycle.isRunning(job) && job.launchState() == LaunchState.OWED) {
@@ -240,12 +243,12 @@ final class Importing {
     } else if (JobLifecycle.isRunning(job) && job.launchState() == LaunchState.SENDING) {
       JobLaunch.lookForScript(change, job);
     }
-    if (change.follows(Rule.IMPORTED_JOBS_ARE_ASKED_FOR)) {
+    if (change.follows(ClusterRule.IMPORTED_JOBS_ARE_ASKED_FOR)) {
       JobLaunch.repeatPrologs(change, job);
       JobLaunch.repeatGrant(change, job);
     }
     if (JobLifecycle.isRunning(job) && JobLifecycle.isConfiguring(job)) {
-      if (change.follows(Rule.IMPORTED_JOBS_ARE_ASKED_FOR)) {
+      if (change.follows(ClusterRule.IMPORTED_JOBS_ARE_ASKED_FOR)) {
         // slurmctld wakes nodes seconds after the start of a job, and may have ended before
         Waking.wake(
             change,

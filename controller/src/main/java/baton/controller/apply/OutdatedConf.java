@@ -1,7 +1,7 @@
 package baton.controller.apply;
 
 import baton.controller.apply.change.Change;
-import baton.controller.apply.change.Rule;
+import baton.controller.apply.change.ClusterRule;
 import baton.controller.command.Configure;
 import baton.controller.lifecycle.partition.MissingInUse;
 import baton.controller.model.ClusterFacts;
@@ -25,7 +25,7 @@ final class OutdatedConf {
     if (!command.start()
         || facts.bootTime() == null
         || !facts.ownership().runs()
-        || !change.follows(Rule.STARTS_END_NO_JOBS)) {
+        || !change.follows(ClusterRule.STARTS_END_NO_JOBS)) {
       return false;
     }
     boolean wasReplaced =
@@ -39,7 +39,8 @@ final class OutdatedConf {
   static void replace(Change change, String digest) {
     ClusterFacts facts = change.facts();
     String before = facts.confDigest();
-    if (!change.follows(Rule.STARTS_END_NO_JOBS) || (before != null && before.equals(digest))) {
+    if (!change.follows(ClusterRule.STARTS_END_NO_JOBS)
+        || (before != null && before.equals(digest))) {
       return;
     }
     List<String> replaced = new ArrayList<>(facts.replacedConfs());

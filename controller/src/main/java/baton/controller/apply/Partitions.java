@@ -1,9 +1,10 @@
 package baton.controller.apply;
 
+import baton.controller.apply.change.AccountingRule;
 import baton.controller.apply.change.Change;
+import baton.controller.apply.change.ClusterRule;
 import baton.controller.apply.change.NamedNodes;
 import baton.controller.apply.change.Reply;
-import baton.controller.apply.change.Rule;
 import baton.controller.apply.reservation.ReservationTimes;
 import baton.controller.command.DeletePartition;
 import baton.controller.command.PartitionChanges;
@@ -86,7 +87,7 @@ final class Partitions {
           job.partition().equals(command.name())
               || job.request().partitions().contains(command.name());
       boolean isOver =
-          change.follows(Rule.ENDED_JOBS_USE_NO_PARTITION)
+          change.follows(ClusterRule.ENDED_JOBS_USE_NO_PARTITION)
               ? JobLifecycle.isFinished(job)
               : JobLifecycle.isCompleted(job);
       if (there && !isOver) {
@@ -167,7 +168,7 @@ final class Partitions {
         continue;
       }
       List<NodeName> ofSet = NodeSets.members(change.config(), host).orElse(null);
-      if (ofSet == null || !change.follows(Rule.PARTITIONS_ARE_GIVEN_SETS_OF_NODES)) {
+      if (ofSet == null || !change.follows(ClusterRule.PARTITIONS_ARE_GIVEN_SETS_OF_NODES)) {
         return null;
       }
       names.addAll(ofSet);
@@ -178,7 +179,7 @@ final class Partitions {
   private static SlurmError texts(Change change, PartitionChanges wanted, Partition.Builder next) {
     if (wanted.billingWeights() != null
         && !BillingWeights.areValid(
-            wanted.billingWeights(), change.follows(Rule.WEIGHTS_MAY_BE_NEGATIVE))) {
+            wanted.billingWeights(), change.follows(AccountingRule.WEIGHTS_MAY_BE_NEGATIVE))) {
       return SlurmError.ESLURM_INVALID_TRES_BILLING_WEIGHTS;
     }
     if (wanted.jobDefaults() != null && JobDefaults.parse(wanted.jobDefaults()).isEmpty()) {

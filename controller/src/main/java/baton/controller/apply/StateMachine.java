@@ -5,9 +5,9 @@ import baton.controller.apply.accounting.DbdQueue;
 import baton.controller.apply.accounting.Records;
 import baton.controller.apply.accounting.UsageCount;
 import baton.controller.apply.change.Change;
+import baton.controller.apply.change.ClusterRule;
 import baton.controller.apply.change.Outcome;
 import baton.controller.apply.change.Reply;
-import baton.controller.apply.change.Rule;
 import baton.controller.apply.job.Ageing;
 import baton.controller.apply.job.Completion;
 import baton.controller.apply.job.Dependents;
@@ -193,11 +193,13 @@ public final class StateMachine {
     if (!state.facts().ownership().runs() && !Owning.isForAll(command)) {
       return change.outcome(Reply.rejected(SlurmError.ESLURM_IN_STANDBY_MODE));
     }
-    if (change.follows(Rule.RECORDS_HAVE_NAMES) && Nameless.isIn(command)) {
+    if (change.follows(ClusterRule.RECORDS_HAVE_NAMES) && Nameless.isIn(command)) {
       return change.outcome(Reply.rejected(SlurmError.EINVAL));
     }
     Reply excess =
-        change.follows(Rule.COMMANDS_ARE_BOUNDED) ? CommandSize.refusal(state, command) : null;
+        change.follows(ClusterRule.COMMANDS_ARE_BOUNDED)
+            ? CommandSize.refusal(state, command)
+            : null;
     if (excess != null) {
       return change.outcome(excess);
     }
@@ -226,7 +228,7 @@ public final class StateMachine {
   private static boolean isIncomplete(Change change) {
     Ownership owner = change.facts().ownership();
     return owner == Ownership.IMPORTING
-        || (owner == Ownership.STANDBY && change.follows(Rule.IMPORTS_AHEAD_ARE_INCOMPLETE));
+        || (owner == Ownership.STANDBY && change.follows(ClusterRule.IMPORTS_AHEAD_ARE_INCOMPLETE));
   }
 
   /**

@@ -260,7 +260,7 @@ final class Configurator implements StateFollower<ClusterState, Delta> {
   /**
    * Where agents write slurm.conf, one that was off for a while has an old one here, without nodes
    * that came since: their jobs would end. What was in force stays so until the agent has written.
-   * Elsewhere the state tells whether this slurm.conf may count (Rule.STARTS_END_NO_JOBS).
+   * Elsewhere the state tells whether this slurm.conf may count (ClusterRule.STARTS_END_NO_JOBS).
    */
   private boolean commitStart() {
     ClusterState state = log.state();

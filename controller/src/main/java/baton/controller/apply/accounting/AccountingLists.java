@@ -1,8 +1,9 @@
 package baton.controller.apply.accounting;
 
+import baton.controller.apply.change.AccountingRule;
 import baton.controller.apply.change.Change;
 import baton.controller.apply.change.Reply;
-import baton.controller.apply.change.Rule;
+import baton.controller.apply.change.ReservationRule;
 import baton.controller.command.AccountingChanged;
 import baton.controller.lifecycle.job.JobLifecycle;
 import baton.controller.lifecycle.limit.MinuteLimits;
@@ -55,7 +56,7 @@ public final class AccountingLists {
     next = each(change, "wckey", command.removedWckeys(), next, Accounting::without);
     next = each(change, "QOS", command.qos(), next, Accounting::with);
     next = each(change, "user", command.users(), next, Accounting::with);
-    boolean checked = change.follows(Rule.NO_ACCOUNT_IS_ABOVE_ITSELF);
+    boolean checked = change.follows(AccountingRule.NO_ACCOUNT_IS_ABOVE_ITSELF);
     next =
         each(
             change,
@@ -86,7 +87,7 @@ public final class AccountingLists {
 
   /** A reservation that was for this QOS alone is then for none. */
   private static void takeFromReservations(Change change, String qos) {
-    if (!change.follows(Rule.RESERVATIONS_ARE_FOR_QOS_AND_PARTITIONS)) {
+    if (!change.follows(ReservationRule.RESERVATIONS_ARE_FOR_QOS_AND_PARTITIONS)) {
       return;
     }
     for (Reservation one : change.reservations().values()) {
@@ -157,7 +158,7 @@ public final class AccountingLists {
   /** A job that may run as long as its partition lets it, which no limit kept it from until now. */
   private static boolean isOpen(Change change, Job job) {
     Partition partition = change.partition(job.partition());
-    return change.follows(Rule.OPEN_JOBS_FOLLOW_LIMITS)
+    return change.follows(AccountingRule.OPEN_JOBS_FOLLOW_LIMITS)
         && job.timeLimitMinutes() == NoVal.NO_VAL
         && partition != null
         && partition.defaultTimeMinutes() == NoVal.NO_VAL;
@@ -166,7 +167,7 @@ public final class AccountingLists {
   private static void adjustTimeLimit(Change change, Job job) {
     long minutes =
         WallLimits.tightest(change.state(), job.partition(), job.associationId(), job.qosId());
-    if (change.follows(Rule.OPEN_JOBS_FOLLOW_LIMITS)) {
+    if (change.follows(AccountingRule.OPEN_JOBS_FOLLOW_LIMITS)) {
       minutes =
           Math.min(
               minutes,

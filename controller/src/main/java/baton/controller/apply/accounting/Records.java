@@ -1,9 +1,9 @@
 package baton.controller.apply.accounting;
 
+import baton.controller.apply.change.AccountingRule;
 import baton.controller.apply.change.Change;
 import baton.controller.apply.change.JobTransition;
 import baton.controller.apply.change.Reply;
-import baton.controller.apply.change.Rule;
 import baton.controller.command.TellDbdAnew;
 import baton.controller.lifecycle.AccountingSettings;
 import baton.controller.lifecycle.StandIn;
@@ -48,7 +48,8 @@ public final class Records {
   }
 
   public static void update(Change change) {
-    if (!change.follows(Rule.SLURMDBD_IS_TOLD) || !AccountingSettings.isOn(change.config())) {
+    if (!change.follows(AccountingRule.SLURMDBD_IS_TOLD)
+        || !AccountingSettings.isOn(change.config())) {
       return;
     }
     Records records = new Records(change);
@@ -180,7 +181,7 @@ public final class Records {
     // until slurmdbd has told the new record's number, the time of the change names it
     if (job.resizeTime() != null
         && job.databaseIndex() == 0
-        && change.follows(Rule.RESIZED_JOBS_HAVE_OTHER_RECORDS)) {
+        && change.follows(AccountingRule.RESIZED_JOBS_HAVE_OTHER_RECORDS)) {
       startResized(job);
       return;
     }
@@ -231,7 +232,7 @@ public final class Records {
     } else {
       change.putRecordIndex(job, 0);
     }
-    if (change.follows(Rule.RESIZED_JOBS_HAVE_OTHER_RECORDS)) {
+    if (change.follows(AccountingRule.RESIZED_JOBS_HAVE_OTHER_RECORDS)) {
       startResized(change.job(job.id()));
     } else {
       start(change.job(job.id()));
@@ -239,7 +240,7 @@ public final class Records {
   }
 
   private boolean isNumbered() {
-    return change.follows(Rule.RESIZED_JOBS_HAVE_OTHER_RECORDS)
+    return change.follows(AccountingRule.RESIZED_JOBS_HAVE_OTHER_RECORDS)
         && Behaviour.CONTROLLERS_NUMBER_RECORDS.in(StandIn.of(change.config()));
   }
 

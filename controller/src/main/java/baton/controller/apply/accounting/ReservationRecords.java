@@ -1,7 +1,7 @@
 package baton.controller.apply.accounting;
 
+import baton.controller.apply.change.AccountingRule;
 import baton.controller.apply.change.Change;
-import baton.controller.apply.change.Rule;
 import baton.controller.lifecycle.StandIn;
 import baton.controller.lifecycle.accounting.ClusterRecords;
 import baton.controller.model.Reservation;
@@ -38,7 +38,7 @@ final class ReservationRecords {
       return;
     }
     if (now == null && before != null) {
-      boolean keeps = change.follows(Rule.RESERVATIONS_KEEP_THEIR_RECORDS);
+      boolean keeps = change.follows(AccountingRule.RESERVATIONS_KEEP_THEIR_RECORDS);
       tell(
           MessageType.DBD_REMOVE_RESV,
           keeps
@@ -71,12 +71,12 @@ final class ReservationRecords {
   private boolean isFloating(Reservation reservation) {
     return reservation != null
         && (reservation.flags() & ReservationFlag.FLOATING) != 0
-        && change.follows(Rule.RESERVATIONS_KEEP_THEIR_RECORDS);
+        && change.follows(AccountingRule.RESERVATIONS_KEEP_THEIR_RECORDS);
   }
 
   /** What others had until now stays in the record that ends: another one begins. */
   private Instant recordStart(Reservation before, Reservation now) {
-    if (!change.follows(Rule.RESERVATIONS_KEEP_THEIR_RECORDS)
+    if (!change.follows(AccountingRule.RESERVATIONS_KEEP_THEIR_RECORDS)
         || !before.start().equals(now.start())) {
       return null;
     }

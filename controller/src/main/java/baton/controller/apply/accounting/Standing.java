@@ -1,7 +1,8 @@
 package baton.controller.apply.accounting;
 
+import baton.controller.apply.change.AccountingRule;
 import baton.controller.apply.change.Change;
-import baton.controller.apply.change.Rule;
+import baton.controller.apply.change.JobRule;
 import baton.controller.lifecycle.AccountingSettings;
 import baton.controller.lifecycle.StandIn;
 import baton.controller.lifecycle.accounting.JobQos;
@@ -47,7 +48,8 @@ public record Standing(
   public static Standing of(
       Change change, JobRequest request, List<PartitionName> partitions, boolean operator) {
     Standing standing = new Standing(null, request, AssociationId.NONE, QosId.NONE);
-    if (!change.follows(Rule.SLURMDBD_IS_TOLD) || !AccountingSettings.isOn(change.config())) {
+    if (!change.follows(AccountingRule.SLURMDBD_IS_TOLD)
+        || !AccountingSettings.isOn(change.config())) {
       return standing;
     }
     return standing
@@ -83,7 +85,7 @@ public record Standing(
   public Standing inAll(Change change, List<PartitionName> partitions) {
     Accounting accounting = change.accounting();
     Association own = accounting.associations().get(association).orElse(null);
-    if (own == null || partitions.size() < 2 || !change.follows(Rule.PARTITIONS_ADMIT_ALIKE)) {
+    if (own == null || partitions.size() < 2 || !change.follows(JobRule.PARTITIONS_ADMIT_ALIKE)) {
       return this;
     }
     for (PartitionName name : partitions) {
@@ -144,7 +146,7 @@ public record Standing(
   }
 
   private static boolean mayChoose(Change change) {
-    return change.follows(Rule.JOBS_MAY_CHOOSE_QOS)
+    return change.follows(AccountingRule.JOBS_MAY_CHOOSE_QOS)
         && Behaviour.JOBS_MAY_CHOOSE_QOS.in(StandIn.of(change.config()));
   }
 

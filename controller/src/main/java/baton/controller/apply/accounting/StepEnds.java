@@ -1,7 +1,7 @@
 package baton.controller.apply.accounting;
 
+import baton.controller.apply.change.AccountingRule;
 import baton.controller.apply.change.Change;
-import baton.controller.apply.change.Rule;
 import baton.controller.command.StepCompleted;
 import baton.controller.lifecycle.AccountingSettings;
 import baton.controller.lifecycle.accounting.StepRecords;
@@ -93,7 +93,7 @@ public final class StepEnds {
    * @param counts whether that is the job's: the external step measures for all others
    */
   private static Job counted(Change change, Job job, StepUsage usage, boolean counts) {
-    boolean isItsOwn = counts || !change.follows(Rule.JOULES_ARE_COUNTED_ONCE);
+    boolean isItsOwn = counts || !change.follows(AccountingRule.JOULES_ARE_COUNTED_ONCE);
     if (!isTold(change) || usage == null || !isItsOwn) {
       return job;
     }
@@ -111,7 +111,7 @@ public final class StepEnds {
   }
 
   private static boolean isTold(Change change) {
-    return change.follows(Rule.SLURMDBD_IS_TOLD)
+    return change.follows(AccountingRule.SLURMDBD_IS_TOLD)
         && AccountingSettings.recordsSteps(change.config());
   }
 }

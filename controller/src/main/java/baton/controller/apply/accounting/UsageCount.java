@@ -1,8 +1,8 @@
 package baton.controller.apply.accounting;
 
+import baton.controller.apply.change.AccountingRule;
 import baton.controller.apply.change.Change;
 import baton.controller.apply.change.Reply;
-import baton.controller.apply.change.Rule;
 import baton.controller.command.ForgetUsage;
 import baton.controller.command.ResetUsage;
 import baton.controller.lifecycle.AccountingSettings;
@@ -58,7 +58,7 @@ public final class UsageCount {
 
   private static boolean isOn(Change change) {
     ClusterConfig config = change.config();
-    return change.follows(Rule.SLURMDBD_IS_TOLD)
+    return change.follows(AccountingRule.SLURMDBD_IS_TOLD)
         && Multifactor.isConfigured(config)
         && AccountingSettings.isOn(config);
   }
@@ -75,7 +75,7 @@ public final class UsageCount {
     if (!isOn(change)) {
       return;
     }
-    if (change.follows(Rule.USAGE_IS_OF_WHAT_JOBS_HAD)) {
+    if (change.follows(AccountingRule.USAGE_IS_OF_WHAT_JOBS_HAD)) {
       change.each(TASK, List.copyOf(change.changedJobs()), id -> id, id -> resized(change, id));
     }
     if (change.transitions().isEmpty() || !AccountingSettings.enforcesLimits(change.config())) {
@@ -160,7 +160,7 @@ public final class UsageCount {
   private static void reset(Change change, Instant since) {
     change.put(Usages.NONE);
     change.put(change.facts().toBuilder().usageResetAt(since));
-    if (change.follows(Rule.FAIR_SHARE_IS_ALWAYS_KNOWN)) {
+    if (change.follows(AccountingRule.FAIR_SHARE_IS_ALWAYS_KNOWN)) {
       rank(change);
     }
   }
@@ -204,7 +204,7 @@ public final class UsageCount {
 
   private static boolean boots(Change change, Job job) {
     return (job.stateFlags() & JobFlag.POWER_UP_NODE) != 0
-        && change.follows(Rule.USAGE_IS_OF_WHAT_JOBS_HAD);
+        && change.follows(AccountingRule.USAGE_IS_OF_WHAT_JOBS_HAD);
   }
 
   private static void decay(Change change, long seconds) {
@@ -239,7 +239,7 @@ public final class UsageCount {
     Instant from = last == null || last.isBefore(job.startTime()) ? job.startTime() : last;
     if (job.resizeTime() != null
         && from.isBefore(job.resizeTime())
-        && change.follows(Rule.USAGE_IS_OF_WHAT_JOBS_HAD)) {
+        && change.follows(AccountingRule.USAGE_IS_OF_WHAT_JOBS_HAD)) {
       from = job.resizeTime();
     }
     double seconds = Math.max(0, Duration.between(from, until).toSeconds());
@@ -285,7 +285,7 @@ public final class UsageCount {
   }
 
   private static boolean isWritten(Change change) {
-    return change.follows(Rule.USAGE_IS_AS_IT_IS_WRITTEN);
+    return change.follows(AccountingRule.USAGE_IS_AS_IT_IS_WRITTEN);
   }
 
   /** What an import brings of an association. */

@@ -1,8 +1,8 @@
 package baton.controller.apply.array;
 
+import baton.controller.apply.change.AccountingRule;
 import baton.controller.apply.change.Change;
 import baton.controller.apply.change.JobIds;
-import baton.controller.apply.change.Rule;
 import baton.controller.lifecycle.job.JobArrays;
 import baton.controller.model.Job;
 import baton.protocol.type.BitString;
@@ -70,7 +70,8 @@ public final class ArraySplit {
             .id(id)
             .version(0)
             .sluid(change.newSluid(id, head.submitTime()))
-            .databaseIndex(change.follows(Rule.SLURMDBD_IS_TOLD) ? 0 : head.databaseIndex())
+            .databaseIndex(
+                change.follows(AccountingRule.SLURMDBD_IS_TOLD) ? 0 : head.databaseIndex())
             .arrayTaskId(task)
             .arrayPendingTasks(null)
             .arrayForgottenTasks(0)

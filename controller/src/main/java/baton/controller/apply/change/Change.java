@@ -113,7 +113,7 @@ public final class Change extends ChangingState {
    */
   public <T> boolean eachUntilDone(
       String task, Iterable<T> records, Function<? super T, JobId> job, Consumer<? super T> work) {
-    if (!follows(Rule.UNFINISHED_JOBS_ARE_NOTED)) {
+    if (!follows(ClusterRule.UNFINISHED_JOBS_ARE_NOTED)) {
       records.forEach(work);
       return true;
     }
@@ -202,7 +202,7 @@ public final class Change extends ChangingState {
             && JobLifecycle.isPending(from)
             && Objects.equals(from.submitTime(), draft.submitTime())
             && from.reason() != draft.reason()
-            && follows(Rule.SLURMDBD_IS_TOLD);
+            && follows(AccountingRule.SLURMDBD_IS_TOLD);
     return switch (waits ? from.reason() : JobReason.NONE) {
       case NONE, PRIORITY, RESOURCES -> draft.waitedFor();
       default -> from.reason();
@@ -246,7 +246,7 @@ public final class Change extends ChangingState {
    */
   public Sluid newSluid(JobId id, Instant submitted) {
     Instant since = submitted == null ? now : submitted;
-    return follows(Rule.JOBS_HAVE_SLUIDS)
+    return follows(JobRule.JOBS_HAVE_SLUIDS)
         ? Sluid.of(Sluid.clusterNumber(config(), facts()), id, since)
         : Sluid.NONE;
   }

@@ -133,7 +133,7 @@ abstract class StateView {
 
   /** What the caller of a command may do. */
   public Access access(Caller caller) {
-    boolean old = !facts().format().atLeast(Rule.RIGHTS_STAND_IN_ONE_TABLE.since());
+    boolean old = !facts().format().atLeast(AccountingRule.RIGHTS_STAND_IN_ONE_TABLE.since());
     return Access.of(state(), caller, old);
   }
 

@@ -43,7 +43,7 @@ public final class Transitions {
             && job.launchState() == LaunchState.ENDED
             && to != JobState.PENDING
             && to != JobState.NODE_FAIL
-            && change.follows(Rule.SCRIPTS_COMPLETE_HOWEVER_THEY_END);
+            && change.follows(JobRule.SCRIPTS_COMPLETE_HOWEVER_THEY_END);
     return byItself ? JobState.COMPLETE : to;
   }
 }

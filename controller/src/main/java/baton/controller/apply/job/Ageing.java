@@ -1,8 +1,8 @@
 package baton.controller.apply.job;
 
 import baton.controller.apply.array.ArraySplit;
+import baton.controller.apply.change.AccountingRule;
 import baton.controller.apply.change.Change;
-import baton.controller.apply.change.Rule;
 import baton.controller.lifecycle.AccountingSettings;
 import baton.controller.lifecycle.job.JobArrays;
 import baton.controller.lifecycle.job.JobLifecycle;
@@ -46,7 +46,7 @@ public final class Ageing {
 
   /** Under PriorityFlags=ACCRUE_ALWAYS these limits do not count. */
   private static boolean areLimited(Change change) {
-    return change.follows(Rule.SLURMDBD_IS_TOLD)
+    return change.follows(AccountingRule.SLURMDBD_IS_TOLD)
         && AccountingSettings.enforcesLimits(change.config())
         && !(Multifactor.isConfigured(change.config())
             && Multifactor.accruesAlways(change.config()));

@@ -2,8 +2,8 @@ package baton.controller.apply.job;
 
 import baton.controller.apply.accounting.StepEnds;
 import baton.controller.apply.change.Change;
+import baton.controller.apply.change.JobRule;
 import baton.controller.apply.change.Reply;
-import baton.controller.apply.change.Rule;
 import baton.controller.apply.change.Transitions;
 import baton.controller.apply.health.Draining;
 import baton.controller.apply.health.NodeFault;
@@ -56,7 +56,7 @@ public final class Completion {
     boolean requeue = false;
     if (NodeFault.drains(command.slurmReturnCode())) {
       Draining.drain(change, command.node(), "batch job complete failure");
-      if (change.follows(Rule.SCRIPTS_COMPLETE_HOWEVER_THEY_END)) {
+      if (change.follows(JobRule.SCRIPTS_COMPLETE_HOWEVER_THEY_END)) {
         change.count(JobState.FAILED);
       }
       requeue = command.waitStatus() != 0 && job.request().requeue();

@@ -1,8 +1,8 @@
 package baton.controller.apply.job;
 
 import baton.controller.apply.change.Change;
+import baton.controller.apply.change.JobRule;
 import baton.controller.apply.change.Reply;
-import baton.controller.apply.change.Rule;
 import baton.controller.command.RequeueJob;
 import baton.controller.lifecycle.Settings;
 import baton.controller.lifecycle.job.JobLifecycle;
@@ -38,12 +38,12 @@ public final class FailedLaunch {
    * up if that slurmctld ended before the answer, and nothing is wrong with the job.
    */
   static boolean wasSlurmctlds(Change change, Job job) {
-    return job.unseen() && change.follows(Rule.UNANSWERED_LAUNCHES_ARE_OVER);
+    return job.unseen() && change.follows(JobRule.UNANSWERED_LAUNCHES_ARE_OVER);
   }
 
   /** True if the job is queued again although it may not be requeued otherwise. */
   static boolean isForced(Change change) {
-    return change.follows(Rule.FAILED_LAUNCHES_HOLD_JOBS)
+    return change.follows(JobRule.FAILED_LAUNCHES_HOLD_JOBS)
         && (change.config().prologFlags() & FORCE_REQUEUE) != 0;
   }
 

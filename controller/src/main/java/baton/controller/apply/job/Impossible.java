@@ -1,7 +1,7 @@
 package baton.controller.apply.job;
 
 import baton.controller.apply.change.Change;
-import baton.controller.apply.change.Rule;
+import baton.controller.apply.change.ReservationRule;
 import baton.controller.lifecycle.job.JobLifecycle;
 import baton.controller.lifecycle.reservation.Reservations;
 import baton.controller.model.Job;
@@ -25,7 +25,7 @@ public final class Impossible {
     Partition partition = change.partition(job.partition());
     return job.request().partitions().size() == 1
         && partition != null
-        && (!change.follows(Rule.RESERVATIONS_LIMIT_PROSPECTS)
+        && (!change.follows(ReservationRule.RESERVATIONS_LIMIT_PROSPECTS)
             || Reservations.haveBegun(change.reservations(), job.request(), change.now()))
         && change.feasibility().check(job.request(), partition) != null;
   }

@@ -1,7 +1,7 @@
 package baton.controller.apply.job;
 
 import baton.controller.apply.change.Change;
-import baton.controller.apply.change.Rule;
+import baton.controller.apply.change.JobRule;
 import baton.controller.apply.health.Waking;
 import baton.controller.apply.notice.ClientNotices;
 import baton.controller.apply.notice.ControllerScripts;
@@ -44,7 +44,7 @@ public final class JobLaunch {
       return;
     }
     boolean booted = (job.stateFlags() & JobFlag.POWER_UP_NODE) != 0;
-    if (!booted && !change.follows(Rule.TIME_WAITS_FOR_NODES)) {
+    if (!booted && !change.follows(JobRule.TIME_WAITS_FOR_NODES)) {
       launch(change, job);
       return;
     }
@@ -115,7 +115,7 @@ public final class JobLaunch {
         job.toBuilder()
             .launchState(LaunchState.SENDING)
             .endTime(
-                change.follows(Rule.TIME_WAITS_FOR_NODES)
+                change.follows(JobRule.TIME_WAITS_FOR_NODES)
                     ? endFromNow(change, job)
                     : job.endTime()));
     change.owe(owed(job, EffectKind.LAUNCH_BATCH, List.of(job.batchHost())));
@@ -148,7 +148,7 @@ public final class JobLaunch {
 
   /** Whether no other component waits for its nodes or for PrologSlurmctld. */
   private static boolean othersAreReady(Change change, Job leader) {
-    return !change.follows(Rule.SCRIPTS_AWAIT_ALL_COMPONENTS)
+    return !change.follows(JobRule.SCRIPTS_AWAIT_ALL_COMPONENTS)
         || HetGroups.of(change.state(), leader).stream()
             .filter(job -> !job.id().equals(leader.id()))
             .noneMatch(job -> JobLifecycle.isRunning(job) && JobLifecycle.isConfiguring(job));
@@ -159,7 +159,7 @@ public final class JobLaunch {
    * launched that has only waited for it.
    */
   public static void componentReady(Change change, Job leader) {
-    if (change.follows(Rule.SCRIPTS_AWAIT_ALL_COMPONENTS)
+    if (change.follows(JobRule.SCRIPTS_AWAIT_ALL_COMPONENTS)
         && JobLifecycle.isRunning(leader)
         && !JobLifecycle.isConfiguring(leader)
         && othersAreReady(change, leader)) {
@@ -200,7 +200,9 @@ public final class JobLaunch {
   private static Instant launchTime(Change change) {
     Instant last = change.before().facts().now();
     boolean isLater = last != null && last.isAfter(change.now());
-    return isLater && change.follows(Rule.LAUNCHES_ARE_YOUNGER_THAN_FENCES) ? last : change.now();
+    return isLater && change.follows(JobRule.LAUNCHES_ARE_YOUNGER_THAN_FENCES)
+        ? last
+        : change.now();
   }
 
   /** PrologFlags=Alloc, which Contain and others imply. */

@@ -2,8 +2,8 @@ package baton.controller.apply.job;
 
 import baton.controller.apply.change.Change;
 import baton.controller.apply.change.Effects;
+import baton.controller.apply.change.JobRule;
 import baton.controller.apply.change.Reply;
-import baton.controller.apply.change.Rule;
 import baton.controller.apply.health.Draining;
 import baton.controller.command.BatchLaunchAnswered;
 import baton.controller.command.KillRepeated;
@@ -158,7 +158,7 @@ public final class Launching {
     }
     if (command.returnCode() != 0 && JobLifecycle.isRunning(job)) {
       Draining.drain(change, command.node(), "Prolog error");
-      if (change.follows(Rule.FAILED_LAUNCHES_HOLD_JOBS)) {
+      if (change.follows(JobRule.FAILED_LAUNCHES_HOLD_JOBS)) {
         // its slurmd asks for the requeue next, or for the end of a job that is not to be requeued
         if (Behaviour.FAILED_PROLOGS_HAVE_EXIT_CODES.in(StandIn.of(change.config()))) {
           change.put(change.job(job.id()).toBuilder().exitCode(command.returnCode()));

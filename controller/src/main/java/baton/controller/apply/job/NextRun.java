@@ -1,7 +1,9 @@
 package baton.controller.apply.job;
 
+import baton.controller.apply.change.AccountingRule;
 import baton.controller.apply.change.Change;
-import baton.controller.apply.change.Rule;
+import baton.controller.apply.change.JobRule;
+import baton.controller.apply.change.ReservationRule;
 import baton.controller.apply.change.Transitions;
 import baton.controller.lifecycle.Settings;
 import baton.controller.lifecycle.StandIn;
@@ -54,7 +56,7 @@ public final class NextRun {
     Job draft = next.build();
     Instant now = change.now();
     JobRequest request = draft.request();
-    if (change.follows(Rule.RESERVATIONS_ADAPT)) {
+    if (change.follows(ReservationRule.RESERVATIONS_ADAPT)) {
       request = MagneticReservations.left(request);
     }
     if (request.beginTime() == null || !request.beginTime().isAfter(now)) {
@@ -76,7 +78,7 @@ public final class NextRun {
         .resizeTime(null)
         .beforeSuspendSeconds(0)
         .eligibleTime(request.beginTime())
-        .accrueTime(change.follows(Rule.REQUEUED_JOBS_ACCRUE) ? request.beginTime() : null)
+        .accrueTime(change.follows(JobRule.REQUEUED_JOBS_ACCRUE) ? request.beginTime() : null)
         .allocation(List.of())
         .heldLicenses(null)
         .batchHost(null)
@@ -95,7 +97,7 @@ public final class NextRun {
         .timeLimitMinutes(request.timeLimitMinutes())
         .nextStepId(0)
         .nextStepNode(0);
-    if (change.follows(Rule.SLURMDBD_IS_TOLD)) {
+    if (change.follows(AccountingRule.SLURMDBD_IS_TOLD)) {
       next.databaseIndex(0)
           .consumedJoules(NoVal.NO_VAL64)
           .externExited(null)
@@ -115,7 +117,7 @@ public final class NextRun {
   private static Instant submittedAnew(Change change, Instant last) {
     Instant now = change.now();
     boolean isAnother =
-        change.follows(Rule.SLURMDBD_IS_TOLD)
+        change.follows(AccountingRule.SLURMDBD_IS_TOLD)
             ? now.getEpochSecond() > last.getEpochSecond()
             : !now.equals(last);
     return isAnother ? now : last.plusSeconds(1);
@@ -166,11 +168,11 @@ public final class NextRun {
    */
   public static int nextCount(Change change, Job job) {
     int next = job.restartCount() + 1;
-    return next > MOST_RESTARTS && change.follows(Rule.RESTARTS_ARE_COUNTED_ANEW) ? 1 : next;
+    return next > MOST_RESTARTS && change.follows(JobRule.RESTARTS_ARE_COUNTED_ANEW) ? 1 : next;
   }
 
   private static long lifetimeSeconds(Change change) {
-    if (change.follows(Rule.REQUEUED_JOBS_AWAIT_LATE_MESSAGES)) {
+    if (change.follows(JobRule.REQUEUED_JOBS_AWAIT_LATE_MESSAGES)) {
       return Math.max(
           LateLaunch.rememberedSeconds(change.config()),
           LateLaunch.latest(change.config()).toSeconds());
@@ -194,7 +196,7 @@ public final class NextRun {
    */
   private static boolean mayHaveHadProlog(Change change) {
     return JobLaunch.hasPrologAtAllocation(change)
-        && change.follows(Rule.UNANSWERED_LAUNCHES_ARE_OVER);
+        && change.follows(JobRule.UNANSWERED_LAUNCHES_ARE_OVER);
   }
 
   private static long afterFenceSeconds(ClusterConfig config, Job job) {
@@ -215,7 +217,7 @@ public final class NextRun {
       return false;
     }
     long lifetime = lifetimeSeconds(change) + 1;
-    if (change.follows(Rule.REQUEUED_JOBS_AWAIT_LATE_MESSAGES)) {
+    if (change.follows(JobRule.REQUEUED_JOBS_AWAIT_LATE_MESSAGES)) {
       // a node that was stopped says it when it goes on, however short cred_expire is
       lifetime = Math.max(lifetime, CREDENTIAL_LIFETIME_SECONDS + 1);
     }

@@ -1,8 +1,10 @@
 package baton.controller.apply.job;
 
 import baton.controller.apply.accounting.UsageCount;
+import baton.controller.apply.change.AccountingRule;
 import baton.controller.apply.change.Change;
-import baton.controller.apply.change.Rule;
+import baton.controller.apply.change.ClusterRule;
+import baton.controller.apply.change.ReservationRule;
 import baton.controller.lifecycle.job.JobLifecycle;
 import baton.controller.lifecycle.priority.Multifactor;
 import baton.controller.lifecycle.reservation.Reservations;
@@ -45,7 +47,7 @@ public final class Priorities {
   /** A start or a reconfiguration with other settings: they count at once. */
   public static void configured(Change change, ClusterConfig before) {
     boolean isOther =
-        change.follows(Rule.FAIR_SHARE_IS_ALWAYS_KNOWN)
+        change.follows(AccountingRule.FAIR_SHARE_IS_ALWAYS_KNOWN)
             && change.facts().ownership().runs()
             && change.facts().prioritiesAt() != null
             && !change.config().priority().equals(before.priority());
@@ -63,12 +65,12 @@ public final class Priorities {
 
   /** An import has brought jobs: slurmctld gives all that wait their priority when it starts. */
   public static void imported(Change change) {
-    if (change.follows(Rule.FAIR_SHARE_IS_ALWAYS_KNOWN)
+    if (change.follows(AccountingRule.FAIR_SHARE_IS_ALWAYS_KNOWN)
         && Multifactor.isConfigured(change.config())) {
       UsageCount.rank(change);
       weigh(change);
     }
-    if (change.follows(Rule.NEW_JOBS_FOLLOW_IMPORTED_ONES)
+    if (change.follows(ClusterRule.NEW_JOBS_FOLLOW_IMPORTED_ONES)
         && !Multifactor.isConfigured(change.config())) {
       change.jobs().values().stream()
           .filter(job -> job.priority() > 1 && !job.prioritySetByAdmin())
@@ -144,7 +146,7 @@ public final class Priorities {
    * False before the reservation of a job begins: until then it is not eligible, and stays young.
    */
   public static boolean mayAge(Change change, JobRequest request) {
-    return !change.follows(Rule.RESERVATIONS_MAKE_ELIGIBLE)
+    return !change.follows(ReservationRule.RESERVATIONS_MAKE_ELIGIBLE)
         || Reservations.haveBegun(change.reservations(), request, change.now());
   }
 

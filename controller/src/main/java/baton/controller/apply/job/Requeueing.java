@@ -1,8 +1,8 @@
 package baton.controller.apply.job;
 
 import baton.controller.apply.change.Change;
+import baton.controller.apply.change.JobRule;
 import baton.controller.apply.change.Reply;
-import baton.controller.apply.change.Rule;
 import baton.controller.apply.change.Transitions;
 import baton.controller.apply.notice.MailOfV1;
 import baton.controller.command.RequeueJob;
@@ -33,7 +33,7 @@ public final class Requeueing {
       return Reply.rejected(SlurmError.ESLURM_INVALID_JOB_ID);
     }
     boolean nodeFailed = FailedLaunch.isMeant(command);
-    boolean heldByRule = change.follows(Rule.FAILED_LAUNCHES_HOLD_JOBS) && nodeFailed;
+    boolean heldByRule = change.follows(JobRule.FAILED_LAUNCHES_HOLD_JOBS) && nodeFailed;
     if (heldByRule && job.restartCount() > 0) {
       return FailedLaunch.noted(change, job);
     }
@@ -45,7 +45,7 @@ public final class Requeueing {
     boolean holding = JobLifecycle.isRunning(job) || JobLifecycle.isSuspended(job);
     Job.Builder next = NextRun.again(change, job);
     if (isOfUnansweredLaunch(change, job, command)) {
-      next.nothingLate(change.follows(Rule.UNANSWERED_LAUNCHES_ARE_OVER));
+      next.nothingLate(change.follows(JobRule.UNANSWERED_LAUNCHES_ARE_OVER));
     } else {
       heldIfAsked(next, command.flags());
       if (heldByRule && (command.flags() & JobFlag.REQUEUE_HOLD) == 0) {
@@ -142,7 +142,7 @@ public final class Requeueing {
     boolean neverRan =
         isOfUnansweredLaunch(change, job, command)
             && isOfBatchHost(change, job)
-            && change.follows(Rule.UNANSWERED_LAUNCHES_ARE_OVER);
+            && change.follows(JobRule.UNANSWERED_LAUNCHES_ARE_OVER);
     if (!job.request().requeue() && !neverRan && !(ofNode && FailedLaunch.isForced(change))) {
       return SlurmError.ESLURM_DISABLED;
     }

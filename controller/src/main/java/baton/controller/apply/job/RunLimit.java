@@ -1,7 +1,8 @@
 package baton.controller.apply.job;
 
+import baton.controller.apply.change.AccountingRule;
 import baton.controller.apply.change.Change;
-import baton.controller.apply.change.Rule;
+import baton.controller.apply.change.JobRule;
 import baton.controller.lifecycle.limit.MinuteLimits;
 import baton.controller.lifecycle.partition.JobsPartition;
 import baton.controller.model.Job;
@@ -20,13 +21,13 @@ final class RunLimit {
   static long minutes(Change change, Job job, Partition partition) {
     Partition own = JobsPartition.of(change.state(), job, partition);
     long asked =
-        change.follows(Rule.TIME_LIMITS_SHRINK_TO_THE_PARTITION)
+        change.follows(JobRule.TIME_LIMITS_SHRINK_TO_THE_PARTITION)
             ? JobsPartition.timeLimitMinutes(job, own)
             : job.timeLimitMinutes();
     long minutes = limitMinutes(asked, own);
     Instant deadline = job.request().deadline();
     if (deadline == null) {
-      return minutes == NoVal.INFINITE && change.follows(Rule.OPEN_JOBS_FOLLOW_LIMITS)
+      return minutes == NoVal.INFINITE && change.follows(AccountingRule.OPEN_JOBS_FOLLOW_LIMITS)
           ? MinuteLimits.ofEndless(change.state(), job, partition.name(), change.now())
           : minutes;
     }

@@ -2,8 +2,8 @@ package baton.controller.apply.job;
 
 import baton.controller.apply.array.ArraySplit;
 import baton.controller.apply.change.Change;
+import baton.controller.apply.change.JobRule;
 import baton.controller.apply.change.Reply;
-import baton.controller.apply.change.Rule;
 import baton.controller.apply.change.Transitions;
 import baton.controller.apply.health.NodeReasons;
 import baton.controller.apply.health.Waking;
@@ -132,7 +132,7 @@ public final class Starting {
       }
     }
     if (fit && starts.size() == 1 + HetGroups.components(change.jobs().values(), leader).size()) {
-      if (change.follows(Rule.SCRIPTS_KNOW_ALL_OF_A_JOB)) {
+      if (change.follows(JobRule.SCRIPTS_KNOW_ALL_OF_A_JOB)) {
         // the leader's scripts are told the nodes of all
         starts.sort(Comparator.comparing(start -> start.jobId().equals(leader.id())));
       }
@@ -223,7 +223,7 @@ public final class Starting {
   /** The first node, or the first with the features that its script wants, if there is one. */
   private static NodeName batchHost(Change change, Job job, List<NodeName> nodes) {
     String wanted = job.request().batchFeatures();
-    if (wanted == null || !change.follows(Rule.SCRIPTS_RUN_BY_FEATURES)) {
+    if (wanted == null || !change.follows(JobRule.SCRIPTS_RUN_BY_FEATURES)) {
       return nodes.get(0);
     }
     return nodes.stream()

@@ -1,7 +1,7 @@
 package baton.controller.apply.node;
 
 import baton.controller.apply.change.Change;
-import baton.controller.apply.change.Rule;
+import baton.controller.apply.change.NodeRule;
 import baton.controller.command.NodeRegistered;
 import baton.controller.lifecycle.Settings;
 import baton.controller.lifecycle.StandIn;
@@ -50,7 +50,7 @@ final class NodeAddresses {
 
   /** The node when it is FUTURE again: the slurmd that took its name may be another next time. */
   static Node released(Change change, Node node) {
-    return change.follows(Rule.NODES_ARE_WHERE_THEY_REGISTER)
+    return change.follows(NodeRule.NODES_ARE_WHERE_THEY_REGISTER)
             && NodeLifecycle.has(node, NodeFlag.DYNAMIC_FUTURE)
         ? withoutInstance(change, atItsName(node))
         : node;
@@ -58,7 +58,7 @@ final class NodeAddresses {
 
   /** The node when its machine is gone, or never came. */
   static Node withoutInstance(Change change, Node node) {
-    return change.follows(Rule.NODES_ARE_WHERE_THEY_REGISTER)
+    return change.follows(NodeRule.NODES_ARE_WHERE_THEY_REGISTER)
         ? node.toBuilder().instanceId(null).instanceType(null).build()
         : node;
   }
@@ -72,7 +72,7 @@ final class NodeAddresses {
 
   /** Whether its registrations say where it is. */
   private static boolean isTold(Change change, Node node) {
-    if (!change.follows(Rule.NODES_ARE_WHERE_THEY_REGISTER)) {
+    if (!change.follows(NodeRule.NODES_ARE_WHERE_THEY_REGISTER)) {
       return false;
     }
     if (isAlwaysTold(change)) {

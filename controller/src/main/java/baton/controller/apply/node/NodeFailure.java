@@ -1,8 +1,11 @@
 package baton.controller.apply.node;
 
+import baton.controller.apply.change.AccountingRule;
 import baton.controller.apply.change.Change;
+import baton.controller.apply.change.ClusterRule;
 import baton.controller.apply.change.Effects;
-import baton.controller.apply.change.Rule;
+import baton.controller.apply.change.JobRule;
+import baton.controller.apply.change.NodeRule;
 import baton.controller.apply.job.Ending;
 import baton.controller.apply.job.Requeueing;
 import baton.controller.apply.job.Resizing;
@@ -45,7 +48,7 @@ public final class NodeFailure {
   /** A job whose node does not boot has not begun, so a site may overrule its --no-requeue. */
   private static boolean mustRequeue(Change change, Job job, NodeName name) {
     Node node = change.node(name);
-    return change.follows(Rule.FAILED_RESUMES_MAY_REQUEUE)
+    return change.follows(NodeRule.FAILED_RESUMES_MAY_REQUEUE)
         && JobLifecycle.isConfiguring(job)
         && (NodeLifecycle.has(node, NodeFlag.POWERED_DOWN)
             || NodeLifecycle.has(node, NodeFlag.POWERING_UP))
@@ -60,7 +63,7 @@ public final class NodeFailure {
       Requeueing.afterNodeFault(change, failed.build());
     } else {
       failed.reason(JobReason.FAIL_DOWN_NODE).stateDescription(null);
-      if (change.follows(Rule.SLURMDBD_IS_TOLD)
+      if (change.follows(AccountingRule.SLURMDBD_IS_TOLD)
           && Behaviour.FAILED_NODES_ARE_EXIT_CODES.in(StandIn.of(change.config()))) {
         failed.exitCode(1);
       }
@@ -76,7 +79,7 @@ public final class NodeFailure {
    */
   private static void failWhole(Change change, Job job, NodeName name, Predicate<Job> again) {
     Job leader =
-        change.follows(Rule.COMPONENTS_FAIL_TOGETHER) && HetGroups.isComponent(job)
+        change.follows(JobRule.COMPONENTS_FAIL_TOGETHER) && HetGroups.isComponent(job)
             ? change.job(job.hetJobId())
             : null;
     if (leader == null || !(JobLifecycle.isRunning(leader) || JobLifecycle.isSuspended(leader))) {
@@ -133,7 +136,7 @@ public final class NodeFailure {
   }
 
   private static boolean canEndScriptOf(Change change, Job job) {
-    return change.follows(Rule.REMOVED_NODES_REQUEUE)
+    return change.follows(ClusterRule.REMOVED_NODES_REQUEUE)
         && mayRequeue(job)
         && change.order().indexOf(job.batchHost()) >= 0;
   }

@@ -1,8 +1,8 @@
 package baton.controller.apply.node;
 
 import baton.controller.apply.change.Change;
+import baton.controller.apply.change.NodeRule;
 import baton.controller.apply.change.Reply;
-import baton.controller.apply.change.Rule;
 import baton.controller.apply.health.Draining;
 import baton.controller.apply.health.NodeReasons;
 import baton.controller.command.NodeResponse;
@@ -90,7 +90,7 @@ public final class NodeHealth {
     if (node != null && !heardSince(node, silence.askedTime())) {
       Node.Builder next = node.toBuilder().flags(node.flags() | NodeFlag.NO_RESPOND);
       boolean wasHeard = !NodeLifecycle.has(node, NodeFlag.NO_RESPOND);
-      if (change.follows(Rule.SILENCE_BEGINS_WITH_A_QUESTION) && wasHeard) {
+      if (change.follows(NodeRule.SILENCE_BEGINS_WITH_A_QUESTION) && wasHeard) {
         next.silentSince(silence.askedTime());
       }
       change.put(next.build());

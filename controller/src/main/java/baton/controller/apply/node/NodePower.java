@@ -1,7 +1,7 @@
 package baton.controller.apply.node;
 
 import baton.controller.apply.change.Change;
-import baton.controller.apply.change.Rule;
+import baton.controller.apply.change.NodeRule;
 import baton.controller.apply.health.Draining;
 import baton.controller.apply.health.Waking;
 import baton.controller.apply.job.JobLaunch;
@@ -169,7 +169,7 @@ public final class NodePower {
     // one that was drained so that it could be powered down has nothing else against it
     boolean asked = NodeLifecycle.has(node, NodeFlag.POWER_DOWN);
     boolean anew =
-        change.follows(Rule.POWER_GOES_AT_ONCE)
+        change.follows(NodeRule.POWER_GOES_AT_ONCE)
             && Settings.has(change.config(), "SlurmctldParameters", "idle_on_node_suspend");
     long gone =
         NodeFlag.POWER_DOWN
@@ -215,7 +215,7 @@ public final class NodePower {
     }
     Node now = change.node(node.name());
     boolean forced =
-        (wanted & NodeFlag.POWERED_DOWN) != 0 && change.follows(Rule.POWER_GOES_AT_ONCE);
+        (wanted & NodeFlag.POWERED_DOWN) != 0 && change.follows(NodeRule.POWER_GOES_AT_ONCE);
     boolean stops = forced || NodeLifecycle.isDown(now);
     long gone = NodeFlag.POWERED_DOWN | (stops ? NodeFlag.POWERING_UP : 0);
     change.put(now.toBuilder().flags((now.flags() & ~gone) | NodeFlag.POWER_DOWN).build());

@@ -1,9 +1,10 @@
 package baton.controller.apply.node;
 
 import baton.controller.apply.change.Change;
+import baton.controller.apply.change.JobRule;
 import baton.controller.apply.change.NamedNodes;
+import baton.controller.apply.change.NodeRule;
 import baton.controller.apply.change.Reply;
-import baton.controller.apply.change.Rule;
 import baton.controller.apply.health.NodeReasons;
 import baton.controller.apply.job.Impossible;
 import baton.controller.apply.notice.Triggers;
@@ -55,7 +56,7 @@ public final class NodeUpdates {
     if (command.state() == NodeFlag.RESUME) {
       Triggers.resumed(change, command.nodes());
     }
-    boolean last = change.follows(Rule.REFUSED_NODES_KEEP_WEIGHT_AND_GRES);
+    boolean last = change.follows(NodeRule.REFUSED_NODES_KEEP_WEIGHT_AND_GRES);
     SlurmError note = null;
     int index = 0;
     for (NodeName name : command.nodes()) {
@@ -78,7 +79,7 @@ public final class NodeUpdates {
         note = refused == null ? note : refused;
       }
       boolean power = command.state() != NoVal.NO_VAL && (command.state() & POWER) != 0;
-      if (!power || !change.follows(Rule.POWER_GOES_AT_ONCE)) {
+      if (!power || !change.follows(NodeRule.POWER_GOES_AT_ONCE)) {
         forgetReason(change, change.node(name));
       }
     }
@@ -146,7 +147,7 @@ public final class NodeUpdates {
             .gres(command.gres().isEmpty() ? null : command.gres())
             .build();
     Node next = node.toBuilder().definition(defined).build();
-    if (!change.follows(Rule.GRES_ARE_COUNTED)) {
+    if (!change.follows(JobRule.GRES_ARE_COUNTED)) {
       change.put(next);
       return null;
     }
@@ -173,7 +174,7 @@ public final class NodeUpdates {
     SlurmError unfit = features(command, node, next);
     if (command.reason() != null && !command.reason().isEmpty()) {
       next.reason(command.reason()).reasonTime(change.now()).reasonUid(command.caller().uid());
-      if (change.follows(Rule.UNKNOWN_WORK_IS_ALWAYS_NAMED) && UnknownWork.isOn(node)) {
+      if (change.follows(NodeRule.UNKNOWN_WORK_IS_ALWAYS_NAMED) && UnknownWork.isOn(node)) {
         next.registrationOwed(true); // if the job still runs, the answer names it again
       }
     }

@@ -1,8 +1,9 @@
 package baton.controller.apply.node;
 
 import baton.controller.apply.change.Change;
+import baton.controller.apply.change.JobRule;
+import baton.controller.apply.change.NodeRule;
 import baton.controller.apply.change.Reply;
-import baton.controller.apply.change.Rule;
 import baton.controller.apply.health.Draining;
 import baton.controller.apply.health.NodeReasons;
 import baton.controller.apply.health.Waking;
@@ -62,7 +63,7 @@ public final class Registration {
             .silentSince(null)
             .flags(node.flags() & ~NO_LONGER_STARTING);
     String fault = fault(change.config(), node.definition(), said);
-    if (change.follows(Rule.GRES_ARE_COUNTED)) {
+    if (change.follows(JobRule.GRES_ARE_COUNTED)) {
       GresInventory.Taken gres =
           GresInventory.of(change.config(), next.build(), change.holdingsOn(node.name()));
       next.gres(gres.gres());
@@ -170,7 +171,7 @@ public final class Registration {
 
   /** Whether nobody minds its reboot: that of a drained or maintained node. */
   private static boolean mayBeRebooted(Change change, Node node) {
-    if (!change.follows(Rule.DRAINED_NODES_MAY_REBOOT)
+    if (!change.follows(NodeRule.DRAINED_NODES_MAY_REBOOT)
         || !Behaviour.DRAINED_NODES_MAY_REBOOT.in(StandIn.of(change.config()))) {
       return false;
     }
@@ -199,7 +200,7 @@ public final class Registration {
           && !UnsavedWork.isLeftOver(change, before, said, step.jobId())) {
         String reason = UnknownWork.reason(change.facts(), step.jobId());
         Draining.drain(change, said.node(), reason);
-        if (change.follows(Rule.UNKNOWN_WORK_IS_ALWAYS_NAMED)
+        if (change.follows(NodeRule.UNKNOWN_WORK_IS_ALWAYS_NAMED)
             && !(NodeLifecycle.has(before, NodeFlag.DRAIN)
                 && UnsavedWork.hasOnlyExternalStepLeft(before, said, step.jobId()))) {
           nameFirst(change, change.node(said.node()), reason);

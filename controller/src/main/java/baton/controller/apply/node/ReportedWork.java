@@ -1,7 +1,7 @@
 package baton.controller.apply.node;
 
 import baton.controller.apply.change.Change;
-import baton.controller.apply.change.Rule;
+import baton.controller.apply.change.JobRule;
 import baton.controller.apply.job.FailedLaunch;
 import baton.controller.apply.job.Requeueing;
 import baton.controller.apply.job.RestoredJobs;
@@ -113,7 +113,7 @@ final class ReportedWork {
    * up.
    */
   private static boolean mayComeYet(Change change, Job job, NodeRegistration said, Instant seen) {
-    return change.follows(Rule.SCRIPTS_ARE_MISSED_TWICE)
+    return change.follows(JobRule.SCRIPTS_ARE_MISSED_TWICE)
         && !isNewer(said, job)
         && (job.missedTime() == null
             || seen.isBefore(job.missedTime().plusSeconds(SECONDS_TO_COME)));
@@ -152,7 +152,7 @@ final class ReportedWork {
                     .flatMap(last -> last.runningSteps().stream())
                     .anyMatch(step -> step.jobId().equals(job.id())));
     boolean maySitInProlog =
-        change.follows(Rule.SCRIPTS_MAY_WAIT_FOR_PROLOGS)
+        change.follows(JobRule.SCRIPTS_MAY_WAIT_FOR_PROLOGS)
             && (config.hasProlog() || config.prologFlags() != 0)
             && !seen
             && !isNewer(said, job);

@@ -1,8 +1,8 @@
 package baton.controller.apply.node;
 
 import baton.controller.apply.change.Change;
+import baton.controller.apply.change.JobRule;
 import baton.controller.apply.change.Reply;
-import baton.controller.apply.change.Rule;
 import baton.controller.apply.job.Ending;
 import baton.controller.apply.job.JobLaunch;
 import baton.controller.apply.job.Requeueing;
@@ -48,7 +48,7 @@ public final class ScriptResults {
 
   /** A job whose prolog failed is queued again, or cancelled if it may not be. */
   private static void failed(Change change, Job prepared) {
-    boolean told = change.follows(Rule.CLIENTS_HEAR_OF_FAILED_PROLOGS);
+    boolean told = change.follows(JobRule.CLIENTS_HEAR_OF_FAILED_PROLOGS);
     // a heterogeneous job starts again, or ends, as a whole
     Job leader = told && HetGroups.isComponent(prepared) ? change.job(prepared.hetJobId()) : null;
     Job job = leader != null && JobLifecycle.isRunning(leader) ? leader : prepared;

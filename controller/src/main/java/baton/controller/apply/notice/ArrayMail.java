@@ -2,8 +2,8 @@ package baton.controller.apply.notice;
 
 import baton.controller.apply.array.ArrayRecords;
 import baton.controller.apply.change.Change;
+import baton.controller.apply.change.JobRule;
 import baton.controller.apply.change.JobTransition;
-import baton.controller.apply.change.Rule;
 import baton.controller.lifecycle.job.JobArrays;
 import baton.controller.lifecycle.job.JobLifecycle;
 import baton.controller.model.ClusterState;
@@ -54,7 +54,7 @@ final class ArrayMail {
     if (head == null) {
       return;
     }
-    boolean tellsOfKills = change.follows(Rule.MAIL_FOLLOWS_TRANSITIONS);
+    boolean tellsOfKills = change.follows(JobRule.MAIL_FOLLOWS_TRANSITIONS);
     List<Long> statuses = new ArrayList<>();
     for (JobId id : ArrayRecords.all(change, head.id())) {
       Job task = change.job(id);
@@ -79,7 +79,7 @@ final class ArrayMail {
 
   private static void tell(Change change, Job head, Letter.Type type, long lowest, long highest) {
     List<String> environment = Letter.environment(change, head, type, true);
-    if (change.follows(Rule.SCRIPTS_KNOW_ALL_OF_A_JOB)) {
+    if (change.follows(JobRule.SCRIPTS_KNOW_ALL_OF_A_JOB)) {
       // the subject of an array has no time
       Letter.time(change, head, type, environment);
     }

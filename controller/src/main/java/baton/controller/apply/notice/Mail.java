@@ -1,8 +1,8 @@
 package baton.controller.apply.notice;
 
 import baton.controller.apply.change.Change;
+import baton.controller.apply.change.JobRule;
 import baton.controller.apply.change.JobTransition;
-import baton.controller.apply.change.Rule;
 import baton.controller.lifecycle.StandIn;
 import baton.controller.lifecycle.job.HetGroups;
 import baton.controller.lifecycle.job.JobLifecycle;
@@ -29,7 +29,7 @@ public final class Mail {
 
   /** What became of jobs is told, once the command is carried out. */
   public static void update(Change change) {
-    if (!change.follows(Rule.MAIL_FOLLOWS_TRANSITIONS)) {
+    if (!change.follows(JobRule.MAIL_FOLLOWS_TRANSITIONS)) {
       return;
     }
     Map<JobId, List<JobTransition>> arrays = new LinkedHashMap<>();

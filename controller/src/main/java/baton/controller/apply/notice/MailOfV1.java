@@ -2,7 +2,7 @@ package baton.controller.apply.notice;
 
 import baton.controller.apply.array.ArrayRecords;
 import baton.controller.apply.change.Change;
-import baton.controller.apply.change.Rule;
+import baton.controller.apply.change.JobRule;
 import baton.controller.lifecycle.job.JobLifecycle;
 import baton.controller.model.Job;
 import baton.controller.model.JobState;
@@ -17,7 +17,7 @@ public final class MailOfV1 {
   private MailOfV1() {}
 
   private static boolean isInForce(Change change) {
-    return !change.follows(Rule.MAIL_FOLLOWS_TRANSITIONS);
+    return !change.follows(JobRule.MAIL_FOLLOWS_TRANSITIONS);
   }
 
   /** Of an array the first start alone is told, unless each task is asked for. */

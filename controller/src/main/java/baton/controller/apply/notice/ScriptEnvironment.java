@@ -1,7 +1,7 @@
 package baton.controller.apply.notice;
 
 import baton.controller.apply.change.Change;
-import baton.controller.apply.change.Rule;
+import baton.controller.apply.change.JobRule;
 import baton.controller.lifecycle.fit.Constraints;
 import baton.controller.model.Allocation;
 import baton.controller.model.ClusterConfig;
@@ -67,7 +67,7 @@ final class ScriptEnvironment {
       put(variables, "SLURM_JOB_EXIT_CODE", String.valueOf(job.exitCode()));
       put(variables, "SLURM_JOB_EXIT_CODE2", exitCode + ":" + signal);
     }
-    if (change.follows(Rule.SCRIPTS_KNOW_ALL_OF_A_JOB)) {
+    if (change.follows(JobRule.SCRIPTS_KNOW_ALL_OF_A_JOB)) {
       new ScriptVariables(change, job).addTo(variables);
     }
     return variables.entrySet().stream().map(one -> one.getKey() + "=" + one.getValue()).toList();

@@ -1,7 +1,7 @@
 package baton.controller.apply.reservation;
 
 import baton.controller.apply.change.Change;
-import baton.controller.apply.change.Rule;
+import baton.controller.apply.change.ReservationRule;
 import baton.controller.command.ReservationChanges;
 import baton.controller.lifecycle.reservation.AllowedNames;
 import baton.controller.model.PartitionName;
@@ -26,7 +26,7 @@ final class AllowedJobs {
 
   /** True if the reservation needs no users, groups or accounts. */
   static boolean areNamed(Change change, String qos, String partitions) {
-    return change.follows(Rule.RESERVATIONS_ARE_FOR_QOS_AND_PARTITIONS)
+    return change.follows(ReservationRule.RESERVATIONS_ARE_FOR_QOS_AND_PARTITIONS)
         && (qos != null || partitions != null);
   }
 
@@ -47,7 +47,7 @@ final class AllowedJobs {
 
   private static SlurmError take(
       Change change, ReservationChanges wanted, Reservation.Builder next, Reading reading) {
-    boolean checked = change.follows(Rule.RESERVATIONS_ARE_FOR_QOS_AND_PARTITIONS);
+    boolean checked = change.follows(ReservationRule.RESERVATIONS_ARE_FOR_QOS_AND_PARTITIONS);
     Reservation before = next.build();
     if (wanted.qos() != null) {
       String qos =

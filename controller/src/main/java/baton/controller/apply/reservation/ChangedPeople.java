@@ -1,7 +1,7 @@
 package baton.controller.apply.reservation;
 
 import baton.controller.apply.change.Change;
-import baton.controller.apply.change.Rule;
+import baton.controller.apply.change.ReservationRule;
 import baton.controller.command.ReservationChanges;
 import baton.controller.lifecycle.StandIn;
 import baton.controller.model.Reservation;
@@ -56,7 +56,7 @@ final class ChangedPeople {
     if (asked == null) {
       return true;
     }
-    if (!change.follows(Rule.RESERVATIONS_ARE_CHECKED_IN_FULL)) {
+    if (!change.follows(ReservationRule.RESERVATIONS_ARE_CHECKED_IN_FULL)) {
       setter.accept(NameList.changed(before, asked));
       return true;
     }
@@ -73,7 +73,7 @@ final class ChangedPeople {
   }
 
   private static boolean areAlike(Change change) {
-    return change.follows(Rule.RESERVATIONS_ARE_CHECKED_IN_FULL)
+    return change.follows(ReservationRule.RESERVATIONS_ARE_CHECKED_IN_FULL)
         && Behaviour.RESERVED_NAMES_CHANGE_ALIKE.in(StandIn.of(change.config()));
   }
 }

@@ -1,7 +1,7 @@
 package baton.controller.apply.reservation;
 
 import baton.controller.apply.change.Change;
-import baton.controller.apply.change.Rule;
+import baton.controller.apply.change.ReservationRule;
 import baton.controller.lifecycle.StandIn;
 import baton.controller.lifecycle.job.JobLifecycle;
 import baton.controller.lifecycle.reservation.ReservationAccess;
@@ -16,7 +16,7 @@ final class LockedOutJobs {
 
   /** A job that waits or runs in the reservation, and could not use it any more; null for none. */
   static Job first(Change change, Reservation before, Reservation after) {
-    if (!change.follows(Rule.RESERVATIONS_STAY_OPEN_TO_THEIR_JOBS)
+    if (!change.follows(ReservationRule.RESERVATIONS_STAY_OPEN_TO_THEIR_JOBS)
         || !Behaviour.RESERVATIONS_KEEP_THEIR_JOBS.in(StandIn.of(change.config()))) {
       return null;
     }

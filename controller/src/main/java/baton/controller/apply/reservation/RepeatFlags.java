@@ -2,7 +2,7 @@ package baton.controller.apply.reservation;
 
 import baton.controller.apply.change.Change;
 import baton.controller.apply.change.Reply;
-import baton.controller.apply.change.Rule;
+import baton.controller.apply.change.ReservationRule;
 import baton.controller.lifecycle.StandIn;
 import baton.controller.lifecycle.reservation.Reservations;
 import baton.controller.model.Reservation;
@@ -55,7 +55,7 @@ final class RepeatFlags {
   }
 
   private static boolean areChecked(Change change) {
-    return change.follows(Rule.RESERVATIONS_ARE_CHECKED_IN_FULL)
+    return change.follows(ReservationRule.RESERVATIONS_ARE_CHECKED_IN_FULL)
         && Behaviour.RESERVATIONS_REPEAT_IN_ONE_WAY.in(StandIn.of(change.config()));
   }
 

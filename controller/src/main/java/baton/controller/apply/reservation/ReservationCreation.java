@@ -2,7 +2,7 @@ package baton.controller.apply.reservation;
 
 import baton.controller.apply.change.Change;
 import baton.controller.apply.change.Reply;
-import baton.controller.apply.change.Rule;
+import baton.controller.apply.change.ReservationRule;
 import baton.controller.apply.reservation.nodes.ReplacedNodes;
 import baton.controller.apply.reservation.nodes.ReservationNodes;
 import baton.controller.apply.reservation.nodes.StoredReservations;
@@ -218,7 +218,8 @@ final class ReservationCreation {
   }
 
   private static boolean areFeatures(Change change, String text) {
-    if (!Constraints.isReadable(text) || !change.follows(Rule.RESERVED_FEATURES_ARE_CHECKED)) {
+    if (!Constraints.isReadable(text)
+        || !change.follows(ReservationRule.RESERVED_FEATURES_ARE_CHECKED)) {
       return Constraints.isReadable(text);
     }
     Release release = StandIn.of(change.config());

@@ -2,7 +2,7 @@ package baton.controller.apply.reservation;
 
 import baton.controller.apply.change.Change;
 import baton.controller.apply.change.Reply;
-import baton.controller.apply.change.Rule;
+import baton.controller.apply.change.ReservationRule;
 import baton.controller.apply.reservation.nodes.ReservationNodes;
 import baton.controller.command.ReservationChanges;
 import baton.controller.lifecycle.SelectPlugin;
@@ -23,7 +23,7 @@ final class ReservationParts {
   private ReservationParts() {}
 
   static boolean areAskedFor(Change change, ReservationChanges wanted) {
-    return change.follows(Rule.PARTS_ARE_RESERVED) && TresOption.isForParts(wanted);
+    return change.follows(ReservationRule.PARTS_ARE_RESERVED) && TresOption.isForParts(wanted);
   }
 
   /** Why cores cannot be counted in this cluster; null if they can, or are not. */
@@ -31,7 +31,7 @@ final class ReservationParts {
     boolean refused =
         wanted.coreCount() != NoVal.NO_VAL
             && SelectPlugin.isLinear(change.config())
-            && change.follows(Rule.RESERVATIONS_ARE_CHECKED_IN_FULL)
+            && change.follows(ReservationRule.RESERVATIONS_ARE_CHECKED_IN_FULL)
             && Behaviour.RESERVED_CORES_NEED_CONS_TRES.in(StandIn.of(change.config()));
     return refused
         ? new Reply.Rejected(

@@ -2,7 +2,7 @@ package baton.controller.apply.reservation;
 
 import baton.controller.apply.change.Change;
 import baton.controller.apply.change.Reply;
-import baton.controller.apply.change.Rule;
+import baton.controller.apply.change.ReservationRule;
 import baton.controller.apply.job.Ending;
 import baton.controller.apply.reservation.nodes.StoredReservations;
 import baton.controller.command.DeleteReservation;
@@ -148,7 +148,7 @@ public final class ReservationTimes {
   }
 
   private static void repeat(Change change, Occurrence next) {
-    if (change.follows(Rule.RESERVATIONS_HAVE_TIMES)
+    if (change.follows(ReservationRule.RESERVATIONS_HAVE_TIMES)
         && (next.start() == null || next.end() == null)) {
       return;
     }
@@ -242,7 +242,7 @@ public final class ReservationTimes {
   }
 
   private static boolean runsInAnother(Change change, Job job) {
-    return change.follows(Rule.JOBS_END_WITH_THEIR_OWN_RESERVATION)
+    return change.follows(ReservationRule.JOBS_END_WITH_THEIR_OWN_RESERVATION)
         && Reservations.holding(change.reservations(), job).stream()
             .anyMatch(one -> !isOver(one, change.now()));
   }

@@ -2,7 +2,7 @@ package baton.controller.apply.reservation;
 
 import baton.controller.apply.change.Change;
 import baton.controller.apply.change.Reply;
-import baton.controller.apply.change.Rule;
+import baton.controller.apply.change.ReservationRule;
 import baton.controller.apply.reservation.nodes.ReplacedNodes;
 import baton.controller.apply.reservation.nodes.ReservationNodes;
 import baton.controller.apply.reservation.nodes.StoredReservations;
@@ -69,8 +69,9 @@ public final class ReservationUpdates {
     ReservationChanges wanted = command.changes();
     long asked = wanted.flags() == NoVal.NO_VAL64 ? 0 : wanted.flags();
     boolean ofCores =
-        ReservationNodes.isGiven(wanted.coreCount()) && !change.follows(Rule.PARTS_ARE_RESERVED);
-    boolean adapts = (asked & ADAPTING) != 0 && !change.follows(Rule.RESERVATIONS_ADAPT);
+        ReservationNodes.isGiven(wanted.coreCount())
+            && !change.follows(ReservationRule.PARTS_ARE_RESERVED);
+    boolean adapts = (asked & ADAPTING) != 0 && !change.follows(ReservationRule.RESERVATIONS_ADAPT);
     if (adapts || ofCores) {
       return new Reply.Rejected(
           SlurmError.ESLURM_NOT_SUPPORTED,
@@ -117,7 +118,7 @@ public final class ReservationUpdates {
     if (ofCores != null) {
       return ofCores;
     }
-    boolean inFull = change.follows(Rule.RESERVATIONS_ARE_CHECKED_IN_FULL);
+    boolean inFull = change.follows(ReservationRule.RESERVATIONS_ARE_CHECKED_IN_FULL);
     boolean moves = ReservationNodes.isChanged(wanted) || (inFull && wanted.nodeCount() == 0);
     boolean ofParts = !before.cores().isEmpty() && moves;
     if (ofParts || ReservationNodes.isGiven(wanted.coreCount())) {
@@ -202,7 +203,7 @@ public final class ReservationUpdates {
       Change change, Reservation before, ReservationChanges wanted, long asked) {
     boolean judged =
         (asked & ReservationFlag.PARTITION_NODES) != 0
-            && change.follows(Rule.PART_NODES_ARE_OF_A_PARTITION);
+            && change.follows(ReservationRule.PART_NODES_ARE_OF_A_PARTITION);
     if (judged && before.partition() == null && wanted.partition() == null) {
       return SlurmError.ESLURM_INVALID_PARTITION_NAME;
     }
@@ -215,13 +216,13 @@ public final class ReservationUpdates {
   }
 
   private static long settable(Change change) {
-    long adapting = change.follows(Rule.RESERVATIONS_ADAPT) ? ADAPTING : 0;
+    long adapting = change.follows(ReservationRule.RESERVATIONS_ADAPT) ? ADAPTING : 0;
     return SETTABLE | adapting | userDelete(change) | ofParts(change);
   }
 
   /** How parts of nodes are meant, in the words that the release knows. */
   private static long ofParts(Change change) {
-    if (!change.follows(Rule.PARTS_ARE_RESERVED)) {
+    if (!change.follows(ReservationRule.PARTS_ARE_RESERVED)) {
       return 0;
     }
     return Behaviour.RESERVATIONS_CHOOSE_AS_JOBS.in(StandIn.of(change.config()))
@@ -232,13 +233,14 @@ public final class ReservationUpdates {
   /** The flag, where Slurm knows it. */
   private static long userDelete(Change change) {
     boolean known =
-        change.follows(Rule.RESERVATIONS_CAN_BE_THEIR_USERS)
+        change.follows(ReservationRule.RESERVATIONS_CAN_BE_THEIR_USERS)
             && Behaviour.USERS_MAY_DELETE_RESERVATIONS.in(StandIn.of(change.config()));
     return known ? ReservationFlag.USER_DELETE : 0;
   }
 
   private static long flags(Change change, long before, long asked) {
-    long magnetic = change.follows(Rule.RESERVATIONS_ADAPT) ? ReservationFlag.MAGNETIC : 0;
+    long magnetic =
+        change.follows(ReservationRule.RESERVATIONS_ADAPT) ? ReservationFlag.MAGNETIC : 0;
     long cleared = (asked >> 1) & (CLEARABLE | magnetic | userDelete(change)) & ~asked;
     long down = (asked & ReservationFlag.REPLACE) == 0 ? 0 : ReservationFlag.REPLACE_DOWN;
     long set = asked & settable(change) & ~(ReservationFlag.FLOATING | down);
@@ -281,7 +283,7 @@ public final class ReservationUpdates {
                   ofPartition ? flags : flags & ~ReservationFlag.PARTITION_NODES, wanted.nodes()));
     }
     boolean counted =
-        change.follows(Rule.RESERVATIONS_ARE_CHECKED_IN_FULL)
+        change.follows(ReservationRule.RESERVATIONS_ARE_CHECKED_IN_FULL)
             ? wanted.nodeCount() != NoVal.NO_VAL
             : orNull(wanted.nodes()) == null && ReservationNodes.isGiven(wanted.nodeCount());
     SlurmError refusal = counted ? resized(change, wanted.nodeCount(), next) : null;
@@ -291,7 +293,8 @@ public final class ReservationUpdates {
   /** Only one that grows needs a partition. */
   private static SlurmError resized(Change change, long count, Reservation.Builder next) {
     Reservation draft = next.build();
-    if (count > draft.nodes().size() || !change.follows(Rule.RESERVATIONS_ARE_CHECKED_IN_FULL)) {
+    if (count > draft.nodes().size()
+        || !change.follows(ReservationRule.RESERVATIONS_ARE_CHECKED_IN_FULL)) {
       SlurmError refusal = ReservationCreation.usualPartition(change, next);
       if (refusal != null) {
         return refusal;

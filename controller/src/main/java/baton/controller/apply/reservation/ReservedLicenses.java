@@ -1,7 +1,8 @@
 package baton.controller.apply.reservation;
 
 import baton.controller.apply.change.Change;
-import baton.controller.apply.change.Rule;
+import baton.controller.apply.change.JobRule;
+import baton.controller.apply.change.ReservationRule;
 import baton.controller.command.ReservationChanges;
 import baton.controller.lifecycle.license.ClusterLicenses;
 import baton.controller.lifecycle.reservation.Reservations;
@@ -35,7 +36,7 @@ final class ReservedLicenses {
         wanted.nodeCount() == NoVal.NO_VAL ? next.build().nodes().size() : wanted.nodeCount();
     if ("".equals(wanted.licenses())
         && nodes == 0
-        && change.follows(Rule.RESERVATIONS_ARE_CHECKED_IN_FULL)) {
+        && change.follows(ReservationRule.RESERVATIONS_ARE_CHECKED_IN_FULL)) {
       return SlurmError.ESLURM_INVALID_LICENSES;
     }
     return take(
@@ -60,12 +61,12 @@ final class ReservedLicenses {
       return null;
     }
     Licenses asked =
-        change.follows(Rule.LICENSES_ARE_COUNTED)
+        change.follows(JobRule.LICENSES_ARE_COUNTED)
             ? ClusterLicenses.asked(change.state(), wanted.licenses(), true).orElse(null)
             : null;
     boolean fit =
         asked != null
-            && (!change.follows(Rule.RESERVATIONS_ARE_CHECKED_IN_FULL)
+            && (!change.follows(ReservationRule.RESERVATIONS_ARE_CHECKED_IN_FULL)
                 || (!asked.anyOne() && areLeft(change, wanted.name(), asked, from, until)));
     return fit ? null : SlurmError.ESLURM_INVALID_LICENSES;
   }

@@ -1,7 +1,7 @@
 package baton.controller.apply.step;
 
 import baton.controller.apply.change.Change;
-import baton.controller.apply.change.Rule;
+import baton.controller.apply.change.JobRule;
 import baton.controller.command.CreateStep;
 import baton.controller.lifecycle.access.Right;
 import baton.controller.lifecycle.job.GenericResources;
@@ -70,7 +70,7 @@ final class StepChecks {
     if (!TaskDistribution.isKnown(decided(request).taskDistribution())) {
       return SlurmError.ESLURM_BAD_DIST;
     }
-    if (!change.follows(Rule.GRES_ARE_COUNTED) && asksForDevices(request)) {
+    if (!change.follows(JobRule.GRES_ARE_COUNTED) && asksForDevices(request)) {
       return SlurmError.ESLURM_INVALID_GRES;
     }
     if (isLong(request.host()) || isLong(request.name()) || isLong(request.network())) {

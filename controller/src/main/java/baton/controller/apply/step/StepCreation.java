@@ -1,8 +1,9 @@
 package baton.controller.apply.step;
 
 import baton.controller.apply.change.Change;
+import baton.controller.apply.change.JobRule;
 import baton.controller.apply.change.Reply;
-import baton.controller.apply.change.Rule;
+import baton.controller.apply.change.StepRule;
 import baton.controller.command.CreateStep;
 import baton.controller.lifecycle.StandIn;
 import baton.controller.lifecycle.gres.GresRequest;
@@ -66,7 +67,7 @@ public final class StepCreation {
     }
     StepRoom room = new StepRoom(job, inTheWay(change, job), change::node, configFor(change, job));
     OpenTaskCount counted =
-        change.follows(Rule.OPEN_TASK_COUNTS_ARE_FILLED)
+        change.follows(StepRule.OPEN_TASK_COUNTS_ARE_FILLED)
             ? OpenTaskCount.of(room, command.request())
             : new OpenTaskCount(command.request(), null);
     if (counted.refusal() != null) {
@@ -78,7 +79,7 @@ public final class StepCreation {
     }
     StepRequest request = checked.request();
     boolean sharesCores =
-        change.follows(Rule.TASKS_OF_A_STEP_SHARE_CORES)
+        change.follows(StepRule.TASKS_OF_A_STEP_SHARE_CORES)
             && Behaviour.TASKS_SHARE_CORES.in(StandIn.of(change.config()));
     StepPlacement.Place place =
         StepPlacement.of(room, request, checked.gres(), sharesCores, name -> isNode(change, name));
@@ -93,7 +94,7 @@ public final class StepCreation {
   }
 
   private static List<Step> inTheWay(Change change, Job job) {
-    boolean withLaunchers = !change.follows(Rule.LAUNCHERS_LEAVE_NODES_IDLE);
+    boolean withLaunchers = !change.follows(StepRule.LAUNCHERS_LEAVE_NODES_IDLE);
     return change.stepsOf(job.id()).stream()
         .filter(step -> withLaunchers || !has(step.request(), StepFlag.EXTERNAL_LAUNCHER))
         .toList();
@@ -101,12 +102,12 @@ public final class StepCreation {
 
   /** What the step asks for of generic resources, and the counts that follow from it. */
   private static StepGresCheck.Checked withGres(Change change, Job job, StepRequest asked) {
-    if (!change.follows(Rule.GRES_ARE_COUNTED)) {
+    if (!change.follows(JobRule.GRES_ARE_COUNTED)) {
       return new StepGresCheck.Checked(asked, GresRequest.NONE);
     }
     StepRequest inForm = StepTres.inForm(StandIn.of(change.config()), asked);
     StepRequest inForce = StepTres.inForce(job.request(), inForm);
-    if (change.follows(Rule.STEPS_INHERIT_NO_UNKNOWN_GRES)) {
+    if (change.follows(StepRule.STEPS_INHERIT_NO_UNKNOWN_GRES)) {
       inForce = StepTres.withoutUnknownZeros(change.config(), inForce);
     }
     return StepGresCheck.of(change.config(), job.request(), inForce);
@@ -121,7 +122,7 @@ public final class StepCreation {
             .anyMatch(share -> NodeResources.heldBy(share).memoryMiB() > 0);
     return given
             || (parameters & MEMORY) == 0
-            || !change.follows(Rule.UNCOUNTED_MEMORY_LIMITS_NO_STEPS)
+            || !change.follows(StepRule.UNCOUNTED_MEMORY_LIMITS_NO_STEPS)
         ? config
         : config.toBuilder().selectTypeParameters(parameters & ~MEMORY).build();
   }

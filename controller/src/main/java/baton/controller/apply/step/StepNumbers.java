@@ -1,7 +1,7 @@
 package baton.controller.apply.step;
 
 import baton.controller.apply.change.Change;
-import baton.controller.apply.change.Rule;
+import baton.controller.apply.change.StepRule;
 import baton.controller.lifecycle.job.HetGroups;
 import baton.controller.model.Job;
 import baton.controller.model.StepRequest;
@@ -38,7 +38,7 @@ final class StepNumbers {
     boolean follows =
         HetGroups.isComponent(job)
             && !HetGroups.isLeader(job)
-            && change.follows(Rule.HET_STEPS_ARE_COUNTED_ONCE);
+            && change.follows(StepRule.HET_STEPS_ARE_COUNTED_ONCE);
     Job leader = follows ? change.job(job.hetJobId()) : null;
     return leader == null ? job : leader;
   }

@@ -3,7 +3,7 @@ package baton.controller.apply.step;
 import baton.controller.apply.accounting.StepEnds;
 import baton.controller.apply.change.Change;
 import baton.controller.apply.change.Reply;
-import baton.controller.apply.change.Rule;
+import baton.controller.apply.change.StepRule;
 import baton.controller.command.StepCompleted;
 import baton.controller.command.UpdateStep;
 import baton.controller.lifecycle.access.Right;
@@ -44,7 +44,7 @@ public final class Steps {
       return Reply.rejected(SlurmError.ESLURM_INVALID_JOB_ID);
     }
     boolean ended =
-        change.follows(Rule.STEPS_END_AFTER_A_REQUEUE) && JobLifecycle.isCompleting(job);
+        change.follows(StepRule.STEPS_END_AFTER_A_REQUEUE) && JobLifecycle.isCompleting(job);
     if (JobLifecycle.isPending(job) && !ended) {
       return Reply.rejected(SlurmError.ESLURM_JOB_PENDING);
     }

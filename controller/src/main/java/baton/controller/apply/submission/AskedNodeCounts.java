@@ -1,7 +1,7 @@
 package baton.controller.apply.submission;
 
 import baton.controller.apply.change.Change;
-import baton.controller.apply.change.Rule;
+import baton.controller.apply.change.JobRule;
 import baton.controller.lifecycle.fit.NodeCounts;
 import baton.controller.model.JobRequest;
 import java.util.Optional;
@@ -18,7 +18,7 @@ final class AskedNodeCounts {
   static boolean leaveTasksOpen(Change change, JobRequest asked) {
     return asked.nodeCounts() != null
         && asked.maxNodes() > asked.minNodes()
-        && change.follows(Rule.NODE_COUNTS_ARE_LISTED);
+        && change.follows(JobRule.NODE_COUNTS_ARE_LISTED);
   }
 
   /**
@@ -31,7 +31,7 @@ final class AskedNodeCounts {
     if (asked.nodeCounts() == null) {
       return asked;
     }
-    if (asked.maxNodes() == 0 || !change.follows(Rule.NODE_COUNTS_ARE_LISTED)) {
+    if (asked.maxNodes() == 0 || !change.follows(JobRule.NODE_COUNTS_ARE_LISTED)) {
       return asked.toBuilder().nodeCounts(null).build();
     }
     if (asked.maxNodes() > NodeCounts.MOST) {

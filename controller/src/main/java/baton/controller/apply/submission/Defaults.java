@@ -1,8 +1,8 @@
 package baton.controller.apply.submission;
 
 import baton.controller.apply.change.Change;
+import baton.controller.apply.change.JobRule;
 import baton.controller.apply.change.NamedNodes;
-import baton.controller.apply.change.Rule;
 import baton.controller.lifecycle.StandIn;
 import baton.controller.lifecycle.access.Access;
 import baton.controller.lifecycle.access.Right;
@@ -59,7 +59,7 @@ final class Defaults {
     // none and an empty one mean the same, and are shown as they were given
     boolean constrained = asked.features() != null && !asked.features().isEmpty();
     boolean namesEachTask =
-        ArbitraryLayout.isAskedBy(asked) && change.follows(Rule.ARBITRARY_LISTS_ARE_KEPT);
+        ArbitraryLayout.isAskedBy(asked) && change.follows(JobRule.ARBITRARY_LISTS_ARE_KEPT);
     return full.features(constrained ? Constraints.normal(asked.features()) : asked.features())
         .prefer(Constraints.normal(asked.prefer()))
         .requiredNodes(

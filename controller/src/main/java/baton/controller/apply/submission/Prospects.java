@@ -1,7 +1,8 @@
 package baton.controller.apply.submission;
 
 import baton.controller.apply.change.Change;
-import baton.controller.apply.change.Rule;
+import baton.controller.apply.change.JobRule;
+import baton.controller.apply.change.ReservationRule;
 import baton.controller.lifecycle.StandIn;
 import baton.controller.lifecycle.accounting.JobQos;
 import baton.controller.lifecycle.fit.Feasibility;
@@ -56,7 +57,7 @@ final class Prospects {
     List<Reservation> reservations = Reservations.namedBy(change.reservations(), request).toList();
     if (reservations.isEmpty()
         || request.minNodes() == 0
-        || !change.follows(Rule.RESERVATIONS_LIMIT_PROSPECTS)) {
+        || !change.follows(ReservationRule.RESERVATIONS_LIMIT_PROSPECTS)) {
       return change.feasibility().check(request);
     }
     Feasibility.Verdict last = null;
@@ -124,7 +125,7 @@ final class Prospects {
     if (limit == null || limit == JobReason.PARTITION_DOWN) {
       return false;
     }
-    if (!change.follows(Rule.PARTITIONS_ADMIT_ALIKE)) {
+    if (!change.follows(JobRule.PARTITIONS_ADMIT_ALIKE)) {
       return true;
     }
     boolean soft =
@@ -163,7 +164,7 @@ final class Prospects {
    */
   static JobRequest shaped(Change change, JobRequest request, CountedFor whose) {
     PartitionName first = request.partitions().get(0);
-    if (change.follows(Rule.PARTITIONS_ADMIT_ALIKE)) {
+    if (change.follows(JobRule.PARTITIONS_ADMIT_ALIKE)) {
       PartitionAdmission.Bar bar =
           new PartitionAdmission(change.state())
               .limits(
@@ -190,7 +191,7 @@ final class Prospects {
       PartitionAdmission.Bar bar =
           admission.bar(
               job, JobsPartition.of(change.state(), request, whose.qos(), change.partition(name)));
-      if (bar == null || (bar.isForOthers() && !change.follows(Rule.PARTITIONS_ADMIT_ALIKE))) {
+      if (bar == null || (bar.isForOthers() && !change.follows(JobRule.PARTITIONS_ADMIT_ALIKE))) {
         return null;
       }
       first = first == null ? bar : first;
@@ -207,7 +208,7 @@ final class Prospects {
     if (enforced == 0) {
       return true;
     }
-    if (!change.follows(Rule.PARTITIONS_ADMIT_ALIKE)) {
+    if (!change.follows(JobRule.PARTITIONS_ADMIT_ALIKE)) {
       return withinMemory(change, request, request.partitions().get(0)).isPresent();
     }
     Predicate<PartitionName> within = name -> withinMemory(change, request, name).isPresent();

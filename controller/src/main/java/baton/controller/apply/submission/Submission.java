@@ -1,10 +1,12 @@
 package baton.controller.apply.submission;
 
 import baton.controller.apply.accounting.Standing;
+import baton.controller.apply.change.AccountingRule;
 import baton.controller.apply.change.Change;
 import baton.controller.apply.change.JobIds;
+import baton.controller.apply.change.JobRule;
 import baton.controller.apply.change.Reply;
-import baton.controller.apply.change.Rule;
+import baton.controller.apply.change.ReservationRule;
 import baton.controller.apply.job.Dependents;
 import baton.controller.apply.job.PartitionOrder;
 import baton.controller.apply.job.Priorities;
@@ -57,7 +59,7 @@ public final class Submission {
       return Reply.rejected(refusal);
     }
     JobRequest counted =
-        change.follows(Rule.GRES_ARE_COUNTED)
+        change.follows(JobRule.GRES_ARE_COUNTED)
             ? GresCheck.of(change.config(), command.request(), change.facts().format()).request()
             : command.request();
     JobRequest asked = SubmissionCheck.sized(change, counted);
@@ -70,7 +72,7 @@ public final class Submission {
       return new Reply.Rejected(choice.refusal(), choice.text());
     }
     boolean anyQos =
-        caller.may(Right.FAVOUR_JOBS) && !change.follows(Rule.RIGHTS_STAND_IN_ONE_TABLE);
+        caller.may(Right.FAVOUR_JOBS) && !change.follows(AccountingRule.RIGHTS_STAND_IN_ONE_TABLE);
     Standing standing = Standing.of(change, asked, choice.names(), anyQos);
     if (standing.refusal() != null) {
       return Reply.rejected(standing.refusal());
@@ -111,7 +113,8 @@ public final class Submission {
       request = Expansion.like(request, change.job(dependency.expands()), change.now());
     }
     boolean follows = full.timeLimitMinutes() != open.timeLimitMinutes();
-    if (open.timeLimitMinutes() == NoVal.NO_VAL && change.follows(Rule.OPEN_JOBS_FOLLOW_LIMITS)) {
+    if (open.timeLimitMinutes() == NoVal.NO_VAL
+        && change.follows(AccountingRule.OPEN_JOBS_FOLLOW_LIMITS)) {
       // Only now is it known how much the job counts for.
       long minutes = MinuteLimits.given(change.state(), request, whose, change.now());
       if (minutes != NoVal.NO_VAL && minutes < request.timeLimitMinutes()) {
@@ -315,7 +318,7 @@ public final class Submission {
       reason = JobReason.BEGIN_TIME;
     } else {
       boolean begun =
-          !change.follows(Rule.RESERVATIONS_LIMIT_PROSPECTS)
+          !change.follows(ReservationRule.RESERVATIONS_LIMIT_PROSPECTS)
               || Reservations.haveBegun(change.reservations(), request, change.now());
       reason = begun ? JobReason.NONE : JobReason.RESERVATION;
     }

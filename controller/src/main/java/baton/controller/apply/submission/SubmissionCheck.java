@@ -2,6 +2,7 @@ package baton.controller.apply.submission;
 
 import baton.controller.apply.accounting.Standing;
 import baton.controller.apply.change.Change;
+import baton.controller.apply.change.JobRule;
 import baton.controller.apply.change.NamedNodes;
 import baton.controller.apply.change.Rule;
 import baton.controller.lifecycle.Settings;
@@ -122,7 +123,7 @@ public final class SubmissionCheck {
     if (asked.maxNodes() != 0 && asked.minNodes() > asked.maxNodes()) {
       return SlurmError.ESLURM_INVALID_NODE_COUNT;
     }
-    return change.follows(Rule.ARBITRARY_LISTS_ARE_KEPT)
+    return change.follows(JobRule.ARBITRARY_LISTS_ARE_KEPT)
         ? ArbitraryLayout.refusal(asked, change.state())
         : null;
   }
@@ -136,7 +137,7 @@ public final class SubmissionCheck {
       List<PartitionName> names) {
     boolean enforced = change.config().enforcePartLimits() != 0;
     boolean all = change.config().enforcePartLimits() == ALL_LIMITS;
-    boolean together = change.follows(Rule.PARTITIONS_ADMIT_ALIKE);
+    boolean together = change.follows(JobRule.PARTITIONS_ADMIT_ALIKE);
     // With several partitions one that does not let the job in keeps it waiting there only.
     boolean tolerant = names.size() > 1 && !enforced;
     PartitionAdmission admission = new PartitionAdmission(change.state());
@@ -181,7 +182,7 @@ public final class SubmissionCheck {
    */
   static SlurmError guest(Change change, Standing standing, List<PartitionName> names) {
     int enforced = change.config().enforcePartLimits();
-    if (enforced == 0 || change.follows(Rule.PARTITIONS_ADMIT_ALIKE)) {
+    if (enforced == 0 || change.follows(JobRule.PARTITIONS_ADMIT_ALIKE)) {
       return null;
     }
     CountedFor whose = new CountedFor(standing.association(), standing.qos());
@@ -248,13 +249,13 @@ public final class SubmissionCheck {
     }
     boolean licensed = request.licenses() != null && !request.licenses().isEmpty();
     if (licensed
-        && (!change.follows(Rule.LICENSES_ARE_COUNTED)
+        && (!change.follows(JobRule.LICENSES_ARE_COUNTED)
             || ClusterLicenses.asked(change.state(), request.licenses(), true).isEmpty())) {
       return SlurmError.ESLURM_INVALID_LICENSES;
     }
     boolean yields = (request.warnFlags() & WARN_RESERVATION) != 0;
     if (yields
-        && change.follows(Rule.YIELDING_JOBS_WANT_PREEMPTION)
+        && change.follows(JobRule.YIELDING_JOBS_WANT_PREEMPTION)
         && Behaviour.YIELDING_JOBS_WANT_PREEMPTION.in(StandIn.of(change.config()))
         && change.config().preemptMode() == 0) {
       return SlurmError.ESLURM_PREEMPTION_REQUIRED;
@@ -282,7 +283,7 @@ public final class SubmissionCheck {
   }
 
   private static SlurmError gres(Change change, JobRequest request) {
-    if (change.follows(Rule.GRES_ARE_COUNTED)) {
+    if (change.follows(JobRule.GRES_ARE_COUNTED)) {
       return GresCheck.of(change.config(), request, change.facts().format()).refusal();
     }
     boolean asked =
@@ -300,7 +301,7 @@ public final class SubmissionCheck {
       return refusal;
     }
     boolean placed =
-        change.follows(Rule.SCRIPTS_RUN_BY_FEATURES)
+        change.follows(JobRule.SCRIPTS_RUN_BY_FEATURES)
             && request.batchFeatures() != null
             && BatchFeatures.areValid(request, features(change));
     if (request.batchFeatures() != null && !placed) {

@@ -1,8 +1,8 @@
 package baton.controller.apply.update;
 
 import baton.controller.apply.change.Change;
+import baton.controller.apply.change.JobRule;
 import baton.controller.apply.change.NamedNodes;
-import baton.controller.apply.change.Rule;
 import baton.controller.apply.job.Resizing;
 import baton.controller.command.JobChanges;
 import baton.controller.lifecycle.StandIn;
@@ -39,7 +39,7 @@ final class JobFields {
     }
     String reservation = request.build().reservation();
     // The reason of a held job says who may release it.
-    boolean held = job.priority() == 0 && change.follows(Rule.UPDATES_ARE_JUDGED_AS_A_WHOLE);
+    boolean held = job.priority() == 0 && change.follows(JobRule.UPDATES_ARE_JUDGED_AS_A_WHOLE);
     if (JobLifecycle.isPending(job)
         && !held
         && !Objects.equals(reservation, job.request().reservation())) {
@@ -54,13 +54,14 @@ final class JobFields {
     if (refusal == null) {
       refusal = size(change, job, wanted, next, request);
     }
-    if (refusal == null && change.follows(Rule.NEW_TASKS_GET_CPUS)) {
+    if (refusal == null && change.follows(JobRule.NEW_TASKS_GET_CPUS)) {
       NewSize.serveAllTasks(job.request(), wanted, request);
     }
-    if (wanted.cpusPerTask() != NoVal.NO_VAL16 && change.follows(Rule.TRES_FOLLOW_CPUS_PER_TASK)) {
+    if (wanted.cpusPerTask() != NoVal.NO_VAL16
+        && change.follows(JobRule.TRES_FOLLOW_CPUS_PER_TASK)) {
       request.tresPerTask(TresPerTask.agreed(request.build()).tresPerTask());
     }
-    if (change.follows(Rule.NODE_COUNTS_ARE_LISTED)) {
+    if (change.follows(JobRule.NODE_COUNTS_ARE_LISTED)) {
       NewNodeCounts.dropOutdated(job, request);
       refusal = refusal == null ? NewNodeCounts.take(job, wanted, request) : refusal;
     }
@@ -94,7 +95,7 @@ final class JobFields {
   }
 
   private static boolean breaksArbitraryLayout(Change change, JobRequest asked, JobChanges wanted) {
-    return change.follows(Rule.ARBITRARY_LISTS_ARE_KEPT)
+    return change.follows(JobRule.ARBITRARY_LISTS_ARE_KEPT)
         && ArbitraryLayout.isAskedBy(asked)
         && Behaviour.ARBITRARY_LISTS_ARE_BINDING.in(StandIn.of(change.config()))
         && (wanted.minNodes() != NoVal.NO_VAL
@@ -133,7 +134,7 @@ final class JobFields {
       Change change, Job job, JobChanges wanted, Job.Builder next, JobRequest.Builder request) {
     boolean nodes = wanted.minNodes() != NoVal.NO_VAL || wanted.maxNodes() != NoVal.NO_VAL;
     boolean tasksGetCpus =
-        change.follows(Rule.NEW_TASKS_GET_CPUS)
+        change.follows(JobRule.NEW_TASKS_GET_CPUS)
             && Behaviour.NEW_TASKS_GET_CPUS.in(StandIn.of(change.config()));
     boolean asked =
         nodes
@@ -164,7 +165,7 @@ final class JobFields {
           : Resizing.toCount(change, next.build(), wanted.minNodes(), next);
     }
     JobRequest before = job.request();
-    if (change.follows(Rule.IMPLIED_NODE_LIMITS_GIVE_WAY)
+    if (change.follows(JobRule.IMPLIED_NODE_LIMITS_GIVE_WAY)
         && (before.bitFlags() & RequestFlag.IMPLICIT_MAX_NODES) != 0) {
       before = before.toBuilder().maxNodes(0).build();
       request.bitFlags(request.build().bitFlags() & ~RequestFlag.IMPLICIT_MAX_NODES);

@@ -1,7 +1,7 @@
 package baton.controller.apply.update;
 
 import baton.controller.apply.change.Change;
-import baton.controller.apply.change.Rule;
+import baton.controller.apply.change.JobRule;
 import baton.controller.apply.job.Dependents;
 import baton.controller.apply.submission.SubmissionCheck;
 import baton.controller.command.JobChanges;
@@ -46,7 +46,7 @@ final class JobPlacement {
     }
     if (refusal == null
         && wanted.clusterFeatures() != null
-        && change.follows(Rule.NO_JOB_IS_FEDERATED)) {
+        && change.follows(JobRule.NO_JOB_IS_FEDERATED)) {
       refusal = SlurmError.SLURM_ERROR;
     }
     if (refusal == null && !JobLifecycle.isPending(job) && changesTexts(job, wanted)) {
@@ -104,7 +104,7 @@ final class JobPlacement {
   private static int apart(Change change, Job job) {
     int before = job.request().shareMode();
     boolean open = before == ShareMode.SHARED || before == ShareMode.UNSET;
-    return !change.follows(Rule.NOT_TO_SHARE_IS_NOT_EXCLUSIVE)
+    return !change.follows(JobRule.NOT_TO_SHARE_IS_NOT_EXCLUSIVE)
         ? ShareMode.ALONE
         : open ? ShareMode.APART : before;
   }
@@ -137,7 +137,7 @@ final class JobPlacement {
     boolean may =
         caller.may(Right.FAVOUR_JOBS)
             && SystemCores.mayBeAsked(change.config())
-            && change.follows(Rule.CORES_ARE_KEPT_FOR_THE_SYSTEM);
+            && change.follows(JobRule.CORES_ARE_KEPT_FOR_THE_SYSTEM);
     SlurmError refusal = allowed(job, may);
     if (refusal == null) {
       boolean none = wanted.coreSpecialization() == NoVal.INFINITE16;
@@ -220,7 +220,7 @@ final class JobPlacement {
 
   /** Without a database no account is known, and slurmctld passes a change to one over. */
   static void texts(Change change, JobChanges wanted, JobRequest.Builder request) {
-    boolean stays = change.follows(Rule.EMPTY_TEXTS_STAY);
+    boolean stays = change.follows(JobRule.EMPTY_TEXTS_STAY);
     set(wanted.adminComment(), stays, request::adminComment);
     set(wanted.comment(), stays, request::comment);
     set(wanted.name(), stays, request::name);

@@ -1,7 +1,7 @@
 package baton.controller.apply.update;
 
 import baton.controller.apply.change.Change;
-import baton.controller.apply.change.Rule;
+import baton.controller.apply.change.JobRule;
 import baton.controller.command.JobChanges;
 import baton.controller.lifecycle.access.Access;
 import baton.controller.lifecycle.access.Right;
@@ -102,7 +102,7 @@ final class JobSettings {
     if (!JobLifecycle.isPending(job)) {
       return SlurmError.ESLURM_JOB_NOT_PENDING;
     }
-    if (!change.follows(Rule.GRES_ARE_COUNTED)) {
+    if (!change.follows(JobRule.GRES_ARE_COUNTED)) {
       boolean some = texts.stream().anyMatch(GenericResources::areAsked);
       return some ? SlurmError.ESLURM_INVALID_GRES : null;
     }
@@ -142,7 +142,7 @@ final class JobSettings {
     boolean pending = JobLifecycle.isPending(job);
     boolean none = wanted.isEmpty();
     if (!none
-        && (!change.follows(Rule.LICENSES_ARE_COUNTED)
+        && (!change.follows(JobRule.LICENSES_ARE_COUNTED)
             || ClusterLicenses.asked(change.state(), wanted, pending).isEmpty())) {
       return SlurmError.ESLURM_INVALID_LICENSES;
     }

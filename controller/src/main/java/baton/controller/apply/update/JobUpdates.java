@@ -1,8 +1,9 @@
 package baton.controller.apply.update;
 
+import baton.controller.apply.change.AccountingRule;
 import baton.controller.apply.change.Change;
+import baton.controller.apply.change.JobRule;
 import baton.controller.apply.change.Reply;
-import baton.controller.apply.change.Rule;
 import baton.controller.apply.job.Impossible;
 import baton.controller.apply.job.Priorities;
 import baton.controller.command.JobChanges;
@@ -46,7 +47,7 @@ final class JobUpdates {
     if (refusal == null) {
       refusal = NewPartitions.change(change, caller, job, wanted, next, request);
     }
-    if (refusal == null && change.follows(Rule.UPDATES_ARE_JUDGED_AS_A_WHOLE)) {
+    if (refusal == null && change.follows(JobRule.UPDATES_ARE_JUDGED_AS_A_WHOLE)) {
       refusal = NewStanding.first(change, caller, job, wanted, next, request);
     }
     if (refusal == null) {
@@ -77,7 +78,7 @@ final class JobUpdates {
       return Reply.rejected(refusal);
     }
     Job updated = next.request(request.build()).build();
-    if (change.follows(Rule.UPDATES_ARE_JUDGED_AS_A_WHOLE)) {
+    if (change.follows(JobRule.UPDATES_ARE_JUDGED_AS_A_WHOLE)) {
       refusal = NewStanding.last(change, caller, job, wanted, next);
       refusal = refusal == null ? NewPartitions.barred(change, job, next.build()) : refusal;
     } else if (AccountingSettings.isOn(change.config())) {
@@ -87,7 +88,7 @@ final class JobUpdates {
     if (refusal != null) {
       return Reply.rejected(refusal);
     }
-    if (change.follows(Rule.OPERATORS_LIFT_LIMITS)) {
+    if (change.follows(AccountingRule.OPERATORS_LIFT_LIMITS)) {
       LiftedLimits.change(change, caller, job, wanted, next);
     }
     change.put(next.priority(Priorities.now(change, updated)));
@@ -120,7 +121,7 @@ final class JobUpdates {
     return account == null
         || caller.may(Right.MANAGE_JOB, job.request().userId())
         || caller.coordinates(account)
-        || !change.follows(Rule.RIGHTS_STAND_IN_ONE_TABLE);
+        || !change.follows(AccountingRule.RIGHTS_STAND_IN_ONE_TABLE);
   }
 
   private static SlurmError priority(
@@ -137,7 +138,7 @@ final class JobUpdates {
     boolean ownerMay =
         job.reason() == JobReason.HELD_BY_USER
             || (job.reason() == JobReason.RESERVATION_DELETED
-                && change.follows(Rule.RIGHTS_STAND_IN_ONE_TABLE));
+                && change.follows(AccountingRule.RIGHTS_STAND_IN_ONE_TABLE));
     if (job.priority() == 0
         && asked == NoVal.INFINITE
         && (caller.may(Right.FAVOUR_JOBS) || ownerMay)) {
@@ -218,7 +219,7 @@ final class JobUpdates {
     if (!caller.may(Right.FAVOUR_JOBS) && wanted.nice() < Nice.OFFSET) {
       return SlurmError.ESLURM_ACCESS_DENIED;
     }
-    if (!Multifactor.isConfigured(change.config()) || !change.follows(Rule.NICE_ENDS_NO_HOLDS)) {
+    if (!Multifactor.isConfigured(change.config()) || !change.follows(JobRule.NICE_ENDS_NO_HOLDS)) {
       long priority = Math.max(2, job.priority() + before - wanted.nice());
       next.priority(Math.min(priority, NoVal.NO_VAL - 1));
     }

@@ -1,7 +1,7 @@
 package baton.controller.apply.update;
 
 import baton.controller.apply.change.Change;
-import baton.controller.apply.change.Rule;
+import baton.controller.apply.change.JobRule;
 import baton.controller.command.JobChanges;
 import baton.controller.lifecycle.access.Access;
 import baton.controller.lifecycle.access.Right;
@@ -35,7 +35,7 @@ final class LiftedLimits {
         JobQos.isList(wanted.qos()) || (wanted.qos() != null && caller.may(Right.FAVOUR_JOBS));
     boolean qos =
         !now.qosId().equals(before.qosId())
-            || (named && change.follows(Rule.UPDATES_ARE_JUDGED_AS_A_WHOLE));
+            || (named && change.follows(JobRule.UPDATES_ARE_JUDGED_AS_A_WHOLE));
     int touched =
         (time ? LiftedLimit.TIME : 0)
             | (qos ? LiftedLimit.QOS : 0)

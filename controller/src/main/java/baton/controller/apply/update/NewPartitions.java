@@ -1,7 +1,7 @@
 package baton.controller.apply.update;
 
 import baton.controller.apply.change.Change;
-import baton.controller.apply.change.Rule;
+import baton.controller.apply.change.JobRule;
 import baton.controller.apply.job.PartitionOrder;
 import baton.controller.apply.submission.PartitionChoice;
 import baton.controller.apply.submission.SubmissionCheck;
@@ -57,7 +57,7 @@ final class NewPartitions {
       return choice.refusal();
     }
     List<PartitionName> ordered = ordered(change, choice.names());
-    if (!change.follows(Rule.UPDATES_ARE_JUDGED_AS_A_WHOLE)) {
+    if (!change.follows(JobRule.UPDATES_ARE_JUDGED_AS_A_WHOLE)) {
       SlurmError refusal =
           SubmissionCheck.admitted(
               change, caller, job.request(), CountedFor.of(job), choice.names());
@@ -82,7 +82,7 @@ final class NewPartitions {
    */
   static SlurmError admitted(
       Change change, Access caller, Job job, JobChanges wanted, Job next, JobRequest sized) {
-    if (!change.follows(Rule.UPDATES_ARE_JUDGED_AS_A_WHOLE)
+    if (!change.follows(JobRule.UPDATES_ARE_JUDGED_AS_A_WHOLE)
         || caller.may(Right.FAVOUR_JOBS)
         || !AccountingSettings.enforcesLimits(change.config())
         || !NewStanding.isMoved(job, next.toBuilder().request(sized).build())) {

@@ -3,7 +3,7 @@ package baton.controller.apply.update;
 import static baton.controller.apply.update.JobFields.or;
 
 import baton.controller.apply.change.Change;
-import baton.controller.apply.change.Rule;
+import baton.controller.apply.change.JobRule;
 import baton.controller.command.JobChanges;
 import baton.controller.lifecycle.access.Access;
 import baton.controller.lifecycle.access.Right;
@@ -41,7 +41,7 @@ final class NewTimes {
       JobRequest.Builder request) {
     long asked = wanted.timeLimitMinutes();
     if (asked != NoVal.NO_VAL && asked != job.timeLimitMinutes()) {
-      Job there = change.follows(Rule.UPDATES_ARE_JUDGED_AS_A_WHOLE) ? next.build() : job;
+      Job there = change.follows(JobRule.UPDATES_ARE_JUDGED_AS_A_WHOLE) ? next.build() : job;
       Partition partition = change.partition(there.partition());
       boolean within =
           JobLifecycle.isPending(job) && partition != null && partition.maxTimeMinutes() >= asked;

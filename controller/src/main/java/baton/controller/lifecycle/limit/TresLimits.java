@@ -42,7 +42,7 @@ final class TresLimits {
   private final BitSet nodes;
   private final Precedence before;
 
-  /** Submissions ask too, so the format decides (Rule.OPEN_JOBS_FOLLOW_LIMITS). */
+  /** Submissions ask too, so the format decides (AccountingRule.OPEN_JOBS_FOLLOW_LIMITS). */
   private final boolean endlessCounts;
 
   /**

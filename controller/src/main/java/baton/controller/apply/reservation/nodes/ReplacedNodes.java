@@ -2,7 +2,7 @@ package baton.controller.apply.reservation.nodes;
 
 import baton.controller.apply.change.Change;
 import baton.controller.apply.change.Reply;
-import baton.controller.apply.change.Rule;
+import baton.controller.apply.change.ReservationRule;
 import baton.controller.command.NodeReplacement;
 import baton.controller.command.ReservationChanges;
 import baton.controller.lifecycle.StandIn;
@@ -65,7 +65,10 @@ public final class ReplacedNodes {
     long then = asked | (before.flags() & ~(asked >> 1));
     boolean isFixed = (then & FIXED) != 0 && (then & ReservationFlag.REPLACING) != 0;
     boolean isAsked = (asked & (FIXED | ReservationFlag.REPLACING)) != 0;
-    return isAsked && isFixed && areFixed(change) && change.follows(Rule.RESERVATIONS_ADAPT)
+    return isAsked
+            && isFixed
+            && areFixed(change)
+            && change.follows(ReservationRule.RESERVATIONS_ADAPT)
         ? refused(change, SlurmError.ESLURM_NOT_SUPPORTED, NOT_FIXED)
         : null;
   }
@@ -74,7 +77,7 @@ public final class ReplacedNodes {
   public static Reply refusalOfNodes(Change change, Reservation next, ReservationChanges wanted) {
     boolean named = wanted.nodes() != null && !wanted.nodes().isEmpty();
     boolean replaces = Reservations.has(next, ReservationFlag.REPLACING);
-    return named && replaces && change.follows(Rule.RESERVATIONS_ADAPT)
+    return named && replaces && change.follows(ReservationRule.RESERVATIONS_ADAPT)
         ? refused(
             change,
             SlurmError.ESLURM_NOT_SUPPORTED,

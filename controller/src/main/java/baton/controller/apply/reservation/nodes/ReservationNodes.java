@@ -2,7 +2,7 @@ package baton.controller.apply.reservation.nodes;
 
 import baton.controller.apply.change.Change;
 import baton.controller.apply.change.NamedNodes;
-import baton.controller.apply.change.Rule;
+import baton.controller.apply.change.ReservationRule;
 import baton.controller.command.ReservationChanges;
 import baton.controller.lifecycle.fit.Constraints;
 import baton.controller.lifecycle.job.JobLifecycle;
@@ -37,7 +37,7 @@ public final class ReservationNodes {
    * have + in front, and without those that have -. Null if the text names nodes wrongly.
    */
   public static List<NodeName> changed(Change change, Reservation reservation, String text) {
-    if (!hasSign(text) || !change.follows(Rule.RESERVED_NODES_ARE_ADDED_AND_REMOVED)) {
+    if (!hasSign(text) || !change.follows(ReservationRule.RESERVED_NODES_ARE_ADDED_AND_REMOVED)) {
       return named(change, reservation, text);
     }
     Set<NodeName> nodes = new HashSet<>(reservation.nodes());
@@ -158,7 +158,8 @@ public final class ReservationNodes {
     for (Reservation other : change.reservations().values()) {
       boolean counts =
           other.id() != wanted.id()
-              && (Reservations.hasWholeNodes(other) || !change.follows(Rule.PARTS_ARE_RESERVED))
+              && (Reservations.hasWholeNodes(other)
+                  || !change.follows(ReservationRule.PARTS_ARE_RESERVED))
               && (all
                   || !Reservations.has(
                       other, ReservationFlag.MAINTENANCE | ReservationFlag.OVERLAP))

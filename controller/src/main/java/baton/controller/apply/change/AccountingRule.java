@@ -1,0 +1,73 @@
+package baton.controller.apply.change;
+
+import baton.controller.model.Format;
+
+/** Rules of records for slurmdbd, of usage, limits and rights. */
+public enum AccountingRule implements Rule {
+  /** TRESBillingWeights below nothing are taken. */
+  WEIGHTS_MAY_BE_NEGATIVE(Format.V2),
+
+  /** Jobs, steps, nodes and reservations are told to slurmdbd, where slurm.conf names one. */
+  SLURMDBD_IS_TOLD(Format.V2),
+
+  /** What an operator changes of a job holds whatever limits say. */
+  OPERATORS_LIFT_LIMITS(Format.V2),
+
+  /** Accounts that slurmdbd has moved never stand in a circle, not even between two commands. */
+  NO_ACCOUNT_IS_ABOVE_ITSELF(Format.V5),
+
+  /** What associations have used is the same before and after it was written to a snapshot. */
+  USAGE_IS_AS_IT_IS_WRITTEN(Format.V5),
+
+  /**
+   * A job without a time limit takes the one that is set for its association or QOS later. Limits
+   * on minutes of resources give it one too, or refuse it; before, it counted for no minutes.
+   */
+  OPEN_JOBS_FOLLOW_LIMITS(Format.V5),
+
+  /**
+   * A reservation that has ended keeps its record, and one that is changed while it is in force
+   * begins another.
+   */
+  RESERVATIONS_KEEP_THEIR_RECORDS(Format.V5),
+
+  /** --qos=one,other is taken where slurmctld takes it. */
+  JOBS_MAY_CHOOSE_QOS(Format.V5),
+
+  /** A job whose size changes has a record of its own from then on. */
+  RESIZED_JOBS_HAVE_OTHER_RECORDS(Format.V5),
+
+  /**
+   * A job whose size changes has used what it had until then, and one whose nodes boot nothing yet.
+   */
+  USAGE_IS_OF_WHAT_JOBS_HAD(Format.V5),
+
+  /**
+   * Who may do what is as in slurmctld; before, administrators of slurmdbd might do all that
+   * SlurmUser may, and coordinators and operators less than they may there.
+   */
+  RIGHTS_STAND_IN_ONE_TABLE(Format.V5),
+
+  /**
+   * Fair share counts from an import, a reset of usage and another setting of priorities on;
+   * before, it was worth nothing until priorities were computed the next time.
+   */
+  FAIR_SHARE_IS_ALWAYS_KNOWN(Format.V5),
+
+  /**
+   * What a job has consumed is what its external step has, or else all steps of srun together;
+   * before, it was the sum of all, batch scripts included.
+   */
+  JOULES_ARE_COUNTED_ONCE(Format.V5);
+
+  private final Format since;
+
+  AccountingRule(Format since) {
+    this.since = since;
+  }
+
+  @Override
+  public Format since() {
+    return since;
+  }
+}

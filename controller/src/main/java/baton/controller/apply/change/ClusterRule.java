@@ -1,0 +1,69 @@
+package baton.controller.apply.change;
+
+import baton.controller.model.Format;
+
+/** Rules of the cluster as a whole: starts, imports, partitions, and what holds for any command. */
+public enum ClusterRule implements Rule {
+  /** A job that loses a node to a reconfiguration, but not its script's, is queued again. */
+  REMOVED_NODES_REQUEUE(Format.V2),
+
+  /** A command that brings a record without a name of its own is refused before it is looked at. */
+  RECORDS_HAVE_NAMES(Format.V5),
+
+  /** A job that a bug keeps from what follows from a command is tried again as time passes. */
+  UNFINISHED_JOBS_ARE_NOTED(Format.V5),
+
+  /**
+   * A start leaves partitions as scontrol has made them, and a reconfiguration those that
+   * slurm.conf does not have while they are in use; before, both took them away from under their
+   * jobs.
+   */
+  PARTITIONS_BY_HAND_OUTLIVE_STARTS(Format.V5),
+
+  /**
+   * A start leaves the configuration in force if the controller's slurm.conf is one that was
+   * replaced before, or lacks nodes or partitions that jobs use.
+   */
+  STARTS_END_NO_JOBS(Format.V5),
+
+  /**
+   * EpilogSlurmctld runs, once more if need be, for jobs that were imported while they ended; those
+   * whose nodes had cleaned up stayed COMPLETING for ever.
+   */
+  IMPORTED_JOBS_COME_TO_THEIR_END(Format.V5),
+
+  /**
+   * After a takeover the client of an allocation has all of InactiveLimit to be heard, and a script
+   * that slurmctld may not have sent yet (PrologFlags=DeferBatch) is looked for on its node.
+   */
+  IMPORTED_JOBS_ARE_ASKED_FOR(Format.V5),
+
+  /**
+   * Nothing follows for jobs that are taken over ahead, while slurmctld runs on; before, a job
+   * could be told that it waits for nobody as the others were to come with the next part.
+   */
+  IMPORTS_AHEAD_ARE_INCOMPLETE(Format.V5),
+
+  /** A command that would fill the heap, or keep the replicas busy for minutes, is refused. */
+  COMMANDS_ARE_BOUNDED(Format.V5),
+
+  /** scontrol may name a NodeSet among the nodes of a partition; it was refused as a wrong name. */
+  PARTITIONS_ARE_GIVEN_SETS_OF_NODES(Format.V5),
+
+  /** With priority/basic new jobs rank below those that were imported; they went ahead of them. */
+  NEW_JOBS_FOLLOW_IMPORTED_ONES(Format.V5),
+
+  /** A job that has ended does not keep its partition from being deleted while nodes clean up. */
+  ENDED_JOBS_USE_NO_PARTITION(Format.V5);
+
+  private final Format since;
+
+  ClusterRule(Format since) {
+    this.since = since;
+  }
+
+  @Override
+  public Format since() {
+    return since;
+  }
+}

@@ -1,0 +1,132 @@
+package baton.controller.apply.change;
+
+import baton.controller.model.Format;
+
+/** Rules of jobs, from submission to end. */
+public enum JobRule implements Rule {
+  /** Each job has an SLUID from its submission on, and another one each time it is requeued. */
+  JOBS_HAVE_SLUIDS(Format.V2),
+
+  /**
+   * A job that its node cannot start is held, and counts as failed, also where slurmd of 23.02 and
+   * later does not ask for that; before, it ran on the next node, and a failed prolog ended a job
+   * before its node had said what is to become of it.
+   */
+  FAILED_LAUNCHES_HOLD_JOBS(Format.V2),
+
+  /** A script that was not seen on its node yet may wait for a prolog, for longer than usual. */
+  SCRIPTS_MAY_WAIT_FOR_PROLOGS(Format.V2),
+
+  /** {@code --batch} chooses the node that runs the script; it was always refused. */
+  SCRIPTS_RUN_BY_FEATURES(Format.V2),
+
+  /** The controller's scripts and mail are told all that slurmctld tells of a job. */
+  SCRIPTS_KNOW_ALL_OF_A_JOB(Format.V2),
+
+  /** A job that goes back to the queue ages again from its new begin. */
+  REQUEUED_JOBS_ACCRUE(Format.V2),
+
+  /** Only what a node could not run counts as failed, not each script with an exit code. */
+  SCRIPTS_COMPLETE_HOWEVER_THEY_END(Format.V2),
+
+  /** A comment or name that is set to nothing is empty, and no longer none. */
+  EMPTY_TEXTS_STAY(Format.V2),
+
+  /**
+   * Mail follows from what became of a job, and is owed after what its rule owes; before, some ways
+   * to end were not told of, and a cancelled task of an array passed for one that ended well.
+   */
+  MAIL_FOLLOWS_TRANSITIONS(Format.V2),
+
+  /** Jobs and reservations may ask for licences, which were always refused. */
+  LICENSES_ARE_COUNTED(Format.V2),
+
+  /** Jobs may ask for GPUs and other generic resources, which were always refused. */
+  GRES_ARE_COUNTED(Format.V2),
+
+  /** With a short cred_expire, too, a requeued job waits until late messages cannot end it. */
+  REQUEUED_JOBS_AWAIT_LATE_MESSAGES(Format.V5),
+
+  /** {@code scontrol update OverSubscribe=no} does not make a job exclusive. */
+  NOT_TO_SHARE_IS_NOT_EXCLUSIVE(Format.V5),
+
+  /** A node that gives a launch up as it cannot answer it leaves nothing that may come late. */
+  UNANSWERED_LAUNCHES_ARE_OVER(Format.V5),
+
+  /** A launch is as young as the last command, and not as the plan that decided it. */
+  LAUNCHES_ARE_YOUNGER_THAN_FENCES(Format.V5),
+
+  /** A script that its node does not show is given up when the node is asked again later. */
+  SCRIPTS_ARE_MISSED_TWICE(Format.V5),
+
+  /** Components of a heterogeneous job are forgotten when all of them have ended. */
+  COMPONENTS_ARE_FORGOTTEN_TOGETHER(Format.V5),
+
+  /** --signal=R: is refused where nothing preempts, as by slurmctld. */
+  YIELDING_JOBS_WANT_PREEMPTION(Format.V5),
+
+  /** Under priority/multifactor a held job stays held when its nice value changes. */
+  NICE_ENDS_NO_HOLDS(Format.V5),
+
+  /** A job's update is refused that says to which clusters of a federation it may go. */
+  NO_JOB_IS_FEDERATED(Format.V5),
+
+  /** A waiting job whose tasks change, in number or in size, gets the CPUs for them. */
+  NEW_TASKS_GET_CPUS(Format.V5),
+
+  /** srun and salloc are told that PrologSlurmctld has failed. */
+  CLIENTS_HEAR_OF_FAILED_PROLOGS(Format.V5),
+
+  /**
+   * Each partition is asked once whether it takes a job, accounts, QOS and memory included, and
+   * EnforcePartLimits=ANY wants one that does in every respect. All must give it one association.
+   */
+  PARTITIONS_ADMIT_ALIKE(Format.V5),
+
+  /**
+   * A heterogeneous job fails as a whole when a node of any component does; before, a component
+   * ended alone.
+   */
+  COMPONENTS_FAIL_TOGETHER(Format.V5),
+
+  /** A heterogeneous job's script starts when the nodes of all components are ready. */
+  SCRIPTS_AWAIT_ALL_COMPONENTS(Format.V5),
+
+  /** A job's time does not pass while its nodes boot or PrologSlurmctld runs. */
+  TIME_WAITS_FOR_NODES(Format.V5),
+
+  /** What AllowSpecResourcesUsage lets jobs ask for can be changed; it was always refused. */
+  CORES_ARE_KEPT_FOR_THE_SYSTEM(Format.V5),
+
+  /** After 65,535 restarts of a job its count begins anew; no snapshot had room for more. */
+  RESTARTS_ARE_COUNTED_ANEW(Format.V5),
+
+  /** The node list of an arbitrary distribution keeps its repetitions, and fits the counts. */
+  ARBITRARY_LISTS_ARE_KEPT(Format.V5),
+
+  /** The most nodes that slurmctld derived from a job's tasks do not limit a change of its size. */
+  IMPLIED_NODE_LIMITS_GIVE_WAY(Format.V5),
+
+  /** A job may list its numbers of nodes; any from the least to the most did. */
+  NODE_COUNTS_ARE_LISTED(Format.V5),
+
+  /** Other CPUs for a task are said in its TRES, too; srun failed where the two differed. */
+  TRES_FOLLOW_CPUS_PER_TASK(Format.V5),
+
+  /** A job whose --time-min fits its partition runs for the partition's MaxTime; it never ran. */
+  TIME_LIMITS_SHRINK_TO_THE_PARTITION(Format.V5),
+
+  /** An update is judged by its new values, and keeps QOS, wckey and hold unless it names them. */
+  UPDATES_ARE_JUDGED_AS_A_WHOLE(Format.V5);
+
+  private final Format since;
+
+  JobRule(Format since) {
+    this.since = since;
+  }
+
+  @Override
+  public Format since() {
+    return since;
+  }
+}

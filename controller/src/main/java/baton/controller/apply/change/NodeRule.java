@@ -1,0 +1,53 @@
+package baton.controller.apply.change;
+
+import baton.controller.model.Format;
+
+/** Rules of nodes: their health, power and addresses. */
+public enum NodeRule implements Rule {
+  /** From 23.11 on drained and maintained nodes may reboot without being taken down for it. */
+  DRAINED_NODES_MAY_REBOOT(Format.V2),
+
+  /** A node that nobody asked for long is not down with the first question it does not answer. */
+  SILENCE_BEGINS_WITH_A_QUESTION(Format.V2),
+
+  /**
+   * Nodes that slurm.conf does not have, and addresses of nodes of the cloud, last through
+   * reconfigurations.
+   */
+  DYNAMIC_NODES_STAY(Format.V5),
+
+  /**
+   * POWER_DOWN_FORCE also takes down what is coming up, a node keeps the reason for which its power
+   * was changed, and idle_on_node_suspend is honoured.
+   */
+  POWER_GOES_AT_ONCE(Format.V5),
+
+  /** A node that is being powered up is not down for its silence. */
+  WAKING_NODES_MAY_BE_SILENT(Format.V5),
+
+  /** A job that the state lacks is named in its node's reason, also if the node had one before. */
+  UNKNOWN_WORK_IS_ALWAYS_NAMED(Format.V5),
+
+  /** SchedulerParameters=requeue_on_resume_failure is honoured; before, it had no effect. */
+  FAILED_RESUMES_MAY_REQUEUE(Format.V5),
+
+  /**
+   * A cloud or dynamic node is where it registers from, and a node that is powered down forgets its
+   * instance; before, only scontrol changed either.
+   */
+  NODES_ARE_WHERE_THEY_REGISTER(Format.V5),
+
+  /** A change of nodes sets GRES, then weight, last and only if nothing before was refused. */
+  REFUSED_NODES_KEEP_WEIGHT_AND_GRES(Format.V5);
+
+  private final Format since;
+
+  NodeRule(Format since) {
+    this.since = since;
+  }
+
+  @Override
+  public Format since() {
+    return since;
+  }
+}

@@ -1,0 +1,61 @@
+package baton.controller.apply.change;
+
+import baton.controller.model.Format;
+
+/** Rules of reservations. */
+public enum ReservationRule implements Rule {
+  /** A reservation keeps the flag that lets its users delete it. */
+  RESERVATIONS_CAN_BE_THEIR_USERS(Format.V2),
+
+  /** Reservations may ask for cores and generic resources, which were always refused. */
+  PARTS_ARE_RESERVED(Format.V2),
+
+  /** A reservation gets the flag PART_NODES only with a partition, and all of its nodes. */
+  PART_NODES_ARE_OF_A_PARTITION(Format.V5),
+
+  /**
+   * Features that no node has, or of which one is to be chosen, are no features of reservations.
+   */
+  RESERVED_FEATURES_ARE_CHECKED(Format.V5),
+
+  /** A job is not eligible, and does not age, before its reservation begins. */
+  RESERVATIONS_MAKE_ELIGIBLE(Format.V5),
+
+  /** A job is refused that could never run on the nodes of its reservation. */
+  RESERVATIONS_LIMIT_PROSPECTS(Format.V5),
+
+  /** Reservations may have nodes replaced and draw jobs in, which was always refused. */
+  RESERVATIONS_ADAPT(Format.V5),
+
+  /** {@code Nodes+=} and {@code Nodes-=} change a reservation; they were refused as wrong names. */
+  RESERVED_NODES_ARE_ADDED_AND_REMOVED(Format.V5),
+
+  /** QOS and AllowedPartitions of a reservation are checked and hold; they were mere texts. */
+  RESERVATIONS_ARE_FOR_QOS_AND_PARTITIONS(Format.V5),
+
+  /**
+   * What slurmctld refuses of a reservation is refused: several ways to repeat, an overlap at a
+   * later time, more licences than others leave, no nodes, names that cannot be taken out.
+   */
+  RESERVATIONS_ARE_CHECKED_IN_FULL(Format.V5),
+
+  /** A change of a reservation may be refused if it locks out a job that waits or runs there. */
+  RESERVATIONS_STAY_OPEN_TO_THEIR_JOBS(Format.V5),
+
+  /** A job that names several reservations ends only with the one that it runs in. */
+  JOBS_END_WITH_THEIR_OWN_RESERVATION(Format.V5),
+
+  /** Neither an import nor a repetition leaves a reservation without start or end. */
+  RESERVATIONS_HAVE_TIMES(Format.V5);
+
+  private final Format since;
+
+  ReservationRule(Format since) {
+    this.since = since;
+  }
+
+  @Override
+  public Format since() {
+    return since;
+  }
+}

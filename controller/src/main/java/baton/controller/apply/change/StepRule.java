@@ -1,0 +1,40 @@
+package baton.controller.apply.change;
+
+import baton.controller.model.Format;
+
+/** Rules of job steps. */
+public enum StepRule implements Rule {
+  /** Memory limits the steps of those jobs alone that were given some. */
+  UNCOUNTED_MEMORY_LIMITS_NO_STEPS(Format.V2),
+
+  /** Steps of a job that goes back to the queue are heard of until its nodes have cleaned up. */
+  STEPS_END_AFTER_A_REQUEUE(Format.V2),
+
+  /** Steps of a heterogeneous job's components have numbers from one count. */
+  HET_STEPS_ARE_COUNTED_ONCE(Format.V5),
+
+  /** A step with CPUs per task and no number of tasks has as many as fit; it was refused. */
+  OPEN_TASK_COUNTS_ARE_FILLED(Format.V5),
+
+  /** Tasks of a step may share a core where the release lets them; each had whole cores. */
+  TASKS_OF_A_STEP_SHARE_CORES(Format.V5),
+
+  /** The nodes of an external launcher count as idle for other steps; they counted as busy. */
+  LAUNCHERS_LEAVE_NODES_IDLE(Format.V5),
+
+  /**
+   * Steps run in a job that asks for none of a resource that the cluster lacks; they were refused.
+   */
+  STEPS_INHERIT_NO_UNKNOWN_GRES(Format.V5);
+
+  private final Format since;
+
+  StepRule(Format since) {
+    this.since = since;
+  }
+
+  @Override
+  public Format since() {
+    return since;
+  }
+}
