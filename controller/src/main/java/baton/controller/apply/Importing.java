@@ -1,6 +1,7 @@
 package baton.controller.apply;
 
 import baton.controller.apply.accounting.AccountingLists;
+import baton.controller.apply.accounting.Records;
 import baton.controller.apply.accounting.UsageCount;
 import baton.controller.apply.change.Change;
 import baton.controller.apply.change.ClusterRule;
@@ -192,6 +193,7 @@ final class Importing {
       UnsavedWork.mayExist(change);
     }
     Priorities.imported(change);
+    Records.imported(change);
     for (Job job : List.copyOf(change.jobs().values())) {
       cleanUp(change, withItsMemory(change, job));
     }

@@ -4,6 +4,7 @@ import baton.controller.model.Job;
 import baton.controller.model.JobReason;
 import baton.controller.model.JobState;
 import baton.controller.model.LaunchState;
+import baton.controller.model.Sluid;
 import baton.controller.model.flag.JobFlag;
 import baton.protocol.state.SavedJob;
 import baton.protocol.state.SavedJobDetails;
@@ -20,6 +21,10 @@ final class JobFacts {
   static final int WARN_SENT = 0x8000;
 
   private static final long STATE = 0xff;
+
+  /** JOB_UPDATE_DB. Releases whose indexes are SLUIDs use the bit for something else. */
+  private static final long RECORD_IS_OUTDATED = 1L << 9;
+
   private static final int SUSPENDED = 2;
 
   private static final Set<Long> REASONS =
@@ -227,11 +232,14 @@ final class JobFacts {
   }
 
   /**
-   * slurmctld marks a job with NO_VAL64 while it asks slurmdbd for the number. If it ended then,
-   * the question may never have arrived, and slurmdbd is to be told again.
+   * None if slurmdbd is to be told of the job again. Before 24.11 slurmctld marks a job with
+   * NO_VAL64 while it asks for the number, and with a flag while the record is out of date.
    */
-  private static long databaseIndex(SavedJob saved) {
-    return saved.databaseIndex() == NoVal.NO_VAL64 && !hasEnded(saved) ? 0 : saved.databaseIndex();
+  static long databaseIndex(SavedJob saved) {
+    long index = saved.databaseIndex();
+    boolean isOutdated =
+        (saved.jobState() & RECORD_IS_OUTDATED) != 0 && Sluid.ofDatabaseIndex(index).isNone();
+    return isOutdated || index == NoVal.NO_VAL64 ? 0 : index;
   }
 
   static void take(SavedJob saved, Job.Builder job) {

@@ -269,6 +269,15 @@ class AnyJobTest {
     assertEquals(0, imported(fixture, saved).jobs().require(saved.jobId()).databaseIndex());
   }
 
+  /** slurmctld sets JOB_UPDATE_DB when tasks leave an array, and tells slurmdbd seconds later. */
+  @Test
+  void aJobWhoseRecordIsOutOfDateIsToldAgain() {
+    ImportedFixture fixture = ImportedFixture.of("22.05");
+    SavedJob held = fixture.saved(fixture.job("held"));
+    SavedJob saved = held.toBuilder().databaseIndex(7).jobState(held.jobState() | 0x200).build();
+    assertEquals(0, imported(fixture, saved).jobs().require(saved.jobId()).databaseIndex());
+  }
+
   private static JobRequest sayable(JobRequest asked, Release release) {
     JobRequest.Builder said = asked.toBuilder();
     if (!release.atLeast(Release.V23_02)) {

@@ -26,6 +26,7 @@ import baton.protocol.message.MessageType;
 import baton.protocol.type.Behaviour;
 import baton.protocol.type.JobId;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
@@ -103,6 +104,37 @@ public final class Records {
           });
     }
     return change.accepted();
+  }
+
+  /**
+   * Tells of the imported jobs that slurmctld had no record for. Before 24.11 it asks for records
+   * every five seconds, also for jobs that have started or ended meanwhile.
+   */
+  public static void imported(Change change) {
+    if (!change.follows(AccountingRule.IMPORTED_JOBS_GET_RECORDS)
+        || !AccountingSettings.recordsJobs(change.config())) {
+      return;
+    }
+    Records records = new Records(change);
+    change.each(
+        OF_JOB,
+        List.copyOf(change.jobs().values()),
+        Job::id,
+        job -> {
+          if (records.isMissed(job)) {
+            records.start(job);
+          }
+        });
+  }
+
+  /**
+   * True if it has no record, and {@link #update} makes none. slurmctld tells of a resized job at
+   * once.
+   */
+  private boolean isMissed(Job job) {
+    return job.databaseIndex() == 0
+        && job.resizeTime() == null
+        && (JobLifecycle.isFinished(job) || (!isOver(job) && !isNew(job)));
   }
 
   // --- jobs ---

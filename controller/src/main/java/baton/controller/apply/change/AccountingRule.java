@@ -58,7 +58,10 @@ public enum AccountingRule implements Rule {
    * What a job has consumed is what its external step has, or else all steps of srun together;
    * before, it was the sum of all, batch scripts included.
    */
-  JOULES_ARE_COUNTED_ONCE(Format.V5);
+  JOULES_ARE_COUNTED_ONCE(Format.V5),
+
+  /** slurmdbd is told of each imported job that has no record; it heard only of the last part's. */
+  IMPORTED_JOBS_GET_RECORDS(Format.V5);
 
   private final Format since;
 

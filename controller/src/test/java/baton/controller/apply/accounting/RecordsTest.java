@@ -11,6 +11,7 @@ import baton.controller.apply.Ledger;
 import baton.controller.command.BatchScriptCompleted;
 import baton.controller.command.DbdAnswered;
 import baton.controller.command.DeleteReservation;
+import baton.controller.command.ImportState;
 import baton.controller.command.JobChanges;
 import baton.controller.command.JobRecordIndex;
 import baton.controller.command.RequeueJob;
@@ -20,9 +21,11 @@ import baton.controller.command.SuspendJob;
 import baton.controller.command.TellDbdAnew;
 import baton.controller.command.UpdateReservation;
 import baton.controller.lifecycle.accounting.ClusterRecords;
+import baton.controller.model.Job;
 import baton.controller.model.JobState;
 import baton.controller.model.NodeName;
 import baton.controller.model.Parameter;
+import baton.controller.model.PartitionName;
 import baton.controller.model.StepUsage;
 import baton.controller.model.accounting.DbdMessageId;
 import baton.controller.model.flag.JobFlag;
@@ -34,6 +37,7 @@ import baton.protocol.message.DbdReservation;
 import baton.protocol.message.MessageType;
 import baton.protocol.message.TresRecord;
 import baton.protocol.net.frame.Message;
+import baton.protocol.net.frame.PersistentMessage;
 import baton.protocol.type.JobId;
 import baton.protocol.type.Release;
 import java.util.ArrayList;
@@ -94,6 +98,39 @@ class RecordsTest {
     assertEquals("0", started.nodeIndexes());
     DbdJobComplete ended = assertInstanceOf(DbdJobComplete.class, all.get(4).body());
     assertEquals(3 << 8, ended.exitCode());
+  }
+
+  /** Before 24.11 slurmctld tells of new jobs every five seconds, and may have ended before. */
+  @Test
+  void jobsOfEveryPartOfAnImportGetTheRecordsThatTheyLack() {
+    Job.Builder ended = imported(9).state(JobState.CANCELLED).endTime(cluster.now());
+    List<Job> first =
+        List.of(imported(7).build(), imported(8).databaseIndex(3).build(), ended.build());
+    cluster.apply(ImportState.builder().time(cluster.now()).jobs(first).build());
+    cluster.apply(
+        ImportState.builder()
+            .time(cluster.now())
+            .part(1)
+            .jobs(List.of(imported(10).build()))
+            .nextJobId(JobId.of(90))
+            .last(true)
+            .build());
+    assertEquals(
+        List.of(JobId.of(7), JobId.of(9), JobId.of(10)),
+        cluster.state().dbdMessages().values().stream()
+            .map(one -> PersistentMessage.decode(one.message(), Release.V22_05).body())
+            .filter(DbdJobStart.class::isInstance)
+            .map(start -> ((DbdJobStart) start).jobId())
+            .toList());
+  }
+
+  private Job.Builder imported(int id) {
+    PartitionName main = PartitionName.of("main");
+    return Job.builder()
+        .id(JobId.of(id))
+        .submitTime(cluster.now())
+        .request(Fixture.batch().partitions(List.of(main)).build())
+        .partition(main);
   }
 
   /** slurmctld does not know what a job has consumed that had no step. */
