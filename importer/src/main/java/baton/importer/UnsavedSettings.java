@@ -49,7 +49,7 @@ final class UnsavedSettings {
     if (MemoryLimits.isUnlimited(mebibytes)) {
       return kind + "MemPerNode=UNLIMITED";
     }
-    return kind + (perCpu && mebibytes != 0 ? "MemPerCPU=" : "MemPerNode=") + mebibytes;
+    return kind + (perCpu ? "MemPerCPU=" : "MemPerNode=") + mebibytes;
   }
 
   /** slurmctld tells lists in its own order and case. */

@@ -43,6 +43,13 @@ class UnsavedSettingsTest {
         List.of(), UnsavedSettings.of(ClusterState.builder().config(config).build().with(told)));
   }
 
+  /** It lifts the cluster's value, which nothing per node does not. */
+  @Test
+  void nothingPerCpuIsNamed() {
+    String line = of(CONFIGURED.toBuilder().defaultMemoryPerCpu(true)).get(0);
+    assertEquals("partition big has DefMemPerCPU=0", line.substring(0, line.indexOf(',')));
+  }
+
   @Test
   void whatScontrolChangedIsNamed() {
     assertEquals(

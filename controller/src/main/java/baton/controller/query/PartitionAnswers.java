@@ -170,6 +170,6 @@ public final class PartitionAnswers {
   }
 
   private static long memory(long mib, boolean perCpu) {
-    return mib == 0 || !perCpu ? mib : mib | PER_CPU;
+    return perCpu ? mib | PER_CPU : mib;
   }
 }

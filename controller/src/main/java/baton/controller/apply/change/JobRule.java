@@ -117,7 +117,13 @@ public enum JobRule implements Rule {
   TIME_LIMITS_SHRINK_TO_THE_PARTITION(Format.V5),
 
   /** An update is judged by its new values, and keeps QOS, wckey and hold unless it names them. */
-  UPDATES_ARE_JUDGED_AS_A_WHOLE(Format.V5);
+  UPDATES_ARE_JUDGED_AS_A_WHOLE(Format.V5),
+
+  /** DefMemPerCPU=0 gives a job no memory; it gave all of a node's, or the cluster's default. */
+  DEFAULT_MEMORY_MAY_BE_NONE(Format.V5),
+
+  /** Imported tasks whose likes (aftercorr) have ended are judged one by one, not as an array. */
+  IMPORTED_TASKS_FOLLOW_THEIR_LIKES(Format.V5);
 
   private final Format since;
 

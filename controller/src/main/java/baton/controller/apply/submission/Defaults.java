@@ -35,9 +35,9 @@ final class Defaults {
     flags |= memoryGiven ? RequestFlag.MEMORY_GIVEN : 0;
     full.bitFlags(flags | (tasksGiven ? RequestFlag.TASKS_GIVEN : 0));
     if (!memoryGiven) {
-      full = PartitionMemory.defaultOf(change.config(), first, full.build()).toBuilder();
-    }
-    if (full.build().memoryMiB() == 0) {
+      full = PartitionMemory.defaultOf(change.state(), first, full.build()).toBuilder();
+    } else if (asked.memoryMiB() == 0) {
+      // --mem-per-cpu=0 is --mem=0
       full.memoryPerCpu(false);
     }
     if (asked.timeLimitMinutes() == NoVal.NO_VAL) {

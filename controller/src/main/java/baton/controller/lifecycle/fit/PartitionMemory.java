@@ -32,16 +32,22 @@ public final class PartitionMemory {
     boolean given = (request.bitFlags() & RequestFlag.MEMORY_GIVEN) != 0;
     return given || isSettled(state, request) || isDividedDefault(state, request)
         ? request
-        : defaultOf(state.config(), partition, request);
+        : defaultOf(state, partition, request);
   }
 
-  /** The request with DefMemPerCPU or DefMemPerNode of the partition, else of the cluster. */
-  public static JobRequest defaultOf(
-      ClusterConfig config, Partition partition, JobRequest request) {
-    boolean own = partition.defaultMemoryMiB() != 0;
+  /**
+   * The request with DefMemPerCPU or DefMemPerNode of the partition, else of the cluster.
+   * DefMemPerCPU=0 is a value, and means no memory (JobRule.DEFAULT_MEMORY_MAY_BE_NONE).
+   */
+  public static JobRequest defaultOf(ClusterState state, Partition partition, JobRequest request) {
+    ClusterConfig config = state.config();
+    boolean mayBeNone = state.facts().format().atLeast(Format.V5);
+    boolean own =
+        partition.defaultMemoryMiB() != 0 || (mayBeNone && partition.defaultMemoryPerCpu());
     long memoryMiB = own ? partition.defaultMemoryMiB() : config.defaultMemoryMiB();
     boolean perCpu =
-        memoryMiB != 0 && (own ? partition.defaultMemoryPerCpu() : config.defaultMemoryPerCpu());
+        (mayBeNone || memoryMiB != 0)
+            && (own ? partition.defaultMemoryPerCpu() : config.defaultMemoryPerCpu());
     return memoryMiB == request.memoryMiB() && perCpu == request.memoryPerCpu()
         ? request
         : request.toBuilder().memoryMiB(memoryMiB).memoryPerCpu(perCpu).build();
@@ -61,7 +67,7 @@ public final class PartitionMemory {
             .flatMap(name -> state.partitions().get(name).stream())
             .anyMatch(
                 partition -> {
-                  JobRequest whole = defaultOf(state.config(), partition, request);
+                  JobRequest whole = defaultOf(state, partition, request);
                   return whole.memoryMiB() > request.memoryMiB()
                       && MemoryLimits.within(whole, partition, state)
                           .filter(divided -> divided.memoryMiB() == request.memoryMiB())

@@ -38,9 +38,14 @@ public record NodeCapacity(
     return Math.max(1, defined.cpus() / NodeResources.coreCount(defined));
   }
 
+  /** True for nothing per node, as with {@code --mem=0}. Nothing per CPU is no memory. */
+  public static boolean wantsAllMemory(JobRequest request) {
+    return request.memoryMiB() == 0 && !request.memoryPerCpu();
+  }
+
   /** Memory that comes with so many CPUs of a node. */
   public static long memoryFor(JobRequest request, NodeDefinition defined, long cpus) {
-    if (request.memoryMiB() == 0) {
+    if (wantsAllMemory(request)) {
       return NodeResources.offeredBy(defined).memoryMiB();
     }
     if (!request.memoryPerCpu()) {
@@ -192,7 +197,7 @@ public record NodeCapacity(
     if (!memoryCounts) {
       return cpus;
     }
-    if (request.memoryMiB() == 0) {
+    if (wantsAllMemory(request)) {
       // with its GPUs it gets the memory that comes with them
       return untouchedMemory || request.memoryPerTres() != null ? cpus : 0;
     }

@@ -478,8 +478,11 @@ public final class Selection {
     long cores = share ? 0 : (cpus + nodes.cpusOfCore() - 1) / nodes.cpusOfCore();
     long memoryMiB = 0;
     if (nodes.rules.memory()) {
-      // who asks for nothing gets all, of a node that nobody uses
-      memoryMiB = Math.max(1, request.memoryMiB() * (request.memoryPerCpu() ? tasks : 1));
+      // all memory is that of a node that nobody uses, whatever it has
+      memoryMiB =
+          NodeCapacity.wantsAllMemory(request)
+              ? 1
+              : request.memoryMiB() * (request.memoryPerCpu() ? Math.max(1, tasks) : 1);
     }
     return new Need(leastNodes(request, partition), (int) cores, memoryMiB);
   }

@@ -60,6 +60,25 @@ final class DefaultMemoryTest {
     assertStartsInBigWith(200, id);
   }
 
+  /** Unlike {@code --mem=0}, which asks for all memory of the node. */
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void noMemoryPerCpuIsNoMemory(boolean ofPartition) {
+    Partition big = partition(BIG, "n2", 0).toBuilder().defaultMemoryPerCpu(ofPartition).build();
+    cluster.configure(
+        config ->
+            config
+                .partitions(List.of(big))
+                .defaultMemoryMiB(ofPartition ? 50 : 0)
+                .defaultMemoryPerCpu(true));
+    cluster.accepted(job(BIG).memoryMiB(10));
+    assertStartsInBigWith(0, cluster.accepted(job(BIG)));
+    assertStartsInBigWith(0, cluster.accepted(job(BIG)));
+    JobId all = cluster.accepted(job(BIG).memoryMiB(0).memoryPerCpu(true));
+    cluster.schedule();
+    assertEquals(List.of(), cluster.job(all).allocation());
+  }
+
   @Test
   void whenItStartsInTheSecondOfTwo() {
     cluster.accepted(job(SMALL).taskCount(4));
