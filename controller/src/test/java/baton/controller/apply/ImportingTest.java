@@ -36,7 +36,10 @@ import baton.protocol.error.SlurmError;
 import baton.protocol.type.BitString;
 import baton.protocol.type.JobId;
 import java.time.Instant;
+import java.util.BitSet;
 import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
 import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.Test;
 
@@ -91,6 +94,33 @@ class ImportingTest {
     take(0, jobs(waiting(7).priority(5000), waiting(8).priority(4000), waiting(9).priority(0)));
     take(1, last());
     assertEquals(3999, cluster.job(cluster.accepted(Fixture.batch())).priority());
+  }
+
+  /** slurmctld gives only ten such tasks records of their own, ahead of their turn. */
+  @Test
+  void tasksWhoseLikesEndedBeforeAreJudgedOneByOne() {
+    JobId first = JobId.of(7);
+    JobId second = JobId.of(9);
+    BitSet both = new BitSet();
+    both.set(0, 2);
+    Job.Builder tasks = waiting(9).arrayJobId(second).arrayPendingTasks(BitString.of(2, both));
+    tasks.request(tasks.build().request().toBuilder().dependency("aftercorr:7_*").build());
+    take(
+        0,
+        jobs(
+            ended(8, JobState.COMPLETE).arrayJobId(first).arrayTaskId(0),
+            ended(7, JobState.FAILED).arrayJobId(first).arrayTaskId(1).exitCode(1 << 8),
+            tasks.dependencySatisfied(false)));
+    take(1, last());
+    Map<Long, JobReason> reasons = new TreeMap<>();
+    cluster.state().jobs().values().stream()
+        .filter(job -> job.arrayJobId().equals(second))
+        .forEach(job -> reasons.put(job.arrayTaskId(), job.reason()));
+    assertEquals(Map.of(0L, JobReason.NONE, 1L, JobReason.DEPENDENCY_NEVER_SATISFIED), reasons);
+  }
+
+  private Job.Builder ended(int id, JobState state) {
+    return waiting(id).state(state).startTime(cluster.now()).endTime(cluster.now());
   }
 
   /** slurmctld saves what was typed, and adds the CPUs before each start. */

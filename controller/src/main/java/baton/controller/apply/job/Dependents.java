@@ -3,6 +3,7 @@ package baton.controller.apply.job;
 import baton.controller.apply.array.ArrayRecords;
 import baton.controller.apply.array.ArraySplit;
 import baton.controller.apply.change.Change;
+import baton.controller.apply.change.JobRule;
 import baton.controller.apply.change.Transitions;
 import baton.controller.apply.notice.MailOfV1;
 import baton.controller.lifecycle.Settings;
@@ -168,6 +169,13 @@ public final class Dependents {
   public static void all(Change change) {
     Set<JobId> waiting = new TreeSet<>();
     change.dependents().values().forEach(ids -> waiting.addAll(ids.keys()));
+    if (change.follows(JobRule.IMPORTED_TASKS_FOLLOW_THEIR_LIKES)) {
+      for (JobId id : List.copyOf(waiting)) {
+        if (JobArrays.isUnsplit(change.job(id))) {
+          part(change, id, change.job(id).arrayPendingTasks().toBitSet(), waiting);
+        }
+      }
+    }
     waiting.forEach(id -> update(change, change.job(id)));
   }
 
