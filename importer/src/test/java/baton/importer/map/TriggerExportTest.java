@@ -1,6 +1,7 @@
 package baton.importer.map;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import baton.controller.lifecycle.TriggerEvent;
 import baton.controller.model.ClusterState;
@@ -18,6 +19,7 @@ import baton.protocol.state.SavedTrigger;
 import baton.protocol.type.Release;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -52,6 +54,32 @@ class TriggerExportTest {
         List.of(ended.resourceId("7").build(), ended.resourceId("sEKNKTV3WPV500").build());
     assertEquals(
         List.of("7"), TriggerMap.taken(saved).stream().map(EventTrigger::resource).toList());
+  }
+
+  /** The node does not go down again, so the program would never run. */
+  @Test
+  void aTriggerThatWaitsForItsOffsetStaysPulledBothWays() {
+    SavedTrigger pulled =
+        SavedTrigger.builder()
+            .triggerId(5)
+            .resourceType(TriggerEvent.OF_NODES)
+            .resourceId("n[1-2]")
+            .triggerType(TriggerEvent.DOWN)
+            .program("/bin/true")
+            .state(1)
+            .build();
+    EventTrigger taken = TriggerMap.taken(List.of(pulled)).get(0);
+    assertEquals(List.of("n1", "n2"), taken.happened());
+    ClusterState state = ImportedFixture.of("24.11").state();
+    state = state.with(state.facts().toBuilder().lastTriggerId(taken.id()).build()).with(taken);
+    List<String> told = new ArrayList<>();
+    assertTrue(TriggerMap.saved(state, List.of(), told::add).contains(pulled));
+    List<SavedTrigger> waiting = List.of(pulled.toBuilder().state(0).build());
+    assertTrue(TriggerMap.saved(state, waiting, told::add).contains(pulled));
+    // it has run, and being permanent it waits again
+    state = state.with(taken.toBuilder().happened(List.of()).build());
+    assertTrue(TriggerMap.saved(state, List.of(pulled), told::add).containsAll(waiting));
+    assertEquals(List.of(), told);
   }
 
   @ParameterizedTest

@@ -11,6 +11,7 @@ import baton.protocol.type.HostList;
 import baton.protocol.type.HostListException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Consumer;
 
@@ -18,6 +19,9 @@ import java.util.function.Consumer;
 public final class TriggerMap {
   /** What an offset of 0 is there. */
   private static final int NO_OFFSET = 0x8000;
+
+  /** What it waits for has happened, and its program is still to run. */
+  private static final int PULLED = 1;
 
   /** Its program was started: it is over. */
   private static final int FIRED = 2;
@@ -54,7 +58,23 @@ public final class TriggerMap {
         .userId(saved.userId())
         .groupId(saved.groupId())
         .program(saved.program())
+        .happened(happened(saved))
         .build();
+  }
+
+  /**
+   * slurmctld does not save which nodes pulled a trigger, and names all that it watches after a
+   * restart. A job's end is seen again.
+   */
+  private static List<String> happened(SavedTrigger saved) {
+    boolean isPulled = saved.state() == PULLED && saved.resourceType() == TriggerEvent.OF_NODES;
+    return isPulled ? hosts(Objects.requireNonNullElse(saved.resourceId(), "*")) : List.of();
+  }
+
+  private static int state(EventTrigger trigger) {
+    boolean isPulled =
+        trigger.resourceType() == TriggerEvent.OF_NODES && !trigger.happened().isEmpty();
+    return isPulled ? PULLED : 0;
   }
 
   /**
@@ -126,11 +146,11 @@ public final class TriggerMap {
     List<SavedTrigger> all = new ArrayList<>();
     for (SavedTrigger one : was) {
       TriggerId id = TriggerId.of(one.triggerId());
-      if (!isTaken(one) || now.get(id).isPresent()) {
-        all.add(one);
-      }
       if (isTaken(one)) {
+        now.get(id).ifPresent(kept -> all.add(one.toBuilder().state(state(kept)).build()));
         now = now.without(id);
+      } else {
+        all.add(one);
       }
     }
     now.values().stream().map(TriggerMap::saved).forEach(all::add);
@@ -148,6 +168,7 @@ public final class TriggerMap {
         .userId(trigger.userId())
         .groupId(trigger.groupId())
         .program(trigger.program())
+        .state(state(trigger))
         .build();
   }
 }
