@@ -4,7 +4,6 @@ import baton.controller.apply.accounting.Standing;
 import baton.controller.apply.change.Change;
 import baton.controller.apply.change.JobRule;
 import baton.controller.apply.change.NamedNodes;
-import baton.controller.apply.change.Rule;
 import baton.controller.lifecycle.Settings;
 import baton.controller.lifecycle.StandIn;
 import baton.controller.lifecycle.access.Access;
@@ -178,7 +177,7 @@ public final class SubmissionCheck {
 
   /**
    * How submissions were refused whose account or QOS partitions do not let in, before that was
-   * asked of each partition with all else ({@link Rule#PARTITIONS_ADMIT_ALIKE}).
+   * asked of each partition with all else ({@link JobRule#PARTITIONS_ADMIT_ALIKE}).
    */
   static SlurmError guest(Change change, Standing standing, List<PartitionName> names) {
     int enforced = change.config().enforcePartLimits();

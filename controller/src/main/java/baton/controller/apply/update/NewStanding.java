@@ -2,7 +2,7 @@ package baton.controller.apply.update;
 
 import baton.controller.apply.accounting.Standing;
 import baton.controller.apply.change.Change;
-import baton.controller.apply.change.Rule;
+import baton.controller.apply.change.JobRule;
 import baton.controller.command.JobChanges;
 import baton.controller.lifecycle.AccountingSettings;
 import baton.controller.lifecycle.access.Access;
@@ -115,7 +115,7 @@ final class NewStanding {
         .build();
   }
 
-  /** All three at once, as before {@link Rule#UPDATES_ARE_JUDGED_AS_A_WHOLE}. */
+  /** All three at once, as before {@link JobRule#UPDATES_ARE_JUDGED_AS_A_WHOLE}. */
   static SlurmError anew(Change change, Access caller, Job job, Job.Builder next) {
     Job updated = next.build();
     if (!isForOthers(job.request(), updated.request())) {
