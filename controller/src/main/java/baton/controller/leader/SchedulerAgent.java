@@ -43,7 +43,7 @@ import java.util.concurrent.atomic.LongAdder;
  * every job had its turn. After it the agent rests for some times as long as it took, so that a
  * long queue under a storm of submissions does not take a core for itself; a plan for a short queue
  * takes less than a millisecond, and so does the rest. A job that comes in between starts at once
- * on what the last plan had no use for.
+ * on what the last plan had no use for, unless the limits that this plan has counted have changed.
  */
 public final class SchedulerAgent implements Agent, StateFollower<ClusterState, Delta> {
   private static final String TASK = "planning";
@@ -89,6 +89,11 @@ public final class SchedulerAgent implements Agent, StateFollower<ClusterState, 
   /** How the last whole plan goes on; null if there was none since this controller leads. */
   private Plan.Sequel last;
 
+  private final LimitChanges limitChanges = new LimitChanges();
+
+  /** How many changes of limits the last whole plan knew. */
+  private long knownLimitChanges;
+
   private final Set<JobId> arrived = ConcurrentHashMap.newKeySet();
   private final LongAdder plans = new LongAdder();
   private final AtomicReference<SchedulingFigures> figures =
@@ -116,13 +121,15 @@ public final class SchedulerAgent implements Agent, StateFollower<ClusterState, 
   private static final class Round {
     final ClusterState state;
     final Instant now;
+    final long limitChanges;
     Plan.Sequel sequel;
     long nanos;
     int examined;
     int tried;
     int backfilled;
 
-    Round(ClusterState state, Instant now) {
+    Round(long limitChanges, ClusterState state, Instant now) {
+      this.limitChanges = limitChanges;
       this.state = state;
       this.now = now;
     }
@@ -167,7 +174,7 @@ public final class SchedulerAgent implements Agent, StateFollower<ClusterState, 
       }
       changed = false;
       arrived.clear();
-      round = new Round(faults.without(log.state()), now);
+      round = new Round(limitChanges.count(), faults.without(log.state()), now);
       hasFailed = faults.areLeftOut();
       failedNanos = time.monotonicNanos();
     }
@@ -264,6 +271,7 @@ public final class SchedulerAgent implements Agent, StateFollower<ClusterState, 
     plans.increment();
     count(round);
     last = round.sequel;
+    knownLimitChanges = round.limitChanges;
     round = null;
     notBeforeNanos = time.monotonicNanos() + Math.min(REST_FACTOR * took, LONGEST_REST_NANOS);
   }
@@ -271,6 +279,9 @@ public final class SchedulerAgent implements Agent, StateFollower<ClusterState, 
   private void startArrived() {
     List<JobId> jobs = List.copyOf(arrived);
     jobs.forEach(arrived::remove);
+    if (limitChanges.count() != knownLimitChanges) {
+      return; // the next plan has them
+    }
     ClusterState state = log.state();
     Plan part;
     try {
@@ -409,11 +420,13 @@ public final class SchedulerAgent implements Agent, StateFollower<ClusterState, 
 
   @Override
   public void loaded(StateAt<ClusterState> current) {
+    limitChanges.loaded(current.state());
     wake();
   }
 
   @Override
   public void changed(StateAt<ClusterState> current, List<Delta> deltas) {
+    limitChanges.changed(current.state(), deltas);
     boolean matters = false;
     for (Delta delta : deltas) {
       matters |=

@@ -167,6 +167,29 @@ final class SchedulerAgentTest {
     assertEquals(JobState.RUNNING, job(late).state());
   }
 
+  /** The last plan has counted the old time limit against limits such as GrpTRESRunMins. */
+  @Test
+  void aJobWaitsForTheNextPlanIfAnotherWasGivenMoreTime() {
+    planTakes = Duration.ofMillis(100);
+    JobId first = submit(NoVal.NO_VAL);
+    work();
+    limit(first, 10);
+    pass(2);
+    submit(NoVal.NO_VAL);
+    work();
+    limit(first, 20);
+    JobId late = submit(NoVal.NO_VAL);
+    work();
+    assertEquals(JobState.PENDING, job(late).state());
+    pass(1);
+    assertEquals(JobState.RUNNING, job(late).state());
+  }
+
+  private void limit(JobId id, long minutes) {
+    JobChanges changes = JobChanges.builder().timeLimitMinutes(minutes).build();
+    log.apply(UpdateJob.builder().time(time.now()).caller(ROOT).jobId(id).changes(changes).build());
+  }
+
   private void pass(int seconds) {
     for (int i = 0; i < seconds; i++) {
       time.pass(Duration.ofSeconds(1));
