@@ -3,18 +3,55 @@ package baton.controller.model;
 import baton.controller.model.resource.Resources;
 import baton.controller.model.resource.Tres;
 import baton.protocol.type.BitString;
+import java.util.BitSet;
 import java.util.Collection;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 
 /**
  * Where stored records and {@link Resources} meet: the value is made from them and written back to
  * them here alone.
  */
 public final class NodeResources {
+  /** One CPU of CpuSpecList, or several. */
+  private static final Pattern RANGE = Pattern.compile("([0-9]{1,6})(?:-([0-9]{1,6}))?");
+
   private NodeResources() {}
 
   /** Cores of the whole node. */
   public static int coreCount(NodeDefinition node) {
     return Math.max(1, node.sockets() * node.coresPerSocket());
+  }
+
+  /** How many cores a node keeps for its system, by CoreSpecCount or CpuSpecList. */
+  public static int keptCoreCount(NodeDefinition node) {
+    return node.cpuSpecList() == null ? node.coreSpecCount() : listedCores(node).cardinality();
+  }
+
+  /** The CPUs of a node that are left for jobs (CPUEfctv). */
+  public static int effectiveCpus(NodeDefinition node) {
+    return Math.max(0, node.cpus() - keptCoreCount(node) * cpusOfKeptCore(node));
+  }
+
+  /** How many CPUs go with each core that is kept. */
+  public static int cpusOfKeptCore(NodeDefinition node) {
+    return node.cpus() > coreCount(node) ? Math.max(1, node.threadsPerCore()) : 1;
+  }
+
+  /** The cores of the CPUs in CpuSpecList, which the node must have. */
+  public static BitSet listedCores(NodeDefinition node) {
+    int count = coreCount(node);
+    BitSet own = new BitSet(count);
+    int each = Math.max(1, node.threadsPerCore());
+    Matcher range = RANGE.matcher(node.cpuSpecList());
+    while (range.find()) {
+      int first = Integer.parseInt(range.group(1)) / each;
+      int last = range.group(2) == null ? first : Integer.parseInt(range.group(2)) / each;
+      if (first <= last) {
+        own.set(Math.min(first, count), Math.min(last + 1, count));
+      }
+    }
+    return own;
   }
 
   /** What all of these nodes have, with what is kept for the system. */

@@ -11,10 +11,11 @@ import java.util.TreeMap;
  * What nodes have together. Immutable.
  *
  * @param tres their number, CPUs and memory, with what is kept for the system
+ * @param effectiveCpus their CPUs without those that are kept for the system
  * @param gres how many of them have each text of {@code Gres=}: nodes are alike in large groups
  */
-public record NodeTotals(Tres tres, Map<String, Integer> gres) {
-  public static final NodeTotals NONE = new NodeTotals(Tres.NONE, Map.of());
+public record NodeTotals(Tres tres, long effectiveCpus, Map<String, Integer> gres) {
+  public static final NodeTotals NONE = new NodeTotals(Tres.NONE, 0, Map.of());
 
   public NodeTotals {
     gres = Collections.unmodifiableMap(new TreeMap<>(gres));
@@ -22,10 +23,12 @@ public record NodeTotals(Tres tres, Map<String, Integer> gres) {
 
   public static NodeTotals of(Collection<NodeDefinition> nodes) {
     Map<String, Integer> gres = new TreeMap<>();
+    long effectiveCpus = 0;
     for (NodeDefinition node : nodes) {
+      effectiveCpus += effectiveCpus(node);
       count(gres, node, 1);
     }
-    return new NodeTotals(NodeResources.of(nodes), gres);
+    return new NodeTotals(NodeResources.of(nodes), effectiveCpus, gres);
   }
 
   /** True if two definitions of a node count alike; null stands for no such node. */
@@ -33,6 +36,7 @@ public record NodeTotals(Tres tres, Map<String, Integer> gres) {
     return one != null
         && other != null
         && one.cpus() == other.cpus()
+        && effectiveCpus(one) == effectiveCpus(other)
         && one.realMemoryMiB() == other.realMemoryMiB()
         && Objects.equals(one.gres(), other.gres());
   }
@@ -49,7 +53,12 @@ public record NodeTotals(Tres tres, Map<String, Integer> gres) {
             tres.nodes() - less.nodes() + more.nodes(),
             tres.cpus() - less.cpus() + more.cpus(),
             tres.memoryMiB() - less.memoryMiB() + more.memoryMiB()),
+        effectiveCpus - effectiveCpus(old) + effectiveCpus(next),
         texts);
+  }
+
+  private static int effectiveCpus(NodeDefinition node) {
+    return node == null ? 0 : NodeResources.effectiveCpus(node);
   }
 
   private static Tres counted(NodeDefinition node) {

@@ -8,6 +8,7 @@ import baton.controller.lifecycle.gres.GresText;
 import baton.controller.lifecycle.gres.RestrictedCores;
 import baton.controller.lifecycle.node.SystemCores;
 import baton.controller.lifecycle.tres.Billing;
+import baton.controller.lifecycle.tres.ConfiguredTres;
 import baton.controller.lifecycle.tres.OtherTres;
 import baton.controller.model.ClusterState;
 import baton.controller.model.Holding;
@@ -198,10 +199,10 @@ public final class NodeAnswers {
         .threads(node.threadsPerCore())
         .realMemory(node.realMemoryMiB())
         .temporaryDisk(node.tmpDiskMiB())
-        .coreSpecCount(SystemCores.countOf(node))
+        .coreSpecCount(NodeResources.keptCoreCount(node))
         .cpuSpecList(system.cpuListOf(node))
         .memorySpecLimit(node.memorySpecLimitMiB())
-        .effectiveCpus(SystemCores.offeredCpus(node))
+        .effectiveCpus(NodeResources.effectiveCpus(node))
         .cpuBind(node.cpuBind())
         .extSensorsCurrentWatts(0);
   }
@@ -213,14 +214,14 @@ public final class NodeAnswers {
    */
   private static String configured(
       ClusterState state, NodeDefinition node, List<Partition> weighted) {
-    Tres has = NodeResources.of(node).counted();
+    Tres has = ConfiguredTres.ofNode(state, node);
     OtherTres others = OtherTres.ofNodes(state.accounting(), List.of(node));
     Billing billing = new Billing(has, others);
     double dearest = 0;
     for (Partition partition : weighted) {
       dearest = Math.max(dearest, billing.in(partition, state.config()));
     }
-    long billed = dearest == 0 ? node.cpus() : (long) dearest;
+    long billed = dearest == 0 ? has.cpus() : (long) dearest;
     return TresText.of(has.onNodes(0), others, billed);
   }
 

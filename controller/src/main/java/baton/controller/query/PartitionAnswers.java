@@ -4,6 +4,7 @@ import baton.controller.fault.Failures;
 import baton.controller.lifecycle.job.JobDefaults;
 import baton.controller.lifecycle.node.NodeLists;
 import baton.controller.lifecycle.tres.Billing;
+import baton.controller.lifecycle.tres.ConfiguredTres;
 import baton.controller.lifecycle.tres.OtherTres;
 import baton.controller.model.ClusterState;
 import baton.controller.model.NodeName;
@@ -82,14 +83,14 @@ public final class PartitionAnswers {
 
   private static PartitionInfo of(ClusterState state, Partition partition, Asker asker) {
     int nodes = partition.members().size();
-    Tres tres = state.totalsOf(partition.name()).tres().onNodes(nodes);
+    Tres tres = ConfiguredTres.ofPartition(state, partition.name()).onNodes(nodes);
     OtherTres others = OtherTres.ofPartition(state, partition.name());
     long billing = (long) new Billing(tres, others).in(partition, state.config());
     PartitionInfo.Builder info =
         PartitionInfo.builder()
             .name(partition.name().value())
             .totalNodes(nodes)
-            .totalCpus(tres.cpus())
+            .totalCpus(state.totalsOf(partition.name()).tres().cpus())
             .nodes(partition.nodes())
             .nodeSets(nodeSets(partition, asker))
             .nodeBitmap(NodeLists.bits(state.order(), partition.members()))

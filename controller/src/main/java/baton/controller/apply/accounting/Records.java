@@ -82,7 +82,7 @@ public final class Records {
             DbdQueue.tell(
                 change,
                 MessageType.DBD_NODE_STATE,
-                ClusterRecords.down(change.accounting(), node, change.now()));
+                ClusterRecords.down(change.state(), node, change.now()));
           }
         });
     if (command.reservations()) {
@@ -340,7 +340,7 @@ public final class Records {
       DbdQueue.tell(
           change,
           MessageType.DBD_NODE_STATE,
-          ClusterRecords.down(change.accounting(), node, change.now()));
+          ClusterRecords.down(change.state(), node, change.now()));
     } else if (wasOut && !isOut) {
       DbdQueue.tell(change, MessageType.DBD_NODE_STATE, ClusterRecords.up(node, change.now()));
     }

@@ -5,15 +5,14 @@ import baton.controller.lifecycle.StandIn;
 import baton.controller.lifecycle.job.JobLifecycle;
 import baton.controller.lifecycle.node.NodeLifecycle;
 import baton.controller.lifecycle.node.NodeLists;
+import baton.controller.lifecycle.tres.ConfiguredTres;
 import baton.controller.lifecycle.tres.OtherTres;
 import baton.controller.lifecycle.tres.ReservedTres;
-import baton.controller.model.Accounting;
 import baton.controller.model.Association;
 import baton.controller.model.ClusterState;
 import baton.controller.model.Holding;
 import baton.controller.model.Node;
 import baton.controller.model.NodeName;
-import baton.controller.model.NodeResources;
 import baton.controller.model.NodeState;
 import baton.controller.model.Reservation;
 import baton.controller.model.TresKind;
@@ -64,7 +63,7 @@ public final class ClusterRecords {
 
   /** What slurmdbd counts, with what the cluster has of it. */
   public static List<TresRecord> tres(ClusterState state) {
-    Tres all = state.groups().all().tres();
+    Tres all = ConfiguredTres.ofCluster(state);
     OtherTres others = OtherTres.all(state);
     return state.accounting().tres().stream()
         .map(
@@ -138,7 +137,7 @@ public final class ClusterRecords {
   }
 
   /** A node is lost. */
-  public static DbdNodeState down(Accounting accounting, Node node, Instant now) {
+  public static DbdNodeState down(ClusterState state, Node node, Instant now) {
     return DbdNodeState.builder()
         .nodeList(node.name().value())
         .newState(IS_DOWN)
@@ -149,8 +148,8 @@ public final class ClusterRecords {
         .extra(node.extra())
         .tres(
             TresNumbers.ofNode(
-                NodeResources.of(node.definition()).counted(),
-                OtherTres.ofNodes(accounting, List.of(node.definition()))))
+                ConfiguredTres.ofNode(state, node.definition()),
+                OtherTres.ofNodes(state.accounting(), List.of(node.definition()))))
         .build();
   }
 

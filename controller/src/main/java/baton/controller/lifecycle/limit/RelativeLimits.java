@@ -1,5 +1,6 @@
 package baton.controller.lifecycle.limit;
 
+import baton.controller.lifecycle.tres.ConfiguredTres;
 import baton.controller.lifecycle.tres.OtherTres;
 import baton.controller.model.ClusterState;
 import baton.controller.model.Partition;
@@ -27,7 +28,8 @@ final class RelativeLimits {
   static Qos of(ClusterState state, PartitionName name, Qos qos) {
     Partition partition = state.partitions().get(name).orElse(null);
     boolean ofPartition = partition != null && qos.name().equals(partition.qos());
-    Tres all = ofPartition ? state.totalsOf(name).tres() : state.groups().all().tres();
+    Tres all =
+        ofPartition ? ConfiguredTres.ofPartition(state, name) : ConfiguredTres.ofCluster(state);
     return new RelativeLimits(all, OtherTres.all(state)).inNumbers(qos);
   }
 

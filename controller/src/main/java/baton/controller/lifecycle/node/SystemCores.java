@@ -8,8 +8,6 @@ import baton.controller.model.NodeResources;
 import baton.protocol.type.BitString;
 import baton.protocol.type.NoVal;
 import java.util.BitSet;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 
 /**
  * Cores that are kept for the system: by CoreSpecCount or CpuSpecList of a node, and where
@@ -24,9 +22,6 @@ import java.util.regex.Pattern;
 public record SystemCores(boolean askedByJobs, boolean fromFirst) {
   /** Marks a number of threads among numbers of cores (slurm.h, CORE_SPEC_THREAD). */
   private static final int THREADS = 0x8000;
-
-  /** One CPU of CpuSpecList, or several. */
-  private static final Pattern RANGE = Pattern.compile("([0-9]{1,6})(?:-([0-9]{1,6}))?");
 
   public static SystemCores of(ClusterConfig config) {
     String parameters = config.schedulerParameters() == null ? "" : config.schedulerParameters();
@@ -76,55 +71,24 @@ public record SystemCores(boolean askedByJobs, boolean fromFirst) {
     return !ofThreads || cpus + threads <= node.cpus() ? cpus : Math.max(0, cpus - threads);
   }
 
-  /** CPUs of a node but for those that it keeps itself. */
-  public static int offeredCpus(NodeDefinition node) {
-    int kept = countOf(node) * cpusOfCore(node, NodeResources.coreCount(node));
-    return Math.max(0, node.cpus() - kept);
-  }
-
-  /** How many cores a node keeps itself. */
-  public static int countOf(NodeDefinition node) {
-    return node.cpuSpecList() == null
-        ? node.coreSpecCount()
-        : listed(node, NodeResources.coreCount(node)).cardinality();
-  }
-
   /** The CPUs that a node keeps itself, as CpuSpecList; null for none. */
   public String cpuListOf(NodeDefinition node) {
     if (node.cpuSpecList() != null || node.coreSpecCount() == 0) {
       return node.cpuSpecList();
     }
     int count = NodeResources.coreCount(node);
-    int each = cpusOfCore(node, count);
+    int each = NodeResources.cpusOfKeptCore(node);
     BitSet cpus = new BitSet();
     ofNode(node, count).stream().forEach(core -> cpus.set(core * each, (core + 1) * each));
     return BitString.of(count * each, cpus).ranges();
   }
 
-  private static int cpusOfCore(NodeDefinition node, int count) {
-    return node.cpus() > count ? Math.max(1, node.threadsPerCore()) : 1;
-  }
-
   private BitSet ofNode(NodeDefinition node, int count) {
     if (node.cpuSpecList() != null) {
-      return listed(node, count);
+      return NodeResources.listedCores(node);
     }
     BitSet own = new BitSet(count);
     keep(own, node, node.coreSpecCount());
-    return own;
-  }
-
-  private static BitSet listed(NodeDefinition node, int count) {
-    BitSet own = new BitSet(count);
-    int each = Math.max(1, node.threadsPerCore());
-    Matcher range = RANGE.matcher(node.cpuSpecList());
-    while (range.find()) {
-      int first = Integer.parseInt(range.group(1)) / each;
-      int last = range.group(2) == null ? first : Integer.parseInt(range.group(2)) / each;
-      if (first <= last) {
-        own.set(Math.min(first, count), Math.min(last + 1, count));
-      }
-    }
     return own;
   }
 

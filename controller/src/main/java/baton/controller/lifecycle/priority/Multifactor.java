@@ -1,6 +1,7 @@
 package baton.controller.lifecycle.priority;
 
 import baton.controller.lifecycle.AccountingSettings;
+import baton.controller.lifecycle.tres.ConfiguredTres;
 import baton.controller.lifecycle.tres.TresId;
 import baton.controller.model.Accounting;
 import baton.controller.model.Association;
@@ -97,7 +98,7 @@ public final class Multifactor {
     this.state = state;
     ClusterConfig config = state.config();
     this.config = config.priority();
-    Tres cluster = state.groups().all().tres();
+    Tres cluster = ConfiguredTres.ofCluster(state);
     this.cpus = Math.max(1, cluster.cpus());
     this.nodes = Math.max(1, cluster.nodes());
     this.memoryMiB = Math.max(1, cluster.memoryMiB());

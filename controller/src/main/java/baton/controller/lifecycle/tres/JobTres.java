@@ -2,7 +2,6 @@ package baton.controller.lifecycle.tres;
 
 import baton.controller.lifecycle.gres.GpuDefaults;
 import baton.controller.lifecycle.node.NodeCapacity;
-import baton.controller.lifecycle.node.SystemCores;
 import baton.controller.model.Allocation;
 import baton.controller.model.ClusterState;
 import baton.controller.model.Format;
@@ -88,7 +87,9 @@ public record JobTres(Tres tres, OtherTres others, double billing) {
     Node node = state.nodes().get(share.node()).orElse(null);
     boolean whole =
         allocation.wholeNode() == 1 && node != null && state.facts().format().atLeast(Format.V5);
-    return whole ? SystemCores.offeredCpus(node.definition()) : NodeResources.heldBy(share).cpus();
+    return whole
+        ? NodeResources.effectiveCpus(node.definition())
+        : NodeResources.heldBy(share).cpus();
   }
 
   /** What there is in a partition, and what all of it is billed. */
@@ -96,7 +97,7 @@ public record JobTres(Tres tres, OtherTres others, double billing) {
     return billed(
         state,
         partition,
-        state.totalsOf(partition.name()).tres(),
+        ConfiguredTres.ofPartition(state, partition.name()),
         OtherTres.ofPartition(state, partition.name()));
   }
 

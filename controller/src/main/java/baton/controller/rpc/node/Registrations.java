@@ -1,6 +1,7 @@
 package baton.controller.rpc.node;
 
 import baton.controller.lifecycle.accounting.ClusterRecords;
+import baton.controller.lifecycle.tres.ConfiguredTres;
 import baton.controller.model.ClusterState;
 import baton.controller.model.NodeName;
 import baton.controller.model.NodeRegistration;
@@ -74,7 +75,7 @@ final class Registrations {
 
   /** All TRES of the cluster as accounting numbers them. */
   static NodeRegistrationResponse tres(ClusterState state) {
-    Tres all = state.groups().all().tres();
+    Tres all = ConfiguredTres.ofCluster(state);
     if (!state.accounting().tres().isEmpty()) {
       return NodeRegistrationResponse.builder().tresRecords(ClusterRecords.tres(state)).build();
     }

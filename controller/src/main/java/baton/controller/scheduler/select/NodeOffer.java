@@ -115,10 +115,11 @@ record NodeOffer(
       free = RestrictedCores.open(node, free, asked);
     }
     PlannedNodes.Rules rules = pool.nodes().rules;
-    free = free.withCores(free.cores().andNot(rules.system().keptFrom(request, defined)));
     if ((pool.selectParameters(partition) & SOCKETS) != 0) {
       free = free.withCores(wholeSockets(free.cores(), defined));
     }
+    // a socket is whole without the cores that are kept for the system
+    free = free.withCores(free.cores().andNot(rules.system().keptFrom(request, defined)));
     long limit =
         partition.maxCpusPerNode() == NoVal.INFINITE ? Long.MAX_VALUE : partition.maxCpusPerNode();
     NodeCapacity capacity =
