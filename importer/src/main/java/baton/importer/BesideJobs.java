@@ -8,15 +8,18 @@ import baton.controller.model.Accounting;
 import baton.controller.model.AssociationUsage;
 import baton.controller.model.ClusterState;
 import baton.controller.model.QosUsage;
+import baton.controller.model.RemoteLicense;
 import baton.importer.map.accounting.AccountingMap;
 import baton.importer.map.accounting.UsageMap;
 import baton.importer.map.trigger.TriggerMap;
 import baton.importer.read.StateDirectory;
 import baton.importer.read.StateFiles;
 import baton.importer.state.StateFormats;
+import baton.protocol.state.AccountingSection;
 import baton.protocol.state.DecayState;
 import baton.protocol.state.ReservationStateHeader;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
@@ -49,14 +52,27 @@ record BesideJobs(
             .build();
     return accounted
         ? new BesideJobs(
-            AccountingDifference.between(
-                Accounting.NONE,
-                AccountingMap.of(files.tres().records(), files.associations().records()),
-                configured.facts().now()),
+            lists(files, configured),
             UsageMap.ofAssociations(files.associationUsage().records()),
             UsageMap.ofQos(files.qosUsage().records()),
             counters)
         : new BesideJobs(List.of(), List.of(), List.of(), counters);
+  }
+
+  private static List<AccountingChanged> lists(StateFiles files, ClusterState configured) {
+    Instant now = configured.facts().now();
+    List<AccountingSection> sections = files.associations().records();
+    List<AccountingChanged> lists =
+        new ArrayList<>(
+            AccountingDifference.between(
+                Accounting.NONE, AccountingMap.of(files.tres().records(), sections), now));
+    List<RemoteLicense> licenses =
+        AccountingMap.licenses(sections, configured.config().clusterName());
+    if (!licenses.isEmpty()) {
+      lists.add(
+          AccountingChanged.builder().time(now).licensesTold(true).licenses(licenses).build());
+    }
+    return lists;
   }
 
   private static Instant time(long seconds) {

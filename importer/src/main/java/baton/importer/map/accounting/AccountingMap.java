@@ -2,6 +2,7 @@ package baton.importer.map.accounting;
 
 import baton.controller.lifecycle.accounting.AccountingRecords;
 import baton.controller.model.Accounting;
+import baton.controller.model.RemoteLicense;
 import baton.protocol.message.AssociationRecord;
 import baton.protocol.message.QosRecord;
 import baton.protocol.message.UserRecord;
@@ -39,6 +40,13 @@ public final class AccountingMap {
       }
     }
     return kept;
+  }
+
+  /** The cluster's parts of the licences that slurmdbd keeps, from assoc_mgr_state. */
+  public static List<RemoteLicense> licenses(List<AccountingSection> sections, String cluster) {
+    return sections.stream()
+        .flatMap(section -> AccountingRecords.licenses(section.resources(), cluster).stream())
+        .toList();
   }
 
   private static <T> List<T> given(List<T> records) {
