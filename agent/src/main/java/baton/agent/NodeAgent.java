@@ -183,7 +183,7 @@ public final class NodeAgent implements AutoCloseable {
       LOG.info("a new key proves who this machine is");
     }
     MachineOrders orders =
-        MachineWire.orders(answer.getOrDefault(MachineWire.BODY, ""), contact.spoken());
+        MachineWire.orders(answer.getOrDefault(MachineWire.BODY, ""), contact.answered());
     isTranslated = !orders.seenAt().equals(contact.ownAddress());
     clockAheadMillis = (began + System.currentTimeMillis()) / 2 - orders.nowMillis();
     for (SealedSecret secret : orders.secrets()) {

@@ -103,7 +103,7 @@ public final class SimulatedMachines {
       if (!DoorField.DONE.equals(answer.get(DoorField.OUTCOME))) {
         throw new IOException(token.name() + ": " + answer.get(DoorField.WHY));
       }
-      MachineOrders orders = MachineWire.orders(answer.get(MachineWire.BODY), contact.spoken());
+      MachineOrders orders = MachineWire.orders(answer.get(MachineWire.BODY), contact.answered());
       roster = roster.with(orders);
       Thread.sleep(roster.isWhole() ? orders.againMillis() : 0);
     }

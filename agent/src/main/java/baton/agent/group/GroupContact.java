@@ -24,6 +24,7 @@ public final class GroupContact {
   private static final Duration ANSWER_WITHIN = Duration.ofSeconds(15);
 
   private Format spoken = MachineWire.FIRST;
+  private Format answered = MachineWire.FIRST;
   private String ownAddress = "";
 
   /**
@@ -48,7 +49,9 @@ public final class GroupContact {
         DoorWire answer = DoorClient.ask(socket, all, authority, machine);
         if (!answer.get(DoorField.OUTCOME).equals(DoorField.WAIT)) {
           String format = answer.get(MachineWire.FORMAT);
-          spoken = format.isEmpty() ? spoken : Format.upTo(Long.parseLong(format));
+          Format known = format.isEmpty() ? spoken : Format.upTo(Long.parseLong(format));
+          answered = known.atLeast(spoken) ? spoken : known;
+          spoken = known;
           return answer.fields();
         }
         why = answer.get(DoorField.WHY);
@@ -60,9 +63,14 @@ public final class GroupContact {
     throw new IOException("no controller answers: " + reasons);
   }
 
-  /** The format that was spoken last. */
+  /** The format for the next question: the newest that the last controller knew. */
   public Format spoken() {
     return spoken;
+  }
+
+  /** The format of the last answer: that of its question, unless the controller is older. */
+  public Format answered() {
+    return answered;
   }
 
   /** This machine's address, as it was when it asked last; empty before. */
