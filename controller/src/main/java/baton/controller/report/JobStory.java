@@ -35,7 +35,7 @@ final class JobStory {
               .formatted(user(to.request().userId(), to), to.partition()));
     }
     if (from != null && isRequeued(from, to)) {
-      lines.add("requeued" + cause(to));
+      lines.add("requeued" + lostScript(from, to) + cause(to));
     }
     if (isStarted(from, to)) {
       lines.add("started on " + place(to));
@@ -89,6 +89,12 @@ final class JobStory {
     return signal == 0
         ? ", exit code " + (job.exitCode() >> 8)
         : ", exit code " + (job.exitCode() >> 8) + ", signal " + signal;
+  }
+
+  private static String lostScript(Job from, Job to) {
+    return to.batchFailures() > from.batchFailures() && from.batchHost() != null
+        ? ", its script was lost on " + from.batchHost()
+        : "";
   }
 
   private static String cause(Job job) {

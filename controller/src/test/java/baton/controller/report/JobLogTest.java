@@ -3,6 +3,7 @@ package baton.controller.report;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import baton.controller.apply.Fixture;
+import baton.controller.command.BatchLaunchAnswered;
 import baton.controller.command.Configure;
 import baton.controller.command.RequeueJob;
 import baton.controller.command.SignalJob;
@@ -52,6 +53,25 @@ final class JobLogTest {
     assertEquals(2, story(id).size(), "submitted and started at once");
     cluster.setNode(NodeName.of("n1"), NodeState.DOWN.value());
     assertEquals(List.of("JobId=" + id + " requeued, node n1 failed"), story(id));
+  }
+
+  @Test
+  void itSaysWhereAScriptWasLost() {
+    cluster.configure(config -> config.returnToService(2));
+    JobId id = cluster.accepted(Fixture.batch());
+    cluster.schedule();
+    cluster.sendLaunch(id);
+    cluster.apply(
+        BatchLaunchAnswered.builder()
+            .time(cluster.now())
+            .effectId(cluster.state().effects().values().iterator().next().id())
+            .jobId(id)
+            .node(NodeName.of("n1"))
+            .build());
+    assertEquals(2, story(id).size(), "submitted and started at once");
+    cluster.pass(600);
+    cluster.register(NodeName.of("n1"), told -> told.bootTime(cluster.now().minusSeconds(30)));
+    assertEquals(List.of("JobId=" + id + " requeued, its script was lost on n1"), story(id));
   }
 
   @Test
