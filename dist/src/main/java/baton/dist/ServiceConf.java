@@ -3,6 +3,7 @@ package baton.dist;
 import baton.controller.replication.group.ReplicationSettings;
 import baton.controller.replication.identity.PeerAddress;
 import baton.controller.replication.membership.GroupOptions;
+import baton.protocol.net.OwnHost;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.InetAddress;
@@ -79,7 +80,7 @@ final class ServiceConf {
     ServiceConf conf = read(named.map(Path::of).orElse(INSTALLED));
     Map<String, CommandLine> commands = commandLine.getSubcommands();
     if (named.isPresent() && commands.containsKey("controller")) {
-      conf.completeGroup(InetAddress.getLocalHost().getHostName());
+      conf.completeGroup(OwnHost.name());
       commands.get("controller").setDefaultValueProvider(conf.provider(KEYS));
     }
     for (String name : OF_GROUPS) {

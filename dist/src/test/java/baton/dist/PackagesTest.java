@@ -9,6 +9,8 @@ import com.tngtech.archunit.core.importer.ImportOption;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
@@ -50,6 +52,21 @@ class PackagesTest {
     assertFalse(sizes.isEmpty(), "no sources below " + TOP);
     sizes.values().removeIf(size -> size <= MOST_CLASSES);
     assertEquals(Map.of(), sizes, "packages of more than " + MOST_CLASSES + " classes");
+  }
+
+  /**
+   * A controller must start while the name service is away, and on a host that it does not know.
+   */
+  @Test
+  void nobodyLooksUpTheNameOfItsOwnHost() throws IOException {
+    List<Path> looking = new ArrayList<>();
+    for (Path file : SourceFiles.below(TOP)) {
+      if (file.toString().contains("src/main/java/")
+          && Files.readString(file).contains("getLocalHost(")) {
+        looking.add(TOP.relativize(file));
+      }
+    }
+    assertEquals(List.of(), looking, "OwnHost tells the name");
   }
 
   /** Where the rules of commands stand, which grow with all that Slurm can do. */

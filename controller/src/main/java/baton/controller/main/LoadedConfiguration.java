@@ -17,10 +17,10 @@ import baton.controller.rpc.handler.TunedSetting;
 import baton.controller.snapshot.Digests;
 import baton.protocol.message.ClusterConfiguration;
 import baton.protocol.message.ConfigResponse;
+import baton.protocol.net.OwnHost;
 import baton.protocol.net.server.UnansweredReports;
 import baton.protocol.type.Release;
 import java.io.IOException;
-import java.net.InetAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -248,7 +248,7 @@ public final class LoadedConfiguration implements SharedConfiguration {
 
   private static String hostname() {
     try {
-      String name = InetAddress.getLocalHost().getHostName();
+      String name = OwnHost.name();
       int dot = name.indexOf('.');
       return dot < 0 ? name : name.substring(0, dot);
     } catch (IOException e) {
