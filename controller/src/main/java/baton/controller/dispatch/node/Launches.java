@@ -31,6 +31,7 @@ import java.util.Set;
 import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import org.slf4j.event.Level;
 
 /**
  * Launches batch scripts, each at most once (I2). For the dispatcher's thread alone.
@@ -268,7 +269,11 @@ public final class Launches {
       tell(launch);
       return;
     }
-    LOG.warn("job {}: its launch on {}: {}", launch.jobId, launch.node, outcome);
+    // on a busy host the proof of the lead can run out while a message is made
+    boolean isHeldBack =
+        outcome instanceof SendFailure own && own.reason() == SendFailure.Reason.STOPPED;
+    LOG.atLevel(isHeldBack && launch.failures == 0 ? Level.INFO : Level.WARN)
+        .log("job {}: its launch on {}: {}", launch.jobId, launch.node, outcome);
     if (outcome instanceof SendFailure failure && !failure.reason().mayHaveArrived()) {
       if (failure.reason() == SendFailure.Reason.NOT_ENCODABLE) {
         launch.answer = SlurmError.ESLURM_INTERNAL.wireNumber();
