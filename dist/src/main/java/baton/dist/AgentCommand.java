@@ -144,8 +144,8 @@ final class AgentCommand implements Runnable {
       PrintWriter err = spec.commandLine().getErr();
       err.println(
           "Munge's key is still there, by which one can submit and cancel as any user. On the"
-              + " machine: systemctl disable --now baton-agent slurmd munge; rm -r"
-              + " /var/lib/baton-agent /etc/munge/munge.key. If others can use it or its disk:"
+              + " machine: systemctl disable --now baton-agent baton slurmd munge; rm -rf"
+              + " /var/lib/baton-agent /var/lib/baton /etc/munge/munge.key. If others can use it or its disk:"
               + " baton agent rotate munge");
       err.flush();
     }

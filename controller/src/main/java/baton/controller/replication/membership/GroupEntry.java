@@ -278,7 +278,7 @@ final class GroupEntry {
                 + options.data()
                 + " was written, and does not believe this controller any more: baton cluster remove "
                 + own.id()
-                + ", if it is a member still, and empty the directory to let it join anew");
+                + ", if it is a member still; then baton cluster add, and start it with an empty directory");
       }
     } catch (IOException e) {
       LOG.debug("{} does not say which authority it has", address, e);

@@ -343,7 +343,9 @@ final class GroupOperations {
         id
             + " was removed from the group as "
             + name
-            + ": empty its data directory to let it join anew");
+            + ": to let it join anew, empty its data directory and run baton cluster add "
+            + id
+            + " HOST:PORT");
   }
 
   synchronized Map<String, String> remove(DoorWire request) {
