@@ -3,25 +3,72 @@ package baton.importer;
 import baton.controller.lifecycle.accounting.PackedMessages;
 import baton.controller.model.ClusterState;
 import baton.controller.model.DbdMessage;
+import baton.controller.model.JobState;
+import baton.controller.model.flag.JobFlag;
 import baton.importer.map.accounting.UsageMap;
 import baton.importer.state.DbdMessages;
 import baton.importer.state.StateFormats;
+import baton.protocol.buffer.WireException;
+import baton.protocol.message.DbdJobStart;
+import baton.protocol.message.MessageType;
+import baton.protocol.net.frame.PersistentMessage;
 import baton.protocol.state.AccountingStateHeader;
 import baton.protocol.state.DecayState;
+import baton.protocol.state.SavedJob;
+import baton.protocol.type.Behaviour;
 import baton.protocol.type.Bytes;
+import baton.protocol.type.JobId;
 import java.io.IOException;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 
 /** What slurmctld goes on with towards slurmdbd. */
 final class ExportedAccounting {
+  private static final long BASE_STATE = 0xff;
+
+  /** What names a record in the database while it has no number. */
+  private record Run(JobId job, long submitted) {}
+
   private final ClusterState state;
   private final ExportedFile files;
+  private final Set<Run> toldBySlurmctld = new HashSet<>();
 
   ExportedAccounting(ClusterState state, ExportedFile files) {
     this.state = state;
     this.files = files;
+  }
+
+  /**
+   * Takes notice of a job as it goes back, before {@link #messages}. Before 24.11 slurmctld tells
+   * of a job without a number past its queue, as the job is by then. A queued word that it waits
+   * would come later, and take start and nodes from its record.
+   */
+  void note(SavedJob job) {
+    // one that is still being cleaned up has the record of its last run
+    boolean waits =
+        (job.jobState() & (BASE_STATE | JobFlag.COMPLETING)) == JobState.PENDING.value();
+    if (waits
+        && job.databaseIndex() == 0
+        && job.resizeTime() == 0
+        && job.details() != null
+        && !Behaviour.CONTROLLERS_NUMBER_RECORDS.in(files.release())) {
+      toldBySlurmctld.add(new Run(job.jobId(), job.details().submitTime()));
+    }
+  }
+
+  private boolean isToldBySlurmctld(Bytes message) {
+    try {
+      return !toldBySlurmctld.isEmpty()
+          && PersistentMessage.type(message, files.release()).orElse(null)
+              == MessageType.DBD_JOB_START
+          && PersistentMessage.decode(message, files.release()).body() instanceof DbdJobStart start
+          && toldBySlurmctld.contains(new Run(start.jobId(), start.submitTime()));
+    } catch (WireException unreadable) {
+      return false; // slurmdbd may read it all the same
+    }
   }
 
   /** Writes what slurmdbd is still to be told; returns the path. */
@@ -29,7 +76,10 @@ final class ExportedAccounting {
     List<Bytes> messages = new ArrayList<>();
     for (DbdMessage message : state.dbdMessages().values()) {
       try {
-        messages.add(PackedMessages.in(files.release(), message));
+        Bytes packed = PackedMessages.in(files.release(), message);
+        if (!isToldBySlurmctld(packed)) {
+          messages.add(packed);
+        }
       } catch (RuntimeException | StackOverflowError thrown) {
         String reason = "message " + message.id() + " cannot be said in " + files.release();
         files.aside().add(DbdMessages.FILE, reason, message, thrown);

@@ -46,6 +46,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.Set;
+import java.util.function.Consumer;
 import java.util.stream.Collectors;
 
 /**
@@ -78,6 +79,7 @@ public final class StateExporter {
   private final StateExport export;
   private final SetAside aside;
   private final ExportedFile files;
+  private final ExportedAccounting accounting;
 
   private StateExporter(
       ClusterState state,
@@ -92,6 +94,7 @@ public final class StateExporter {
     this.aside = aside;
     this.export = new StateExport(state, release, background(), StateExporter::identity);
     this.files = new ExportedFile(kept, release, target, aside);
+    this.accounting = new ExportedAccounting(state, files);
   }
 
   /**
@@ -179,7 +182,6 @@ public final class StateExporter {
     triggers();
     jobs();
     Set<String> own = crontabs();
-    ExportedAccounting accounting = new ExportedAccounting(state, files);
     boolean isAccounted = AccountingSettings.isOn(state.config());
     if (isAccounted) {
       own.add(accounting.messages());
@@ -298,18 +300,14 @@ public final class StateExporter {
         StateFormats.JOBS,
         header,
         out -> {
-          kept.scan(
-              StateFormats.JOBS,
-              saved ->
-                  export
-                      .of(saved)
-                      .forEach(
-                          job -> files.write(StateFormats.JOBS, job, out, StateExporter::name)));
+          Consumer<SavedJob> write =
+              job -> {
+                accounting.note(job);
+                files.write(StateFormats.JOBS, job, out, StateExporter::name);
+              };
+          kept.scan(StateFormats.JOBS, saved -> export.of(saved).forEach(write));
           for (Job job : export.others()) {
-            export
-                .of(job)
-                .ifPresent(
-                    saved -> files.write(StateFormats.JOBS, saved, out, StateExporter::name));
+            export.of(job).ifPresent(write);
           }
         });
     tell(StateFormats.JOBS.fileName(), "job");
