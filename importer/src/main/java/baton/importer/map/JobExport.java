@@ -3,6 +3,7 @@ package baton.importer.map;
 import baton.controller.fault.Failures;
 import baton.controller.lifecycle.AccountingSettings;
 import baton.controller.lifecycle.accounting.JobQos;
+import baton.controller.lifecycle.accounting.JobRecords;
 import baton.controller.lifecycle.fit.ArbitraryLayout;
 import baton.controller.lifecycle.fit.PartitionMemory;
 import baton.controller.lifecycle.job.HetGroups;
@@ -56,9 +57,6 @@ final class JobExport {
 
   private static final int PREFERRED = 2;
   private static final long BASE_STATE = 0xff;
-
-  /** slurmctld tells of a job without it once more, and slurmdbd drops its script then. */
-  private static final int TOLD_TO_SLURMDBD = 0x10;
 
   /** Writes a part of the record over what the parts before it have written. */
   @FunctionalInterface
@@ -146,6 +144,7 @@ final class JobExport {
     parts.put(
         "its array", (now, was, saved, own) -> saved.arrayTasks(arrays.of(now, was.arrayTasks())));
     parts.put("its SLUID", (now, was, saved, own) -> sluid(now, was, saved));
+    parts.put("that slurmdbd knows it", (now, was, saved, own) -> told(now, was, saved));
     parts.put("that nobody preempts it", (now, was, saved, own) -> endPreemption(now, was, saved));
     parts.put("its prologs", this::prologs);
     parts.put("what it holds", allocations::hold);
@@ -459,7 +458,7 @@ final class JobExport {
     return of(now, blank, true).toBuilder()
         .databaseIndex(isNumbered && known == 0 ? sluid.value() : known)
         .sluid(Behaviour.SLUIDS_ARE_SAVED_APART.in(release) ? sluid.value() : 0)
-        .databaseFlags(isTold ? TOLD_TO_SLURMDBD : 0)
+        .databaseFlags(isTold ? JobFacts.TOLD_TO_SLURMDBD : 0)
         .build();
   }
 
@@ -472,6 +471,16 @@ final class JobExport {
       saved
           .databaseIndex(isResized ? now.databaseIndex() : now.sluid().value())
           .sluid(Behaviour.SLUIDS_ARE_SAVED_APART.in(release) ? now.sluid().value() : 0);
+    }
+  }
+
+  /** Baton has told of each job that came without a record, unless that had ended. */
+  private void told(Job now, SavedJob was, SavedJob.Builder saved) {
+    if (Behaviour.CONTROLLERS_NUMBER_RECORDS.in(release)
+        && AccountingSettings.recordsJobs(state.config())
+        && !JobFacts.hasEnded(was)
+        && saved.databaseIndex() == JobRecords.index(state, now)) {
+      saved.databaseFlags(saved.databaseFlags() | JobFacts.TOLD_TO_SLURMDBD);
     }
   }
 

@@ -20,6 +20,12 @@ final class JobFacts {
   /** Bit of {@code warnFlags} that slurmctld sets once it has sent the --signal warning. */
   static final int WARN_SENT = 0x8000;
 
+  /**
+   * Bit of {@code databaseFlags}, from 24.11 on. slurmctld tells of a job without it once more when
+   * it starts.
+   */
+  static final int TOLD_TO_SLURMDBD = 0x10;
+
   private static final long STATE = 0xff;
 
   /** JOB_UPDATE_DB. Releases whose indexes are SLUIDs use the bit for something else. */
@@ -239,7 +245,21 @@ final class JobFacts {
     long index = saved.databaseIndex();
     boolean isOutdated =
         (saved.jobState() & RECORD_IS_OUTDATED) != 0 && Sluid.ofDatabaseIndex(index).isNone();
-    return isOutdated || index == NoVal.NO_VAL64 ? 0 : index;
+    return isOutdated || index == NoVal.NO_VAL64 || isUntold(saved) ? 0 : index;
+  }
+
+  /**
+   * From 24.11 on a task that is split off its array has its number at once, and a record only when
+   * it starts. The number is not lost: it is the job's SLUID. A requeue clears the flag too, while
+   * the last run is still cleaned up.
+   */
+  private static boolean isUntold(SavedJob saved) {
+    Sluid sluid = JobImport.sluid(saved);
+    return (saved.databaseFlags() & TOLD_TO_SLURMDBD) == 0
+        && isPending(saved)
+        && (saved.jobState() & JobFlag.COMPLETING) == 0
+        && !sluid.isNone()
+        && sluid.value() == saved.databaseIndex();
   }
 
   static void take(SavedJob saved, Job.Builder job) {

@@ -133,8 +133,8 @@ public final class JobImport {
 
   /** Up to 25.05 it stands only as the index in the database; a count from before 24.11 is none. */
   static Sluid sluid(SavedJob saved) {
-    return Sluid.ofDatabaseIndex(
-        saved.sluid() == 0 ? JobFacts.databaseIndex(saved) : saved.sluid());
+    long value = saved.sluid() == 0 ? saved.databaseIndex() : saved.sluid();
+    return value == NoVal.NO_VAL64 ? Sluid.NONE : Sluid.ofDatabaseIndex(value);
   }
 
   private static JobId expanded(String dependency) {

@@ -14,6 +14,7 @@ import baton.importer.read.StateDirectory;
 import baton.protocol.message.MessageType;
 import baton.protocol.net.frame.Message;
 import baton.protocol.net.frame.PersistentMessage;
+import baton.protocol.state.SavedJob;
 import baton.protocol.type.Bytes;
 import baton.protocol.type.JobId;
 import baton.protocol.type.Release;
@@ -22,8 +23,11 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** What slurmdbd has of jobs stays right when slurmctld goes on with them. */
 final class AccountingExportTest {
@@ -109,5 +113,60 @@ final class AccountingExportTest {
     List<Bytes> all = List.of(start(state, waits, Release.V24_11));
     assertEquals(
         all, exported("24.11", queued(state, Release.V24_11, all)).dbdMessages().messages());
+  }
+
+  private static Job taken(ImportedFixture fixture, SavedJob saved) {
+    ClusterState state = fixture.state();
+    return new JobImport(
+            state.order(), new SavedGres(state.config()), state.facts().now(), Map.of(1L, "normal"))
+        .of(saved, JobImport.Blobs.NONE);
+  }
+
+  private static SavedJob back(ImportedFixture fixture, ClusterState state, SavedJob saved) {
+    StateExport export = fixture.export(state);
+    export.note(saved);
+    SavedJob back = export.of(saved).get(0);
+    assertEquals(List.of(), export.takeFailures());
+    return back;
+  }
+
+  /** A task that was split off its array has a number at once, and a record when it starts. */
+  @ParameterizedTest
+  @ValueSource(strings = {"24.11", "26.05"})
+  void aJobWithANumberAndNoRecordIsToldOnce(String release) {
+    ImportedFixture fixture = ImportedFixture.of(release);
+    SavedJob told = fixture.saved(fixture.job("held"));
+    SavedJob untold = told.toBuilder().databaseFlags(0).build();
+    Job job = taken(fixture, untold);
+    ClusterState state = accounted(fixture).with(job);
+    assertEquals(0, job.databaseIndex());
+    assertEquals(0, JobRecords.start(state, job).databaseFlags());
+    assertEquals(told.databaseIndex(), JobRecords.start(state, job).databaseIndex());
+    assertEquals(told, back(fixture, state, untold));
+    Job answered = job.toBuilder().databaseIndex(told.databaseIndex()).build();
+    assertEquals(told, back(fixture, state.with(answered), untold));
+    assertEquals(untold, back(fixture, fixture.state().with(job), untold));
+  }
+
+  /** Baton does not tell of its end: slurmctld is to make up for it when it starts. */
+  @Test
+  void whatEndedWithoutARecordGoesBackSo() {
+    ImportedFixture fixture = ImportedFixture.of("26.05");
+    SavedJob untold = fixture.saved(fixture.job("cancelled")).toBuilder().databaseFlags(0).build();
+    Job job = taken(fixture, untold);
+    assertEquals(untold.databaseIndex(), job.databaseIndex());
+    assertEquals(untold, back(fixture, accounted(fixture).with(job), untold));
+  }
+
+  /** slurmctld clears the flags as it requeues a job, whose steps have yet to end. */
+  @Test
+  void aRunThatIsCleanedUpKeepsItsRecord() {
+    ImportedFixture fixture = ImportedFixture.of("26.05");
+    SavedJob saved =
+        fixture.saved(fixture.job("completing")).toBuilder()
+            .jobState(JobState.PENDING.value() | JobFlag.COMPLETING)
+            .databaseFlags(0)
+            .build();
+    assertEquals(saved.databaseIndex(), taken(fixture, saved).databaseIndex());
   }
 }
