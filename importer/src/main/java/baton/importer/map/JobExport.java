@@ -145,6 +145,7 @@ final class JobExport {
         "its array", (now, was, saved, own) -> saved.arrayTasks(arrays.of(now, was.arrayTasks())));
     parts.put("its SLUID", (now, was, saved, own) -> sluid(now, was, saved));
     parts.put("that slurmdbd knows it", (now, was, saved, own) -> told(now, was, saved));
+    parts.put("the digest of its script", (now, was, saved, own) -> digests(now, was, saved));
     parts.put("that nobody preempts it", (now, was, saved, own) -> endPreemption(now, was, saved));
     parts.put("its prologs", this::prologs);
     parts.put("what it holds", allocations::hold);
@@ -481,6 +482,23 @@ final class JobExport {
         && !JobFacts.hasEnded(was)
         && saved.databaseIndex() == JobRecords.index(state, now)) {
       saved.databaseFlags(saved.databaseFlags() | JobFacts.TOLD_TO_SLURMDBD);
+    }
+  }
+
+  /**
+   * slurmdbd asks once for the script of a digest that it is told, and slurmctld sends it under the
+   * digest that is saved, or not at all. So Baton's is saved where there is none, and where Baton's
+   * word of a new record may still be queued.
+   */
+  private void digests(Job now, SavedJob was, SavedJob.Builder saved) {
+    boolean mayBeQueued = now.databaseIndex() == 0 || saved.resizeTime() != was.resizeTime();
+    String script = JobRecords.scriptDigest(state, now);
+    if (script != null && (mayBeQueued || was.details().scriptHash() == null)) {
+      inDetails(saved, details -> details.scriptHash(script));
+    }
+    String environment = JobRecords.environmentDigest(state, now);
+    if (environment != null && (mayBeQueued || was.details().environmentHash() == null)) {
+      inDetails(saved, details -> details.environmentHash(environment));
     }
   }
 

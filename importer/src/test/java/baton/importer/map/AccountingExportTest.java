@@ -1,6 +1,8 @@
 package baton.importer.map;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNotNull;
+import static org.junit.jupiter.api.Assertions.assertNull;
 
 import baton.controller.lifecycle.accounting.JobRecords;
 import baton.controller.model.ClusterState;
@@ -11,6 +13,7 @@ import baton.controller.model.Parameter;
 import baton.controller.model.accounting.DbdMessageId;
 import baton.controller.model.flag.JobFlag;
 import baton.importer.read.StateDirectory;
+import baton.protocol.message.DbdJobStart;
 import baton.protocol.message.MessageType;
 import baton.protocol.net.frame.Message;
 import baton.protocol.net.frame.PersistentMessage;
@@ -138,7 +141,7 @@ final class AccountingExportTest {
     SavedJob told = fixture.saved(fixture.job("held"));
     SavedJob untold = told.toBuilder().databaseFlags(0).build();
     Job job = taken(fixture, untold);
-    ClusterState state = accounted(fixture).with(job);
+    ClusterState state = accounted(fixture, "AccountingStoreFlags", "job_comment").with(job);
     assertEquals(0, job.databaseIndex());
     assertEquals(0, JobRecords.start(state, job).databaseFlags());
     assertEquals(told.databaseIndex(), JobRecords.start(state, job).databaseIndex());
@@ -155,7 +158,7 @@ final class AccountingExportTest {
     SavedJob untold = fixture.saved(fixture.job("cancelled")).toBuilder().databaseFlags(0).build();
     Job job = taken(fixture, untold);
     assertEquals(untold.databaseIndex(), job.databaseIndex());
-    assertEquals(untold, back(fixture, accounted(fixture).with(job), untold));
+    assertEquals(0, back(fixture, accounted(fixture).with(job), untold).databaseFlags());
   }
 
   /** slurmctld clears the flags as it requeues a job, whose steps have yet to end. */
@@ -168,5 +171,43 @@ final class AccountingExportTest {
             .databaseFlags(0)
             .build();
     assertEquals(saved.databaseIndex(), taken(fixture, saved).databaseIndex());
+  }
+
+  private static void assertDigests(ClusterState state, Job job, SavedJob saved) {
+    DbdJobStart told = JobRecords.start(state, job.toBuilder().databaseIndex(0).build());
+    assertNotNull(told.scriptHash());
+    assertEquals(told.scriptHash(), saved.details().scriptHash());
+    assertEquals(told.environmentHash(), saved.details().environmentHash());
+  }
+
+  /** Without them slurmctld sends no script, neither of this run nor of later ones and tasks. */
+  @ParameterizedTest
+  @ValueSource(strings = {"22.05", "26.05"})
+  void aJobThatBatonAcceptedGoesBackWithItsDigests(String release) {
+    ImportedFixture fixture = ImportedFixture.of(release);
+    Job own = fixture.job("later").toBuilder().id(JobId.of(5000)).build();
+    ClusterState state = accounted(fixture).with(own);
+    assertDigests(state, own, fixture.export(state).of(own).orElseThrow());
+    assertNull(
+        fixture.export(fixture.state().with(own)).of(own).orElseThrow().details().scriptHash());
+  }
+
+  /** slurmdbd files a script under the digest that it was told with the record. */
+  @Test
+  void slurmctldsDigestsStayUnlessBatonsWaitForAnAnswer() {
+    ImportedFixture fixture = ImportedFixture.of("24.11");
+    Job job = fixture.job("later");
+    SavedJob bare = fixture.saved(job);
+    SavedJob saved =
+        bare.toBuilder()
+            .details(bare.details().toBuilder().scriptHash("2:a").environmentHash("2:b").build())
+            .build();
+    assertEquals(saved, back(fixture, accounted(fixture), saved));
+    Job anew = job.toBuilder().databaseIndex(0).build();
+    Job resized = job.toBuilder().resizeTime(job.submitTime()).build();
+    for (Job told : List.of(anew, resized)) {
+      ClusterState state = accounted(fixture).with(told);
+      assertDigests(state, told, back(fixture, state, saved));
+    }
   }
 }

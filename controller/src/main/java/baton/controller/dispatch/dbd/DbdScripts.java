@@ -35,8 +35,8 @@ final class DbdScripts {
   }
 
   /**
-   * Sends what the answers ask for; what cannot be read here is left out, as slurmdbd asks for it
-   * with the next job that has it.
+   * Sends what the answers ask for; what cannot be read here is left out. slurmdbd asks once for
+   * each digest.
    */
   void sendAsked(ClusterState state, List<DbdJobId> answers) throws IOException {
     for (DbdJobId answer : answers) {

@@ -131,9 +131,7 @@ public final class JobRecords {
     times(job, record);
     array(job, record);
     if (!known) {
-      record
-          .scriptHash(digest(state, SCRIPTS, request.script()))
-          .environmentHash(digest(state, ENVIRONMENTS, request.environment()));
+      record.scriptHash(scriptDigest(state, job)).environmentHash(environmentDigest(state, job));
     }
     return record.build();
   }
@@ -198,6 +196,16 @@ public final class JobRecords {
     }
     String name = JobArrays.standardOutput(job);
     return Behaviour.DEFAULT_OUTPUT_IS_NAMED.in(release) ? name : request.workDir() + "/" + name;
+  }
+
+  /** What slurmdbd files the job's script under; null if it keeps none. */
+  public static String scriptDigest(ClusterState state, Job job) {
+    return digest(state, SCRIPTS, job.request().script());
+  }
+
+  /** The same for its environment. */
+  public static String environmentDigest(ClusterState state, Job job) {
+    return digest(state, ENVIRONMENTS, job.request().environment());
   }
 
   private static String digest(ClusterState state, String what, BlobId content) {
