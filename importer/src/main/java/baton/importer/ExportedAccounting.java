@@ -15,6 +15,7 @@ import baton.protocol.net.frame.PersistentMessage;
 import baton.protocol.state.AccountingStateHeader;
 import baton.protocol.state.DecayState;
 import baton.protocol.state.SavedJob;
+import baton.protocol.state.SavedTres;
 import baton.protocol.type.Behaviour;
 import baton.protocol.type.Bytes;
 import baton.protocol.type.JobId;
@@ -90,13 +91,22 @@ final class ExportedAccounting {
     return DbdMessages.FILE;
   }
 
+  /** Writes which resources are counted; returns the path. */
+  String tres(SavedTres counted) throws IOException {
+    files.write(StateFormats.TRES, header(), List.of(counted), all -> "what is counted");
+    return StateFormats.TRES.fileName();
+  }
+
+  private AccountingStateHeader header() {
+    return AccountingStateHeader.builder()
+        .protocolVersion(files.release().protocolVersion())
+        .savedAt(state.facts().now().getEpochSecond())
+        .build();
+  }
+
   /** Writes what associations and QOS have used, and up to when that was counted; returns paths. */
   List<String> usage() throws IOException {
-    AccountingStateHeader header =
-        AccountingStateHeader.builder()
-            .protocolVersion(files.release().protocolVersion())
-            .savedAt(state.facts().now().getEpochSecond())
-            .build();
+    AccountingStateHeader header = header();
     files.write(
         StateFormats.ASSOCIATION_USAGE,
         header,

@@ -31,6 +31,7 @@ import baton.protocol.state.SavedJob;
 import baton.protocol.state.SavedNode;
 import baton.protocol.state.SavedPartition;
 import baton.protocol.state.SavedReservation;
+import baton.protocol.state.SavedTres;
 import baton.protocol.state.SavedTrigger;
 import baton.protocol.state.TriggerStateHeader;
 import baton.protocol.type.Bytes;
@@ -185,6 +186,10 @@ public final class StateExporter {
     boolean isAccounted = AccountingSettings.isOn(state.config());
     if (isAccounted) {
       own.add(accounting.messages());
+    }
+    Optional<SavedTres> tres = export.tres();
+    if (tres.isPresent()) {
+      own.add(accounting.tres(tres.get()));
     }
     if (state.facts().usageResetAt() != null) {
       own.addAll(accounting.usage());

@@ -23,6 +23,7 @@ import baton.protocol.type.Uid;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 
 /**
  * What slurmctld derives of a job and saves with it: what the job holds in its own form, how large
@@ -160,6 +161,31 @@ final class AllocationExport {
       if (resized) {
         saved.tresRequestedFormatted(view.tresRequested());
       }
+    }
+  }
+
+  /**
+   * Adds what is counted since it was saved, after {@link #count}. slurmctld would not: it keeps
+   * limits by the saved amounts, and tells them to slurmdbd.
+   */
+  void countAdded(Job now, SavedJob.Builder saved) {
+    if (!tres.hasGrown()) {
+      return;
+    }
+    String asked = tres.withAdded(saved.tresRequested(), JobTres.asked(state, now).others());
+    if (!Objects.equals(asked, saved.tresRequested())) {
+      saved
+          .tresRequested(asked)
+          .tresRequestedFormatted(JobView.of(state, now, asker).tresRequested());
+    }
+    if (now.allocation().isEmpty()) {
+      return;
+    }
+    String held = tres.withAdded(saved.tresAllocated(), JobTres.held(state, now).others());
+    if (!Objects.equals(held, saved.tresAllocated())) {
+      saved
+          .tresAllocated(held)
+          .tresAllocatedFormatted(JobView.of(state, now, asker).tresAllocated());
     }
   }
 

@@ -150,6 +150,9 @@ final class JobExport {
     parts.put("its prologs", this::prologs);
     parts.put("what it holds", allocations::hold);
     parts.put("what is counted of it", allocations::count);
+    parts.put(
+        "what is counted of it since the takeover",
+        (now, was, saved, own) -> allocations.countAdded(now, saved));
     parts.put("when it ends", (now, was, saved, own) -> allocations.end(now, was, saved));
     parts.put("its steps", (now, was, saved, own) -> steps(now, was, saved));
     parts.put("who makes its steps", this::stepManager);

@@ -22,6 +22,7 @@ import baton.controller.model.flag.NodeFlag;
 import baton.controller.model.flag.ReservationFlag;
 import baton.controller.query.Asker;
 import baton.controller.query.JobAnswers;
+import baton.importer.map.accounting.CountedTres;
 import baton.importer.state.Fault;
 import baton.importer.state.StateFormats;
 import baton.protocol.message.Identity;
@@ -75,6 +76,7 @@ public final class StateExport {
   private final ClusterState state;
   private final Release release;
   private final Translation translation;
+  private final CountedTres tres;
   private final JobExport jobs;
   private final JobImport mapper;
   private final Set<JobId> saved = new HashSet<>();
@@ -98,11 +100,12 @@ public final class StateExport {
     this.translation = new Translation(state, background.release(), release);
     this.mapper =
         new JobImport(state.order(), new SavedGres(state.config()), state.facts().now(), Map.of());
+    this.tres = new CountedTres(state, background.tres());
     this.jobs =
         new JobExport(
             state,
             release,
-            new TresNumbers(background.tres()),
+            new TresNumbers(tres),
             background
                 .cluster()
                 .orElseGet(() -> Sluid.clusterNumber(state.config(), state.facts())),
@@ -114,6 +117,11 @@ public final class StateExport {
     state.reservations().values().stream()
         .filter(one -> Reservations.has(one, ReservationFlag.MAINTENANCE))
         .forEach(one -> maintained.addAll(one.nodes()));
+  }
+
+  /** What last_tres is to hold; empty if nothing more is counted than was saved. */
+  public Optional<SavedTres> tres() {
+    return tres.added().isEmpty() ? Optional.empty() : Optional.of(tres.saved());
   }
 
   /** All nodes: those that were saved in their order, then those that came since. */
@@ -311,7 +319,7 @@ public final class StateExport {
    */
   public List<SavedJob> of(SavedJob was) {
     if (!saved.contains(was.jobId())) {
-      return neverTaken(was) ? List.of(translation.of(was)) : List.of();
+      return neverTaken(was) ? List.of(translated(was)) : List.of();
     }
     Job now = state.jobs().require(was.jobId());
     List<SavedJob> records = new ArrayList<>();
@@ -319,14 +327,18 @@ public final class StateExport {
       for (JobId id : state.arrays().tasksOf(now.id())) {
         if (saved.add(id)) {
           Job task = state.jobs().require(id);
-          first(id, task, () -> jobs.ofTask(task, translation.of(was)), () -> jobs.of(task))
+          first(id, task, () -> jobs.ofTask(task, translated(was)), () -> jobs.of(task))
               .ifPresent(records::add);
         }
       }
     }
-    first(now.id(), now, () -> jobs.of(now, translation.of(was)), () -> jobs.of(now))
+    first(now.id(), now, () -> jobs.of(now, translated(was)), () -> jobs.of(now))
         .ifPresent(records::add);
     return records;
+  }
+
+  private SavedJob translated(SavedJob was) {
+    return tres.placed(translation.of(was));
   }
 
   /** A job that waits, and that no import could have taken, is still slurmctld's. */

@@ -3,17 +3,19 @@ package baton.importer.map;
 import baton.controller.lifecycle.tres.JobTres;
 import baton.controller.lifecycle.tres.OtherTres;
 import baton.controller.lifecycle.tres.TresId;
+import baton.controller.model.TresKind;
 import baton.controller.model.resource.Tres;
-import baton.protocol.message.TresRecord;
-import baton.protocol.state.SavedTres;
+import baton.importer.map.accounting.CountedTres;
+import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Collectors;
 
 /**
  * Trackable resources by number, as slurmctld saves what a job holds: {@code 1=4,2=8192,4=1,5=4}.
- * The numbers, and their order, are those of last_tres. Amounts are the counted ones: what clients
- * are shown is rounded to units.
+ * The numbers, and their order, are those of {@link CountedTres}. Amounts are the counted ones:
+ * what clients are shown is rounded to units.
  */
 final class TresNumbers {
   private static final String ENERGY = "energy";
@@ -22,21 +24,11 @@ final class TresNumbers {
   private static final String UNKNOWN = "18446744073709551614";
 
   private final Map<String, Long> numbers = new LinkedHashMap<>();
+  private final List<TresKind> added;
 
-  /**
-   * @param saved last_tres; none for a cluster that never had a slurmctld
-   */
-  TresNumbers(List<SavedTres> saved) {
-    for (SavedTres section : saved) {
-      for (TresRecord tres : section.tres()) {
-        String name = tres.name() == null ? tres.type() : tres.type() + "/" + tres.name();
-        numbers.put(name, tres.id());
-      }
-    }
-    if (numbers.isEmpty()) {
-      // as slurmdbd numbers them, and slurmctld without one
-      TresId.BASIC.forEach(name -> numbers.put(name, numbers.size() + 1L));
-    }
+  TresNumbers(CountedTres counted) {
+    counted.all().forEach(kind -> numbers.put(OtherTres.name(kind), kind.id()));
+    this.added = counted.added();
   }
 
   /** How many there are. */
@@ -63,6 +55,34 @@ final class TresNumbers {
     Map<String, String> now = amounts(held.tres(), held.others(), (long) held.billing());
     now.put(ENERGY, UNKNOWN);
     return text(now, null);
+  }
+
+  /** Whether more is counted than when slurmctld saved. */
+  boolean hasGrown() {
+    return !added.isEmpty();
+  }
+
+  /** Saved amounts, with what there is of the resources that are counted since. */
+  String withAdded(String kept, OtherTres others) {
+    String all = kept;
+    for (TresKind kind : added) {
+      all = others.of(kind.id()) > 0 ? with(all, kind.id(), others.of(kind.id())) : all;
+    }
+    return all;
+  }
+
+  /** Saved amounts with one of them set; null stays null: slurmctld counts that anew. */
+  private String with(String kept, long number, long amount) {
+    if (kept == null) {
+      return null;
+    }
+    Map<String, String> amounts = parse(kept);
+    amounts.put(Long.toString(number), Long.toUnsignedString(amount));
+    List<String> order = numbers.values().stream().map(String::valueOf).toList();
+    return amounts.keySet().stream()
+        .sorted(Comparator.comparingInt(order::indexOf))
+        .map(key -> key + "=" + amounts.get(key))
+        .collect(Collectors.joining(","));
   }
 
   /** Only what there is of: slurmctld leaves out the rest. */

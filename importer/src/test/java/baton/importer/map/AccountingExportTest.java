@@ -1,27 +1,42 @@
 package baton.importer.map;
 
+import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertNull;
 
+import baton.controller.lifecycle.accounting.AccountingRecords;
 import baton.controller.lifecycle.accounting.JobRecords;
 import baton.controller.model.ClusterState;
 import baton.controller.model.DbdMessage;
 import baton.controller.model.Job;
 import baton.controller.model.JobState;
 import baton.controller.model.Parameter;
+import baton.controller.model.Sluid;
+import baton.controller.model.TresKind;
 import baton.controller.model.accounting.DbdMessageId;
 import baton.controller.model.flag.JobFlag;
+import baton.importer.Fixture;
+import baton.importer.StateExporter;
+import baton.importer.WrittenScripts;
 import baton.importer.read.StateDirectory;
+import baton.importer.read.StateSource;
+import baton.importer.state.StateFormat;
+import baton.importer.state.StateFormats;
+import baton.importer.write.StateWriter;
 import baton.protocol.message.DbdJobStart;
 import baton.protocol.message.MessageType;
+import baton.protocol.message.TresRecord;
 import baton.protocol.net.frame.Message;
 import baton.protocol.net.frame.PersistentMessage;
 import baton.protocol.state.SavedJob;
+import baton.protocol.state.SavedTres;
 import baton.protocol.type.Bytes;
+import baton.protocol.type.Ints;
 import baton.protocol.type.JobId;
 import baton.protocol.type.Release;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -34,6 +49,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** What slurmdbd has of jobs stays right when slurmctld goes on with them. */
 final class AccountingExportTest {
+  private static final int LIFTED = 0xffff;
+
   @TempDir Path directory;
 
   /** With slurmdbd, and one more setting. */
@@ -209,5 +226,107 @@ final class AccountingExportTest {
       ClusterState state = accounted(fixture).with(told);
       assertDigests(state, told, back(fixture, state, saved));
     }
+  }
+
+  private static ClusterState counting(ImportedFixture fixture, String counted, TresKind... more) {
+    List<TresRecord> kinds = new ArrayList<>(tres(StateDirectory.open(Fixture.of("24.11")).get()));
+    for (TresKind one : more) {
+      kinds.add(TresRecord.builder().id(one.id()).type(one.type()).name(one.name()).build());
+    }
+    ClusterState state = accounted(fixture, "AccountingStorageTRES", counted);
+    return state.toBuilder()
+        .accounting(state.accounting().withTres(AccountingRecords.tres(kinds)))
+        .build();
+  }
+
+  private static List<TresRecord> tres(StateDirectory saved) {
+    return saved.read(StateFormats.TRES).records().get(0).tres();
+  }
+
+  /** The fixture as it would be had its slurmctld not counted one resource. */
+  private StateSource savedWithout(String name, ImportedFixture fixture) throws IOException {
+    StateDirectory whole = StateDirectory.open(Fixture.of("24.11")).orElseThrow();
+    List<TresRecord> all = tres(whole);
+    int place = all.stream().map(TresRecord::name).toList().indexOf(name);
+    String amount = "," + all.get(place).id() + "=\\d+";
+    List<TresRecord> left = new ArrayList<>(all);
+    left.remove(place);
+    // an operator lifted the limit of the last
+    int[] limits = new int[left.size()];
+    limits[limits.length - 1] = LIFTED;
+    List<SavedJob> jobs = new ArrayList<>();
+    for (SavedJob job : fixture.jobs().records()) {
+      String held = job.tresAllocated();
+      jobs.add(
+          job.toBuilder()
+              .tresRequested(job.tresRequested().replaceAll(amount, ""))
+              .tresAllocated(held == null ? null : held.replaceAll(amount, ""))
+              .limitSet(job.limitSet().toBuilder().tres(Ints.owning(limits)).build())
+              .build());
+    }
+    Path less = Files.createDirectory(directory.resolve("less"));
+    try (StateWriter out = new StateWriter(less, Release.V24_11)) {
+      write(out, whole, StateFormats.TRES, List.of(SavedTres.builder().tres(left).build()));
+      write(out, whole, StateFormats.JOBS, jobs);
+      out.commit();
+    }
+    return Fixture.of("24.11")
+        .with("last_tres", Files.readAllBytes(less.resolve("last_tres")))
+        .with("job_state", Files.readAllBytes(less.resolve("job_state")));
+  }
+
+  private static <H, R> void write(
+      StateWriter target, StateDirectory like, StateFormat<H, R> format, List<R> records)
+      throws IOException {
+    target.write(
+        format,
+        like.header(format).orElseThrow(),
+        out -> {
+          for (R record : records) {
+            out.writeSayable(record);
+          }
+        });
+  }
+
+  /** slurmctld goes by the saved amounts for limits, and tells them to slurmdbd at each end. */
+  @Test
+  void whatIsCountedSinceTheTakeoverGoesBackCounted() throws IOException {
+    ImportedFixture fixture = ImportedFixture.of("24.11");
+    Job own = fixture.job("gpus").toBuilder().id(JobId.of(5000)).sluid(Sluid.NONE).build();
+    ClusterState state = counting(fixture, "gres/gpu,license/matlab").with(own);
+    Path target = Files.createDirectory(directory.resolve("target"));
+    StateExporter.export(
+        state,
+        savedWithout("gpu", fixture),
+        ImportedFixture.contents("24.11"),
+        Release.V24_11,
+        new WrittenScripts(),
+        target);
+    StateDirectory saved = StateDirectory.open(StateSource.of(target)).orElseThrow();
+    List<Long> all = ids(StateDirectory.open(Fixture.of("24.11")).orElseThrow());
+    assertEquals(all, ids(saved));
+    for (SavedJob back : saved.read(StateFormats.JOBS).records()) {
+      boolean isOwn = back.jobId().equals(own.id());
+      SavedJob was =
+          fixture.saved(isOwn ? fixture.job("gpus") : state.jobs().require(back.jobId()));
+      assertEquals(was.tresRequested(), back.tresRequested(), back.name());
+      assertEquals(was.tresAllocated(), back.tresAllocated(), back.name());
+      assertEquals(all.size(), back.limitSet().tres().size());
+      assertEquals(isOwn ? 0 : LIFTED, back.limitSet().tres().get(all.size() - 1));
+    }
+  }
+
+  private static List<Long> ids(StateDirectory saved) {
+    return tres(saved).stream().map(TresRecord::id).toList();
+  }
+
+  /** slurmctld leaves it out of its list too, in which the limits of jobs have their places. */
+  @Test
+  void whatOnlyOtherClustersCountIsNotSaved() throws IOException {
+    TresKind other = TresKind.builder().id(1900).type("gres").name("fpga").build();
+    ClusterState state = counting(ImportedFixture.of("24.11"), "gres/gpu,license/matlab", other);
+    assertArrayEquals(
+        Fixture.of("24.11").bytes("last_tres"),
+        exported("24.11", state).whole("last_tres").orElseThrow());
   }
 }

@@ -91,8 +91,8 @@ public final class ClusterRecords {
     return missing;
   }
 
-  /** With what slurmd tells of GPUs only where slurmdbd knows it: their memory and how busy. */
-  private static Set<String> counted(ClusterState state) {
+  /** What AccountingStorageTRES names, in lower case; with GPUs, their memory and how busy. */
+  public static Set<String> counted(ClusterState state) {
     String set = Settings.value(state.config(), "AccountingStorageTRES").toLowerCase(Locale.ROOT);
     Set<String> named = new TreeSet<>();
     for (String item : set.split(",", -1)) {
