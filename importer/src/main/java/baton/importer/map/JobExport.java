@@ -153,6 +153,10 @@ final class JobExport {
     parts.put(
         "what is counted of it since the takeover",
         (now, was, saved, own) -> allocations.countAdded(now, saved));
+    parts.put(
+        "its energy",
+        (now, was, saved, own) ->
+            saved.tresAllocated(tres.withJoules(saved.tresAllocated(), now.consumedJoules())));
     parts.put("when it ends", (now, was, saved, own) -> allocations.end(now, was, saved));
     parts.put("its steps", (now, was, saved, own) -> steps(now, was, saved));
     parts.put("who makes its steps", this::stepManager);

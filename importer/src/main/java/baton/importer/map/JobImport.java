@@ -73,6 +73,7 @@ public final class JobImport {
         .liftedLimits(LimitFacts.lifted(saved.limitSet()))
         .timeLimitFollows(LimitFacts.follows(saved))
         .heldLicenses(waits ? null : licenses(saved))
+        .consumedJoules(waits ? NoVal.NO_VAL64 : TresNumbers.joules(saved.tresAllocated()))
         .preferred(!waits && saved.details().featuresInUse() == PREFERRED)
         .dependencySatisfied(request.dependency() == null)
         .expands(expanded(request.dependency()))

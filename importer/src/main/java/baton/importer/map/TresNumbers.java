@@ -6,6 +6,7 @@ import baton.controller.lifecycle.tres.TresId;
 import baton.controller.model.TresKind;
 import baton.controller.model.resource.Tres;
 import baton.importer.map.accounting.CountedTres;
+import baton.protocol.type.NoVal;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -69,6 +70,21 @@ final class TresNumbers {
       all = others.of(kind.id()) > 0 ? with(all, kind.id(), others.of(kind.id())) : all;
     }
     return all;
+  }
+
+  /** The energy among saved amounts; NO_VAL64 if there is none. */
+  static long joules(String kept) {
+    try {
+      return Long.parseUnsignedLong(parse(kept).getOrDefault("" + TresId.ENERGY, UNKNOWN));
+    } catch (NumberFormatException none) {
+      return NoVal.NO_VAL64;
+    }
+  }
+
+  /** Saved amounts with that energy, if any was told. */
+  String withJoules(String kept, long joules) {
+    boolean isNew = joules != NoVal.NO_VAL64 && joules != joules(kept);
+    return isNew ? with(kept, TresId.ENERGY, joules) : kept;
   }
 
   /** Saved amounts with one of them set; null stays null: slurmctld counts that anew. */

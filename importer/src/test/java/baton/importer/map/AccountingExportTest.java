@@ -34,6 +34,7 @@ import baton.protocol.state.SavedTres;
 import baton.protocol.type.Bytes;
 import baton.protocol.type.Ints;
 import baton.protocol.type.JobId;
+import baton.protocol.type.NoVal;
 import baton.protocol.type.Release;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -42,6 +43,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -328,5 +330,24 @@ final class AccountingExportTest {
     assertArrayEquals(
         Fixture.of("24.11").bytes("last_tres"),
         exported("24.11", state).whole("last_tres").orElseThrow());
+  }
+
+  /** slurmctld tells of each ended job again when it starts, and adds to what a running one has. */
+  @Test
+  void energyGoesThereAndBack() {
+    ImportedFixture fixture = ImportedFixture.of("26.05");
+    SavedJob saved = fixture.saved(fixture.job("gpu"));
+    assertEquals(NoVal.NO_VAL64, fixture.job("gpu").consumedJoules());
+    Job used = fixture.job("gpu").toBuilder().consumedJoules(4711).build();
+    SavedJob back = back(fixture, fixture.state().with(used), saved);
+    assertEquals(
+        Set.of("1=1", "2=100", "3=4711", "4=1", "5=1", "1001=1"),
+        Set.of(back.tresAllocated().split(",")));
+    assertEquals(4711, taken(fixture, back).consumedJoules());
+
+    Job own = fixture.job("done").toBuilder().id(JobId.of(5000)).consumedJoules(12).build();
+    assertEquals(
+        "1=1,2=100,3=12,4=1,5=1",
+        fixture.export(fixture.state().with(own)).of(own).orElseThrow().tresAllocated());
   }
 }
