@@ -271,6 +271,7 @@ final class JobExport {
           Reservations.find(state.reservations(), now.request().reservation())
               .map(Reservation::id)
               .orElse(0L));
+      inDetails(saved, details -> details.reservationRequested(now.request().reservation()));
     }
     boolean runs = JobLifecycle.isRunning(now) || JobLifecycle.isSuspended(now);
     if (runs && Reservations.namesOf(now.request()).size() > 1) {

@@ -83,7 +83,8 @@ final class RequestFacts {
           .add(
               Form.TEXT,
               SavedJob::licenses,
-              SavedJob.Builder::licenses,
+              // slurmctld works them out anew from those asked for when a job's tasks change
+              (saved, licenses) -> saved.licenses(licenses).licensesRequested(licenses),
               JobRequest::licenses,
               JobRequest.Builder::licenses)
           .add(

@@ -10,6 +10,7 @@ import baton.controller.lifecycle.accounting.JobRecords;
 import baton.controller.model.ClusterState;
 import baton.controller.model.DbdMessage;
 import baton.controller.model.Job;
+import baton.controller.model.JobRequest;
 import baton.controller.model.JobState;
 import baton.controller.model.Parameter;
 import baton.controller.model.Sluid;
@@ -349,5 +350,24 @@ final class AccountingExportTest {
     assertEquals(
         "1=1,2=100,3=12,4=1,5=1",
         fixture.export(fixture.state().with(own)).of(own).orElseThrow().tresAllocated());
+  }
+
+  /** slurmctld works out licences anew from the first, and tells slurmdbd the second. */
+  @Test
+  void licencesAndReservationGoBackAsAskedFor() {
+    ImportedFixture fixture = ImportedFixture.of("26.05");
+    Job job = fixture.job("licences");
+    JobRequest other =
+        job.request().toBuilder().licenses("matlab:1").reservation("maintenance").build();
+    Job changed = job.toBuilder().request(other).build();
+    Job own = changed.toBuilder().id(JobId.of(5000)).build();
+    ClusterState state = fixture.state().with(changed).with(own);
+    for (SavedJob back :
+        List.of(
+            back(fixture, state, fixture.saved(job)),
+            fixture.export(state).of(own).orElseThrow())) {
+      assertEquals("matlab:1", back.licensesRequested());
+      assertEquals("maintenance", back.details().reservationRequested());
+    }
   }
 }
