@@ -2,6 +2,7 @@ package baton.importer.map;
 
 import baton.controller.fault.Failures;
 import baton.controller.lifecycle.SelectPlugin;
+import baton.controller.lifecycle.accounting.StepUsages;
 import baton.controller.lifecycle.gres.StepTres;
 import baton.controller.lifecycle.job.HetGroups;
 import baton.controller.lifecycle.job.JobLifecycle;
@@ -39,6 +40,7 @@ import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 
@@ -72,7 +74,12 @@ final class StepExport {
               SavedStep::exitCode,
               SavedStep.Builder::exitCode,
               Step::exitCode,
-              Step.Builder::exitCode);
+              Step.Builder::exitCode)
+          .add(
+              StepImport::usage,
+              (saved, usage) -> saved.accounting(StepUsages.told(usage)),
+              Step::usage,
+              Step.Builder::usage);
 
   private final ClusterState state;
   private final Release release;
@@ -113,7 +120,9 @@ final class StepExport {
     boolean hasScript =
         now.request().batch() && (!HetGroups.isComponent(now) || HetGroups.isLeader(now));
     boolean script = active && hasScript && now.launchState() != LaunchState.ENDED;
-    boolean extern = (state.config().prologFlags() & PROLOG_CONTAIN) != 0;
+    // slurmctld would tell its end once more, over the record that has its usage
+    boolean externIsOver = !active && hasExternEnded(now);
+    boolean extern = (state.config().prologFlags() & PROLOG_CONTAIN) != 0 && !externIsOver;
     for (SavedStep saved : was) {
       if (saved.stepId() == StepId.BATCH.value()) {
         if (script) {
@@ -121,7 +130,9 @@ final class StepExport {
         }
         script = false;
       } else if (saved.stepId() == StepId.EXTERN.value()) {
-        steps.add(saved);
+        if (!externIsOver) {
+          steps.add(withEnds(now, saved));
+        }
         extern = false;
       } else {
         Step step =
@@ -133,7 +144,7 @@ final class StepExport {
     }
     List<NodeAllocation> held = now.allocation().get(0).nodes();
     if (extern) {
-      steps.add(derived(now, StepId.EXTERN, "extern", held));
+      steps.add(withEnds(now, derived(now, StepId.EXTERN, "extern", held)));
     }
     if (script) {
       steps.add(derived(now, StepId.BATCH, "batch", StepAnswers.ofScript(now)));
@@ -145,6 +156,28 @@ final class StepExport {
       }
     }
     return steps;
+  }
+
+  private static boolean hasExternEnded(Job job) {
+    return job.externExited() != null
+        && job.externExited().cardinality() >= job.allocation().get(0).nodes().size();
+  }
+
+  /** The extern step with the nodes that have ended it, and what it used there. */
+  private static SavedStep withEnds(Job job, SavedStep extern) {
+    BitString exited = job.externExited();
+    // a job that has shrunk numbers its nodes otherwise than the step
+    if (exited == null || exited.size() != extern.layout().nodeCount() || hasExternEnded(job)) {
+      return extern;
+    }
+    SavedStep.Builder saved =
+        extern.toBuilder()
+            .exitCode(extern.exitCode() == NoVal.NO_VAL ? 0 : extern.exitCode())
+            .exitNodes(exited);
+    if (!Objects.equals(job.externUsage(), StepImport.usage(extern))) {
+      saved.accounting(StepUsages.told(job.externUsage()));
+    }
+    return saved.build();
   }
 
   /**
@@ -318,6 +351,7 @@ final class StepExport {
             .minMemoryPerNode(step.memory())
             .exitCode(step.exitCode())
             .exitNodes(step.exitCode() == NoVal.NO_VAL ? null : step.exitedNodes())
+            .accounting(StepUsages.told(step.usage()))
             .cores(cores(job, step))
             .timeLimit(step.timeLimitMinutes())
             .cpuFrequencyMin(asked.cpuFrequencyMin())

@@ -1,5 +1,9 @@
 package baton.importer.map;
 
+import baton.controller.lifecycle.accounting.StepUsages;
+import baton.controller.lifecycle.job.ExternalStep;
+import baton.controller.lifecycle.job.JobLifecycle;
+import baton.controller.model.ClusterConfig;
 import baton.controller.model.Job;
 import baton.controller.model.JobState;
 import baton.controller.model.NodeAllocation;
@@ -8,6 +12,7 @@ import baton.controller.model.NodeResources;
 import baton.controller.model.Step;
 import baton.controller.model.StepRequest;
 import baton.controller.model.StepShare;
+import baton.controller.model.StepUsage;
 import baton.controller.model.flag.StepFlag;
 import baton.controller.model.resource.Resources;
 import baton.protocol.message.StepLayout;
@@ -21,6 +26,8 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Optional;
+import java.util.stream.IntStream;
 
 /**
  * Makes a step of what slurmctld saved of it. The batch script and the extern step have no record
@@ -77,12 +84,41 @@ final class StepImport {
         .protocolVersion(saved.startProtocolVersion())
         .exitedNodes(exited ? saved.exitNodes() : BitString.EMPTY)
         .exitCode(saved.exitCode())
+        .usage(usage(saved))
         .requesterUid(Uid.of(NoVal.NO_VAL))
         .suspendedSeconds(saved.totalSuspendTime())
         // its srun may have been heard just then
         .lastActive(savedAt)
         .reservedPorts(Form.TEXT.read(saved.reservedPorts()))
         .build();
+  }
+
+  /** What it used on the nodes where it has ended; null while there is none. */
+  static StepUsage usage(SavedStep saved) {
+    return saved.exitCode() == NoVal.NO_VAL ? null : StepUsages.of(saved.accounting());
+  }
+
+  /** The job with what was heard of the ends of those steps that follow from it. */
+  static Job withEnds(Job job, List<SavedStep> saved, ClusterConfig config) {
+    if (job.allocation().isEmpty()) {
+      return job;
+    }
+    Job.Builder next = job.toBuilder();
+    int nodes = job.allocation().get(0).nodes().size();
+    SavedStep extern = find(saved, StepId.EXTERN).orElse(null);
+    if (extern == null && JobLifecycle.isCompleting(job) && ExternalStep.isMade(config)) {
+      // its end was told, and must not be told again without its usage
+      next.externExited(BitString.ofIndices(nodes, IntStream.range(0, nodes).toArray()));
+    } else if (extern != null && extern.exitCode() != NoVal.NO_VAL) {
+      // a job that has shrunk numbers its nodes otherwise than the step
+      boolean fits = extern.exitNodes() != null && extern.exitNodes().size() == nodes;
+      next.externExited(fits ? extern.exitNodes() : null).externUsage(usage(extern));
+    }
+    return next.build();
+  }
+
+  private static Optional<SavedStep> find(List<SavedStep> steps, StepId id) {
+    return steps.stream().filter(step -> step.stepId() == id.value()).findFirst();
   }
 
   /** slurmctld notes the job's memory in the place of the step's then, and sets a flag. */

@@ -3,6 +3,7 @@ package baton.importer.map;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
 
+import baton.controller.lifecycle.accounting.StepUsages;
 import baton.controller.lifecycle.step.StepRoom;
 import baton.controller.model.Allocation;
 import baton.controller.model.ClusterState;
@@ -17,14 +18,18 @@ import baton.controller.model.NodeName;
 import baton.controller.model.NodeResources;
 import baton.controller.model.Step;
 import baton.controller.model.StepRequest;
+import baton.controller.model.StepUsage;
+import baton.controller.model.flag.JobFlag;
 import baton.controller.model.flag.StepFlag;
 import baton.controller.model.resource.Resources;
 import baton.protocol.message.GresJobState;
+import baton.protocol.message.JobAccounting;
 import baton.protocol.state.SavedJob;
 import baton.protocol.state.SavedStep;
 import baton.protocol.type.BitString;
 import baton.protocol.type.Ints;
 import baton.protocol.type.Longs;
+import baton.protocol.type.Release;
 import baton.protocol.type.StepId;
 import java.time.Instant;
 import java.util.List;
@@ -159,6 +164,70 @@ class StepExportTest {
     assertEquals(List.of("tesla"), asked.stream().map(GresJobState::typeName).toList());
     assertEquals(Longs.of(1), asked.get(0).countPerNode());
     assertEquals(BitString.ofIndices(2, 1), asked.get(0).bitsPerNode().get(0).bits());
+  }
+
+  private static StepUsage used(long micros) {
+    return StepUsages.of(JobAccounting.builder().present(true).userCpuMicros(micros).build());
+  }
+
+  private ClusterState containing() {
+    ClusterState state = fixture.state();
+    return state.toBuilder().config(state.config().toBuilder().prologFlags(0x5).build()).build();
+  }
+
+  private Job onTwoNodes() {
+    List<NodeAllocation> both = List.of(SHARE, SHARE.toBuilder().node(NodeName.of("n2")).build());
+    return job.toBuilder().allocation(List.of(Allocation.builder().nodes(both).build())).build();
+  }
+
+  private static Job cancelled(Job job) {
+    return job.toBuilder().state(JobState.CANCELLED).stateFlags(JobFlag.COMPLETING).build();
+  }
+
+  private static List<SavedStep> steps(ClusterState state, Job job, List<SavedStep> was) {
+    return new StepExport(state.with(job), Release.V24_11, new TresNumbers(List.of()), null)
+        .of(job, was);
+  }
+
+  private static List<String> names(List<SavedStep> steps) {
+    return steps.stream().map(SavedStep::name).toList();
+  }
+
+  @Test
+  void whatAStepUsedOnNodesThatAreDoneMovesWithIt() {
+    Step runs = onOneThread();
+    Step half =
+        runs.toBuilder().exitCode(0).exitedNodes(BitString.ofIndices(2, 0)).usage(used(7)).build();
+    List<SavedStep> before = steps(fixture.state().with(runs), job, List.of());
+    StepImport mapper = new StepImport(new SavedGres(fixture.state().config()), now);
+    for (List<SavedStep> was : List.of(List.<SavedStep>of(), before)) {
+      SavedStep saved = steps(fixture.state().with(half), job, was).get(1);
+      assertEquals(7, saved.accounting().userCpuMicros());
+      assertEquals(used(7), mapper.of(job, saved).usage());
+    }
+  }
+
+  @Test
+  void soDoesWhatTheExternStepUsed() {
+    Job ends = cancelled(onTwoNodes());
+    Job half =
+        ends.toBuilder().externExited(BitString.ofIndices(2, 1)).externUsage(used(7)).build();
+    List<SavedStep> before = steps(containing(), ends, List.of());
+    for (List<SavedStep> was : List.of(List.<SavedStep>of(), before)) {
+      List<SavedStep> saved = steps(containing(), half, was);
+      assertEquals(half, StepImport.withEnds(ends, saved, containing().config()));
+    }
+  }
+
+  /** slurmctld tells the end of each step that is left when the job is over. */
+  @Test
+  void anExternStepThatHasEndedDoesNotGoBack() {
+    List<SavedStep> before = steps(containing(), onTwoNodes(), List.of());
+    Job ends = cancelled(onTwoNodes()).toBuilder().launchState(LaunchState.ENDED).build();
+    Job over = StepImport.withEnds(ends, List.of(), containing().config());
+    assertEquals(BitString.ofIndices(2, 0, 1), over.externExited());
+    assertEquals(List.of(), names(steps(containing(), over, before)));
+    assertEquals(List.of(), names(steps(containing(), over, List.of())));
   }
 
   @Test

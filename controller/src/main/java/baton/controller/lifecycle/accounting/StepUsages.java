@@ -46,8 +46,8 @@ public final class StepUsages {
         .build();
   }
 
-  /** As slurmdbd is told it. */
-  static JobAccounting told(StepUsage usage) {
+  /** As slurmdbd is told it, and as slurmctld saves it. */
+  public static JobAccounting told(StepUsage usage) {
     if (usage == null || !isWhole(usage)) {
       return JobAccounting.DEFAULT;
     }
