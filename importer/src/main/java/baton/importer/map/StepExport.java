@@ -6,6 +6,7 @@ import baton.controller.lifecycle.accounting.StepUsages;
 import baton.controller.lifecycle.gres.StepTres;
 import baton.controller.lifecycle.job.HetGroups;
 import baton.controller.lifecycle.job.JobLifecycle;
+import baton.controller.lifecycle.job.LaunchLifecycle;
 import baton.controller.lifecycle.node.NodeCapacity;
 import baton.controller.lifecycle.tres.OtherTres;
 import baton.controller.model.ClusterState;
@@ -119,7 +120,10 @@ final class StepExport {
     // of a heterogeneous job only the leader runs one
     boolean hasScript =
         now.request().batch() && (!HetGroups.isComponent(now) || HetGroups.isLeader(now));
-    boolean script = active && hasScript && now.launchState() != LaunchState.ENDED;
+    // slurmctld drops the end of a script that it has no step for
+    boolean script =
+        hasScript
+            && (active ? now.launchState() != LaunchState.ENDED : LaunchLifecycle.awaitsEnd(now));
     // slurmctld would tell its end once more, over the record that has its usage
     boolean externIsOver = !active && hasExternEnded(now);
     boolean extern = (state.config().prologFlags() & PROLOG_CONTAIN) != 0 && !externIsOver;

@@ -6,6 +6,7 @@ import baton.controller.lifecycle.job.JobLifecycle;
 import baton.controller.model.ClusterConfig;
 import baton.controller.model.Job;
 import baton.controller.model.JobState;
+import baton.controller.model.LaunchState;
 import baton.controller.model.NodeAllocation;
 import baton.controller.model.NodeName;
 import baton.controller.model.NodeResources;
@@ -104,6 +105,9 @@ final class StepImport {
       return job;
     }
     Job.Builder next = job.toBuilder();
+    if (JobLifecycle.isCompleting(job) && find(saved, StepId.BATCH).isPresent()) {
+      next.launchState(LaunchState.ACCEPTED); // slurmctld still waited for the script's end
+    }
     int nodes = job.allocation().get(0).nodes().size();
     SavedStep extern = find(saved, StepId.EXTERN).orElse(null);
     if (extern == null && JobLifecycle.isCompleting(job) && ExternalStep.isMade(config)) {

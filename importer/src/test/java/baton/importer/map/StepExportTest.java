@@ -230,6 +230,19 @@ class StepExportTest {
     assertEquals(List.of(), names(steps(containing(), over, List.of())));
   }
 
+  @ParameterizedTest
+  @CsvSource({"CANCELLED, ENDED", "TIMEOUT, ENDED", "PENDING, NONE"})
+  void theScriptOfAJobThatIsBeingKilledMovesUntilItHasEnded(JobState state, LaunchState imported) {
+    Job killed = cancelled(job).toBuilder().state(state).build();
+    List<SavedStep> saved = steps(fixture.state(), killed, List.of());
+    assertEquals(List.of("batch"), names(saved));
+    assertEquals(saved, steps(fixture.state(), killed, saved));
+    Job over = killed.toBuilder().launchState(imported).build();
+    assertEquals(List.of(), steps(fixture.state(), over, saved));
+    assertEquals(killed, StepImport.withEnds(over, saved, fixture.state().config()));
+    assertEquals(over, StepImport.withEnds(over, List.of(), fixture.state().config()));
+  }
+
   @Test
   void aStepKeepsItsPorts() {
     assertEquals(3, last(savedWith(0, 0)).reservedPortCount());

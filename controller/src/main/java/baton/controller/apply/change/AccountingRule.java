@@ -60,6 +60,9 @@ public enum AccountingRule implements Rule {
    */
   JOULES_ARE_COUNTED_ONCE(Format.V5),
 
+  /** A job that is being ended notes that its script has told its end, whatever the status. */
+  ENDS_OF_SCRIPTS_ARE_NOTED(Format.V5),
+
   /** slurmdbd is told of each imported job that has no record; it heard only of the last part's. */
   IMPORTED_JOBS_GET_RECORDS(Format.V5);
 

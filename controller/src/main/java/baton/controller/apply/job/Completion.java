@@ -1,6 +1,7 @@
 package baton.controller.apply.job;
 
 import baton.controller.apply.accounting.StepEnds;
+import baton.controller.apply.change.AccountingRule;
 import baton.controller.apply.change.Change;
 import baton.controller.apply.change.JobRule;
 import baton.controller.apply.change.Reply;
@@ -65,7 +66,17 @@ public final class Completion {
       // The node's fault counts, but this run has not begun and goes on.
       return Reply.ACCEPTED;
     }
-    return complete(change, job, command.caller().uid(), requeue, command.waitStatus());
+    Reply reply = complete(change, job, command.caller().uid(), requeue, command.waitStatus());
+    noteEnd(change, change.job(job.id()));
+    return reply;
+  }
+
+  /** Else its end would be told again, without usage, after a handback or if its node is lost. */
+  private static void noteEnd(Change change, Job job) {
+    if (LaunchLifecycle.awaitsEnd(job)
+        && change.follows(AccountingRule.ENDS_OF_SCRIPTS_ARE_NOTED)) {
+      change.put(job.toBuilder().launchState(LaunchState.ENDED));
+    }
   }
 
   public static Reply allocationCompleted(Change change, JobAllocationCompleted command) {

@@ -25,6 +25,12 @@ public final class LaunchLifecycle {
     return job.launchState() == LaunchState.OWED || job.launchState() == LaunchState.SENDING;
   }
 
+  /** True for a job that is being ended, while its script may run and has not told its end. */
+  public static boolean awaitsEnd(Job job) {
+    return JobLifecycle.isCompleting(job)
+        && (job.launchState() == LaunchState.ACCEPTED || job.launchState() == LaunchState.SENDING);
+  }
+
   /**
    * True while a node that speaks of the job's script means that of an earlier run, which it has
    * not done with: this run's was not sent anywhere yet.

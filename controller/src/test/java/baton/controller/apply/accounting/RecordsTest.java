@@ -23,6 +23,7 @@ import baton.controller.command.UpdateReservation;
 import baton.controller.lifecycle.accounting.ClusterRecords;
 import baton.controller.model.Job;
 import baton.controller.model.JobState;
+import baton.controller.model.LaunchState;
 import baton.controller.model.NodeName;
 import baton.controller.model.Parameter;
 import baton.controller.model.PartitionName;
@@ -149,6 +150,31 @@ class RecordsTest {
     List<Message> all = told();
     DbdJobComplete ended = assertInstanceOf(DbdJobComplete.class, all.get(all.size() - 1).body());
     assertEquals("1=1,2=100,3=18446744073709551614,4=1,5=1", ended.allocatedTres());
+  }
+
+  /** A record with the script's usage is not overwritten by one without. */
+  @ParameterizedTest
+  @CsvSource({"true", "false"})
+  void theEndOfAScriptThatWasKilledIsToldOnce(boolean requeued) {
+    JobId id = running();
+    NodeName node = cluster.job(id).batchHost();
+    cluster.sendLaunch(id);
+    cluster.show(
+        s -> s.with(cluster.job(id).toBuilder().launchState(LaunchState.ACCEPTED).build()));
+    cluster.apply(
+        requeued
+            ? RequeueJob.builder().time(cluster.now()).caller(Fixture.ROOT).jobId(id).build()
+            : SignalJob.builder().time(cluster.now()).caller(Fixture.ALICE).jobId(id).build());
+    cluster.apply(
+        BatchScriptCompleted.builder()
+            .time(cluster.now())
+            .caller(Fixture.ROOT)
+            .jobId(id)
+            .node(node)
+            .build());
+    assertEquals(LaunchState.ENDED, cluster.job(id).launchState());
+    cluster.setNode(node, DOWN);
+    assertEquals(1, types().stream().filter(MessageType.DBD_STEP_COMPLETE::equals).count());
   }
 
   /** slurmd measures the use of GPUs only where slurmdbd knows these two. */
