@@ -9,9 +9,6 @@ import baton.controller.lifecycle.AccountingSettings;
 import baton.controller.lifecycle.StandIn;
 import baton.controller.lifecycle.accounting.ClusterRecords;
 import baton.controller.lifecycle.accounting.JobRecords;
-import baton.controller.lifecycle.accounting.StepRecords;
-import baton.controller.lifecycle.job.ExternalStep;
-import baton.controller.lifecycle.job.HetGroups;
 import baton.controller.lifecycle.job.JobLifecycle;
 import baton.controller.model.Job;
 import baton.controller.model.JobReason;
@@ -20,8 +17,6 @@ import baton.controller.model.Node;
 import baton.controller.model.NodeName;
 import baton.controller.model.Reservation;
 import baton.controller.model.Sluid;
-import baton.controller.model.Step;
-import baton.controller.model.StepKey;
 import baton.protocol.message.MessageType;
 import baton.protocol.type.Behaviour;
 import baton.protocol.type.JobId;
@@ -66,7 +61,11 @@ public final class Records {
       change.each(OF_JOB, new TreeSet<>(change.changedJobs()), id -> id, records::changed);
     }
     if (AccountingSettings.recordsSteps(change.config())) {
-      change.each(OF_STEP, new TreeSet<>(change.changedSteps()), key -> key, records::begun);
+      change.each(
+          OF_STEP,
+          new TreeSet<>(change.changedSteps()),
+          key -> key,
+          key -> StepStarts.changed(change, key));
     }
   }
 
@@ -121,8 +120,15 @@ public final class Records {
         List.copyOf(change.jobs().values()),
         Job::id,
         job -> {
-          if (records.isMissed(job)) {
+          boolean lacksSteps =
+              change.follows(AccountingRule.IMPORTED_JOBS_GET_THEIR_STEPS)
+                  && StepStarts.areOwed(job);
+          // a job's record comes before those of its steps
+          if (records.isMissed(job) || (lacksSteps && job.databaseIndex() == 0)) {
             records.start(job);
+          }
+          if (lacksSteps) {
+            StepStarts.withJob(change, job);
           }
         });
   }
@@ -194,19 +200,7 @@ public final class Records {
 
   private void started(Job job) {
     start(job);
-    if (!AccountingSettings.recordsSteps(change.config())) {
-      return;
-    }
-    boolean hasScript =
-        job.request().batch() && (!HetGroups.isComponent(job) || HetGroups.isLeader(job));
-    if (ExternalStep.isMade(change.config())) {
-      DbdQueue.tell(
-          change, MessageType.DBD_STEP_START, StepRecords.externStart(change.state(), job));
-    }
-    if (hasScript) {
-      DbdQueue.tell(
-          change, MessageType.DBD_STEP_START, StepRecords.batchStart(change.state(), job));
-    }
+    StepStarts.withJob(change, job);
   }
 
   private void start(Job job) {
@@ -303,23 +297,6 @@ public final class Records {
 
   private static boolean waitsForItsArray(Job job) {
     return job.reason() == JobReason.ARRAY_TASK_LIMIT;
-  }
-
-  // --- steps ---
-
-  private void begun(StepKey key) {
-    Step step = change.step(key);
-    Step before = change.before().steps().get(key).orElse(null);
-    boolean runs = step != null && step.state() == JobState.RUNNING;
-    boolean isTold =
-        before != null
-            && before.state() == JobState.RUNNING
-            && (step == null || before.timeLimitMinutes() == step.timeLimitMinutes());
-    if (runs && !isTold) {
-      Job job = change.job(step.jobId());
-      DbdQueue.tell(
-          change, MessageType.DBD_STEP_START, StepRecords.start(change.state(), job, step));
-    }
   }
 
   // --- nodes ---

@@ -63,6 +63,9 @@ public enum AccountingRule implements Rule {
   /** A job that is being ended notes that its script has told its end, whatever the status. */
   ENDS_OF_SCRIPTS_ARE_NOTED(Format.V5),
 
+  /** slurmdbd is told of the script and external step of an imported job that awaits its launch. */
+  IMPORTED_JOBS_GET_THEIR_STEPS(Format.V5),
+
   /** slurmdbd is told of each imported job that has no record; it heard only of the last part's. */
   IMPORTED_JOBS_GET_RECORDS(Format.V5);
 

@@ -21,9 +21,11 @@ import baton.controller.command.SuspendJob;
 import baton.controller.command.TellDbdAnew;
 import baton.controller.command.UpdateReservation;
 import baton.controller.lifecycle.accounting.ClusterRecords;
+import baton.controller.model.Allocation;
 import baton.controller.model.Job;
 import baton.controller.model.JobState;
 import baton.controller.model.LaunchState;
+import baton.controller.model.NodeAllocation;
 import baton.controller.model.NodeName;
 import baton.controller.model.Parameter;
 import baton.controller.model.PartitionName;
@@ -35,14 +37,17 @@ import baton.protocol.message.DbdJobComplete;
 import baton.protocol.message.DbdJobStart;
 import baton.protocol.message.DbdNodeState;
 import baton.protocol.message.DbdReservation;
+import baton.protocol.message.DbdStepStart;
 import baton.protocol.message.MessageType;
 import baton.protocol.message.TresRecord;
 import baton.protocol.net.frame.Message;
 import baton.protocol.net.frame.PersistentMessage;
+import baton.protocol.type.BitString;
 import baton.protocol.type.JobId;
 import baton.protocol.type.Release;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -123,6 +128,56 @@ class RecordsTest {
             .filter(DbdJobStart.class::isInstance)
             .map(start -> ((DbdJobStart) start).jobId())
             .toList());
+  }
+
+  /** slurmctld tells of these steps when it launches them, and Baton when their job starts. */
+  @Test
+  void aJobThatAwaitsItsLaunchAtAnImportGetsItsSteps() {
+    cluster.configure(config -> config.prologFlags(0x5));
+    take(
+        ImportState.builder(),
+        on(7, "n1").stateFlags(JobFlag.CONFIGURING),
+        on(8, "n2").launchState(LaunchState.ACCEPTED));
+    assertEquals(
+        List.of("7.extern", "7.batch"),
+        queued(DbdStepStart.class).stream()
+            .map(start -> start.stepId().jobId() + "." + start.name())
+            .toList());
+  }
+
+  private void take(ImportState.Builder part, Job.Builder... jobs) {
+    cluster.apply(
+        part.time(cluster.now())
+            .jobs(Stream.of(jobs).map(Job.Builder::build).toList())
+            .nextJobId(JobId.of(90))
+            .last(true)
+            .build());
+  }
+
+  private <T> List<T> queued(Class<T> kind) {
+    return cluster.state().dbdMessages().values().stream()
+        .map(one -> PersistentMessage.decode(one.message(), Release.V22_05).body())
+        .filter(kind::isInstance)
+        .map(kind::cast)
+        .toList();
+  }
+
+  private Job.Builder on(int id, String node) {
+    NodeAllocation share =
+        NodeAllocation.builder()
+            .node(NodeName.of(node))
+            .cores(BitString.ofIndices(2, 0))
+            .cpuCount(1)
+            .memoryMiB(100)
+            .taskCount(1)
+            .build();
+    return imported(id)
+        .databaseIndex(id)
+        .state(JobState.RUNNING)
+        .batchHost(share.node())
+        .startTime(cluster.now())
+        .endTime(cluster.now().plusSeconds(600))
+        .allocation(List.of(Allocation.builder().nodes(List.of(share)).build()));
   }
 
   private Job.Builder imported(int id) {

@@ -1,0 +1,64 @@
+package baton.controller.apply.accounting;
+
+import baton.controller.apply.change.Change;
+import baton.controller.lifecycle.AccountingSettings;
+import baton.controller.lifecycle.accounting.StepRecords;
+import baton.controller.lifecycle.job.ExternalStep;
+import baton.controller.lifecycle.job.HetGroups;
+import baton.controller.lifecycle.job.JobLifecycle;
+import baton.controller.model.Job;
+import baton.controller.model.JobState;
+import baton.controller.model.LaunchState;
+import baton.controller.model.Step;
+import baton.controller.model.StepKey;
+import baton.protocol.message.MessageType;
+
+/** Tells slurmdbd that steps have begun. It drops the end of a step that it has no record of. */
+final class StepStarts {
+  private StepStarts() {}
+
+  /** The external step and the script begin with their job. */
+  static void withJob(Change change, Job job) {
+    if (!AccountingSettings.recordsSteps(change.config())) {
+      return;
+    }
+    if (ExternalStep.isMade(change.config())) {
+      DbdQueue.tell(
+          change, MessageType.DBD_STEP_START, StepRecords.externStart(change.state(), job));
+    }
+    if (hasScript(job)) {
+      DbdQueue.tell(
+          change, MessageType.DBD_STEP_START, StepRecords.batchStart(change.state(), job));
+    }
+  }
+
+  /**
+   * True for an imported job that waits for its nodes, for PrologSlurmctld or for another
+   * component: slurmctld tells of these steps only when it launches them.
+   */
+  static boolean areOwed(Job job) {
+    return JobLifecycle.isRunning(job)
+        && (JobLifecycle.isConfiguring(job)
+            || (hasScript(job) && job.launchState() == LaunchState.NONE));
+  }
+
+  private static boolean hasScript(Job job) {
+    return job.request().batch() && (!HetGroups.isComponent(job) || HetGroups.isLeader(job));
+  }
+
+  /** A step of srun may have begun, or have another limit. */
+  static void changed(Change change, StepKey key) {
+    Step step = change.step(key);
+    Step before = change.before().steps().get(key).orElse(null);
+    boolean runs = step != null && step.state() == JobState.RUNNING;
+    boolean isTold =
+        before != null
+            && before.state() == JobState.RUNNING
+            && (step == null || before.timeLimitMinutes() == step.timeLimitMinutes());
+    if (runs && !isTold) {
+      Job job = change.job(step.jobId());
+      DbdQueue.tell(
+          change, MessageType.DBD_STEP_START, StepRecords.start(change.state(), job, step));
+    }
+  }
+}
