@@ -130,6 +130,12 @@ public final class Records {
           if (lacksSteps) {
             StepStarts.withJob(change, job);
           }
+          if (records.mayBeOpen(job)) {
+            DbdQueue.tell(
+                change,
+                MessageType.DBD_JOB_COMPLETE,
+                JobRecords.completeAgain(change.state(), job));
+          }
         });
   }
 
@@ -141,6 +147,17 @@ public final class Records {
     return job.databaseIndex() == 0
         && job.resizeTime() == null
         && (JobLifecycle.isFinished(job) || (!isOver(job) && !isNew(job)));
+  }
+
+  /**
+   * True if its end may have been lost with the queue of a slurmctld that died. Who cancelled a job
+   * is not saved, and a second end would wipe that from its record for good.
+   */
+  private boolean mayBeOpen(Job job) {
+    return change.follows(AccountingRule.ENDS_ARE_TOLD_AFTER_A_DEATH)
+        && change.facts().unsavedAt() != null
+        && JobLifecycle.isFinished(job)
+        && (job.state() != JobState.CANCELLED || job.databaseIndex() == 0);
   }
 
   // --- jobs ---

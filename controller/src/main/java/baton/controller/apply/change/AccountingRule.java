@@ -66,6 +66,9 @@ public enum AccountingRule implements Rule {
   /** slurmdbd is told of the script and external step of an imported job that awaits its launch. */
   IMPORTED_JOBS_GET_THEIR_STEPS(Format.V5),
 
+  /** After a slurmctld that died, slurmdbd is told again of the jobs that have ended. */
+  ENDS_ARE_TOLD_AFTER_A_DEATH(Format.V5),
+
   /** slurmdbd is told of each imported job that has no record; it heard only of the last part's. */
   IMPORTED_JOBS_GET_RECORDS(Format.V5);
 

@@ -26,6 +26,7 @@ import baton.protocol.type.Behaviour;
 import baton.protocol.type.JobId;
 import baton.protocol.type.NoVal;
 import baton.protocol.type.Release;
+import baton.protocol.type.Uid;
 import baton.protocol.type.WireTimes;
 import java.time.Instant;
 import java.util.List;
@@ -250,6 +251,14 @@ public final class JobRecords {
         .startTime(WireTimes.seconds(job.resizeTime() == null ? job.startTime() : job.resizeTime()))
         .endTime(WireTimes.seconds(job.endTime()))
         .allocatedTres(held(state, job))
+        .build();
+  }
+
+  /** The end of an imported job. Without resources: its record may have its energy among them. */
+  public static DbdJobComplete completeAgain(ClusterState state, Job job) {
+    return complete(state, job, job.state()).toBuilder()
+        .allocatedTres(null)
+        .requestUserId(Uid.of(NoVal.INFINITE))
         .build();
   }
 

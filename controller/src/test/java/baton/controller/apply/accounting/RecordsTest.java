@@ -145,6 +145,22 @@ class RecordsTest {
             .toList());
   }
 
+  /** What a slurmctld had queued dies with it; one that ends in good order saves that. */
+  @ParameterizedTest
+  @CsvSource({"true, 7 10", "false, ''"})
+  void endsAreToldAgainAfterADeath(boolean died, String expected) {
+    take(
+        ImportState.builder().unsaved(died),
+        on(7, "n1").state(JobState.FAILED).endTime(cluster.now()),
+        on(8, "n1").state(JobState.CANCELLED).endTime(cluster.now()),
+        on(9, "n2").launchState(LaunchState.ACCEPTED),
+        imported(10).state(JobState.CANCELLED).endTime(cluster.now()));
+    List<DbdJobComplete> ends = queued(DbdJobComplete.class);
+    assertEquals(
+        expected, String.join(" ", ends.stream().map(end -> end.jobId().toString()).toList()));
+    ends.forEach(end -> assertNull(end.allocatedTres()));
+  }
+
   private void take(ImportState.Builder part, Job.Builder... jobs) {
     cluster.apply(
         part.time(cluster.now())
