@@ -218,7 +218,7 @@ public final class StateImport {
         if (SelectPlugin.isLinear(config)) {
           job = SharingFacts.underLinear(job, saved.details());
         }
-        job = StepImport.withEnds(job, saved.steps(), config);
+        job = StepImport.withEnds(StepImport.withHost(job, nodes), saved.steps(), config);
         check(job);
         arrays.note(job, saved.arrayTasks());
         if (jobs.putIfAbsent(job.id(), job) != null) {

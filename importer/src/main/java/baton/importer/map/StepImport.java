@@ -1,12 +1,15 @@
 package baton.importer.map;
 
 import baton.controller.lifecycle.accounting.StepUsages;
+import baton.controller.lifecycle.fit.BatchFeatures;
 import baton.controller.lifecycle.job.ExternalStep;
 import baton.controller.lifecycle.job.JobLifecycle;
+import baton.controller.lifecycle.node.NodeLifecycle;
 import baton.controller.model.ClusterConfig;
 import baton.controller.model.Job;
 import baton.controller.model.JobState;
 import baton.controller.model.LaunchState;
+import baton.controller.model.Node;
 import baton.controller.model.NodeAllocation;
 import baton.controller.model.NodeName;
 import baton.controller.model.NodeResources;
@@ -27,7 +30,9 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.stream.IntStream;
 
 /**
@@ -97,6 +102,23 @@ final class StepImport {
   /** What it used on the nodes where it has ended; null while there is none. */
   static StepUsage usage(SavedStep saved) {
     return saved.exitCode() == NoVal.NO_VAL ? null : StepUsages.of(saved.accounting());
+  }
+
+  /** The job with a node for its script: with --batch slurmctld picks that only at the launch. */
+  static Job withHost(Job job, Map<NodeName, Node> nodes) {
+    if (job.batchHost() != null
+        || job.request().batchFeatures() == null
+        || job.allocation().isEmpty()
+        || !(JobLifecycle.isRunning(job) || JobLifecycle.isSuspended(job))) {
+      return job;
+    }
+    NodeName host =
+        BatchFeatures.host(
+            job.request(),
+            job.allocation().get(0).nodes().stream().map(NodeAllocation::node).toList(),
+            name ->
+                nodes.containsKey(name) ? NodeLifecycle.activeFeatures(nodes.get(name)) : Set.of());
+    return job.toBuilder().batchHost(host).build();
   }
 
   /** The job with what was heard of the ends of those steps that follow from it. */

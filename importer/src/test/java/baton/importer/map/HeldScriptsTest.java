@@ -101,6 +101,17 @@ final class HeldScriptsTest {
     assertEquals(LaunchState.ACCEPTED, deferred(false));
   }
 
+  /** With --batch slurmctld picks the script's node only when all have booted. */
+  @Test
+  void haveANodeToBeSentTo() throws IOException {
+    Job.Builder unplaced =
+        running.toBuilder()
+            .request(running.request().toBuilder().batchFeatures("big").build())
+            .batchHost(null);
+    assertEquals(
+        running.batchHost(), job(taken(unplaced, UnaryOperator.identity(), true)).batchHost());
+  }
+
   private Job.Builder begunBefore(long seconds) {
     Instant savedAt = Instant.ofEpochSecond(fixture.jobs().header().orElseThrow().savedAt());
     return running.toBuilder().startTime(savedAt.minusSeconds(seconds));

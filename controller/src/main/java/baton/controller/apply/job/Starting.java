@@ -226,13 +226,8 @@ public final class Starting {
     if (wanted == null || !change.follows(JobRule.SCRIPTS_RUN_BY_FEATURES)) {
       return nodes.get(0);
     }
-    return nodes.stream()
-        .filter(
-            node ->
-                BatchFeatures.areMet(
-                    job.request(), NodeLifecycle.activeFeatures(change.node(node))))
-        .findFirst()
-        .orElse(nodes.get(0));
+    return BatchFeatures.host(
+        job.request(), nodes, node -> NodeLifecycle.activeFeatures(change.node(node)));
   }
 
   private static void waitOn(Change change, Job job, JobWait wait) {

@@ -1,8 +1,11 @@
 package baton.controller.lifecycle.fit;
 
 import baton.controller.model.JobRequest;
+import baton.controller.model.NodeName;
 import baton.protocol.type.Release;
+import java.util.List;
 import java.util.Set;
+import java.util.function.Function;
 
 /**
  * The features of the node that runs a job's script ({@code --batch}): some of those that the job's
@@ -33,6 +36,15 @@ public final class BatchFeatures {
       some |= known.contains(feature);
     }
     return some || (request.batchFeatures().isEmpty() && !named.isEmpty());
+  }
+
+  /** The first of a job's nodes that has them, or else the first of all. */
+  public static NodeName host(
+      JobRequest request, List<NodeName> nodes, Function<NodeName, Set<String>> features) {
+    return nodes.stream()
+        .filter(node -> areMet(request, features.apply(node)))
+        .findFirst()
+        .orElse(nodes.get(0));
   }
 
   /**
