@@ -1,15 +1,18 @@
 package baton.shadow.takeover;
 
 import baton.importer.read.StateSource;
+import baton.protocol.message.ClusterConfiguration;
 import baton.protocol.message.MessageType;
 import baton.protocol.message.ShutdownRequest;
 import baton.protocol.net.client.Replied;
 import baton.protocol.net.client.SendOutcome;
 import baton.protocol.net.frame.Message;
+import baton.shadow.running.RunningController;
+import baton.shadow.takeover.host.Heartbeat;
 import java.io.IOException;
-import java.net.InetSocketAddress;
 import java.nio.file.Files;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -32,41 +35,89 @@ final class DistantSlurmctld {
   private static final List<String> SAVED =
       List.of("job_state", "node_state", "part_state", "resv_state", "trigger_state");
 
+  /**
+   * What it has not told slurmdbd. It writes this at each end, also empty, but only when slurmdbd
+   * has answered what was under way. 22.05 gives up after five seconds, and writes nothing.
+   */
+  private static final String QUEUE = "dbd.messages";
+
   private final Site site;
+  private final Duration within;
 
   DistantSlurmctld(Site site) {
+    this(site, ENDED_WITHIN);
+  }
+
+  DistantSlurmctld(Site site, Duration within) {
     this.site = site;
+    this.within = within;
   }
 
   /**
    * Ends it.
    *
-   * @param place where it answers, as {@code ctl:6817}
-   * @param address the same for programs
+   * @return false if it has saved all but its queue for slurmdbd
    * @throws IOException if it is not certain that it has saved its state
    */
-  void end(String place, InetSocketAddress address) throws IOException, InterruptedException {
-    List<Optional<String>> before = versions();
-    SendOutcome outcome = ask(address);
-    if (!(outcome instanceof Replied reply) || reply.returnCode().orElse(-1) != 0) {
-      throw new IOException("slurmctld at " + place + " was asked to end: " + outcome);
+  boolean end(RunningController.Answer live) throws IOException, InterruptedException {
+    boolean hasQueue =
+        live.configuration()
+            .map(ClusterConfiguration::accountingStorageType)
+            .filter(type -> type.endsWith("slurmdbd"))
+            .isPresent();
+    return end(live.place(), hasQueue, () -> ask(live));
+  }
+
+  /** The same, with what asks it to end. */
+  boolean end(String place, boolean hasQueue, ClusterImport.Step asking)
+      throws IOException, InterruptedException {
+    List<String> files = new ArrayList<>(SAVED);
+    if (hasQueue) {
+      files.add(QUEUE);
     }
+    List<Optional<String>> before = versions(files);
+    asking.run();
     long began = System.nanoTime();
     long changed = began;
+    long beaten = began;
     List<Optional<String>> last = before;
-    while (!isWhole(before, last) || System.nanoTime() - changed < QUIET_FOR.toNanos()) {
-      if (System.nanoTime() - began > ENDED_WITHIN.toNanos()) {
+    Optional<Instant> beat = heartbeat();
+    while (true) {
+      boolean isSaved =
+          isWhole(before.subList(0, SAVED.size()), last) && isPast(changed, QUIET_FOR);
+      if (isSaved && isWhole(before, last)) {
+        return true;
+      }
+      boolean isGone = beat.isPresent() && isPast(beaten, Slurmctld.beatsWithin(site));
+      if (isSaved && (isGone || isPast(began, within))) {
+        return false;
+      }
+      if (isPast(began, within.plus(QUIET_FOR.multipliedBy(2)))) {
         throw new IOException(
             "slurmctld at %s was asked to end, and has not saved its state in %s for %d s"
-                .formatted(place, site.state(), ENDED_WITHIN.toSeconds()));
+                .formatted(place, site.state(), within.toSeconds()));
       }
       Thread.sleep(LOOK_MILLIS);
-      List<Optional<String>> now = versions();
+      Optional<Instant> beatNow = heartbeat();
+      if (!beatNow.equals(beat)) {
+        beaten = System.nanoTime();
+        beat = beatNow;
+      }
+      List<Optional<String>> now = versions(files);
       if (!now.equals(last)) {
         changed = System.nanoTime();
         last = now;
       }
     }
+  }
+
+  /** It goes on until the queue is written. Without a backup there is none, or an old one. */
+  private Optional<Instant> heartbeat() {
+    return site.conf().controllers().size() > 1 ? Heartbeat.last(site.state()) : Optional.empty();
+  }
+
+  private static boolean isPast(long since, Duration time) {
+    return System.nanoTime() - since >= time.toNanos();
   }
 
   private static boolean isWhole(List<Optional<String>> before, List<Optional<String>> now) {
@@ -79,11 +130,11 @@ final class DistantSlurmctld {
   }
 
   /** What stands there now. A change of ours makes NFS ask the server anew. */
-  private List<Optional<String>> versions() throws IOException {
+  private List<Optional<String>> versions(List<String> names) throws IOException {
     Files.delete(Files.createTempFile(site.state(), ".look-", ""));
     StateSource files = StateSource.of(site.state());
     List<Optional<String>> versions = new ArrayList<>();
-    for (String file : SAVED) {
+    for (String file : names) {
       try {
         versions.add(files.version(file));
       } catch (IOException replacedNow) {
@@ -93,9 +144,13 @@ final class DistantSlurmctld {
     return versions;
   }
 
-  private SendOutcome ask(InetSocketAddress address) {
+  private void ask(RunningController.Answer live) throws IOException {
     ShutdownRequest alone = ShutdownRequest.builder().options(THE_CONTROLLER_ALONE).build();
-    return RootMessages.send(
-        site, address, site.release(), new Message(MessageType.REQUEST_SHUTDOWN, alone));
+    SendOutcome outcome =
+        RootMessages.send(
+            site, live.address(), site.release(), new Message(MessageType.REQUEST_SHUTDOWN, alone));
+    if (!(outcome instanceof Replied reply) || reply.returnCode().orElse(-1) != 0) {
+      throw new IOException("slurmctld at " + live.place() + " was asked to end: " + outcome);
+    }
   }
 }

@@ -65,8 +65,11 @@ final class Slurmctld {
   /**
    * Stops it, also where it does not answer: it may only be busy. What the command says goes where
    * this process's output goes.
+   *
+   * @return false if its queue for slurmdbd was waited for in vain
    */
-  void stop() throws IOException, InterruptedException {
+  boolean stop() throws IOException, InterruptedException {
+    boolean whole = true;
     if (site.stop().isPresent()) {
       Optional<SlurmctldProcess> process = process();
       try {
@@ -81,7 +84,7 @@ final class Slurmctld {
     } else {
       Optional<RunningController.Answer> live = look().live();
       if (live.isPresent()) {
-        new DistantSlurmctld(site).end(live.get().place(), live.get().address());
+        whole = new DistantSlurmctld(site).end(live.get());
       } else if (!dead) {
         awaitNoHeartbeat();
       }
@@ -91,6 +94,7 @@ final class Slurmctld {
     if (place.isPresent()) {
       throw new IOException("a controller answers still at " + place.get() + ", after: " + way());
     }
+    return whole;
   }
 
   private static void stop(String command) throws IOException, InterruptedException {
@@ -123,9 +127,7 @@ final class Slurmctld {
   /** Who is silent on another host may be alive, and go on when it is taken for dead. */
   private void awaitNoHeartbeat() throws IOException, InterruptedException {
     Optional<Instant> last = Heartbeat.last(site.state());
-    Duration quarter = site.conf().slurmctldTimeout().dividedBy(4);
-    Duration beat = quarter.compareTo(HEARTBEAT) < 0 ? quarter : HEARTBEAT;
-    Thread.sleep(beat.plusSeconds(2).toMillis());
+    Thread.sleep(beatsWithin(site).toMillis());
     if (last.isEmpty() || !Heartbeat.last(site.state()).equals(last)) {
       throw new IOException(
           "slurmctld does not answer, but "
@@ -133,6 +135,12 @@ final class Slurmctld {
                   ? "whether it lives cannot be told: " + site.state() + " has no heartbeat"
                   : "it lives: its heartbeat goes on"));
     }
+  }
+
+  /** One that lives writes its heartbeat anew in this time. */
+  static Duration beatsWithin(Site site) {
+    Duration quarter = site.conf().slurmctldTimeout().dividedBy(4);
+    return (quarter.compareTo(HEARTBEAT) < 0 ? quarter : HEARTBEAT).plusSeconds(2);
   }
 
   /** What becomes of it when a move has failed, for people. */

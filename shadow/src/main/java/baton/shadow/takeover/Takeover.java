@@ -287,7 +287,10 @@ public final class Takeover {
       SavedAnew saved = new SavedAnew(move.site().state());
       move.interruption().leaves("slurmctld");
       move.mark(ClusterMark.Reason.MOVING);
-      move.slurmctld().stop();
+      if (!move.slurmctld().stop()) {
+        move.say(
+            "slurmctld has not saved what it had queued for slurmdbd, which may be slow: records may be missing. Look for open ones with sacctmgr show runawayjobs");
+      }
       if (ran) {
         manner = manner.after(saved.end());
       } else if (SlurmctldLog.showsDeath(move.site().conf(), move.site().release())) {

@@ -24,27 +24,27 @@ import org.junit.jupiter.api.io.TempDir;
 final class SlurmctldTest {
   @TempDir Path directory;
 
-  private Site site(Path pidFile, String stop) throws IOException {
+  /** With these lines in slurm.conf. */
+  static Site site(Path directory, String lines, Optional<String> stop) throws IOException {
     Path conf =
         Files.writeString(
             directory.resolve("slurm.conf"),
             """
             ClusterName=one
             SlurmctldHost=ctl(127.0.0.1)
-            SlurmctldPidFile=%s
+            %s
             SlurmUser=root
             NodeName=n1 CPUs=2
             PartitionName=main Nodes=n1
             """
-                .formatted(pidFile));
+                .formatted(lines));
     SlurmConf.Host host = new SlurmConf.Host("ctl", name -> OptionalLong.of(0));
     ConfOutcome.Loaded loaded =
         assertInstanceOf(ConfOutcome.Loaded.class, SlurmConf.load(conf, Release.V24_11, host));
-    return new Site(
-        loaded.conf(), Release.V24_11, directory, Optional.of(stop), Optional.empty(), false);
+    return new Site(loaded.conf(), Release.V24_11, directory, stop, Optional.empty(), false);
   }
 
-  private static RunningController nobody() {
+  static RunningController nobody() {
     return new RunningController(Instant.now(), Instant.now(), List.of(), Optional.empty());
   }
 
@@ -58,7 +58,8 @@ final class SlurmctldTest {
 
   private void stop(ProcessHandle slurmctld, String command) throws Exception {
     Path pidFile = Files.writeString(directory.resolve("pid"), slurmctld.pid() + "\n");
-    new Slurmctld(site(pidFile, command), SlurmctldTest::nobody).stop();
+    Site site = site(directory, "SlurmctldPidFile=" + pidFile, Optional.of(command));
+    new Slurmctld(site, SlurmctldTest::nobody).stop();
   }
 
   /** Linux names no program of a process that has ended, collected or not. */
