@@ -78,6 +78,7 @@ public final class Handback {
     move.say("the controllers have %d jobs", before.jobs().size());
     if (dryRun) {
       exportAhead(before);
+      new UncertainLaunches(move).tellAhead(before);
       move.say(
           "would end their service, write %s anew for slurmctld %s, and start that (%s)",
           move.site().state(), move.site().release(), move.site().start().orElse("left to you"));
@@ -232,6 +233,7 @@ public final class Handback {
           last.jobs().size(), move.site().state(), Move.millisSince(began));
       move.tell("stays behind", behind.stream().filter(one -> !told.contains(one)).toList());
       start(began);
+      new UncertainLaunches(move).tellLeft(last);
       move.say("what stood there before is in %s", swap.before());
       return last;
     } catch (IOException failure) {

@@ -1,19 +1,26 @@
 package baton.shadow.takeover;
 
+import baton.controller.lifecycle.job.DeferredLaunch;
 import baton.controller.lifecycle.job.JobLifecycle;
 import baton.controller.model.ClusterState;
+import baton.controller.model.EffectKind;
 import baton.controller.model.Job;
 import baton.controller.model.LaunchState;
 import baton.protocol.type.JobId;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.LinkedHashSet;
+import java.util.List;
 import java.util.Set;
+import java.util.function.Predicate;
 
 /**
  * Launches of which nobody knows yet whether they reached their node, as the controller that sent
  * them has failed. slurmctld would take such a job for one that runs, and find out only minutes
  * later; the controllers ask the node and know it sooner.
+ *
+ * <p>And scripts that are held back for prologs: slurmctld would never send them, so their jobs go
+ * back as waiting ones.
  */
 final class UncertainLaunches {
   /**
@@ -45,14 +52,33 @@ final class UncertainLaunches {
       last = move.controllers().state();
       open.retainAll(of(last));
       if (!open.isEmpty() && !told) {
-        move.say("waiting until it is known whether %s came to start", jobs(open));
+        say("waiting until it is known whether %s came to start", sending(last, open));
+        say("waiting for the prologs of %s", inProlog(last, open));
         told = true;
       }
     }
-    if (!open.isEmpty()) {
-      move.say("not known whether %s came to start: the node does not answer", jobs(open));
-    }
+    say("not known whether %s came to start: the node does not answer", sending(last, open));
     return last;
+  }
+
+  /** Names the jobs that would be waited for. */
+  void tellAhead(ClusterState state) {
+    say(
+        "would wait " + WITHIN.toSeconds() + " s at most for the prologs of %s",
+        inProlog(state, of(state)));
+  }
+
+  /** Names the jobs that lost their start, as slurmctld was given this state. */
+  void tellLeft(ClusterState given) {
+    say(
+        "prologs still ran for %s: slurmctld starts each anew, and no epilog follows the first prolog",
+        inProlog(given, of(given)));
+  }
+
+  private void say(String format, List<String> jobs) {
+    if (!jobs.isEmpty()) {
+      move.say(format, HandMadePartitions.list("job", jobs));
+    }
   }
 
   private record Run(JobId job, long restartCount) {}
@@ -60,17 +86,40 @@ final class UncertainLaunches {
   private static Set<Run> of(ClusterState state) {
     Set<Run> found = new LinkedHashSet<>();
     for (Job job : state.jobs().values()) {
-      if (JobLifecycle.isRunning(job) && job.launchState() == LaunchState.SENDING) {
+      if (JobLifecycle.isRunning(job) && (isSending(job) || awaitsProlog(state, job))) {
         found.add(new Run(job.id(), job.restartCount()));
       }
     }
     return found;
   }
 
-  private static String jobs(Set<Run> runs) {
-    Run first = runs.iterator().next();
-    return runs.size() == 1
-        ? "job " + first.job()
-        : "job " + first.job() + " and " + (runs.size() - 1) + " more";
+  private static boolean isSending(Job job) {
+    return job.launchState() == LaunchState.SENDING;
+  }
+
+  /** For those of its nodes, or for PrologSlurmctld. Nodes that boot take too long to wait for. */
+  private static boolean awaitsProlog(ClusterState state, Job job) {
+    if (job.launchState() == LaunchState.OWED) {
+      return DeferredLaunch.isOn(state.config());
+    }
+    return job.request().batch()
+        && JobLifecycle.isConfiguring(job)
+        && state.effectsOf(job.id()).stream().anyMatch(one -> one.kind() == EffectKind.RUN_PROLOG);
+  }
+
+  private static List<String> sending(ClusterState state, Set<Run> runs) {
+    return ids(state, runs, UncertainLaunches::isSending);
+  }
+
+  private static List<String> inProlog(ClusterState state, Set<Run> runs) {
+    return ids(state, runs, job -> !isSending(job));
+  }
+
+  private static List<String> ids(ClusterState state, Set<Run> runs, Predicate<Job> which) {
+    return runs.stream()
+        .map(run -> state.jobs().require(run.job()))
+        .filter(which)
+        .map(job -> job.id().toString())
+        .toList();
   }
 }

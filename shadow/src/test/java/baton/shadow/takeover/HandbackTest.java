@@ -300,6 +300,26 @@ final class HandbackTest {
     assertTrue(site.isRunning());
   }
 
+  @Test
+  void prologsThatHoldAScriptBackAreWaitedFor() throws Exception {
+    new Takeover(site.move()).run(false);
+    String wait = "waiting for the prologs of job ";
+    site.view = state -> site.said().contains(wait) ? state : PlayedSite.inProlog(state);
+    new Handback(site.move()).run(true);
+    assertTrue(site.said().contains("at most for the prologs of job "), site::said);
+    handBack();
+    assertTrue(site.said().contains(wait), site::said);
+    assertFalse(site.said().contains("prologs still ran"), site::said);
+  }
+
+  @Test
+  void aJobWhosePrologBeganTooLateIsNamed() throws Exception {
+    new Takeover(site.move()).run(false);
+    site.view = state -> site.said().contains("can be given") ? PlayedSite.inProlog(state) : state;
+    handBack();
+    assertTrue(site.said().contains("prologs still ran for job "), site::said);
+  }
+
   /** slurm.conf has no such partition, and slurmctld would fail its jobs. */
   @Test
   void partitionsMadeByHandAreKeptOrNothingHappens() throws Exception {

@@ -143,6 +143,19 @@ final class PlayedSite implements AutoCloseable {
     return state.with(job.toBuilder().launchState(LaunchState.SENDING).build());
   }
 
+  /** The same, but the script of a running batch job is held back for its prolog (DeferBatch). */
+  static ClusterState inProlog(ClusterState state) {
+    return state.jobs().values().stream()
+        .filter(one -> JobLifecycle.isRunning(one) && one.request().batch())
+        .findFirst()
+        .map(job -> job.toBuilder().prologNodes(List.of(job.batchHost())))
+        .map(job -> state.with(job.launchState(LaunchState.OWED).build()))
+        .orElse(state)
+        .toBuilder()
+        .config(state.config().toBuilder().prologFlags(0x21).build())
+        .build();
+  }
+
   /** The same, but a job runs on a node that slurm.conf does not have. */
   static ClusterState withJobOnRemovedNode(ClusterState state) {
     Job job =
