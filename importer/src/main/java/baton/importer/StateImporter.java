@@ -21,11 +21,13 @@ import baton.importer.read.StateFiles;
 import baton.importer.state.Fault;
 import baton.importer.state.JobFiles;
 import baton.importer.state.StateFormats;
+import baton.protocol.message.NodeInfoResponse;
 import baton.protocol.message.PartitionInfo;
 import baton.protocol.message.QosRecord;
 import baton.protocol.state.AccountingSection;
 import baton.protocol.state.Heartbeat;
 import baton.protocol.state.JobStateHeader;
+import baton.protocol.state.NodeStateHeader;
 import baton.protocol.state.PartitionStateHeader;
 import baton.protocol.state.ReservationStateHeader;
 import baton.protocol.type.Bytes;
@@ -80,6 +82,7 @@ public final class StateImporter {
   private final List<PartitionInfo> told;
   private JobReview review = JobReview.NONE;
   private SlurmctldEnd end = SlurmctldEnd.UNKNOWN;
+  private Optional<NodeInfoResponse> shown = Optional.empty();
   private BesideJobs beside;
   private JobId lastOwner;
   private BlobId lastScript;
@@ -116,6 +119,12 @@ public final class StateImporter {
   /** Says how slurmctld ended, which decides whether its files tell all that it did. */
   public StateImporter after(SlurmctldEnd known) {
     end = known;
+    return this;
+  }
+
+  /** Gives the nodes as slurmctld showed them last, in case it has not saved them since. */
+  public StateImporter showing(Optional<NodeInfoResponse> nodes) {
+    shown = nodes;
     return this;
   }
 
@@ -212,7 +221,7 @@ public final class StateImporter {
     if (!losses.isEmpty() && !withoutLost) {
       throw new LeftBehind(losses);
     }
-    return withUnsaved(scripts.state());
+    return withShownNodes(withUnsaved(scripts.state()));
   }
 
   /** What a cluster takes before its jobs: they refer to nodes, partitions and reservations. */
@@ -253,6 +262,14 @@ public final class StateImporter {
     long alive = directory.header(StateFormats.HEARTBEAT).map(Heartbeat::time).orElse(0L);
     return Math.min(partitions, reservations) + SAVING_SECONDS < jobs
         || jobs + ENDING_SECONDS < alive;
+  }
+
+  private ClusterState withShownNodes(ClusterState state) {
+    long saved = files.nodes().header().map(NodeStateHeader::savedAt).orElse(0L);
+    return shown
+        .filter(nodes -> end == SlurmctldEnd.DIED && nodes.lastUpdate() >= saved)
+        .map(nodes -> ShownNodes.over(state, nodes.nodes()))
+        .orElse(state);
   }
 
   private ClusterState withUnsaved(ClusterState state) {

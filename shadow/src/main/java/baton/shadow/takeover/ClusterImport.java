@@ -10,6 +10,7 @@ import baton.importer.read.StateDirectory;
 import baton.importer.read.StateFiles;
 import baton.importer.read.StateSource;
 import baton.importer.state.Fault;
+import baton.protocol.message.NodeInfoResponse;
 import baton.protocol.message.PartitionInfo;
 import java.io.IOException;
 import java.util.List;
@@ -38,17 +39,26 @@ public record ClusterImport(int jobs, List<Fault> left, List<Fault> changes, Lis
    * @param beforeStart true if no controller runs on the target
    * @param withoutLost whether to go on without jobs and reservations that cannot be taken
    * @param told partitions as slurmctld showed them last; empty if it was not asked
+   * @param nodes likewise
    * @param end how slurmctld ended
    */
   public record Manner(
-      boolean beforeStart, boolean withoutLost, List<PartitionInfo> told, SlurmctldEnd end) {
+      boolean beforeStart,
+      boolean withoutLost,
+      List<PartitionInfo> told,
+      Optional<NodeInfoResponse> nodes,
+      SlurmctldEnd end) {
     /** For files that are all there is to go by. */
     public Manner(boolean beforeStart, boolean withoutLost) {
-      this(beforeStart, withoutLost, List.of(), SlurmctldEnd.UNKNOWN);
+      this(beforeStart, withoutLost, List.of(), Optional.empty(), SlurmctldEnd.UNKNOWN);
     }
 
     Manner after(SlurmctldEnd known) {
-      return new Manner(beforeStart, withoutLost, told, known);
+      return new Manner(beforeStart, withoutLost, told, nodes, known);
+    }
+
+    Manner showing(Optional<NodeInfoResponse> shown) {
+      return new Manner(beforeStart, withoutLost, told, shown, end);
     }
   }
 
@@ -137,6 +147,7 @@ public record ClusterImport(int jobs, List<Fault> left, List<Fault> changes, Lis
     StateDirectory state = open(source);
     return new StateImporter(
             state, StateFiles.read(state), before, target, manner.withoutLost(), manner.told())
+        .showing(manner.nodes())
         .after(manner.end());
   }
 

@@ -1,5 +1,6 @@
 package baton.shadow.takeover;
 
+import baton.protocol.message.NodeInfoResponse;
 import baton.shadow.running.RunningController;
 import baton.shadow.takeover.host.Heartbeat;
 import baton.shadow.takeover.host.SlurmctldLog;
@@ -33,19 +34,29 @@ final class Slurmctld {
 
   private final Site site;
   private final Supplier<RunningController> answers;
+  private final Supplier<RunningController> withNodes;
   private final Interruption interruption = new Interruption();
   private boolean dead;
 
   Slurmctld(Site site) {
-    this(site, () -> RunningController.look(site.conf(), site.release()));
+    this(
+        site,
+        () -> RunningController.look(site.conf(), site.release()),
+        () -> RunningController.ask(site.conf(), site.release()));
   }
 
   /**
    * @param answers asks the controllers of slurm.conf
    */
   Slurmctld(Site site, Supplier<RunningController> answers) {
+    this(site, answers, answers);
+  }
+
+  private Slurmctld(
+      Site site, Supplier<RunningController> answers, Supplier<RunningController> withNodes) {
     this.site = site;
     this.answers = answers;
+    this.withNodes = withNodes;
   }
 
   Interruption interruption() {
@@ -204,6 +215,11 @@ final class Slurmctld {
   /** What all controllers of slurm.conf answer. */
   RunningController look() {
     return answers.get();
+  }
+
+  /** Its nodes as it shows them now; empty if it does not tell. */
+  Optional<NodeInfoResponse> nodes() {
+    return withNodes.get().nodes();
   }
 
   private static void run(ProcessBuilder command) throws IOException, InterruptedException {

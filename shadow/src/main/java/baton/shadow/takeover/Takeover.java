@@ -104,7 +104,9 @@ public final class Takeover {
     move.say("the controllers stand by for %d nodes", configured.nodes().size());
     move.say("slurmctld %s", running.map(place -> "answers at " + place).orElse("does not answer"));
     List<PartitionInfo> told = seen.live().map(partitions).orElse(List.of());
-    manner = new ClusterImport.Manner(false, manner.withoutLost(), told, SlurmctldEnd.UNKNOWN);
+    manner =
+        new ClusterImport.Manner(
+            false, manner.withoutLost(), told, Optional.empty(), SlurmctldEnd.UNKNOWN);
     if (dryRun) {
       ClusterImport would =
           lastSaved().read(saved -> ClusterImport.look(configured, saved, manner, review()));
@@ -118,6 +120,10 @@ public final class Takeover {
       SavedAnew.requireRoom(move.site().state());
     }
     prepare(configured);
+    if (running.isPresent()) {
+      // even a healthy one may skip its last save, if one of its threads holds a lock just then
+      manner = manner.showing(move.slurmctld().nodes());
+    }
     long began = System.nanoTime();
     stop(running.isPresent());
     if (manner.end() == SlurmctldEnd.DIED) {

@@ -22,6 +22,8 @@ import baton.controller.model.Partition;
 import baton.controller.model.PartitionName;
 import baton.controller.replication.group.ReplicationSettings;
 import baton.protocol.message.ClusterConfiguration;
+import baton.protocol.message.NodeInfo;
+import baton.protocol.message.NodeInfoResponse;
 import baton.protocol.type.Release;
 import baton.shadow.running.RunningController;
 import baton.shadow.running.RunningController.Answer;
@@ -72,6 +74,9 @@ final class PlayedSite implements AutoCloseable {
 
   /** Whether a second slurmctld waits for the end of the first. */
   boolean hasBackup;
+
+  /** What slurmctld shows of its nodes. */
+  List<NodeInfo> nodes = List.of();
 
   private final Path running;
   private final SlurmConf conf;
@@ -220,7 +225,9 @@ final class PlayedSite implements AutoCloseable {
       answers.add(answer(Optional.empty(), true));
     }
     Instant now = Instant.now();
-    return new RunningController(now, now, answers, Optional.empty());
+    NodeInfoResponse shown =
+        NodeInfoResponse.builder().lastUpdate(Integer.MAX_VALUE).nodes(nodes).build();
+    return new RunningController(now, now, answers, Optional.of(shown));
   }
 
   private static Answer answer(Optional<ClusterConfiguration> configuration, boolean standsBy) {

@@ -2,18 +2,26 @@ package baton.shadow.takeover;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import baton.controller.lifecycle.job.JobLifecycle;
+import baton.controller.lifecycle.node.NodeLifecycle;
 import baton.controller.model.ClusterConfig;
 import baton.controller.model.ClusterState;
+import baton.controller.model.Holding;
+import baton.controller.model.Node;
 import baton.controller.model.NodeDefinition;
 import baton.controller.model.NodeName;
+import baton.controller.model.NodeState;
 import baton.controller.model.Ownership;
 import baton.controller.model.Partition;
 import baton.controller.model.PartitionName;
+import baton.controller.model.flag.NodeFlag;
+import baton.protocol.message.NodeInfo;
 import baton.protocol.message.PartitionInfo;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -208,6 +216,57 @@ final class TakeoverTest {
     assertTrue(site.said().contains("slurmctld has ended without saving its state"), site::said);
     assertFalse(site.isRunning());
     assertNotNull(site.controllers.state().facts().unsavedAt());
+  }
+
+  /** All nodes as slurmctld shows them, and as they are after the takeover. */
+  private List<Node> shownAs(NodeState base, long flags, String reason) throws Exception {
+    NodeInfo.Builder shown = NodeInfo.builder().nodeState(base.value() | flags).reason(reason);
+    site.nodes =
+        site.controllers.state().nodes().keys().stream()
+            .map(name -> shown.nodeName(name.value()).build())
+            .toList();
+    takeOver();
+    return List.copyOf(site.controllers.state().nodes().values());
+  }
+
+  private boolean hasJobs(Node node) {
+    return site.controllers.state().jobs().values().stream()
+        .filter(job -> JobLifecycle.isRunning(job) || JobLifecycle.isSuspended(job))
+        .flatMap(job -> Holding.heldBy(job).stream())
+        .anyMatch(held -> held.node().equals(node.name()));
+  }
+
+  @Test
+  void nodesThatWentDownUnsavedStayOutOfService() throws Exception {
+    site.stop = "rm '" + directory.resolve("running") + "'";
+    List<Node> nodes = shownAs(NodeState.DOWN, 0, "broken");
+    assertEquals(2, nodes.stream().map(this::hasJobs).distinct().count());
+    for (Node node : nodes) {
+      assertEquals("broken", node.reason());
+      assertEquals(!hasJobs(node), NodeLifecycle.isDown(node));
+      assertEquals(hasJobs(node), NodeLifecycle.has(node, NodeFlag.DRAIN));
+    }
+  }
+
+  @Test
+  void nodesThatWereResumedUnsavedServe() throws Exception {
+    site.stop = "rm '" + directory.resolve("running") + "'";
+    for (Node node : shownAs(NodeState.IDLE, 0, null)) {
+      assertNull(node.reason());
+      assertFalse(NodeLifecycle.isDown(node) || NodeLifecycle.has(node, NodeFlag.DRAIN));
+    }
+  }
+
+  @Test
+  void aDrainForARebootThatWasNotSavedWouldNeverEnd() throws Exception {
+    site.stop = "rm '" + directory.resolve("running") + "'";
+    long asap = NodeFlag.DRAIN | NodeFlag.REBOOT_REQUESTED;
+    shownAs(NodeState.IDLE, asap, "soon").forEach(node -> assertNotEquals("soon", node.reason()));
+  }
+
+  @Test
+  void whatWasSavedAtTheEndIsLaterThanWhatWasShown() throws Exception {
+    shownAs(NodeState.DOWN, 0, "old").forEach(node -> assertNotEquals("old", node.reason()));
   }
 
   @Test
