@@ -1,6 +1,7 @@
 package baton.controller.apply;
 
 import baton.controller.apply.change.Change;
+import baton.controller.apply.change.ClusterRule;
 import baton.controller.apply.change.Reply;
 import baton.controller.command.HoldMove;
 import baton.controller.model.ClusterFacts;
@@ -26,6 +27,12 @@ final class Moving {
         change.put(facts.toBuilder().move(0).mover(null).moverProcess(null).moverHeard(null));
       }
       return Reply.ACCEPTED;
+    }
+    // a renewal comes instead of itself
+    boolean renews = command.move() != 0 && command.insteadOf() == command.move();
+    if (!own && renews && change.follows(ClusterRule.LOST_MOVES_STAY_LOST)) {
+      return new Reply.Rejected(
+          SlurmError.ESLURM_DISABLED, obstacle(change, command.move()).orElseThrow());
     }
     if (!own && isHeld(change) && facts.move() != command.insteadOf()) {
       return new Reply.Rejected(SlurmError.ESLURM_DISABLED, told(facts));

@@ -81,6 +81,7 @@ public final class Move {
       throw failure(full);
     } finally {
       hold = null;
+      slurmctld.mayLive();
     }
   }
 

@@ -19,6 +19,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ScheduledFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
 
 /**
  * The controllers, for the one command that moves the cluster now: what it changes is a step of its
@@ -30,6 +31,7 @@ final class MoveHold implements ClusterAccess {
 
   private final ClusterAccess controllers;
   private final HoldMove own;
+  private final LongSupplier nanos;
   private final ScheduledExecutorService saying =
       Executors.newSingleThreadScheduledExecutor(
           work -> {
@@ -40,9 +42,14 @@ final class MoveHold implements ClusterAccess {
 
   private volatile Optional<String> lost = Optional.empty();
 
-  private MoveHold(ClusterAccess controllers, HoldMove own) {
+  /** When the last word was sent that had an answer. */
+  private volatile long saidNanos;
+
+  private MoveHold(ClusterAccess controllers, HoldMove own, LongSupplier nanos) {
     this.controllers = controllers;
-    this.own = own;
+    this.own = own.toBuilder().insteadOf(own.move()).build();
+    this.nanos = nanos;
+    this.saidNanos = nanos.getAsLong();
   }
 
   /**
@@ -53,6 +60,12 @@ final class MoveHold implements ClusterAccess {
    * @throws Refused if another does
    */
   static MoveHold take(ClusterAccess controllers, String command)
+      throws Refused, IOException, InterruptedException {
+    return take(controllers, command, System::nanoTime);
+  }
+
+  /** The same with another clock. */
+  static MoveHold take(ClusterAccess controllers, String command, LongSupplier nanos)
       throws Refused, IOException, InterruptedException {
     HostProcess process = HostProcess.own();
     HoldMove wish =
@@ -66,7 +79,7 @@ final class MoveHold implements ClusterAccess {
     while (true) {
       Optional<String> refusal = controllers.carryOut(wish);
       if (refusal.isEmpty()) {
-        MoveHold hold = new MoveHold(controllers, wish);
+        MoveHold hold = new MoveHold(controllers, wish, nanos);
         hold.goOn();
         return hold;
       }
@@ -101,8 +114,10 @@ final class MoveHold implements ClusterAccess {
   }
 
   private void say() {
+    long now = nanos.getAsLong();
     try {
-      lost = controllers.carryOut(own);
+      controllers.carryOut(own).ifPresent(why -> lost = Optional.of(why));
+      saidNanos = now;
     } catch (IOException silent) {
       // the next step tells, or the next word
     }
@@ -114,6 +129,9 @@ final class MoveHold implements ClusterAccess {
    * @throws IOException if another moves the cluster now
    */
   void require() throws IOException {
+    if (nanos.getAsLong() - saidNanos > TimeUnit.SECONDS.toNanos(3 * SAY_SECONDS)) {
+      say(); // this process may have stood still, as after Ctrl-Z
+    }
     if (lost.isPresent()) {
       throw new IOException("this command was taken for dead, and ends: " + lost.get());
     }

@@ -68,6 +68,11 @@ final class Slurmctld {
     dead = true;
   }
 
+  /** That holds for one move: it may be started again after one that came to nothing. */
+  void mayLive() {
+    dead = false;
+  }
+
   /** How it is stopped, for people. */
   String way() {
     return site.stop().orElse("it is asked to end");

@@ -311,6 +311,7 @@ public final class Takeover {
   }
 
   private void giveUp(IOException failure, boolean ran) throws IOException, InterruptedException {
+    move.requireAlone(); // the mark may be another's by now
     unmark(failure);
     if (!ran && move.slurmctld().answering().isEmpty()) {
       move.interruption().arrives("nobody runs");
@@ -365,6 +366,7 @@ public final class Takeover {
    * @param began when it was asked to end, by System.nanoTime
    */
   void take(ClusterState configured, long began) throws IOException, InterruptedException {
+    move.requireAlone();
     try {
       move.mark(ClusterMark.Reason.MOVING);
       ClusterImport made =

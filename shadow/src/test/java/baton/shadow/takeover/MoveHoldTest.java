@@ -8,17 +8,24 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import baton.controller.apply.StateMachine;
 import baton.controller.apply.change.Outcome;
 import baton.controller.apply.change.Reply;
+import baton.controller.command.AdoptFormat;
 import baton.controller.command.ChangeOwnership;
 import baton.controller.command.Command;
 import baton.controller.command.HoldMove;
 import baton.controller.main.ClusterAccess;
 import baton.controller.model.BlobId;
 import baton.controller.model.ClusterState;
+import baton.controller.model.Format;
 import baton.controller.model.Ownership;
 import baton.shadow.takeover.host.HostProcess;
+import java.io.IOException;
+import java.nio.file.Path;
 import java.time.Instant;
 import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 /** Two commands at once: one moves the cluster. */
 final class MoveHoldTest {
@@ -26,7 +33,11 @@ final class MoveHoldTest {
 
   /** Controllers whose clock goes on by some seconds with each command. */
   private static final class Controllers implements ClusterAccess {
-    private ClusterState state = ClusterState.empty();
+    private ClusterState state =
+        StateMachine.apply(
+                ClusterState.empty(),
+                AdoptFormat.builder().time(Instant.EPOCH).format(Format.newest()).build())
+            .next();
     private Instant now = Instant.ofEpochSecond(1000);
     private long tick = 1;
     private Runnable meanwhile = () -> {};
@@ -79,6 +90,31 @@ final class MoveHoldTest {
       assertDoesNotThrow(first::require);
     }
     MoveHold.take(controllers, "baton takeover").close();
+  }
+
+  @Test
+  void oneThatStoodStillWhileAnotherMovedTheClusterEnds() throws Exception {
+    AtomicLong nanos = new AtomicLong();
+    try (MoveHold first = MoveHold.take(controllers, "baton takeover", nanos::get)) {
+      synchronized (controllers) {
+        controllers.tick = 40;
+        MoveHold.take(controllers, "baton takeover").close();
+      }
+      nanos.set(TimeUnit.SECONDS.toNanos(80));
+      String said = assertThrows(IOException.class, first::require).getMessage();
+      assertTrue(said.endsWith("another has moved the cluster since"), said);
+      assertEquals(0, controllers.state().facts().move());
+    }
+  }
+
+  @Test
+  void aDeathOfSlurmctldIsCertainForOneMove(@TempDir Path directory) throws Exception {
+    Site site = SlurmctldTest.site(directory, "SlurmctldTimeout=4", Optional.empty());
+    Move move = new Move(controllers, site, new Slurmctld(site, SlurmctldTest::nobody), any -> {});
+    move.slurmctld().isDead();
+    move.alone("baton takeover", () -> {});
+    String said = assertThrows(IOException.class, move.slurmctld()::stop).getMessage();
+    assertTrue(said.contains("whether it lives cannot be told"), said);
   }
 
   @Test

@@ -44,6 +44,9 @@ public enum ClusterRule implements Rule {
    */
   IMPORTS_AHEAD_ARE_INCOMPLETE(Format.V5),
 
+  /** A move that another has succeeded cannot be renewed; it could when that one had ended. */
+  LOST_MOVES_STAY_LOST(Format.V5),
+
   /** A command that would fill the heap, or keep the replicas busy for minutes, is refused. */
   COMMANDS_ARE_BOUNDED(Format.V5),
 
