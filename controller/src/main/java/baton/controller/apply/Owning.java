@@ -1,7 +1,9 @@
 package baton.controller.apply;
 
 import baton.controller.apply.change.Change;
+import baton.controller.apply.change.ClusterRule;
 import baton.controller.apply.change.Reply;
+import baton.controller.apply.job.Requeueing;
 import baton.controller.apply.machine.MachineRules;
 import baton.controller.command.AdoptFormat;
 import baton.controller.command.ChangeOwnership;
@@ -9,6 +11,11 @@ import baton.controller.command.Command;
 import baton.controller.command.Configure;
 import baton.controller.command.HoldMove;
 import baton.controller.command.ImportState;
+import baton.controller.lifecycle.job.DeferredLaunch;
+import baton.controller.lifecycle.job.HetGroups;
+import baton.controller.lifecycle.job.JobLifecycle;
+import baton.controller.model.Job;
+import baton.controller.model.LaunchState;
 import baton.controller.model.Ownership;
 import baton.protocol.error.SlurmError;
 import java.util.List;
@@ -51,6 +58,10 @@ final class Owning {
       return new Reply.Rejected(
           SlurmError.ESLURM_DISABLED, "the cluster is " + now + " and cannot become " + next);
     }
+    if (next == Ownership.HANDED_BACK
+        && change.follows(ClusterRule.HELD_SCRIPTS_ARE_QUEUED_AGAIN)) {
+      requeueHeldScripts(change);
+    }
     if (next == Ownership.STANDBY) {
       change.clear();
       change.put(change.facts().toBuilder().savedFiles(List.of()).broughtContents(List.of()));
@@ -59,5 +70,21 @@ final class Owning {
     }
     change.put(change.facts().toBuilder().ownership(next).importedParts(0));
     return Reply.ACCEPTED;
+  }
+
+  /**
+   * slurmctld would never send a script that waits for prologs. As a job that is queued again it
+   * has its epilogs run and its record closed. The script never ran, so --no-requeue does not
+   * matter. A heterogeneous job only waits again, as the export has it.
+   */
+  private static void requeueHeldScripts(Change change) {
+    if (DeferredLaunch.isOn(change.config())) {
+      List<Job> held =
+          change.jobs().values().stream()
+              .filter(job -> JobLifecycle.isRunning(job) && job.launchState() == LaunchState.OWED)
+              .filter(job -> !HetGroups.isComponent(job))
+              .toList();
+      held.forEach(job -> Requeueing.afterFailedProlog(change, job));
+    }
   }
 }

@@ -9,6 +9,7 @@ import baton.controller.command.Configure;
 import baton.controller.command.HoldMove;
 import baton.controller.command.ImportState;
 import baton.controller.command.TimePassed;
+import baton.controller.model.JobState;
 import baton.controller.model.Ownership;
 import baton.protocol.error.SlurmError;
 import baton.protocol.type.JobId;
@@ -46,6 +47,22 @@ class OwnershipTest {
         Reply.rejected(SlurmError.ESLURM_IN_STANDBY_MODE), cluster.submit(Fixture.batch().build()));
     assertEquals(Reply.ACCEPTED, become(Ownership.ACTIVE));
     assertEquals(id, cluster.state().jobs().firstKey().orElseThrow());
+  }
+
+  /** PrologFlags=Alloc,DeferBatch; the script of the first job has been sent. */
+  @Test
+  void aJobWhoseScriptWaitsForPrologsGoesBackWithItsEpilogsOwed() {
+    cluster.configure(config -> config.prologFlags(0x21));
+    JobId sent = cluster.accepted(Fixture.batch());
+    JobId held = cluster.accepted(Fixture.batch().requeue(false));
+    cluster.schedule();
+    cluster.sendLaunch(sent);
+    become(Ownership.HANDED_BACK);
+    become(Ownership.HANDED_BACK);
+    assertEquals(JobState.RUNNING, cluster.job(sent).state());
+    assertEquals(JobState.PENDING, cluster.job(held).state());
+    assertEquals(1, cluster.job(held).completingNodes().size());
+    assertEquals(1, cluster.job(held).restartCount());
   }
 
   /** The last part of an import whose command was given up may still be under way. */

@@ -71,6 +71,12 @@ final class UncertainLaunches {
   /** Names the jobs that lost their start, as slurmctld was given this state. */
   void tellLeft(ClusterState given) {
     say(
+        "prologs still ran for %s: each is queued again",
+        given.jobs().values().stream()
+            .filter(job -> JobLifecycle.isPending(job) && job.launchState() == LaunchState.OWED)
+            .map(job -> job.id().toString())
+            .toList());
+    say(
         "prologs still ran for %s: slurmctld starts each anew, and no epilog follows the first prolog",
         inProlog(given, of(given)));
   }

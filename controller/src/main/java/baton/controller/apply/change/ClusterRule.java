@@ -47,6 +47,12 @@ public enum ClusterRule implements Rule {
   /** A move that another has succeeded cannot be renewed; it could when that one had ended. */
   LOST_MOVES_STAY_LOST(Format.V5),
 
+  /**
+   * A job whose script waits for prologs is queued again when the cluster is handed back; it lost
+   * its nodes without their epilogs.
+   */
+  HELD_SCRIPTS_ARE_QUEUED_AGAIN(Format.V5),
+
   /** A command that would fill the heap, or keep the replicas busy for minutes, is refused. */
   COMMANDS_ARE_BOUNDED(Format.V5),
 
