@@ -7,6 +7,7 @@ import baton.protocol.message.ShutdownRequest;
 import baton.protocol.net.client.Replied;
 import baton.protocol.net.client.SendOutcome;
 import baton.protocol.net.frame.Message;
+import baton.protocol.type.Behaviour;
 import baton.shadow.running.RunningController;
 import baton.shadow.takeover.host.Heartbeat;
 import java.io.IOException;
@@ -40,6 +41,9 @@ final class DistantSlurmctld {
    * has answered what was under way. 22.05 gives up after five seconds, and writes nothing.
    */
   private static final String QUEUE = "dbd.messages";
+
+  /** One that gives up may hang afterwards, while its heartbeat goes on. */
+  private static final Duration GIVEN_UP_WITHIN = Duration.ofSeconds(15);
 
   private final Site site;
   private final Duration within;
@@ -89,7 +93,10 @@ final class DistantSlurmctld {
         return true;
       }
       boolean isGone = beat.isPresent() && isPast(beaten, Slurmctld.beatsWithin(site));
-      if (isSaved && (isGone || isPast(began, within))) {
+      boolean gaveUp =
+          Behaviour.QUEUES_FOR_SLURMDBD_ARE_GIVEN_UP.in(site.release())
+              && isPast(changed, GIVEN_UP_WITHIN);
+      if (isSaved && (isGone || gaveUp || isPast(began, within))) {
         return false;
       }
       if (isPast(began, within.plus(QUIET_FOR.multipliedBy(2)))) {

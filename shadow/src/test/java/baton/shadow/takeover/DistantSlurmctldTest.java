@@ -6,6 +6,8 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTimeoutPreemptively;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import baton.controller.conf.SlurmConf;
+import baton.protocol.type.Release;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
@@ -74,6 +76,16 @@ final class DistantSlurmctldTest {
     Files.write(directory.resolve("heartbeat"), beat);
     assertFalse(
         assertTimeoutPreemptively(Duration.ofMinutes(1), () -> end(LONG, true, this::save)));
+  }
+
+  @Test
+  void aReleaseThatGivesItsQueueUpIsNotWaitedForLong() throws Exception {
+    SlurmConf conf = SlurmctldTest.site(directory, "", Optional.empty()).conf();
+    Site old = new Site(conf, Release.V22_05, directory, Optional.empty(), Optional.empty(), false);
+    DistantSlurmctld slurmctld = new DistantSlurmctld(old, LONG);
+    assertFalse(
+        assertTimeoutPreemptively(
+            Duration.ofMinutes(1), () -> slurmctld.end("ctl:6817", true, this::save)));
   }
 
   @Test

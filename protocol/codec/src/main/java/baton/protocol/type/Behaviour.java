@@ -38,6 +38,8 @@ public enum Behaviour {
   LOOPBACK_IS_NO_SUBMIT_HOST(V23_11),
   /** A host list may have functions, such as {@code feature{gpu}} (node_conf.c). */
   HOST_LISTS_HAVE_FUNCTIONS(V24_11),
+  /** A slurmctld that ends drops its queue if slurmdbd is silent for 5 s (slurmdbd_agent.c). */
+  QUEUES_FOR_SLURMDBD_ARE_GIVEN_UP(V22_05, V22_05),
 
   // How slurm.conf is read (read_config.c)
 
