@@ -22,6 +22,7 @@ import baton.controller.model.StepUsage;
 import baton.controller.model.flag.JobFlag;
 import baton.controller.model.flag.StepFlag;
 import baton.controller.model.resource.Resources;
+import baton.importer.map.accounting.CountedTres;
 import baton.protocol.message.GresJobState;
 import baton.protocol.message.JobAccounting;
 import baton.protocol.state.SavedJob;
@@ -185,7 +186,11 @@ class StepExportTest {
   }
 
   private static List<SavedStep> steps(ClusterState state, Job job, List<SavedStep> was) {
-    return new StepExport(state.with(job), Release.V24_11, new TresNumbers(List.of()), null)
+    return new StepExport(
+            state.with(job),
+            Release.V24_11,
+            new TresNumbers(new CountedTres(state, List.of())),
+            null)
         .of(job, was);
   }
 
