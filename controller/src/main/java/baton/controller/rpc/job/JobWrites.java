@@ -25,6 +25,7 @@ import baton.protocol.message.JobStepKill;
 import baton.protocol.message.MessageType;
 import baton.protocol.net.server.Answer;
 import baton.protocol.net.server.Request;
+import baton.protocol.type.Behaviour;
 import baton.protocol.type.JobId;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
@@ -36,6 +37,7 @@ public final class JobWrites {
 
   private final RpcContext context;
   private final NodeKills nodeKills;
+  private final RefusedKills refusedKills = new RefusedKills();
   private final IncomingJob incoming;
 
   public JobWrites(RpcContext context, SubmitHosts hosts) {
@@ -109,9 +111,16 @@ public final class JobWrites {
             .flags(asked.flags())
             .sibling(asked.sibling());
     boolean alone = isNumber(asked.jobIdString()) || (asked.flags() & NodeKills.ARRAY_TASK) != 0;
+    boolean isPerson =
+        !Behaviour.KILLS_BY_NODES_ARE_MARKED.in(request.release())
+            && state
+                .jobs()
+                .get(target.get().jobId())
+                .filter(job -> refusedKills.isInsistedOn(job, context.now()))
+                .isPresent();
     return nodeKills
         .mayBe(request, asked, state)
-        .thenCompose(ofNode -> kill(command.alone(alone).ofNode(ofNode).build()));
+        .thenCompose(ofNode -> kill(command.alone(alone).ofNode(ofNode && !isPerson).build()));
   }
 
   private CompletionStage<Answer> kill(SignalJob command) {
@@ -121,6 +130,7 @@ public final class JobWrites {
         .thenApply(
             reply -> {
               if (command.ofNode() && reply.equals(TOO_EARLY)) {
+                refusedKills.add(command.jobId(), command.time());
                 // if it is this start after all that has failed, the node does not have the job
                 doubtLaunch(command.jobId());
               }
