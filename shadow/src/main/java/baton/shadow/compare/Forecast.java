@@ -21,6 +21,7 @@ import baton.controller.model.JobReason;
 import baton.controller.model.JobState;
 import baton.controller.model.Node;
 import baton.controller.model.NodeName;
+import baton.controller.model.NodeState;
 import baton.controller.model.Reservation;
 import baton.controller.model.flag.NodeFlag;
 import baton.controller.scheduler.Budget;
@@ -189,7 +190,7 @@ public final class Forecast {
     return planned;
   }
 
-  /** Nodes are as slurm.conf and their states say, and powered up. */
+  /** Nodes are as slurm.conf and their states say, powered up, and heard unless they are down. */
   private static ClusterState heard(ClusterState taken) {
     ClusterConfig config =
         taken.config().toBuilder()
@@ -201,7 +202,13 @@ public final class Forecast {
     ClusterState state = taken.toBuilder().config(config).build();
     for (Node node : taken.nodes().values()) {
       Node believed = GresInventory.believed(config, node);
-      state = state.with(believed.toBuilder().flags(believed.flags() & ~POWER).build());
+      boolean isNew = believed.baseState() == NodeState.UNKNOWN;
+      state =
+          state.with(
+              believed.toBuilder()
+                  .baseState(isNew ? NodeState.IDLE : believed.baseState())
+                  .flags(believed.flags() & ~(POWER | NodeFlag.NO_RESPOND))
+                  .build());
     }
     return state;
   }

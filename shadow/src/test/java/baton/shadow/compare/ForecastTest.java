@@ -20,10 +20,12 @@ import baton.controller.model.JobRequest;
 import baton.controller.model.NodeDefinition;
 import baton.controller.model.NodeName;
 import baton.controller.model.NodeRegistration;
+import baton.controller.model.NodeState;
 import baton.controller.model.Partition;
 import baton.controller.model.PartitionName;
 import baton.controller.model.Reservation;
 import baton.controller.model.ReservationName;
+import baton.controller.model.flag.NodeFlag;
 import baton.protocol.type.Gid;
 import baton.protocol.type.JobId;
 import baton.protocol.type.Uid;
@@ -113,6 +115,20 @@ final class ForecastTest {
 
   private Forecast.Outlook look() {
     return Forecast.of(state, NOW, () -> true);
+  }
+
+  /** A slurmctld that was just started has saved its nodes before they registered. */
+  @Test
+  void nodesThatWereNotHeardYetWillBe() {
+    submit(job());
+    state =
+        state.with(
+            state.nodes().require(NODE).toBuilder()
+                .baseState(NodeState.UNKNOWN)
+                .flags(NodeFlag.NO_RESPOND)
+                .build());
+    assertEquals(Map.of(), look().strange());
+    assertEquals(1, look().started());
   }
 
   @Test
