@@ -91,6 +91,7 @@ final class JobUpdates {
     if (change.follows(AccountingRule.OPERATORS_LIFT_LIMITS)) {
       LiftedLimits.change(change, caller, job, wanted, next);
     }
+    NewStanding.limitTime(change, job, next);
     change.put(next.priority(Priorities.now(change, updated)));
     return note == null ? Reply.ACCEPTED : new Reply.Accepted(note);
   }

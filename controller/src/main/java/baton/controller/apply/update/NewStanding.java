@@ -1,6 +1,7 @@
 package baton.controller.apply.update;
 
 import baton.controller.apply.accounting.Standing;
+import baton.controller.apply.change.AccountingRule;
 import baton.controller.apply.change.Change;
 import baton.controller.apply.change.JobRule;
 import baton.controller.command.JobChanges;
@@ -10,9 +11,12 @@ import baton.controller.lifecycle.access.Right;
 import baton.controller.lifecycle.accounting.JobQos;
 import baton.controller.lifecycle.job.JobLifecycle;
 import baton.controller.lifecycle.limit.SubmitLimits;
+import baton.controller.lifecycle.limit.WallLimits;
 import baton.controller.model.Job;
 import baton.controller.model.JobRequest;
+import baton.controller.model.Partition;
 import baton.protocol.error.SlurmError;
+import baton.protocol.type.NoVal;
 import java.util.List;
 import java.util.Objects;
 
@@ -98,6 +102,28 @@ final class NewStanding {
         new Standing(null, now.request(), now.associationId(), now.qosId()).withWckey(change);
     next.request(standing.request());
     return standing.refusal();
+  }
+
+  /**
+   * A job that named no time takes the MaxWall that holds for it now, or it would wait for good.
+   * slurmctld lets it run beyond that limit.
+   */
+  static void limitTime(Change change, Job job, Job.Builder next) {
+    Job now = next.build();
+    if (!change.follows(AccountingRule.OPEN_JOBS_FOLLOW_LIMITS)
+        || now.timeLimitMinutes() != NoVal.NO_VAL
+        || !JobLifecycle.isPending(now)
+        || !isMoved(job, now)) {
+      return;
+    }
+    long minutes =
+        WallLimits.tightest(change.state(), now.partition(), now.associationId(), now.qosId());
+    Partition partition = change.partition(now.partition());
+    if (minutes != NoVal.NO_VAL && partition != null && minutes < partition.maxTimeMinutes()) {
+      next.request(now.request().toBuilder().timeLimitMinutes(minutes).build())
+          .timeLimitMinutes(minutes)
+          .timeLimitFollows(true);
+    }
   }
 
   /** True if other limits hold for a job now. */

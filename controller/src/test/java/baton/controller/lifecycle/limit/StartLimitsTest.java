@@ -174,6 +174,19 @@ class StartLimitsTest {
   }
 
   @Test
+  void aJobThatNamedNoTimeTakesTheLimitOfItsNewQos() {
+    limited
+        .partitionQos(one -> one.maxWallMinutesPerJob(5))
+        .partition(one -> one.qos(null))
+        .alice(one -> one.qos(List.of(QosId.of(1), QosId.of(2))));
+    JobId open = cluster.accepted(Fixture.batch().timeLimitMinutes(NoVal.NO_VAL));
+    assertEquals(NoVal.NO_VAL, cluster.job(open).timeLimitMinutes());
+    assertEquals(Reply.ACCEPTED, update(Fixture.ALICE, open, JobChanges.builder().qos("ofmain")));
+    assertEquals(5, cluster.job(open).timeLimitMinutes());
+    assertNull(limited.reason(open));
+  }
+
+  @Test
   void theLimitOfTheQosHidesThatOfTheAssociation() {
     limited.alice(one -> one.maxTresPerJob(ONE)).qos(one -> one.maxTresPerJob(TWO));
     assertNull(limited.reason(cluster.accepted(Fixture.batch().minCpus(2))));
