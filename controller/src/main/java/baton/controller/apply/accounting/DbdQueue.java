@@ -1,5 +1,6 @@
 package baton.controller.apply.accounting;
 
+import baton.controller.apply.change.AccountingRule;
 import baton.controller.apply.change.Change;
 import baton.controller.apply.change.Reply;
 import baton.controller.command.DbdAnswered;
@@ -16,6 +17,7 @@ import baton.protocol.message.MessageType;
 import baton.protocol.net.frame.Message;
 import baton.protocol.net.frame.PersistentMessage;
 import baton.protocol.type.Release;
+import baton.protocol.type.WireTimes;
 
 /**
  * What slurmdbd is still to be told, in order. Where it is away for long and there is no room, what
@@ -87,7 +89,7 @@ public final class DbdQueue {
         JobRecordIndex::jobId,
         record -> {
           Job job = change.job(record.jobId());
-          if (job != null && job.databaseIndex() == 0) {
+          if (job != null && job.databaseIndex() == 0 && isOf(change, record, job)) {
             change.putRecordIndex(job, record.index());
           }
         });
@@ -95,5 +97,14 @@ public final class DbdQueue {
     change.put(
         facts.toBuilder().dbdMessagesRefused(facts.dbdMessagesRefused() + command.refused()));
     return Reply.ACCEPTED;
+  }
+
+  /** While the message waited, the job may have been requeued or resized: that is a new record. */
+  private static boolean isOf(Change change, JobRecordIndex record, Job job) {
+    if (!change.follows(AccountingRule.RECORDS_ARE_OF_ONE_RUN) || record.submitted() == 0) {
+      return true;
+    }
+    return record.submitted() == WireTimes.seconds(job.submitTime())
+        && (job.resizeTime() == null || record.eligible() == WireTimes.seconds(job.resizeTime()));
   }
 }

@@ -69,6 +69,9 @@ public enum AccountingRule implements Rule {
   /** After a slurmctld that died, slurmdbd is told again of the jobs that have ended. */
   ENDS_ARE_TOLD_AFTER_A_DEATH(Format.V5),
 
+  /** slurmdbd's number for a run that is over is not given to the job's next run. */
+  RECORDS_ARE_OF_ONE_RUN(Format.V5),
+
   /** slurmdbd is told of each imported job that has no record; it heard only of the last part's. */
   IMPORTED_JOBS_GET_RECORDS(Format.V5);
 

@@ -137,7 +137,7 @@ final class DbdSender {
             .time(log.now())
             .last(answers.last)
             .refused(answers.refused)
-            .records(answers.records())
+            .records(List.copyOf(answers.records))
             .build();
     try {
       commits.commit(answered);
@@ -193,12 +193,17 @@ final class DbdSender {
 
   /** The job that a message tells the start of; null if it tells something else, or nothing. */
   private JobId startedJob(DbdMessage message) {
+    DbdJobStart start = start(message);
+    return start == null ? null : start.jobId();
+  }
+
+  private DbdJobStart start(DbdMessage message) {
     if (PackedMessages.type(message).orElse(null) != MessageType.DBD_JOB_START) {
       return null;
     }
     try {
       Message told = PersistentMessage.decode(packed(message), session.release());
-      return told.body() instanceof DbdJobStart start ? start.jobId() : null;
+      return told.body() instanceof DbdJobStart start ? start : null;
     } catch (RuntimeException unsayable) {
       return null; // it is found in its turn
     }
@@ -224,6 +229,7 @@ final class DbdSender {
   /** What became of the messages of one call. */
   private final class Answers {
     private final List<DbdJobId> ids = new ArrayList<>();
+    private final List<JobRecordIndex> records = new ArrayList<>();
     private DbdMessageId last;
     private int count;
     private int refused;
@@ -260,7 +266,7 @@ final class DbdSender {
 
     private long code(DbdMessage message, Bytes answer) {
       try {
-        return read(answer);
+        return read(message, answer);
       } catch (IOException | RuntimeException unreadable) {
         // it has the message, and must not get it twice
         quarantine.failed(TASK, "the answer to " + whole(message), null, unreadable);
@@ -283,21 +289,27 @@ final class DbdSender {
       return false;
     }
 
-    private long read(Bytes answer) throws IOException {
+    private long read(DbdMessage message, Bytes answer) throws IOException {
       Message told = session.read(answer);
       if (told.body() instanceof DbdJobId id) {
         ids.add(id);
+        if (id.returnCode() == 0 && id.databaseIndex() != 0) {
+          records.add(record(id, start(message)));
+        }
         return id.returnCode();
       }
       return told.body() instanceof PersistReturnCode plain ? plain.returnCode() : 0;
     }
+  }
 
-    private List<JobRecordIndex> records() {
-      return ids.stream()
-          .filter(id -> id.returnCode() == 0 && id.databaseIndex() != 0)
-          .map(id -> JobRecordIndex.builder().jobId(id.jobId()).index(id.databaseIndex()).build())
-          .toList();
-    }
+  /** The job may have been requeued or resized since, and have another record by now. */
+  private static JobRecordIndex record(DbdJobId answer, DbdJobStart asked) {
+    return JobRecordIndex.builder()
+        .jobId(answer.jobId())
+        .index(answer.databaseIndex())
+        .submitted(asked == null ? 0 : asked.submitTime())
+        .eligible(asked == null ? 0 : asked.eligibleTime())
+        .build();
   }
 
   /** Whether a message has been tried often enough; {@code code} is slurmdbd's, or 0. */

@@ -11,6 +11,7 @@ import baton.controller.apply.Ledger;
 import baton.controller.command.BatchScriptCompleted;
 import baton.controller.command.DbdAnswered;
 import baton.controller.command.DeleteReservation;
+import baton.controller.command.EpilogCompleted;
 import baton.controller.command.ImportState;
 import baton.controller.command.JobChanges;
 import baton.controller.command.JobRecordIndex;
@@ -194,6 +195,29 @@ class RecordsTest {
         .startTime(cluster.now())
         .endTime(cluster.now().plusSeconds(600))
         .allocation(List.of(Allocation.builder().nodes(List.of(share)).build()));
+  }
+
+  /** slurmdbd was away, and answers the first run's start when the job waits for its second. */
+  @Test
+  void aRunDoesNotGetTheRecordOfTheRunBefore() {
+    JobId id = running();
+    long first = cluster.job(id).submitTime().getEpochSecond();
+    cluster.pass(10);
+    cluster.apply(RequeueJob.builder().time(cluster.now()).caller(Fixture.ROOT).jobId(id).build());
+    cluster.apply(
+        EpilogCompleted.builder().time(cluster.now()).jobId(id).node(NodeName.of("n1")).build());
+    long second = cluster.job(id).submitTime().getEpochSecond();
+    JobRecordIndex.Builder record = JobRecordIndex.builder().jobId(id);
+    cluster.apply(
+        DbdAnswered.builder()
+            .time(cluster.now())
+            .last(cluster.state().facts().lastDbdMessage())
+            .records(
+                List.of(
+                    record.index(7).submitted(first).build(),
+                    record.index(8).submitted(second).build()))
+            .build());
+    assertEquals(8, cluster.job(id).databaseIndex());
   }
 
   private Job.Builder imported(int id) {
