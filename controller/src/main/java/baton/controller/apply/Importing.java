@@ -15,6 +15,7 @@ import baton.controller.apply.job.JobLaunch;
 import baton.controller.apply.job.Priorities;
 import baton.controller.apply.job.UnsavedWork;
 import baton.controller.apply.node.Clients;
+import baton.controller.apply.node.NodeFailure;
 import baton.controller.apply.notice.ControllerScripts;
 import baton.controller.apply.notice.Triggers;
 import baton.controller.command.ImportState;
@@ -201,6 +202,10 @@ final class Importing {
       if (HetGroups.isLeader(job)) {
         JobLaunch.componentsTaken(change, job);
       }
+    }
+    if (last.unsaved() && change.follows(ClusterRule.IMPORTED_JOBS_LOSE_DOWN_NODES)) {
+      // slurmctld saves a node that goes down long before it saves what became of its jobs
+      List.copyOf(change.jobs().keys()).forEach(id -> NodeFailure.again(change, id));
     }
     if (change.follows(ClusterRule.IMPORTED_JOBS_ARE_ASKED_FOR)) {
       Clients.listenAnew(change);

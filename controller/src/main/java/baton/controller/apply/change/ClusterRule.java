@@ -44,6 +44,9 @@ public enum ClusterRule implements Rule {
    */
   IMPORTS_AHEAD_ARE_INCOMPLETE(Format.V5),
 
+  /** Imported jobs lose the nodes that were saved as down; nothing ended them there. */
+  IMPORTED_JOBS_LOSE_DOWN_NODES(Format.V5),
+
   /** A move that another has succeeded cannot be renewed; it could when that one had ended. */
   LOST_MOVES_STAY_LOST(Format.V5),
 

@@ -86,11 +86,20 @@ public final class UnsavedWork {
     } else if (mayBeUnsavedTask(change.facts(), id)) {
       change.put(change.facts().toBuilder().arraysInDoubt(false));
       for (Job one : List.copyOf(change.jobs().values())) {
-        if (JobArrays.isUnsplit(one) && one.priority() != 0 && one.dependencySatisfied()) {
+        if (one.priority() != 0 && mayRunUnderAnotherId(change.facts(), one)) {
           holdIfBegun(change, one);
         }
       }
     }
+  }
+
+  /**
+   * True for tasks that had no record of their own when slurmctld saved. Their dependency may have
+   * been met since, and the import may have split some off.
+   */
+  private static boolean mayRunUnderAnotherId(ClusterFacts facts, Job job) {
+    return JobArrays.isHead(job)
+        || (JobArrays.isTask(job) && job.id().value() > facts.lastIdInDoubt());
   }
 
   /** Whether arrays are still to be held for a job that is not known. */
@@ -129,9 +138,13 @@ public final class UnsavedWork {
         && JobLifecycle.isPending(job)
         && !JobLifecycle.isCompleting(job)
         && job.submitTime() != null
-        && job.submitTime().isBefore(taken)
-        && !Cron.isOf(job)) {
-      RestoredJobs.hold(change, job, BEGUN);
+        && job.submitTime().isBefore(taken)) {
+      if (Cron.isOf(job)) {
+        // nobody could release it: it waits for its next time
+        change.put(job.toBuilder().cronDue(true).stateDescription(BEGUN));
+      } else {
+        RestoredJobs.hold(change, job, BEGUN);
+      }
     }
   }
 

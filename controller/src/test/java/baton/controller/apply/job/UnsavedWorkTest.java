@@ -10,19 +10,24 @@ import baton.controller.command.Configure;
 import baton.controller.command.EpilogCompleted;
 import baton.controller.command.ImportState;
 import baton.controller.command.RequeueJob;
+import baton.controller.lifecycle.job.JobLifecycle;
 import baton.controller.lifecycle.node.NodeLifecycle;
 import baton.controller.model.Allocation;
+import baton.controller.model.CronSchedule;
 import baton.controller.model.EffectKind;
 import baton.controller.model.Job;
 import baton.controller.model.JobRequest;
 import baton.controller.model.JobState;
 import baton.controller.model.LaunchState;
+import baton.controller.model.Node;
 import baton.controller.model.NodeAllocation;
 import baton.controller.model.NodeName;
+import baton.controller.model.NodeState;
 import baton.controller.model.PartitionName;
 import baton.controller.model.RunningStep;
 import baton.controller.model.flag.JobFlag;
 import baton.controller.model.flag.NodeFlag;
+import baton.controller.model.flag.RequestFlag;
 import baton.protocol.type.BitString;
 import baton.protocol.type.JobId;
 import java.util.Arrays;
@@ -138,6 +143,56 @@ final class UnsavedWorkTest {
     cluster.schedule();
     assertEquals(0, cluster.job(ID).priority());
     assertEquals(1, cluster.state().jobs().size(), "no task starts");
+  }
+
+  /** slurmctld may have given them records under other numbers, and started them. */
+  @Test
+  void tasksThatTheImportHasSplitOffAreHeldToo() {
+    JobId first = JobId.of(5);
+    Job.Builder like =
+        waiting().id(first).arrayJobId(first).arrayTaskId(3).state(JobState.COMPLETE);
+    Job.Builder tasks =
+        waiting()
+            .arrayJobId(ID)
+            .arrayPendingTasks(BitString.ofIndices(10, 3, 4))
+            .request(waiting().build().request().toBuilder().dependency("aftercorr:5_*").build())
+            .dependencySatisfied(false);
+    take(
+        tasks,
+        ImportState.builder().unsaved(true).jobs(List.of(like.endTime(cluster.now()).build())));
+    register(95);
+    cluster.pass(60);
+    cluster.schedule();
+    assertEquals(3, cluster.state().jobs().size());
+    assertTrue(cluster.state().jobs().values().stream().noneMatch(JobLifecycle::isRunning));
+  }
+
+  /** Nobody could release it, so it waits for its next time. */
+  @Test
+  void aCrontabsJobThatHadBegunDoesNotStartBesideIt() {
+    JobRequest request = waiting().build().request();
+    take(
+        waiting()
+            .request(
+                request.toBuilder()
+                    .bitFlags(RequestFlag.CRON_JOB)
+                    .cron(List.of(CronSchedule.builder().build()))
+                    .build()),
+        true);
+    register(7);
+    cluster.pass(60);
+    cluster.schedule();
+    assertEquals(JobState.PENDING, cluster.job(ID).state());
+    assertTrue(cluster.job(ID).cronDue());
+  }
+
+  /** slurmctld saves a node that is set down at once, and its jobs later. */
+  @Test
+  void aJobOnANodeThatIsTakenOverAsDownIsQueuedAgain() {
+    Node down = cluster.state().nodes().require(N1).toBuilder().baseState(NodeState.DOWN).build();
+    take(running(true), ImportState.builder().unsaved(true).nodes(List.of(down)));
+    assertEquals(JobState.PENDING, cluster.job(ID).state());
+    assertFalse(JobLifecycle.isCompleting(cluster.job(ID)), "nobody waits for that node");
   }
 
   @Test
