@@ -81,7 +81,8 @@ final class Owning {
     if (DeferredLaunch.isOn(change.config())) {
       List<Job> held =
           change.jobs().values().stream()
-              .filter(job -> JobLifecycle.isRunning(job) && job.launchState() == LaunchState.OWED)
+              .filter(job -> JobLifecycle.isRunning(job) || JobLifecycle.isSuspended(job))
+              .filter(job -> job.launchState() == LaunchState.OWED)
               .filter(job -> !HetGroups.isComponent(job))
               .toList();
       held.forEach(job -> Requeueing.afterFailedProlog(change, job));

@@ -8,6 +8,7 @@ import baton.controller.command.ChangeOwnership;
 import baton.controller.command.Configure;
 import baton.controller.command.HoldMove;
 import baton.controller.command.ImportState;
+import baton.controller.command.SuspendJob;
 import baton.controller.command.TimePassed;
 import baton.controller.model.JobState;
 import baton.controller.model.Ownership;
@@ -63,6 +64,19 @@ class OwnershipTest {
     assertEquals(JobState.PENDING, cluster.job(held).state());
     assertEquals(1, cluster.job(held).completingNodes().size());
     assertEquals(1, cluster.job(held).restartCount());
+  }
+
+  /** slurmctld would resume it without a script. */
+  @Test
+  void soDoesOneThatWasSuspendedInItsProlog() {
+    cluster.configure(config -> config.prologFlags(0x21));
+    JobId held = cluster.accepted(Fixture.batch());
+    cluster.schedule();
+    cluster.apply(
+        SuspendJob.builder().time(cluster.now()).caller(Fixture.ROOT).jobId(held).build());
+    assertEquals(JobState.SUSPENDED, cluster.job(held).state());
+    become(Ownership.HANDED_BACK);
+    assertEquals(JobState.PENDING, cluster.job(held).state());
   }
 
   /** The last part of an import whose command was given up may still be under way. */
