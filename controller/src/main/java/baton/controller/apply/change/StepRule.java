@@ -22,9 +22,7 @@ public enum StepRule implements Rule {
   /** The nodes of an external launcher count as idle for other steps; they counted as busy. */
   LAUNCHERS_LEAVE_NODES_IDLE(Format.V5),
 
-  /**
-   * Steps run in a job that asks for none of a resource that the cluster lacks; they were refused.
-   */
+  /** Steps run in a job that asks for none of a resource, as with gpu:0; they were refused. */
   STEPS_INHERIT_NO_UNKNOWN_GRES(Format.V5);
 
   private final Format since;

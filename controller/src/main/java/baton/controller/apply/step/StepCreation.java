@@ -108,7 +108,7 @@ public final class StepCreation {
     StepRequest inForm = StepTres.inForm(StandIn.of(change.config()), asked);
     StepRequest inForce = StepTres.inForce(job.request(), inForm);
     if (change.follows(StepRule.STEPS_INHERIT_NO_UNKNOWN_GRES)) {
-      inForce = StepTres.withoutUnknownZeros(change.config(), inForce);
+      inForce = StepTres.withoutNeedlessZeros(job.allocation().get(0), inForce);
     }
     return StepGresCheck.of(change.config(), job.request(), inForce);
   }

@@ -1,11 +1,12 @@
 package baton.controller.lifecycle.gres;
 
-import baton.controller.model.ClusterConfig;
+import baton.controller.model.Allocation;
+import baton.controller.model.HeldGres;
 import baton.controller.model.JobRequest;
 import baton.controller.model.StepRequest;
 import baton.protocol.type.Release;
 import java.util.Arrays;
-import java.util.List;
+import java.util.Set;
 import java.util.function.Predicate;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -54,9 +55,14 @@ public final class StepTres {
     return withOnly(asked, item -> !ZERO.matcher(item).matches());
   }
 
-  /** Without what it asks for none of, where the cluster has no such resource. */
-  public static StepRequest withoutUnknownZeros(ClusterConfig config, StepRequest asked) {
-    List<String> known = ConfiguredGres.names(config);
+  /** Without what it asks for none of, where its job holds no such resource. */
+  public static StepRequest withoutNeedlessZeros(Allocation held, StepRequest asked) {
+    Set<String> known =
+        held.nodes().stream()
+            .flatMap(share -> share.gres().stream())
+            .filter(one -> one.count() > 0)
+            .map(HeldGres::name)
+            .collect(Collectors.toSet());
     Predicate<String> counts =
         item -> {
           Matcher none = NONE_OF.matcher(item);

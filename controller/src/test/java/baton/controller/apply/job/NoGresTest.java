@@ -5,19 +5,28 @@ import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import baton.controller.apply.Fixture;
 import baton.controller.apply.change.Reply;
 import baton.controller.command.CreateStep;
+import baton.controller.model.Parameter;
 import baton.controller.model.StepRequest;
 import baton.controller.model.flag.TaskDistribution;
 import baton.protocol.type.JobId;
 import baton.protocol.type.NoVal;
+import java.util.List;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.provider.CsvSource;
 
-/** {@code sbatch --gres=gpu:0} on a cluster without GPUs. */
+/** {@code sbatch --gres=gpu:0} on a cluster without GPUs, and on one that knows them. */
 final class NoGresTest {
   @ParameterizedTest
-  @ValueSource(strings = {"gres:gpu:0", "gres:craynetwork:0", "gres:gpu:a100:0"})
-  void itsStepsRun(String none) {
+  @CsvSource({
+    "gres:gpu:0, mic",
+    "gres:craynetwork:0, mic",
+    "gres:gpu:a100:0, mic",
+    "gres:gpu:0, gpu"
+  })
+  void itsStepsRun(String none, String known) {
     Fixture cluster = Fixture.withNodes(1);
+    Parameter types = Parameter.builder().name("GresTypes").value(known).build();
+    cluster.configure(config -> config.release("24.11").parameters(List.of(types)));
     JobId job = cluster.accepted(Fixture.batch().tresPerNode(none));
     cluster.schedule();
     StepRequest step =
