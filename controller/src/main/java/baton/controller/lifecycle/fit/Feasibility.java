@@ -5,6 +5,7 @@ import baton.controller.lifecycle.gres.GpuDefaults;
 import baton.controller.lifecycle.node.NodeLifecycle;
 import baton.controller.model.ClusterConfig;
 import baton.controller.model.ClusterState;
+import baton.controller.model.Format;
 import baton.controller.model.JobRequest;
 import baton.controller.model.Node;
 import baton.controller.model.NodeDefinition;
@@ -85,10 +86,15 @@ public record Feasibility(ClusterState state) {
     boolean memory = (config.selectTypeParameters() & MEMORY) != 0;
     long least = leastNodes(request, partition);
     long most = mostNodes(request, required.hosts().size());
+    // before format 5 the CPUs of more nodes than the job may have let it in
+    long allowed = request.maxNodes() != 0 ? most : partition.maxNodes();
+    long counted =
+        state.facts().format().atLeast(Format.V5) ? Math.max(allowed, least) : Long.MAX_VALUE;
     long minCpus = request.overcommit() ? 0 : request.minCpus();
     String text = null;
     FeatureFit fit =
-        new FeatureFit(wanted, Set.copyOf(required.hosts()), NodeCounts.of(request).orElse(null));
+        new FeatureFit(
+            wanted, Set.copyOf(required.hosts()), NodeCounts.of(request).orElse(null), counted);
     for (NodeName name : among) {
       Node node = state.nodes().get(name).orElse(null);
       if (!named.allows(name.value())) {
@@ -154,6 +160,11 @@ public record Feasibility(ClusterState state) {
       least = Math.max(least, forTasks);
     }
     return least;
+  }
+
+  /** True if the node is no smaller than the job wants each of its nodes, whoever else uses it. */
+  public static boolean isLargeEnough(JobRequest request, NodeDefinition node) {
+    return lacks(request, node) == null;
   }
 
   /** What slurmctld says about the first thing that a node is too small for; null if nothing is. */

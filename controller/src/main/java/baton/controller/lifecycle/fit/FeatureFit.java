@@ -6,6 +6,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
+import java.util.PriorityQueue;
 import java.util.Set;
 
 /** Whether nodes, all idle, suffice for a job with its constraint on their features. */
@@ -18,13 +19,20 @@ final class FeatureFit {
   private final NodeCounts listed;
   private final List<Candidate> candidates = new ArrayList<>();
   private final boolean anyWillDo;
+  private final long mostCounted;
+
+  /** The CPUs of the largest nodes so far, and their sum. */
+  private final PriorityQueue<Integer> largest = new PriorityQueue<>();
+
   private long cpusSoFar;
 
   /**
    * @param required names of nodes that the job must have
    * @param listed the numbers of nodes that it may have; null for any
+   * @param mostCounted of how many nodes the CPUs count together
    */
-  FeatureFit(Constraints wanted, Set<String> required, NodeCounts listed) {
+  FeatureFit(Constraints wanted, Set<String> required, NodeCounts listed, long mostCounted) {
+    this.mostCounted = mostCounted;
     this.listed = listed;
     this.wanted = wanted;
     this.required = required;
@@ -43,6 +51,10 @@ final class FeatureFit {
    */
   void add(Node node, int cpus, int order) {
     cpusSoFar += cpus;
+    largest.add(cpus);
+    if (largest.size() > mostCounted) {
+      cpusSoFar -= largest.remove();
+    }
     candidates.add(
         new Candidate(
             node.name().value(),
@@ -95,7 +107,12 @@ final class FeatureFit {
     if (listed != null && !holdsListed(some, Math.max(least, all.size()), most, minCpus)) {
       return false;
     }
-    long cpus = some.stream().mapToLong(Candidate::cpus).sum();
+    long cpus =
+        some.stream()
+            .mapToLong(Candidate::cpus)
+            .sorted()
+            .skip(Math.max(0, some.size() - mostCounted))
+            .sum();
     long found = some.stream().filter(one -> all.contains(one.name())).count();
     return some.size() >= least && cpus >= minCpus && found == all.size();
   }

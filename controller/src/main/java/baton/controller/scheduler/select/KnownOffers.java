@@ -56,6 +56,7 @@ final class KnownOffers {
       int coreSpecialization,
       boolean addsCpus,
       boolean overcommit,
+      long diskMiB,
       long memoryMiB,
       boolean memoryPerCpu) {
     static Asked of(JobRequest request, boolean byUser) {
@@ -75,6 +76,7 @@ final class KnownOffers {
           request.coreSpecialization(),
           request.addedCpus() > 0,
           request.overcommit(),
+          request.minTmpDiskMiB(),
           request.memoryMiB(),
           request.memoryPerCpu());
     }

@@ -1,5 +1,6 @@
 package baton.controller.scheduler.select;
 
+import baton.controller.lifecycle.fit.Feasibility;
 import baton.controller.lifecycle.gres.GresInventory;
 import baton.controller.lifecycle.gres.GresRequest;
 import baton.controller.lifecycle.gres.RestrictedCores;
@@ -77,6 +78,9 @@ record NodeOffer(
     }
     Node node = pool.nodes().at(place);
     NodeDefinition defined = node.definition();
+    if (!Feasibility.isLargeEnough(request, defined)) {
+      return null;
+    }
     boolean exclusive = isExclusive(pool, request, partition);
     GresRequest asked = GresRequest.of(request);
     if ((exclusive || !asked.isNone()) && !GresInventory.isTold(node)) {

@@ -1,8 +1,10 @@
 package baton.controller.apply.job;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 
 import baton.controller.apply.Fixture;
+import baton.controller.apply.change.Reply;
 import baton.controller.command.JobChanges;
 import baton.controller.model.Job;
 import baton.controller.model.JobRequest;
@@ -10,6 +12,7 @@ import baton.controller.model.NodeAllocation;
 import baton.controller.model.NodeName;
 import baton.controller.model.Partition;
 import baton.controller.model.PartitionName;
+import baton.protocol.error.SlurmError;
 import baton.protocol.type.JobId;
 import baton.protocol.type.NoVal;
 import java.util.List;
@@ -77,6 +80,27 @@ final class DefaultMemoryTest {
     JobId all = cluster.accepted(job(BIG).memoryMiB(0).memoryPerCpu(true));
     cluster.schedule();
     assertEquals(List.of(), cluster.job(all).allocation());
+  }
+
+  /** Each node has memory for three of its four CPUs; two nodes together are of no use. */
+  @Test
+  void aJobIsRefusedIfItsNodesCannotHoldIt() {
+    Partition both =
+        partition(BIG, "n1", 300).toBuilder()
+            .members(List.of(NodeName.of("n1"), NodeName.of("n2")))
+            .build();
+    cluster.configure(config -> config.partitions(List.of(both)));
+    JobRequest.Builder tasks = job(BIG).taskCount(4).minCpus(4).minNodes(1);
+    assertInstanceOf(Reply.JobAccepted.class, cluster.submit(tasks.maxNodes(2).build()));
+    assertIsRefused(tasks.maxNodes(1));
+    cluster.configure(config -> config.partitions(List.of(both.toBuilder().maxNodes(1).build())));
+    assertIsRefused(tasks.maxNodes(0));
+  }
+
+  private void assertIsRefused(JobRequest.Builder job) {
+    assertEquals(
+        SlurmError.ESLURM_REQUESTED_NODE_CONFIG_UNAVAILABLE,
+        assertInstanceOf(Reply.JobFailed.class, cluster.submit(job.build())).error());
   }
 
   @Test
