@@ -83,9 +83,10 @@ class EndToEndIT {
     run(20, "bin/demo");
   }
 
+  /** slurmd 22.05 reads only messages that name its own select plugin. */
   @Test
   void aClusterMovesWhileUsersSubmitAndAsk() throws Exception {
-    run(20, "bin/lib/takeover", "22.05", "--shared");
+    run(20, "bin/lib/takeover", "22.05", "--shared", "--select", "cons_res");
   }
 
   @Test

@@ -1,6 +1,7 @@
 package baton.controller.query;
 
 import baton.controller.fault.Failures;
+import baton.controller.lifecycle.SelectPlugin;
 import baton.controller.lifecycle.gres.StepTres;
 import baton.controller.lifecycle.job.ExternalStep;
 import baton.controller.lifecycle.job.HetGroups;
@@ -44,9 +45,6 @@ import java.util.Optional;
  * <p>Source of the behaviour: 22.05-26.05 src/slurmctld/step_mgr.c.
  */
 public final class StepAnswers {
-  /** Id of select/cons_tres, without which 22.05 cannot read a record. */
-  public static final long CONS_TRES = 109;
-
   private static final long BATCH = baton.protocol.type.StepId.BATCH.value();
   private static final long EXTERN = baton.protocol.type.StepId.EXTERN.value();
   private static final int BIND_VERBOSE = 0x1;
@@ -208,7 +206,7 @@ public final class StepAnswers {
         .reservedPorts(step.reservedPorts())
         .network(step.network())
         .nodeIndexes(NodeLists.bits(state.order(), nodes))
-        .selectPluginId(CONS_TRES)
+        .selectPluginId(SelectPlugin.idOf(state.config()))
         .tresAllocated(tres(state, step))
         .startProtocolVersion(step.protocolVersion())
         .cpusPerTres(asked.cpusPerTres())

@@ -6,6 +6,7 @@ import baton.controller.command.StepCompleted;
 import baton.controller.command.UpdateStep;
 import baton.controller.dispatch.credential.StepCredentials;
 import baton.controller.dispatch.node.NodeTargets;
+import baton.controller.lifecycle.SelectPlugin;
 import baton.controller.lifecycle.access.Right;
 import baton.controller.model.ClusterState;
 import baton.controller.model.Job;
@@ -138,7 +139,7 @@ public final class StepRequests {
         .layout(StepAnswers.layout(step))
         .reservedPorts(step.reservedPorts())
         .credential(credential)
-        .selectPluginId(StepAnswers.CONS_TRES)
+        .selectPluginId(SelectPlugin.idOf(state.config()))
         .protocolVersion(step.protocolVersion())
         .state(step.state().value())
         .build();
