@@ -45,7 +45,7 @@ final class GresQuota {
     return Arrays.stream(missing).allMatch(left -> left <= 0);
   }
 
-  /** Counts what a node gives beside so many CPUs; tells how many CPUs that uses. */
+  /** Counts what a node gives beside so many CPUs; tells how many CPUs its devices bring. */
   int take(NodeOffer offer, int cpus) {
     int used = 0;
     for (int i = 0; i < missing.length; i++) {

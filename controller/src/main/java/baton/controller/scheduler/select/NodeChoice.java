@@ -298,12 +298,24 @@ final class NodeChoice {
         cpus = Math.max(cpus, (int) Math.min(offered, gres.cpusOfNode()));
       }
     }
-    cpus = gres.isNone() ? cpus : gres.take(offer, cpus);
+    int ofDevices = gres.isNone() ? cpus : gres.take(offer, cpus);
+    cpus = Math.max(ofDevices, (int) Math.min(cpus, forTasks()));
     taken.put(offer.index(), cpus);
     missingCpus -= cpus;
-    mostCpus -= cpus;
+    // what tasks need beyond that must not be missed by the devices of later nodes
+    mostCpus -= ofDevices;
     missingNodes--;
     minMissingNodes--;
     nodesLeft--;
+  }
+
+  /**
+   * CPUs that a node keeps though its devices bring fewer: those of its own tasks, and once the job
+   * has all its devices, all that it lacks.
+   */
+  private long forTasks() {
+    long tasks = request.overcommit() ? 1 : NodeCapacity.tasksHere(request);
+    long own = Math.max(tasks * NodeCapacity.cpusPerTask(request), request.minCpusPerNode());
+    return gres.isMet() && missingNodes <= 1 ? Math.max(own, missingCpus) : own;
   }
 }

@@ -1,0 +1,75 @@
+package baton.controller.scheduler.select;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import baton.controller.apply.Fixture;
+import baton.controller.lifecycle.gres.GresFlag;
+import baton.controller.model.GresLine;
+import baton.controller.model.JobRequest;
+import baton.controller.model.NodeDefinition;
+import baton.controller.model.NodeName;
+import baton.controller.model.NodeResources;
+import baton.controller.model.Parameter;
+import baton.protocol.type.JobId;
+import java.util.List;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** A job has CPUs for its tasks, also where its GPUs bring fewer. */
+class GresQuotaTest {
+  private final Fixture cluster = Fixture.withNodes(2);
+
+  private static NodeDefinition defined(NodeName name) {
+    return NodeDefinition.builder()
+        .name(name)
+        .cpus(8)
+        .coresPerSocket(8)
+        .realMemoryMiB(4000)
+        .gres("gpu:4")
+        .build();
+  }
+
+  /** The CPUs that it gets on each node, with DefCpuPerGPU=2. */
+  private List<Integer> cpus(String release, JobRequest.Builder request) {
+    List<NodeName> names = List.of(NodeName.of("n1"), NodeName.of("n2"));
+    List<NodeDefinition> nodes = names.stream().map(GresQuotaTest::defined).toList();
+    List<Parameter> parameters =
+        List.of(
+            Parameter.builder().name("GresTypes").value("gpu").build(),
+            Parameter.builder().name("DefCpuPerGPU").value("2").build());
+    cluster.configure(config -> config.release(release).nodes(nodes).parameters(parameters));
+    List<GresLine> gpus =
+        List.of(GresLine.builder().name("gpu").count(4).flags(GresFlag.HAS_FILE).build());
+    for (NodeName name : names) {
+      cluster.register(name, told -> told.cpus(8).coresPerSocket(8).realMemoryMiB(4000).gres(gpus));
+    }
+    JobId id = cluster.accepted(request);
+    cluster.schedule();
+    return cluster.job(id).allocation().stream()
+        .flatMap(allocation -> allocation.nodes().stream())
+        .map(share -> NodeResources.heldBy(share).cpus())
+        .toList();
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"22.05", "24.11", "26.05"})
+  void tasksThatShareOneNode(String release) {
+    JobRequest.Builder request =
+        Fixture.batch().tresPerJob("gres:gpu:1").maxNodes(1).taskCount(4).minCpus(4);
+    assertEquals(List.of(4), cpus(release, request));
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"22.05", "24.11", "26.05"})
+  void tasksOfEachNode(String release) {
+    JobRequest.Builder request =
+        Fixture.batch()
+            .tresPerJob("gres:gpu:2")
+            .minNodes(2)
+            .maxNodes(2)
+            .tasksPerNode(5)
+            .taskCount(10)
+            .minCpus(10);
+    assertEquals(List.of(5, 5), cpus(release, request));
+  }
+}
