@@ -4,6 +4,7 @@ import baton.controller.lifecycle.SelectPlugin;
 import baton.controller.lifecycle.accounting.JobQos;
 import baton.controller.lifecycle.node.NodeAliases;
 import baton.controller.lifecycle.node.NodeLists;
+import baton.controller.lifecycle.node.ToldCpus;
 import baton.controller.lifecycle.step.TasksPerNode;
 import baton.controller.model.Allocation;
 import baton.controller.model.ClusterState;
@@ -12,7 +13,6 @@ import baton.controller.model.JobRequest;
 import baton.controller.model.Node;
 import baton.controller.model.NodeAllocation;
 import baton.controller.model.NodeName;
-import baton.controller.model.NodeResources;
 import baton.protocol.error.SlurmError;
 import baton.protocol.message.ResourceAllocationResponse;
 import baton.protocol.type.Behaviour;
@@ -115,7 +115,7 @@ public final class AllocationAnswers {
       ResourceAllocationResponse.Builder answer) {
     Runs cpus = new Runs();
     List<NodeAllocation> shares = state.order().sorted(allocation.nodes());
-    shares.forEach(share -> cpus.add(NodeResources.heldBy(share).cpus()));
+    shares.forEach(share -> cpus.add(ToldCpus.of(state.config(), job.request(), share)));
     List<NodeName> names = shares.stream().map(NodeAllocation::node).toList();
     answer
         .batchHost(job.batchHost() == null ? null : job.batchHost().value())

@@ -2,6 +2,7 @@ package baton.controller.query;
 
 import baton.controller.lifecycle.job.JobLifecycle;
 import baton.controller.lifecycle.node.NodeLists;
+import baton.controller.lifecycle.node.ToldCpus;
 import baton.controller.lifecycle.step.StepRoom;
 import baton.controller.model.Allocation;
 import baton.controller.model.ClusterState;
@@ -61,7 +62,7 @@ public final class JobHoldings {
     List<Resources> held = shares.stream().map(NodeResources::heldBy).toList();
     for (int i = 0; i < held.size(); i++) {
       NodeDefinition node = state.nodes().require(names.get(i)).definition();
-      cpus.add(held.get(i).cpus());
+      cpus.add(ToldCpus.of(state.config(), job.request(), shares.get(i)));
       sockets.add(node.sockets(), node.coresPerSocket());
       cores.add(cores(node, held.get(i)));
     }

@@ -107,6 +107,9 @@ public enum JobRule implements Rule {
   /** The most nodes that slurmctld derived from a job's tasks do not limit a change of its size. */
   IMPLIED_NODE_LIMITS_GIVE_WAY(Format.V5),
 
+  /** The controller's scripts are not told of threads that a job leaves out; they were. */
+  SCRIPTS_ARE_TOLD_USABLE_CPUS(Format.V5),
+
   /** A job may list its numbers of nodes; any from the least to the most did. */
   NODE_COUNTS_ARE_LISTED(Format.V5),
 

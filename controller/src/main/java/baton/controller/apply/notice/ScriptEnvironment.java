@@ -3,6 +3,7 @@ package baton.controller.apply.notice;
 import baton.controller.apply.change.Change;
 import baton.controller.apply.change.JobRule;
 import baton.controller.lifecycle.fit.Constraints;
+import baton.controller.lifecycle.node.ToldCpus;
 import baton.controller.model.Allocation;
 import baton.controller.model.ClusterConfig;
 import baton.controller.model.Job;
@@ -58,7 +59,7 @@ final class ScriptEnvironment {
       put(variables, "SLURM_ARRAY_TASK_ID", String.valueOf(job.arrayTaskId()));
     }
     if (!job.allocation().isEmpty()) {
-      where(job.allocation().get(0), variables);
+      where(change, request, job.allocation().get(0), variables);
     }
     if (ended) {
       long signal = job.exitCode() & 0x7f;
@@ -96,18 +97,25 @@ final class ScriptEnvironment {
     return number;
   }
 
-  private static void where(Allocation allocation, Map<String, String> variables) {
+  private static void where(
+      Change change, JobRequest request, Allocation allocation, Map<String, String> variables) {
     List<String> names =
         allocation.nodes().stream().map(NodeAllocation::node).map(node -> node.value()).toList();
     put(variables, "SLURM_JOB_NODELIST", HostList.of(names).ranged());
     put(variables, "SLURM_JOB_NUM_NODES", String.valueOf(names.size()));
-    put(variables, "SLURM_JOB_CPUS_PER_NODE", cpus(allocation.nodes()));
+    put(variables, "SLURM_JOB_CPUS_PER_NODE", cpus(change, request, allocation.nodes()));
   }
 
   /** Runs of equal counts, such as {@code 4(x2),2}. */
-  private static String cpus(List<NodeAllocation> nodes) {
+  private static String cpus(Change change, JobRequest request, List<NodeAllocation> nodes) {
+    boolean usable = change.follows(JobRule.SCRIPTS_ARE_TOLD_USABLE_CPUS);
     Runs cpus = new Runs();
-    nodes.forEach(share -> cpus.add(NodeResources.heldBy(share).cpus()));
+    for (NodeAllocation share : nodes) {
+      cpus.add(
+          usable
+              ? ToldCpus.of(change.config(), request, share)
+              : NodeResources.heldBy(share).cpus());
+    }
     return cpus.text();
   }
 

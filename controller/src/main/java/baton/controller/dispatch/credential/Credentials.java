@@ -4,6 +4,7 @@ import baton.controller.lifecycle.accounting.JobQos;
 import baton.controller.lifecycle.fit.Constraints;
 import baton.controller.lifecycle.job.TaskCount;
 import baton.controller.lifecycle.node.NodeAliases;
+import baton.controller.lifecycle.node.ToldCpus;
 import baton.controller.model.Allocation;
 import baton.controller.model.ClusterState;
 import baton.controller.model.Job;
@@ -170,7 +171,7 @@ public final class Credentials {
     for (NodeAllocation share : shares) {
       NodeDefinition definition = definition(state, share);
       sockets.add(definition.coresPerSocket(), definition.sockets());
-      cpus.add(NodeResources.heldBy(share).cpus());
+      cpus.add(ToldCpus.of(state.config(), request, share));
     }
     BitString cores = cores(job);
     return JobCredentialBody.builder()

@@ -4,12 +4,12 @@ import baton.controller.dispatch.credential.Credentials;
 import baton.controller.lifecycle.StandIn;
 import baton.controller.lifecycle.gres.GpuDefaults;
 import baton.controller.lifecycle.node.NodeAliases;
+import baton.controller.lifecycle.node.ToldCpus;
 import baton.controller.lifecycle.step.TasksPerNode;
 import baton.controller.model.ClusterState;
 import baton.controller.model.Job;
 import baton.controller.model.JobRequest;
 import baton.controller.model.NodeAllocation;
-import baton.controller.model.NodeResources;
 import baton.controller.model.Qos;
 import baton.protocol.type.Behaviour;
 import baton.protocol.type.Release;
@@ -48,7 +48,7 @@ final class HetEnvironment {
     set(
         variables,
         "SLURM_JOB_CPUS_PER_NODE" + suffix,
-        each(job, share -> NodeResources.heldBy(share).cpus()));
+        each(job, share -> ToldCpus.of(state.config(), request, share)));
     set(variables, "SLURM_JOB_ID" + suffix, job.id().toString());
     set(variables, "SLURM_JOB_NAME" + suffix, request.name());
     set(variables, "SLURM_JOB_NODELIST" + suffix, Credentials.hosts(job));

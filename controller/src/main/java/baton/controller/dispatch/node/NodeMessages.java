@@ -9,6 +9,7 @@ import baton.controller.lifecycle.gres.GpuDefaults;
 import baton.controller.lifecycle.job.HetGroups;
 import baton.controller.lifecycle.job.TaskCount;
 import baton.controller.lifecycle.node.NodeAliases;
+import baton.controller.lifecycle.node.ToldCpus;
 import baton.controller.model.Allocation;
 import baton.controller.model.ClusterState;
 import baton.controller.model.Effect;
@@ -17,7 +18,6 @@ import baton.controller.model.Job;
 import baton.controller.model.JobRequest;
 import baton.controller.model.NodeAllocation;
 import baton.controller.model.NodeName;
-import baton.controller.model.NodeResources;
 import baton.controller.query.WireGres;
 import baton.protocol.message.BatchJobLaunch;
 import baton.protocol.message.Identity;
@@ -66,7 +66,7 @@ final class NodeMessages {
     Allocation allocation = Credentials.allocation(job);
     Runs cpus = new Runs();
     for (NodeAllocation share : allocation.nodes()) {
-      cpus.add(NodeResources.heldBy(share).cpus());
+      cpus.add(ToldCpus.of(state.config(), request, share));
     }
     List<String> variables =
         new ArrayList<>(

@@ -43,19 +43,26 @@ public record NodeCapacity(
     return request.memoryMiB() == 0 && !request.memoryPerCpu();
   }
 
-  /** Memory that comes with so many CPUs of a node. */
-  public static long memoryFor(JobRequest request, NodeDefinition defined, long cpus) {
+  /** Memory that comes with so many CPUs on these cores of a node. */
+  public static long memoryFor(
+      JobRequest request, NodeDefinition defined, int cpus, BitString cores) {
     if (wantsAllMemory(request)) {
       return NodeResources.offeredBy(defined).memoryMiB();
     }
     if (!request.memoryPerCpu()) {
       return request.memoryMiB();
     }
-    // Threads that were not asked for come with their core, but without memory.
-    int perCore = cpusOfCore(defined);
-    boolean fewer =
-        request.threadsPerCore() != NoVal.NO_VAL16 && request.threadsPerCore() < perCore;
-    return request.memoryMiB() * (fewer ? cpus / perCore : cpus);
+    return request.memoryMiB() * usable(request, cpus, cores);
+  }
+
+  /**
+   * So many CPUs on these cores, less the threads that came with their core and were not asked for.
+   * Where CPUs are given one by one (CR_CPU) there are none such.
+   */
+  static int usable(JobRequest request, int cpus, BitString cores) {
+    int asked = request.threadsPerCore();
+    long most = asked == NoVal.NO_VAL16 ? 0 : (long) asked * cores.cardinality();
+    return most == 0 ? cpus : (int) Math.min(cpus, most);
   }
 
   /** CPUs of one core that this request uses. */

@@ -179,7 +179,9 @@ final class PlannedNodes {
     }
     return taken.memoryMiB() > 0 || job == null || job.request().memoryMiB() == 0
         ? taken
-        : taken.withMemory(NodeCapacity.memoryFor(job.request(), defined, holding.held().cpus()));
+        : taken.withMemory(
+            NodeCapacity.memoryFor(
+                job.request(), defined, holding.held().cpus(), holding.held().cores()));
   }
 
   /** When a running job is expected to have left its nodes; never before a moment from now. */

@@ -418,7 +418,7 @@ public final class Selection {
       memory =
           GivenGres.setsMemory(request)
               ? GivenGres.memoryMiB(request, gres)
-              : NodeCapacity.memoryFor(request, defined, system ? offer.cpus() : given);
+              : NodeCapacity.memoryFor(request, defined, system ? offer.cpus() : given, cores);
     }
     Resources share = new Resources(cores, given, memory, gres);
     return share.withoutCores().fitsIn(offer.capacity().free().withoutCores()) ? share : null;

@@ -182,7 +182,9 @@ public final class ReferencePool {
     Job job = snapshot.jobs().get(holding.jobId()).orElse(null);
     return job == null || job.request().memoryMiB() == 0
         ? taken
-        : taken.withMemory(NodeCapacity.memoryFor(job.request(), defined, holding.held().cpus()));
+        : taken.withMemory(
+            NodeCapacity.memoryFor(
+                job.request(), defined, holding.held().cpus(), holding.held().cores()));
   }
 
   /** True if the holder lets others use its cores. */

@@ -202,7 +202,8 @@ public final class ReferenceSelection {
         exclusive ? free.cores() : CoreChoice.choose(request, offer.capacity(), cpus, parameters);
     boolean byCpu = !exclusive && (parameters & CORES_OR_SOCKETS) == 0;
     int given = byCpu ? cpus : cores.cardinality() * NodeCapacity.cpusOfCore(defined);
-    long memory = pool.memoryIsConsumed() ? NodeCapacity.memoryFor(request, defined, given) : 0;
+    long memory =
+        pool.memoryIsConsumed() ? NodeCapacity.memoryFor(request, defined, given, cores) : 0;
     Resources share = new Resources(cores, given, memory);
     return share.withoutCores().fitsIn(free.withoutCores())
         ? NodeResources.share(offer.node().name(), share).taskCount(tasks).build()

@@ -299,6 +299,8 @@ public enum Behaviour {
   EXCLUSIVE_IS_NOT_SHARING(V26_05),
   /** A batch script's environment has its name, dependency and the like (job_scheduler.c). */
   BATCH_KNOWS_ITS_OPTIONS(V24_05),
+  /** select/linear, too, tells a job only of the threads that it asked for (job_resources.c). */
+  LINEAR_LEAVES_THREADS_OUT(V23_02),
   /** SLURM_TASKS_PER_NODE comes from the controller. */
   TASKS_PER_NODE_ARE_TOLD(V26_05),
   /** Where no output file is named, the controller names the default. */
