@@ -110,6 +110,9 @@ public enum JobRule implements Rule {
   /** The controller's scripts are not told of threads that a job leaves out; they were. */
   SCRIPTS_ARE_TOLD_USABLE_CPUS(Format.V5),
 
+  /** Under CR_ONE_TASK_PER_CORE a job fits if the CPUs of its GPUs fit a node's threads. */
+  CPUS_OF_GPUS_MAY_BE_THREADS(Format.V5),
+
   /** A job may list its numbers of nodes; any from the least to the most did. */
   NODE_COUNTS_ARE_LISTED(Format.V5),
 

@@ -77,7 +77,7 @@ public record Feasibility(ClusterState state) {
   /** Null if some of the partition's nodes could run it. */
   public Verdict check(JobRequest asked, Partition partition, List<NodeName> among) {
     ClusterConfig config = state.config();
-    JobRequest request = GpuDefaults.in(config, partition, asked);
+    JobRequest request = atLeast(GpuDefaults.in(config, partition, asked));
     GresFit gres = new GresFit(config, request, state.facts().format());
     Set<String> excluded = excluded(request);
     RequiredNodes named = RequiredNodes.of(request);
@@ -125,6 +125,13 @@ public record Feasibility(ClusterState state) {
         SlurmError.ESLURM_REQUESTED_NODE_CONFIG_UNAVAILABLE,
         fit.isEmpty() ? text : null,
         fit.isEmpty());
+  }
+
+  /** The least that would do for it (JobRule.CPUS_OF_GPUS_MAY_BE_THREADS). */
+  private JobRequest atLeast(JobRequest request) {
+    return state.facts().format().atLeast(Format.V5)
+        ? GpuDefaults.onAllThreads(state.config(), request).orElse(request)
+        : request;
   }
 
   private static Set<String> excluded(JobRequest accepted) {

@@ -13,6 +13,7 @@ import baton.controller.model.resource.GresKind;
 import baton.protocol.type.Behaviour;
 import baton.protocol.type.NoVal;
 import java.util.List;
+import java.util.Optional;
 
 /**
  * CPUs and memory that come with GPUs where a job does not say: DefCpuPerGPU and DefMemPerGPU of
@@ -23,6 +24,7 @@ import java.util.List;
 public final class GpuDefaults {
   private static final int CPUS = 1;
   private static final int MEMORY = 2;
+  private static final int ONE_TASK_PER_CORE = 0x100;
 
   private GpuDefaults() {}
 
@@ -61,10 +63,20 @@ public final class GpuDefaults {
     return full.build();
   }
 
-  /** True if slurm.conf has DefCpuPerGPU for any partition. */
-  public static boolean giveCpusSomewhere(ClusterConfig config) {
-    return config.partitions().stream()
-        .anyMatch(partition -> value(config, partition, CPUS, "DefCpuPerGPU") > 0);
+  /**
+   * CPUs that come with GPUs can be all threads of a core, in spite of CR_ONE_TASK_PER_CORE: the
+   * request for that; empty for any other job.
+   *
+   * @param request with the defaults of its partition
+   */
+  public static Optional<JobRequest> onAllThreads(ClusterConfig config, JobRequest request) {
+    boolean may =
+        (config.selectTypeParameters() & ONE_TASK_PER_CORE) != 0
+            && request.tasksPerCore() == 1
+            && request.cpusPerTres() != null;
+    return may
+        ? Optional.of(request.toBuilder().tasksPerCore(NoVal.INFINITE16).build())
+        : Optional.empty();
   }
 
   /** Memory that a job asks for by its GPUs; {@code otherwise} if it does not. */

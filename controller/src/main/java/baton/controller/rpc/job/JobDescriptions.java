@@ -2,7 +2,6 @@ package baton.controller.rpc.job;
 
 import baton.controller.journal.JobText;
 import baton.controller.lifecycle.StandIn;
-import baton.controller.lifecycle.gres.GpuDefaults;
 import baton.controller.lifecycle.node.HostListFunctions;
 import baton.controller.lifecycle.node.SystemCores;
 import baton.controller.model.BlobId;
@@ -24,7 +23,6 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
-import java.util.stream.Stream;
 
 /**
  * What a client asks for, turned into the model's terms: NO_VAL and empty texts become what they
@@ -204,18 +202,8 @@ final class JobDescriptions {
   private static int tasksPerCore(JobDescription asked, ClusterConfig config) {
     boolean one =
         asked.ntasksPerCore() == NoVal.NO_VAL16
-            && (config.selectTypeParameters() & ONE_TASK_PER_CORE) != 0
-            && !mayGetCpusWithGpus(asked, config);
+            && (config.selectTypeParameters() & ONE_TASK_PER_CORE) != 0;
     return one ? 1 : orUnlimited16(asked.ntasksPerCore());
-  }
-
-  /** CPUs that come with GPUs are all threads of their cores, in spite of CR_ONE_TASK_PER_CORE. */
-  private static boolean mayGetCpusWithGpus(JobDescription asked, ClusterConfig config) {
-    boolean gpus =
-        Stream.of(
-                asked.tresPerJob(), asked.tresPerNode(), asked.tresPerSocket(), asked.tresPerTask())
-            .anyMatch(tres -> tres != null && tres.contains("gpu"));
-    return orNull(asked.cpusPerTres()) != null || (gpus && GpuDefaults.giveCpusSomewhere(config));
   }
 
   /**

@@ -12,6 +12,7 @@ import baton.controller.lifecycle.limit.NodeRanges;
 import baton.controller.lifecycle.node.NodeCapacity;
 import baton.controller.lifecycle.reservation.ReservedNodes;
 import baton.controller.model.Allocation;
+import baton.controller.model.ClusterConfig;
 import baton.controller.model.ClusterState;
 import baton.controller.model.Job;
 import baton.controller.model.JobReason;
@@ -26,6 +27,7 @@ import baton.controller.model.flag.RequestFlag;
 import baton.controller.model.resource.Gres;
 import baton.controller.model.resource.Resources;
 import baton.controller.scheduler.profile.Need;
+import baton.protocol.type.Behaviour;
 import baton.protocol.type.BitString;
 import baton.protocol.type.HostList;
 import baton.protocol.type.HostListException;
@@ -163,7 +165,22 @@ public final class Selection {
     return new Answer(null, JobReason.NODE_NOT_AVAILABLE, text);
   }
 
+  /** A core for each CPU that comes with a GPU, unless threads do it with fewer nodes, or alone. */
   private Allocation allocate() {
+    ClusterConfig config = pool.nodes().snapshot().config();
+    JobRequest packed = GpuDefaults.onAllThreads(config, request).orElse(null);
+    if (packed == null) {
+      return allocateAsAsked();
+    }
+    Allocation threads = new Selection(pool, packed, partition, reserved).allocateAsAsked();
+    if (threads == null || !Behaviour.GRES_FOLLOW_CORES.in(StandIn.of(config))) {
+      return threads;
+    }
+    Allocation cores = allocateAsAsked();
+    return cores != null && cores.nodes().size() <= threads.nodes().size() ? cores : threads;
+  }
+
+  private Allocation allocateAsAsked() {
     NodeCounts listed = NodeCounts.of(request).orElse(null);
     if (listed != null) {
       return allocate(listed);

@@ -33,13 +33,13 @@ final class TasksPerCoreTest {
   }
 
   @Test
-  void cpusThatComeWithGpusAreAllThreads() {
+  void soDoesAJobWhoseCpusComeWithGpus() {
     JobDescription.Builder own = unsaid().tresPerNode("gres/gpu:1").cpusPerTres("gres/gpu:4");
-    assertEquals(NoVal.INFINITE16, tasksPerCore(own, ONE));
+    assertEquals(1, tasksPerCore(own, ONE));
     Partition gpus =
         Partition.builder().name(PartitionName.of("gpus")).jobDefaults("DefCpuPerGPU=4").build();
     ClusterConfig config = ONE.toBuilder().partitions(List.of(gpus)).build();
-    assertEquals(NoVal.INFINITE16, tasksPerCore(unsaid().tresPerNode("gres/gpu:1"), config));
+    assertEquals(1, tasksPerCore(unsaid().tresPerNode("gres/gpu:1"), config));
     assertEquals(1, tasksPerCore(unsaid(), config));
   }
 }
