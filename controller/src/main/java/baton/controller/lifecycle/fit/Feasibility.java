@@ -77,7 +77,8 @@ public record Feasibility(ClusterState state) {
   /** Null if some of the partition's nodes could run it. */
   public Verdict check(JobRequest asked, Partition partition, List<NodeName> among) {
     ClusterConfig config = state.config();
-    JobRequest request = atLeast(GpuDefaults.in(config, partition, asked));
+    JobRequest there = PartitionMemory.in(state, partition, asked);
+    JobRequest request = atLeast(GpuDefaults.in(config, partition, there));
     GresFit gres = new GresFit(config, request, state.facts().format());
     Set<String> excluded = excluded(request);
     RequiredNodes named = RequiredNodes.of(request);

@@ -97,6 +97,18 @@ final class DefaultMemoryTest {
     assertIsRefused(tasks.maxNodes(0));
   }
 
+  /** Four times the default of the first is more than a node has. */
+  @Test
+  void eachPartitionJudgesItByItsOwnDefault() {
+    cluster.configure(
+        config ->
+            config.partitions(List.of(partition(SMALL, "n1", 300), partition(BIG, "n2", 200))));
+    JobId id = cluster.accepted(job(SMALL, BIG).taskCount(4).minCpus(4).maxNodes(1));
+    cluster.schedule();
+    assertEquals(BIG, cluster.job(id).partition());
+    assertEquals(800, cluster.job(id).allocation().get(0).nodes().get(0).memoryMiB());
+  }
+
   private void assertIsRefused(JobRequest.Builder job) {
     assertEquals(
         SlurmError.ESLURM_REQUESTED_NODE_CONFIG_UNAVAILABLE,
