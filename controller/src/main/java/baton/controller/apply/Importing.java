@@ -205,7 +205,9 @@ final class Importing {
     }
     if (last.unsaved() && change.follows(ClusterRule.IMPORTED_JOBS_LOSE_DOWN_NODES)) {
       // slurmctld saves a node that goes down long before it saves what became of its jobs
-      List.copyOf(change.jobs().keys()).forEach(id -> NodeFailure.again(change, id));
+      List<Job> saved = List.copyOf(change.jobs().values());
+      saved.forEach(job -> NodeFailure.again(change, job.id()));
+      saved.forEach(job -> UnsavedWork.holdIfRequeued(change, job));
     }
     if (change.follows(ClusterRule.IMPORTED_JOBS_ARE_ASKED_FOR)) {
       Clients.listenAnew(change);

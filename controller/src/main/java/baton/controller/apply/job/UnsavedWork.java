@@ -102,6 +102,20 @@ public final class UnsavedWork {
         || (JobArrays.isTask(job) && job.id().value() > facts.lastIdInDoubt());
   }
 
+  /**
+   * Holds a job that the import has queued again, as its node is down. Its script may have ended
+   * before that, or slurmctld may have started it again elsewhere.
+   *
+   * @param saved the job before that
+   */
+  public static void holdIfRequeued(Change change, Job saved) {
+    Job job = change.job(saved.id());
+    boolean ran = JobLifecycle.isRunning(saved) || JobLifecycle.isSuspended(saved);
+    if (ran && job != null && JobLifecycle.isPending(job) && !Cron.isOf(job)) {
+      RestoredJobs.hold(change, job, BEGUN);
+    }
+  }
+
   /** Whether arrays are still to be held for a job that is not known. */
   static boolean mayBeUnsavedTask(ClusterFacts facts, JobId id) {
     return facts.arraysInDoubt()

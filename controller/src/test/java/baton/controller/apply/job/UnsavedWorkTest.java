@@ -186,13 +186,14 @@ final class UnsavedWorkTest {
     assertTrue(cluster.job(ID).cronDue());
   }
 
-  /** slurmctld saves a node that is set down at once, and its jobs later. */
+  /** slurmctld saves a node that is set down at once, and its jobs later: they may have ended. */
   @Test
-  void aJobOnANodeThatIsTakenOverAsDownIsQueuedAgain() {
+  void aJobOnANodeThatIsTakenOverAsDownIsHeld() {
     Node down = cluster.state().nodes().require(N1).toBuilder().baseState(NodeState.DOWN).build();
     take(running(true), ImportState.builder().unsaved(true).nodes(List.of(down)));
     assertEquals(JobState.PENDING, cluster.job(ID).state());
     assertFalse(JobLifecycle.isCompleting(cluster.job(ID)), "nobody waits for that node");
+    assertEquals(0, cluster.job(ID).priority());
   }
 
   @Test
