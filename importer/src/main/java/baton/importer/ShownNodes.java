@@ -59,8 +59,8 @@ final class ShownNodes {
   }
 
   /**
-   * Nothing would end the saved jobs of a node that is taken over as down. So one with jobs is
-   * drained, and tells itself that they are gone; if it is silent, it is set down in time.
+   * A node that is taken over as down loses its saved jobs, which are then held. So one with jobs
+   * is drained, and tells itself that they are gone; if it is silent, it is set down in time.
    */
   private static Node as(NodeInfo shown, Node node, boolean isHeld) {
     boolean isDown = (shown.nodeState() & BASE) == NodeState.DOWN.value();

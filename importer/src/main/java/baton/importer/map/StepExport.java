@@ -117,12 +117,9 @@ final class StepExport {
         known.put(StepKey.of(step), step);
       }
     }
-    // of a heterogeneous job only the leader runs one
-    boolean hasScript =
-        now.request().batch() && (!HetGroups.isComponent(now) || HetGroups.isLeader(now));
     // slurmctld drops the end of a script that it has no step for
     boolean script =
-        hasScript
+        HetGroups.hasScript(now)
             && (active ? now.launchState() != LaunchState.ENDED : LaunchLifecycle.awaitsEnd(now));
     // slurmctld would tell its end once more, over the record that has its usage
     boolean externIsOver = !active && hasExternEnded(now);

@@ -8,10 +8,9 @@ import baton.controller.main.ClusterAccess;
 import baton.controller.model.BlobId;
 import baton.controller.model.ClusterFacts;
 import baton.controller.model.ClusterState;
+import baton.protocol.net.OwnHost;
 import baton.shadow.takeover.host.HostProcess;
 import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.time.Instant;
 import java.util.Optional;
 import java.util.UUID;
@@ -71,7 +70,7 @@ final class MoveHold implements ClusterAccess {
     HoldMove wish =
         HoldMove.builder()
             .move(UUID.randomUUID().getMostSignificantBits() >>> 1 | 1)
-            .mover(command + " on " + hostName() + " (process " + process.pid() + ")")
+            .mover(command + " on " + OwnHost.name() + " (process " + process.pid() + ")")
             .process(process.toString())
             .build();
     long other = 0;
@@ -101,11 +100,6 @@ final class MoveHold implements ClusterAccess {
         Thread.sleep(LOOK_MILLIS);
       }
     }
-  }
-
-  /** As the kernel has it: a host need not find its own address. */
-  private static String hostName() throws IOException {
-    return Files.readString(Path.of("/proc/sys/kernel/hostname")).strip();
   }
 
   private void goOn() {

@@ -26,7 +26,7 @@ final class StepStarts {
       DbdQueue.tell(
           change, MessageType.DBD_STEP_START, StepRecords.externStart(change.state(), job));
     }
-    if (hasScript(job)) {
+    if (HetGroups.hasScript(job)) {
       DbdQueue.tell(
           change, MessageType.DBD_STEP_START, StepRecords.batchStart(change.state(), job));
     }
@@ -39,11 +39,7 @@ final class StepStarts {
   static boolean areOwed(Job job) {
     return JobLifecycle.isRunning(job)
         && (JobLifecycle.isConfiguring(job)
-            || (hasScript(job) && job.launchState() == LaunchState.NONE));
-  }
-
-  private static boolean hasScript(Job job) {
-    return job.request().batch() && (!HetGroups.isComponent(job) || HetGroups.isLeader(job));
+            || (HetGroups.hasScript(job) && job.launchState() == LaunchState.NONE));
   }
 
   /** A step of srun may have begun, or have another limit. */

@@ -37,12 +37,8 @@ public final class NodeFailure {
   private NodeFailure() {}
 
   /** A component of a heterogeneous job goes back into the queue with its leader alone. */
-  private static boolean hasScript(Job job) {
-    return job.request().batch() && (!HetGroups.isComponent(job) || HetGroups.isLeader(job));
-  }
-
   private static boolean mayRequeue(Job job) {
-    return hasScript(job) && job.request().requeue();
+    return HetGroups.hasScript(job) && job.request().requeue();
   }
 
   /** A job whose node does not boot has not begun, so a site may overrule its --no-requeue. */
@@ -165,7 +161,7 @@ public final class NodeFailure {
       Resizing.lost(change, job, name);
     } else {
       boolean must = mustRequeue(change, job, name);
-      failWhole(change, job, name, must ? NodeFailure::hasScript : NodeFailure::mayRequeue);
+      failWhole(change, job, name, must ? HetGroups::hasScript : NodeFailure::mayRequeue);
     }
   }
 }

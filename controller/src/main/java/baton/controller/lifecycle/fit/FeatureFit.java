@@ -107,12 +107,7 @@ final class FeatureFit {
     if (listed != null && !holdsListed(some, Math.max(least, all.size()), most, minCpus)) {
       return false;
     }
-    long cpus =
-        some.stream()
-            .mapToLong(Candidate::cpus)
-            .sorted()
-            .skip(Math.max(0, some.size() - mostCounted))
-            .sum();
+    long cpus = cpusOfLargest(some, mostCounted);
     long found = some.stream().filter(one -> all.contains(one.name())).count();
     return some.size() >= least && cpus >= minCpus && found == all.size();
   }
@@ -120,9 +115,15 @@ final class FeatureFit {
   /** True if the largest listed number that these nodes allow gives enough CPUs. */
   private boolean holdsListed(List<Candidate> some, long least, long most, long minCpus) {
     int count = listed.largestUpTo(Math.min(most, some.size()));
-    return count >= least
-        && some.stream().mapToLong(Candidate::cpus).sorted().skip(some.size() - count).sum()
-            >= minCpus;
+    return count >= least && cpusOfLargest(some, count) >= minCpus;
+  }
+
+  private static long cpusOfLargest(List<Candidate> some, long count) {
+    return some.stream()
+        .mapToLong(Candidate::cpus)
+        .sorted()
+        .skip(Math.max(0, some.size() - count))
+        .sum();
   }
 
   /** The nodes that counts would take, the lightest first; null if there are too few. */

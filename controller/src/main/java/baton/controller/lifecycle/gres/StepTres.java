@@ -1,12 +1,10 @@
 package baton.controller.lifecycle.gres;
 
 import baton.controller.model.Allocation;
-import baton.controller.model.HeldGres;
 import baton.controller.model.JobRequest;
 import baton.controller.model.StepRequest;
 import baton.protocol.type.Release;
 import java.util.Arrays;
-import java.util.Set;
 import java.util.function.Predicate;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -57,18 +55,18 @@ public final class StepTres {
 
   /** Without what it asks for none of, where its job holds no such resource. */
   public static StepRequest withoutNeedlessZeros(Allocation held, StepRequest asked) {
-    Set<String> known =
-        held.nodes().stream()
-            .flatMap(share -> share.gres().stream())
-            .filter(one -> one.count() > 0)
-            .map(HeldGres::name)
-            .collect(Collectors.toSet());
     Predicate<String> counts =
         item -> {
           Matcher none = NONE_OF.matcher(item);
-          return !none.matches() || known.contains(none.group(1));
+          return !none.matches() || holds(held, none.group(1));
         };
     return withOnly(asked, counts);
+  }
+
+  private static boolean holds(Allocation held, String resource) {
+    return held.nodes().stream()
+        .flatMap(share -> share.gres().stream())
+        .anyMatch(one -> one.count() > 0 && resource.equals(one.name()));
   }
 
   private static StepRequest withOnly(StepRequest asked, Predicate<String> kept) {

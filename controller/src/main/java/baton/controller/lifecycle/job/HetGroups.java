@@ -90,4 +90,9 @@ public final class HetGroups {
     }
     return size;
   }
+
+  /** True for a batch job that runs a script: of a heterogeneous one only the leader does. */
+  public static boolean hasScript(Job job) {
+    return job.request().batch() && (!isComponent(job) || isLeader(job));
+  }
 }

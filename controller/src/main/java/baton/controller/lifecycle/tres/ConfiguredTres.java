@@ -3,10 +3,10 @@ package baton.controller.lifecycle.tres;
 import baton.controller.model.ClusterState;
 import baton.controller.model.Format;
 import baton.controller.model.NodeDefinition;
+import baton.controller.model.NodeResources;
 import baton.controller.model.NodeTotals;
 import baton.controller.model.PartitionName;
 import baton.controller.model.resource.Tres;
-import java.util.List;
 
 /**
  * Nodes, CPUs and memory as accounting, priorities and relative limits count them. Cores that are
@@ -26,13 +26,17 @@ public final class ConfiguredTres {
   }
 
   public static Tres ofNode(ClusterState state, NodeDefinition node) {
-    return counted(state, NodeTotals.of(List.of(node)));
+    return counted(
+        state, new Tres(1, node.cpus(), node.realMemoryMiB()), NodeResources.effectiveCpus(node));
   }
 
   private static Tres counted(ClusterState state, NodeTotals totals) {
-    Tres all = totals.tres();
+    return counted(state, totals.tres(), totals.effectiveCpus());
+  }
+
+  private static Tres counted(ClusterState state, Tres all, long effectiveCpus) {
     return state.facts().format().atLeast(Format.V5)
-        ? new Tres(all.nodes(), totals.effectiveCpus(), all.memoryMiB())
+        ? new Tres(all.nodes(), effectiveCpus, all.memoryMiB())
         : all;
   }
 }
