@@ -1,5 +1,6 @@
 package baton.controller.replication;
 
+import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
@@ -10,6 +11,7 @@ import baton.controller.replication.door.Answers;
 import baton.controller.replication.door.DoorClient;
 import baton.controller.replication.door.DoorField;
 import baton.controller.replication.door.DoorWire;
+import baton.controller.replication.door.GroupClient;
 import baton.controller.replication.door.MachineSigner;
 import baton.controller.replication.identity.Authority;
 import baton.controller.replication.identity.Certificates;
@@ -25,6 +27,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeSet;
+import java.util.concurrent.atomic.AtomicBoolean;
 import javax.net.ssl.SSLSocket;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -33,6 +36,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * What a removed controller's disk is worth: nothing, once the group has another authority. The
@@ -229,6 +234,34 @@ final class AuthorityTest {
     assertNotEquals(old, common("a", "b", "c").fingerprint());
     group.append();
     group.awaitSame();
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {DoorField.MACHINES_READY, DoorField.MACHINES_SEAL})
+  void theCommandGoesOnWithTheNextLeader(String step) throws Exception {
+    form("a", "b", "c");
+    String old = record("a").authority().fingerprint();
+    String first = group.leader();
+    String next = group.follower();
+    AtomicBoolean moved = new AtomicBoolean();
+    group
+        .member(first)
+        .group()
+        .answerMachines(
+            request -> {
+              if (request.get(DoorField.OPERATION).equals(step) && !moved.getAndSet(true)) {
+                assertDoesNotThrow(() -> group.awaitLeads(next));
+              }
+              return Answers.done();
+            });
+    Map<String, String> answer =
+        GroupClient.ask(
+            List.of(record(first).address()),
+            Map.of(DoorField.OPERATION, DoorField.REPLACE_AUTHORITY),
+            group.trust());
+    assertTrue(moved.get());
+    assertEquals(Answers.done(), answer);
+    assertNotEquals(old, common("a", "b", "c").fingerprint());
   }
 
   /** The leader that began it died before it had told all others. */

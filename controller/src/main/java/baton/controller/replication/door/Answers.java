@@ -14,7 +14,7 @@ public final class Answers {
     return Map.of(DoorField.OUTCOME, DoorField.WAIT, DoorField.WHY, why);
   }
 
-  /** Nobody can carry out what is asked, and nobody has begun to. */
+  /** The lead is changing. Nothing was begun, or the next leader can do it all again. */
   public static Map<String, String> leaderless() {
     return Map.of(
         DoorField.OUTCOME,
@@ -23,6 +23,11 @@ public final class Answers {
         "1",
         DoorField.WHY,
         "no controller leads now: run this again");
+  }
+
+  /** Tells whether the same question is to be asked again in a moment. */
+  public static boolean isLeaderless(Map<String, String> answer) {
+    return answer.containsKey(DoorField.LEADERLESS);
   }
 
   public static Map<String, String> refused(String why) {

@@ -62,7 +62,7 @@ public final class DoorField {
   /** Not at all, and trying again does not help. */
   public static final String REFUSED = "refused";
 
-  /** In an answer to wait: no member leads, and so nothing of what was asked was begun. */
+  /** In an answer to wait: no member leads, and asking again does no harm. */
   static final String LEADERLESS = "leaderless";
 
   public static final String WHY = "why";

@@ -123,12 +123,13 @@ public final class GroupClient {
    */
   public static Map<String, String> ask(
       Collection<String> addresses, Map<String, String> fields, Trust trust) throws IOException {
+    Map<String, String> answer = askOnce(addresses, fields, trust);
+    // not before: the last leader may have worked on it for long
     long began = System.nanoTime();
     boolean looked = false;
     while (true) {
-      Map<String, String> answer = askOnce(addresses, fields, trust);
       long waited = System.nanoTime() - began;
-      if (!answer.containsKey(DoorField.LEADERLESS) || waited > LED_WITHIN.toNanos()) {
+      if (!Answers.isLeaderless(answer) || waited > LED_WITHIN.toNanos()) {
         return answer;
       }
       if (!looked && waited > LED_SOON.toNanos()) {
@@ -143,6 +144,7 @@ public final class GroupClient {
         }
       }
       Pause.ofMillis(AGAIN_MILLIS);
+      answer = askOnce(addresses, fields, trust);
     }
   }
 

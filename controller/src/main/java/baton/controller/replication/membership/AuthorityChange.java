@@ -13,6 +13,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.function.UnaryOperator;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -39,9 +40,32 @@ final class AuthorityChange {
 
   /**
    * Replaces the authority. One that was begun comes to its end first, and is replaced as well: who
-   * was removed meanwhile may have its key.
+   * was removed meanwhile may have its key. If the lead changes meanwhile, the answer sends the
+   * caller to the next leader.
    */
   synchronized Map<String, String> replace() throws IOException {
+    long term = view().term();
+    try {
+      Map<String, String> answer = finishAndReplace();
+      return isDone(answer) || leadsIn(term) ? answer : Answers.leaderless();
+    } catch (IOException e) {
+      if (e instanceof InterruptedIOException || leadsIn(term)) {
+        throw e;
+      }
+      return Answers.leaderless();
+    }
+  }
+
+  private boolean leadsIn(long term) {
+    GroupView view = view();
+    return view.leads() && view.term() == term;
+  }
+
+  private GroupView view() {
+    return group.running().replicator().group().view();
+  }
+
+  private Map<String, String> finishAndReplace() throws IOException {
     Map<String, String> ended = finish();
     if (!isDone(ended)) {
       return ended;
@@ -59,8 +83,7 @@ final class AuthorityChange {
 
   /** Goes on with what another leader has left, or what had to wait for a member. */
   synchronized void goOn() {
-    GroupView view = group.running().replicator().group().view();
-    if (!view.leads()) {
+    if (!view().leads()) {
       return;
     }
     String now;
@@ -103,12 +126,16 @@ final class AuthorityChange {
   }
 
   private Map<String, String> finish() throws IOException {
-    String lacking = tellOthers(DoorField.TAKE_AUTHORITY);
-    if (!lacking.isEmpty()) {
-      return Answers.waitFor(
-          "all controllers must take part, and these do not: "
-              + lacking
-              + ". Start them, or baton cluster remove those that are lost; then the same again");
+    Map<String, String> taken =
+        tellOthers(
+            DoorField.TAKE_AUTHORITY,
+            lacking ->
+                "all controllers must take part, and these do not: "
+                    + lacking
+                    + ". Start them, or baton cluster remove those that are lost; then the same"
+                    + " again");
+    if (!isDone(taken)) {
+      return taken;
     }
     if (group.identity().authority().isChanging()) {
       Map<String, String> sealed =
@@ -117,18 +144,26 @@ final class AuthorityChange {
         return sealed;
       }
     }
-    String behind = tellOthers(DoorField.SETTLE_AUTHORITY);
-    if (!behind.isEmpty()) {
-      return Answers.waitFor(
-          "these accept the old authority still: " + behind + ". It goes on by itself");
+    Map<String, String> settled =
+        tellOthers(
+            DoorField.SETTLE_AUTHORITY,
+            behind -> "these accept the old authority still: " + behind + ". It goes on by itself");
+    if (!isDone(settled)) {
+      return settled;
     }
     return group.settleAuthority(group.identity().authority().fingerprint())
         ? Answers.done()
         : Answers.waitFor("the authority has changed again");
   }
 
-  /** Returns who did not do it, and why; empty if all did. */
-  private String tellOthers(String operation) throws IOException {
+  /**
+   * Has all other members do a step. One that does not know this leader is not lost: an election is
+   * under way, or it has missed some heartbeats.
+   *
+   * @param complaint makes the reason to wait from the list of those that failed
+   */
+  private Map<String, String> tellOthers(String operation, UnaryOperator<String> complaint)
+      throws IOException {
     Map<String, String> request =
         Map.of(
             DoorField.OPERATION,
@@ -136,10 +171,15 @@ final class AuthorityChange {
             DoorField.AUTHORITY,
             group.identity().authority().fingerprint());
     List<String> failed = new ArrayList<>();
+    boolean isDoubted = false;
     for (String member : group.others()) {
       String why;
       try {
         Map<String, String> answer = group.network().ask(member, request, TAKE_WITHIN).fields();
+        if (Answers.isLeaderless(answer)) {
+          isDoubted = true;
+          continue;
+        }
         why = isDone(answer) ? "" : answer.getOrDefault(DoorField.WHY, "no answer");
       } catch (InterruptedIOException stopped) {
         throw stopped;
@@ -150,6 +190,9 @@ final class AuthorityChange {
         failed.add(MemberName.id(member) + " (" + why + ")");
       }
     }
-    return String.join(", ", failed);
+    if (!failed.isEmpty()) {
+      return Answers.waitFor(complaint.apply(String.join(", ", failed)));
+    }
+    return isDoubted ? Answers.leaderless() : Answers.done();
   }
 }

@@ -92,7 +92,7 @@ final class MemberDoor implements GroupDoor.Host {
     return led(member, request, Optional.empty());
   }
 
-  /** The leader gives the group another authority. */
+  /** The leader gives the group another authority. Nobody else is followed. */
   private Map<String, String> follow(Optional<String> member, DoorWire request) throws IOException {
     ControllerGroup.Running now = group.running();
     if (now == null) {
@@ -100,7 +100,7 @@ final class MemberDoor implements GroupDoor.Host {
     }
     GroupView view = now.replicator().group().view();
     if (member.isEmpty() || view.leads() || !view.leader().equals(member)) {
-      return Answers.waitFor("only the leader is followed");
+      return Answers.leaderless();
     }
     String wanted = request.get(DoorField.AUTHORITY);
     if (request.get(DoorField.OPERATION).equals(DoorField.TAKE_AUTHORITY)) {
