@@ -134,12 +134,18 @@ final class AllocationExport {
     boolean moved = own || !saved.resources().equals(was.resources());
     boolean elsewhere = moved || saved.jobState() != was.jobState();
     boolean resized = own || !sizes(saved.details()).equals(sizes(was.details()));
+    boolean asksOthers =
+        !SavedGres.asksTheSame(saved.build(), was)
+            || !Objects.equals(saved.licenses(), was.licenses());
     if (resized) {
-      saved
-          .details(Translation.inForce(saved.details()))
-          .tresRequested(tres.of(JobTres.asked(state, now), was.tresRequested()));
+      saved.details(Translation.inForce(saved.details()));
     }
-    if (elsewhere || resized) {
+    boolean recounted = resized || asksOthers;
+    if (recounted) {
+      saved.tresRequested(
+          tres.of(JobTres.asked(state, now), asksOthers ? null : was.tresRequested()));
+    }
+    if (elsewhere || recounted) {
       JobInfo view = JobView.of(state, now, asker);
       if (moved) {
         boolean none = saved.resources().nodeCount() == NoVal.NO_VAL;
@@ -158,7 +164,7 @@ final class AllocationExport {
                 JobLifecycle.isPending(now) || JobLifecycle.isCompleted(now) ? 0 : view.numNodes())
             .billableTres(view.billableTres());
       }
-      if (resized) {
+      if (recounted) {
         saved.tresRequestedFormatted(view.tresRequested());
       }
     }

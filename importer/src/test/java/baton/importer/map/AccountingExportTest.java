@@ -2,8 +2,10 @@ package baton.importer.map;
 
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertNull;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import baton.controller.lifecycle.accounting.AccountingRecords;
 import baton.controller.lifecycle.accounting.JobRecords;
@@ -42,6 +44,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -317,6 +320,34 @@ final class AccountingExportTest {
       assertEquals(all.size(), back.limitSet().tres().size());
       assertEquals(isOwn ? 0 : LIFTED, back.limitSet().tres().get(all.size() - 1));
     }
+  }
+
+  /** slurmctld would show the old request, count it for limits and report it to slurmdbd. */
+  @Test
+  void changedGpusAndLicensesGoBackCounted() throws IOException {
+    ImportedFixture fixture = ImportedFixture.of("24.11");
+    Job held = fixture.job("held");
+    Job gpus = fixture.job("gpus");
+    JobRequest more = held.request().toBuilder().tresPerNode("gres/gpu:2").build();
+    JobRequest licensed = fixture.job("later").request().toBuilder().licenses("matlab:2").build();
+    JobRequest none =
+        gpus.request().toBuilder().tresPerJob(null).tresPerNode(null).tresPerTask(null).build();
+    ClusterState state =
+        counting(fixture, "gres/gpu,license/matlab")
+            .with(held.toBuilder().request(more).build())
+            .with(fixture.job("later").toBuilder().request(licensed).build())
+            .with(gpus.toBuilder().request(none).build());
+    StateDirectory saved = exported("24.11", state);
+    Map<String, SavedJob> back = new HashMap<>();
+    saved.read(StateFormats.JOBS).records().forEach(job -> back.put(job.name(), job));
+    Map<String, Long> ids = new HashMap<>();
+    tres(saved).forEach(kind -> ids.put(kind.name(), kind.id()));
+    String gpu = "," + ids.get("gpu") + "=";
+    assertEquals(fixture.saved(held).tresRequested() + gpu + 2, back.get("held").tresRequested());
+    assertTrue(back.get("held").tresRequestedFormatted().endsWith("gres/gpu=2"));
+    assertTrue(back.get("later").tresRequested().endsWith("," + ids.get("matlab") + "=2"));
+    assertTrue(fixture.saved(gpus).tresRequested().contains(gpu));
+    assertFalse(back.get("gpus").tresRequested().contains(gpu));
   }
 
   private static List<Long> ids(StateDirectory saved) {
