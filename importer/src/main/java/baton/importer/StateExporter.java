@@ -231,11 +231,13 @@ public final class StateExporter {
     StateFile<NodeStateHeader, SavedNode> was = kept.read(StateFormats.NODES);
     List<SavedNode> nodes = export.nodes(was.records());
     tell(StateFormats.NODES.fileName(), "node");
-    if (files.copied(was, StateFormats.NODES.fileName(), nodes)) {
+    NodeStateHeader saved = was.header().orElse(NodeStateHeader.DEFAULT);
+    NodeStateHeader configured = PowerExceptions.configured(saved, state.config(), release);
+    if (configured.equals(saved) && files.copied(was, StateFormats.NODES.fileName(), nodes)) {
       return;
     }
     NodeStateHeader header =
-        was.header().orElse(NodeStateHeader.DEFAULT).toBuilder()
+        configured.toBuilder()
             .protocolVersion(release.protocolVersion())
             .savedAt(now())
             .nodeCount(StateExport.tableSize(nodes))

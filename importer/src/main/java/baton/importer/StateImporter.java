@@ -211,6 +211,7 @@ public final class StateImporter {
     RemovedNodes removed = RemovedNodes.of(taken.end(header), header.savedAt());
     faults.addAll(taken.faults());
     changes.addAll(taken.changes());
+    changes.addAll(PowerExceptions.dropped(files.nodes(), configured.config()));
     changes.addAll(removed.changes());
     losses.addAll(taken.losses());
     losses.addAll(removed.changes());

@@ -256,6 +256,7 @@ final class NodeFacts {
         .cpuSpecList(node.cpuSpecList())
         .cpuBind(node.cpuBind())
         .gres(node.gres())
+        .restrictedCoresPerGpu(node.restrictedCoresPerGpu())
         .suspendTime(NoVal.INFINITE)
         .build();
   }

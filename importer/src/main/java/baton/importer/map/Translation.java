@@ -216,6 +216,7 @@ final class Translation {
             && was.coresPerSocket() == like.coresPerSocket()
             && was.threadsPerCore() == like.threadsPerCore()
             && was.realMemory() == like.realMemory()
+            && was.restrictedCoresPerGpu() == like.restrictedCoresPerGpu()
             && was.tmpDisk() == like.tmpDisk();
     SavedNode sized = withGres(now, was);
     return same
@@ -229,6 +230,7 @@ final class Translation {
             .threadsPerCore(like.threadsPerCore())
             .threadsPerCoreInUse(like.threadsPerCoreInUse())
             .realMemory(like.realMemory())
+            .restrictedCoresPerGpu(like.restrictedCoresPerGpu())
             .tmpDisk(like.tmpDisk())
             .build();
   }

@@ -366,6 +366,8 @@ public enum Behaviour {
   STEPS_SAVE_A_SWITCH(V22_05, V23_02),
   /** How many CPUs a step has on each node is saved. */
   STEPS_SAVE_CPUS(V23_11),
+  /** SuspendExcNodes, SuspendExcParts and SuspendExcStates are saved. */
+  POWER_EXCEPTIONS_ARE_SAVED(V23_02),
   /** A node's port is saved. */
   NODES_SAVE_PORTS(V23_11),
   /** A node's threads per core in use are saved. */
