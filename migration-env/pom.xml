@@ -60,6 +60,8 @@
             <!-- It is an image of a registry; the test takes away what it has made. -->
             <TESTCONTAINERS_RYUK_DISABLED>true</TESTCONTAINERS_RYUK_DISABLED>
             <TESTCONTAINERS_CHECKS_DISABLE>true</TESTCONTAINERS_CHECKS_DISABLE>
+            <!-- In a container it would pull an image to find the engine's address. The test uses no port. -->
+            <TESTCONTAINERS_HOST_OVERRIDE>localhost</TESTCONTAINERS_HOST_OVERRIDE>
           </environmentVariables>
         </configuration>
       </plugin>
