@@ -57,7 +57,8 @@ class EndToEndIT {
           "steps",
           "texts",
           "triggers",
-          "updates");
+          "updates",
+          "whole");
 
   @BeforeAll
   static void prepare() throws Exception {

@@ -1,8 +1,10 @@
 package baton.controller.lifecycle.fit;
 
+import baton.controller.lifecycle.SelectPlugin;
 import baton.controller.lifecycle.StandIn;
 import baton.controller.lifecycle.gres.GpuDefaults;
 import baton.controller.lifecycle.node.NodeLifecycle;
+import baton.controller.lifecycle.node.SystemCores;
 import baton.controller.model.ClusterConfig;
 import baton.controller.model.ClusterState;
 import baton.controller.model.Format;
@@ -10,6 +12,7 @@ import baton.controller.model.JobRequest;
 import baton.controller.model.Node;
 import baton.controller.model.NodeDefinition;
 import baton.controller.model.NodeName;
+import baton.controller.model.NodeResources;
 import baton.controller.model.Partition;
 import baton.controller.model.PartitionName;
 import baton.protocol.error.SlurmError;
@@ -92,6 +95,8 @@ public record Feasibility(ClusterState state) {
     long counted =
         state.facts().format().atLeast(Format.V5) ? Math.max(allowed, least) : Long.MAX_VALUE;
     long minCpus = request.overcommit() ? 0 : request.minCpus();
+    // JobRule.WHOLE_NODES_KEEP_TO_THE_PARTITION
+    boolean heedsShare = state.facts().format().atLeast(Format.V5);
     String text = null;
     FeatureFit fit =
         new FeatureFit(
@@ -109,6 +114,9 @@ public record Feasibility(ClusterState state) {
       String lacks = lacks(request, node.definition());
       if (lacks != null) {
         text = lacks;
+        continue;
+      }
+      if (heedsShare && isTooLarge(config, request, partition, node.definition())) {
         continue;
       }
       int usable = gres.cpus(node, gres.idleCpus(node, memory));
@@ -173,6 +181,21 @@ public record Feasibility(ClusterState state) {
   /** True if the node is no smaller than the job wants each of its nodes, whoever else uses it. */
   public static boolean isLargeEnough(JobRequest request, NodeDefinition node) {
     return lacks(request, node) == null;
+  }
+
+  /**
+   * True if the job would take the whole node, and its partition may use only a part of it
+   * (MaxCPUsPerNode). select/linear does not know that limit.
+   */
+  public static boolean isTooLarge(
+      ClusterConfig config, JobRequest request, Partition partition, NodeDefinition node) {
+    boolean isWhole = partition.maxShare() == 0 || request.shareMode() == 0;
+    if (!isWhole || node.cpus() <= partition.maxCpusPerNode() || SelectPlugin.isLinear(config)) {
+      return false;
+    }
+    int kept = SystemCores.of(config).keptFrom(request, node).cardinality();
+    int cores = NodeResources.coreCount(node);
+    return (long) node.cpus() * (cores - kept) / cores > partition.maxCpusPerNode();
   }
 
   /** What slurmctld says about the first thing that a node is too small for; null if nothing is. */

@@ -78,7 +78,8 @@ record NodeOffer(
     }
     Node node = pool.nodes().at(place);
     NodeDefinition defined = node.definition();
-    if (!Feasibility.isLargeEnough(request, defined)) {
+    if (!Feasibility.isLargeEnough(request, defined)
+        || Feasibility.isTooLarge(pool.nodes().snapshot().config(), request, partition, defined)) {
       return null;
     }
     boolean exclusive = isExclusive(pool, request, partition);
