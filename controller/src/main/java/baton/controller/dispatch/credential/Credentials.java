@@ -5,6 +5,7 @@ import baton.controller.lifecycle.fit.Constraints;
 import baton.controller.lifecycle.job.TaskCount;
 import baton.controller.lifecycle.node.NodeAliases;
 import baton.controller.lifecycle.node.ToldCpus;
+import baton.controller.lifecycle.partition.ShownSharing;
 import baton.controller.model.Allocation;
 import baton.controller.model.ClusterState;
 import baton.controller.model.Job;
@@ -174,6 +175,7 @@ public final class Credentials {
       cpus.add(ToldCpus.of(state.config(), request, share));
     }
     BitString cores = cores(job);
+    ShownSharing sharing = ShownSharing.of(state, job);
     return JobCredentialBody.builder()
         .identity(identity)
         .jobGres(WireGres.ofJob(allocation(job)))
@@ -185,6 +187,10 @@ public final class Credentials {
         .endTime(WireTimes.seconds(job.endTime()))
         .extra(request.extra())
         .exclusive(allocation(job).wholeNode())
+        .oversubscribe(
+            Behaviour.EXCLUSIVE_IS_NOT_SHARING.in(release)
+                ? sharing.oversubscribe()
+                : sharing.shared())
         .partition(job.partition().value())
         .qos(JobQos.name(state, job))
         .reservation(request.reservation())

@@ -2,6 +2,7 @@ package baton.controller.dispatch.node;
 
 import baton.controller.dispatch.credential.Credentials;
 import baton.controller.lifecycle.job.JobArrays;
+import baton.controller.lifecycle.partition.ShownSharing;
 import baton.controller.lifecycle.step.TasksPerNode;
 import baton.controller.model.ClusterState;
 import baton.controller.model.Job;
@@ -14,6 +15,8 @@ import java.util.List;
 
 /** What the controller adds to a script's environment. */
 final class BatchEnvironment {
+  private static final int OPEN_MODE_APPEND = 1;
+
   private BatchEnvironment() {}
 
   static List<String> of(ClusterState state, Job job, List<String> submitted, Release release) {
@@ -28,10 +31,18 @@ final class BatchEnvironment {
     JobRequest request = job.request();
     set(variables, "SLURM_JOB_NAME", request.name());
     if (request.openMode() != 0) {
-      set(variables, "SLURM_OPEN_MODE", request.openMode() == 2 ? "a" : "t");
+      set(variables, "SLURM_OPEN_MODE", request.openMode() == OPEN_MODE_APPEND ? "a" : "t");
     }
     set(variables, "SLURM_JOB_DEPENDENCY", request.dependency());
     set(variables, "SLURM_NETWORK", request.network());
+    set(variables, "SLURM_PROFILE", OptionWords.profile(request));
+    set(variables, "SLURM_ACCTG_FREQ", request.samplingIntervals());
+    set(variables, "SLURM_CPU_FREQ_REQ", OptionWords.cpuFrequency(request));
+    if (Behaviour.EXCLUSIVE_IS_NOT_SHARING.in(release)) {
+      ShownSharing sharing = ShownSharing.of(state, job);
+      set(variables, "SLURM_JOB_OVERSUBSCRIBE", sharing.oversubscribeWord());
+      set(variables, "SLURM_JOB_EXCLUSIVE", sharing.exclusiveWord());
+    }
     if (Behaviour.TASKS_PER_NODE_ARE_TOLD.in(release)) {
       List<NodeAllocation> shares = Credentials.allocation(job).nodes();
       set(variables, "SLURM_TASKS_PER_NODE", TasksPerNode.of(state, request, shares));

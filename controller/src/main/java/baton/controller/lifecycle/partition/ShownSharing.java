@@ -7,6 +7,8 @@ import static baton.controller.model.flag.ShareMode.FOR_TOPOLOGY;
 import static baton.controller.model.flag.ShareMode.FOR_USER;
 import static baton.controller.model.flag.ShareMode.SHARED;
 
+import baton.controller.model.ClusterState;
+import baton.controller.model.Job;
 import baton.controller.model.JobRequest;
 import baton.controller.model.Partition;
 import baton.protocol.type.NoVal;
@@ -25,6 +27,11 @@ public record ShownSharing(JobRequest request, Partition partition) {
   private static final List<String> SHARED_WORDS = List.of("NO", "YES", "USER", "MCS", "TOPO");
   private static final List<String> OVERSUBSCRIBE_WORDS = List.of("NO", "YES", "OK");
   private static final List<String> EXCLUSIVE_WORDS = List.of("NO", "NODE", "USER", "MCS", "TOPO");
+
+  /** For a job in the partition that it runs in, or waits for. */
+  public static ShownSharing of(ClusterState state, Job job) {
+    return new ShownSharing(job.request(), state.partitions().get(job.partition()).orElse(null));
+  }
 
   /** Up to 25.11: 0 alone, 1 shared, 2 with the same user, 3 with the same label, or no say. */
   public int shared() {
