@@ -186,7 +186,7 @@ public final class Credentials {
         .constraints(Constraints.inForce(job))
         .endTime(WireTimes.seconds(job.endTime()))
         .extra(request.extra())
-        .exclusive(allocation(job).wholeNode())
+        .exclusive(sharing.exclusive() == 0 ? allocation(job).wholeNode() : sharing.exclusive())
         .oversubscribe(
             Behaviour.EXCLUSIVE_IS_NOT_SHARING.in(release)
                 ? sharing.oversubscribe()

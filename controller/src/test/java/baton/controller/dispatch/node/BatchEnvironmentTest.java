@@ -4,8 +4,11 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import baton.controller.apply.Fixture;
 import baton.controller.dispatch.credential.Credentials;
+import baton.controller.model.ClusterState;
 import baton.controller.model.Job;
 import baton.controller.model.JobRequest;
+import baton.controller.model.Partition;
+import baton.controller.model.flag.ShareMode;
 import baton.protocol.message.Identity;
 import baton.protocol.message.JobCredentialBody;
 import baton.protocol.type.JobId;
@@ -18,6 +21,8 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** What the steps of a script and the prolog of its nodes learn of the job's options. */
 class BatchEnvironmentTest {
+  private static final long EXCLUSIVE_USER_PARTITION = 0x40;
+
   private final Fixture cluster = Fixture.withNodes(2);
 
   private Job running(JobRequest.Builder request) {
@@ -83,6 +88,17 @@ class BatchEnvironmentTest {
     assertEquals(0, credential(alone, Release.V24_11).oversubscribe());
     assertEquals(0, credential(usual, Release.V26_05).exclusive());
     assertEquals(1, credential(alone, Release.V26_05).exclusive());
+  }
+
+  @Test
+  void aPrologKnowsOfAPartitionThatGivesNodesToOneUser() {
+    Job job = running(Fixture.batch());
+    Partition partition = cluster.state().partitions().require(job.partition());
+    ClusterState state =
+        cluster.state().with(partition.toBuilder().flags(EXCLUSIVE_USER_PARTITION).build());
+    assertEquals(
+        ShareMode.FOR_USER,
+        Credentials.prolog(state, job, Identity.DEFAULT, Release.V26_05).body().exclusive());
   }
 
   private JobCredentialBody credential(Job job, Release release) {
