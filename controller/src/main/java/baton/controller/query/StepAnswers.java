@@ -2,6 +2,8 @@ package baton.controller.query;
 
 import baton.controller.fault.Failures;
 import baton.controller.lifecycle.SelectPlugin;
+import baton.controller.lifecycle.gres.GresNeed;
+import baton.controller.lifecycle.gres.GresRequest;
 import baton.controller.lifecycle.gres.StepTres;
 import baton.controller.lifecycle.job.ExternalStep;
 import baton.controller.lifecycle.job.HetGroups;
@@ -10,6 +12,7 @@ import baton.controller.lifecycle.node.NodeLists;
 import baton.controller.lifecycle.tres.OtherTres;
 import baton.controller.model.Allocation;
 import baton.controller.model.ClusterState;
+import baton.controller.model.HeldGres;
 import baton.controller.model.Job;
 import baton.controller.model.JobState;
 import baton.controller.model.LaunchState;
@@ -22,16 +25,17 @@ import baton.controller.model.Partition;
 import baton.controller.model.Step;
 import baton.controller.model.StepRequest;
 import baton.controller.model.StepShare;
+import baton.controller.model.resource.GresKind;
 import baton.protocol.message.JobStepInfo;
 import baton.protocol.message.JobStepInfoResponse;
 import baton.protocol.message.NodeTasks;
 import baton.protocol.message.StepId;
 import baton.protocol.message.StepLayout;
 import baton.protocol.type.HostList;
-import baton.protocol.type.Ints;
 import baton.protocol.type.JobId;
 import baton.protocol.type.Longs;
 import baton.protocol.type.NoVal;
+import baton.protocol.type.Runs;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
@@ -266,6 +270,7 @@ public final class StepAnswers {
       names.add(share.node().value());
     }
     String nodes = step.nodeList();
+    Runs cpusPerTask = cpusOfDevices(step);
     return StepLayout.builder()
         .present(1)
         .nodeList(nodes == null ? HostList.of(names).ranged() : nodes)
@@ -274,9 +279,31 @@ public final class StepAnswers {
         .taskCount(step.taskCount())
         .taskDistribution(step.taskDistribution())
         .tasks(tasks)
-        .cpusPerTaskValues(Ints.of(Math.max(1, step.cpusPerTask())))
-        .cpusPerTaskRepetitions(Longs.of(tasks.size()))
+        .cpusPerTaskValues(cpusPerTask.ints(0))
+        .cpusPerTaskRepetitions(cpusPerTask.repetitions())
         .build();
+  }
+
+  /**
+   * CPUs of a task on each node, where they come with its GPUs. Empty for any other step: slurmd
+   * prefers these numbers to srun's own, and binds the tasks by them.
+   */
+  private static Runs cpusOfDevices(Step step) {
+    List<GresNeed> needs = GresRequest.of(step.request()).orElse(GresRequest.NONE).needs();
+    long each = needs.stream().mapToLong(GresNeed::cpusEach).max().orElse(0);
+    Runs runs = new Runs();
+    if (each == 0 || step.cpusPerTask() != 0) {
+      return runs;
+    }
+    for (StepShare share : step.shares()) {
+      long gpus =
+          share.gres().stream()
+              .filter(held -> GresKind.isGpu(held.name()))
+              .mapToLong(HeldGres::count)
+              .sum();
+      runs.add(Math.max(1, gpus * each / Math.max(1, share.taskIds().size())));
+    }
+    return runs;
   }
 
   /** The nodes of a step, or of the whole job for NO_VAL; empty if the job has no such step. */
