@@ -182,6 +182,7 @@ final class NodeMessages {
             .derivedExitCode(job.derivedExitCode())
             .jobGres(WireGres.forScripts(job, release))
             .exitCode(job.exitCode())
+            .hetJobId(HetGroups.leaderOf(job))
             .stepId(Credentials.step(job.id(), NoVal.NO_VAL))
             .jobState(job.state().value() | job.stateFlags())
             .userId(request.userId())
@@ -202,16 +203,24 @@ final class NodeMessages {
    * @param job as it is now; null if it is forgotten
    */
   static Message abort(ClusterState state, Effect effect, Job job) {
-    KillJob body =
+    KillJob.Builder body =
         KillJob.builder()
             .hasCredential(false)
             .nodes(HostList.of(effect.nodes().stream().map(NodeName::value).toList()).ranged())
             .stepId(Credentials.step(effect.jobId(), NoVal.NO_VAL))
             .selectPluginId(SelectPlugin.idOf(state.config()))
             .startTime(WireTimes.seconds(abortedStart(effect, job)))
-            .time(WireTimes.seconds(effect.madeAt()))
-            .build();
-    return new Message(MessageType.REQUEST_ABORT_JOB, body);
+            .time(WireTimes.seconds(effect.madeAt()));
+    if (job != null) {
+      // the node runs the epilog, which would clean up after root
+      JobRequest request = job.request();
+      body.userId(request.userId())
+          .groupId(request.groupId())
+          .hetJobId(HetGroups.leaderOf(job))
+          .spankEnvironment(request.spankEnvironment())
+          .workDirectory(request.workDir());
+    }
+    return new Message(MessageType.REQUEST_ABORT_JOB, body.build());
   }
 
   /**

@@ -1,0 +1,57 @@
+package baton.controller.dispatch.node;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import baton.controller.apply.Fixture;
+import baton.controller.model.Effect;
+import baton.controller.model.EffectKind;
+import baton.controller.model.Job;
+import baton.protocol.message.Identity;
+import baton.protocol.message.KillJob;
+import baton.protocol.type.JobId;
+import baton.protocol.type.Release;
+import java.util.List;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+/** A node takes the environment of its epilog from the message that ends the job. */
+class EpilogFactsTest {
+  private static final JobId LEADER = JobId.of(7);
+
+  private final Fixture cluster = Fixture.withNodes(1);
+  private Job job;
+  private Effect effect;
+
+  @BeforeEach
+  void start() {
+    JobId id = cluster.accepted(Fixture.batch().workDir("/home/alice"));
+    cluster.schedule();
+    job = cluster.job(id).toBuilder().hetJobId(LEADER).build();
+    effect =
+        Effect.builder().jobId(id).nodes(List.of(job.batchHost())).madeAt(cluster.now()).build();
+  }
+
+  @Test
+  void anAbortedJobIsItsOwners() {
+    KillJob told = (KillJob) NodeMessages.abort(cluster.state(), effect, job).body();
+    assertEquals(job.request().userId(), told.userId());
+    assertEquals(job.request().groupId(), told.groupId());
+    assertEquals("/home/alice", told.workDirectory());
+    assertEquals(LEADER, told.hetJobId());
+  }
+
+  @Test
+  void aComponentNamesItsHeterogeneousJob() {
+    KillJob told =
+        (KillJob)
+            NodeMessages.kill(
+                    cluster.state(),
+                    effect,
+                    job,
+                    Identity.DEFAULT,
+                    Release.NEWEST,
+                    EffectKind.TERMINATE_JOB)
+                .body();
+    assertEquals(LEADER, told.hetJobId());
+  }
+}
