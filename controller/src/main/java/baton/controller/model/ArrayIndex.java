@@ -2,6 +2,7 @@ package baton.controller.model;
 
 import baton.controller.model.collection.SortedTable;
 import baton.controller.model.collection.Table;
+import baton.controller.model.flag.JobFlag;
 import baton.controller.model.job.ArrayTask;
 import baton.protocol.type.JobId;
 import baton.protocol.type.NoVal;
@@ -15,13 +16,45 @@ import java.util.Optional;
  * record with the array's id stands for the rest. The last task left keeps the array's id.
  *
  * @param tasks the records that are one task each
- * @param running how many tasks of an array run or are suspended; absent for none
+ * @param counts how those records of each array stand; absent where all have ended well
  * @param unsplitTasks tasks beyond the first that records of arrays stand for: with the number of
  *     records this makes the number of jobs
  */
 public record ArrayIndex(
-    SortedTable<ArrayTask, JobId> tasks, Table<JobId, Integer> running, long unsplitTasks) {
+    SortedTable<ArrayTask, JobId> tasks, Table<JobId, Counts> counts, long unsplitTasks) {
   public static final ArrayIndex EMPTY = new ArrayIndex(SortedTable.empty(), Table.empty(), 0);
+
+  /**
+   * How many tasks are in which state. Those who wait for an array ask at each change of a task.
+   *
+   * @param running those that run or are suspended
+   * @param open those that have not ended, or whose nodes still clean up
+   * @param notGood those that have not ended well, so far or for good
+   */
+  public record Counts(int pending, int running, int open, int notGood) {
+    public static final Counts NONE = new Counts(0, 0, 0, 0);
+
+    /** Of one record. */
+    public static Counts of(Job job) {
+      boolean waits = job.state() == JobState.PENDING;
+      boolean runs = job.state() == JobState.RUNNING || job.state() == JobState.SUSPENDED;
+      boolean open = waits || runs || (job.stateFlags() & JobFlag.COMPLETING) != 0;
+      boolean good = job.state() == JobState.COMPLETE && job.arrayHighestExit() == 0;
+      return new Counts(waits ? 1 : 0, runs ? 1 : 0, open ? 1 : 0, good ? 0 : 1);
+    }
+
+    public Counts plus(Counts other) {
+      return new Counts(
+          pending + other.pending,
+          running + other.running,
+          open + other.open,
+          notGood + other.notGood);
+    }
+
+    private Counts minus(Counts other) {
+      return plus(new Counts(-other.pending, -other.running, -other.open, -other.notGood));
+    }
+  }
 
   /** The index of these jobs. */
   public static ArrayIndex of(Iterable<Job> jobs) {
@@ -37,10 +70,8 @@ public record ArrayIndex(
     ArrayTask before = key(old);
     ArrayTask after = key(next);
     long unsplit = unsplitTasks + beyondFirst(next) - beyondFirst(old);
-    boolean ran = runs(old);
-    boolean runs = runs(next);
     if (before == null && after == null) {
-      return unsplit == unsplitTasks ? this : new ArrayIndex(tasks, running, unsplit);
+      return unsplit == unsplitTasks ? this : new ArrayIndex(tasks, counts, unsplit);
     }
     SortedTable<ArrayTask, JobId> byTask = tasks;
     if (after == null) {
@@ -48,13 +79,15 @@ public record ArrayIndex(
     } else if (before == null) {
       byTask = byTask.with(after, next.id());
     }
-    Table<JobId, Integer> counts = running;
-    if (ran != runs) {
-      JobId array = (after == null ? before : after).array();
-      int count = running(array) + (runs ? 1 : -1);
-      counts = count == 0 ? counts.without(array) : counts.with(array, count);
+    Counts was = before == null ? Counts.NONE : Counts.of(old);
+    Counts is = after == null ? Counts.NONE : Counts.of(next);
+    if (was.equals(is)) {
+      return new ArrayIndex(byTask, counts, unsplit);
     }
-    return new ArrayIndex(byTask, counts, unsplit);
+    JobId array = (after == null ? before : after).array();
+    Counts sum = counts(array).minus(was).plus(is);
+    return new ArrayIndex(
+        byTask, sum.equals(Counts.NONE) ? counts.without(array) : counts.with(array, sum), unsplit);
   }
 
   /** The record of one task; empty if it has none of its own. */
@@ -83,7 +116,17 @@ public record ArrayIndex(
 
   /** How many tasks of an array run or are suspended. */
   public int running(JobId array) {
-    return running.get(array).orElse(0);
+    return counts(array).running();
+  }
+
+  /** How the records of an array stand that are one task each. */
+  public Counts counts(JobId array) {
+    return counts.get(array).orElse(Counts.NONE);
+  }
+
+  /** The record of the lowest task that has one. */
+  public Optional<JobId> first(JobId array) {
+    return all(array).firstKey().map(tasks::require);
   }
 
   private SortedTable<ArrayTask, JobId> all(JobId array) {
@@ -94,12 +137,6 @@ public record ArrayIndex(
     return job == null || job.arrayTaskId() == NoVal.NO_VAL
         ? null
         : new ArrayTask(job.arrayJobId(), job.arrayTaskId());
-  }
-
-  private static boolean runs(Job job) {
-    return job != null
-        && job.arrayTaskId() != NoVal.NO_VAL
-        && (job.state() == JobState.RUNNING || job.state() == JobState.SUSPENDED);
   }
 
   private static long beyondFirst(Job job) {

@@ -49,6 +49,17 @@ final class AmongManyJobs {
                 cluster.accepted(Fixture.batch().dependency("afterany:" + id));
               }
               return Events.command(cluster, end(cluster, id));
+            }),
+        Event.ofAll(
+            "a job ends whose singletons wait behind as many others",
+            size -> {
+              Fixture cluster = waiting(size);
+              JobId id = cluster.accepted(Fixture.batch().name("chain"));
+              cluster.schedule();
+              for (int i = 0; i < size; i++) {
+                cluster.accepted(Fixture.batch().name("chain").dependency("singleton"));
+              }
+              return Events.command(cluster, end(cluster, id));
             }));
   }
 

@@ -14,6 +14,7 @@ import java.util.function.Function;
 /** What one request asks of all tasks of an array, each of which has a record of its own. */
 final class OfAllTasks {
   private static final int SIGKILL = 9;
+  private static final int MAIL_AT_END = 0x2;
   private static final int TASKS_OF_A_NODE = 4;
   private static final JobId ARRAY = JobId.of(1);
 
@@ -36,6 +37,15 @@ final class OfAllTasks {
             cluster -> {
               requeued(cluster).apply(priority(cluster, 0));
               return priority(cluster, NoVal.INFINITE);
+            }),
+        Event.ofOne(
+            "a task ends of an array that others wait for",
+            size -> {
+              Fixture cluster = running(size);
+              for (String kind : List.of("after", "afterany", "afterok", "aftercorr")) {
+                cluster.accepted(Fixture.batch().dependency(kind + ":" + ARRAY));
+              }
+              return Events.command(cluster, AmongManyJobs.end(cluster, ARRAY));
             }));
   }
 
@@ -43,14 +53,20 @@ final class OfAllTasks {
     return Event.ofAll(
         name,
         size -> {
-          Fixture cluster = Events.cluster((size + TASKS_OF_A_NODE - 1) / TASKS_OF_A_NODE);
-          cluster.accepted(Fixture.batch().arrayIndexes("0-" + (size - 1)).minCpus(1));
-          while (cluster.state().jobs().size() < size) {
-            cluster.schedule(); // a plan starts some of them
-          }
+          Fixture cluster = running(size);
           Command command = request.apply(cluster);
           return Events.command(cluster, command);
         });
+  }
+
+  private static Fixture running(int tasks) {
+    Fixture cluster = Events.cluster((tasks + TASKS_OF_A_NODE - 1) / TASKS_OF_A_NODE);
+    cluster.accepted(
+        Fixture.batch().arrayIndexes("0-" + (tasks - 1)).minCpus(1).mailType(MAIL_AT_END));
+    while (cluster.state().jobs().size() < tasks) {
+      cluster.schedule(); // a plan starts some of them
+    }
+    return cluster;
   }
 
   private static Command kill(Fixture cluster) {

@@ -70,7 +70,7 @@ public final class Dependents {
   }
 
   private static Dependencies.Known known(Change change) {
-    return new Dependencies.Known(change.jobs(), change.arrays());
+    return Dependencies.Known.of(change.state());
   }
 
   private static double depth(Change change) {
@@ -203,10 +203,7 @@ public final class Dependents {
         if (isTimed(job)
             && !job.request()
                 .dependency()
-                .equals(
-                    Dependencies.judge(
-                            new Dependencies.Known(state.jobs(), state.arrays()), job, now)
-                        .remaining())) {
+                .equals(Dependencies.judge(Dependencies.Known.of(state), job, now).remaining())) {
           return true;
         }
       }

@@ -6,6 +6,7 @@ import baton.controller.apply.change.JobRule;
 import baton.controller.apply.change.JobTransition;
 import baton.controller.lifecycle.job.JobArrays;
 import baton.controller.lifecycle.job.JobLifecycle;
+import baton.controller.model.ArrayIndex;
 import baton.controller.model.ClusterState;
 import baton.controller.model.Job;
 import baton.protocol.type.JobId;
@@ -43,6 +44,7 @@ final class ArrayMail {
     return head != null
         && (head.arrayForgottenTasks() > 0
             || !JobLifecycle.isPending(head)
+            || before.arrays().running(array) > 0
             || before.arrays().tasksOf(array).stream()
                 .map(before.jobs()::require)
                 .anyMatch(task -> !JobLifecycle.isPending(task)));
@@ -51,7 +53,8 @@ final class ArrayMail {
   /** Tells how the tasks ended, if all have. */
   static void ended(Change change, JobId array) {
     Job head = change.job(array);
-    if (head == null) {
+    ArrayIndex.Counts tasks = change.arrays().counts(array);
+    if (head == null || tasks.pending() + tasks.running() > 0) {
       return;
     }
     boolean tellsOfKills = change.follows(JobRule.MAIL_FOLLOWS_TRANSITIONS);

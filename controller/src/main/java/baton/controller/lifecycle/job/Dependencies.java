@@ -1,11 +1,13 @@
 package baton.controller.lifecycle.job;
 
 import baton.controller.model.ArrayIndex;
+import baton.controller.model.ClusterState;
 import baton.controller.model.DependencyExpression;
 import baton.controller.model.Job;
 import baton.controller.model.JobState;
 import baton.controller.model.PartitionName;
 import baton.controller.model.collection.SortedTable;
+import baton.controller.model.collection.Table;
 import baton.controller.model.flag.JobFlag;
 import baton.controller.model.job.DependencyTerm;
 import baton.controller.model.job.DependencyTerm.Kind;
@@ -70,8 +72,20 @@ public final class Dependencies {
    * The jobs there are.
    *
    * @param arrays which of them are tasks of which array
+   * @param singletons those that wait for their namesakes
    */
-  public record Known(SortedTable<JobId, Job> jobs, ArrayIndex arrays) {
+  public record Known(SortedTable<JobId, Job> jobs, ArrayIndex arrays, Set<JobId> singletons) {
+    public static Known of(ClusterState state) {
+      Set<JobId> singletons =
+          state
+              .index()
+              .dependents()
+              .get(DependencyExpression.NAMESAKES)
+              .map(Table::keys)
+              .orElse(Set.of());
+      return new Known(state.jobs(), state.arrays(), singletons);
+    }
+
     /** True if a condition is about a job, or a task of an array, that there is. */
     boolean has(DependencyTerm term) {
       return find(this, term) != null;
@@ -192,7 +206,7 @@ public final class Dependencies {
   /** A dependency on an array's number means all of its tasks. */
   private static DependencyTerm completed(Known known, DependencyTerm term) {
     boolean one = term.kind() == Kind.SINGLETON || term.arrayTask() != NoVal.NO_VAL;
-    if (one || tasks(known, JobId.of(term.jobId())).isEmpty()) {
+    if (one || first(known, JobId.of(term.jobId())) == null) {
       return term;
     }
     return new DependencyTerm(
@@ -270,15 +284,10 @@ public final class Dependencies {
     if (term.arrayTask() != DependencyTerm.WHOLE_ARRAY) {
       return one(other);
     }
-    boolean pending = false;
-    boolean completed = true;
-    boolean good = true;
-    for (Job task : tasks(known, JobId.of(term.jobId()))) {
-      pending |= JobLifecycle.isPending(task);
-      completed &= JobLifecycle.isCompleted(task);
-      good &= task.state() == JobState.COMPLETE && task.arrayHighestExit() == 0;
-    }
-    return new Others(pending, completed, good, isSpecial(other));
+    // the first record may stand for many tasks, and is not among the counted ones then
+    ArrayIndex.Counts all =
+        known.arrays().counts(JobId.of(term.jobId())).plus(ArrayIndex.Counts.of(other));
+    return new Others(all.pending() > 0, all.open() == 0, all.notGood() == 0, isSpecial(other));
   }
 
   private static Others one(Job job) {
@@ -302,8 +311,7 @@ public final class Dependencies {
     if (term.arrayTask() != DependencyTerm.WHOLE_ARRAY) {
       return task(known, id, term.arrayTask());
     }
-    List<Job> tasks = tasks(known, id);
-    return tasks.isEmpty() ? null : tasks.get(0);
+    return first(known, id);
   }
 
   /** A task of an array; the array's first record while the task has none of its own. */
@@ -318,22 +326,13 @@ public final class Dependencies {
     return within && head.arrayPendingTasks().get((int) number) ? head : null;
   }
 
-  /** All records of an array; none if it is no array. */
-  private static List<Job> tasks(Known known, JobId array) {
+  /** The record with an array's own id, or else of its lowest task; null if it is no array. */
+  private static Job first(Known known, JobId array) {
     Job head = known.jobs().get(array).orElse(null);
-    if (head != null && head.arrayJobId().value() == 0) {
-      return List.of();
+    if (head == null) {
+      return known.arrays().first(array).map(known.jobs()::require).orElse(null);
     }
-    List<Job> tasks = new ArrayList<>();
-    if (head != null) {
-      tasks.add(head);
-    }
-    for (JobId id : known.arrays().tasksOf(array)) {
-      if (!id.equals(array)) {
-        tasks.add(known.jobs().require(id));
-      }
-    }
-    return tasks;
+    return head.arrayJobId().value() == 0 ? null : head;
   }
 
   /** True if no job of the same name and owner runs, or was submitted earlier and waits. */
@@ -341,16 +340,21 @@ public final class Dependencies {
     if (self == null) {
       return false;
     }
-    for (Job other : known.jobs().values()) {
-      boolean ahead =
-          JobLifecycle.isRunning(other)
-              || JobLifecycle.isSuspended(other)
-              || (JobLifecycle.isPending(other) && other.id().compareTo(self.id()) < 0);
-      if (ahead && !other.id().equals(self.id()) && areNamesakes(self, other)) {
+    // in a chain all but the first have another singleton ahead: they need not look at all jobs
+    for (JobId id : known.singletons()) {
+      if (isAhead(known.jobs().require(id), self)) {
         return false;
       }
     }
-    return true;
+    return known.jobs().values().stream().noneMatch(other -> isAhead(other, self));
+  }
+
+  private static boolean isAhead(Job other, Job self) {
+    boolean ahead =
+        JobLifecycle.isRunning(other)
+            || JobLifecycle.isSuspended(other)
+            || (JobLifecycle.isPending(other) && other.id().compareTo(self.id()) < 0);
+    return ahead && !other.id().equals(self.id()) && areNamesakes(self, other);
   }
 
   /** True if two jobs have the same name and owner. */
