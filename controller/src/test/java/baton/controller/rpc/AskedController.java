@@ -132,7 +132,7 @@ final class AskedController implements ClusterLog {
     StepCredentials credentials =
         new StepCredentials(
             (user, group) -> baton.protocol.message.Identity.DEFAULT,
-            bytes -> CompletableFuture.completedStage(Optional.empty()),
+            bytes -> CompletableFuture.completedStage(Optional.of("signed")),
             Runnable::run);
     new StepRequests(context, credentials).register(builder);
     // what would be signed is told as it is

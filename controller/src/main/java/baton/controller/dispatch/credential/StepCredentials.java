@@ -1,5 +1,6 @@
 package baton.controller.dispatch.credential;
 
+import baton.controller.lifecycle.job.HetGroups;
 import baton.controller.model.ClusterState;
 import baton.controller.model.Job;
 import baton.controller.model.Step;
@@ -9,7 +10,6 @@ import baton.protocol.message.JobCredential;
 import baton.protocol.message.JobCredentialBody;
 import baton.protocol.message.SbcastCredential;
 import baton.protocol.type.Bytes;
-import baton.protocol.type.JobId;
 import baton.protocol.type.Release;
 import baton.protocol.type.WireTimes;
 import baton.protocol.wire.JobCredentialBodyCodec;
@@ -80,7 +80,7 @@ public final class StepCredentials {
                       .creationTime(now.getEpochSecond())
                       .expirationTime(WireTimes.seconds(job.endTime()))
                       .jobId(job.id())
-                      .hetJobId(JobId.of(0))
+                      .hetJobId(HetGroups.leaderOf(job))
                       .stepNumber(stepId)
                       .userId(identity.userId())
                       .groupId(identity.groupId())

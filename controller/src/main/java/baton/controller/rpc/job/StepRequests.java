@@ -4,12 +4,16 @@ import baton.controller.apply.change.Reply;
 import baton.controller.command.CreateStep;
 import baton.controller.command.StepCompleted;
 import baton.controller.command.UpdateStep;
+import baton.controller.dispatch.credential.Credentials;
 import baton.controller.dispatch.credential.StepCredentials;
 import baton.controller.dispatch.node.NodeTargets;
 import baton.controller.lifecycle.SelectPlugin;
 import baton.controller.lifecycle.access.Right;
+import baton.controller.lifecycle.job.HetGroups;
+import baton.controller.lifecycle.node.NodeLists;
 import baton.controller.model.ClusterState;
 import baton.controller.model.Job;
+import baton.controller.model.NodeAllocation;
 import baton.controller.model.Step;
 import baton.controller.query.StepAnswers;
 import baton.controller.rpc.handler.Asking;
@@ -28,9 +32,11 @@ import baton.protocol.message.UpdateJobStep;
 import baton.protocol.net.frame.Message;
 import baton.protocol.net.server.Answer;
 import baton.protocol.net.server.Request;
+import baton.protocol.type.Behaviour;
 import baton.protocol.type.JobId;
 import baton.protocol.type.NoVal;
 import baton.protocol.type.Release;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
@@ -183,28 +189,27 @@ public final class StepRequests {
   }
 
   private CompletionStage<Answer> broadcast(Request request) {
-    StepId asked = ((SelectedStep) request.body()).stepId();
+    SelectedStep asked = (SelectedStep) request.body();
     ClusterState state = context.snapshots().current();
-    Job job = state.jobs().get(asked.jobId()).orElse(null);
-    SlurmError refusal =
-        job != null && !context.access(request).may(Right.READ_SCRIPT, job)
-            ? SlurmError.ESLURM_USER_ID_MISSING
-            : AllocationRequests.refusal(request, state, job);
-    boolean step = asked.stepId() != NoVal.NO_VAL;
-    Optional<String> nodes =
-        refusal != null
-            ? Optional.empty()
-            : StepAnswers.nodes(state, job, asked.stepId(), asked.stepHetComponent());
-    if (refusal == null && nodes.isEmpty()) {
-      refusal = SlurmError.ESLURM_INVALID_JOB_ID;
-    }
+    List<Job> jobs = receivers(state, asked, request.release());
+    SlurmError refusal = broadcastRefusal(request, state, jobs);
     if (refusal != null) {
       return Replies.refusedNow(refusal);
+    }
+    Job job = jobs.get(0);
+    // a step is of one component, so it cannot narrow down several
+    long stepId = jobs.size() > 1 ? NoVal.NO_VAL : asked.stepId().stepId();
+    Optional<String> nodes =
+        jobs.size() > 1
+            ? Optional.ofNullable(nodesOfAll(state, jobs))
+            : StepAnswers.nodes(state, job, stepId, asked.stepId().stepHetComponent());
+    if (nodes.isEmpty()) {
+      return Replies.refusedNow(SlurmError.ESLURM_INVALID_JOB_ID);
     }
     return credentials
         .ofBroadcast(
             job,
-            step ? asked.stepId() : job.nextStepId(),
+            stepId == NoVal.NO_VAL ? job.nextStepId() : stepId,
             nodes.get(),
             context.now(),
             request.release())
@@ -220,5 +225,46 @@ public final class StepRequests {
                                     .credential(credential)
                                     .build()))
                     .orElseGet(() -> Answer.returnCode(SlurmError.SLURM_ERROR)));
+  }
+
+  /**
+   * The jobs whose nodes get the file, the credential's own first; none if there is no such job.
+   * The client's release decides what a leader stands for: an sbcast that asks for each component
+   * itself would write twice to the others.
+   */
+  private static List<Job> receivers(ClusterState state, SelectedStep asked, Release client) {
+    Job named = state.jobs().get(asked.stepId().jobId()).orElse(null);
+    if (named == null) {
+      return List.of();
+    }
+    List<Job> all = HetGroups.of(state, named);
+    if (asked.hetJobOffset() != NoVal.NO_VAL) {
+      return all.stream().filter(job -> job.hetOffset() == asked.hetJobOffset()).toList();
+    }
+    return Behaviour.SBCAST_ASKS_FOR_EACH_COMPONENT.in(client) ? List.of(named) : all;
+  }
+
+  /** Why nothing may be copied to the nodes of these jobs; null if it may. */
+  private SlurmError broadcastRefusal(Request request, ClusterState state, List<Job> jobs) {
+    for (Job job : jobs) {
+      SlurmError refusal =
+          context.access(request).may(Right.READ_SCRIPT, job)
+              ? AllocationRequests.refusal(request, state, job)
+              : SlurmError.ESLURM_USER_ID_MISSING;
+      if (refusal != null) {
+        return refusal;
+      }
+    }
+    return jobs.isEmpty() ? SlurmError.ESLURM_INVALID_JOB_ID : null;
+  }
+
+  /** Each node once, though components may share it. */
+  private static String nodesOfAll(ClusterState state, List<Job> jobs) {
+    return NodeLists.text(
+        state.order(),
+        jobs.stream()
+            .flatMap(job -> Credentials.allocation(job).nodes().stream())
+            .map(NodeAllocation::node)
+            .toList());
   }
 }

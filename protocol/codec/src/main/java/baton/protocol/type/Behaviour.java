@@ -30,6 +30,8 @@ public enum Behaviour {
   EPILOGS_AWAIT_AN_ANSWER(V24_05),
   /** When slurmd has a job ended, a flag tells it from clients. */
   KILLS_BY_NODES_ARE_MARKED(V23_11),
+  /** sbcast names a heterogeneous job's components one by one; before, the leader meant all. */
+  SBCAST_ASKS_FOR_EACH_COMPONENT(V25_05),
   /** A client leaves a job's owner to its credential by naming nobody, user 99; before, NO_VAL. */
   UNNAMED_OWNERS_ARE_NOBODY(V23_02),
   /** User 99 and group 99 may not submit a batch job, nor ask when one would start (proc_req.c). */
