@@ -26,5 +26,8 @@ public final class StepFlag {
   /** --external-launcher, as mpirun starts its daemons: slurmctld counts nothing as used. */
   public static final long EXTERNAL_LAUNCHER = 1 << 8;
 
+  /** --async of 26.05, unused before: srun leaves the launch to a step manager on a node. */
+  public static final long ASYNC = 1 << 12;
+
   private StepFlag() {}
 }

@@ -15,6 +15,7 @@ import baton.controller.model.ClusterState;
 import baton.controller.model.Job;
 import baton.controller.model.NodeAllocation;
 import baton.controller.model.Step;
+import baton.controller.model.flag.StepFlag;
 import baton.controller.query.StepAnswers;
 import baton.controller.rpc.handler.Asking;
 import baton.controller.rpc.handler.HandlerTable;
@@ -61,6 +62,10 @@ public final class StepRequests {
 
   private CompletionStage<Answer> create(Request request) {
     JobStepCreateRequest asked = (JobStepCreateRequest) request.body();
+    if ((asked.flags() & StepFlag.ASYNC) != 0) {
+      // srun would report success and go, and nobody would launch the step
+      return Replies.refusedNow(SlurmError.ESLURM_INVALID_FEATURE);
+    }
     ClusterState state = context.snapshots().current();
     CreateStep command =
         CreateStep.builder()
