@@ -364,7 +364,7 @@ public final class Controller implements AutoCloseable {
     StatisticsReads statistics = new StatisticsReads(context, table.counters());
     statistics.register(table);
     membership.ifPresent(member -> answerOthers(member, statistics));
-    new StepRequests(context, credentials).register(table);
+    new StepRequests(context, credentials, targets).register(table);
     AddressCredentials addresses = new AddressCredentials(signer(munge, () -> MungeDecoded.ANYONE));
     new NodeAddressReads(context, targets, addresses, lookUps).register(table);
     HandlerTable handlers = table.build(gate(munge::execute), quarantine);

@@ -20,6 +20,7 @@ import baton.controller.model.ClusterConfig;
 import baton.controller.model.ClusterFacts;
 import baton.controller.model.ClusterState;
 import baton.controller.model.Job;
+import baton.controller.model.Node;
 import baton.controller.model.NodeDefinition;
 import baton.controller.model.NodeName;
 import baton.controller.model.NodeRegistration;
@@ -134,7 +135,6 @@ final class AskedController implements ClusterLog {
             (user, group) -> baton.protocol.message.Identity.DEFAULT,
             bytes -> CompletableFuture.completedStage(Optional.of("signed")),
             Runnable::run);
-    new StepRequests(context, credentials).register(builder);
     // what would be signed is told as it is
     AddressCredentials plain =
         new AddressCredentials(
@@ -144,6 +144,7 @@ final class AskedController implements ClusterLog {
     NodeTargets targets =
         new NodeTargets(
             new KeptAnswers<>(AskedController::literal, TimeSource.system(), Runnable::run));
+    new StepRequests(context, credentials, targets).register(builder);
     new NodeAddressReads(context, targets, plain, Runnable::run).register(builder);
     table = builder.build(Gate.OPEN, quarantine);
   }
@@ -159,6 +160,13 @@ final class AskedController implements ClusterLog {
   /** From now on the scheduler cannot tell what it did. */
   void plantBug() {
     planted = true;
+  }
+
+  /** Gives a node a flag without the commands that lead to it. */
+  void mark(NodeName name, long flag) {
+    Node node = state.nodes().require(name);
+    Node marked = node.toBuilder().flags(node.flags() | flag).build();
+    state = state.toBuilder().nodes(state.nodes().with(name, marked)).build();
   }
 
   HandlerTable table() {

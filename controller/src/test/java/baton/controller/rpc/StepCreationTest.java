@@ -1,15 +1,27 @@
 package baton.controller.rpc;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+import static org.junit.jupiter.params.provider.Arguments.arguments;
 
 import baton.controller.apply.Fixture;
+import baton.controller.command.Configure;
+import baton.controller.command.NodeRegistered;
 import baton.controller.command.SubmitJob;
+import baton.controller.model.ClusterConfig;
 import baton.controller.model.ClusterState;
 import baton.controller.model.JobRequest;
+import baton.controller.model.NodeDefinition;
+import baton.controller.model.NodeName;
+import baton.controller.model.NodeRegistration;
+import baton.controller.model.Parameter;
+import baton.controller.model.flag.NodeFlag;
 import baton.controller.scheduler.Budget;
 import baton.controller.scheduler.Scheduler;
 import baton.protocol.error.SlurmError;
+import baton.protocol.message.Address;
 import baton.protocol.message.JobStepCreateRequest;
+import baton.protocol.message.JobStepCreateResponse;
 import baton.protocol.message.MessageType;
 import baton.protocol.message.StepId;
 import baton.protocol.net.server.Answer;
@@ -18,16 +30,22 @@ import baton.protocol.type.NoVal;
 import baton.protocol.type.Release;
 import baton.protocol.type.Uid;
 import java.time.Instant;
+import java.util.List;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.Arguments;
+import org.junit.jupiter.params.provider.MethodSource;
 
 /** srun asks for a step of one task in a job of two nodes. */
 class StepCreationTest {
   private static final long OWNER = 2001;
+  private static final long BLOCK = 2;
 
   private final AskedController controller = new AskedController();
 
   private void start() {
-    Instant now = controller.now();
+    Instant now = Instant.now(); // handlers read the real clock, by which the job must not be over
     JobRequest job = Fixture.batch().minNodes(2).minCpus(2).memoryMiB(1).build();
     controller.apply(SubmitJob.builder().time(now).caller(Fixture.ALICE).request(job).build());
     controller.apply(Scheduler.plan(controller.state(), now, Budget.unlimited()).toCommand(now));
@@ -42,6 +60,7 @@ class StepCreationTest {
             .maxNodes(1)
             .cpuCount(1)
             .taskCount(1)
+            .taskDistribution(BLOCK)
             .flags(flags)
             .build();
     return controller.ask(Release.V26_05, MessageType.REQUEST_JOB_STEP_CREATE, asked, OWNER);
@@ -53,5 +72,60 @@ class StepCreationTest {
     ClusterState before = controller.state();
     assertEquals(Answer.returnCode(SlurmError.ESLURM_INVALID_FEATURE), ask(0x1000));
     assertEquals(before, controller.state());
+  }
+
+  /** n1 is at 10.0.0.1; n2, which the step does not use, is of that kind and at that address. */
+  private List<Address> told(long kind, String address, String option) {
+    ClusterConfig config = AskedController.config();
+    List<NodeDefinition> placed =
+        List.of(
+            config.nodes().get(0).toBuilder().address("10.0.0.1").port(0x1aa1).build(),
+            config.nodes().get(1).toBuilder().address(address).port(0x1aa2).build());
+    Parameter parameter = Parameter.builder().name("SlurmctldParameters").value(option).build();
+    controller.apply(
+        Configure.builder()
+            .time(controller.now())
+            .config(
+                config.toBuilder()
+                    .release("26.05")
+                    .nodes(placed)
+                    .parameters(List.of(parameter))
+                    .build())
+            .build());
+    for (NodeDefinition node : placed) {
+      NodeRegistration said =
+          controller.state().nodes().require(node.name()).registration().get(0).toBuilder()
+              .protocolVersion(Release.V26_05.protocolVersion())
+              .build();
+      controller.apply(NodeRegistered.builder().time(controller.now()).registration(said).build());
+    }
+    start();
+    controller.mark(NodeName.of("n2"), kind);
+    Answer answer = ask(0);
+    JobStepCreateResponse made =
+        assertInstanceOf(
+            JobStepCreateResponse.class, answer.messages().get(0).body(), answer::toString);
+    return made.credential().body().nodeAddresses();
+  }
+
+  static Stream<Arguments> nodes() {
+    List<Address> both =
+        List.of(
+            Address.builder().family(2).ipv4(0x0100000a).port(0xa11a).build(),
+            Address.builder().family(2).ipv4(0x0200000a).port(0xa21a).build());
+    return Stream.of(
+        arguments(NodeFlag.DYNAMIC_NORM, "10.0.0.2", "none", both),
+        arguments(NodeFlag.DYNAMIC_NORM, "10.0.0.2", "cloud_dns", both),
+        arguments(NodeFlag.CLOUD, "10.0.0.2", "none", both),
+        arguments(NodeFlag.CLOUD, "10.0.0.2", "cloud_dns", List.of()),
+        arguments(0, "10.0.0.2", "none", List.of()),
+        arguments(NodeFlag.CLOUD, "unknown", "none", List.of()));
+  }
+
+  @ParameterizedTest
+  @MethodSource("nodes")
+  void theCredentialTellsWhereAllNodesOfTheJobAreOrNone(
+      long kind, String address, String option, List<Address> expected) {
+    assertEquals(expected, told(kind, address, option));
   }
 }

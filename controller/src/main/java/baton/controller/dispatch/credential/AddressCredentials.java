@@ -40,7 +40,7 @@ public final class AddressCredentials {
   }
 
   /** As it lies in the memory of a little-endian host. */
-  private static Address address(InetSocketAddress socket) {
+  public static Address address(InetSocketAddress socket) {
     byte[] host = socket.getAddress().getAddress();
     Address.Builder address =
         Address.builder().port(Short.toUnsignedInt(Short.reverseBytes((short) socket.getPort())));

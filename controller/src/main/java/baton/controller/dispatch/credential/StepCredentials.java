@@ -5,6 +5,7 @@ import baton.controller.model.ClusterState;
 import baton.controller.model.Job;
 import baton.controller.model.Step;
 import baton.protocol.buffer.WireWriter;
+import baton.protocol.message.Address;
 import baton.protocol.message.Identity;
 import baton.protocol.message.JobCredential;
 import baton.protocol.message.JobCredentialBody;
@@ -18,6 +19,7 @@ import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.Unpooled;
 import java.time.Instant;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -45,13 +47,20 @@ public final class StepCredentials {
     this.background = background;
   }
 
-  /** The credential of a step in the release that its nodes are spoken to in. */
+  /**
+   * The credential of a step in the release that its nodes are spoken to in.
+   *
+   * @param addresses of all nodes of the job, or of none
+   */
   public CompletionStage<Optional<JobCredential>> ofStep(
-      ClusterState state, Job job, Step step, Release release) {
+      ClusterState state, Job job, Step step, List<Address> addresses, Release release) {
     return identity(job)
         .thenCompose(
             identity -> {
-              JobCredentialBody body = Credentials.step(state, job, step, identity, release);
+              JobCredentialBody body =
+                  Credentials.step(state, job, step, identity, release).toBuilder()
+                      .nodeAddresses(addresses)
+                      .build();
               Bytes bytes = bytes(out -> JobCredentialBodyCodec.encode(body, out, release));
               return signer
                   .sign(bytes)

@@ -23,6 +23,7 @@ public final class KeptAnswers<K, V> {
   private static final Duration KEPT_FOR = Duration.ofMinutes(5);
   private static final Duration ASKED_AGAIN_AFTER = Duration.ofSeconds(5);
   private static final long ANSWERS_WITHIN_MILLIS = 200;
+  private static final long FIRST_ANSWER_WITHIN_MILLIS = 1000;
 
   /** More than the nodes, login hosts or users of any cluster. */
   private static final int MOST = 200_000;
@@ -76,11 +77,37 @@ public final class KeptAnswers<K, V> {
 
   /** Returns what is known; nothing if that is nothing, or not yet. */
   public Optional<V> of(K key) {
-    Known<V> before = known.get(key);
-    if (before == null || before.askAgainNanos() - time.monotonicNanos() <= 0) {
+    if (isDue(key)) {
       CompletableFuture<Void> lookUp = begin(key);
       await(lookUp);
     }
+    return last(key);
+  }
+
+  /**
+   * As {@link #of}, for threads that must not wait. Complete at once if there is an answer, even an
+   * old one; otherwise when the name service has given one, or has had its time.
+   */
+  public CompletableFuture<Optional<V>> soon(K key) {
+    if (isDue(key)) {
+      CompletableFuture<Void> lookUp = begin(key);
+      if (!lookUp.isDone() && last(key).isEmpty()) {
+        return lookUp
+            .copy()
+            .completeOnTimeout(null, FIRST_ANSWER_WITHIN_MILLIS, TimeUnit.MILLISECONDS)
+            // what follows must not keep the thread that all time-outs share
+            .thenApplyAsync(ended -> last(key));
+      }
+    }
+    return CompletableFuture.completedFuture(last(key));
+  }
+
+  private boolean isDue(K key) {
+    Known<V> before = known.get(key);
+    return before == null || before.askAgainNanos() - time.monotonicNanos() <= 0;
+  }
+
+  private Optional<V> last(K key) {
     Known<V> now = known.get(key);
     return Optional.ofNullable(now == null ? null : now.answer());
   }

@@ -197,7 +197,8 @@ public final class NodeDebts {
     }
     if (!reachable.isEmpty()) {
       Message message =
-          NodeOrders.message(state, effect, job, identities, NodeTargets.lowest(reachable), heard);
+          NodeOrders.message(
+              state, effect, job, identities, targets, NodeTargets.lowest(reachable), heard);
       underWay += reachable.size();
       channel.sendToAll(
           reachable,

@@ -8,11 +8,16 @@ import baton.controller.model.Effect;
 import baton.controller.model.EffectKind;
 import baton.controller.model.Job;
 import baton.controller.model.LaunchState;
+import baton.protocol.message.Address;
+import baton.protocol.message.JobCredential;
+import baton.protocol.message.JobCredentialBody;
 import baton.protocol.message.MessageType;
+import baton.protocol.message.PrologLaunch;
 import baton.protocol.net.frame.Message;
 import baton.protocol.type.Release;
 import java.time.Duration;
 import java.util.EnumSet;
+import java.util.List;
 import java.util.Set;
 
 /** What a node is told so that it pays a debt, and when it may be told: by the kind of the debt. */
@@ -89,13 +94,16 @@ final class NodeOrders {
       Effect effect,
       Job job,
       IdentitySource identities,
+      NodeTargets targets,
       Release release,
       boolean heard) {
     return switch (effect.kind()) {
       case LAUNCH_BATCH, RUN_POWER_PROGRAM, RUN_PROLOG, RUN_EPILOG, RUN_TRIGGER, SEND_MAIL ->
           throw new IllegalStateException(effect.kind() + " is not paid here");
       case LAUNCH_PROLOG ->
-          NodeMessages.prologLaunch(state, job, identities.of(job.request()), release);
+          withAddresses(
+              NodeMessages.prologLaunch(state, job, identities.of(job.request()), release),
+              targets.ofJob(state, job, release).getNow(List.of()));
       case TERMINATE_JOB, KILL_TIME_LIMIT, KILL_PREEMPTED -> {
         // the notice is given once; after that it is the end of the job that is owed
         EffectKind kind = heard ? EffectKind.TERMINATE_JOB : effect.kind();
@@ -122,5 +130,17 @@ final class NodeOrders {
           CLIENT_STEP_MISSING ->
           throw new IllegalStateException("clients are told elsewhere");
     };
+  }
+
+  /**
+   * The extern step tells its end from node to node. Without addresses it tells the controller
+   * instead, so no prolog waits for them.
+   */
+  private static Message withAddresses(Message prolog, List<Address> addresses) {
+    PrologLaunch launch = (PrologLaunch) prolog.body();
+    JobCredentialBody body =
+        launch.credential().body().toBuilder().nodeAddresses(addresses).build();
+    JobCredential credential = launch.credential().toBuilder().body(body).build();
+    return new Message(prolog.type(), launch.toBuilder().credential(credential).build());
   }
 }

@@ -1,10 +1,15 @@
 package baton.controller.dispatch.node;
 
+import baton.controller.dispatch.credential.AddressCredentials;
+import baton.controller.dispatch.credential.Credentials;
 import baton.controller.dispatch.names.KeptAnswers;
 import baton.controller.lifecycle.node.NodeAliases;
 import baton.controller.model.ClusterState;
+import baton.controller.model.Job;
 import baton.controller.model.Node;
+import baton.controller.model.NodeDefinition;
 import baton.controller.model.NodeName;
+import baton.protocol.message.Address;
 import baton.protocol.net.client.NodeTarget;
 import baton.protocol.type.Release;
 import java.net.InetAddress;
@@ -12,6 +17,7 @@ import java.net.InetSocketAddress;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 
 /** Where nodes are and what they speak. Thread-safe. */
 public final class NodeTargets {
@@ -41,6 +47,40 @@ public final class NodeTargets {
                     new InetSocketAddress(address, node.definition().port()),
                     release,
                     !NodeAliases.isNotInFiles(node)));
+  }
+
+  /**
+   * For a job's credentials: where its nodes are, in the order of its host list, if slurmstepd
+   * could not find them itself. All or none, as slurmstepd takes one for each node and forgets what
+   * it knew of them. Never blocks.
+   */
+  public CompletableFuture<List<Address>> ofJob(ClusterState state, Job job, Release receiver) {
+    if (!NodeAliases.areInCredentials(state, job, receiver)) {
+      return CompletableFuture.completedFuture(List.of());
+    }
+    List<CompletableFuture<Optional<Address>>> each =
+        Credentials.allocation(job).nodes().stream()
+            .map(share -> address(state, share.node()))
+            .toList();
+    return CompletableFuture.allOf(each.toArray(CompletableFuture<?>[]::new))
+        .thenApply(
+            done -> {
+              List<Address> found = each.stream().flatMap(one -> one.join().stream()).toList();
+              return found.size() == each.size() ? found : List.of();
+            });
+  }
+
+  private CompletableFuture<Optional<Address>> address(ClusterState state, NodeName name) {
+    NodeDefinition node = state.nodes().get(name).map(Node::definition).orElse(null);
+    if (node == null || node.address() == null) {
+      return CompletableFuture.completedFuture(Optional.empty());
+    }
+    return addresses
+        .soon(node.address())
+        .thenApply(
+            found ->
+                found.map(
+                    host -> AddressCredentials.address(new InetSocketAddress(host, node.port()))));
   }
 
   /** What a node registered with; before that, what this controller stands in for. */

@@ -56,6 +56,20 @@ public final class NodeAliases {
     return awaitsAddresses(state, job) ? NOT_YET_KNOWN : of(state, job, receiver);
   }
 
+  /**
+   * Whether the job's credentials are to say where its nodes are, which takes the list's place from
+   * 23.11 on. Not while one of them is off or boots: it may come up at another address.
+   */
+  public static boolean areInCredentials(ClusterState state, Job job, Release receiver) {
+    if (Behaviour.JOBS_CARRY_NODE_ALIASES.in(receiver)) {
+      return false;
+    }
+    List<Node> nodes = nodes(state, job);
+    long unknown = hasCloudDns(state) ? DYNAMIC : NOT_IN_FILES;
+    return nodes.stream().anyMatch(node -> (node.flags() & unknown) != 0)
+        && nodes.stream().noneMatch(node -> (node.flags() & NOT_UP) != 0);
+  }
+
   private static boolean awaitsAddresses(ClusterState state, Job job) {
     if ((job.stateFlags() & JobFlag.CONFIGURING) == 0) {
       return false;

@@ -46,10 +46,12 @@ import java.util.function.Function;
 public final class StepRequests {
   private final RpcContext context;
   private final StepCredentials credentials;
+  private final NodeTargets targets;
 
-  public StepRequests(RpcContext context, StepCredentials credentials) {
+  public StepRequests(RpcContext context, StepCredentials credentials, NodeTargets targets) {
     this.context = context;
     this.credentials = credentials;
+    this.targets = targets;
   }
 
   /** Adds them to the table. */
@@ -110,8 +112,9 @@ public final class StepRequests {
       CompletionStage<Reply> unused = context.commands().submit(gone(step));
       return Replies.refusedNow(SlurmError.SLURM_PROTOCOL_VERSION_ERROR);
     }
-    return credentials
-        .ofStep(state, job, step, release)
+    return targets
+        .ofJob(state, job, release)
+        .thenCompose(addresses -> credentials.ofStep(state, job, step, addresses, release))
         .thenApply(
             credential -> {
               if (credential.isEmpty()) {

@@ -5,10 +5,14 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import baton.controller.apply.Fixture;
+import baton.controller.clock.TimeSource;
 import baton.controller.command.SubmitHetJob;
 import baton.controller.command.SubmitJob;
 import baton.controller.command.UpdateNodes;
+import baton.controller.dispatch.names.KeptAnswers;
 import baton.controller.journal.JobText;
+import baton.controller.model.Effect;
+import baton.controller.model.EffectKind;
 import baton.controller.model.Job;
 import baton.controller.model.Node;
 import baton.controller.model.NodeName;
@@ -16,12 +20,15 @@ import baton.controller.model.Parameter;
 import baton.controller.model.flag.JobFlag;
 import baton.controller.model.flag.NodeFlag;
 import baton.controller.query.AllocationAnswers;
+import baton.protocol.message.Address;
 import baton.protocol.message.BatchJobLaunch;
 import baton.protocol.message.Identity;
 import baton.protocol.message.PrologLaunch;
 import baton.protocol.type.JobId;
 import baton.protocol.type.Release;
+import java.net.InetAddress;
 import java.util.List;
+import java.util.concurrent.Executor;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -94,6 +101,45 @@ class NodeAliasesTest {
         (PrologLaunch) NodeMessages.prologLaunch(cluster.state(), job, ALICE, to).body();
     assertEquals(list, prolog.aliasList());
     assertEquals(list, prolog.credential().body().aliasList());
+  }
+
+  private List<Address> ofProlog(Job job, Executor lookUps) {
+    NodeTargets targets = targets(lookUps);
+    Effect owed = Effect.builder().kind(EffectKind.LAUNCH_PROLOG).build();
+    PrologLaunch prolog =
+        (PrologLaunch)
+            NodeOrders.message(
+                    cluster.state(),
+                    owed,
+                    job,
+                    (user, group) -> ALICE,
+                    targets,
+                    Release.V23_11,
+                    false)
+                .body();
+    return prolog.credential().body().nodeAddresses();
+  }
+
+  private static NodeTargets targets(Executor lookUps) {
+    return new NodeTargets(new KeptAnswers<>(InetAddress::getByName, TimeSource.system(), lookUps));
+  }
+
+  @Test
+  void laterPrologsHaveAddressesUnlessANodeBoots() {
+    given("23.11", "none");
+    Job job = running(2);
+    assertEquals(2, ofProlog(job, Runnable::run).size());
+    mark("n1", NodeFlag.POWERING_UP);
+    assertEquals(List.of(), ofProlog(job, Runnable::run));
+  }
+
+  @Test
+  void aNameServiceThatHangsHoldsUpNeitherPrologNorStep() {
+    given("23.11", "none");
+    Job job = running(2);
+    assertEquals(List.of(), ofProlog(job, never -> {}));
+    assertEquals(
+        List.of(), targets(never -> {}).ofJob(cluster.state(), job, Release.V23_11).join());
   }
 
   @Test
