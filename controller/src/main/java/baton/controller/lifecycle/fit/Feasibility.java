@@ -193,9 +193,16 @@ public record Feasibility(ClusterState state) {
     if (!isWhole || node.cpus() <= partition.maxCpusPerNode() || SelectPlugin.isLinear(config)) {
       return false;
     }
-    int kept = SystemCores.of(config).keptFrom(request, node).cardinality();
+    // whether cores kept for GPUs count depends on the release, and on who else is there
+    if (node.restrictedCoresPerGpu() > 0) {
+      return false;
+    }
     int cores = NodeResources.coreCount(node);
-    return (long) node.cpus() * (cores - kept) / cores > partition.maxCpusPerNode();
+    int threads = Math.max(1, node.cpus() / cores);
+    int left = cores - SystemCores.of(config).keptFrom(request, node).cardinality();
+    // slurmctld counts no more of a socket than MaxCPUsPerSocket, and then gives all of it
+    long counted = Math.min(left, node.sockets() * (partition.maxCpusPerSocket() / threads));
+    return counted * threads > partition.maxCpusPerNode();
   }
 
   /** What slurmctld says about the first thing that a node is too small for; null if nothing is. */
