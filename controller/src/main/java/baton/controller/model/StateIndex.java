@@ -4,6 +4,7 @@ import baton.controller.model.collection.SortedTable;
 import baton.controller.model.collection.Table;
 import baton.controller.model.flag.JobFlag;
 import baton.controller.model.flag.NodeFlag;
+import baton.controller.model.job.JobsByName;
 import baton.controller.model.resource.Licenses;
 import baton.protocol.type.JobId;
 import java.util.ArrayList;
@@ -35,6 +36,7 @@ import java.util.function.ToIntFunction;
  * @param timed nodes that time alone may change, each with itself: silent ones, those that are to
  *     be resumed, and those that reboot
  * @param reserved which jobs name which reservation
+ * @param named which jobs that have not ended have which owner and name
  */
 public record StateIndex(
     Table<NodeName, List<Holding>> holdings,
@@ -46,7 +48,8 @@ public record StateIndex(
     JobSums ageing,
     Table<String, Long> licenses,
     Table<NodeName, NodeName> timed,
-    ReservedJobs reserved) {
+    ReservedJobs reserved,
+    JobsByName named) {
   private static final long TIMED =
       NodeFlag.NO_RESPOND | NodeFlag.REBOOT_REQUESTED | NodeFlag.REBOOT_ISSUED;
 
@@ -61,7 +64,8 @@ public record StateIndex(
           JobSums.NONE,
           Table.empty(),
           Table.empty(),
-          ReservedJobs.NONE);
+          ReservedJobs.NONE,
+          JobsByName.NONE);
 
   /** The index of these, in one pass. */
   static StateIndex of(
@@ -71,10 +75,12 @@ public record StateIndex(
     Map<CountedFor, Integer> unfinished = new TreeMap<>();
     Map<CountedFor, Integer> ageing = new TreeMap<>();
     Map<String, Long> licenses = new TreeMap<>();
+    Map<JobsByName.Key, JobId> named = new TreeMap<>();
     for (Job job : jobs) {
       heldLicenses(job).counts().forEach((name, n) -> licenses.merge(name, n, Long::sum));
       if (unfinished(job) > 0) {
         unfinished.merge(CountedFor.of(job), unfinished(job), Integer::sum);
+        named.put(place(job), job.id());
       }
       if (ageing(job) > 0) {
         ageing.merge(CountedFor.of(job), ageing(job), Integer::sum);
@@ -113,7 +119,8 @@ public record StateIndex(
         JobSums.of(accounting, ageing),
         SortedTable.copyOf(licenses),
         SortedTable.copyOf(timed),
-        ReservedJobs.of(jobs));
+        ReservedJobs.of(jobs),
+        new JobsByName(SortedTable.copyOf(named)));
   }
 
   /**
@@ -132,7 +139,8 @@ public record StateIndex(
         counted(accounting, ageing, old, next, StateIndex::ageing),
         licenses(old, next),
         timed,
-        reserved.with(old, next));
+        reserved.with(old, next),
+        named.with(place(old), place(next)));
   }
 
   /** The index where accounts stand otherwise, or have other limits. */
@@ -147,7 +155,8 @@ public record StateIndex(
         ageing.in(accounting),
         licenses,
         timed,
-        reserved);
+        reserved,
+        named);
   }
 
   /** The index once {@code next} has replaced {@code old}; null stands for no such node. */
@@ -167,7 +176,8 @@ public record StateIndex(
         ageing,
         licenses,
         nodes,
-        reserved);
+        reserved,
+        named);
   }
 
   private static boolean isTimed(Node node) {
@@ -231,6 +241,13 @@ public record StateIndex(
     return ages ? unfinished(job) : 0;
   }
 
+  /** Null for no job, and for one that has ended. */
+  private static JobsByName.Key place(Job job) {
+    return job == null || !isUnfinished(job.state())
+        ? null
+        : new JobsByName.Key(job.request().userId(), job.request().name(), job.id());
+  }
+
   private static boolean isUnfinished(JobState state) {
     return state == JobState.PENDING || state == JobState.RUNNING || state == JobState.SUSPENDED;
   }
@@ -253,7 +270,17 @@ public record StateIndex(
       byJob = with(byJob, next.jobId(), next.id(), Comparator.naturalOrder());
     }
     return new StateIndex(
-        holdings, byJob, counts, arrays, dependents, unfinished, ageing, licenses, timed, reserved);
+        holdings,
+        byJob,
+        counts,
+        arrays,
+        dependents,
+        unfinished,
+        ageing,
+        licenses,
+        timed,
+        reserved,
+        named);
   }
 
   private static List<NodeName> fencesOf(Effect effect) {

@@ -50,6 +50,18 @@ final class AmongManyJobs {
               }
               return Events.command(cluster, end(cluster, id));
             }),
+        Event.ofOne(
+            "a job ends among singletons of other names",
+            size -> {
+              Fixture cluster = waiting(size);
+              for (int i = 0; i < size; i++) {
+                cluster.accepted(Fixture.batch().name("other" + i).dependency("singleton"));
+              }
+              JobId id = cluster.accepted(Fixture.batch().name("chain"));
+              cluster.schedule();
+              cluster.accepted(Fixture.batch().name("chain").dependency("singleton"));
+              return Events.command(cluster, end(cluster, id));
+            }),
         Event.ofAll(
             "a job ends whose singletons wait behind as many others",
             size -> {

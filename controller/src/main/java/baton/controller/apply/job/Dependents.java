@@ -25,6 +25,7 @@ import baton.protocol.type.Release;
 import baton.protocol.type.Uid;
 import java.time.Instant;
 import java.util.BitSet;
+import java.util.Collection;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
@@ -115,11 +116,14 @@ public final class Dependents {
       waiting.addAll(likes(change, stirred));
     }
     Namesakes namesakes = new Namesakes(stirred.request().userId(), stirred.request().name());
-    if (found.contains(namesakes)) {
+    Set<JobId> singletons = change.dependents(DependencyExpression.NAMESAKES);
+    if (singletons.isEmpty() || found.contains(namesakes)) {
       return;
     }
-    for (JobId id : change.dependents(DependencyExpression.NAMESAKES)) {
-      if (Dependencies.areNamesakes(stirred, change.job(id))) {
+    Collection<JobId> named = known(change).named().of(namesakes.owner(), namesakes.name());
+    // there may be very many of either, seldom of both
+    for (JobId id : named.size() < singletons.size() ? named : singletons) {
+      if (singletons.contains(id) && Dependencies.areNamesakes(stirred, change.job(id))) {
         waiting.add(id);
       }
     }

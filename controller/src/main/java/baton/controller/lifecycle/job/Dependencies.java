@@ -7,10 +7,10 @@ import baton.controller.model.Job;
 import baton.controller.model.JobState;
 import baton.controller.model.PartitionName;
 import baton.controller.model.collection.SortedTable;
-import baton.controller.model.collection.Table;
 import baton.controller.model.flag.JobFlag;
 import baton.controller.model.job.DependencyTerm;
 import baton.controller.model.job.DependencyTerm.Kind;
+import baton.controller.model.job.JobsByName;
 import baton.protocol.error.SlurmError;
 import baton.protocol.type.JobId;
 import baton.protocol.type.NoVal;
@@ -72,18 +72,11 @@ public final class Dependencies {
    * The jobs there are.
    *
    * @param arrays which of them are tasks of which array
-   * @param singletons those that wait for their namesakes
+   * @param named which of those that have not ended have which owner and name
    */
-  public record Known(SortedTable<JobId, Job> jobs, ArrayIndex arrays, Set<JobId> singletons) {
+  public record Known(SortedTable<JobId, Job> jobs, ArrayIndex arrays, JobsByName named) {
     public static Known of(ClusterState state) {
-      Set<JobId> singletons =
-          state
-              .index()
-              .dependents()
-              .get(DependencyExpression.NAMESAKES)
-              .map(Table::keys)
-              .orElse(Set.of());
-      return new Known(state.jobs(), state.arrays(), singletons);
+      return new Known(state.jobs(), state.arrays(), state.index().named());
     }
 
     /** True if a condition is about a job, or a task of an array, that there is. */
@@ -340,21 +333,13 @@ public final class Dependencies {
     if (self == null) {
       return false;
     }
-    // in a chain all but the first have another singleton ahead: they need not look at all jobs
-    for (JobId id : known.singletons()) {
-      if (isAhead(known.jobs().require(id), self)) {
+    for (JobId id : known.named().of(self.request().userId(), self.request().name())) {
+      int place = id.compareTo(self.id());
+      if (place < 0 || (place > 0 && !JobLifecycle.isPending(known.jobs().require(id)))) {
         return false;
       }
     }
-    return known.jobs().values().stream().noneMatch(other -> isAhead(other, self));
-  }
-
-  private static boolean isAhead(Job other, Job self) {
-    boolean ahead =
-        JobLifecycle.isRunning(other)
-            || JobLifecycle.isSuspended(other)
-            || (JobLifecycle.isPending(other) && other.id().compareTo(self.id()) < 0);
-    return ahead && !other.id().equals(self.id()) && areNamesakes(self, other);
+    return true;
   }
 
   /** True if two jobs have the same name and owner. */
