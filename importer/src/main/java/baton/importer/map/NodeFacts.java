@@ -1,6 +1,7 @@
 package baton.importer.map;
 
 import baton.controller.lifecycle.Settings;
+import baton.controller.lifecycle.gres.GresInventory;
 import baton.controller.model.ClusterConfig;
 import baton.controller.model.Node;
 import baton.controller.model.NodeDefinition;
@@ -10,6 +11,7 @@ import baton.controller.model.flag.NodeFlag;
 import baton.protocol.state.SavedNode;
 import baton.protocol.type.NoVal;
 import java.time.Instant;
+import java.util.List;
 import java.util.Objects;
 
 /**
@@ -188,7 +190,9 @@ final class NodeFacts {
             .restrictedCoresPerGpu(saved.restrictedCoresPerGpu())
             .state(NodeState.IDLE.value() | (saved.nodeState() & KIND))
             .build();
-    return take(saved, Node.builder().name(name).definition(definition).build());
+    Node node = take(saved, Node.builder().name(name).definition(definition).build());
+    // jobs for its devices would be held until it registers, and a cloud node never be woken
+    return node.toBuilder().gres(GresInventory.of(config, node, List.of()).gres()).build();
   }
 
   /** Since when it has been powered up or down, or has rebooted; null if it does not. */

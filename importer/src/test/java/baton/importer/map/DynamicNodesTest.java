@@ -61,6 +61,16 @@ class DynamicNodesTest {
         .build();
   }
 
+  @ParameterizedTest
+  @ValueSource(longs = {0, NodeFlag.CLOUD | NodeFlag.POWERED_DOWN})
+  void aDynamicNodeHasItsDevicesBeforeItRegisters(long flags) {
+    SavedNode like = dynamic("d1");
+    SavedNode saved = like.toBuilder().gres("gpu:3").nodeState(like.nodeState() | flags).build();
+    Node node = NodeFacts.take(saved, FIXTURE.state().config());
+    assertEquals(
+        List.of("gpu:3"), node.gres().stream().map(one -> one.name() + ":" + one.count()).toList());
+  }
+
   /** The fixture with d1 and d2, which the controllers list by their names. */
   private static ClusterState cluster() {
     ClusterState state = FIXTURE.state();
