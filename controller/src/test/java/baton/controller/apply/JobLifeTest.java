@@ -28,6 +28,8 @@ import baton.protocol.type.NoVal;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** What may happen to a job between its start and its end. */
 class JobLifeTest {
@@ -95,6 +97,15 @@ class JobLifeTest {
     JobId plain = running(Fixture.batch());
     cluster.end(plain, 6 << 8);
     assertEquals(JobState.FAILED, cluster.job(plain).state());
+  }
+
+  @ParameterizedTest
+  @CsvSource({"23.02,PENDING", "23.11,FAILED"})
+  void exitCodesDoNotRequeueWhatMayNotBe(String release, JobState after) {
+    cluster.configure(config -> config.release(release).requeueExit(Longs.of(3)));
+    JobId once = running(Fixture.batch().requeue(false));
+    cluster.end(once, 3 << 8);
+    assertEquals(after, cluster.job(once).state());
   }
 
   @Test

@@ -116,6 +116,11 @@ public enum JobRule implements Rule {
   /** A job for whole nodes does not fit nodes with more than MaxCPUsPerNode; it was let in. */
   WHOLE_NODES_KEEP_TO_THE_PARTITION(Format.V5),
 
+  /**
+   * RequeueExit and RequeueExitHold heed --no-requeue where slurmctld does; such a job ran again.
+   */
+  EXIT_CODES_HEED_NO_REQUEUE(Format.V5),
+
   /** A job may list its numbers of nodes; any from the least to the most did. */
   NODE_COUNTS_ARE_LISTED(Format.V5),
 

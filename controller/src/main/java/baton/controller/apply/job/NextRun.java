@@ -133,7 +133,11 @@ public final class NextRun {
     long exitCode = (job.exitCode() >> 8) & 0xff;
     boolean again = isListed(change.config().requeueExit(), exitCode);
     boolean held = !again && isListed(change.config().requeueExitHold(), exitCode);
-    if (!ended || (!again && !held)) {
+    boolean forbidden =
+        !job.request().requeue()
+            && change.follows(JobRule.EXIT_CODES_HEED_NO_REQUEUE)
+            && Behaviour.NO_REQUEUE_OUTRANKS_EXIT_CODES.in(StandIn.of(change.config()));
+    if (!ended || forbidden || (!again && !held)) {
       return false;
     }
     Transitions.bring(change, next, JobState.PENDING)

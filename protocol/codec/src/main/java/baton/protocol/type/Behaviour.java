@@ -169,6 +169,8 @@ public enum Behaviour {
   CHANGED_PARTITIONS_ARE_ORDERED(V24_05),
   /** A job may name more nodes than it asks for, to choose among. */
   NAMED_NODES_ARE_A_CHOICE(V23_02),
+  /** RequeueExit and RequeueExitHold pass over a job that may not be requeued (job_mgr.c). */
+  NO_REQUEUE_OUTRANKS_EXIT_CODES(V23_11),
   /** A flag keeps whether the number of tasks was asked for. */
   GIVEN_TASKS_ARE_FLAGGED(V23_02),
   /** Where the number of nodes is left open, tasks limit it (node_scheduler.c). */
