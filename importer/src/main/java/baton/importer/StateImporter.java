@@ -141,7 +141,8 @@ public final class StateImporter {
    */
   public int run(ClusterState configured, boolean beforeStart) throws IOException {
     ClusterState taken = read(configured);
-    ClusterState state = withUnsent(taken);
+    ClusterState state =
+        withUnsent(isUnfinished() ? SavedReboots.withoutRequests(taken, changes::add) : taken);
     ImportParts parts = new ImportParts(target, before, false);
     parts.begin(
         inOrder(state),
@@ -219,6 +220,9 @@ public final class StateImporter {
         LostScripts.of(removed.state(), before, directory, Instant.ofEpochSecond(header.savedAt()));
     changes.addAll(scripts.changes());
     losses.addAll(scripts.losses());
+    List<Fault> rebooting = SavedReboots.awaited(scripts.state());
+    changes.addAll(rebooting);
+    losses.addAll(rebooting);
     if (!losses.isEmpty() && !withoutLost) {
       throw new LeftBehind(losses);
     }

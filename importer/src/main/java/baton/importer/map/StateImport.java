@@ -95,9 +95,9 @@ public final class StateImport {
     Node known = nodes.get(name);
     try {
       if (known != null) {
-        nodes.put(name, notRebooting(withGres(saved, NodeFacts.take(saved, known))));
+        nodes.put(name, withGres(saved, NodeFacts.take(saved, known)));
       } else if ((saved.nodeState() & NodeFlag.DYNAMIC_NORM) != 0) {
-        Node made = notRebooting(NodeFacts.take(saved, config));
+        Node made = NodeFacts.take(saved, config);
         nodes.put(name, made);
         dynamic.add(made.definition());
       } else {
@@ -124,22 +124,6 @@ public final class StateImport {
                   + Objects.requireNonNullElse(node.definition().gres(), "(null)")));
     }
     return taken;
-  }
-
-  /** Nobody would reboot it, and no job would start there until then. */
-  private Node notRebooting(Node node) {
-    if ((node.flags() & NodeFlag.REBOOT_REQUESTED) == 0) {
-      return node;
-    }
-    boolean drained = (node.flags() & NodeFlag.DRAIN) != 0;
-    changes.add(
-        Fault.of(
-            StateFormats.NODES.fileName(),
-            "node "
-                + node.name()
-                + " is not rebooted, as was asked for"
-                + (drained ? "; it stays drained" : "")));
-    return node.toBuilder().flags(node.flags() & ~NodeFlag.REBOOT_REQUESTED).build();
   }
 
   /** All nodes are known: what else there is counts them in slurmctld's order. */

@@ -207,7 +207,8 @@ public final class Forecast {
           state.with(
               believed.toBuilder()
                   .baseState(isNew ? NodeState.IDLE : believed.baseState())
-                  .flags(believed.flags() & ~(POWER | NodeFlag.NO_RESPOND))
+                  .flags(
+                      believed.flags() & ~(POWER | NodeFlag.NO_RESPOND | NodeFlag.REBOOT_REQUESTED))
                   .build());
     }
     return state;

@@ -1,0 +1,65 @@
+package baton.importer;
+
+import baton.controller.lifecycle.job.JobLifecycle;
+import baton.controller.lifecycle.node.NodeLifecycle;
+import baton.controller.lifecycle.node.PowerSaving;
+import baton.controller.model.ClusterState;
+import baton.controller.model.Job;
+import baton.controller.model.Node;
+import baton.controller.model.flag.NodeFlag;
+import baton.importer.state.Fault;
+import baton.importer.state.StateFormats;
+import java.util.List;
+import java.util.function.Consumer;
+
+/** Reboots that slurmctld was asked for, and that Baton cannot bring to their end. */
+final class SavedReboots {
+  private SavedReboots() {}
+
+  /**
+   * Names the jobs whose nodes reboot for them ({@code --reboot}). Without power saving no node
+   * counts as booting: such a job would start before the reboot, or fail when its node is back.
+   */
+  static List<Fault> awaited(ClusterState state) {
+    if (PowerSaving.of(state.config(), state.partitions().values()).isPresent()) {
+      return List.of();
+    }
+    return state.jobs().values().stream()
+        .filter(job -> JobLifecycle.isRunning(job) && JobLifecycle.isConfiguring(job))
+        .filter(job -> job.request().reboot() && boots(state, job))
+        .map(
+            job ->
+                Fault.of(
+                    StateFormats.JOBS.fileName(),
+                    "job " + job.id() + " waits for its nodes to reboot: wait until it runs"))
+        .toList();
+  }
+
+  private static boolean boots(ClusterState state, Job job) {
+    return job.allocation().stream()
+        .flatMap(held -> held.nodes().stream())
+        .flatMap(share -> state.nodes().get(share.node()).stream())
+        .anyMatch(node -> NodeLifecycle.has(node, NodeFlag.POWERING_UP));
+  }
+
+  /**
+   * The state without requests of {@code scontrol reboot}, for after slurmctld's death: a node that
+   * looks idle may run a job that was not saved.
+   */
+  static ClusterState withoutRequests(ClusterState state, Consumer<Fault> changes) {
+    ClusterState next = state;
+    for (Node node : state.nodes().values()) {
+      if (NodeLifecycle.has(node, NodeFlag.REBOOT_REQUESTED)) {
+        next = next.with(node.toBuilder().flags(node.flags() & ~NodeFlag.REBOOT_REQUESTED).build());
+        changes.accept(
+            Fault.of(
+                StateFormats.NODES.fileName(),
+                "node "
+                    + node.name()
+                    + " is not rebooted, as was asked for"
+                    + (NodeLifecycle.has(node, NodeFlag.DRAIN) ? "; it stays drained" : "")));
+      }
+    }
+    return next;
+  }
+}

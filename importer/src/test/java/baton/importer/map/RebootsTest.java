@@ -1,0 +1,86 @@
+package baton.importer.map;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import baton.controller.lifecycle.node.NodeLifecycle;
+import baton.controller.model.ClusterState;
+import baton.controller.model.Job;
+import baton.controller.model.JobState;
+import baton.controller.model.Node;
+import baton.controller.model.NodeName;
+import baton.controller.model.flag.JobFlag;
+import baton.controller.model.flag.NodeFlag;
+import baton.importer.ImportAhead;
+import baton.importer.LeftBehind;
+import baton.importer.SlurmctldEnd;
+import baton.importer.StateImporter;
+import baton.importer.read.StateDirectory;
+import baton.importer.read.StateFiles;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** A takeover while nodes are to reboot. */
+class RebootsTest {
+  private static final String RELEASE = "24.11";
+
+  private final ImportedFixture fixture = ImportedFixture.of(RELEASE);
+  private final List<Node> nodes = new ArrayList<>();
+
+  @TempDir Path directory;
+
+  private StateImporter importer(ClusterState saved) throws IOException {
+    StateDirectory files =
+        StateDirectory.open(ImportedFixture.saved(RELEASE, saved, directory)).orElseThrow();
+    return new StateImporter(
+        files,
+        StateFiles.read(files),
+        ImportAhead.none(1),
+        part -> nodes.addAll(part.nodes()),
+        false,
+        List.of());
+  }
+
+  private ClusterState flagged(NodeName name, long flag) {
+    Node node = fixture.state().nodes().require(name);
+    return fixture.state().with(node.toBuilder().flags(node.flags() | flag).build());
+  }
+
+  @ParameterizedTest
+  @CsvSource({"ORDERLY,1", "DIED,0"})
+  void aRequestStaysIfAllJobsAreKnown(SlurmctldEnd end, long kept) throws IOException {
+    StateImporter importer = importer(flagged(NodeName.of("n1"), NodeFlag.REBOOT_REQUESTED));
+    importer.after(end).run(fixture.configured(), false);
+    assertEquals(
+        kept,
+        nodes.stream().filter(node -> NodeLifecycle.has(node, NodeFlag.REBOOT_REQUESTED)).count());
+    assertEquals(
+        1 - kept,
+        importer.changes().stream().filter(one -> one.reason().contains("not rebooted")).count());
+  }
+
+  @Test
+  void aJobWhoseNodeRebootsForItIsWaitedFor() throws IOException {
+    Job runs =
+        fixture.state().jobs().values().stream()
+            .filter(job -> job.state() == JobState.RUNNING && job.request().batch())
+            .findFirst()
+            .orElseThrow();
+    Job waits =
+        runs.toBuilder()
+            .stateFlags(JobFlag.CONFIGURING)
+            .request(runs.request().toBuilder().batch(false).reboot(true).build())
+            .build();
+    StateImporter importer = importer(flagged(runs.batchHost(), NodeFlag.POWERING_UP).with(waits));
+    String refusal =
+        assertThrows(LeftBehind.class, () -> importer.read(fixture.configured())).getMessage();
+    assertTrue(refusal.contains("job " + runs.id() + " waits for its nodes to reboot"), refusal);
+  }
+}
