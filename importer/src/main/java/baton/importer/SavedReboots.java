@@ -1,8 +1,10 @@
 package baton.importer;
 
+import baton.controller.lifecycle.Settings;
 import baton.controller.lifecycle.job.JobLifecycle;
 import baton.controller.lifecycle.node.NodeLifecycle;
 import baton.controller.lifecycle.node.PowerSaving;
+import baton.controller.model.ClusterConfig;
 import baton.controller.model.ClusterState;
 import baton.controller.model.Job;
 import baton.controller.model.Node;
@@ -31,7 +33,9 @@ final class SavedReboots {
             job ->
                 Fault.of(
                     StateFormats.JOBS.fileName(),
-                    "job " + job.id() + " waits for its nodes to reboot: wait until it runs"))
+                    "job "
+                        + job.id()
+                        + " waits for its nodes to reboot, and would fail or start too early under Baton"))
         .toList();
   }
 
@@ -42,8 +46,13 @@ final class SavedReboots {
         .anyMatch(node -> NodeLifecycle.has(node, NodeFlag.POWERING_UP));
   }
 
+  /** Baton would have the node run a RebootProgram that is meant for the controller's host. */
+  static boolean areRunByController(ClusterConfig config) {
+    return Settings.has(config, "SlurmctldParameters", "reboot_from_controller");
+  }
+
   /**
-   * The state without requests of {@code scontrol reboot}, for after slurmctld's death: a node that
+   * The state without requests of {@code scontrol reboot}. After slurmctld's death a node that
    * looks idle may run a job that was not saved.
    */
   static ClusterState withoutRequests(ClusterState state, Consumer<Fault> changes) {

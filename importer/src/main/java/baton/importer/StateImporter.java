@@ -141,8 +141,7 @@ public final class StateImporter {
    */
   public int run(ClusterState configured, boolean beforeStart) throws IOException {
     ClusterState taken = read(configured);
-    ClusterState state =
-        withUnsent(isUnfinished() ? SavedReboots.withoutRequests(taken, changes::add) : taken);
+    ClusterState state = withUnsent(taken);
     ImportParts parts = new ImportParts(target, before, false);
     parts.begin(
         inOrder(state),
@@ -222,11 +221,21 @@ public final class StateImporter {
     losses.addAll(scripts.losses());
     List<Fault> rebooting = SavedReboots.awaited(scripts.state());
     changes.addAll(rebooting);
-    losses.addAll(rebooting);
+    if (stillRuns()) {
+      losses.addAll(rebooting); // only then does it help to wait
+    }
     if (!losses.isEmpty() && !withoutLost) {
       throw new LeftBehind(losses);
     }
-    return withShownNodes(withUnsaved(scripts.state()));
+    ClusterState state = withShownNodes(withUnsaved(scripts.state()));
+    boolean dropsReboots =
+        (!stillRuns() && isUnfinished()) || SavedReboots.areRunByController(state.config());
+    return dropsReboots ? SavedReboots.withoutRequests(state, changes::add) : state;
+  }
+
+  /** Whether slurmctld has just answered, and has not been stopped since. */
+  private boolean stillRuns() {
+    return end == SlurmctldEnd.UNKNOWN && !told.isEmpty();
   }
 
   /** What a cluster takes before its jobs: they refer to nodes, partitions and reservations. */

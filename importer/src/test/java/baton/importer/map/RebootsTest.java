@@ -5,11 +5,13 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import baton.controller.lifecycle.node.NodeLifecycle;
+import baton.controller.model.ClusterConfig;
 import baton.controller.model.ClusterState;
 import baton.controller.model.Job;
 import baton.controller.model.JobState;
 import baton.controller.model.Node;
 import baton.controller.model.NodeName;
+import baton.controller.model.Parameter;
 import baton.controller.model.flag.JobFlag;
 import baton.controller.model.flag.NodeFlag;
 import baton.importer.ImportAhead;
@@ -18,6 +20,7 @@ import baton.importer.SlurmctldEnd;
 import baton.importer.StateImporter;
 import baton.importer.read.StateDirectory;
 import baton.importer.read.StateFiles;
+import baton.protocol.message.PartitionInfo;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -34,6 +37,9 @@ class RebootsTest {
   private final ImportedFixture fixture = ImportedFixture.of(RELEASE);
   private final List<Node> nodes = new ArrayList<>();
 
+  /** What a slurmctld that runs has answered. */
+  private List<PartitionInfo> told = List.of();
+
   @TempDir Path directory;
 
   private StateImporter importer(ClusterState saved) throws IOException {
@@ -45,7 +51,7 @@ class RebootsTest {
         ImportAhead.none(1),
         part -> nodes.addAll(part.nodes()),
         false,
-        List.of());
+        told);
   }
 
   private ClusterState flagged(NodeName name, long flag) {
@@ -67,7 +73,34 @@ class RebootsTest {
   }
 
   @Test
+  void aRequestThatTheControllerWasToCarryOutIsNamed() throws IOException {
+    Parameter own =
+        Parameter.builder().name("SlurmctldParameters").value("reboot_from_controller").build();
+    ClusterState configured = fixture.configured();
+    ClusterConfig config = configured.config().toBuilder().parameters(List.of(own)).build();
+    StateImporter importer = importer(flagged(NodeName.of("n1"), NodeFlag.REBOOT_REQUESTED));
+    importer.after(SlurmctldEnd.ORDERLY).read(configured.toBuilder().config(config).build());
+    assertTrue(importer.changes().toString().contains("node n1 is not rebooted"));
+  }
+
+  @Test
   void aJobWhoseNodeRebootsForItIsWaitedFor() throws IOException {
+    told = List.of(PartitionInfo.DEFAULT);
+    StateImporter importer = importer(rebootingForAJob());
+    String refusal =
+        assertThrows(LeftBehind.class, () -> importer.read(fixture.configured())).getMessage();
+    assertTrue(refusal.contains("waits for its nodes to reboot"), refusal);
+  }
+
+  /** Nobody would run the cluster, and the saved state would never change. */
+  @Test
+  void withoutSlurmctldItIsOnlyNamed() throws IOException {
+    StateImporter importer = importer(rebootingForAJob());
+    importer.read(fixture.configured());
+    assertTrue(importer.changes().toString().contains("waits for its nodes to reboot"));
+  }
+
+  private ClusterState rebootingForAJob() {
     Job runs =
         fixture.state().jobs().values().stream()
             .filter(job -> job.state() == JobState.RUNNING && job.request().batch())
@@ -78,9 +111,6 @@ class RebootsTest {
             .stateFlags(JobFlag.CONFIGURING)
             .request(runs.request().toBuilder().batch(false).reboot(true).build())
             .build();
-    StateImporter importer = importer(flagged(runs.batchHost(), NodeFlag.POWERING_UP).with(waits));
-    String refusal =
-        assertThrows(LeftBehind.class, () -> importer.read(fixture.configured())).getMessage();
-    assertTrue(refusal.contains("job " + runs.id() + " waits for its nodes to reboot"), refusal);
+    return flagged(runs.batchHost(), NodeFlag.POWERING_UP).with(waits);
   }
 }
