@@ -28,6 +28,7 @@ final class MigrationIT {
   static void startEngine() throws IOException, InterruptedException {
     String said = engine("start");
     Assumptions.assumeTrue(said.endsWith("ready"), said);
+    engine("clean");
   }
 
   @AfterAll
