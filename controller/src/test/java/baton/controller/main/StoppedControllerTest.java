@@ -122,13 +122,14 @@ final class StoppedControllerTest {
 
   @Test
   void aMemberThatOnlyTheLogKnowsCounts() throws Exception {
-    String other = MemberName.next("b");
-    try (var founder = replica(data(), name, List.of(name));
-        var joiner = replica(directory.resolve("b"), other, List.of())) {
-      assertTrue(founder.awaitLeading(Duration.ofMinutes(2)));
-      founder
-          .group()
-          .add(joiner.group().view().self(), TWO.get("b"), Optional.empty(), TWO.get("a"));
+    List<String> both = List.of(name, MemberName.next("b"));
+    try (var own = replica(data(), name, both);
+        var other = replica(directory.resolve("b"), both.get(1), both)) {
+      // A leader's first entry names the members, and it leads only once both have that entry.
+      Instant end = Instant.now().plus(Duration.ofMinutes(2));
+      while (!own.awaitLeading(Duration.ofMillis(50)) && !other.isLeader()) {
+        assertTrue(Instant.now().isBefore(end), "nobody leads");
+      }
     }
     record(ONE, "a");
     assertRefused("c", "one of several");
