@@ -10,18 +10,17 @@ import baton.controller.apply.health.Waking;
 import baton.controller.apply.job.Priorities;
 import baton.controller.apply.job.UnsavedWork;
 import baton.controller.apply.node.Clients;
+import baton.controller.apply.node.NodeDevices;
 import baton.controller.apply.node.NodeFailure;
 import baton.controller.apply.notice.Triggers;
 import baton.controller.apply.reservation.ReservationTimes;
 import baton.controller.command.AdoptFormat;
 import baton.controller.command.Configure;
-import baton.controller.lifecycle.gres.GresInventory;
 import baton.controller.lifecycle.node.DynamicNodes;
 import baton.controller.lifecycle.node.NodeLifecycle;
 import baton.controller.model.ClusterConfig;
 import baton.controller.model.ClusterFacts;
 import baton.controller.model.Format;
-import baton.controller.model.Holding;
 import baton.controller.model.Node;
 import baton.controller.model.NodeDefinition;
 import baton.controller.model.NodeName;
@@ -112,7 +111,7 @@ final class Configuration {
                   "counting the devices of node",
                   node,
                   Node::name,
-                  one -> change.put(withGres(change, command, one)));
+                  one -> change.put(NodeDevices.counted(change, command.config(), one)));
       if (!counted) {
         change.put(node);
       }
@@ -124,11 +123,6 @@ final class Configuration {
       }
     }
     NodeFailure.gone(change, gone);
-  }
-
-  private static Node withGres(Change change, Configure command, Node node) {
-    List<Holding> holdings = change.holdingsOn(node.name());
-    return node.toBuilder().gres(GresInventory.of(command.config(), node, holdings).gres()).build();
   }
 
   private static Node created(ClusterConfig config, NodeDefinition definition, Instant now) {

@@ -233,8 +233,7 @@ public final class ClusterConfigs {
         .state(state(down == null ? line.state() : down.state()))
         .cpuBind(cpuBind(line.cpuBind()))
         .restrictedCoresPerGpu(line.restrictedCoresPerGpu())
-        .gresLines(
-            line.state() == ConfiguredNodeState.CLOUD ? conf.gres().of(node.name()) : List.of())
+        .gresLines(conf.mayBeOff(line) ? conf.gres().of(node.name()) : List.of())
         .build();
   }
 

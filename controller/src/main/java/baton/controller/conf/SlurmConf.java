@@ -3,6 +3,7 @@ package baton.controller.conf;
 import baton.controller.conf.node.ConfiguredNode;
 import baton.controller.conf.node.ConfiguredNodeState;
 import baton.controller.conf.node.GresConf;
+import baton.controller.conf.node.NodeLine;
 import baton.controller.conf.node.NodesAndPartitions;
 import baton.controller.conf.node.PartitionLine;
 import baton.controller.conf.text.ConfProblems;
@@ -90,9 +91,16 @@ public final class SlurmConf {
             slurmdPort,
             values.flag("DisableRootJobs", release),
             NodeOrder.ofTable(release, values.set("TopologyPlugin")));
-    boolean cloud =
-        nodes().stream().anyMatch(one -> one.line().state() == ConfiguredNodeState.CLOUD);
-    this.gres = cloud ? GresConf.beside(file, release, problems) : null;
+    this.gres =
+        nodes().stream().anyMatch(one -> mayBeOff(one.line()))
+            ? GresConf.beside(file, release, problems)
+            : null;
+  }
+
+  /** Whether a job may need the node's devices before the node has ever registered. */
+  boolean mayBeOff(NodeLine line) {
+    return line.state() == ConfiguredNodeState.CLOUD
+        || (line.gres() != null && values.isSet("ResumeProgram"));
   }
 
   /**
@@ -123,7 +131,7 @@ public final class SlurmConf {
     return file;
   }
 
-  /** gres.conf beside it; null if no node is in a cloud. */
+  /** gres.conf beside it; null if no node {@link #mayBeOff}. */
   GresConf gres() {
     return gres;
   }

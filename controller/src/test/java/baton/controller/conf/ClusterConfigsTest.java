@@ -99,6 +99,14 @@ class ClusterConfigsTest {
         nodes.stream().map(ClusterConfigsTest::devices).toList());
   }
 
+  @Test
+  void gresConfIsReadForAllNodesThatPowerSavingMayStop() {
+    SampleConf.write(directory, "gres.conf", "Name=gpu Type=a100 File=/dev/nvidia[0-1]\n");
+    String conf = WITH_GPUS + "GresTypes=gpu\nNodeName=g1 CPUs=8 Gres=gpu:2\n";
+    assertEquals("", devices(config(conf).nodes().get(0)));
+    assertEquals("a100 2 null", devices(config(conf + "ResumeProgram=/sbin/up\n").nodes().get(0)));
+  }
+
   private static String devices(NodeDefinition node) {
     return node.gresLines().stream()
         .map(line -> line.type() + " " + line.count() + " " + line.cores())

@@ -192,7 +192,7 @@ final class NodeFacts {
             .build();
     Node node = take(saved, Node.builder().name(name).definition(definition).build());
     // jobs for its devices would be held until it registers, and a cloud node never be woken
-    return node.toBuilder().gres(GresInventory.of(config, node, List.of()).gres()).build();
+    return node.toBuilder().gres(GresInventory.expected(config, node, List.of()).gres()).build();
   }
 
   /** Since when it has been powered up or down, or has rebooted; null if it does not. */

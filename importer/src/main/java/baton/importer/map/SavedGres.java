@@ -2,6 +2,7 @@ package baton.importer.map;
 
 import baton.controller.lifecycle.gres.ChangedGres;
 import baton.controller.lifecycle.gres.GresInventory;
+import baton.controller.lifecycle.node.NodeLifecycle;
 import baton.controller.model.ClusterConfig;
 import baton.controller.model.HeldGres;
 import baton.controller.model.Node;
@@ -51,12 +52,14 @@ final class SavedGres {
         }
       }
     }
-    if (Objects.equals(gres, node.definition().gres())) {
+    if (Objects.equals(gres, node.definition().gres()) && !NodeLifecycle.isOff(node)) {
       return node;
     }
     Node changed =
         node.toBuilder().definition(node.definition().toBuilder().gres(gres).build()).build();
-    return changed.toBuilder().gres(GresInventory.of(config, changed, List.of()).gres()).build();
+    return changed.toBuilder()
+        .gres(GresInventory.expected(config, changed, List.of()).gres())
+        .build();
   }
 
   /** What a job holds of its node at this place. */

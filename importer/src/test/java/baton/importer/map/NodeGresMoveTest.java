@@ -1,12 +1,15 @@
 package baton.importer.map;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import baton.controller.lifecycle.gres.ChangedGres;
+import baton.controller.lifecycle.gres.GresInventory;
 import baton.controller.model.Node;
 import baton.controller.model.NodeName;
+import baton.controller.model.flag.NodeFlag;
 import baton.protocol.state.SavedNode;
 import java.util.List;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -18,12 +21,17 @@ class NodeGresMoveTest {
   private StateImport taken;
 
   private Node take(String release, String text, long count) {
+    return take(release, text, count, 0);
+  }
+
+  private Node take(String release, String text, long count, long flags) {
     ImportedFixture fixture = ImportedFixture.of(release);
     taken = new StateImport(fixture.configured());
     for (SavedNode node : fixture.nodes().records()) {
       taken.accept(
           "n1".equals(node.nodeName())
               ? node.toBuilder()
+                  .nodeState(node.nodeState() | flags)
                   .gres(text)
                   .gresState(List.of(node.gresState().get(0).toBuilder().available(count).build()))
                   .build()
@@ -44,6 +52,16 @@ class NodeGresMoveTest {
     assertEquals(List.of(), node.gres());
     assertEquals(1, told().size());
     assertTrue(told().get(0).contains("node n1 keeps Gres=(null)"), told()::toString);
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"22.05", "26.05"})
+  void aPoweredDownNodeOffersItsGpusBeforeItRegisters(String release) {
+    assertFalse(GresInventory.isTold(take(release, "gpu:tesla:2", 2)));
+    Node off = take(release, "gpu:tesla:2", 2, NodeFlag.POWERED_DOWN);
+    assertTrue(GresInventory.isTold(off));
+    assertEquals(2, off.gres().get(0).deviceCount());
+    assertEquals(List.of(), told());
   }
 
   @ParameterizedTest

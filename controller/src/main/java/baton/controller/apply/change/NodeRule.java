@@ -38,7 +38,13 @@ public enum NodeRule implements Rule {
   NODES_ARE_WHERE_THEY_REGISTER(Format.V5),
 
   /** A change of nodes sets GRES, then weight, last and only if nothing before was refused. */
-  REFUSED_NODES_KEEP_WEIGHT_AND_GRES(Format.V5);
+  REFUSED_NODES_KEEP_WEIGHT_AND_GRES(Format.V5),
+
+  /**
+   * A powered-down node that has never registered offers its configured GRES; before, only a cloud
+   * node did.
+   */
+  POWERED_DOWN_NODES_OFFER_GRES(Format.V5);
 
   private final Format since;
 

@@ -145,12 +145,13 @@ public final class NodePower {
 
   private static void isOff(Change change, Node node) {
     long flags = node.flags() & ~(NodeFlag.POWERING_DOWN | NodeFlag.INVALID_REGISTRATION);
-    change.put(
+    Node off =
         NodeAddresses.poweredDown(change, node).toBuilder()
             .flags(flags | NodeFlag.POWERED_DOWN)
             .lastBusy(null)
             .powerTime(null)
-            .build());
+            .build();
+    change.put(NodeDevices.poweredDown(change, off));
   }
 
   private static void isLate(Change change, Node node) {

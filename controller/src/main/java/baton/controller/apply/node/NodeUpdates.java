@@ -154,9 +154,7 @@ public final class NodeUpdates {
     if (!GresInventory.mayBecome(node, command.gres())) {
       return SlurmError.ESLURM_INVALID_GRES;
     }
-    GresInventory.Taken taken =
-        GresInventory.of(change.config(), next, change.holdingsOn(node.name()));
-    change.put(next.toBuilder().gres(taken.gres()).build());
+    change.put(NodeDevices.counted(change, change.config(), next));
     return null;
   }
 

@@ -19,8 +19,8 @@ import java.util.Locale;
 import java.util.Map;
 
 /**
- * gres.conf on the controllers' hosts: the devices of nodes of a cloud that have never been
- * started, and the cores near them. Other nodes tell of theirs.
+ * gres.conf on the controllers' hosts: the devices of powered-down nodes that have never
+ * registered, and the cores near them. Other nodes tell of theirs.
  *
  * <p>Source of the behaviour: 22.05 src/common/gres.c, 23.02-26.05 src/interfaces/gres.c.
  */
@@ -49,7 +49,8 @@ public final class GresConf {
       new ConfReader(own, conf.new Statements(), release).read(file);
       for (ConfProblem problem : own.all()) {
         problems.warning(
-            file, problem.message() + "; nodes of a cloud are taken to have what slurm.conf says");
+            file,
+            problem.message() + "; powered-down nodes are taken to have what slurm.conf says");
       }
     }
     return conf;

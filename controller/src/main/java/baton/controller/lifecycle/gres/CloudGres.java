@@ -9,7 +9,7 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * What a node of a cloud will tell of when it is started for the first time: its devices by the
+ * What a powered-down node will tell of when it registers for the first time: its devices by the
  * controllers' gres.conf, or else as far as slurm.conf lets one know. That has GPUs in the order of
  * their types, and does not say which cores are near them.
  */

@@ -59,12 +59,24 @@ public final class GresInventory {
    * @param holdings who holds what there: what jobs use does not change under them
    */
   public static Taken of(ClusterConfig config, Node node, List<Holding> holdings) {
+    return taken(config, node, holdings, isBelieved(node));
+  }
+
+  /**
+   * The same as {@link #of}, but any powered-down node that has never registered is believed, as a
+   * cloud node is: it cannot register before a job wakes it.
+   */
+  public static Taken expected(ClusterConfig config, Node node, List<Holding> holdings) {
+    return taken(config, node, holdings, isBelieved(node) || isOffAndUnheard(node));
+  }
+
+  private static Taken taken(
+      ClusterConfig config, Node node, List<Holding> holdings, boolean believed) {
     NodeDefinition defined = node.definition();
     boolean told = !node.registration().isEmpty();
     if (defined.gres() == null) {
       return new Taken(List.of(), told ? RestrictedCores.of(defined, List.of()).fault() : null);
     }
-    boolean believed = isBelieved(node);
     List<GresLine> found = believed ? CloudGres.of(config, defined) : List.of();
     found = told ? node.registration().get(0).gres() : found;
     GresInventory inventory = new GresInventory(config, defined, found);
@@ -95,7 +107,17 @@ public final class GresInventory {
   public static boolean isTold(Node node) {
     return node.gres().isEmpty()
         || isBelieved(node)
+        || (isOffAndUnheard(node) && node.gres().stream().noneMatch(GresInventory::lacksDevices))
         || node.registration().stream().anyMatch(told -> !told.gres().isEmpty());
+  }
+
+  private static boolean isOffAndUnheard(Node node) {
+    return node.registration().isEmpty() && NodeLifecycle.isOff(node);
+  }
+
+  /** GPUs that are only counted, as older formats leave them: a job would get no device. */
+  private static boolean lacksDevices(NodeGres gres) {
+    return GresKind.isGpu(gres.name()) && gres.deviceCount() == 0;
   }
 
   /**

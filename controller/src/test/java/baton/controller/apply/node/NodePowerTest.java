@@ -18,6 +18,7 @@ import baton.controller.model.Job;
 import baton.controller.model.JobState;
 import baton.controller.model.LaunchState;
 import baton.controller.model.Node;
+import baton.controller.model.NodeDefinition;
 import baton.controller.model.NodeName;
 import baton.controller.model.NodeRegistration;
 import baton.controller.model.NodeState;
@@ -115,6 +116,36 @@ class NodePowerTest {
     assertEquals(NodeFlag.POWERED_DOWN, node("n1").flags());
     assertEquals(0, node("n2").flags(), "it is excluded");
     assertFalse(NodePower.isDue(fixture.state(), fixture.now()));
+  }
+
+  /** It cannot tell of its devices before a job wakes it. */
+  @Test
+  void aNodeThatNeverRegisteredIsWokenForItsGpus() {
+    fixture.configure(
+        config -> {
+          NodeDefinition unheard =
+              config.nodes().get(0).toBuilder().name(NodeName.of("g1")).gres("gpu:2").build();
+          Parameter types = Parameter.builder().name("GresTypes").value("gpu").build();
+          return config
+              .parameters(Stream.concat(config.parameters().stream(), Stream.of(types)).toList())
+              .nodes(Stream.concat(config.nodes().stream(), Stream.of(unheard)).toList())
+              .partitions(
+                  config.partitions().stream()
+                      .map(one -> one.toBuilder().members(List.of(unheard.name())).build())
+                      .toList());
+        });
+    fixture.setNode(NodeName.of("g1"), NodeState.DOWN.value());
+    fixture.setNode(NodeName.of("g1"), NodeFlag.RESUME);
+    fixture.setNode(NodeName.of("g1"), NodeFlag.POWER_DOWN);
+    pass(1);
+    pass(DOWN_SECONDS + 1);
+    JobId id = fixture.accepted(batch().tresPerNode("gres:gpu:2"));
+    fixture.schedule();
+    assertTrue(programs().contains("ResumeProgram g1"), programs()::toString);
+    assertEquals(
+        "0-1", fixture.job(id).allocation().get(0).nodes().get(0).gres().get(0).devices().ranges());
+    fixture.configure(config -> config);
+    assertEquals(2, node("g1").gres().get(0).deviceCount(), "a reconfiguration keeps them");
   }
 
   @Test
