@@ -10,6 +10,7 @@ import baton.controller.replication.lead.AppliedIndex;
 import baton.controller.replication.lead.LeadProof;
 import baton.controller.replication.lead.Promises;
 import baton.controller.replication.proposal.LogFrame;
+import baton.controller.replication.proposal.LoggedEntries;
 import baton.controller.replication.proposal.PendingCommand;
 import baton.controller.replication.proposal.PendingCommands;
 import baton.controller.replication.proposal.PendingEntry;
@@ -90,6 +91,7 @@ final class RatisStateMachine<S, R, D>
   private final ReceivedSnapshot.Forcing forcing;
   private final LifeCycle lifeCycle = new LifeCycle("state");
   private final LeaderNews news = new LeaderNews();
+  private final LoggedEntries logged = new LoggedEntries();
   private final AtomicLong failures = new AtomicLong();
 
   private Path directory;
@@ -422,6 +424,9 @@ final class RatisStateMachine<S, R, D>
 
   @Override
   public TransactionContext startTransaction(RaftClientRequest request) {
+    if (logged.contains(request.getClientId(), request.getCallId())) {
+      throw loggedBefore(request);
+    }
     TransactionContext.Builder context =
         TransactionContext.newBuilder().setStateMachine(this).setClientRequest(request);
     // its own commands were looked at before
@@ -437,13 +442,28 @@ final class RatisStateMachine<S, R, D>
   @Override
   public TransactionContext preAppendTransaction(TransactionContext trx) {
     RaftClientRequest request = trx.getClientRequest();
-    if (request != null && request.getClientId().equals(clientId)) {
+    if (request == null) {
+      return trx;
+    }
+    // Only here are requests in order: a repeat may have overtaken the first since it started.
+    if (!logged.add(request.getClientId(), request.getCallId())) {
+      throw loggedBefore(request);
+    }
+    if (request.getClientId().equals(clientId)) {
       PendingEntry<R> entry = pending.find(request.getCallId());
       if (entry != null) {
         entry.loggedHere();
       }
     }
     return trx;
+  }
+
+  /**
+   * Unchecked, so that the proposer sees a failed call and waits for the log. Ratis would pass any
+   * other exception on as a refusal, which says that the entry is not logged.
+   */
+  private static IllegalStateException loggedBefore(RaftClientRequest request) {
+    return new IllegalStateException("entry " + request.getCallId() + " is in the log already");
   }
 
   @Override

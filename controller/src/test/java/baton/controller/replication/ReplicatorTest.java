@@ -8,8 +8,10 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import baton.controller.fault.RecordingFaultHandler;
 import baton.controller.replication.group.ReplicationSettings;
+import baton.controller.replication.lead.LeaderLink;
 import baton.controller.replication.proposal.CommitOutcome;
 import baton.controller.replication.proposal.CommitOutcome.Refusal;
+import baton.controller.replication.proposal.LogFrame;
 import baton.controller.replication.state.StateAt;
 import baton.controller.replication.state.StateFollower;
 import baton.controller.snapshot.BlobStore;
@@ -27,8 +29,14 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
+import org.apache.ratis.protocol.ClientId;
+import org.apache.ratis.protocol.Message;
+import org.apache.ratis.protocol.RaftClientRequest;
+import org.apache.ratis.protocol.RaftPeerId;
+import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
 import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -175,6 +183,32 @@ final class ReplicatorTest {
       assertThrows(IOException.class, () -> start(settings()));
       append(replicator, "undisturbed");
     }
+  }
+
+  /** As after a stall between a command's first and second sending. */
+  @Test
+  void aRepeatThatRatisHasForgottenIsNotAppliedAgain() throws Exception {
+    ReplicationSettings settings = settings();
+    try (Replicator<Notebook.Page, Long, String> replicator = start(settings)) {
+      LogFrame.Stamp stamp = new LogFrame.Stamp(replicator.group().view().term(), 7, 1);
+      byte[] frame = new LogFrame(LogFrame.Kind.COMMAND, stamp, Notebook.append("once")).encode();
+      RaftClientRequest request =
+          RaftClientRequest.newBuilder()
+              .setClientId(ClientId.randomId())
+              .setServerId(RaftPeerId.valueOf(settings.self()))
+              .setGroupId(RatisProperties.groupId(settings))
+              .setCallId(stamp.number())
+              .setType(RaftClientRequest.writeRequestType())
+              .setMessage(Message.valueOf(ByteString.copyFrom(frame)))
+              .build();
+      LeaderLink link = settings.network().link(RaftPeerId.valueOf("other"));
+      assertTrue(get(link.send(request)).isSuccess());
+      Thread.sleep(1500); // the retry cache of a replica that is alone lasts a second
+      assertThrows(ExecutionException.class, () -> get(link.send(request)), "no refusal");
+      append(replicator, "next");
+      assertEquals(List.of("once", "next"), lines(replicator));
+    }
+    faults.assertNone();
   }
 
   @Test

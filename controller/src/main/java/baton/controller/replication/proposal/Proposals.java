@@ -44,8 +44,8 @@ public final class Proposals<R> implements AutoCloseable {
   private static final long RESEND_NANOS = Duration.ofMillis(500).toNanos();
 
   /**
-   * An entry is sent again for so long. The leader tells a repeat for a few minutes only (ADR
-   * 0023); who waits for longer learns from the log what became of it.
+   * An entry is sent again for so long. A leader of an earlier version tells a repeat for a few
+   * minutes only (ADR 0023); who waits for longer learns from the log what became of it.
    */
   public static final Duration SENT_AGAIN_FOR = Duration.ofMinutes(1);
 
@@ -123,7 +123,8 @@ public final class Proposals<R> implements AutoCloseable {
     if (!to.own()) {
       entry.sentElsewhere();
     }
-    entry.sendAgainAt(pace.nanoTime() + RESEND_NANOS);
+    // A call within this process may be slow, but it is never lost.
+    entry.sendAgainAt(pace.nanoTime() + (to.own() ? SENT_AGAIN_FOR.toNanos() : RESEND_NANOS));
     RaftClientRequest request =
         RaftClientRequest.newBuilder()
             .setClientId(clientId)
@@ -176,6 +177,7 @@ public final class Proposals<R> implements AutoCloseable {
         lookSoon();
       }
     } else if (entry.isPerhapsLogged()) {
+      entry.sendAgainAt(pace.nanoTime() + RESEND_NANOS);
       pending.doubted(entry);
     } else {
       pending.notLogged(entry, refusal(why));
@@ -226,7 +228,7 @@ public final class Proposals<R> implements AutoCloseable {
     boolean changes = !current.isKnown() && pending.size() > 0;
     for (PendingEntry<R> entry : pending.unsettled()) {
       changes |= entry.stamp().term() != current.term();
-      // the same number to the leader of the same term: Ratis tells it from a new one
+      // the same number to the leader of the same term, which tells it from a new one
       if (!entry.isLoggedHere()
           && entry.stamp().term() == current.term()
           && now - entry.sendAgainNanos() > 0

@@ -60,6 +60,19 @@ final class ProposalsTest {
     assertEquals(CommitOutcome.refused(Refusal.UNDETERMINED), answer.join());
   }
 
+  @Test
+  void aLeaderThatIsSlowToLogItsOwnEntryDoesNotSendItAgain() {
+    List<Long> sent = new ArrayList<>();
+    SimulatedProposals<Long> proposals =
+        new SimulatedProposals<>(
+            1, () -> new LeaderNow("x", 3, true), (entry, told) -> sent.add(now), threads);
+    CompletableFuture<CommitOutcome<Long>> answer =
+        proposals.propose(new byte[1], Duration.ofMinutes(5)).toCompletableFuture();
+    pass(Duration.ofMinutes(4));
+    assertEquals(List.of(0L), sent);
+    assertFalse(answer.isDone());
+  }
+
   private void pass(Duration time) {
     long end = now + time.toNanos();
     while (!planned.isEmpty() && planned.peek().nanos() <= end) {
