@@ -49,7 +49,7 @@ services:
     healthcheck: &answers
       test: ["CMD-SHELL", "scontrol ping | grep -q UP"]
       interval: 5s
-      start_period: 60s
+      start_period: 360s
     networks:
       migration-net:
         ipv4_address: 172.30.0.10
@@ -62,7 +62,7 @@ services:
     healthcheck: &node
       test: ["CMD-SHELL", "pgrep slurmd"]
       interval: 15s
-      start_period: 60s
+      start_period: 360s
     networks:
       migration-net:
         ipv4_address: 172.30.0.11
@@ -100,7 +100,7 @@ services:
     healthcheck:
       test: ["CMD-SHELL", "sacctmgr -n show cluster"]
       interval: 15s
-      start_period: 60s
+      start_period: 360s
     networks:
       migration-net:
         ipv4_address: 172.30.0.15

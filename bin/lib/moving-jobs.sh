@@ -41,7 +41,7 @@ settled_queue() {
   local before='' now round
   for ((round = 0; round < 20; round++)); do
     now=$(queue)
-    [ "$now" != "$before" ] || break
+    [[ $now != "$before" || $now = *'|COMPLETING|'* ]] || break
     before=$now
     sleep 1
   done

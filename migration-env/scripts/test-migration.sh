@@ -117,14 +117,14 @@ imported() {
   on_controller "rm -rf /tmp/copy && cp -a /var/spool/slurmctld /tmp/copy && baton import --state /tmp/copy --json" >/tmp/import.json && jq . /tmp/import.json
 }
 check "baton import reads a copy" soon imported
-counted() { jq -e --argjson n "$2" --arg what "$1" '[.. | objects | .[$what]? // empty | numbers] | max >= $n' /tmp/import.json || jq . /tmp/import.json; }
+counted() { jq -e --argjson n "$2" --arg what "$1" '[.. | objects | .[$what]? // empty | numbers] | max >= $n' /tmp/import.json || { jq . /tmp/import.json; false; }; }
 check "it finds the nodes" counted nodes "$(sinfo -h -N -o %N | sort -u | wc -l)"
 check "it finds the partitions" counted partitions "$(sinfo -h -o %R | sort -u | wc -l)"
 check "the controllers stand by" sh -c "ssh slurm-controller baton status --controller $controllers --json | jq -e '.phase == \"standby\"'"
 
 phase 5 "the cluster moves to Baton"
 before=$(settled)
-records=$(sacct -a -n -X -P -o JobID,JobName,User | sort)
+records=$(sacct -a -n -X -P -S now-1day -o JobID,JobName,User | sort)
 take_over() { baton takeover --stop "'/scripts/slurmctld stop'" --start "'/scripts/slurmctld start'"; }
 check "baton takeover" take_over
 sed 's/^/    /' "$log"
@@ -132,7 +132,7 @@ check "clients find the controllers by slurm.conf" soon sh -c 'scontrol ping | g
 
 phase 6 "the jobs of before are there"
 check "squeue says the same as before" is "$before" "$(settled)"
-check "sacct says the same as before" is "$records" "$(sacct -a -n -X -P -o JobID,JobName,User | sort)"
+check "sacct says the same as before" is "$records" "$(sacct -a -n -X -P -S now-1day -o JobID,JobName,User | sort)"
 if [ "${CONTROLLERS:-1}" != 1 ]; then
   leader() { baton status --json | jq -r '.leader as $id | .members[] | select(.id == $id) | .address | sub(":.*"; "")'; }
   first=$(leader)

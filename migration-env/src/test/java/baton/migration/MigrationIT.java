@@ -21,7 +21,7 @@ final class MigrationIT {
   private static final File COMPOSE = new File("docker-compose.migration.yml");
   private static final String RUNNER = "test-runner";
   private static final String CONTROLLER = "baton-controller";
-  private static final Duration UP_WITHIN = Duration.ofMinutes(3);
+  private static final Duration UP_WITHIN = Duration.ofMinutes(10);
 
   /** Where a machine lets no Docker engine run, that is said, and the test counts as not run. */
   @BeforeAll

@@ -3,6 +3,7 @@ package baton.controller.growth;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
@@ -12,6 +13,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * deeper there, but not one for each record more. To hold an event to that, add it to {@link
  * Events}.
  */
+@Tag("computing")
 final class EventGrowthTest {
   private static final int SMALL = 200;
   private static final int LARGE = 10 * SMALL;

@@ -49,7 +49,7 @@ public final class Controllers {
   public static final int ELECTION_MILLIS = 2000;
 
   /** For tests that fail if the lead moves: a machine that stalls for a second keeps its leader. */
-  static final int CALM_ELECTION_MILLIS = 10_000;
+  public static final int CALM_ELECTION_MILLIS = 10_000;
 
   private final Path directory;
   private final int electionMillis;

@@ -21,12 +21,14 @@ import java.util.Map;
 import java.util.Random;
 import java.util.TreeMap;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
  * A plan keeps what nodes offer from one job to the next. Jobs that start together get what they
  * would get if each had a plan of its own.
  */
+@Tag("computing")
 class StandingOffersTest {
   private static final int NODES = 6;
   private static final int JOBS = 12;

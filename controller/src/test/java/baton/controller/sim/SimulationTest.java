@@ -8,12 +8,14 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import java.util.List;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** Seeds that are always the same, seeds that never are, and bugs that must be found. */
 @Order(1)
+@Tag("computing")
 final class SimulationTest {
   private static final int FIXED = Integer.getInteger("simulation.fixed", 1000);
   private static final int FRESH = Integer.getInteger("simulation.fresh", 10);

@@ -45,6 +45,7 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Random;
 import java.util.Set;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -54,6 +55,7 @@ import org.junit.jupiter.api.Test;
  *
  * <p>{@code -Dbaton.any.seed} and {@code -Dbaton.any.histories} play others, and more.
  */
+@Tag("computing")
 class AnyCommandTest {
   private static final int COMMANDS = 150;
   private static final int WRITTEN_EACH = 10;

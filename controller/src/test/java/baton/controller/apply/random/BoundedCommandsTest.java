@@ -45,12 +45,14 @@ import java.util.List;
 import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
  * Commands that filled the stack or the heap, or kept the replicas busy for minutes. Those that
  * allocate nothing are so large that a test without the bound does not end.
  */
+@Tag("computing")
 class BoundedCommandsTest {
   private static final long MOST_MIB = 256;
   private static final SlurmError TOO_LONG = SlurmError.ESLURM_PATHNAME_TOO_LONG;

@@ -68,6 +68,7 @@ import java.io.UncheckedIOException;
 import java.time.Instant;
 import java.util.List;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -77,6 +78,7 @@ import org.junit.jupiter.api.Test;
  *
  * <p>{@code -Dbaton.huge.length} plays texts of another length.
  */
+@Tag("computing")
 class HugeCommandTest {
   /** Garbage included. */
   private static final long MOST_MIB = 256;

@@ -185,6 +185,7 @@ final class FormationStopsTest {
   /** With the authority's key its bearer could make himself any member, and nobody would see it. */
   @Test
   void aTokenIsForOneNewcomerAndGivesNoKeyBeforeMembership() throws Exception {
+    sites.keepTheLead(); // only the leader knows that a token was used
     sites.startAll();
     sites.awaitOneGroup();
     String token = sites.add("d").get(DoorField.TOKEN);

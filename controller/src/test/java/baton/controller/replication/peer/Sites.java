@@ -60,6 +60,7 @@ public final class Sites {
   private static final Duration PATIENCE = Duration.ofMinutes(5);
   private static final Duration ANSWER_WITHIN = Duration.ofSeconds(30);
 
+  private volatile int electionMillis = Controllers.ELECTION_MILLIS;
   private final Path directory;
   private final Map<String, String> addresses = new LinkedHashMap<>();
   private final Map<String, String> listed = new LinkedHashMap<>();
@@ -124,13 +125,18 @@ public final class Sites {
     entered(id, entering(id, Map.of(), Optional.of(token)));
   }
 
+  /** For a test that fails if the lead moves; call it before any controller starts. */
+  public void keepTheLead() {
+    electionMillis = Controllers.CALM_ELECTION_MILLIS;
+  }
+
   /** Starts the replica of one that has its place. */
   public void startReplica(String id) throws Exception {
     ReplicationSettings settings =
         groups
             .get(id)
             .settings(ReplicationSettings.alone(data(id), "test"))
-            .withElections(Controllers.ELECTION_MILLIS);
+            .withElections(electionMillis);
     replicas.put(id, Replicator.start(settings, new Notebook(), faults));
   }
 
