@@ -11,6 +11,7 @@ import baton.controller.model.Node;
 import baton.controller.model.flag.NodeFlag;
 import baton.importer.state.Fault;
 import baton.importer.state.StateFormats;
+import baton.protocol.type.NoVal;
 import java.util.List;
 import java.util.function.Consumer;
 
@@ -59,7 +60,8 @@ final class SavedReboots {
     ClusterState next = state;
     for (Node node : state.nodes().values()) {
       if (NodeLifecycle.has(node, NodeFlag.REBOOT_REQUESTED)) {
-        next = next.with(node.toBuilder().flags(node.flags() & ~NodeFlag.REBOOT_REQUESTED).build());
+        long flags = node.flags() & ~NodeFlag.REBOOT_REQUESTED;
+        next = next.with(node.toBuilder().flags(flags).nextState(NoVal.NO_VAL).build());
         changes.accept(
             Fault.of(
                 StateFormats.NODES.fileName(),

@@ -11,8 +11,8 @@ import baton.controller.apply.job.Ending;
 import baton.controller.apply.job.Priorities;
 import baton.controller.apply.node.NodePower;
 import baton.controller.apply.node.NodeTransitions;
-import baton.controller.apply.node.NodeUpdates;
 import baton.controller.apply.node.Reboots;
+import baton.controller.apply.node.Resuming;
 import baton.controller.apply.notice.ClientNotices;
 import baton.controller.apply.notice.Mail;
 import baton.controller.apply.notice.MailOfV1;
@@ -144,7 +144,7 @@ public final class Deadlines {
         silent,
         name -> name,
         name -> NodeTransitions.down(change, name, Draining.NOT_RESPONDING));
-    change.each("resuming node", resumed, Node::name, node -> NodeUpdates.resumeNow(change, node));
+    change.each("resuming node", resumed, Node::name, node -> Resuming.resumeNow(change, node));
   }
 
   /** True if something about this job is due at {@code now}; the leader asks before it speaks. */

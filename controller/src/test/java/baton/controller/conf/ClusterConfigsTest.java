@@ -95,7 +95,7 @@ class ClusterConfigsTest {
         """);
     List<NodeDefinition> nodes = config(IN_A_CLOUD).nodes();
     assertEquals(
-        List.of("a100 3 0-3/null 2 4-7", "null 2 4-7", ""),
+        List.of("a100 3 0-3/null 1 4-7", "null 1 4-7", ""),
         nodes.stream().map(ClusterConfigsTest::devices).toList());
   }
 

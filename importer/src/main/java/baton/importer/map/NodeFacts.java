@@ -146,6 +146,14 @@ final class NodeFacts {
   static Node take(SavedNode saved, Node configured) {
     Node.Builder node = configured.toBuilder();
     TABLE.take(saved, node);
+    // 26.05 marks a reboot for a job so, too; for Baton that flag belongs to scontrol reboot
+    if ((node.flags() & NodeFlag.POWERING_UP) != 0 && node.baseState() != NodeState.DOWN) {
+      node.flags(node.flags() & ~NodeFlag.REBOOT_ISSUED);
+    }
+    // slurmctld gives jobs to a powered-down node that was resumed, though it marks it so
+    if ((node.flags() & NodeFlag.POWERED_DOWN) != 0 && node.baseState() == NodeState.IDLE) {
+      node.flags(node.flags() & ~NodeFlag.NO_RESPOND);
+    }
     NodeDefinition.Builder definition =
         configured.definition().toBuilder().cpuBind(saved.cpuBind());
     boolean told = Form.TEXT.read(saved.nodeAddress()) != null && saved.nodeHostname() != null;

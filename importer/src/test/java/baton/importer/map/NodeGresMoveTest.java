@@ -7,11 +7,13 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import baton.controller.lifecycle.gres.ChangedGres;
 import baton.controller.lifecycle.gres.GresInventory;
+import baton.controller.lifecycle.node.NodeLifecycle;
 import baton.controller.model.Node;
 import baton.controller.model.NodeName;
 import baton.controller.model.flag.NodeFlag;
 import baton.protocol.state.SavedNode;
 import java.util.List;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -62,6 +64,19 @@ class NodeGresMoveTest {
     assertTrue(GresInventory.isTold(off));
     assertEquals(2, off.gres().get(0).deviceCount());
     assertEquals(List.of(), told());
+  }
+
+  @Test
+  void aPoweredDownNodeThatWasResumedTakesJobs() {
+    long resumed = NodeFlag.POWERED_DOWN | NodeFlag.NO_RESPOND;
+    assertTrue(NodeLifecycle.isAvailable(take("24.11", "gpu:tesla:2", 2, resumed)));
+  }
+
+  /** Only a node that is down loses REBOOT_ISSUED when it registers. */
+  @Test
+  void aNodeThatRebootsForAJobIsOnlyPoweringUp() {
+    long booting = NodeFlag.POWERING_UP | NodeFlag.REBOOT_ISSUED;
+    assertEquals(NodeFlag.POWERING_UP, take("26.05", "gpu:tesla:2", 2, booting).flags() & booting);
   }
 
   @ParameterizedTest

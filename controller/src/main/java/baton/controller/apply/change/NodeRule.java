@@ -42,9 +42,15 @@ public enum NodeRule implements Rule {
 
   /**
    * A powered-down node that has never registered offers its configured GRES; before, only a cloud
-   * node did.
+   * node did, and by gres.conf even where slurm.conf says otherwise.
    */
-  POWERED_DOWN_NODES_OFFER_GRES(Format.V5);
+  POWERED_DOWN_NODES_OFFER_GRES(Format.V5),
+
+  /**
+   * RESUME makes a node that is powering down powered down. A powered-down node that is resumed or
+   * undrained takes jobs; before, it had to register first, and no job woke it.
+   */
+  POWERED_DOWN_NODES_RESUME(Format.V5);
 
   private final Format since;
 

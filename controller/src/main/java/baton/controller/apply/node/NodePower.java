@@ -143,7 +143,7 @@ public final class NodePower {
         change, "ResumeProgram", names(due.asked()), Waking.resumeFile(names(due.asked()), null));
   }
 
-  private static void isOff(Change change, Node node) {
+  static void isOff(Change change, Node node) {
     long flags = node.flags() & ~(NodeFlag.POWERING_DOWN | NodeFlag.INVALID_REGISTRATION);
     Node off =
         NodeAddresses.poweredDown(change, node).toBuilder()

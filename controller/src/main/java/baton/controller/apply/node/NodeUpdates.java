@@ -241,7 +241,7 @@ public final class NodeUpdates {
     Node node = change.node(name);
     long wanted = command.state();
     if (wanted == NodeFlag.RESUME) {
-      return resume(change, node);
+      return Resuming.resume(change, node);
     }
     boolean invalid = NodeLifecycle.has(node, NodeFlag.INVALID_REGISTRATION);
     boolean unsuitable = wanted == NodeFlag.UNDRAIN || wanted == NodeState.IDLE.value();
@@ -249,9 +249,7 @@ public final class NodeUpdates {
       return SlurmError.ESLURM_INVALID_NODE_STATE;
     }
     if (wanted == NodeFlag.UNDRAIN) {
-      long flags = (node.flags() & ~NodeFlag.DRAIN) | NodeFlag.NO_RESPOND;
-      change.put(asked(change, node.toBuilder().flags(flags)).build());
-      return null;
+      return Resuming.undrain(change, node);
     }
     if (wanted == NodeFlag.DRAIN || wanted == NodeFlag.FAIL) {
       change.put(node.toBuilder().flags((node.flags() & ~DRAIN_OR_FAIL) | wanted).build());
@@ -262,7 +260,7 @@ public final class NodeUpdates {
       return null;
     }
     if (wanted == NodeState.IDLE.value()) {
-      return idle(change, node);
+      return Resuming.idle(change, node);
     }
     if (wanted == NodeState.FUTURE.value()) {
       return future(change, node);
@@ -288,55 +286,6 @@ public final class NodeUpdates {
     NodeTransitions.bring(change, node.toBuilder(), NodeState.DOWN);
     NodeTransitions.bring(
         change, NodeAddresses.released(change, node).toBuilder(), NodeState.FUTURE);
-    return null;
-  }
-
-  private static SlurmError resume(Change change, Node node) {
-    boolean down = NodeLifecycle.isDown(node);
-    if (NodeLifecycle.has(node, NodeFlag.INVALID_REGISTRATION)) {
-      return SlurmError.ESLURM_INVALID_NODE_STATE;
-    }
-    boolean resumable = down || (node.flags() & DRAIN_OR_FAIL) != 0;
-    boolean rebooting = (node.flags() & (NodeFlag.REBOOT_REQUESTED | NodeFlag.REBOOT_ISSUED)) != 0;
-    if (!resumable && !rebooting && node.baseState() != NodeState.FUTURE) {
-      return SlurmError.ESLURM_INVALID_NODE_STATE;
-    }
-    Node.Builder next =
-        node.toBuilder()
-            .flags(
-                node.flags()
-                    & ~(DRAIN_OR_FAIL | NodeFlag.REBOOT_REQUESTED | NodeFlag.REBOOT_ISSUED));
-    boolean returns = down || node.baseState() == NodeState.FUTURE;
-    if (returns || NodeLifecycle.has(node, NodeFlag.DRAIN)) {
-      next = asked(change, next.flags(next.build().flags() | NodeFlag.NO_RESPOND));
-    }
-    next = NodeReasons.up(change, next).resumeAfter(null).nextState(NoVal.NO_VAL);
-    if (returns) {
-      NodeTransitions.bring(change, next, NodeState.IDLE);
-    } else {
-      change.put(next.build());
-    }
-    return null;
-  }
-
-  /** It gets work again once it has registered. */
-  private static Node.Builder asked(Change change, Node.Builder next) {
-    return next.lastResponse(change.now()).registrationOwed(true);
-  }
-
-  /** ResumeAfter has come: a node that is still down or drained is resumed. */
-  public static void resumeNow(Change change, Node node) {
-    resume(change, node);
-    Node now = change.node(node.name());
-    change.put(now.toBuilder().resumeAfter(null).build());
-  }
-
-  private static SlurmError idle(Change change, Node node) {
-    if (!NodeLifecycle.isDown(node) && node.baseState() != NodeState.IDLE) {
-      return SlurmError.ESLURM_INVALID_NODE_STATE;
-    }
-    Node.Builder next = node.toBuilder().flags(node.flags() & ~DRAIN_OR_FAIL);
-    NodeTransitions.bring(change, NodeReasons.up(change, next), NodeState.IDLE);
     return null;
   }
 }

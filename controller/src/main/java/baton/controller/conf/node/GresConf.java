@@ -98,7 +98,7 @@ public final class GresConf {
     return GresLine.builder()
         .name(values.get("name"))
         .type(type)
-        .count(count(files))
+        .count(values.containsKey("file") ? count(files) : 1) // MultipleFiles are one device's
         .cores(values.getOrDefault("cores", values.get("cpus")))
         .links(values.get("links"))
         .flags(GresFlag.HAS_FILE | (type == null ? 0 : GresFlag.HAS_TYPE))

@@ -5,6 +5,7 @@ import baton.controller.model.GresLine;
 import baton.controller.model.NodeDefinition;
 import baton.controller.model.resource.GresKind;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
@@ -46,6 +47,31 @@ final class CloudGres {
       }
     }
     return lines;
+  }
+
+  /**
+   * Returns the node without lines of gres.conf that disagree with its {@code Gres=}. The
+   * controllers' file need not be the node's, and devices given out by a wrong one would not fit
+   * what the node registers.
+   */
+  static NodeDefinition checked(NodeDefinition node) {
+    return node.toBuilder()
+        .gresLines(node.gresLines().stream().filter(line -> agree(node, line.name())).toList())
+        .build();
+  }
+
+  private static boolean agree(NodeDefinition node, String name) {
+    ConfiguredGres configured = ConfiguredGres.of(node.gres(), name);
+    long count = 0;
+    Map<String, Long> types = new HashMap<>();
+    for (GresLine line : node.gresLines()) {
+      if (line.name().equals(name)) {
+        count += line.count();
+        types.merge(line.type(), line.count(), Long::sum);
+      }
+    }
+    return count == configured.count()
+        && types.entrySet().containsAll(configured.types().entrySet());
   }
 
   private static GresLine line(String name, String type, long count) {

@@ -59,7 +59,7 @@ public final class GresInventory {
    * @param holdings who holds what there: what jobs use does not change under them
    */
   public static Taken of(ClusterConfig config, Node node, List<Holding> holdings) {
-    return taken(config, node, holdings, isBelieved(node));
+    return taken(config, node, holdings, isBelieved(node) ? node.definition() : null);
   }
 
   /**
@@ -67,22 +67,26 @@ public final class GresInventory {
    * cloud node is: it cannot register before a job wakes it.
    */
   public static Taken expected(ClusterConfig config, Node node, List<Holding> holdings) {
-    return taken(config, node, holdings, isBelieved(node) || isOffAndUnheard(node));
+    boolean believed = isBelieved(node) || isOffAndUnheard(node);
+    return taken(config, node, holdings, believed ? CloudGres.checked(node.definition()) : null);
   }
 
+  /**
+   * @param believed what the node counts as having until it registers; null if only a promise
+   */
   private static Taken taken(
-      ClusterConfig config, Node node, List<Holding> holdings, boolean believed) {
+      ClusterConfig config, Node node, List<Holding> holdings, NodeDefinition believed) {
     NodeDefinition defined = node.definition();
     boolean told = !node.registration().isEmpty();
     if (defined.gres() == null) {
       return new Taken(List.of(), told ? RestrictedCores.of(defined, List.of()).fault() : null);
     }
-    List<GresLine> found = believed ? CloudGres.of(config, defined) : List.of();
+    List<GresLine> found = believed == null ? List.of() : CloudGres.of(config, believed);
     found = told ? node.registration().get(0).gres() : found;
     GresInventory inventory = new GresInventory(config, defined, found);
     List<NodeGres> all = new ArrayList<>();
     for (String name : ConfiguredGres.names(config)) {
-      NodeGres now = told || believed ? inventory.take(name) : inventory.promised(name);
+      NodeGres now = told || believed != null ? inventory.take(name) : inventory.promised(name);
       NodeGres kept = inventory.unlessUsed(name, now, node, holdings);
       if (kept != null) {
         all.add(kept);
@@ -128,7 +132,7 @@ public final class GresInventory {
     if (node.definition().gres() == null || !node.registration().isEmpty()) {
       return node;
     }
-    List<GresLine> lines = CloudGres.of(config, node.definition());
+    List<GresLine> lines = CloudGres.of(config, CloudGres.checked(node.definition()));
     NodeRegistration told = NodeRegistration.builder().node(node.name()).gres(lines).build();
     Node registered = node.toBuilder().registration(List.of(told)).build();
     return registered.toBuilder().gres(of(config, registered, List.of()).gres()).build();

@@ -32,6 +32,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Nodes that nobody uses are powered down, and up again for a job. */
 class NodePowerTest {
@@ -146,6 +147,26 @@ class NodePowerTest {
         "0-1", fixture.job(id).allocation().get(0).nodes().get(0).gres().get(0).devices().ranges());
     fixture.configure(config -> config);
     assertEquals(2, node("g1").gres().get(0).deviceCount(), "a reconfiguration keeps them");
+  }
+
+  @ParameterizedTest
+  @ValueSource(longs = {NodeFlag.RESUME, NodeFlag.UNDRAIN})
+  void aPoweredDownNodeThatReturnsToServiceIsWoken(long state) {
+    powerDown();
+    update(state == NodeFlag.RESUME ? NodeState.DOWN.value() : NodeFlag.DRAIN);
+    update(state);
+    fixture.accepted(batch().requiredNodes("n1"));
+    fixture.schedule();
+    assertTrue(programs().contains("ResumeProgram n1"), programs()::toString);
+  }
+
+  /** SuspendPrograms say so when they are done early. */
+  @Test
+  void resumeEndsTheWaitForANodeToPowerDown() {
+    pass(IDLE_SECONDS + 1);
+    assertEquals(NodeFlag.POWERING_DOWN, node("n1").flags());
+    update(NodeFlag.RESUME);
+    assertEquals(NodeFlag.POWERED_DOWN, node("n1").flags());
   }
 
   @Test

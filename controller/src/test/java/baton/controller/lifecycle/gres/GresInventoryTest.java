@@ -106,6 +106,29 @@ class GresInventoryTest {
     assertTrue(GresInventory.isTold(node(null)));
   }
 
+  @Test
+  void linesOfGresConfThatDisagreeWithSlurmConfAreNotBelieved() {
+    assertEquals(List.of(2L, 1L), groupsWhileOff(line("gpu b 2 -"), line("gpu a 1 -")));
+    assertEquals(List.of(1L, 2L), groupsWhileOff(line("gpu b 2 -")), "too few");
+    assertEquals(List.of(1L, 2L), groupsWhileOff(line("gpu b 3 -")), "other types");
+  }
+
+  private static List<Long> groupsWhileOff(GresLine... lines) {
+    Node node = node("gpu:a:1,gpu:b:2");
+    Node off =
+        node.toBuilder()
+            .flags(NodeFlag.POWERED_DOWN)
+            .definition(node.definition().toBuilder().gresLines(List.of(lines)).build())
+            .build();
+    return GresInventory.expected(config(Release.V24_11), off, List.of())
+        .gres()
+        .get(0)
+        .groups()
+        .stream()
+        .map(group -> (long) group.devices().cardinality())
+        .toList();
+  }
+
   /** Else no job with GPUs would ever have it started. */
   @Test
   void aNodeOfACloudIsBelievedToHaveWhatSlurmConfSays() {

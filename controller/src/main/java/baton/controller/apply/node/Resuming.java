@@ -1,0 +1,89 @@
+package baton.controller.apply.node;
+
+import baton.controller.apply.change.Change;
+import baton.controller.apply.change.NodeRule;
+import baton.controller.apply.health.NodeReasons;
+import baton.controller.lifecycle.node.NodeLifecycle;
+import baton.controller.model.Node;
+import baton.controller.model.NodeState;
+import baton.controller.model.flag.NodeFlag;
+import baton.protocol.error.SlurmError;
+import baton.protocol.type.NoVal;
+
+/**
+ * Brings a node back into service: {@code State=RESUME}, {@code UNDRAIN} and {@code IDLE}. Each
+ * returns its refusal, or null.
+ */
+public final class Resuming {
+  private static final long DRAIN_OR_FAIL = NodeFlag.DRAIN | NodeFlag.FAIL;
+  private static final long REBOOTING = NodeFlag.REBOOT_REQUESTED | NodeFlag.REBOOT_ISSUED;
+
+  private Resuming() {}
+
+  /** ResumeAfter has come: a node that is still down or drained is resumed. */
+  public static void resumeNow(Change change, Node node) {
+    resume(change, node);
+    Node now = change.node(node.name());
+    change.put(now.toBuilder().resumeAfter(null).build());
+  }
+
+  static SlurmError resume(Change change, Node node) {
+    if (NodeLifecycle.has(node, NodeFlag.POWERING_DOWN)
+        && change.follows(NodeRule.POWERED_DOWN_NODES_RESUME)) {
+      NodePower.isOff(change, node);
+      resumed(change, change.node(node.name()));
+      return null;
+    }
+    boolean resumable = isOut(node) || NodeLifecycle.has(node, DRAIN_OR_FAIL | REBOOTING);
+    if (!resumable || NodeLifecycle.has(node, NodeFlag.INVALID_REGISTRATION)) {
+      return SlurmError.ESLURM_INVALID_NODE_STATE;
+    }
+    resumed(change, node);
+    return null;
+  }
+
+  private static boolean isOut(Node node) {
+    return NodeLifecycle.isDown(node) || node.baseState() == NodeState.FUTURE;
+  }
+
+  private static void resumed(Change change, Node node) {
+    Node.Builder next = node.toBuilder().flags(node.flags() & ~(DRAIN_OR_FAIL | REBOOTING));
+    if (isOut(node) || NodeLifecycle.has(node, NodeFlag.DRAIN)) {
+      next = asked(change, next);
+    }
+    next = NodeReasons.up(change, next).resumeAfter(null).nextState(NoVal.NO_VAL);
+    if (isOut(node)) {
+      NodeTransitions.bring(change, next, NodeState.IDLE);
+    } else {
+      change.put(next.build());
+    }
+  }
+
+  static SlurmError undrain(Change change, Node node) {
+    change.put(asked(change, node.toBuilder().flags(node.flags() & ~NodeFlag.DRAIN)).build());
+    return null;
+  }
+
+  static SlurmError idle(Change change, Node node) {
+    if (!NodeLifecycle.isDown(node) && node.baseState() != NodeState.IDLE) {
+      return SlurmError.ESLURM_INVALID_NODE_STATE;
+    }
+    Node.Builder next = node.toBuilder().flags(unlessOff(change, node.flags() & ~DRAIN_OR_FAIL));
+    NodeTransitions.bring(change, NodeReasons.up(change, next), NodeState.IDLE);
+    return null;
+  }
+
+  /** It gets work again once it has registered. */
+  private static Node.Builder asked(Change change, Node.Builder next) {
+    return next.flags(unlessOff(change, next.flags() | NodeFlag.NO_RESPOND))
+        .lastResponse(change.now())
+        .registrationOwed(true);
+  }
+
+  /** A powered-down node answers only after a job has woken it, so no job may wait for that. */
+  private static long unlessOff(Change change, long flags) {
+    boolean off =
+        (flags & NodeFlag.POWERED_DOWN) != 0 && change.follows(NodeRule.POWERED_DOWN_NODES_RESUME);
+    return off ? flags & ~NodeFlag.NO_RESPOND : flags;
+  }
+}
