@@ -28,6 +28,7 @@ import org.apache.ratis.protocol.RaftGroupId;
 import org.apache.ratis.protocol.RaftGroupMemberId;
 import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.protocol.exceptions.NotLeaderException;
+import org.apache.ratis.protocol.exceptions.StateMachineException;
 
 /**
  * {@link Proposals} and {@link PendingCommands} of one simulated process, over a log that is
@@ -49,6 +50,8 @@ public final class SimulatedProposals<R> {
     YES,
     /** The member does not lead, or does not any more. */
     NOT_LEADER,
+    /** The leader's disk is full. */
+    NO_SPACE,
     /** There was no answer. */
     NO_ANSWER
   }
@@ -126,6 +129,7 @@ public final class SimulatedProposals<R> {
                 reply.completeExceptionally(
                     new NotLeaderException(
                         RaftGroupMemberId.valueOf(request.getServerId(), GROUP), null, List.of()));
+            case NO_SPACE -> reply.completeExceptionally(new StateMachineException("full"));
             case NO_ANSWER ->
                 reply.completeExceptionally(new IllegalStateException("no answer of " + leader));
           }

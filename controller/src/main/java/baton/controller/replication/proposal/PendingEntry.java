@@ -9,8 +9,11 @@ public final class PendingEntry<R> {
   private final List<PendingCommand<R>> commands;
   private volatile boolean sentElsewhere;
   private volatile boolean loggedHere;
-  private volatile long sendAgainNanos;
-  private volatile long lastSendNanos;
+  private long sendAgainNanos;
+  private long lastSendNanos;
+
+  /** How many were sent and not refused: any of them may still be logged. */
+  private int copies;
 
   /**
    * @param commands one frame, or several commands
@@ -38,18 +41,42 @@ public final class PendingEntry<R> {
             LogFrame.batch(commands.stream().map(PendingCommand::payload).toList()));
   }
 
-  /** It goes to another member: whether that logs it can only be told from what is applied. */
-  void sentElsewhere() {
-    sentElsewhere = true;
+  /**
+   * A copy is about to be sent. Times are on the clock of {@link Pace}.
+   *
+   * @param elsewhere to another member: whether that logs it can only be told from what is applied
+   * @param againNanos unless it is settled by then, the leader is asked once more
+   */
+  private void goes(boolean elsewhere, long againNanos) {
+    sentElsewhere |= elsewhere;
+    sendAgainNanos = againNanos;
+    copies++;
+  }
+
+  /** The first copy is about to be sent; none is from {@code lastNanos} on. */
+  synchronized void goesFirst(boolean elsewhere, long againNanos, long lastNanos) {
+    lastSendNanos = lastNanos;
+    goes(elsewhere, againNanos);
+  }
+
+  /** Returns true if another copy is due, which the caller must send. */
+  synchronized boolean goesAgain(boolean elsewhere, long nowNanos, long againNanos) {
+    boolean due =
+        copies > 0 && !loggedHere && nowNanos - sendAgainNanos > 0 && nowNanos - lastSendNanos < 0;
+    if (due) {
+      goes(elsewhere, againNanos);
+    }
+    return due;
+  }
+
+  /** The leader did not log one copy. Returns true if no other can be logged, now or later. */
+  synchronized boolean refused() {
+    return --copies == 0;
   }
 
   /** This member, which leads, puts it into its log. */
   public void loggedHere() {
     loggedHere = true;
-  }
-
-  boolean isLoggedHere() {
-    return loggedHere;
   }
 
   /** Whether only what is applied tells what becomes of it. */
@@ -58,22 +85,7 @@ public final class PendingEntry<R> {
   }
 
   /** Unless it is settled by then, on the clock of {@link Pace}, the leader is asked once more. */
-  void sendAgainAt(long nanos) {
+  synchronized void sendAgainAt(long nanos) {
     sendAgainNanos = nanos;
-  }
-
-  /** From then on it is not sent again, on the clock of {@link Pace}. */
-  void sentAgainUntil(long nanos) {
-    lastSendNanos = nanos;
-  }
-
-  /** From when on it is not sent again, on the clock of {@link Pace}. */
-  long lastSendNanos() {
-    return lastSendNanos;
-  }
-
-  /** When the leader is asked once more, on the clock of {@link Pace}. */
-  long sendAgainNanos() {
-    return sendAgainNanos;
   }
 }

@@ -114,17 +114,18 @@ public final class Proposals<R> implements AutoCloseable {
     Lead now = lead.get();
     PendingEntry<R> entry = pending.tryBegin(now);
     if (entry != null) {
-      entry.sentAgainUntil(pace.nanoTime() + SENT_AGAIN_FOR.toNanos());
+      long nanos = pace.nanoTime();
+      entry.goesFirst(!now.own(), againAt(nanos, now), nanos + SENT_AGAIN_FOR.toNanos());
       send(entry, now, true);
     }
   }
 
+  /** A call within this process may be slow, but it is never lost. */
+  private static long againAt(long nanos, Lead to) {
+    return nanos + (to.own() ? SENT_AGAIN_FOR.toNanos() : RESEND_NANOS);
+  }
+
   private void send(PendingEntry<R> entry, Lead to, boolean first) {
-    if (!to.own()) {
-      entry.sentElsewhere();
-    }
-    // A call within this process may be slow, but it is never lost.
-    entry.sendAgainAt(pace.nanoTime() + (to.own() ? SENT_AGAIN_FOR.toNanos() : RESEND_NANOS));
     RaftClientRequest request =
         RaftClientRequest.newBuilder()
             .setClientId(clientId)
@@ -168,8 +169,10 @@ public final class Proposals<R> implements AutoCloseable {
     }
     LOG.debug("{} was not taken", entry.stamp(), why);
     if (!own && why instanceof StateMachineException) {
-      // refused before it was logged; a repeat of what was logged would have met Ratis' cache
-      pending.notLogged(entry, Refusal.NO_SPACE);
+      // this copy was not logged; another that is held up somewhere may still be
+      if (entry.refused()) {
+        pending.notLogged(entry, Refusal.NO_SPACE);
+      }
     } else if (!own) {
       if (!(why instanceof TimeoutException)) {
         // it does not lead yet, or was not reached: with the next look it may
@@ -229,10 +232,8 @@ public final class Proposals<R> implements AutoCloseable {
     for (PendingEntry<R> entry : pending.unsettled()) {
       changes |= entry.stamp().term() != current.term();
       // the same number to the leader of the same term, which tells it from a new one
-      if (!entry.isLoggedHere()
-          && entry.stamp().term() == current.term()
-          && now - entry.sendAgainNanos() > 0
-          && now - entry.lastSendNanos() < 0) {
+      if (entry.stamp().term() == current.term()
+          && entry.goesAgain(!current.own(), now, againAt(now, current))) {
         send(entry, current, false);
       }
     }

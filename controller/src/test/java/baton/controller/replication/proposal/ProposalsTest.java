@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import baton.controller.replication.SimulatedProposals;
 import baton.controller.replication.SimulatedProposals.LeaderNow;
+import baton.controller.replication.SimulatedProposals.Taken;
 import baton.controller.replication.SimulatedProposals.Threads;
 import baton.controller.replication.proposal.CommitOutcome.Refusal;
 import java.time.Duration;
@@ -14,6 +15,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.PriorityQueue;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
 
 /** What is sent to a leader that does not answer. */
@@ -71,6 +73,22 @@ final class ProposalsTest {
     pass(Duration.ofMinutes(4));
     assertEquals(List.of(0L), sent);
     assertFalse(answer.isDone());
+  }
+
+  @Test
+  void aFullDiskRefusesACommandOnlyWhenNoCopyCanStillBeLogged() {
+    List<Consumer<Taken>> copies = new ArrayList<>();
+    SimulatedProposals<Long> proposals =
+        new SimulatedProposals<>(
+            1, () -> new LeaderNow("x", 3, false), (entry, told) -> copies.add(told), threads);
+    CompletableFuture<CommitOutcome<Long>> answer =
+        proposals.propose(new byte[1], Duration.ofMinutes(5)).toCompletableFuture();
+    pass(Duration.ofMillis(700));
+    assertEquals(2, copies.size());
+    copies.get(1).accept(Taken.NO_SPACE);
+    assertFalse(answer.isDone(), "the first may come when there is room again");
+    copies.get(0).accept(Taken.NO_SPACE);
+    assertEquals(CommitOutcome.refused(Refusal.NO_SPACE), answer.getNow(null));
   }
 
   private void pass(Duration time) {
