@@ -6,6 +6,7 @@ import baton.controller.apply.reservation.ReservationTimes;
 import baton.controller.apply.step.Steps;
 import baton.controller.clock.Agent;
 import baton.controller.clock.Doorbell;
+import baton.controller.clock.PauseWatch;
 import baton.controller.clock.TimeSource;
 import baton.controller.command.Command;
 import baton.controller.command.CronStart;
@@ -61,6 +62,8 @@ public final class ClockAgent implements Agent {
   private final Quarantine quarantine;
   private final Submitter submitter;
   private final MinutesWatch minutes = new MinutesWatch();
+  private final PauseWatch pauses;
+  private boolean leading;
   private int underWay;
   private long roundNanos;
   private volatile boolean cutOff;
@@ -74,6 +77,7 @@ public final class ClockAgent implements Agent {
     this.zone = zone;
     this.quarantine = quarantine;
     this.submitter = new Submitter(log, doorbell);
+    this.pauses = new PauseWatch(time);
     this.roundNanos = time.monotonicNanos();
     this.heldUntilNanos = roundNanos;
   }
@@ -87,6 +91,11 @@ public final class ClockAgent implements Agent {
     cutOff = is;
   }
 
+  /** Returns whether this process has just stood still for long. Any thread. */
+  public boolean isRecoveringFromPause() {
+    return pauses.isRecovering();
+  }
+
   @Override
   public String roleName() {
     return "clock";
@@ -96,16 +105,20 @@ public final class ClockAgent implements Agent {
   public int doWork() {
     int done = submitter.takeUp();
     long now = time.monotonicNanos();
-    if (cutOff) {
+    boolean recovering = pauses.isRecovering();
+    boolean led = leading;
+    leading = log.isLeader();
+    // while there was no leader, nobody asked the clients that InactiveLimit is about
+    if (cutOff || (leading && !led && log.state().config().inactiveLimitSeconds() != 0)) {
       heldUntilNanos = now + ANSWERS_NANOS;
     }
-    if (!log.isLeader() || underWay > 0 || now - roundNanos < 0) {
+    if (!leading || underWay > 0 || now - roundNanos < 0) {
       return done;
     }
     roundNanos = now + ROUND_NANOS;
     Instant instant = log.now();
     int before = underWay;
-    if (now - heldUntilNanos >= 0) {
+    if (!recovering && now - heldUntilNanos >= 0) {
       attempt("limits and deadlines", () -> passTime(log.state(), instant));
     }
     attempt("crontabs", () -> startCron(log.state(), instant));

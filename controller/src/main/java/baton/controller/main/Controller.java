@@ -482,7 +482,11 @@ public final class Controller implements AutoCloseable {
 
   private Gate gate(Executor executor) {
     return new MemberGate(
-        replicator::awaitCurrent, configurator::isInForce, configuration::controllers, executor);
+        replicator::awaitCurrent,
+        configurator::isInForce,
+        agents.clock()::isRecoveringFromPause,
+        configuration::controllers,
+        executor);
   }
 
   /**

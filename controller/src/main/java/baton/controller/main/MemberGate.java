@@ -4,6 +4,7 @@ import baton.controller.rpc.handler.Gate;
 import baton.protocol.error.SlurmError;
 import baton.protocol.message.MessageType;
 import baton.protocol.net.server.Answer;
+import baton.protocol.net.server.NodeReports;
 import baton.protocol.net.server.Request;
 import baton.protocol.net.server.UnansweredReports;
 import java.time.Duration;
@@ -49,6 +50,7 @@ final class MemberGate implements Gate {
 
   private final Function<Duration, CompletionStage<Boolean>> current;
   private final BooleanSupplier configured;
+  private final BooleanSupplier recovering;
   private final Supplier<Controllers> controllers;
   private final Executor executor;
   private final UnansweredReports unanswered = new UnansweredReports();
@@ -56,16 +58,19 @@ final class MemberGate implements Gate {
   /**
    * @param current waits until the state is current, so long at most
    * @param configured whether the state, when current, can be served from
+   * @param recovering whether this process has just stood still for long
    * @param controllers asked for each request, since a reconfiguration changes them
    * @param executor where what had to wait is handled
    */
   MemberGate(
       Function<Duration, CompletionStage<Boolean>> current,
       BooleanSupplier configured,
+      BooleanSupplier recovering,
       Supplier<Controllers> controllers,
       Executor executor) {
     this.current = current;
     this.configured = configured;
+    this.recovering = recovering;
     this.controllers = controllers;
     this.executor = executor;
   }
@@ -85,6 +90,10 @@ final class MemberGate implements Gate {
 
   private CompletionStage<Answer> answer(
       boolean isCurrent, Request request, Supplier<CompletionStage<Answer>> handle) {
+    // It may have waited here while another controller took it and the job began its next run.
+    if (NodeReports.isOne(request.type()) && recovering.getAsBoolean()) {
+      return CompletableFuture.completedStage(Answer.none());
+    }
     return isCurrent && configured.getAsBoolean()
         ? handle.get()
         : CompletableFuture.completedStage(turnedAway(request));

@@ -69,16 +69,46 @@ final class ClockAgentTest {
     return log.commands();
   }
 
-  @Test
-  void noNodeIsSetDownWhileThisControllerCanReachNobody() {
+  private Node silentNode() {
     Node node = log.state().nodes().values().iterator().next();
     NodeSilence silence =
         NodeSilence.builder().node(node.name()).askedTime(time.now().plusSeconds(5)).build();
     time.pass(Duration.ofSeconds(10));
     log.apply(NodesSilent.builder().time(time.now()).nodes(List.of(silence)).build());
+    return node;
+  }
+
+  @Test
+  void noNodeIsSetDownWhileThisControllerCanReachNobody() {
+    Node node = silentNode();
     agent.cutOff(true);
     after(1000);
     agent.cutOff(false);
+    assertIsAskedBeforeItIsDown(node);
+  }
+
+  @Test
+  void noNodeIsSetDownForThisControllersOwnPause() {
+    Node node = silentNode();
+    time.pass(Duration.ofSeconds(1000));
+    assertIsAskedBeforeItIsDown(node);
+  }
+
+  @Test
+  void withInactiveLimitANewLeaderListensFirst() {
+    Node node = silentNode();
+    log.show(
+        state ->
+            state.toBuilder()
+                .config(state.config().toBuilder().inactiveLimitSeconds(60).build())
+                .build());
+    log.lead(false);
+    after(1000);
+    log.lead(true);
+    assertIsAskedBeforeItIsDown(node);
+  }
+
+  private void assertIsAskedBeforeItIsDown(Node node) {
     after(10);
     assertFalse(NodeLifecycle.isDown(log.state().nodes().require(node.name())));
     after(10);

@@ -28,6 +28,7 @@ final class MemberGateTest {
   private final List<Duration> patience = new ArrayList<>();
   private CompletableFuture<Boolean> current = new CompletableFuture<>();
   private boolean configured = true;
+  private boolean recovering;
   private int count = 3;
   private boolean first;
   private Duration slurmctldTimeout = Duration.ofMinutes(2);
@@ -39,6 +40,7 @@ final class MemberGateTest {
             return current;
           },
           () -> configured,
+          () -> recovering,
           () ->
               new MemberGate.Controllers(
                   new UnansweredReports.Search(Duration.ofSeconds(10), slurmctldTimeout, count),
@@ -53,6 +55,15 @@ final class MemberGateTest {
     current.complete(true);
     assertEquals(Answer.success(), answer.toCompletableFuture().join());
     assertEquals(1, handled);
+  }
+
+  @Test
+  void afterAPauseANodeMustSayAgainThatAScriptEnded() {
+    current.complete(true);
+    recovering = true;
+    assertEquals(Answer.none(), answer(MessageType.REQUEST_COMPLETE_BATCH_SCRIPT));
+    assertEquals(0, handled);
+    assertEquals(Answer.success(), answer(MessageType.REQUEST_JOB_INFO));
   }
 
   @Test

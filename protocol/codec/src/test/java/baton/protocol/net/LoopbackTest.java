@@ -445,6 +445,26 @@ class LoopbackTest {
     assertEquals(Reason.STOPPED, reason(await(outcomes.get(1))));
   }
 
+  /** Who sent it has given it up by then, and may have sent its opposite. */
+  @Test
+  void aMessageThatAPauseHeldUpBeyondItsTimeIsNotSent() throws Exception {
+    InetSocketAddress peer = serve(request -> now(Answer.success()));
+    CompletableFuture<Void> pause = new CompletableFuture<>();
+    try (EventLoops one = new EventLoops(1);
+        SlurmClient paused = new SlurmClient(one, authenticator, SlurmClient.Settings.DEFAULT)) {
+      one.group().execute(pause::join);
+      CompletionStage<SendOutcome> outcome =
+          paused.send(
+              peer,
+              Release.V24_11,
+              Message.empty(MessageType.REQUEST_PING),
+              options().within(Duration.ofMillis(300)));
+      Thread.sleep(400);
+      pause.complete(null);
+      assertTrue(reason(await(outcome)).isOfTheSender());
+    }
+  }
+
   @Test
   void drainingAnswersWhatArrivedAndTakesNoMore() throws Exception {
     CompletableFuture<Answer> later = new CompletableFuture<>();

@@ -33,7 +33,6 @@ import io.netty.util.ReferenceCountUtil;
 import io.netty.util.concurrent.ScheduledFuture;
 import java.net.ConnectException;
 import java.net.InetSocketAddress;
-import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -68,6 +67,7 @@ final class Exchange extends ChannelInboundHandlerAdapter {
   private final SendOptions options;
   private final EventLoop loop;
   private final CompletableFuture<Result> result = new CompletableFuture<>();
+  private final long madeNanos = System.nanoTime();
 
   private Channel channel;
   private FrameAssembler assembler;
@@ -99,11 +99,11 @@ final class Exchange extends ChannelInboundHandlerAdapter {
     return result;
   }
 
-  /** Begins on the calling thread, which encodes; {@code waited} of the time is spent already. */
-  void start(Duration waited) {
+  /** Begins on the calling thread, which encodes. */
+  void start() {
     try {
       ByteBuf body = OutgoingMessage.body(ByteBufAllocator.DEFAULT, message, release);
-      loop.execute(() -> seal(body, waited));
+      loop.execute(() -> seal(body));
     } catch (WireException notEncodable) {
       String detail = message.type() + ": " + notEncodable.getMessage();
       loop.execute(() -> fail(Reason.NOT_ENCODABLE, detail));
@@ -115,8 +115,12 @@ final class Exchange extends ChannelInboundHandlerAdapter {
     loop.execute(() -> fail(reason, detail));
   }
 
-  private void seal(ByteBuf body, Duration waited) {
-    long left = options.timeout().minus(waited).toMillis();
+  private long millisLeft() {
+    return options.timeout().minusNanos(System.nanoTime() - madeNanos).toMillis();
+  }
+
+  private void seal(ByteBuf body) {
+    long left = millisLeft();
     if (left <= 0) {
       body.release();
       fail(Reason.TOO_MANY, "no free connection within " + options.timeout());
@@ -148,6 +152,10 @@ final class Exchange extends ChannelInboundHandlerAdapter {
   }
 
   private void connected(Throwable failure, AuthSection section, ByteBuf body) {
+    // After a pause of this process the deadline may not have run yet, and the message be outdated.
+    if (failure == null && millisLeft() <= 0) {
+      fail(Reason.STOPPED, "not sent within " + options.timeout().toSeconds() + " s");
+    }
     if (failure == null && !result.isDone()) {
       write(section, body);
       return;

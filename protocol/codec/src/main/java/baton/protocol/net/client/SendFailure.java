@@ -19,7 +19,7 @@ public record SendFailure(Reason reason, String detail) implements SendOutcome {
     REFUSED,
     /** No connection within the time for it, or no way to the host. */
     UNREACHABLE,
-    /** The client was closed. */
+    /** The client was closed, or held the message back. */
     STOPPED,
     /** The peer closed the connection without a reply; it may have acted. */
     CLOSED,

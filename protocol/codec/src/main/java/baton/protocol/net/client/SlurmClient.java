@@ -87,14 +87,13 @@ public final class SlurmClient implements AutoCloseable {
       Optional<ForwardSection> forward,
       SendOptions options) {
     Exchange exchange = new Exchange(this, peer, release, message, forward, options);
-    long start = System.nanoTime();
     exchanges.add(exchange);
     boolean taken =
         !closed
             && queue.offer(
                 () -> {
                   exchange.result().whenComplete((outcome, fault) -> queue.finished());
-                  exchange.start(Duration.ofNanos(System.nanoTime() - start));
+                  exchange.start();
                 });
     exchange.result().whenComplete((outcome, fault) -> exchanges.remove(exchange));
     if (!taken) {
