@@ -1,11 +1,14 @@
 package baton.controller.main;
 
 import baton.controller.apply.change.Reply;
+import baton.controller.command.ChangeOwnership;
 import baton.controller.command.Command;
+import baton.controller.dispatch.node.MarkedLaunches;
 import baton.controller.journal.CommandCodec;
 import baton.controller.journal.ReplicatorLog;
 import baton.controller.journal.StateCodec;
 import baton.controller.model.BlobId;
+import baton.controller.model.Ownership;
 import baton.controller.replication.proposal.CommitOutcome;
 import java.io.BufferedOutputStream;
 import java.io.IOException;
@@ -76,7 +79,12 @@ final class AdministratorQuestions implements AutoCloseable {
     return CompletableFuture.completedStage(answer);
   }
 
-  private CompletionStage<byte[]> carryOut(Command command) {
+  private CompletionStage<byte[]> carryOut(Command command) throws IOException {
+    if (command instanceof ChangeOwnership change
+        && change.ownership() == Ownership.HANDED_BACK
+        && log.state().facts().ownership() == Ownership.CLOSING) {
+      MarkedLaunches.await(log::state, System::nanoTime);
+    }
     return log.propose(ClusterAccess.at(log.now(), command), PATIENCE)
         .thenApply(AdministratorQuestions::outcome);
   }
