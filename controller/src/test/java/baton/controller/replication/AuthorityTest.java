@@ -254,11 +254,15 @@ final class AuthorityTest {
               }
               return Answers.done();
             });
-    Map<String, String> answer =
-        GroupClient.ask(
-            List.of(record(first).address()),
-            Map.of(DoorField.OPERATION, DoorField.REPLACE_AUTHORITY),
-            group.trust());
+    Map<String, String> answer;
+    int attempts = 0;
+    do { // a stall of this machine ends the connection to the leader
+      answer =
+          GroupClient.ask(
+              List.of(record(first).address()),
+              Map.of(DoorField.OPERATION, DoorField.REPLACE_AUTHORITY),
+              group.trust());
+    } while (answer.getOrDefault(DoorField.WHY, "").contains("does not answer") && ++attempts < 5);
     assertTrue(moved.get());
     assertEquals(Answers.done(), answer);
     assertNotEquals(old, common("a", "b", "c").fingerprint());

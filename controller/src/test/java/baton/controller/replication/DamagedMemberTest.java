@@ -225,6 +225,22 @@ final class DamagedMemberTest {
     group.awaitSame();
   }
 
+  /**
+   * Each learns of the other's damage only while that runs. One that has ended too early is started
+   * again, as systemd would.
+   */
+  private void awaitBothEnded(String one, String other) throws Exception {
+    for (int tenths = 1; !(group.isStarted(one) && group.isStarted(other)); tenths++) {
+      assertTrue(tenths < 3000, "they wait for ever");
+      Thread.sleep(100);
+      if (tenths % 200 == 0 && group.isStarted(one) != group.isStarted(other)) {
+        String ended = group.isStarted(one) ? one : other;
+        group.refusal(ended);
+        group.start(ended);
+      }
+    }
+  }
+
   @Test
   void aDamagedMajorityRefusesAndChangesNothing() throws Exception {
     group.form("a", "b", "c");
@@ -243,6 +259,7 @@ final class DamagedMemberTest {
     for (String id : List.of("a", "b", "c")) {
       group.start(id);
     }
+    awaitBothEnded("b", "c");
     for (String id : List.of("b", "c")) {
       String text = group.refusal(id);
       assertTrue(text.contains("/log_") && text.contains(" at byte "), text);

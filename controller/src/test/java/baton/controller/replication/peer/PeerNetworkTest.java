@@ -164,7 +164,8 @@ final class PeerNetworkTest {
       b.learn("a", relay.address());
       ask(b, "a");
       relay.mute();
-      ExecutionException gone = assertThrows(ExecutionException.class, () -> ask(b, "a"));
+      ExecutionException gone =
+          assertThrows(ExecutionException.class, b.call("a", Frame.Kind.DOOR, WORD, PATIENCE)::get);
       assertTrue(gone.getMessage().contains("is lost"), gone.getMessage());
     }
   }
