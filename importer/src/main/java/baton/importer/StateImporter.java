@@ -219,6 +219,10 @@ public final class StateImporter {
         LostScripts.of(removed.state(), before, directory, Instant.ofEpochSecond(header.savedAt()));
     changes.addAll(scripts.changes());
     losses.addAll(scripts.losses());
+    List<Fault> odd = OddNodes.lost(scripts.state());
+    changes.addAll(OddNodes.mapped(scripts.state()));
+    changes.addAll(odd);
+    losses.addAll(odd);
     List<Fault> rebooting = SavedReboots.awaited(scripts.state());
     changes.addAll(rebooting);
     if (stillRuns()) {

@@ -146,14 +146,7 @@ final class NodeFacts {
   static Node take(SavedNode saved, Node configured) {
     Node.Builder node = configured.toBuilder();
     TABLE.take(saved, node);
-    // 26.05 marks a reboot for a job so, too; for Baton that flag belongs to scontrol reboot
-    if ((node.flags() & NodeFlag.POWERING_UP) != 0 && node.baseState() != NodeState.DOWN) {
-      node.flags(node.flags() & ~NodeFlag.REBOOT_ISSUED);
-    }
-    // slurmctld gives jobs to a powered-down node that was resumed, though it marks it so
-    if ((node.flags() & NodeFlag.POWERED_DOWN) != 0 && node.baseState() == NodeState.IDLE) {
-      node.flags(node.flags() & ~NodeFlag.NO_RESPOND);
-    }
+    node.flags(flags(node.baseState(), node.flags()));
     NodeDefinition.Builder definition =
         configured.definition().toBuilder().cpuBind(saved.cpuBind());
     boolean told = Form.TEXT.read(saved.nodeAddress()) != null && saved.nodeHostname() != null;
@@ -164,6 +157,21 @@ final class NodeFacts {
         .powerTime(powerTime(saved))
         .registrationOwed(true)
         .build();
+  }
+
+  /** Without the flags that slurmctld overlooks in such a state, and that Baton would wait on. */
+  private static long flags(NodeState base, long saved) {
+    long gone = 0;
+    if ((saved & NodeFlag.POWERING_UP) != 0 && base != NodeState.DOWN) {
+      gone |= NodeFlag.REBOOT_ISSUED; // 26.05 marks a reboot for a job so, too
+    }
+    if ((saved & (NodeFlag.POWERED_DOWN | NodeFlag.POWERING_DOWN)) != 0) {
+      gone |= NodeFlag.NO_RESPOND; // it was resumed or undrained
+    }
+    if ((saved & NodeFlag.POWER_DOWN) != 0) {
+      gone |= NodeFlag.POWERED_DOWN; // it is to be powered down once more
+    }
+    return saved & ~gone;
   }
 
   /**

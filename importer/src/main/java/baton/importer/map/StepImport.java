@@ -3,6 +3,7 @@ package baton.importer.map;
 import baton.controller.lifecycle.accounting.StepUsages;
 import baton.controller.lifecycle.fit.BatchFeatures;
 import baton.controller.lifecycle.job.ExternalStep;
+import baton.controller.lifecycle.job.HetGroups;
 import baton.controller.lifecycle.job.JobLifecycle;
 import baton.controller.lifecycle.node.NodeLifecycle;
 import baton.controller.model.ClusterConfig;
@@ -104,18 +105,26 @@ final class StepImport {
     return saved.exitCode() == NoVal.NO_VAL ? null : StepUsages.of(saved.accounting());
   }
 
-  /** The job with a node for its script: with --batch slurmctld picks that only at the launch. */
+  /**
+   * The job with a node for its script. slurmctld picks that only at the launch with --batch, and
+   * in 26.05 for every job whose nodes boot.
+   */
   static Job withHost(Job job, Map<NodeName, Node> nodes) {
     if (job.batchHost() != null
-        || job.request().batchFeatures() == null
         || job.allocation().isEmpty()
         || !(JobLifecycle.isRunning(job) || JobLifecycle.isSuspended(job))) {
       return job;
     }
+    List<NodeName> held =
+        job.allocation().get(0).nodes().stream().map(NodeAllocation::node).toList();
+    if (job.request().batchFeatures() == null) {
+      boolean waits = JobLifecycle.isConfiguring(job) || HetGroups.isComponent(job);
+      return waits && !held.isEmpty() ? job.toBuilder().batchHost(held.get(0)).build() : job;
+    }
     NodeName host =
         BatchFeatures.host(
             job.request(),
-            job.allocation().get(0).nodes().stream().map(NodeAllocation::node).toList(),
+            held,
             name ->
                 nodes.containsKey(name) ? NodeLifecycle.activeFeatures(nodes.get(name)) : Set.of());
     return job.toBuilder().batchHost(host).build();

@@ -12,6 +12,7 @@ import baton.controller.model.JobReason;
 import baton.controller.model.JobState;
 import baton.controller.model.LaunchState;
 import baton.controller.model.Parameter;
+import baton.controller.model.flag.JobFlag;
 import baton.importer.ImportAhead;
 import baton.importer.SlurmctldEnd;
 import baton.importer.StateImporter;
@@ -107,6 +108,18 @@ final class HeldScriptsTest {
     Job.Builder unplaced =
         running.toBuilder()
             .request(running.request().toBuilder().batchFeatures("big").build())
+            .batchHost(null);
+    assertEquals(
+        running.batchHost(), job(taken(unplaced, UnaryOperator.identity(), true)).batchHost());
+  }
+
+  /** 26.05 does so for every job whose nodes boot. */
+  @Test
+  void haveOneWithoutFeaturesToo() throws IOException {
+    Job.Builder unplaced =
+        running.toBuilder()
+            .stateFlags(JobFlag.CONFIGURING)
+            .request(running.request().toBuilder().batch(false).build())
             .batchHost(null);
     assertEquals(
         running.batchHost(), job(taken(unplaced, UnaryOperator.identity(), true)).batchHost());

@@ -72,6 +72,12 @@ class NodeGresMoveTest {
     assertTrue(NodeLifecycle.isAvailable(take("24.11", "gpu:tesla:2", 2, resumed)));
   }
 
+  @Test
+  void aNodeThatIsToBePoweredDownOnceMoreIsDueForIt() {
+    long twice = NodeFlag.POWERED_DOWN | NodeFlag.POWER_DOWN;
+    assertEquals(NodeFlag.POWER_DOWN, take("24.11", "gpu:tesla:2", 2, twice).flags() & twice);
+  }
+
   /** Only a node that is down loses REBOOT_ISSUED when it registers. */
   @Test
   void aNodeThatRebootsForAJobIsOnlyPoweringUp() {

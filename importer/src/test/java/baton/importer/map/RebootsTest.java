@@ -30,7 +30,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** A takeover while nodes are to reboot. */
+/** A takeover while nodes are to reboot, or have no slurmd that Baton could reach. */
 class RebootsTest {
   private static final String RELEASE = "24.11";
 
@@ -98,6 +98,33 @@ class RebootsTest {
     StateImporter importer = importer(rebootingForAJob());
     importer.read(fixture.configured());
     assertTrue(importer.changes().toString().contains("waits for its nodes to reboot"));
+  }
+
+  @Test
+  void aNodeWithoutASlurmdIsRefused() throws IOException {
+    StateImporter importer = importer(flagged(NodeName.of("n1"), NodeFlag.EXTERNAL));
+    String refusal =
+        assertThrows(LeftBehind.class, () -> importer.read(fixture.configured())).getMessage();
+    assertTrue(refusal.contains("node n1 is EXTERNAL"), refusal);
+  }
+
+  @Test
+  void aNodeThatSlurmctldChoseForItsSlurmdIsNamed() throws IOException {
+    StateImporter importer = importer(flagged(NodeName.of("n1"), NodeFlag.DYNAMIC_FUTURE));
+    importer.read(fixture.configured());
+    assertTrue(importer.changes().toString().contains("start it with -N n1"));
+  }
+
+  @Test
+  void aNodeThatNothingWouldPowerUpIsRefused() throws IOException {
+    Parameter program = Parameter.builder().name("ResumeProgram").value("/sbin/up").build();
+    ClusterState before = fixture.configured();
+    ClusterConfig config =
+        before.config().toBuilder().release("26.05").parameters(List.of(program)).build();
+    ClusterState configured = before.toBuilder().config(config).build();
+    StateImporter importer = importer(flagged(NodeName.of("n1"), NodeFlag.POWERED_DOWN));
+    String refusal = assertThrows(LeftBehind.class, () -> importer.read(configured)).getMessage();
+    assertTrue(refusal.contains("node n1 was powered down by hand"), refusal);
   }
 
   private ClusterState rebootingForAJob() {

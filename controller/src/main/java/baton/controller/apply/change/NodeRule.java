@@ -50,7 +50,25 @@ public enum NodeRule implements Rule {
    * RESUME makes a node that is powering down powered down. A powered-down node that is resumed or
    * undrained takes jobs; before, it had to register first, and no job woke it.
    */
-  POWERED_DOWN_NODES_RESUME(Format.V5);
+  POWERED_DOWN_NODES_RESUME(Format.V5),
+
+  /**
+   * Silence does not count while a node is off. A reboot ends when the node registers in any state,
+   * or is powered down. A waking node that is drained or invalid loses its jobs.
+   */
+  POWER_AND_REBOOT_STATES_END(Format.V5),
+
+  /** A cloud node may register with 90 % of its RealMemory; before, it needed all of it. */
+  CLOUD_NODES_MAY_LACK_MEMORY(Format.V5),
+
+  /** A node is idle since its first registration; before, since its first job. */
+  UNUSED_NODES_ARE_IDLE(Format.V5),
+
+  /** ResumeAfter ends with the state that it was given for; before, it resumed a later one. */
+  RESUME_AFTER_IS_FOR_ONE_STATE(Format.V5),
+
+  /** A dynamic node that is set to FUTURE stays dynamic. */
+  FUTURE_NODES_STAY_DYNAMIC(Format.V5);
 
   private final Format since;
 

@@ -5,6 +5,7 @@ import baton.controller.apply.change.NodeRule;
 import baton.controller.apply.change.Reply;
 import baton.controller.apply.health.Draining;
 import baton.controller.apply.health.NodeReasons;
+import baton.controller.apply.health.Waking;
 import baton.controller.command.NodeResponse;
 import baton.controller.command.NodeSilence;
 import baton.controller.command.NodesResponded;
@@ -69,7 +70,11 @@ public final class NodeHealth {
 
   /** ReturnToService: a node that answers comes back, always or only from silence. */
   private static boolean returns(Change change, Node node) {
-    if (NodeLifecycle.has(node, NodeFlag.INVALID_REGISTRATION)) {
+    // it may answer once more before it goes down for its reboot
+    boolean reboots =
+        NodeLifecycle.has(node, NodeFlag.REBOOT_ISSUED)
+            && change.follows(NodeRule.POWER_AND_REBOOT_STATES_END);
+    if (reboots || NodeLifecycle.has(node, NodeFlag.INVALID_REGISTRATION)) {
       return false;
     }
     int mode = change.config().returnToService();
@@ -87,7 +92,7 @@ public final class NodeHealth {
 
   private static void silent(Change change, NodeSilence silence) {
     Node node = change.node(silence.node());
-    if (node != null && !heardSince(node, silence.askedTime())) {
+    if (node != null && !heardSince(node, silence.askedTime()) && !isOff(change, node)) {
       Node.Builder next = node.toBuilder().flags(node.flags() | NodeFlag.NO_RESPOND);
       boolean wasHeard = !NodeLifecycle.has(node, NodeFlag.NO_RESPOND);
       if (change.follows(NodeRule.SILENCE_BEGINS_WITH_A_QUESTION) && wasHeard) {
@@ -95,6 +100,12 @@ public final class NodeHealth {
       }
       change.put(next.build());
     }
+  }
+
+  /** It was asked before it was powered down. */
+  private static boolean isOff(Change change, Node node) {
+    return NodeLifecycle.has(node, Waking.OFF)
+        && change.follows(NodeRule.POWER_AND_REBOOT_STATES_END);
   }
 
   /** A node may register while a message that it was not up for yet is still being given up. */

@@ -144,7 +144,8 @@ public final class NodePower {
   }
 
   static void isOff(Change change, Node node) {
-    long flags = node.flags() & ~(NodeFlag.POWERING_DOWN | NodeFlag.INVALID_REGISTRATION);
+    long silent = change.follows(NodeRule.POWER_AND_REBOOT_STATES_END) ? NodeFlag.NO_RESPOND : 0;
+    long flags = node.flags() & ~(NodeFlag.POWERING_DOWN | NodeFlag.INVALID_REGISTRATION | silent);
     Node off =
         NodeAddresses.poweredDown(change, node).toBuilder()
             .flags(flags | NodeFlag.POWERED_DOWN)
@@ -206,6 +207,7 @@ public final class NodePower {
       }
       return null;
     }
+    Reboots.abandon(change, node);
     if (NodeLifecycle.has(node, NodeFlag.POWERING_DOWN)) {
       return null;
     }

@@ -1,11 +1,13 @@
 package baton.controller.apply.node;
 
 import baton.controller.apply.change.Change;
+import baton.controller.apply.change.NodeRule;
 import baton.controller.lifecycle.node.NodeConsequence;
 import baton.controller.lifecycle.node.NodeLifecycle;
 import baton.controller.model.Node;
 import baton.controller.model.NodeName;
 import baton.controller.model.NodeState;
+import baton.controller.model.flag.NodeFlag;
 
 /** Nodes that come to another state, and what follows. */
 public final class NodeTransitions {
@@ -23,7 +25,10 @@ public final class NodeTransitions {
     next.baseState(to);
     switch (consequence) {
       case IS_IDLE_ANEW -> change.put(next.lastBusy(change.now()).build());
-      case IS_LEFT_ALONE -> change.put(next.flags(0).build());
+      case IS_LEFT_ALONE -> {
+        long kept = change.follows(NodeRule.FUTURE_NODES_STAY_DYNAMIC) ? NodeFlag.DYNAMIC_NORM : 0;
+        change.put(next.flags(node.flags() & kept).build());
+      }
       case LOSES_JOBS -> {
         change.put(next.build());
         NodeFailure.failed(change, node.name());

@@ -179,6 +179,9 @@ public final class NodeUpdates {
     if (command.resumeAfterSeconds() != NoVal.NO_VAL) {
       boolean never = command.resumeAfterSeconds() == NoVal.INFINITE;
       next.resumeAfter(never ? null : change.now().plusSeconds(command.resumeAfterSeconds()));
+    } else if (isAnother(command.state(), node)
+        && change.follows(NodeRule.RESUME_AFTER_IS_FOR_ONE_STATE)) {
+      next.resumeAfter(null);
     }
     if (command.comment() != null) {
       next.comment(command.comment().isEmpty() ? null : command.comment());
@@ -194,6 +197,14 @@ public final class NodeUpdates {
     }
     change.put(next.build());
     return unfit;
+  }
+
+  private static boolean isAnother(long state, Node node) {
+    boolean same =
+        (state == NodeState.DOWN.value() && NodeLifecycle.isDown(node))
+            || ((state == NodeFlag.DRAIN || state == NodeFlag.FAIL)
+                && NodeLifecycle.has(node, state));
+    return state != NoVal.NO_VAL && !same;
   }
 
   /** What is active must be available; else neither is changed. */
@@ -253,6 +264,9 @@ public final class NodeUpdates {
     }
     if (wanted == NodeFlag.DRAIN || wanted == NodeFlag.FAIL) {
       change.put(node.toBuilder().flags((node.flags() & ~DRAIN_OR_FAIL) | wanted).build());
+      if (NodeLifecycle.isOff(node) && change.follows(NodeRule.POWER_AND_REBOOT_STATES_END)) {
+        NodeFailure.endJobsOn(change, name);
+      }
       return null;
     }
     if (wanted == NodeState.DOWN.value()) {

@@ -1,8 +1,10 @@
 package baton.controller.apply.node;
 
 import baton.controller.apply.change.Change;
+import baton.controller.apply.change.NodeRule;
 import baton.controller.apply.change.Reply;
 import baton.controller.command.RebootNodes;
+import baton.controller.lifecycle.StandIn;
 import baton.controller.lifecycle.access.Right;
 import baton.controller.lifecycle.node.NodeLifecycle;
 import baton.controller.lifecycle.node.PowerSaving;
@@ -15,6 +17,7 @@ import baton.controller.model.NodeName;
 import baton.controller.model.NodeState;
 import baton.controller.model.flag.NodeFlag;
 import baton.protocol.error.SlurmError;
+import baton.protocol.type.Behaviour;
 import baton.protocol.type.JobId;
 import baton.protocol.type.NoVal;
 import java.time.Instant;
@@ -157,6 +160,46 @@ public final class Reboots {
     Node.Builder next = node.toBuilder().flags(node.flags() & ~gone).nextState(NoVal.NO_VAL);
     if (staysDown(node)) {
       change.put(because(change, next, "reboot complete").build());
+    } else {
+      change.put(next.build());
+    }
+  }
+
+  /** Ends the reboot of a node that was brought into service meanwhile; false if it has none. */
+  static boolean endInService(Change change, Node node) {
+    boolean ends =
+        NodeLifecycle.has(node, NodeFlag.REBOOT_ISSUED)
+            && !NodeLifecycle.isDown(node)
+            && change.follows(NodeRule.POWER_AND_REBOOT_STATES_END);
+    if (ends) {
+      cameBack(change, node);
+    }
+    return ends;
+  }
+
+  /** Returns a node that rebooted unexpectedly, without the reboot that waited for it. */
+  static Node happenedAnyway(Change change, Node node) {
+    if (NodeLifecycle.has(node, NodeFlag.REBOOT_REQUESTED)
+        && change.follows(NodeRule.POWER_AND_REBOOT_STATES_END)
+        && Behaviour.UNEXPECTED_REBOOTS_CANCEL_REQUESTS.in(StandIn.of(change.config()))) {
+      cancel(change, node);
+      return change.node(node.name()).toBuilder().reason(null).build();
+    }
+    return node;
+  }
+
+  /** A node that is to be powered down is not rebooted. */
+  static void abandon(Change change, Node node) {
+    long rebooting = NodeFlag.REBOOT_REQUESTED | NodeFlag.REBOOT_ISSUED;
+    if (!NodeLifecycle.has(node, rebooting)
+        || !change.follows(NodeRule.POWER_AND_REBOOT_STATES_END)) {
+      return;
+    }
+    forget(change, node.name());
+    Node.Builder next =
+        node.toBuilder().flags(node.flags() & ~rebooting).reason(null).nextState(NoVal.NO_VAL);
+    if (NodeLifecycle.has(node, NodeFlag.REBOOT_ISSUED) && NodeLifecycle.isDown(node)) {
+      NodeTransitions.bring(change, next, NodeState.IDLE);
     } else {
       change.put(next.build());
     }

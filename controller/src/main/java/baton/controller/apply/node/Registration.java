@@ -41,6 +41,8 @@ public final class Registration {
           | NodeFlag.POWERING_DOWN
           | NodeFlag.INVALID_REGISTRATION;
 
+  private static final int CLOUD_MEMORY_PERCENT = 90;
+
   private Registration() {}
 
   public static Reply registered(Change change, NodeRegistered command) {
@@ -62,7 +64,11 @@ public final class Registration {
             .memoryLoadTime(change.now())
             .silentSince(null)
             .flags(node.flags() & ~NO_LONGER_STARTING);
-    String fault = fault(change.config(), node.definition(), said);
+    boolean lenient =
+        NodeLifecycle.has(node, NodeFlag.CLOUD)
+            && change.follows(NodeRule.CLOUD_NODES_MAY_LACK_MEMORY);
+    String fault =
+        fault(change.config(), node.definition(), said, lenient ? CLOUD_MEMORY_PERCENT : 100);
     if (change.follows(JobRule.GRES_ARE_COUNTED)) {
       GresInventory.Taken gres =
           GresInventory.of(change.config(), next.build(), change.holdingsOn(node.name()));
@@ -75,11 +81,17 @@ public final class Registration {
         wasUp
             && rebootedUnexpectedly(change.config(), node, said.bootTime())
             && !mayBeRebooted(change, node);
-    if (!wasUp || NodeLifecycle.has(node, NodeFlag.POWERED_DOWN)) {
+    if (NodeLifecycle.isOff(node)
+        || (node.lastBusy() == null && change.follows(NodeRule.UNUSED_NODES_ARE_IDLE))) {
       next.lastBusy(change.now());
     }
     change.put(next.lastResponse(change.now()).powerTime(null).build());
     if (fault != null) {
+      if (NodeLifecycle.isOff(node)
+          && change.follows(NodeRule.POWER_AND_REBOOT_STATES_END)
+          && Behaviour.INVALID_NODES_LOSE_WAITING_JOBS.in(StandIn.of(change.config()))) {
+        NodeFailure.endJobsOn(change, node.name());
+      }
       refuse(change, node.name(), fault);
     } else if (said.status() == SlurmError.ESLURMD_PROLOG_FAILED.number()) {
       Draining.drain(change, node.name(), "Prolog error");
@@ -94,7 +106,8 @@ public final class Registration {
   }
 
   /** The first thing wrong with each quantity, joined as slurmctld words it; null if none is. */
-  private static String fault(ClusterConfig config, NodeDefinition defined, NodeRegistration said) {
+  private static String fault(
+      ClusterConfig config, NodeDefinition defined, NodeRegistration said, int usualPercent) {
     if (Settings.has(config, "SlurmdParameters", "config_overrides")) {
       return null;
     }
@@ -107,7 +120,8 @@ public final class Registration {
     if (said.cpus() < defined.cpus()) {
       faults.add("Low CPUs");
     }
-    double percent = Settings.number(config, "SlurmctldParameters", "node_reg_mem_percent", 100);
+    double percent =
+        Settings.number(config, "SlurmctldParameters", "node_reg_mem_percent", usualPercent);
     if (defined.realMemoryMiB() > 0
         && (double) said.realMemoryMiB() / defined.realMemoryMiB() * 100 < percent) {
       faults.add(
@@ -138,6 +152,7 @@ public final class Registration {
 
   private static void accept(Change change, Node before, boolean rebooted) {
     NodeName name = before.name();
+    boolean expected = Reboots.endInService(change, change.node(name));
     Node node = change.node(name);
     if (node.baseState() == NodeState.UNKNOWN || node.baseState() == NodeState.FUTURE) {
       NodeTransitions.bring(change, node.toBuilder(), NodeState.IDLE);
@@ -151,7 +166,8 @@ public final class Registration {
       Node.Builder next = node.toBuilder();
       boolean serves = !NodeLifecycle.has(node, NodeFlag.DRAIN);
       NodeTransitions.bring(change, serves ? NodeReasons.up(change, next) : next, NodeState.IDLE);
-    } else if (rebooted) {
+    } else if (rebooted && !expected) {
+      node = Reboots.happenedAnyway(change, node);
       Node.Builder next = node.toBuilder();
       if (node.reason() == null || Draining.NOT_RESPONDING.equals(node.reason())) {
         next.reason("Node unexpectedly rebooted")

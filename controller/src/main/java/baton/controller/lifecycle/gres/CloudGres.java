@@ -5,6 +5,7 @@ import baton.controller.model.GresLine;
 import baton.controller.model.NodeDefinition;
 import baton.controller.model.resource.GresKind;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -52,12 +53,21 @@ final class CloudGres {
   /**
    * Returns the node without lines of gres.conf that disagree with its {@code Gres=}. The
    * controllers' file need not be the node's, and devices given out by a wrong one would not fit
-   * what the node registers.
+   * what the node registers. The rest is in the order of the types there, as slurmd numbers it.
    */
   static NodeDefinition checked(NodeDefinition node) {
     return node.toBuilder()
-        .gresLines(node.gresLines().stream().filter(line -> agree(node, line.name())).toList())
+        .gresLines(
+            node.gresLines().stream()
+                .filter(line -> agree(node, line.name()))
+                .sorted(Comparator.comparingInt(line -> placeOfType(node, line)))
+                .toList())
         .build();
+  }
+
+  private static int placeOfType(NodeDefinition node, GresLine line) {
+    return new ArrayList<>(ConfiguredGres.of(node.gres(), line.name()).types().keySet())
+        .indexOf(line.type());
   }
 
   private static boolean agree(NodeDefinition node, String name) {

@@ -108,12 +108,18 @@ class GresInventoryTest {
 
   @Test
   void linesOfGresConfThatDisagreeWithSlurmConfAreNotBelieved() {
-    assertEquals(List.of(2L, 1L), groupsWhileOff(line("gpu b 2 -"), line("gpu a 1 -")));
-    assertEquals(List.of(1L, 2L), groupsWhileOff(line("gpu b 2 -")), "too few");
-    assertEquals(List.of(1L, 2L), groupsWhileOff(line("gpu b 3 -")), "other types");
+    assertEquals(List.of("a 0 null", "b 1-2 null"), groupsWhileOff(line("gpu b 2 0-3")), "too few");
+    assertEquals(List.of("a 0 null", "b 1-2 null"), groupsWhileOff(line("gpu b 3 0-3")), "no a");
   }
 
-  private static List<Long> groupsWhileOff(GresLine... lines) {
+  @Test
+  void devicesAreNumberedInTheOrderOfTheTypesInSlurmConf() {
+    assertEquals(
+        List.of("a 0 4-7", "b 1 0-3", "b 2 4-7"),
+        groupsWhileOff(line("gpu b 1 0-3"), line("gpu a 1 4-7"), line("gpu b 1 4-7")));
+  }
+
+  private static List<String> groupsWhileOff(GresLine... lines) {
     Node node = node("gpu:a:1,gpu:b:2");
     Node off =
         node.toBuilder()
@@ -125,7 +131,13 @@ class GresInventoryTest {
         .get(0)
         .groups()
         .stream()
-        .map(group -> (long) group.devices().cardinality())
+        .map(
+            group ->
+                group.type()
+                    + " "
+                    + group.devices().ranges()
+                    + " "
+                    + (group.cores() == null ? null : group.cores().ranges()))
         .toList();
   }
 

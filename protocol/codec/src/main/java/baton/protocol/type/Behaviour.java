@@ -251,6 +251,12 @@ public enum Behaviour {
   POWER_ACTIONS_HAVE_THEIR_ERROR(V26_05),
   /** A drained or maintained node is not down when it was rebooted. */
   DRAINED_NODES_MAY_REBOOT(V23_11),
+  /** scontrol powers nodes down and up without any SuspendTime (slurmctld/power_save.c). */
+  POWER_BY_HAND_NEEDS_NO_SUSPEND_TIME(V26_05),
+  /** An invalid registration requeues the jobs that woke the node (slurmctld/node_mgr.c). */
+  INVALID_NODES_LOSE_WAITING_JOBS(V23_02),
+  /** An unexpected reboot cancels one that was asked for (slurmctld/node_mgr.c). */
+  UNEXPECTED_REBOOTS_CANCEL_REQUESTS(V24_11),
   /** cloud_reg_addrs holds for dynamic nodes, too (slurmctld/node_mgr.c). */
   DYNAMIC_NODES_TELL_ADDRESSES(V23_02),
   /**

@@ -1,0 +1,193 @@
+package baton.controller.apply.node;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNotNull;
+import static org.junit.jupiter.api.Assertions.assertNull;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import baton.controller.apply.Fixture;
+import baton.controller.command.NodeResponse;
+import baton.controller.command.NodeSilence;
+import baton.controller.command.NodesResponded;
+import baton.controller.command.NodesSilent;
+import baton.controller.command.RebootNodes;
+import baton.controller.command.TimePassed;
+import baton.controller.command.UpdateNodes;
+import baton.controller.lifecycle.node.NodeLifecycle;
+import baton.controller.model.JobState;
+import baton.controller.model.Node;
+import baton.controller.model.NodeName;
+import baton.controller.model.NodeState;
+import baton.controller.model.Parameter;
+import baton.controller.model.flag.NodeFlag;
+import baton.protocol.type.JobId;
+import java.util.List;
+import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** No state of power or reboot keeps a node out of service for longer than under slurmctld. */
+final class NodeStatesEndTest {
+  private static final NodeName N1 = NodeName.of("n1");
+  private static final long REBOOTING = NodeFlag.REBOOT_REQUESTED | NodeFlag.REBOOT_ISSUED;
+
+  private final Fixture cluster = Fixture.withNodes(1);
+
+  @BeforeEach
+  void savePower() {
+    List<Parameter> parameters =
+        Stream.of(
+                "SuspendProgram=/sbin/suspend",
+                "ResumeProgram=/sbin/resume",
+                "SuspendTime=1000",
+                "SuspendTimeout=10")
+            .map(text -> text.split("=", 2))
+            .map(pair -> Parameter.builder().name(pair[0]).value(pair[1]).build())
+            .toList();
+    cluster.configure(config -> config.release("24.11").parameters(parameters));
+  }
+
+  private Node node() {
+    return cluster.state().nodes().require(N1);
+  }
+
+  private void given(UnaryOperator<Node.Builder> change) {
+    cluster.show(state -> state.with(change.apply(node().toBuilder()).build()));
+  }
+
+  private void pass(long seconds) {
+    cluster.pass(seconds);
+    cluster.apply(TimePassed.builder().time(cluster.now()).build());
+  }
+
+  private void boot(long memoryMiB) {
+    cluster.pass(20);
+    cluster.register(N1, told -> told.bootTime(cluster.now()).realMemoryMiB(memoryMiB));
+  }
+
+  private void reboot() {
+    cluster.apply(
+        RebootNodes.builder().time(cluster.now()).caller(Fixture.ROOT).nodes(List.of(N1)).build());
+  }
+
+  private void powerDown() {
+    cluster.setNode(N1, NodeFlag.POWER_DOWN);
+    pass(1);
+  }
+
+  private JobId wake() {
+    powerDown();
+    pass(11);
+    JobId id = cluster.accepted(Fixture.batch().requeue(true));
+    cluster.schedule();
+    assertTrue(NodeLifecycle.has(node(), NodeFlag.POWERING_UP));
+    return id;
+  }
+
+  @ParameterizedTest
+  @CsvSource({"true,900,true", "true,899,false", "false,999,false"})
+  void aCloudNodeMayLackATenthOfItsMemory(boolean cloud, long memoryMiB, boolean serves) {
+    given(node -> node.flags(cloud ? NodeFlag.CLOUD : 0));
+    cluster.register(N1, told -> told.realMemoryMiB(memoryMiB));
+    assertEquals(serves, NodeLifecycle.isAvailable(node()));
+  }
+
+  /** slurmctld saves since when a node is idle only from 24.05 on. */
+  @Test
+  void aNodeThatNeverRanAJobIsPoweredDown() {
+    given(node -> node.lastBusy(null));
+    cluster.register(N1);
+    pass(1001);
+    assertEquals(NodeFlag.POWERING_DOWN, node().flags());
+  }
+
+  @Test
+  void silenceDoesNotCountWhileANodeIsOff() {
+    powerDown();
+    cluster.setNode(N1, NodeFlag.UNDRAIN);
+    pass(11);
+    NodeSilence late = NodeSilence.builder().node(N1).build();
+    cluster.apply(NodesSilent.builder().time(cluster.now()).nodes(List.of(late)).build());
+    assertEquals(NodeFlag.POWERED_DOWN, node().flags());
+  }
+
+  @Test
+  void aNodeThatIsSetIdleWhileItRebootsServesWhenItIsBack() {
+    reboot();
+    cluster.setNode(N1, NodeState.IDLE.value());
+    boot(1000);
+    assertTrue(NodeLifecycle.isAvailable(node()));
+  }
+
+  @Test
+  void aLastAnswerBeforeTheRebootReturnsNoNodeToService() {
+    cluster.configure(config -> config.returnToService(2));
+    reboot();
+    NodeResponse answer = NodeResponse.builder().node(N1).build();
+    cluster.apply(NodesResponded.builder().time(cluster.now()).nodes(List.of(answer)).build());
+    assertEquals(NodeState.DOWN, node().baseState());
+  }
+
+  @Test
+  void poweringDownCancelsAReboot() {
+    reboot();
+    powerDown();
+    assertEquals(NodeFlag.POWERING_DOWN, node().flags());
+    assertEquals(NodeState.IDLE, node().baseState());
+  }
+
+  @Test
+  void anUnexpectedRebootCancelsOneThatWaits() {
+    cluster.accepted(Fixture.batch());
+    cluster.schedule();
+    reboot();
+    boot(1000);
+    pass(1);
+    assertEquals(0, node().flags() & REBOOTING);
+    assertEquals("Node unexpectedly rebooted", node().reason());
+  }
+
+  @Test
+  void aWakingNodeThatIsDrainedGivesItsJobBack() {
+    JobId id = wake();
+    cluster.setNode(N1, NodeFlag.DRAIN);
+    assertEquals(JobState.PENDING, cluster.job(id).state());
+  }
+
+  @ParameterizedTest
+  @CsvSource({"24.11,PENDING", "22.05,RUNNING"})
+  void aWakingNodeThatIsInvalidGivesItsJobBack(String release, JobState state) {
+    cluster.configure(config -> config.release(release));
+    JobId id = wake();
+    boot(500);
+    assertEquals(state, cluster.job(id).state());
+  }
+
+  @Test
+  void resumeAfterEndsWithTheStateThatItWasGivenFor() {
+    cluster.apply(
+        UpdateNodes.builder()
+            .time(cluster.now())
+            .caller(Fixture.ROOT)
+            .nodes(List.of(N1))
+            .state(NodeFlag.DRAIN)
+            .reason("for a while")
+            .resumeAfterSeconds(600)
+            .build());
+    cluster.setNode(N1, NodeFlag.DRAIN);
+    assertNotNull(node().resumeAfter());
+    cluster.setNode(N1, NodeState.DOWN.value());
+    assertNull(node().resumeAfter());
+  }
+
+  /** slurmctld would not load it after a handback. */
+  @Test
+  void aDynamicNodeStaysOneInTheFuture() {
+    given(node -> node.flags(NodeFlag.DYNAMIC_NORM));
+    cluster.setNode(N1, NodeState.FUTURE.value());
+    assertEquals(NodeFlag.DYNAMIC_NORM, node().flags());
+  }
+}
