@@ -4,7 +4,6 @@ import baton.controller.rpc.handler.Gate;
 import baton.protocol.error.SlurmError;
 import baton.protocol.message.MessageType;
 import baton.protocol.net.server.Answer;
-import baton.protocol.net.server.NodeReports;
 import baton.protocol.net.server.Request;
 import baton.protocol.net.server.UnansweredReports;
 import java.time.Duration;
@@ -91,7 +90,7 @@ final class MemberGate implements Gate {
   private CompletionStage<Answer> answer(
       boolean isCurrent, Request request, Supplier<CompletionStage<Answer>> handle) {
     // It may have waited here while another controller took it and the job began its next run.
-    if (NodeReports.isOne(request.type()) && recovering.getAsBoolean()) {
+    if (request.type() == MessageType.REQUEST_COMPLETE_BATCH_SCRIPT && recovering.getAsBoolean()) {
       return CompletableFuture.completedStage(Answer.none());
     }
     return isCurrent && configured.getAsBoolean()

@@ -1,6 +1,7 @@
 package baton.controller.report;
 
 import baton.controller.model.ClusterConfig;
+import baton.controller.model.NodeDefinition;
 import baton.controller.model.Parameter;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -20,13 +21,25 @@ public final class ConfDifference {
   /** Such as {@code nodes n4, n5; SchedulerParameters}; for two that are not the same. */
   public static String of(ClusterConfig one, ClusterConfig other) {
     List<String> parts = new ArrayList<>();
-    add(parts, "nodes ", names(one.nodes(), other.nodes(), node -> node.name().value()));
+    add(
+        parts,
+        "nodes ",
+        names(withoutGresConf(one), withoutGresConf(other), node -> node.name().value()));
+    if (parts.isEmpty()) {
+      add(parts, "gres.conf for ", names(one.nodes(), other.nodes(), node -> node.name().value()));
+    }
     add(
         parts,
         "partitions ",
         names(one.partitions(), other.partitions(), partition -> partition.name().value()));
     add(parts, "", names(one.parameters(), other.parameters(), Parameter::name));
     return parts.isEmpty() ? "other settings" : String.join("; ", parts);
+  }
+
+  private static List<NodeDefinition> withoutGresConf(ClusterConfig config) {
+    return config.nodes().stream()
+        .map(node -> node.toBuilder().gresLines(List.of()).build())
+        .toList();
   }
 
   private static <T> Set<String> names(List<T> one, List<T> other, Function<T, String> name) {

@@ -4,11 +4,23 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import baton.controller.apply.Fixture;
 import baton.controller.model.ClusterConfig;
+import baton.controller.model.GresLine;
 import baton.controller.model.Parameter;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
 final class ConfDifferenceTest {
+  @Test
+  void itNamesGresConfWhereSlurmConfIsTheSame() {
+    ClusterConfig without = Fixture.withNodes(1).state().config();
+    List<GresLine> lines = List.of(GresLine.builder().name("gpu").count(1).build());
+    ClusterConfig with =
+        without.toBuilder()
+            .nodes(List.of(without.nodes().get(0).toBuilder().gresLines(lines).build()))
+            .build();
+    assertEquals("gres.conf for n1", ConfDifference.of(with, without));
+  }
+
   @Test
   void itNamesWhatAnOldCopyLacks() {
     ClusterConfig now = Fixture.withNodes(6).state().config();

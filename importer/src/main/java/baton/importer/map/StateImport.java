@@ -22,6 +22,7 @@ import baton.controller.model.Step;
 import baton.controller.model.StepKey;
 import baton.controller.model.collection.OrderedTable;
 import baton.controller.model.collection.SortedTable;
+import baton.controller.model.flag.JobFlag;
 import baton.controller.model.flag.NodeFlag;
 import baton.importer.state.Fault;
 import baton.importer.state.StateFormats;
@@ -51,6 +52,12 @@ import java.util.function.Function;
  * cannot be taken is left out and told. For one thread.
  */
 public final class StateImport {
+  /** What slurmctld was just doing with a job: only its next step would take the flag away. */
+  private static final long UNDER_WAY = JobFlag.RESIZING | JobFlag.SIGNALING | JobFlag.EXPEDITING;
+
+  /** {@code sbatch --requeue=expedite}, among a job's bit flags. */
+  private static final long EXPEDITED_REQUEUE = 1L << 45;
+
   private final ClusterState configured;
   private final List<NodeDefinition> dynamic = new ArrayList<>();
   private ClusterConfig config;
@@ -202,6 +209,7 @@ public final class StateImport {
         if (SelectPlugin.isLinear(config)) {
           job = SharingFacts.underLinear(job, saved.details());
         }
+        job = job.toBuilder().stateFlags(job.stateFlags() & ~UNDER_WAY).build();
         job = StepImport.withEnds(StepImport.withHost(job, nodes), saved.steps(), config);
         check(job);
         arrays.note(job, saved.arrayTasks());
@@ -306,6 +314,16 @@ public final class StateImport {
 
   /** What is otherwise from now on. */
   private void note(SavedJob saved) {
+    if ((saved.bitFlags() & EXPEDITED_REQUEUE) != 0
+        && !JobLifecycle.isFinished(jobs.get(saved.jobId()))) {
+      changes.add(
+          Fault.of(
+              StateFormats.JOBS.fileName(),
+              "job "
+                  + saved.jobId()
+                  + " has --requeue=expedite, which counts as --requeue: it is not queued again"
+                  + " when its script fails"));
+    }
     if (!JobFacts.isKnownReason(saved.stateReason())) {
       changes.add(
           Fault.of(

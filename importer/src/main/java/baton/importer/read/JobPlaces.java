@@ -4,6 +4,7 @@ import baton.importer.state.StateFormats;
 import baton.protocol.state.SavedJob;
 import baton.protocol.state.SavedStep;
 import baton.protocol.type.NoVal;
+import baton.protocol.type.StepId;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
@@ -67,7 +68,8 @@ final class JobPlaces {
     Set<List<Long>> ids = new HashSet<>();
     for (SavedStep step : job.steps()) {
       long id = step.stepId();
-      if (!ids.add(List.of(id, step.stepHetComponent()))) {
+      // each srun that waits for cores has a record, all under one id
+      if (id != StepId.PENDING.value() && !ids.add(List.of(id, step.stepHetComponent()))) {
         findings.tell(job.jobId(), "has step " + id + " twice");
       }
       if (id < FIRST_SPECIAL_STEP && id > job.nextStepId()) {

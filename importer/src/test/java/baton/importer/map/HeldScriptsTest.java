@@ -125,6 +125,13 @@ final class HeldScriptsTest {
         running.batchHost(), job(taken(unplaced, UnaryOperator.identity(), true)).batchHost());
   }
 
+  @Test
+  void whatSlurmctldWasDoingLeavesNoFlag() throws IOException {
+    long flags = JobFlag.EXPEDITING | JobFlag.RESIZING | JobFlag.SIGNALING | JobFlag.STOPPED;
+    Job job = job(taken(running.toBuilder().stateFlags(flags), UnaryOperator.identity(), true));
+    assertEquals(JobFlag.STOPPED, job.stateFlags());
+  }
+
   private Job.Builder begunBefore(long seconds) {
     Instant savedAt = Instant.ofEpochSecond(fixture.jobs().header().orElseThrow().savedAt());
     return running.toBuilder().startTime(savedAt.minusSeconds(seconds));

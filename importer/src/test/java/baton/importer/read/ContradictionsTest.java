@@ -8,7 +8,9 @@ import baton.importer.state.Fault;
 import baton.importer.state.StateFormats;
 import baton.protocol.state.JobStateHeader;
 import baton.protocol.state.SavedJob;
+import baton.protocol.state.SavedStep;
 import baton.protocol.type.JobId;
+import baton.protocol.type.StepId;
 import java.io.ByteArrayInputStream;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
@@ -126,6 +128,17 @@ class ContradictionsTest {
     assertTrue(
         with(5, job -> job.nodes("n2"))
             .contains("job_state: job 5 has step 0 on node n1, which it does not hold"));
+  }
+
+  @Test
+  void onlyStepsThatWaitShareAnId() {
+    one("job_state: job 6 has step 0 twice", with(6, job -> twice(job, 0)));
+    assertEquals(List.of(), with(6, job -> twice(job, StepId.PENDING.value())));
+  }
+
+  private static SavedJob.Builder twice(SavedJob.Builder job, long id) {
+    SavedStep step = job.steps().get(0).toBuilder().stepId(id).build();
+    return job.steps(List.of(step, step));
   }
 
   @Test

@@ -264,7 +264,9 @@ public final class NodeUpdates {
     }
     if (wanted == NodeFlag.DRAIN || wanted == NodeFlag.FAIL) {
       change.put(node.toBuilder().flags((node.flags() & ~DRAIN_OR_FAIL) | wanted).build());
-      if (NodeLifecycle.isOff(node) && change.follows(NodeRule.POWER_AND_REBOOT_STATES_END)) {
+      if (NodeLifecycle.isOff(node)
+          && isAnother(wanted, node)
+          && change.follows(NodeRule.POWER_AND_REBOOT_STATES_END)) {
         NodeFailure.endJobsOn(change, name);
       }
       return null;

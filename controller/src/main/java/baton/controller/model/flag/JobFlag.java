@@ -19,6 +19,7 @@ public final class JobFlag {
   public static final long REVOKED = 1L << 19;
   public static final long RESERVATION_DELETED = 1L << 21;
   public static final long SIGNALING = 1L << 22;
+  public static final long EXPEDITING = 1L << 24;
 
   private JobFlag() {}
 }

@@ -157,6 +157,14 @@ final class NodeStatesEndTest {
     assertEquals(JobState.PENDING, cluster.job(id).state());
   }
 
+  @Test
+  void toDrainItOnceMoreEndsNoJob() {
+    JobId id = wake();
+    given(node -> node.flags(node.flags() | NodeFlag.DRAIN));
+    cluster.setNode(N1, NodeFlag.DRAIN);
+    assertEquals(JobState.RUNNING, cluster.job(id).state());
+  }
+
   @ParameterizedTest
   @CsvSource({"24.11,PENDING", "22.05,RUNNING"})
   void aWakingNodeThatIsInvalidGivesItsJobBack(String release, JobState state) {
