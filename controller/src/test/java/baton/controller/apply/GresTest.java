@@ -99,6 +99,33 @@ class GresTest {
   }
 
   @Test
+  void eachTaskHasItsGpuThoughTwoShareACore() {
+    cluster.configure(
+        config ->
+            config
+                .release("26.05")
+                .nodes(
+                    List.of(
+                        config.nodes().get(0).toBuilder()
+                            .cpus(16)
+                            .threadsPerCore(2)
+                            .gres("gpu:4")
+                            .build())));
+    GresLine four = GresLine.builder().name("gpu").count(4).flags(GresFlag.HAS_FILE).build();
+    cluster.register(
+        N1,
+        told -> told.cpus(16).sockets(2).threadsPerCore(2).realMemoryMiB(4000).gres(List.of(four)));
+    JobRequest.Builder request =
+        Fixture.batch()
+            .taskCount(2)
+            .minCpus(2)
+            .maxNodes(1)
+            .tasksPerSocket(1)
+            .tresPerTask("gres/gpu=1");
+    assertEquals(List.of("gpu:2(IDX:0-1)"), devices(started(request)));
+  }
+
+  @Test
   void devicesAreGivenOnceAndComeBack() {
     Job first = started(gpus("gpu:1"));
     assertEquals(List.of("gpu:a100:1(IDX:0),gpu:v100:0(IDX:)"), devices(first));

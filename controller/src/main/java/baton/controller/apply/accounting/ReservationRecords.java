@@ -46,7 +46,7 @@ final class ReservationRecords {
               : ClusterRecords.reservation(change.state(), before, null));
     } else if (before == null && now != null) {
       add(now);
-    } else if (before != null && before.id() != now.id()) {
+    } else if (before != null && (before.id() != now.id() || comesAgain(before, now))) {
       add(begun(now, null)); // its next time
     } else if (before != null && (isOther(before, now) || isAtOtherTimes(before, now))) {
       tell(
@@ -56,6 +56,14 @@ final class ReservationRecords {
               begun(now, recordStart(before, now)),
               ClusterRecords.startOfRecord(before)));
     }
+  }
+
+  /** slurmdbd tells records apart by number and start, so the number may stay. */
+  private boolean comesAgain(Reservation before, Reservation now) {
+    return (before.flags() & ReservationFlag.REPEATING) != 0
+        && !before.end().isAfter(change.now())
+        && now.start().isAfter(before.start())
+        && change.follows(AccountingRule.REPEATED_RESERVATIONS_GET_RECORDS);
   }
 
   /** It got other nodes for those that were down or in use; who names nodes keeps them. */

@@ -73,7 +73,10 @@ public enum AccountingRule implements Rule {
   RECORDS_ARE_OF_ONE_RUN(Format.V5),
 
   /** slurmdbd is told of each imported job that has no record; it heard only of the last part's. */
-  IMPORTED_JOBS_GET_RECORDS(Format.V5);
+  IMPORTED_JOBS_GET_RECORDS(Format.V5),
+
+  /** Each time of a repeating reservation has a record; before, one was stretched to the next. */
+  REPEATED_RESERVATIONS_GET_RECORDS(Format.V5);
 
   private final Format since;
 

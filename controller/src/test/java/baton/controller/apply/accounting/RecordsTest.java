@@ -15,6 +15,8 @@ import baton.controller.command.EpilogCompleted;
 import baton.controller.command.ImportState;
 import baton.controller.command.JobChanges;
 import baton.controller.command.JobRecordIndex;
+import baton.controller.command.Occurrence;
+import baton.controller.command.RepeatReservations;
 import baton.controller.command.RequeueJob;
 import baton.controller.command.ReservationChanges;
 import baton.controller.command.SignalJob;
@@ -34,6 +36,7 @@ import baton.controller.model.StepUsage;
 import baton.controller.model.accounting.DbdMessageId;
 import baton.controller.model.flag.JobFlag;
 import baton.controller.model.flag.NodeFlag;
+import baton.controller.model.flag.ReservationFlag;
 import baton.protocol.message.DbdJobComplete;
 import baton.protocol.message.DbdJobStart;
 import baton.protocol.message.DbdNodeState;
@@ -46,6 +49,8 @@ import baton.protocol.net.frame.PersistentMessage;
 import baton.protocol.type.BitString;
 import baton.protocol.type.JobId;
 import baton.protocol.type.Release;
+import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
@@ -409,6 +414,23 @@ class RecordsTest {
     assertEquals(begun, over.startTime());
     assertEquals(now(), over.endTime());
     assertEquals(now(), over.previousStartTime(), "slurmdbd forgets what began after this");
+  }
+
+  /**
+   * slurmdbd would end the old record at the new start, and count the nodes as reserved all day.
+   */
+  @Test
+  void eachTimeOfARepeatingReservationHasItsOwnRecord() {
+    ReservationChanges.Builder daily =
+        ReservationChanges.builder().users("root").nodes("n1").durationMinutes(30);
+    reserve(true, daily.flags(ReservationFlag.DAILY).start(cluster.now().plusSeconds(4)));
+    Instant next = cluster.now().plus(Duration.ofDays(1));
+    cluster.pass(1800);
+    Occurrence again =
+        Occurrence.builder().reservationId(1).start(next).end(next.plusSeconds(1800)).build();
+    cluster.apply(
+        RepeatReservations.builder().time(cluster.now()).occurrences(List.of(again)).build());
+    assertEquals(List.of(MessageType.DBD_ADD_RESV), types());
   }
 
   @Test

@@ -145,6 +145,12 @@ public final class DeviceChoice {
       tasks[s] = Math.min(fit, left);
       left -= tasks[s];
     }
+    // Threads of one core may serve more tasks than its socket is to have: each needs its devices.
+    for (int s = 0; s < cores.length && left > 0; s++) {
+      long more = Math.min(left, Math.max(0, cores[s] * threads / cpusPerTask - tasks[s]));
+      tasks[s] += more;
+      left -= more;
+    }
     return tasks;
   }
 }
