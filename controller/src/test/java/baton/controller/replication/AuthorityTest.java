@@ -19,6 +19,7 @@ import baton.controller.replication.identity.MemberIdentity;
 import baton.controller.replication.peer.SharedSeal;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Base64;
@@ -159,7 +160,11 @@ final class AuthorityTest {
     // machines that heard nothing of it learn who came after whom, and believe nobody else
     awaitReplaced("b");
     Authority last = common("a", "b", "c");
-    for (Authority known : List.of(stolen.authority(), next, last)) {
+    // each attempt whose answer was lost has made one more, and only the last few are kept
+    assertTrue(last.ancestors().size() >= 2);
+    assertBelieved("c", last.fingerprint());
+    for (X509Certificate earlier : last.ancestors()) {
+      Authority known = new Authority(earlier, Optional.empty(), List.of(), Optional.empty());
       assertBelieved("c", known.fingerprint());
     }
     IOException other = assertThrows(IOException.class, () -> assertBelieved("c", "0".repeat(64)));

@@ -185,10 +185,13 @@ abstract class GroupScenarios {
     startMember("a", new Notebook(), faults, 20);
     startMember("b", new Notebook(), faults, 20);
     startMember("c", new Crooked(), ownFaults, 20);
-    for (int i = 0; i < 30; i++) {
+    // a comparison that a change of the lead cuts off is made with the next snapshot
+    long end = System.nanoTime() + PATIENCE.toNanos();
+    for (int i = 0; ownFaults.fatalFaults().isEmpty(); i++) {
+      assertTrue(System.nanoTime() - end < 0, this::present);
       append("line " + i);
+      Thread.sleep(i < 30 ? 0 : 500);
     }
-    await(() -> ownFaults.fatalFaults().size() == 1);
     assertTrue(ownFaults.fatalFaults().get(0).contains("I4"), ownFaults.fatalFaults().toString());
     append("the others go on");
     faults.assertNone();

@@ -1,5 +1,6 @@
 package baton.controller.replication.membership;
 
+import baton.controller.clock.Pause;
 import baton.controller.replication.door.Answers;
 import baton.controller.replication.door.DoorField;
 import baton.controller.replication.group.GroupView;
@@ -30,6 +31,9 @@ final class AuthorityChange {
 
   /** Munge is asked on both sides, on machines that may be busy. */
   private static final Duration TAKE_WITHIN = Duration.ofSeconds(10);
+
+  /** Longer than a lane waits before it connects again. */
+  private static final long RECONNECT_MILLIS = 600;
 
   private final ControllerGroup group;
   private String said = "";
@@ -175,7 +179,7 @@ final class AuthorityChange {
     for (String member : group.others()) {
       String why;
       try {
-        Map<String, String> answer = group.network().ask(member, request, TAKE_WITHIN).fields();
+        Map<String, String> answer = askTwice(member, request);
         if (Answers.isLeaderless(answer)) {
           isDoubted = true;
           continue;
@@ -194,5 +198,19 @@ final class AuthorityChange {
       return Answers.waitFor(complaint.apply(String.join(", ", failed)));
     }
     return isDoubted ? Answers.leaderless() : Answers.done();
+  }
+
+  /** A second of silence ends a connection, and that is no reason to call a member lost. */
+  private Map<String, String> askTwice(String member, Map<String, String> request)
+      throws IOException {
+    try {
+      return group.network().ask(member, request, TAKE_WITHIN).fields();
+    } catch (InterruptedIOException stopped) {
+      throw stopped;
+    } catch (IOException once) {
+      LOG.debug("{} is asked again", member, once);
+      Pause.ofMillis(RECONNECT_MILLIS);
+      return group.network().ask(member, request, TAKE_WITHIN).fields();
+    }
   }
 }
