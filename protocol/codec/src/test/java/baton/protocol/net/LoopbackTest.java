@@ -1,6 +1,7 @@
 package baton.protocol.net;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -462,6 +463,28 @@ class LoopbackTest {
       Thread.sleep(400);
       pause.complete(null);
       assertTrue(reason(await(outcome)).isOfTheSender());
+    }
+  }
+
+  /** With no room for another connection, the second one waits in the kernel's backlog. */
+  @Test
+  void drainingAnswersWhatWasNotAcceptedYet() throws Exception {
+    CompletableFuture<Answer> later = new CompletableFuture<>();
+    ServerLimits one =
+        new ServerLimits(
+            1 << 20, 4 << 20, 1, 32, 8, Set.of(), PATIENCE, PATIENCE, PATIENCE, PATIENCE);
+    InetSocketAddress peer = serve(one, request -> later);
+    CompletionStage<SendOutcome> first =
+        client.send(peer, Release.V24_11, Message.empty(MessageType.REQUEST_PING), options());
+    until(() -> server.openConnections() == 1);
+    try (Socket waiting = new Socket(peer.getAddress(), peer.getPort())) {
+      CompletionStage<Void> drained = server.drain(PATIENCE);
+      later.complete(Answer.success());
+      assertInstanceOf(Replied.class, await(first));
+      until(() -> server.counters().of(Event.ACCEPTED) == 2);
+      assertFalse(drained.toCompletableFuture().isDone(), "it may still send its request");
+      waiting.shutdownOutput();
+      drained.toCompletableFuture().get(PATIENCE.toSeconds(), TimeUnit.SECONDS);
     }
   }
 

@@ -5,20 +5,26 @@ import baton.protocol.net.EventLoops;
 import baton.protocol.net.server.ServerCounters.Event;
 import io.netty.bootstrap.ServerBootstrap;
 import io.netty.channel.Channel;
+import io.netty.channel.ChannelFactory;
 import io.netty.channel.ChannelFuture;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.ChannelInitializer;
 import io.netty.channel.ChannelOption;
 import io.netty.channel.socket.SocketChannel;
 import io.netty.channel.socket.nio.NioServerSocketChannel;
+import io.netty.channel.socket.nio.NioSocketChannel;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.nio.channels.ServerSocketChannel;
 import java.time.Duration;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 
 /**
  * Listens where slurmctld would and hands verified requests to a {@link MessageHandler}.
@@ -36,6 +42,11 @@ public final class SlurmServer implements AutoCloseable {
   private final Tally<InetAddress> addresses;
   private final CompletableFuture<Void> drained = new CompletableFuture<>();
   private final EventLoops loops;
+
+  /** Accepted, and still on their way to another event loop. */
+  private final AtomicInteger arriving = new AtomicInteger();
+
+  private volatile ServerSocketChannel socket;
   private volatile Channel listener;
   private volatile boolean draining;
   private volatile boolean closed;
@@ -66,10 +77,20 @@ public final class SlurmServer implements AutoCloseable {
   }
 
   private void listen(InetSocketAddress address) throws IOException {
+    socket = ServerSocketChannel.open();
+    ChannelFactory<NioServerSocketChannel> own = () -> new NioServerSocketChannel(socket);
     ChannelFuture bound =
         new ServerBootstrap()
             .group(loops.group())
-            .channel(NioServerSocketChannel.class)
+            .channelFactory(own)
+            .handler(
+                new ChannelInboundHandlerAdapter() {
+                  @Override
+                  public void channelRead(ChannelHandlerContext ctx, Object connection) {
+                    arriving.incrementAndGet();
+                    ctx.fireChannelRead(connection);
+                  }
+                })
             .option(ChannelOption.SO_BACKLOG, BACKLOG)
             .option(ChannelOption.SO_REUSEADDR, true)
             .childOption(ChannelOption.TCP_NODELAY, true)
@@ -78,7 +99,12 @@ public final class SlurmServer implements AutoCloseable {
                 new ChannelInitializer<SocketChannel>() {
                   @Override
                   protected void initChannel(SocketChannel channel) {
-                    accepted(channel);
+                    try {
+                      accepted(channel);
+                    } finally {
+                      arriving.decrementAndGet();
+                      noteIfDrained();
+                    }
                   }
                 })
             .bind(address)
@@ -112,7 +138,11 @@ public final class SlurmServer implements AutoCloseable {
     connections.remove(channel);
     addresses.giveBack(peer);
     throttle();
-    if (draining && connections.isEmpty()) {
+    noteIfDrained();
+  }
+
+  private void noteIfDrained() {
+    if (draining && arriving.get() == 0 && connections.isEmpty()) {
       drained.complete(null);
     }
   }
@@ -153,13 +183,28 @@ public final class SlurmServer implements AutoCloseable {
    * @return done when no connection is left
    */
   public CompletionStage<Void> drain(Duration patience) {
+    listener.eventLoop().submit(this::emptyBacklogAndClose).awaitUninterruptibly();
     draining = true;
-    listener.close().awaitUninterruptibly();
-    if (connections.isEmpty()) {
-      drained.complete(null);
-    }
+    noteIfDrained();
     loops.group().schedule(this::cutOff, patience.toMillis(), TimeUnit.MILLISECONDS);
     return drained;
+  }
+
+  /** The kernel resets what waits there at the close, and a client does not try that again. */
+  private void emptyBacklogAndClose() {
+    try {
+      for (int i = 0; i < BACKLOG; i++) {
+        var waiting = socket.accept();
+        if (waiting == null) {
+          break;
+        }
+        listener.pipeline().fireChannelRead(new NioSocketChannel(listener, waiting));
+      }
+    } catch (IOException noMore) {
+      // closed already, or out of descriptors: the rest is reset
+    } finally {
+      listener.close();
+    }
   }
 
   private void cutOff() {
