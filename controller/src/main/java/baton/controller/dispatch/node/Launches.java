@@ -47,6 +47,10 @@ import org.slf4j.event.Level;
 public final class Launches {
   private static final Logger LOG = LoggerFactory.getLogger(Launches.class);
   private static final int MAX_UNDER_WAY = 256;
+
+  /** Answers are taken up between these: a handback waits only while it sees them come. */
+  private static final int MOST_AT_ONCE = 16;
+
   private static final long AGAIN_NANOS = Duration.ofMillis(500).toNanos();
   static final String TASK = "launching job";
 
@@ -173,7 +177,8 @@ public final class Launches {
    */
   public int work(ClusterState state, boolean resting, long now) {
     int done = resting ? 0 : marks.mark(state, MAX_UNDER_WAY - underWay, now);
-    while (!timers.isEmpty() && timers.peek().dueNanos - now <= 0) {
+    int end = done + MOST_AT_ONCE;
+    while (done < end && !timers.isEmpty() && timers.peek().dueNanos - now <= 0) {
       Launch launch = timers.poll();
       if (isKnown(launch)) {
         guard.run(launch.effectId, () -> act(state, launch, now));

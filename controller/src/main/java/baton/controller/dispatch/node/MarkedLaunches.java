@@ -1,9 +1,12 @@
 package baton.controller.dispatch.node;
 
 import baton.controller.clock.Pause;
+import baton.controller.lifecycle.node.NodeLifecycle;
 import baton.controller.model.ClusterState;
 import baton.controller.model.EffectKind;
+import baton.controller.model.Job;
 import baton.controller.model.LaunchState;
+import baton.controller.model.flag.NodeFlag;
 import java.io.InterruptedIOException;
 import java.time.Duration;
 import java.util.function.LongSupplier;
@@ -14,8 +17,8 @@ import java.util.function.Supplier;
  * ones, so a handback lets the leader send them first. Any member can tell them from its state.
  */
 public final class MarkedLaunches {
-  /** Those that are left then are for nodes that do not answer. */
-  private static final Duration WITHOUT_PROGRESS = Duration.ofSeconds(2);
+  /** Those that are left then are for nodes whose silence is not known yet. */
+  private static final Duration WITHOUT_PROGRESS = Duration.ofSeconds(6);
 
   /** Users wait meanwhile, but a job that is cut off may fail. */
   private static final Duration AT_MOST = Duration.ofSeconds(15);
@@ -47,7 +50,13 @@ public final class MarkedLaunches {
     return state.effects().values().stream()
         .filter(effect -> effect.kind() == EffectKind.LAUNCH_BATCH)
         .flatMap(effect -> state.jobs().get(effect.jobId()).stream())
-        .filter(job -> job.launchState() == LaunchState.SENDING)
+        .filter(job -> job.launchState() == LaunchState.SENDING && !isInDoubt(state, job))
         .count();
+  }
+
+  private static boolean isInDoubt(ClusterState state, Job job) {
+    return job.launchDoubtTime() != null
+        || state.nodes().get(job.batchHost()).stream()
+            .anyMatch(node -> NodeLifecycle.has(node, NodeFlag.NO_RESPOND));
   }
 }

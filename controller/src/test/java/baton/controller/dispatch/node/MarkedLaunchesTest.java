@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import baton.controller.dispatch.DispatcherScene;
 import baton.controller.model.LaunchState;
+import baton.controller.model.flag.NodeFlag;
 import baton.protocol.type.JobId;
 import java.io.IOException;
 import java.time.Duration;
@@ -41,11 +42,20 @@ final class MarkedLaunchesTest extends DispatcherScene {
   }
 
   @Test
-  void aSilentNodeHoldsItUpForTwoSeconds() throws IOException {
+  void aNodeThatIsKnownToBeSilentIsNotWaitedFor() throws IOException {
+    startJob();
+    work();
+    setNode(NodeFlag.NO_RESPOND);
+    await(look -> {});
+    assertEquals(1, looks);
+  }
+
+  @Test
+  void aNodeThatFallsSilentHoldsItUpForSixSeconds() throws IOException {
     JobId id = startJob();
     work();
     await(look -> {});
-    assertEquals(4, looks);
+    assertEquals(8, looks);
     assertEquals(LaunchState.SENDING, job(id).launchState());
   }
 }
