@@ -1,6 +1,7 @@
 package baton.controller.apply;
 
 import baton.controller.apply.change.Change;
+import baton.controller.apply.change.ClusterRule;
 import baton.controller.apply.change.JobRule;
 import baton.controller.apply.change.NodeRule;
 import baton.controller.apply.change.Reply;
@@ -24,6 +25,7 @@ import baton.controller.lifecycle.job.JobLifecycle;
 import baton.controller.lifecycle.job.LaunchLifecycle;
 import baton.controller.lifecycle.job.OverTimeLimit;
 import baton.controller.lifecycle.job.StartDeadline;
+import baton.controller.lifecycle.job.UnseenScript;
 import baton.controller.lifecycle.limit.SpentLimits;
 import baton.controller.lifecycle.node.NodeLifecycle;
 import baton.controller.model.ClusterConfig;
@@ -204,6 +206,15 @@ public final class Deadlines {
             || !node.silentSince().plusSeconds(config.slurmdTimeoutSeconds() / 2).isAfter(now));
   }
 
+  private static void timeOutOrAsk(Change change, Job job) {
+    if (change.follows(ClusterRule.UNSENT_SCRIPTS_ARE_QUEUED_AGAIN)
+        && UnseenScript.defersTimeLimit(change.facts(), job, change.now())) {
+      change.put(change.node(job.batchHost()).toBuilder().registrationOwed(true).build());
+    } else {
+      timeOut(change, job);
+    }
+  }
+
   private static void fallDue(Change change, Job due) {
     Mail.timePassed(change, due);
     Job job = change.job(due.id());
@@ -213,7 +224,7 @@ public final class Deadlines {
         change.follows(JobRule.TIME_WAITS_FOR_NODES)
             && LaunchLifecycle.awaitsNodes(change.state(), job);
     if (!waits && isTimedOut(change.config(), partition, job, now)) {
-      timeOut(change, job);
+      timeOutOrAsk(change, job);
     } else if (StartDeadline.isMissed(job, now)) {
       change.put(
           Transitions.bring(change, job.toBuilder(), JobState.DEADLINE)

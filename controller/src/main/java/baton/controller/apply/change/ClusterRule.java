@@ -66,7 +66,10 @@ public enum ClusterRule implements Rule {
   NEW_JOBS_FOLLOW_IMPORTED_ONES(Format.V5),
 
   /** A job that has ended does not keep its partition from being deleted while nodes clean up. */
-  ENDED_JOBS_USE_NO_PARTITION(Format.V5);
+  ENDED_JOBS_USE_NO_PARTITION(Format.V5),
+
+  /** A script that slurmctld never sent does not time out, and waits for no prolog that is over. */
+  UNSENT_SCRIPTS_ARE_QUEUED_AGAIN(Format.V5);
 
   private final Format since;
 

@@ -1,6 +1,7 @@
 package baton.controller.apply.node;
 
 import baton.controller.apply.change.Change;
+import baton.controller.apply.change.ClusterRule;
 import baton.controller.apply.change.JobRule;
 import baton.controller.apply.job.FailedLaunch;
 import baton.controller.apply.job.Requeueing;
@@ -9,6 +10,7 @@ import baton.controller.apply.job.UnsavedWork;
 import baton.controller.apply.step.Steps;
 import baton.controller.lifecycle.job.JobLifecycle;
 import baton.controller.lifecycle.job.LaunchLifecycle;
+import baton.controller.lifecycle.job.UnseenScript;
 import baton.controller.model.ClusterConfig;
 import baton.controller.model.Effect;
 import baton.controller.model.EffectKind;
@@ -155,7 +157,9 @@ final class ReportedWork {
         change.follows(JobRule.SCRIPTS_MAY_WAIT_FOR_PROLOGS)
             && (config.hasProlog() || config.prologFlags() != 0)
             && !seen
-            && !isNewer(said, job);
+            && !isNewer(said, job)
+            && !(change.follows(ClusterRule.UNSENT_SCRIPTS_ARE_QUEUED_AGAIN)
+                && UnseenScript.isOverdue(config, change.facts(), job, change.now()));
     int usual = graceSeconds(config);
     return maySitInProlog
         ? Math.max(usual, PINGS_TO_REGISTRATION * config.slurmdTimeoutSeconds() / 3)

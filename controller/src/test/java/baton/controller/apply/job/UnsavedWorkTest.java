@@ -10,6 +10,7 @@ import baton.controller.command.Configure;
 import baton.controller.command.EpilogCompleted;
 import baton.controller.command.ImportState;
 import baton.controller.command.RequeueJob;
+import baton.controller.command.TimePassed;
 import baton.controller.lifecycle.job.JobLifecycle;
 import baton.controller.lifecycle.node.NodeLifecycle;
 import baton.controller.model.Allocation;
@@ -34,6 +35,7 @@ import java.util.Arrays;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** No job runs twice, and none is killed, for what slurmctld had done and not saved. */
@@ -240,6 +242,35 @@ final class UnsavedWorkTest {
     take(running(false).unseen(true), false);
     missTwice();
     assertEquals(JobState.PENDING, cluster.job(ID).state());
+  }
+
+  @ParameterizedTest
+  @CsvSource({"1,false,PENDING", "1,true,RUNNING", "3,false,RUNNING"})
+  void noScriptWaitsForAPrologThatHasReportedItsEnd(int flags, boolean runs, JobState state) {
+    cluster.configure(config -> config.prologFlags(flags));
+    take(running(false).unseen(true).prologNodes(runs ? List.of(N1) : List.of()), false);
+    missTwice();
+    assertEquals(state, cluster.job(ID).state());
+  }
+
+  @ParameterizedTest
+  @CsvSource({"false,PENDING", "true,TIMEOUT"})
+  void onlyAScriptThatRunsTimesOut(boolean runs, JobState state) {
+    cluster.configure(config -> config.hasProlog(true));
+    take(
+        running(false).unseen(true).timeLimitMinutes(1).endTime(cluster.now().plusSeconds(60)),
+        false);
+    cluster.register(N1);
+    cluster.pass(61);
+    RunningStep script = RunningStep.builder().jobId(ID).stepId(0xfffffffbL).build();
+    for (int i = 0; i < 2; i++) {
+      cluster.apply(TimePassed.builder().time(cluster.now()).build());
+      if (cluster.state().nodes().require(N1).registrationOwed()) {
+        cluster.register(N1, told -> told.runningSteps(runs ? List.of(script) : List.of()));
+      }
+      cluster.pass(15);
+    }
+    assertEquals(state, cluster.job(ID).state());
   }
 
   /** PrologFlags=Contain: that step is ordered by a message of its own. */
