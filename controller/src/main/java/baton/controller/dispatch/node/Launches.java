@@ -176,16 +176,20 @@ public final class Launches {
    * @param resting whether no more are to be marked, as another is about to lead
    */
   public int work(ClusterState state, boolean resting, long now) {
-    int done = resting ? 0 : marks.mark(state, MAX_UNDER_WAY - underWay, now);
-    int end = done + MOST_AT_ONCE;
-    while (done < end && !timers.isEmpty() && timers.peek().dueNanos - now <= 0) {
+    int done = 0;
+    while (done < MOST_AT_ONCE && isDue(now)) {
       Launch launch = timers.poll();
       if (isKnown(launch)) {
         guard.run(launch.effectId, () -> act(state, launch, now));
         done++;
       }
     }
-    return done;
+    // what is marked is in doubt if this leader ends, so no more is while some waits to be sent
+    return resting || isDue(now) ? done : done + marks.mark(state, MAX_UNDER_WAY - underWay, now);
+  }
+
+  private boolean isDue(long now) {
+    return !timers.isEmpty() && timers.peek().dueNanos - now <= 0;
   }
 
   /** A mark is in the log or is not; if that is not known, it is certain that nothing was sent. */

@@ -1,8 +1,13 @@
 package baton.controller.dispatch.node;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import baton.controller.command.Configure;
 import baton.controller.dispatch.DispatcherScene;
+import baton.controller.dispatch.OneNode;
+import baton.controller.dispatch.RecordedChannel;
+import baton.controller.model.ClusterConfig;
 import baton.controller.model.LaunchState;
 import baton.controller.model.flag.NodeFlag;
 import baton.protocol.type.JobId;
@@ -10,6 +15,7 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.function.IntConsumer;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 final class MarkedLaunchesTest extends DispatcherScene {
@@ -39,6 +45,25 @@ final class MarkedLaunchesTest extends DispatcherScene {
         });
     assertEquals(6, looks);
     jobs.forEach(id -> assertEquals(LaunchState.ACCEPTED, job(id).launchState()));
+  }
+
+  /** All that is marked must be sent before a handback, and is in doubt after a crash. */
+  @Test
+  void aBurstIsMarkedOnlyAsFastAsItIsSent() {
+    new OneNode(log, time, 1000).join();
+    ClusterConfig coresAlone = log.state().config().toBuilder().selectTypeParameters(0x4).build();
+    log.apply(Configure.builder().time(time.now()).config(coresAlone).build());
+    List<JobId> jobs = Stream.generate(this::startJob).limit(1000).toList();
+    int answered = 0;
+    while (dispatcher.doWork() > 0) {
+      long marked =
+          jobs.stream().filter(id -> job(id).launchState() == LaunchState.SENDING).count();
+      assertTrue(marked <= 300, marked + " are marked");
+      for (List<RecordedChannel.Sent> sent = launches(); answered < sent.size(); answered++) {
+        sent.get(answered).answer(0);
+      }
+    }
+    assertEquals(1000, answered);
   }
 
   @Test
