@@ -208,7 +208,7 @@ public final class Deadlines {
 
   private static void timeOutOrAsk(Change change, Job job) {
     if (change.follows(ClusterRule.UNSENT_SCRIPTS_ARE_QUEUED_AGAIN)
-        && UnseenScript.defersTimeLimit(change.facts(), job, change.now())) {
+        && UnseenScript.defersTimeLimit(change.state(), job)) {
       change.put(change.node(job.batchHost()).toBuilder().registrationOwed(true).build());
     } else {
       timeOut(change, job);

@@ -144,7 +144,8 @@ final class JobFacts {
           .add(
               SavedJob::jobState,
               SavedJob.Builder::jobState,
-              job -> job.state().value() | job.stateFlags(),
+              // slurmctld would wait for the answer to a signal that it never sent
+              job -> job.state().value() | (job.stateFlags() & ~JobFlag.SIGNALING),
               (job, state) -> job.state(state(state)).stateFlags(state & ~STATE))
           .add(
               saved -> (saved.warnFlags() & WARN_SENT) != 0,

@@ -132,6 +132,20 @@ final class HeldScriptsTest {
     assertEquals(JobFlag.STOPPED, job.stateFlags());
   }
 
+  @Test
+  void norDoesASignalThatBatonWasSending() throws IOException {
+    ClusterState state =
+        fixture.state().with(running.toBuilder().stateFlags(JobFlag.SIGNALING).build());
+    StateDirectory files =
+        StateDirectory.open(ImportedFixture.saved("24.11", state, directory)).orElseThrow();
+    assertEquals(
+        List.of(JobState.RUNNING.value()),
+        files.read(StateFormats.JOBS).records().stream()
+            .filter(job -> job.jobId().equals(running.id()))
+            .map(job -> job.jobState())
+            .toList());
+  }
+
   private Job.Builder begunBefore(long seconds) {
     Instant savedAt = Instant.ofEpochSecond(fixture.jobs().header().orElseThrow().savedAt());
     return running.toBuilder().startTime(savedAt.minusSeconds(seconds));

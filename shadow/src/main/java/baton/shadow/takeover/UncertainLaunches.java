@@ -79,6 +79,13 @@ final class UncertainLaunches {
     say(
         "prologs still ran for %s: slurmctld starts each anew, and no epilog follows the first prolog",
         inProlog(given, of(given)));
+    say(
+        "no node has shown the script of %s since the takeover: if there is no output once the"
+            + " prolog is over, scontrol requeue it",
+        given.jobs().values().stream()
+            .filter(job -> JobLifecycle.isRunning(job) && job.unseen())
+            .map(job -> job.id().toString())
+            .toList());
   }
 
   private void say(String format, List<String> jobs) {

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import baton.controller.lifecycle.job.JobLifecycle;
 import baton.controller.model.Allocation;
 import baton.controller.model.BlobId;
 import baton.controller.model.HeldGres;
@@ -318,6 +319,20 @@ final class HandbackTest {
     site.view = state -> site.said().contains("can be given") ? PlayedSite.inProlog(state) : state;
     handBack();
     assertTrue(site.said().contains("prologs still ran for job "), site::said);
+  }
+
+  @Test
+  void aScriptThatNoNodeHasShownIsNamed() throws Exception {
+    new Takeover(site.move()).run(false);
+    site.view =
+        state ->
+            state.jobs().values().stream()
+                .filter(JobLifecycle::isRunning)
+                .findFirst()
+                .map(job -> state.with(job.toBuilder().unseen(true).build()))
+                .orElse(state);
+    handBack();
+    assertTrue(site.said().contains("no node has shown the script of job"), site::said);
   }
 
   /** slurm.conf has no such partition, and slurmctld would fail its jobs. */

@@ -47,6 +47,11 @@ final class ReservationRecords {
     } else if (before == null && now != null) {
       add(now);
     } else if (before != null && (before.id() != now.id() || comesAgain(before, now))) {
+      if (before.skipped() && comesAgain(before, now)) {
+        tell(
+            MessageType.DBD_REMOVE_RESV,
+            ClusterRecords.reservationOver(change.state(), before, change.now()));
+      }
       add(begun(now, null)); // its next time
     } else if (before != null && (isOther(before, now) || isAtOtherTimes(before, now))) {
       tell(
@@ -61,7 +66,7 @@ final class ReservationRecords {
   /** slurmdbd tells records apart by number and start, so the number may stay. */
   private boolean comesAgain(Reservation before, Reservation now) {
     return (before.flags() & ReservationFlag.REPEATING) != 0
-        && !before.end().isAfter(change.now())
+        && (before.skipped() || !before.end().isAfter(change.now()))
         && now.start().isAfter(before.start())
         && change.follows(AccountingRule.REPEATED_RESERVATIONS_GET_RECORDS);
   }

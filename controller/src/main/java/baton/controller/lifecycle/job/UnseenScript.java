@@ -1,9 +1,12 @@
 package baton.controller.lifecycle.job;
 
+import baton.controller.lifecycle.node.NodeLifecycle;
 import baton.controller.model.ClusterConfig;
 import baton.controller.model.ClusterFacts;
+import baton.controller.model.ClusterState;
 import baton.controller.model.Job;
-import java.time.Duration;
+import baton.controller.model.LaunchState;
+import baton.controller.model.flag.NodeFlag;
 import java.time.Instant;
 
 /**
@@ -14,8 +17,12 @@ public final class UnseenScript {
   private static final int ALLOC = 0x1;
   private static final int NO_HOLD = 0x2;
 
-  /** For the two registrations that must miss a script. */
-  private static final Duration ASKED_FOR = Duration.ofMinutes(2);
+  private static final long SILENT =
+      NodeFlag.NO_RESPOND
+          | NodeFlag.POWERED_DOWN
+          | NodeFlag.POWERING_DOWN
+          | NodeFlag.POWERING_UP
+          | NodeFlag.REBOOT_ISSUED;
 
   private UnseenScript() {}
 
@@ -34,8 +41,14 @@ public final class UnseenScript {
             || (job.endTime() != null && !job.endTime().isAfter(now)));
   }
 
-  /** Whether its node is asked before the job times out: if it never ran, it is queued again. */
-  public static boolean defersTimeLimit(ClusterFacts facts, Job job, Instant now) {
-    return is(facts, job) && job.endTime() != null && job.endTime().plus(ASKED_FOR).isAfter(now);
+  /**
+   * Whether its node is asked before the job times out. A registration shows the script, or two
+   * miss it and the job is queued again. A node that cannot be asked defers nothing.
+   */
+  public static boolean defersTimeLimit(ClusterState state, Job job) {
+    return is(state.facts(), job)
+        && job.launchState() == LaunchState.ACCEPTED
+        && state.nodes().get(job.batchHost()).stream()
+            .anyMatch(node -> !NodeLifecycle.isDown(node) && !NodeLifecycle.has(node, SILENT));
   }
 }

@@ -434,6 +434,23 @@ class RecordsTest {
   }
 
   @Test
+  void theRecordOfATimeThatIsSkippedEnds() {
+    ReservationChanges.Builder daily =
+        ReservationChanges.builder().users("root").nodes("n1").durationMinutes(30);
+    reserve(true, daily.flags(ReservationFlag.DAILY).start(cluster.now().plusSeconds(4)));
+    cluster.show(
+        state ->
+            state.with(
+                state.reservations().values().iterator().next().toBuilder().skipped(true).build()));
+    Instant next = cluster.now().plus(Duration.ofDays(1));
+    Occurrence again =
+        Occurrence.builder().reservationId(1).start(next).end(next.plusSeconds(1800)).build();
+    cluster.apply(
+        RepeatReservations.builder().time(cluster.now()).occurrences(List.of(again)).build());
+    assertEquals(List.of(MessageType.DBD_REMOVE_RESV, MessageType.DBD_ADD_RESV), types());
+  }
+
+  @Test
   void aClusterThatSlurmdbdDoesNotKnowIsToldWhole() {
     running();
     cluster.setNode(NodeName.of("n2"), DOWN);

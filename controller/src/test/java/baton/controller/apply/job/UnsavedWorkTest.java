@@ -256,12 +256,12 @@ final class UnsavedWorkTest {
   @ParameterizedTest
   @CsvSource({"false,PENDING", "true,TIMEOUT"})
   void onlyAScriptThatRunsTimesOut(boolean runs, JobState state) {
-    cluster.configure(config -> config.hasProlog(true));
+    cluster.configure(config -> config.hasProlog(true).overTimeLimitMinutes(5));
     take(
         running(false).unseen(true).timeLimitMinutes(1).endTime(cluster.now().plusSeconds(60)),
         false);
     cluster.register(N1);
-    cluster.pass(61);
+    cluster.pass(361);
     RunningStep script = RunningStep.builder().jobId(ID).stepId(0xfffffffbL).build();
     for (int i = 0; i < 2; i++) {
       cluster.apply(TimePassed.builder().time(cluster.now()).build());
