@@ -206,9 +206,11 @@ public final class Deadlines {
             || !node.silentSince().plusSeconds(config.slurmdTimeoutSeconds() / 2).isAfter(now));
   }
 
-  private static void timeOutOrAsk(Change change, Job job) {
+  private static void timeOutOrAsk(Change change, Partition partition, Job job) {
     if (change.follows(ClusterRule.UNSENT_SCRIPTS_ARE_QUEUED_AGAIN)
-        && UnseenScript.defersTimeLimit(change.state(), job)) {
+        && UnseenScript.defersTimeLimit(change.state(), job)
+        && !isTimedOut(
+            change.config(), partition, job, change.now().minus(UnseenScript.ASKED_FOR))) {
       change.put(change.node(job.batchHost()).toBuilder().registrationOwed(true).build());
     } else {
       timeOut(change, job);
@@ -224,7 +226,7 @@ public final class Deadlines {
         change.follows(JobRule.TIME_WAITS_FOR_NODES)
             && LaunchLifecycle.awaitsNodes(change.state(), job);
     if (!waits && isTimedOut(change.config(), partition, job, now)) {
-      timeOutOrAsk(change, job);
+      timeOutOrAsk(change, partition, job);
     } else if (StartDeadline.isMissed(job, now)) {
       change.put(
           Transitions.bring(change, job.toBuilder(), JobState.DEADLINE)

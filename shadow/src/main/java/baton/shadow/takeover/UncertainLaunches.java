@@ -84,6 +84,8 @@ final class UncertainLaunches {
             + " prolog is over, scontrol requeue it",
         given.jobs().values().stream()
             .filter(job -> JobLifecycle.isRunning(job) && job.unseen())
+            // after slurmctld's death it may have run and ended unheard
+            .filter(job -> given.facts().unsavedAt() == null)
             .map(job -> job.id().toString())
             .toList());
   }

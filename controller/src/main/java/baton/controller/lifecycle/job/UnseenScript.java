@@ -7,6 +7,7 @@ import baton.controller.model.ClusterState;
 import baton.controller.model.Job;
 import baton.controller.model.LaunchState;
 import baton.controller.model.flag.NodeFlag;
+import java.time.Duration;
 import java.time.Instant;
 
 /**
@@ -14,6 +15,9 @@ import java.time.Instant;
  * node shows no script that waits for a prolog, so its absence proves nothing at first.
  */
 public final class UnseenScript {
+  /** How long a time limit is deferred at most: a node may answer, and yet never register. */
+  public static final Duration ASKED_FOR = Duration.ofMinutes(10);
+
   private static final int ALLOC = 0x1;
   private static final int NO_HOLD = 0x2;
 

@@ -273,6 +273,16 @@ final class UnsavedWorkTest {
     assertEquals(state, cluster.job(ID).state());
   }
 
+  @Test
+  void aNodeThatNeverRegistersDefersNoTimeLimitForLong() {
+    take(running(false).unseen(true).timeLimitMinutes(1).endTime(cluster.now()), false);
+    for (JobState state : List.of(JobState.RUNNING, JobState.TIMEOUT)) {
+      cluster.pass(400);
+      cluster.apply(TimePassed.builder().time(cluster.now()).build());
+      assertEquals(state, cluster.job(ID).state());
+    }
+  }
+
   /** PrologFlags=Contain: that step is ordered by a message of its own. */
   @Test
   void anExternalStepIsNoScript() {
