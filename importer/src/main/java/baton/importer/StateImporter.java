@@ -260,8 +260,7 @@ public final class StateImporter {
     if (end == SlurmctldEnd.ORDERLY) {
       return UnsentScripts.afterGoodOrder(taken, savedAt());
     }
-    ClusterState state = UnsentScripts.afterDeath(taken);
-    return isUnfinished() ? state : UnsentScripts.toBeSeen(state, savedAt());
+    return UnsentScripts.toBeSeen(UnsentScripts.afterDeath(taken), savedAt());
   }
 
   /**

@@ -52,13 +52,15 @@ final class UnsentScripts {
   }
 
   /**
-   * Nodes must show the scripts of jobs that began just before slurmctld ended. This sends nothing
-   * by itself, and so is safe where only the files say that it ended in good order.
+   * Nodes must show the scripts of jobs that began just before slurmctld saved last, or that it
+   * held back for prologs then. This sends nothing by itself, and so is safe however slurmctld
+   * ended.
    */
   static ClusterState toBeSeen(ClusterState state, Instant savedAt) {
     ClusterState next = state;
     for (Job job : state.jobs().values()) {
-      if (countsAsSent(job) && isWithin(QUEUED, job, savedAt)) {
+      if (countsAsSent(job)
+          && (isWithin(QUEUED, job, savedAt) || DeferredLaunch.isHeld(state.config(), job))) {
         next = next.with(job.toBuilder().unseen(true).build());
       }
     }

@@ -102,6 +102,16 @@ final class HeldScriptsTest {
     assertEquals(LaunchState.ACCEPTED, deferred(false));
   }
 
+  @Test
+  void mayNeverHaveBeenSentHoweverLongAgoTheirJobBegan() throws IOException {
+    Job.Builder old =
+        running.toBuilder()
+            .reason(JobReason.PROLOG)
+            .startTime(running.startTime().minusSeconds(600));
+    assertTrue(
+        job(taken(old, config -> config.prologFlags(ALLOC_AND_DEFER_BATCH), false)).unseen());
+  }
+
   /** With --batch slurmctld picks the script's node only when all have booted. */
   @Test
   void haveANodeToBeSentTo() throws IOException {

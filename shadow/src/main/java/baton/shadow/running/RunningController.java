@@ -20,6 +20,9 @@ import baton.protocol.message.NodeInfoResponse;
 import baton.protocol.message.PartitionInfo;
 import baton.protocol.message.PartitionInfoRequest;
 import baton.protocol.message.PartitionInfoResponse;
+import baton.protocol.message.SchedulingStatistics;
+import baton.protocol.message.StatisticsRequest;
+import baton.protocol.message.StatisticsResponse;
 import baton.protocol.net.EventLoops;
 import baton.protocol.net.client.Replied;
 import baton.protocol.net.client.SendFailure;
@@ -63,6 +66,9 @@ public record RunningController(
   private static final Duration MUNGE_PATIENCE = Duration.ofSeconds(5);
 
   private static final int ALL_PARTITIONS = 0x1;
+
+  /** With 0 slurmctld would reset them. */
+  private static final int GET_STATISTICS = 1;
 
   /**
    * What one controller said.
@@ -176,6 +182,11 @@ public record RunningController(
     return asking(conf, List.of(live.spoken()), asking -> asking.partitions(live), () -> List.of());
   }
 
+  /** What sdiag would show of a controller that runs; empty if it does not tell. Blocks. */
+  public static Optional<SchedulingStatistics> statistics(SlurmConf conf, Answer live) {
+    return asking(conf, List.of(live.spoken()), asking -> asking.statistics(live), Optional::empty);
+  }
+
   /**
    * @param without what comes of it where there is no munge
    */
@@ -286,6 +297,12 @@ public record RunningController(
       return ask(live, MessageType.REQUEST_PARTITION_INFO, all, PartitionInfoResponse.class)
           .map(PartitionInfoResponse::partitions)
           .orElse(List.of());
+    }
+
+    private Optional<SchedulingStatistics> statistics(Answer live) {
+      StatisticsRequest get = StatisticsRequest.builder().command(GET_STATISTICS).build();
+      return ask(live, MessageType.REQUEST_STATS_INFO, get, StatisticsResponse.class)
+          .map(StatisticsResponse::scheduling);
     }
 
     private <T> Optional<T> ask(Answer live, MessageType type, Object question, Class<T> answer) {

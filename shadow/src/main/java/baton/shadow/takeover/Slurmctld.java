@@ -1,6 +1,7 @@
 package baton.shadow.takeover;
 
 import baton.protocol.message.NodeInfoResponse;
+import baton.protocol.message.SchedulingStatistics;
 import baton.shadow.running.RunningController;
 import baton.shadow.takeover.host.Heartbeat;
 import baton.shadow.takeover.host.SlurmctldLog;
@@ -13,6 +14,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
 import java.util.function.Supplier;
 
 /**
@@ -35,6 +37,7 @@ final class Slurmctld {
   private final Site site;
   private final Supplier<RunningController> answers;
   private final Supplier<RunningController> withNodes;
+  private final Function<RunningController.Answer, Optional<SchedulingStatistics>> statistics;
   private final Interruption interruption = new Interruption();
   private boolean dead;
 
@@ -42,18 +45,23 @@ final class Slurmctld {
     this(
         site,
         () -> RunningController.look(site.conf(), site.release()),
-        () -> RunningController.ask(site.conf(), site.release()));
+        () -> RunningController.ask(site.conf(), site.release()),
+        live -> RunningController.statistics(site.conf(), live));
   }
 
   /**
    * @param answers asks the controllers of slurm.conf
    */
   Slurmctld(Site site, Supplier<RunningController> answers) {
-    this(site, answers, answers);
+    this(site, answers, answers, live -> Optional.empty());
   }
 
-  private Slurmctld(
-      Site site, Supplier<RunningController> answers, Supplier<RunningController> withNodes) {
+  Slurmctld(
+      Site site,
+      Supplier<RunningController> answers,
+      Supplier<RunningController> withNodes,
+      Function<RunningController.Answer, Optional<SchedulingStatistics>> statistics) {
+    this.statistics = statistics;
     this.site = site;
     this.answers = answers;
     this.withNodes = withNodes;
@@ -220,6 +228,11 @@ final class Slurmctld {
   /** What all controllers of slurm.conf answer. */
   RunningController look() {
     return answers.get();
+  }
+
+  /** What sdiag would show; empty if it does not tell. */
+  Optional<SchedulingStatistics> statistics(RunningController.Answer live) {
+    return statistics.apply(live);
   }
 
   /** Its nodes as it shows them now; empty if it does not tell. */

@@ -17,6 +17,7 @@ import baton.importer.SlurmctldEnd;
 import baton.importer.read.StateSource;
 import baton.protocol.message.ClusterConfiguration;
 import baton.protocol.message.PartitionInfo;
+import baton.shadow.running.LaunchBurst;
 import baton.shadow.running.RunningController;
 import baton.shadow.takeover.host.SlurmctldLog;
 import java.io.IOException;
@@ -121,6 +122,7 @@ public final class Takeover {
     }
     prepare(configured);
     if (running.isPresent()) {
+      awaitLaunches(seen.live().orElseThrow());
       // even a healthy one may skip its last save, if one of its threads holds a lock just then
       manner = manner.showing(move.slurmctld().nodes());
     }
@@ -129,11 +131,23 @@ public final class Takeover {
     if (manner.end() == SlurmctldEnd.DIED) {
       // started again, it would know no more than its files, and kill what they lack
       move.say(
-          "slurmctld has ended without saving its state: its log says why. The nodes are asked what they run");
+          "slurmctld has ended without saving its state: its log says why. The nodes are asked what they run. Look for held jobs with squeue in a few minutes");
     } else if (running.isPresent()) {
       move.say("slurmctld has saved its state and ended: %d ms", Move.millisSince(began));
     }
     take(configured, began);
+  }
+
+  private void awaitLaunches(RunningController.Answer live) throws InterruptedException {
+    long seconds = LaunchBurst.LONGEST_WAIT.toSeconds();
+    if (!LaunchBurst.awaitEnd(
+        () -> move.slurmctld().statistics(live),
+        LaunchBurst.Pause.fromNow(),
+        () ->
+            move.say(
+                "slurmctld is starting or ending jobs: waiting up to %d s for a pause", seconds))) {
+      move.say("it does not pause: jobs that it starts last may be queued again");
+    }
   }
 
   /**

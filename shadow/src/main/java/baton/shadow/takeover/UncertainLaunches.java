@@ -2,6 +2,7 @@ package baton.shadow.takeover;
 
 import baton.controller.lifecycle.job.DeferredLaunch;
 import baton.controller.lifecycle.job.JobLifecycle;
+import baton.controller.lifecycle.job.UnseenScript;
 import baton.controller.model.ClusterState;
 import baton.controller.model.EffectKind;
 import baton.controller.model.Job;
@@ -83,9 +84,7 @@ final class UncertainLaunches {
         "no node has shown the script of %s since the takeover: if there is no output once the"
             + " prolog is over, scontrol requeue it",
         given.jobs().values().stream()
-            .filter(job -> JobLifecycle.isRunning(job) && job.unseen())
-            // after slurmctld's death it may have run and ended unheard
-            .filter(job -> given.facts().unsavedAt() == null)
+            .filter(job -> UnseenScript.is(given.facts(), job))
             .map(job -> job.id().toString())
             .toList());
   }

@@ -24,6 +24,7 @@ import baton.controller.replication.group.ReplicationSettings;
 import baton.protocol.message.ClusterConfiguration;
 import baton.protocol.message.NodeInfo;
 import baton.protocol.message.NodeInfoResponse;
+import baton.protocol.message.SchedulingStatistics;
 import baton.protocol.type.Release;
 import baton.shadow.running.RunningController;
 import baton.shadow.running.RunningController.Answer;
@@ -39,6 +40,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 
@@ -77,6 +79,9 @@ final class PlayedSite implements AutoCloseable {
 
   /** What slurmctld shows of its nodes. */
   List<NodeInfo> nodes = List.of();
+
+  /** What sdiag would show. */
+  Supplier<Optional<SchedulingStatistics>> statistics = Optional::empty;
 
   private final Path running;
   private final SlurmConf conf;
@@ -131,7 +136,7 @@ final class PlayedSite implements AutoCloseable {
     return new Move(
         new Seen(controllers, state -> view.apply(state), damaged),
         site,
-        new Slurmctld(site, this::answers),
+        new Slurmctld(site, this::answers, this::answers, live -> statistics.get()),
         step -> {
           steps.add(step);
           heard.accept(step);

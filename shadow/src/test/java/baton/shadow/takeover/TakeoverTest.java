@@ -23,6 +23,7 @@ import baton.controller.model.PartitionName;
 import baton.controller.model.flag.NodeFlag;
 import baton.protocol.message.NodeInfo;
 import baton.protocol.message.PartitionInfo;
+import baton.protocol.message.SchedulingStatistics;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.DirectoryStream;
@@ -34,6 +35,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -216,6 +218,20 @@ final class TakeoverTest {
     assertTrue(site.said().contains("slurmctld has ended without saving its state"), site::said);
     assertFalse(site.isRunning());
     assertNotNull(site.controllers.state().facts().unsavedAt());
+  }
+
+  @Test
+  void slurmctldSendsItsLaunchesBeforeItIsStopped() throws Exception {
+    AtomicInteger queued = new AtomicInteger(2);
+    site.statistics =
+        () -> {
+          assertTrue(site.isRunning());
+          int left = queued.updateAndGet(count -> Math.max(0, count - 1));
+          return Optional.of(SchedulingStatistics.builder().agentQueueSize(left).build());
+        };
+    takeOver();
+    assertEquals(0, queued.get());
+    assertTrue(site.said().contains("waiting up to 20 s for a pause"), site::said);
   }
 
   /** All nodes as slurmctld shows them, and as they are after the takeover. */

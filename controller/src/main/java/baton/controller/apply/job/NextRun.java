@@ -92,6 +92,7 @@ public final class NextRun {
         .launchGivenUpTime(null)
         .missedTime(null)
         .unseen(false)
+        .mayBeUnsent(false)
         .timeLimitSignalTime(null)
         .cronDue(Cron.isOf(draft))
         .timeLimitMinutes(request.timeLimitMinutes())

@@ -110,11 +110,14 @@ public final class Requeueing {
     afterNodeFault(change, next.build());
   }
 
-  /** A batch script that its node does not know any more: requeued, or ended as a node failure. */
+  /**
+   * A batch script that its node does not know any more: requeued, held, or ended as a node
+   * failure.
+   */
   public static void lost(Change change, Job job) {
     if (UnsavedWork.runsAgain(change, job)) {
       afterScriptFault(change, job.toBuilder().exitCode(1).build());
-    } else {
+    } else if (!UnsavedWork.holdIfUnsent(change, job)) {
       Job failed = job.toBuilder().exitCode(1).launchState(LaunchState.ENDED).build();
       Ending.end(change, failed, JobState.NODE_FAIL, EffectKind.TERMINATE_JOB);
     }

@@ -7,6 +7,8 @@ import baton.controller.lifecycle.job.JobLifecycle;
 import baton.controller.lifecycle.node.NodeLifecycle;
 import baton.controller.model.ClusterFacts;
 import baton.controller.model.Job;
+import baton.controller.model.JobReason;
+import baton.controller.model.JobState;
 import baton.controller.model.LaunchState;
 import baton.controller.model.Node;
 import baton.controller.model.NodeRegistration;
@@ -29,6 +31,9 @@ import java.util.List;
 public final class UnsavedWork {
   static final String BEGUN = "slurmctld may have started it before it died";
 
+  static final String UNSENT =
+      "slurmctld may have run it before it ended; release it if it has not";
+
   /** Nodes say within seconds what they run. Nothing that waited is started before. */
   private static final long SECONDS_TO_SPEAK = 15;
 
@@ -49,7 +54,8 @@ public final class UnsavedWork {
             .arraysInDoubt(true));
     for (Job job : List.copyOf(change.jobs().values())) {
       if (job.launchState() == LaunchState.ACCEPTED && !JobLifecycle.isFinished(job)) {
-        change.put(job.toBuilder().unseen(true));
+        // the import has marked those that began last
+        change.put(job.toBuilder().unseen(true).mayBeUnsent(job.unseen()));
       }
     }
     awaitNodes(change);
@@ -160,6 +166,26 @@ public final class UnsavedWork {
         RestoredJobs.hold(change, job, BEGUN);
       }
     }
+  }
+
+  /**
+   * Holds a job whose node does not know its script, if nobody can tell whether that has ended or
+   * was never sent. Its user can tell by its output.
+   *
+   * @return false if there is no such doubt
+   */
+  static boolean holdIfUnsent(Change change, Job job) {
+    if (!job.unseen() || !job.mayBeUnsent() || Cron.isOf(job)) {
+      return false;
+    }
+    Job.Builder held =
+        NextRun.again(change, job)
+            .priority(0)
+            .reason(JobReason.HELD_BY_USER)
+            .stateDescription(UNSENT)
+            .accrueTime(null);
+    Ending.requeue(change, held.build(), JobState.NODE_FAIL);
+    return true;
   }
 
   /**

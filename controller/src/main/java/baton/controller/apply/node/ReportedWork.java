@@ -87,7 +87,8 @@ final class ReportedWork {
                   job.toBuilder()
                       .launchGivenUpTime(null)
                       .missedTime(null)
-                      .unseen(job.unseen() && !isToShow));
+                      .unseen(job.unseen() && !isToShow)
+                      .mayBeUnsent(job.mayBeUnsent() && !isToShow));
             }
           } else if (FailedLaunch.isConfirmed(job, node.name(), said, seen)) {
             FailedLaunch.confirmed(change, job, said);

@@ -11,8 +11,8 @@ import java.time.Duration;
 import java.time.Instant;
 
 /**
- * A script that slurmctld may not have sent before its orderly end, on a cluster with prologs. A
- * node shows no script that waits for a prolog, so its absence proves nothing at first.
+ * A script that slurmctld may not have sent before its end, on a cluster with prologs. A node shows
+ * no script that waits for a prolog, so its absence proves nothing at first.
  */
 public final class UnseenScript {
   /** How long a time limit is deferred at most: a node may answer, and yet never register. */
@@ -30,9 +30,10 @@ public final class UnseenScript {
 
   private UnseenScript() {}
 
-  private static boolean is(ClusterFacts facts, Job job) {
+  /** Whether its node has still to show that it was sent. */
+  public static boolean is(ClusterFacts facts, Job job) {
     return job.unseen()
-        && facts.unsavedAt() == null
+        && (facts.unsavedAt() == null || job.mayBeUnsent())
         && job.batchHost() != null
         && JobLifecycle.isRunning(job);
   }
@@ -47,7 +48,7 @@ public final class UnseenScript {
 
   /**
    * Whether its node is asked before the job times out. A registration shows the script, or two
-   * miss it and the job is queued again. A node that cannot be asked defers nothing.
+   * miss it and the job is queued again or held. A node that cannot be asked defers nothing.
    */
   public static boolean defersTimeLimit(ClusterState state, Job job) {
     return is(state.facts(), job)

@@ -215,6 +215,35 @@ final class UnsavedWorkTest {
     assertEquals(JobState.NODE_FAIL, cluster.job(ID).state());
   }
 
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void whatMayNeverHaveBeenSentIsHeld(boolean requeue) {
+    take(running(requeue).unseen(true), true);
+    missTwice();
+    assertEquals(JobState.PENDING, cluster.job(ID).state());
+    assertEquals(0, cluster.job(ID).priority());
+    assertEquals(UnsavedWork.UNSENT, cluster.job(ID).stateDescription());
+  }
+
+  @Test
+  void whatMayNeverHaveBeenSentDoesNotTimeOut() {
+    cluster.configure(config -> config.hasProlog(true));
+    take(running(false).unseen(true).timeLimitMinutes(1).endTime(cluster.now()), true);
+    cluster.pass(30);
+    cluster.apply(TimePassed.builder().time(cluster.now()).build());
+    missTwice();
+    assertEquals(JobState.PENDING, cluster.job(ID).state());
+    assertEquals(0, cluster.job(ID).priority());
+  }
+
+  @Test
+  void whatItsNodeHasShownWasSent() {
+    take(running(false).unseen(true), true);
+    register(7);
+    missTwice();
+    assertEquals(JobState.NODE_FAIL, cluster.job(ID).state());
+  }
+
   @Test
   void whatItsNodeHasShownMayRunAgain() {
     take(running(true), true);
