@@ -6,6 +6,7 @@ import baton.controller.apply.accounting.Records;
 import baton.controller.apply.accounting.UsageCount;
 import baton.controller.apply.change.Change;
 import baton.controller.apply.change.ClusterRule;
+import baton.controller.apply.change.JobRule;
 import baton.controller.apply.change.Outcome;
 import baton.controller.apply.change.Reply;
 import baton.controller.apply.job.Ageing;
@@ -213,8 +214,10 @@ public final class StateMachine {
       // who they wait for may come with the next part
       return change.outcome(reply);
     }
-    Dependents.update(change);
-    HetJobs.update(change);
+    do {
+      Dependents.update(change);
+      HetJobs.update(change); // others may wait for the components that this ends
+    } while (change.hasStirred() && change.follows(JobRule.COMPONENTS_FOLLOW_IN_ANY_STATE));
     Ageing.update(change);
     Mail.update(change);
     ClientNotices.update(change);

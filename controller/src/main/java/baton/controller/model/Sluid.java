@@ -83,6 +83,22 @@ public record Sluid(long value) {
     return text.toString();
   }
 
+  /** What {@link #text} wrote, in any case; none for another text. */
+  public static Sluid parse(String text) {
+    if (text.length() != DIGITS + 1 || text.charAt(0) != 's') {
+      return NONE;
+    }
+    long value = 0;
+    for (int i = 1; i <= DIGITS; i++) {
+      int digit = ALPHABET.indexOf(Character.toUpperCase(text.charAt(i)));
+      if (digit < 0) {
+        return NONE;
+      }
+      value = value << DIGIT_BITS | digit;
+    }
+    return of(value);
+  }
+
   public boolean isNone() {
     return value == 0;
   }

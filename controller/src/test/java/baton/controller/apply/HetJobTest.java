@@ -11,6 +11,7 @@ import baton.controller.command.BatchScriptCompleted;
 import baton.controller.command.CreateStep;
 import baton.controller.command.EpilogCompleted;
 import baton.controller.command.JobChanges;
+import baton.controller.command.RequeueJob;
 import baton.controller.command.ScriptEnded;
 import baton.controller.command.SignalJob;
 import baton.controller.command.SubmitHetJob;
@@ -42,6 +43,7 @@ import org.junit.jupiter.api.Test;
 class HetJobTest {
   private final Fixture cluster = Fixture.withNodes(3);
   private long memoryMiB = 100;
+  private String dependency;
 
   @Test
   void componentsAreNumberedFromTheirLeader() {
@@ -164,6 +166,111 @@ class HetJobTest {
     assertEquals(Reply.ACCEPTED, cluster.apply(kill(leader)).reply());
     assertEquals(JobState.CANCELLED, cluster.job(leader).state());
     assertEquals(JobState.CANCELLED, cluster.job(second).state());
+  }
+
+  @Test
+  void aSingletonDoesNotWaitForItself() {
+    dependency = "singleton";
+    JobId first = submitted(1, 1);
+    JobId second = submitted(1, 1);
+    cluster.schedule();
+    assertEquals(JobState.RUNNING, cluster.job(first).state());
+    assertFalse(cluster.job(second).dependencySatisfied());
+  }
+
+  @Test
+  void oneThatHasEndedIsRequeuedAsAWhole() {
+    JobId leader = submitted(1, 1);
+    cluster.schedule();
+    cluster.end(leader, 1 << 8);
+    cleanUp();
+    assertEquals(Reply.ACCEPTED, requeue(leader));
+    assertAllRunAgain();
+  }
+
+  @Test
+  void aCancelledComponentIsRequeuedWithItsLeader() {
+    JobId leader = submitted(1, 1);
+    cluster.schedule();
+    cluster.apply(kill(JobId.of(leader.value() + 1)));
+    assertEquals(Reply.ACCEPTED, requeue(leader));
+    cleanUp();
+    assertAllRunAgain();
+  }
+
+  @Test
+  void oneThatIsRequeuedIsCancelledWhileItsNodesCleanUp() {
+    JobId leader = submitted(1, 1);
+    cluster.schedule();
+    requeue(leader);
+    cluster.apply(kill(leader));
+    cleanUp();
+    for (Job job : cluster.state().jobs().values()) {
+      assertEquals(JobState.CANCELLED, job.state());
+    }
+  }
+
+  @Test
+  void aComponentIsNotRequeuedAlone() {
+    JobId second = JobId.of(submitted(1, 1).value() + 1);
+    cluster.schedule();
+    assertEquals(Reply.rejected(SlurmError.ESLURM_NOT_HET_JOB_LEADER), requeue(second));
+  }
+
+  @Test
+  void whoWaitsForAComponentHearsOfItsEnd() {
+    JobId leader = submitted(1, 1);
+    JobId after = cluster.accepted(Fixture.batch().dependency("afterany:" + (leader.value() + 1)));
+    cluster.apply(kill(leader));
+    assertTrue(cluster.job(after).dependencySatisfied());
+  }
+
+  @Test
+  void aSignalReachesAllComponents() {
+    JobId leader = submitted(1, 1);
+    cluster.schedule();
+    cluster.apply(kill(leader).toBuilder().signal(10).build());
+    assertEquals(2, owedSignals());
+  }
+
+  @Test
+  void aStepIsKilledInAllComponents() {
+    JobId leader = submitted(1, 1);
+    cluster.schedule();
+    long step = step(leader, NoVal.NO_VAL, 0);
+    step(JobId.of(leader.value() + 1), step, 1);
+    cluster.apply(kill(leader).toBuilder().stepId(step).build());
+    assertEquals(2, owedSignals());
+  }
+
+  private long owedSignals() {
+    return cluster.state().effects().values().stream()
+        .filter(effect -> effect.kind() == EffectKind.SIGNAL_JOB)
+        .count();
+  }
+
+  private Reply requeue(JobId id) {
+    return cluster
+        .apply(RequeueJob.builder().time(cluster.now()).caller(Fixture.ALICE).jobId(id).build())
+        .reply();
+  }
+
+  private void cleanUp() {
+    for (Job job : List.copyOf(cluster.state().jobs().values())) {
+      for (NodeName node : job.completingNodes()) {
+        cluster.apply(
+            EpilogCompleted.builder().time(cluster.now()).jobId(job.id()).node(node).build());
+      }
+    }
+  }
+
+  private void assertAllRunAgain() {
+    cluster.pass(200);
+    cluster.schedule();
+    for (Job job : cluster.state().jobs().values()) {
+      assertEquals(JobState.RUNNING, job.state());
+      assertEquals(1, job.restartCount());
+    }
   }
 
   private long step(JobId component, long asked, long hetComponent) {
@@ -304,7 +411,8 @@ class HetJobTest {
   private Reply submit(int... nodes) {
     List<SubmitJob> components = new ArrayList<>();
     for (int count : nodes) {
-      JobRequest.Builder request = Fixture.batch().minNodes(count).maxNodes(count).minCpus(count);
+      JobRequest.Builder request =
+          Fixture.batch().minNodes(count).maxNodes(count).minCpus(count).dependency(dependency);
       if (!components.isEmpty()) {
         request.batch(false).script(null).memoryMiB(memoryMiB);
       }

@@ -109,6 +109,14 @@ class JobLifeTest {
   }
 
   @Test
+  void aTaskWithoutARecordTakesItsArrayToTheTop() {
+    JobId first = cluster.accepted(Fixture.batch());
+    JobId array = cluster.accepted(Fixture.batch().arrayIndexes("1-9"));
+    assertEquals(Reply.ACCEPTED, top(Fixture.ROOT, array + "_5"));
+    assertTrue(cluster.job(array).priority() > cluster.job(first).priority());
+  }
+
+  @Test
   void theTopOfTheQueueIsPaidForByOnesOtherJobs() {
     JobId first = cluster.accepted(Fixture.batch());
     JobId second = cluster.accepted(Fixture.batch());

@@ -137,7 +137,13 @@ public enum JobRule implements Rule {
   DEFAULT_MEMORY_MAY_BE_NONE(Format.V5),
 
   /** Imported tasks whose likes (aftercorr) have ended are judged one by one, not as an array. */
-  IMPORTED_TASKS_FOLLOW_THEIR_LIKES(Format.V5);
+  IMPORTED_TASKS_FOLLOW_THEIR_LIKES(Format.V5),
+
+  /** Signals, requeues and cancellations of a heterogeneous job reach components in any state. */
+  COMPONENTS_FOLLOW_IN_ANY_STATE(Format.V5),
+
+  /** scontrol top takes a task that has no record of its own for its array; it was refused. */
+  WAITING_TASKS_GO_TO_THE_TOP(Format.V5);
 
   private final Format since;
 

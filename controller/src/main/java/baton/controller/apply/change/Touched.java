@@ -88,6 +88,10 @@ final class Touched {
     return taken;
   }
 
+  boolean hasStirred() {
+    return !stirred.isEmpty();
+  }
+
   void node(NodeName name) {
     nodes.add(name);
   }

@@ -41,7 +41,6 @@ public final class Requeueing {
     if (refusal != null) {
       return refusal == SlurmError.SLURM_SUCCESS ? Reply.ACCEPTED : Reply.rejected(refusal);
     }
-    boolean completing = JobLifecycle.isCompleting(job);
     boolean holding = JobLifecycle.isRunning(job) || JobLifecycle.isSuspended(job);
     Job.Builder next = NextRun.again(change, job);
     if (isOfUnansweredLaunch(change, job, command)) {
@@ -55,15 +54,24 @@ public final class Requeueing {
     }
     if (holding) {
       Ending.end(change, next.build(), JobState.PENDING, EffectKind.TERMINATE_JOB);
-      return Reply.ACCEPTED;
+    } else {
+      afterEnd(change, job, next);
     }
+    return Reply.ACCEPTED;
+  }
+
+  /** A component that has ended goes back into the queue with its leader. */
+  public static void withLeader(Change change, Job component) {
+    afterEnd(change, component, NextRun.again(change, component));
+  }
+
+  private static void afterEnd(Change change, Job ended, Job.Builder next) {
     Transitions.bring(change, next, JobState.PENDING);
     MailOfV1.ended(change, next.build());
-    if (!completing) {
+    if (!JobLifecycle.isCompleting(ended)) {
       NextRun.makeNew(change, next);
     }
     change.put(next);
-    return Reply.ACCEPTED;
   }
 
   /**
@@ -125,6 +133,11 @@ public final class Requeueing {
 
   /** SLURM_SUCCESS if there is nothing to do. */
   private static SlurmError refusal(Change change, Job job, RequeueJob command) {
+    if (HetGroups.isFollower(job)
+        && !FailedLaunch.isMeant(command)
+        && change.follows(JobRule.COMPONENTS_FOLLOW_IN_ANY_STATE)) {
+      return SlurmError.ESLURM_NOT_HET_JOB_LEADER;
+    }
     Access caller = change.access(command.caller());
     if (!caller.may(Right.MANAGE_JOB, job)) {
       return SlurmError.ESLURM_ACCESS_DENIED;

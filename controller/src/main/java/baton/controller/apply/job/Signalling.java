@@ -1,6 +1,7 @@
 package baton.controller.apply.job;
 
 import baton.controller.apply.change.Change;
+import baton.controller.apply.change.JobRule;
 import baton.controller.apply.change.Reply;
 import baton.controller.apply.change.Transitions;
 import baton.controller.apply.notice.MailOfV1;
@@ -62,13 +63,24 @@ public final class Signalling {
       }
       job = CronJobs.signalled(change, job);
     }
-    boolean component = HetGroups.isComponent(job) && !HetGroups.isLeader(job);
-    if (component && JobLifecycle.isPending(job)) {
+    if (HetGroups.isFollower(job) && JobLifecycle.isPending(job) && !isLeftOver(change, job)) {
       return Reply.rejected(SlurmError.ESLURM_NOT_WHOLE_HET_JOB);
     }
     boolean part = (command.flags() & (BATCH_ONLY | STEPS_ONLY)) != 0;
     boolean whole = command.signal() == SIGKILL && !(part && JobLifecycle.isRunning(job));
     return whole ? cancel(change, command, job) : pass(change, command, job);
+  }
+
+  /** True for a signal that the batch shell alone is to get. */
+  public static boolean isForScript(SignalJob command) {
+    return (command.flags() & BATCH_ONLY) != 0;
+  }
+
+  /** Earlier versions could leave a component waiting when its leader ended. */
+  private static boolean isLeftOver(Change change, Job component) {
+    Job leader = change.job(component.hetJobId());
+    return change.follows(JobRule.COMPONENTS_FOLLOW_IN_ANY_STATE)
+        && (leader == null || JobLifecycle.isFinished(leader));
   }
 
   /** Processes that were told to stop, or to go on, show in the job's state. */
@@ -100,7 +112,7 @@ public final class Signalling {
     if (!JobLifecycle.isRunning(job)) {
       return Reply.rejected(SlurmError.ESLURM_TRANSITION_STATE_NO_UPDATE);
     }
-    boolean batchOnly = (command.flags() & BATCH_ONLY) != 0;
+    boolean batchOnly = isForScript(command);
     if (batchOnly && !job.request().batch()) {
       return Reply.rejected(SlurmError.ESLURM_JOB_SCRIPT_MISSING);
     }

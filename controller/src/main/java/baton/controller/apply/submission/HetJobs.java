@@ -1,11 +1,13 @@
 package baton.controller.apply.submission;
 
 import baton.controller.apply.change.Change;
+import baton.controller.apply.change.JobRule;
 import baton.controller.apply.change.Reply;
 import baton.controller.apply.change.Transitions;
 import baton.controller.apply.job.Ending;
 import baton.controller.apply.job.JobLaunch;
 import baton.controller.apply.job.NextRun;
+import baton.controller.apply.job.Requeueing;
 import baton.controller.command.SubmitHetJob;
 import baton.controller.command.SubmitJob;
 import baton.controller.lifecycle.job.HetGroups;
@@ -116,7 +118,14 @@ public final class HetJobs {
   }
 
   private static void follow(Change change, Job leader, Job component) {
-    if (JobLifecycle.isFinished(component) || JobLifecycle.isCompleting(component)) {
+    boolean inAnyState = change.follows(JobRule.COMPONENTS_FOLLOW_IN_ANY_STATE);
+    if (JobLifecycle.isFinished(component)) {
+      if (inAnyState && JobLifecycle.isPending(leader)) {
+        Requeueing.withLeader(change, component);
+      }
+      return;
+    }
+    if (JobLifecycle.isCompleting(component) && !inAnyState) {
       return;
     }
     Job.Builder next =

@@ -3,6 +3,7 @@ package baton.controller.apply.update;
 import baton.controller.apply.array.ArrayRecords;
 import baton.controller.apply.array.ArraySplit;
 import baton.controller.apply.change.Change;
+import baton.controller.apply.change.JobRule;
 import baton.controller.apply.change.Reply;
 import baton.controller.apply.change.Transitions;
 import baton.controller.apply.job.Requeueing;
@@ -41,6 +42,9 @@ public final class ArrayCommands {
     JobId id = command.jobId();
     if (command.arrayTasks() != null) {
       return signalTasks(change, command);
+    }
+    if (HetJobs.isWhole(change, id) && change.follows(JobRule.COMPONENTS_FOLLOW_IN_ANY_STATE)) {
+      return HetSignals.signal(change, command);
     }
     if (command.alone() || !ArrayRecords.isArray(change, id)) {
       return Signalling.signal(change, command);

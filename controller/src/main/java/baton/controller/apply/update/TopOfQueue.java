@@ -1,6 +1,8 @@
 package baton.controller.apply.update;
 
+import baton.controller.apply.array.ArrayRecords;
 import baton.controller.apply.change.Change;
+import baton.controller.apply.change.JobRule;
 import baton.controller.apply.change.Reply;
 import baton.controller.command.TopJobs;
 import baton.controller.lifecycle.Settings;
@@ -147,6 +149,10 @@ public final class TopOfQueue {
       return change.job(id);
     }
     long number = Long.parseLong(text.substring(task + 1));
-    return change.arrays().task(id, number).map(change::job).orElse(null);
+    boolean waits =
+        change.follows(JobRule.WAITING_TASKS_GO_TO_THE_TOP)
+            && number <= Integer.MAX_VALUE
+            && ArrayRecords.unsplit(change, id).get((int) number);
+    return waits ? change.job(id) : change.arrays().task(id, number).map(change::job).orElse(null);
   }
 }

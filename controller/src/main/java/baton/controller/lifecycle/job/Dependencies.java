@@ -3,6 +3,7 @@ package baton.controller.lifecycle.job;
 import baton.controller.model.ArrayIndex;
 import baton.controller.model.ClusterState;
 import baton.controller.model.DependencyExpression;
+import baton.controller.model.Format;
 import baton.controller.model.Job;
 import baton.controller.model.JobState;
 import baton.controller.model.PartitionName;
@@ -74,9 +75,10 @@ public final class Dependencies {
    * @param arrays which of them are tasks of which array
    * @param named which of those that have not ended have which owner and name
    */
-  public record Known(SortedTable<JobId, Job> jobs, ArrayIndex arrays, JobsByName named) {
+  public record Known(
+      SortedTable<JobId, Job> jobs, ArrayIndex arrays, JobsByName named, Format format) {
     public static Known of(ClusterState state) {
-      return new Known(state.jobs(), state.arrays(), state.index().named());
+      return new Known(state.jobs(), state.arrays(), state.index().named(), state.facts().format());
     }
 
     /** True if a condition is about a job, or a task of an array, that there is. */
@@ -328,14 +330,19 @@ public final class Dependencies {
     return head.arrayJobId().value() == 0 ? null : head;
   }
 
-  /** True if no job of the same name and owner runs, or was submitted earlier and waits. */
+  /**
+   * True if no job of the same name and owner runs, or was submitted earlier and waits. Components
+   * of one job do not wait for each other.
+   */
   private static boolean isAlone(Known known, Job self) {
     if (self == null) {
       return false;
     }
     for (JobId id : known.named().of(self.request().userId(), self.request().name())) {
       int place = id.compareTo(self.id());
-      if (place < 0 || (place > 0 && !JobLifecycle.isPending(known.jobs().require(id)))) {
+      Job other = known.jobs().require(id);
+      boolean isOwn = HetGroups.areTogether(self, other) && known.format().atLeast(Format.V5);
+      if (!isOwn && (place < 0 || (place > 0 && !JobLifecycle.isPending(other)))) {
         return false;
       }
     }

@@ -27,6 +27,16 @@ public final class HetGroups {
     return isComponent(job) && job.hetJobId().equals(job.id());
   }
 
+  /** True for a component other than the leader. */
+  public static boolean isFollower(Job job) {
+    return isComponent(job) && !isLeader(job);
+  }
+
+  /** True if two jobs are components of one. */
+  public static boolean areTogether(Job one, Job other) {
+    return isComponent(one) && one.hetJobId().equals(other.hetJobId());
+  }
+
   /** The job and, if it leads a heterogeneous one, its other components, in order. */
   public static List<Job> of(ClusterState state, Job leader) {
     if (!isLeader(leader)) {

@@ -36,7 +36,8 @@ public final class JobLifeWrites {
 
   private CompletionStage<Answer> suspend(Request request) {
     baton.protocol.message.SuspendJob asked = (baton.protocol.message.SuspendJob) request.body();
-    Optional<JobTarget> target = JobTarget.of(asked.jobId(), asked.jobIdString());
+    Optional<JobTarget> target =
+        JobTarget.ofWhole(context.snapshots().current(), asked.jobId(), asked.jobIdString());
     if (target.isEmpty()) {
       return Replies.refusedNow(SlurmError.ESLURM_INVALID_JOB_ID);
     }

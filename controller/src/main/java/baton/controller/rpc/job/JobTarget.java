@@ -2,6 +2,7 @@ package baton.controller.rpc.job;
 
 import baton.controller.lifecycle.job.HetGroups;
 import baton.controller.model.ClusterState;
+import baton.controller.model.Sluid;
 import baton.protocol.type.JobId;
 import baton.protocol.type.NoVal;
 import java.util.Optional;
@@ -10,37 +11,48 @@ import java.util.regex.Pattern;
 
 /**
  * The job that a client means: by number, or as text such as {@code 12}, {@code 12_3}, {@code
- * 12_[1-4,7]} or {@code 12_*}.
+ * 12_[1-4,7]} or {@code 12_*}, or by its SLUID.
  *
  * @param jobId job or array
  * @param arrayTasks tasks of the array; null for all or for a plain job
+ * @param alone true for that record alone, not the array or heterogeneous job that it may lead
  */
-record JobTarget(JobId jobId, String arrayTasks) {
+record JobTarget(JobId jobId, String arrayTasks, boolean alone) {
+  /** Names no job. */
+  static final JobTarget NOBODY = new JobTarget(JobId.of(0), null, true);
+
   private static final Pattern TEXT =
       Pattern.compile("([0-9]{1,10})(?:_(\\*|[0-9,%:-]{1,4096}|\\[[0-9,%:-]{1,65536}\\]))?");
 
   private static final Pattern COMPONENT = Pattern.compile("([0-9]{1,9})\\+([0-9]{1,4})");
 
-  /** As {@link #of}, and {@code 12+1} for a component of a heterogeneous job. */
+  /** As {@link #ofWhole}, and {@code 12+1} for a component of a heterogeneous job. */
   static Optional<JobTarget> of(ClusterState state, JobId number, String text) {
     Matcher matcher = COMPONENT.matcher(text == null ? "" : text.trim());
     if (!matcher.matches()) {
-      return of(number, text);
+      return ofWhole(state, number, text);
     }
     JobId leader = JobId.of(Long.parseLong(matcher.group(1)));
     long offset = Long.parseLong(matcher.group(2));
     return state.jobs().get(leader).stream()
         .flatMap(job -> HetGroups.of(state, job).stream())
         .filter(job -> job.hetOffset() == offset)
-        .map(job -> new JobTarget(job.id(), null))
+        .map(job -> new JobTarget(job.id(), null, true))
         .findFirst();
   }
 
   /** The job of the text if there is one, else that of the number; empty if neither names a job. */
-  static Optional<JobTarget> of(JobId number, String text) {
+  static Optional<JobTarget> ofWhole(ClusterState state, JobId number, String text) {
     if (text == null || text.isEmpty()) {
       boolean named = number.value() != 0 && number.value() < NoVal.NO_VAL;
-      return named ? Optional.of(new JobTarget(number, null)) : Optional.empty();
+      return named ? Optional.of(new JobTarget(number, null, true)) : Optional.empty();
+    }
+    Sluid sluid = Sluid.parse(text);
+    if (!sluid.isNone()) {
+      return state.jobs().values().stream()
+          .filter(job -> sluid.equals(job.sluid()))
+          .map(job -> new JobTarget(job.id(), null, !HetGroups.isLeader(job)))
+          .findFirst();
     }
     Matcher matcher = TEXT.matcher(text.trim());
     if (!matcher.matches()) {
@@ -52,8 +64,8 @@ record JobTarget(JobId jobId, String arrayTasks) {
     }
     String tasks = matcher.group(2);
     if (tasks == null || tasks.equals("*")) {
-      return Optional.of(new JobTarget(JobId.of(id), null));
+      return Optional.of(new JobTarget(JobId.of(id), null, false));
     }
-    return Optional.of(new JobTarget(JobId.of(id), tasks.replace("[", "").replace("]", "")));
+    return Optional.of(new JobTarget(JobId.of(id), tasks.replace("[", "").replace("]", ""), false));
   }
 }

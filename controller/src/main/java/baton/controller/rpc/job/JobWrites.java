@@ -110,7 +110,7 @@ public final class JobWrites {
             .signal(asked.signal())
             .flags(asked.flags())
             .sibling(asked.sibling());
-    boolean alone = isNumber(asked.jobIdString()) || (asked.flags() & NodeKills.ARRAY_TASK) != 0;
+    boolean alone = target.get().alone() || (asked.flags() & NodeKills.ARRAY_TASK) != 0;
     boolean isPerson =
         !Behaviour.KILLS_BY_NODES_ARE_MARKED.in(request.release())
             && state
@@ -164,7 +164,7 @@ public final class JobWrites {
             .caller(Asking.caller(request, state))
             .jobId(target.get().jobId())
             .arrayTasks(target.get().arrayTasks())
-            .alone(isNumber(asked.jobIdString()) || isComponent(asked.jobIdString()))
+            .alone(target.get().alone())
             .changes(JobChangeRequests.of(asked, state.config()))
             .build();
     return context.commands().submit(command).thenApply(Replies::done);
@@ -172,11 +172,11 @@ public final class JobWrites {
 
   private CompletionStage<Answer> requeue(Request request) {
     JobRequeue asked = (JobRequeue) request.body();
-    Optional<JobTarget> target = JobTarget.of(asked.jobId(), asked.jobIdString());
+    ClusterState state = context.snapshots().current();
+    Optional<JobTarget> target = JobTarget.ofWhole(state, asked.jobId(), asked.jobIdString());
     if (target.isEmpty()) {
       return Replies.refusedNow(SlurmError.ESLURM_INVALID_JOB_ID);
     }
-    ClusterState state = context.snapshots().current();
     Job job = state.jobs().get(target.get().jobId()).orElse(null);
     boolean launchFailed =
         (asked.flags() & JobFlag.LAUNCH_FAILED) != 0
@@ -195,20 +195,10 @@ public final class JobWrites {
             .caller(Asking.caller(request, context.snapshots().current()))
             .jobId(target.get().jobId())
             .arrayTasks(target.get().arrayTasks())
-            .alone(isNumber(asked.jobIdString()))
+            .alone(target.get().alone())
             .flags(asked.flags())
             .build();
     return context.commands().submit(command).thenApply(Replies::done);
-  }
-
-  /** A job that is named by number alone is that record, not the array that it may stand for. */
-  private static boolean isNumber(String text) {
-    return text == null || text.isEmpty();
-  }
-
-  /** {@code 12+0} is the leader of a heterogeneous job without the others. */
-  private static boolean isComponent(String text) {
-    return text.indexOf('+') >= 0;
   }
 
   private CompletionStage<Answer> complete(Request request) {

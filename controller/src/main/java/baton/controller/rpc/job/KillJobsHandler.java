@@ -3,11 +3,13 @@ package baton.controller.rpc.job;
 import baton.controller.apply.change.Reply;
 import baton.controller.command.Caller;
 import baton.controller.command.SignalJob;
+import baton.controller.lifecycle.job.HetGroups;
 import baton.controller.model.ClusterState;
 import baton.controller.model.Job;
 import baton.controller.model.JobRequest;
 import baton.controller.model.JobState;
 import baton.controller.model.NodeAllocation;
+import baton.controller.model.PartitionName;
 import baton.controller.rpc.handler.Asking;
 import baton.controller.rpc.handler.HandlerTable;
 import baton.controller.rpc.handler.ManyCommands;
@@ -31,6 +33,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
+import java.util.stream.Collectors;
 
 /**
  * scancel --ctld: signals every job that is named or that matches, and tells of those that it could
@@ -94,7 +97,7 @@ public final class KillJobsHandler {
       }
     }
     for (String text : asked.jobIds()) {
-      JobTarget named = JobTarget.of(JobId.of(0), text).orElse(new JobTarget(JobId.of(0), null));
+      JobTarget named = JobTarget.of(state, JobId.of(0), text).orElse(JobTarget.NOBODY);
       for (KillTargets.Target target : KillTargets.of(state, named)) {
         SlurmError unfit = unfit(asked, nodes, target.job());
         boolean other = unfit == SlurmError.ESLURM_JOB_SIGNAL_FAILED;
@@ -105,12 +108,28 @@ public final class KillJobsHandler {
         return Replies.refusedNow(SlurmError.ESLURM_PATHNAME_TOO_LONG);
       }
     }
+    dropFollowers(verdicts);
     Caller caller = Asking.caller(request, state);
     return commands
         .submit(
             verdicts.stream().filter(one -> one.unfit() == null).map(Verdict::target).toList(),
             target -> signal(asked, caller, target))
         .thenApply(replies -> answer(verdicts, replies, (asked.flags() & VERBOSE) != 0));
+  }
+
+  /** A component gets its leader's signal, and must not get it twice. */
+  private static void dropFollowers(List<Verdict> verdicts) {
+    Set<JobId> signalled = new HashSet<>();
+    for (Verdict one : verdicts) {
+      if (one.unfit() == null) {
+        signalled.add(one.target().job().id());
+      }
+    }
+    verdicts.removeIf(
+        one ->
+            one.unfit() == null
+                && HetGroups.isFollower(one.target().job())
+                && signalled.contains(one.target().job().hetJobId()));
   }
 
   /**
@@ -188,13 +207,14 @@ public final class KillJobsHandler {
     if (!same(asked.jobName(), request.name())) {
       return differs("name", request.name(), asked.jobName());
     }
-    if (!same(asked.partition(), job.partition().value())) {
-      return lacks("partition", job.partition().value(), asked.partition());
+    String partitions = partitions(job);
+    if (!among(asked.partition(), partitions)) {
+      return lacks("partition", partitions, asked.partition());
     }
     if (!same(asked.qos(), request.qos())) {
       return differs("qos", request.qos(), asked.qos());
     }
-    if (!same(asked.reservation(), request.reservation())) {
+    if (!among(asked.reservation(), request.reservation())) {
       return lacks("reservation", request.reservation(), asked.reservation());
     }
     if (asked.state() != ANY_STATE && asked.state() != job.state().value()) {
@@ -208,7 +228,8 @@ public final class KillJobsHandler {
           ? "Job does not have nodes but filter has nodes " + quoted(asked.nodeList())
           : "Job nodes do not intersect with filter nodes " + quoted(asked.nodeList());
     }
-    return same(asked.wckey(), request.wckey())
+    // a star marks a key that the job has by default
+    return same(asked.wckey(), request.wckey()) || ("*" + asked.wckey()).equals(request.wckey())
         ? null
         : differs("wckey", request.wckey(), asked.wckey());
   }
@@ -240,6 +261,19 @@ public final class KillJobsHandler {
       }
     }
     return "?";
+  }
+
+  /** A job that waits is in all partitions that it asked for. */
+  private static String partitions(Job job) {
+    return job.state() == JobState.PENDING && job.request().partitions().size() > 1
+        ? job.request().partitions().stream()
+            .map(PartitionName::value)
+            .collect(Collectors.joining(","))
+        : job.partition().value();
+  }
+
+  private static boolean among(String asked, String list) {
+    return same(asked, list) || (list != null && List.of(list.split(",", -1)).contains(asked));
   }
 
   private static boolean same(String asked, String of) {

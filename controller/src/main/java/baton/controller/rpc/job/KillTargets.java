@@ -49,7 +49,7 @@ final class KillTargets {
       }
       List<Job> others = new ArrayList<>();
       for (JobId id : state.arrays().tasksOf(asked.jobId())) {
-        if (head == null || !id.equals(head.id())) {
+        if (!asked.alone() && (head == null || !id.equals(head.id()))) {
           others.add(state.jobs().require(id));
         }
       }

@@ -1,0 +1,45 @@
+package baton.controller.apply.update;
+
+import baton.controller.apply.change.Change;
+import baton.controller.apply.change.Reply;
+import baton.controller.apply.job.Signalling;
+import baton.controller.command.SignalJob;
+import baton.controller.lifecycle.job.HetGroups;
+import baton.controller.lifecycle.job.JobLifecycle;
+import baton.controller.model.Job;
+import baton.protocol.type.NoVal;
+
+/**
+ * A signal for the leader of a heterogeneous job is for all components.
+ *
+ * <p>Source of the behaviour: 22.05-26.05 src/slurmctld/job_mgr.c, het_job_signal, kill_job_step.
+ */
+final class HetSignals {
+  private static final int SIGKILL = 9;
+
+  private HetSignals() {}
+
+  /** Accepted if it reaches any component; otherwise the reply for the leader stands. */
+  static Reply signal(Change change, SignalJob command) {
+    Reply reply = Signalling.signal(change, command);
+    Job leader = change.job(command.jobId());
+    if (!JobLifecycle.isRunning(leader) || Signalling.isForScript(command)) {
+      return reply; // components follow a leader that has ended, and have no script
+    }
+    for (Job component : HetGroups.of(change.state(), leader)) {
+      if (HetGroups.isFollower(component) && reaches(change, command, component)) {
+        Reply own = Signalling.signal(change, command.toBuilder().jobId(component.id()).build());
+        reply = own instanceof Reply.Accepted ? own : reply;
+      }
+    }
+    return reply;
+  }
+
+  /** A step is killed in all components that have it, and gets other signals in one. */
+  private static boolean reaches(Change change, SignalJob command, Job component) {
+    return command.stepId() == NoVal.NO_VAL
+        || (command.signal() == SIGKILL
+            && change.stepsOf(component.id()).stream()
+                .anyMatch(step -> step.stepId() == command.stepId()));
+  }
+}

@@ -1,0 +1,94 @@
+package baton.controller.rpc;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import baton.controller.apply.Fixture;
+import baton.controller.command.SubmitHetJob;
+import baton.controller.command.SubmitJob;
+import baton.controller.model.EffectKind;
+import baton.controller.model.Job;
+import baton.controller.model.JobRequest;
+import baton.controller.model.JobState;
+import baton.controller.scheduler.Budget;
+import baton.controller.scheduler.Scheduler;
+import baton.protocol.message.KillJobs;
+import baton.protocol.message.MessageType;
+import baton.protocol.type.JobId;
+import baton.protocol.type.Release;
+import java.time.Instant;
+import java.util.List;
+import java.util.Locale;
+import org.junit.jupiter.api.Test;
+
+/** Which jobs {@code scancel --ctld} means. */
+final class CancelFiltersTest {
+  private static final long OWNER = 2001;
+  private static final long ANY_STATE = 12;
+  private static final int SIGKILL = 9;
+  private static final int SIGUSR1 = 10;
+
+  private final AskedController controller = new AskedController();
+
+  private SubmitJob submission(JobRequest.Builder request) {
+    return SubmitJob.builder()
+        .time(controller.now())
+        .caller(Fixture.ALICE)
+        .request(request.memoryMiB(1).build())
+        .build();
+  }
+
+  private void startPair() {
+    Instant now = controller.now();
+    SubmitJob part = submission(Fixture.batch().minCpus(4));
+    controller.apply(SubmitHetJob.builder().time(now).components(List.of(part, part)).build());
+    controller.apply(Scheduler.plan(controller.state(), now, Budget.unlimited()).toCommand(now));
+  }
+
+  private void send(int signal, KillJobs.Builder asked) {
+    KillJobs request = asked.state(ANY_STATE).signal(signal).build();
+    controller.ask(Release.NEWEST, MessageType.REQUEST_KILL_JOBS, request, OWNER);
+  }
+
+  private Job job(int id) {
+    return controller.state().jobs().require(JobId.of(id));
+  }
+
+  @Test
+  void aComponentByItsOffset() {
+    startPair();
+    send(SIGKILL, KillJobs.builder().jobIds(List.of("1+1")));
+    assertEquals(JobState.RUNNING, job(1).state());
+    assertEquals(JobState.CANCELLED, job(2).state());
+  }
+
+  @Test
+  void aJobByItsSluid() {
+    startPair();
+    String sluid = job(2).sluid().text().toLowerCase(Locale.ROOT);
+    send(SIGKILL, KillJobs.builder().jobIds(List.of(sluid)));
+    assertEquals(JobState.RUNNING, job(1).state());
+    assertEquals(JobState.CANCELLED, job(2).state());
+  }
+
+  @Test
+  void eachComponentOnce() {
+    startPair();
+    send(SIGUSR1, KillJobs.builder());
+    assertEquals(
+        List.of(JobId.of(1), JobId.of(2)),
+        controller.state().effects().values().stream()
+            .filter(effect -> effect.kind() == EffectKind.SIGNAL_JOB)
+            .map(effect -> effect.jobId())
+            .sorted()
+            .toList());
+  }
+
+  @Test
+  void aKeyThatAJobHasByDefault() {
+    controller.apply(submission(Fixture.batch().wckey("*lab")));
+    controller.apply(submission(Fixture.batch().wckey("*shop")));
+    send(SIGKILL, KillJobs.builder().wckey("lab"));
+    assertEquals(JobState.CANCELLED, job(1).state());
+    assertEquals(JobState.PENDING, job(2).state());
+  }
+}
