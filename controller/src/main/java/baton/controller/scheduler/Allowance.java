@@ -1,6 +1,7 @@
 package baton.controller.scheduler;
 
 import baton.controller.lifecycle.license.LicenseRoom;
+import baton.controller.lifecycle.limit.NodeLimit;
 import baton.controller.lifecycle.limit.StartLimits;
 import baton.controller.model.Allocation;
 import baton.controller.model.ClusterState;
@@ -8,6 +9,7 @@ import baton.controller.model.Job;
 import baton.controller.model.JobReason;
 import baton.controller.model.Partition;
 import baton.controller.model.resource.Licenses;
+import baton.controller.scheduler.select.Pool;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
@@ -21,9 +23,9 @@ final class Allowance {
   private final StartLimits limits;
   private final LicenseRoom licenses;
 
-  Allowance(ClusterState snapshot, Instant now) {
+  Allowance(ClusterState snapshot, Pool pool, Instant now) {
     this.now = now;
-    this.limits = new StartLimits(snapshot, now);
+    this.limits = new StartLimits(snapshot, now, new IdlePlaces(pool));
     this.licenses = LicenseRoom.of(snapshot, now);
   }
 
@@ -44,6 +46,11 @@ final class Allowance {
 
   private Licenses grant(Job job, Partition partition) {
     return licenses.grant(job, now.plus(Shape.time(job, partition)));
+  }
+
+  /** The limits that let it have no further node; null for none. */
+  NodeLimit nodeLimit(Queue.Entry entry) {
+    return limits.onNodes(entry.job(), entry.partition());
   }
 
   /** True if nodes may be kept free for a job that must wait. */

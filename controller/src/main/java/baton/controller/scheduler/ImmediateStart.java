@@ -4,6 +4,7 @@ import baton.controller.command.JobStart;
 import baton.controller.lifecycle.StandIn;
 import baton.controller.lifecycle.accounting.JobQos;
 import baton.controller.lifecycle.license.LicenseRoom;
+import baton.controller.lifecycle.limit.NodeLimit;
 import baton.controller.lifecycle.limit.StartLimits;
 import baton.controller.lifecycle.reservation.MagneticReservations;
 import baton.controller.model.ClusterState;
@@ -18,6 +19,7 @@ import baton.protocol.error.SlurmError;
 import baton.protocol.type.Behaviour;
 import java.time.Instant;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Locale;
 import java.util.Objects;
 import java.util.Set;
@@ -66,10 +68,15 @@ public final class ImmediateStart {
     if (!licensed) {
       return hindered(SlurmError.ESLURM_LICENSES_UNAVAILABLE);
     }
-    StartLimits limits = new StartLimits(snapshot, now);
+    Pool pool = new Pool(snapshot, now);
+    StartLimits limits = new StartLimits(snapshot, now, new IdlePlaces(pool));
     for (Job one : JobQos.each(snapshot, job)) {
-      if (limits.of(one, own.name()) == null) {
-        return choose(snapshot, bars, limits, one, now);
+      List<Partition> allowed =
+          Queue.byTier(snapshot, one).stream()
+              .filter(partition -> limits.of(one, partition.name()) == null)
+              .toList();
+      if (!allowed.isEmpty()) {
+        return choose(pool, allowed, bars, limits, one, now);
       }
     }
     return hindered(SlurmError.ESLURM_ACCOUNTING_POLICY);
@@ -80,18 +87,26 @@ public final class ImmediateStart {
   }
 
   private static Answer choose(
-      ClusterState snapshot, Bars bars, StartLimits limits, Job job, Instant now) {
+      Pool pool, List<Partition> partitions, Bars bars, StartLimits limits, Job job, Instant now) {
     SlurmError hindrance = null;
-    Pool pool = new Pool(snapshot, now);
     boolean prefers = job.request().prefer() != null;
     Job asked = prefers ? Queue.preferring(job) : job;
-    for (Partition partition : Queue.byTier(snapshot, job)) {
+    for (Partition partition : partitions) {
       JobReason barred = bars.of(job, partition);
       if (barred == null && job.request().deadline() == null) {
         Instant end = now.plus(Shape.time(job, partition));
-        Selection.Answer answer = Selection.choose(pool.during(now, end), asked, partition);
-        if (answer.allocation() != null && limits.of(job, partition, answer.allocation()) != null) {
-          return hindered(SlurmError.ESLURM_ACCOUNTING_POLICY);
+        NodeLimit reached = limits.onNodes(job, partition);
+        Pool open = pool.during(now, end);
+        Selection.Answer answer =
+            Selection.choose(
+                reached == null ? open : open.without(reached.others()), asked, partition);
+        boolean limited =
+            answer.allocation() == null
+                ? reached != null
+                : limits.of(job, partition, answer.allocation()) != null;
+        if (limited) {
+          hindrance = hindrance == null ? SlurmError.ESLURM_ACCOUNTING_POLICY : hindrance;
+          continue;
         }
         if (answer.allocation() != null) {
           pool.promise(job, partition, answer.allocation(), now, end);

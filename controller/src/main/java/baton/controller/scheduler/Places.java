@@ -5,6 +5,7 @@ import baton.controller.model.Job;
 import baton.controller.model.Partition;
 import baton.controller.model.PartitionName;
 import baton.protocol.type.Uid;
+import java.util.BitSet;
 import java.util.HashMap;
 import java.util.Map;
 
@@ -59,6 +60,11 @@ final class Places {
     return allows(job, partition)
         ? timetable.place(job, partition, Shape.of(job, partition), false)
         : null;
+  }
+
+  /** The same without some nodes, by their places in the cluster's order. */
+  Timetable.Place placeNow(Job job, Partition partition, BitSet closed) {
+    return allows(job, partition) ? timetable.placeNow(job, partition, closed) : null;
   }
 
   private boolean allows(Job job, Partition partition) {

@@ -8,6 +8,7 @@ import baton.controller.lifecycle.StandIn;
 import baton.controller.lifecycle.job.HetGroups;
 import baton.controller.lifecycle.job.JobArrays;
 import baton.controller.lifecycle.job.StartDeadline;
+import baton.controller.lifecycle.limit.NodeLimit;
 import baton.controller.lifecycle.limit.StartLimits;
 import baton.controller.lifecycle.reservation.MagneticReservations;
 import baton.controller.model.Allocation;
@@ -23,6 +24,7 @@ import baton.protocol.type.Behaviour;
 import baton.protocol.type.JobId;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.BitSet;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.Iterator;
@@ -109,7 +111,7 @@ final class Round implements Plan.Sequel {
     this.places = new Places(parameters, timetable);
     this.bars = new Bars(snapshot, now);
     this.front = new Front(snapshot);
-    this.allowance = new Allowance(snapshot, now);
+    this.allowance = new Allowance(snapshot, pool, now);
     this.arrays = new ArrayRun(snapshot);
     this.starts = new Starts(arrays, pool);
     this.backfill = snapshot.config().schedulerType().endsWith("backfill");
@@ -198,7 +200,7 @@ final class Round implements Plan.Sequel {
   private void startAmongOthers(Job job, Queue.Entry entry) {
     boolean more = !arrays.isFull(job);
     for (int i = 0; more && i < MOST_OF_ARRAY; i++) {
-      Timetable.Place place = places.placeNow(entry.asked(), entry.partition());
+      Timetable.Place place = place(entry, false);
       more = place != null && allowance.refusal(job, place.partition(), place.allocation()) == null;
       if (more) {
         starts.add(job, place.partition(), place.allocation(), entry.prefers());
@@ -340,6 +342,10 @@ final class Round implements Plan.Sequel {
       known = waitingFor(job);
       known.refused(entry, JobReason.RESOURCES, null);
     } else {
+      NodeLimit reached = allowance.nodeLimit(entry);
+      if (reached != null) {
+        return startsWithin(entry, reached);
+      }
       Selection.Answer answer = choose(entry.asked(), partition);
       if (answer.allocation() != null) {
         return startsWith(entry, answer.allocation());
@@ -357,6 +363,42 @@ final class Round implements Plan.Sequel {
       front.block(job.request(), partition);
     }
     return false;
+  }
+
+  /** True if it has room on the nodes that count against a limit. It holds up nobody otherwise. */
+  private boolean startsWithin(Queue.Entry entry, NodeLimit reached) {
+    BitSet closed = reached.others();
+    closed.or(front.named());
+    Allocation allocation = timetable.findNow(entry.asked(), entry.partition(), closed);
+    if (allocation == null) {
+      heldBack.put(Held.of(entry), reached.reason());
+      waits.put(entry.job(), reached.reason(), null);
+      return false;
+    }
+    return startsWith(entry, allocation);
+  }
+
+  /**
+   * A place in the timetable; null for none.
+   *
+   * @param later whether one will do that begins later; none does for a job at a limit on nodes
+   */
+  private Timetable.Place place(Queue.Entry entry, boolean later) {
+    NodeLimit reached = allowance.nodeLimit(entry);
+    if (reached == null) {
+      return later
+          ? places.place(entry.asked(), entry.partition())
+          : places.placeNow(entry.asked(), entry.partition());
+    }
+    Held alike = Held.of(entry);
+    Timetable.Place place =
+        heldBack.containsKey(alike)
+            ? null
+            : places.placeNow(entry.asked(), entry.partition(), reached.others());
+    if (place == null) {
+      heldBack.putIfAbsent(alike, reached.reason());
+    }
+    return place;
   }
 
   /** True if limits let it have what it would get. */
@@ -390,10 +432,7 @@ final class Round implements Plan.Sequel {
     // nothing is kept for it in a reservation that it has not asked for
     boolean reserves = allowance.mayReserve(job) && MagneticReservations.of(job.request()) == null;
     while (more && !arrays.isFull(job) && allowance.refusal(entry) == null) {
-      Timetable.Place place =
-          reserves
-              ? places.place(entry.asked(), entry.partition())
-              : places.placeNow(entry.asked(), entry.partition());
+      Timetable.Place place = place(entry, reserves);
       if (place == null) {
         return;
       }

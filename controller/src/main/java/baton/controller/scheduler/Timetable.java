@@ -12,6 +12,7 @@ import baton.controller.scheduler.select.Selection;
 import baton.protocol.type.Behaviour;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.BitSet;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.NavigableSet;
@@ -93,6 +94,23 @@ final class Timetable {
     }
     notBefore.put(shape, later ? now.plus(window).plus(window) : now.plusNanos(1));
     return null;
+  }
+
+  /** What a job can have at once, without some nodes; null for nothing. */
+  Allocation findNow(Job job, Partition partition, BitSet closed) {
+    tried++;
+    Instant end = now.plus(Shape.time(job, partition));
+    return Selection.find(pool.during(now, end).without(closed), job, partition);
+  }
+
+  /** The same, kept for it. */
+  Place placeNow(Job job, Partition partition, BitSet closed) {
+    Allocation allocation = findNow(job, partition, closed);
+    if (allocation == null) {
+      return null;
+    }
+    started(job, partition, allocation);
+    return new Place(partition, allocation, now);
   }
 
   /**

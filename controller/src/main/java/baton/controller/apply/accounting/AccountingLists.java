@@ -166,7 +166,8 @@ public final class AccountingLists {
 
   private static void adjustTimeLimit(Change change, Job job) {
     long minutes =
-        WallLimits.tightest(change.state(), job.partition(), job.associationId(), job.qosId());
+        WallLimits.tightest(
+            change.state(), job.request(), job.partition(), job.associationId(), job.qosId());
     if (change.follows(AccountingRule.OPEN_JOBS_FOLLOW_LIMITS)) {
       minutes =
           Math.min(

@@ -173,6 +173,7 @@ public final class Submission {
             .timeLimitMinutes(
                 WallLimits.tightest(
                     change.state(),
+                    request,
                     request.partitions().get(0),
                     standing.association(),
                     standing.qos()))

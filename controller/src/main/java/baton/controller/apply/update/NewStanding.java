@@ -117,7 +117,8 @@ final class NewStanding {
       return;
     }
     long minutes =
-        WallLimits.tightest(change.state(), now.partition(), now.associationId(), now.qosId());
+        WallLimits.tightest(
+            change.state(), now.request(), now.partition(), now.associationId(), now.qosId());
     Partition partition = change.partition(now.partition());
     if (minutes != NoVal.NO_VAL && partition != null && minutes < partition.maxTimeMinutes()) {
       next.request(now.request().toBuilder().timeLimitMinutes(minutes).build())

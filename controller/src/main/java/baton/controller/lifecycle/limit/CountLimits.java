@@ -3,6 +3,7 @@ package baton.controller.lifecycle.limit;
 import baton.controller.lifecycle.limit.Precedence.Kind;
 import baton.controller.model.Accounting;
 import baton.controller.model.Association;
+import baton.controller.model.Format;
 import baton.controller.model.JobReason;
 import baton.controller.model.Qos;
 import java.util.function.LongSupplier;
@@ -65,8 +66,17 @@ final class CountLimits {
 
   /** The limit on how long it may run, or all together may; null for none. */
   JobReason walls() {
+    return walls(false);
+  }
+
+  /** The same for a submission: what was used decays or is reset, and so refuses no job. */
+  JobReason wallsRefused() {
+    return walls(books.state().facts().format().atLeast(Format.V5));
+  }
+
+  private JobReason walls(boolean alone) {
     for (Qos one : limited.qos()) {
-      if (isOver(one.groupWallMinutes(), () -> books.past().wallMinutes(one))) {
+      if (isOver(one.groupWallMinutes(), () -> books.past().wallMinutes(one), alone)) {
         return JobReason.QOS_GRP_WALL;
       }
       if (QosOrder.isSet(one.groupWallMinutes())) {
@@ -78,7 +88,7 @@ final class CountLimits {
     }
     for (Association one = limited.association(); one != null; one = accounting.above(one)) {
       Association level = one;
-      if (isOver(one.groupWallMinutes(), () -> books.past().wallMinutes(level))) {
+      if (isOver(one.groupWallMinutes(), () -> books.past().wallMinutes(level), alone)) {
         return JobReason.ASSOC_GRP_WALL;
       }
       if (limited.isOwn(one)
@@ -89,10 +99,13 @@ final class CountLimits {
     return null;
   }
 
-  private boolean isOver(long limit, LongSupplier past) {
-    return QosOrder.isSet(limit)
-        && !before.has(Kind.GROUP_WALL)
-        && past.getAsLong() + (books.isSafe() ? limited.minutes() : 0)
+  private boolean isOver(long limit, LongSupplier past, boolean alone) {
+    if (!QosOrder.isSet(limit) || before.has(Kind.GROUP_WALL)) {
+      return false;
+    }
+    return alone
+        ? limited.minutes() > limit
+        : past.getAsLong() + (books.isSafe() ? limited.minutes() : 0)
             >= limit + (books.isSafe() ? 1 : 0);
   }
 }

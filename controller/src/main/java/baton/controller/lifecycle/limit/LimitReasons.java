@@ -43,6 +43,10 @@ record LimitReasons(Map<String, JobReason> byWord) {
     return named == null ? byWord.get(SOME) : named;
   }
 
+  boolean has(JobReason reason) {
+    return byWord.containsValue(reason);
+  }
+
   private static String word(Accounting accounting, long id) {
     return switch ((int) id) {
       case (int) TresId.CPU -> "CPU";

@@ -21,6 +21,7 @@ import baton.protocol.type.NoVal;
 import java.time.Instant;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Optional;
 
 /**
  * Whether its account is still there and limits let a job start, in slurmctld's order: the
@@ -35,6 +36,13 @@ public final class StartLimits {
   /** Jobs that are alike as far as the number of running jobs decides. */
   private record Alike(AssociationId association, QosId qos, PartitionName partition) {}
 
+  /** What a job would get of a partition where nothing else runs. */
+  @FunctionalInterface
+  public interface Prospect {
+    Optional<Allocation> of(Job job, Partition partition);
+  }
+
+  private final Prospect prospect;
   private final ClusterState state;
   private final Accounting accounting;
   private final LimitBooks books;
@@ -45,7 +53,8 @@ public final class StartLimits {
   /** A count that is at its limit stays there while a plan is made. */
   private final Map<Alike, JobReason> full = new HashMap<>();
 
-  public StartLimits(ClusterState state, Instant now) {
+  public StartLimits(ClusterState state, Instant now, Prospect prospect) {
+    this.prospect = prospect;
     this.state = state;
     this.accounting = state.accounting();
     this.books = LimitBooks.of(state, now);
@@ -85,11 +94,37 @@ public final class StartLimits {
     if (wall != null) {
       return wall;
     }
+    Partition there = state.partitions().get(partition).orElse(null);
     // only a job without a time limit may start with another one
-    boolean endless =
-        LimitedJob.minutes(job, state.partitions().get(partition).orElse(null)) == NoVal.INFINITE;
-    LimitedJob started = endless ? asStarted(job, partition) : limited;
-    return new TresLimits(books, started, Amounts.of(JobTres.asked(state, job)), null).met();
+    boolean endless = LimitedJob.minutes(job, there) == NoVal.INFINITE;
+    return ofAmounts(endless ? asStarted(job, partition) : limited, there);
+  }
+
+  /**
+   * slurmctld judges what a job gets. Its request may say too little for that: {@code -n8} counts
+   * as one node, {@code --exclusive} as one CPU, and {@code --mem=0} as any node's memory.
+   */
+  private JobReason ofAmounts(LimitedJob limited, Partition partition) {
+    Job job = limited.job();
+    JobReason reason = met(limited, JobTres.asked(state, job.request(), partition));
+    if (reason == null
+        || partition == null
+        || !(TresLimits.dependsOnNodes(reason) || job.request().memoryMiB() == 0)) {
+      return reason;
+    }
+    Optional<Allocation> likely = prospect.of(job, partition);
+    return likely.isEmpty()
+        ? reason
+        : met(limited, JobTres.of(state, job, partition, likely.get()));
+  }
+
+  private JobReason met(LimitedJob limited, JobTres amounts) {
+    return new TresLimits(books, limited, Amounts.of(amounts), null).met();
+  }
+
+  /** The limits that let a job have no further node; null for none. */
+  public NodeLimit onNodes(Job job, Partition partition) {
+    return on ? NodeLimit.reached(books, LimitedJob.of(books, job, partition.name())) : null;
   }
 
   /** False if its QOS is gone, or is not one of its association and no operator gave it. */

@@ -67,6 +67,11 @@ final class TresLimits {
     return met(false);
   }
 
+  /** True for a limit that a job may meet as it asks, and pass with the nodes that it gets. */
+  static boolean dependsOnNodes(JobReason reason) {
+    return QOS_LEAST.has(reason) || QOS_NODE.has(reason) || NODE.has(reason);
+  }
+
   /** The limit for which it is not let in: slurmctld looks at them in another order then. */
   JobReason refused() {
     return met(true);
@@ -162,7 +167,7 @@ final class TresLimits {
         minutes);
   }
 
-  private static TresAmounts scaled(TresAmounts limits, double factor) {
+  static TresAmounts scaled(TresAmounts limits, double factor) {
     return limits == null || factor == 0
         ? limits
         : limits.withEach((id, limit) -> scaled(limit, factor));

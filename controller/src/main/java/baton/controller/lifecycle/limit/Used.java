@@ -41,6 +41,18 @@ public final class Used {
     return tres.withNodes(nodes.cardinality());
   }
 
+  int nodeCount() {
+    return nodes.cardinality();
+  }
+
+  /** Of so many nodes those where none of them is. */
+  BitSet otherNodes(int count) {
+    BitSet others = new BitSet(count);
+    others.set(0, count);
+    others.andNot(nodes);
+    return others;
+  }
+
   /** On how many nodes they would be with one that gets these. */
   long nodesWith(BitSet more) {
     BitSet all = (BitSet) nodes.clone();

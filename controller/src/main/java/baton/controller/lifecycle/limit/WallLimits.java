@@ -3,6 +3,8 @@ package baton.controller.lifecycle.limit;
 import baton.controller.lifecycle.AccountingSettings;
 import baton.controller.model.Association;
 import baton.controller.model.ClusterState;
+import baton.controller.model.Format;
+import baton.controller.model.JobRequest;
 import baton.controller.model.PartitionName;
 import baton.controller.model.Qos;
 import baton.controller.model.accounting.AssociationId;
@@ -20,8 +22,27 @@ public final class WallLimits {
 
   private WallLimits() {}
 
-  /** Minutes; NO_VAL where no limit says anything. */
+  /**
+   * Minutes; NO_VAL where no limit says anything.
+   *
+   * @param own the only one of the job's partitions that counted before format 5
+   */
   public static long tightest(
+      ClusterState state,
+      JobRequest request,
+      PartitionName own,
+      AssociationId association,
+      QosId qos) {
+    long minutes = tightest(state, own, association, qos);
+    if (state.facts().format().atLeast(Format.V5)) {
+      for (PartitionName other : request.partitions()) {
+        minutes = Math.min(minutes, tightest(state, other, association, qos));
+      }
+    }
+    return minutes;
+  }
+
+  private static long tightest(
       ClusterState state, PartitionName partition, AssociationId association, QosId qos) {
     if (!AccountingSettings.enforcesLimits(state.config())) {
       return NoVal.NO_VAL;

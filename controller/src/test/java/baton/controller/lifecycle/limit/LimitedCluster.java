@@ -16,6 +16,7 @@ import baton.protocol.type.JobId;
 import baton.protocol.type.Uid;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.UnaryOperator;
 
 /**
@@ -111,6 +112,11 @@ public final class LimitedCluster {
   /** What keeps a job from starting; null for nothing. */
   JobReason reason(JobId id) {
     Job job = cluster.job(id);
-    return new StartLimits(cluster.state(), cluster.now()).of(job, job.partition());
+    return limits().of(job, job.partition());
+  }
+
+  /** They judge requests alone. */
+  StartLimits limits() {
+    return new StartLimits(cluster.state(), cluster.now(), (job, partition) -> Optional.empty());
   }
 }

@@ -341,12 +341,12 @@ class StartLimitsTest {
   @Test
   void noNodesAreKeptForWhoDoesNotReserve() {
     JobId id = cluster.accepted(Fixture.batch());
-    StartLimits limits = new StartLimits(cluster.state(), cluster.now());
+    StartLimits limits = limited.limits();
     assertTrue(limits.mayReserve(cluster.job(id)));
     limited.alice(one -> one.minPriorityThreshold(cluster.job(id).priority() + 1));
-    assertFalse(new StartLimits(cluster.state(), cluster.now()).mayReserve(cluster.job(id)));
+    assertFalse(limited.limits().mayReserve(cluster.job(id)));
     limited.alice(one -> one.minPriorityThreshold(0)).qos(one -> one.flags(QosFlag.NO_RESERVE));
-    assertFalse(new StartLimits(cluster.state(), cluster.now()).mayReserve(cluster.job(id)));
+    assertFalse(limited.limits().mayReserve(cluster.job(id)));
   }
 
   @Test

@@ -1,0 +1,147 @@
+package baton.controller.lifecycle.limit;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+
+import baton.controller.apply.Fixture;
+import baton.controller.apply.change.Reply;
+import baton.controller.command.SubmitJob;
+import baton.controller.model.Job;
+import baton.controller.model.JobReason;
+import baton.controller.model.JobRequest;
+import baton.controller.model.JobState;
+import baton.controller.model.NodeName;
+import baton.controller.model.Partition;
+import baton.controller.model.PartitionName;
+import baton.controller.model.Qos;
+import baton.controller.model.accounting.TresAmounts;
+import baton.controller.model.flag.QosFlag;
+import baton.controller.rpc.job.StartNow;
+import baton.controller.scheduler.Plan;
+import baton.protocol.type.JobId;
+import java.util.List;
+import java.util.function.UnaryOperator;
+import org.junit.jupiter.api.Test;
+
+/** Limits hold for the partition and the nodes that a job gets, whatever it asked for. */
+final class LimitsAndPlacesTest {
+  private static final PartitionName MAIN = PartitionName.of("main");
+  private static final PartitionName DEBUG = PartitionName.of("debug");
+  private static final List<PartitionName> BOTH = List.of(MAIN, DEBUG);
+  private static final NodeName N2 = NodeName.of("n2");
+
+  private final LimitedCluster limited = new LimitedCluster();
+  private final Fixture cluster = limited.cluster;
+
+  private static JobRequest.Builder job() {
+    return Fixture.batch().timeLimitMinutes(10);
+  }
+
+  private Job sbatch(JobRequest.Builder request) {
+    JobId id = cluster.accepted(request);
+    cluster.schedule();
+    return cluster.job(id);
+  }
+
+  private Reply salloc(JobRequest.Builder request) {
+    SubmitJob asked =
+        SubmitJob.builder()
+            .time(cluster.now())
+            .caller(Fixture.ALICE)
+            .request(request.batch(false).script(null).build())
+            .build();
+    return cluster.apply(StartNow.with(cluster.state(), asked)).reply();
+  }
+
+  /** main has n1 and is full; debug has n2 and these limits. */
+  private void debugWith(UnaryOperator<Qos.Builder> limits) {
+    limited.partitionQos(limits);
+    Partition main = cluster.state().config().partitions().get(0);
+    limited.configure(
+        config ->
+            config.partitions(
+                List.of(
+                    main.toBuilder().qos(null).members(List.of(NodeName.of("n1"))).build(),
+                    main.toBuilder().name(DEBUG).flags(0).members(List.of(N2)).build())));
+    sbatch(job().minCpus(4));
+  }
+
+  @Test
+  void anAllocationKeepsToTheCountsOfItsSecondPartition() {
+    debugWith(qos -> qos.maxJobsPerUser(1));
+    assertInstanceOf(Reply.JobStarted.class, salloc(job().partitions(BOTH)));
+    assertInstanceOf(Reply.JobAccepted.class, salloc(job().partitions(BOTH)));
+  }
+
+  @Test
+  void anAllocationKeepsToTheTimeOfItsSecondPartition() {
+    debugWith(qos -> qos.maxWallMinutesPerJob(5));
+    assertInstanceOf(Reply.JobAccepted.class, salloc(job().partitions(BOTH)));
+  }
+
+  @Test
+  void aJobWithoutATimeTakesTheLeastOfAllItsPartitions() {
+    debugWith(qos -> qos.maxWallMinutesPerJob(30).flags(QosFlag.DENY_ON_LIMIT));
+    Job job = sbatch(Fixture.batch().partitions(BOTH));
+    assertEquals(JobState.RUNNING, job.state());
+    assertEquals(30, job.timeLimitMinutes());
+  }
+
+  @Test
+  void aJobIsBilledByThePartitionThatIsTried() {
+    debugWith(qos -> qos.maxTresPerJob(TresAmounts.of("5=4")));
+    limited.partition(
+        one -> one.billingWeights(one.build().name().equals(MAIN) ? "CPU=10" : "CPU=1"));
+    assertEquals(JobState.RUNNING, sbatch(job().partitions(BOTH)).state());
+  }
+
+  @Test
+  void aWholeNodeHasTheLeastCpus() {
+    limited.qos(qos -> qos.minTresPerJob(TresAmounts.of("1=4")));
+    assertEquals(JobState.RUNNING, sbatch(job().shareMode(0)).state());
+    assertEquals(JobReason.QOS_MIN_CPU, sbatch(job()).reason());
+  }
+
+  @Test
+  void tasksSpreadOverTheLeastNodes() {
+    limited.qos(qos -> qos.minTresPerJob(TresAmounts.of("4=2")));
+    assertEquals(JobState.RUNNING, sbatch(job().taskCount(8).minCpus(8)).state());
+    assertEquals(JobReason.QOS_MIN_NODE, sbatch(job()).reason(), "also on a full cluster");
+  }
+
+  @Test
+  void tasksSpreadWithinTheLimitOfEachNode() {
+    limited.qos(qos -> qos.maxTresPerNode(TresAmounts.of("1=4")));
+    assertEquals(JobState.RUNNING, sbatch(job().taskCount(8).minCpus(8)).state());
+  }
+
+  /** Alice holds one CPU of n2, and may have no other node. n1 comes first otherwise. */
+  private void atTheLimitOnNodes() {
+    limited.qos(qos -> qos.maxTresPerUser(TresAmounts.of("4=1")));
+    sbatch(job().requiredNodes("n2"));
+  }
+
+  @Test
+  void aJobGoesToTheNodeThatCountsAlready() {
+    atTheLimitOnNodes();
+    assertEquals(N2, sbatch(job()).batchHost());
+    assertInstanceOf(Reply.JobStarted.class, salloc(job()));
+    assertEquals(JobReason.QOS_MAX_NODE_PER_USER, sbatch(job().minCpus(2)).reason());
+  }
+
+  @Test
+  void soDoesOneThatComesAfterThePlan() {
+    atTheLimitOnNodes();
+    Plan plan = cluster.schedule();
+    JobId id = cluster.accepted(job());
+    cluster.apply(plan.sequel().add(cluster.state(), List.of(id)).toCommand(cluster.now()));
+    assertEquals(N2, cluster.job(id).batchHost());
+  }
+
+  @Test
+  void aGroupsTimeRefusesOnlyAJobThatIsLongerAlone() {
+    limited.qos(qos -> qos.groupWallMinutes(60).flags(QosFlag.DENY_ON_LIMIT));
+    assertInstanceOf(Reply.Rejected.class, cluster.submit(job().timeLimitMinutes(61).build()));
+    assertEquals(JobState.RUNNING, sbatch(job().timeLimitMinutes(60)).state());
+  }
+}
