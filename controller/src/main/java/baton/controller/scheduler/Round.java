@@ -250,7 +250,14 @@ final class Round implements Plan.Sequel {
         Timetable.Place later = backfill ? placeOfComponent(job, answer.open()) : null;
         boolean known = later != null && later.start().isAfter(now);
         String nodes = known ? Waits.nodes(later.allocation()) : null;
-        waits.put(job, reason, null, known ? later.start() : null, nodes, null);
+        boolean isHeld = job.priority() == 0 && reason == job.reason();
+        waits.put(
+            job,
+            reason,
+            isHeld ? job.stateDescription() : null,
+            known ? later.start() : null,
+            nodes,
+            null);
       }
     }
   }

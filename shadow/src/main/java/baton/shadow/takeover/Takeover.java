@@ -131,7 +131,7 @@ public final class Takeover {
     if (manner.end() == SlurmctldEnd.DIED) {
       // started again, it would know no more than its files, and kill what they lack
       move.say(
-          "slurmctld has ended without saving its state: its log says why. The nodes are asked what they run. Look for held jobs with squeue in a few minutes");
+          "slurmctld has ended without saving its state: its log says why. The nodes are asked what they run. Jobs that may have run are held: look for them with squeue");
     } else if (running.isPresent()) {
       move.say("slurmctld has saved its state and ended: %d ms", Move.millisSince(began));
     }

@@ -69,7 +69,15 @@ public enum ClusterRule implements Rule {
   ENDED_JOBS_USE_NO_PARTITION(Format.V5),
 
   /** A script that slurmctld never sent does not time out, and waits for no prolog that is over. */
-  UNSENT_SCRIPTS_ARE_QUEUED_AGAIN(Format.V5);
+  UNSENT_SCRIPTS_ARE_QUEUED_AGAIN(Format.V5),
+
+  /** After slurmctld's death nodes are asked about prologs; their jobs waited for good. */
+  PROLOGS_ARE_ASKED_FOR_AFTER_A_DEATH(Format.V5),
+
+  /**
+   * A script that slurmctld was about to send when it died is held if it is missing; it ran again.
+   */
+  AWAITED_SCRIPTS_MAY_HAVE_RUN(Format.V5);
 
   private final Format since;
 

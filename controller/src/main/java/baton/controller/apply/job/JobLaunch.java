@@ -1,6 +1,7 @@
 package baton.controller.apply.job;
 
 import baton.controller.apply.change.Change;
+import baton.controller.apply.change.ClusterRule;
 import baton.controller.apply.change.JobRule;
 import baton.controller.apply.health.Waking;
 import baton.controller.apply.notice.ClientNotices;
@@ -72,16 +73,24 @@ public final class JobLaunch {
 
   /**
    * A slurmctld that ends takes PrologSlurmctld for over, and has nobody left who would send what
-   * comes next. A node that has been told already answers that, and runs no second prolog.
+   * comes next. One that died may have heard of a prolog's end, which no node reports twice. A node
+   * that has been told already answers that, and runs no second prolog.
    */
   public static void repeatPrologs(Change change, Job job) {
-    if (JobLifecycle.isRunning(job)
-        && job.reason() == JobReason.PROLOG
-        && !job.prologNodes().isEmpty()
-        && ControllerScripts.hasProlog(change)
-        && job.launchTime().plus(LAST_ORDERS).isAfter(change.now())) {
-      change.owe(owed(job, EffectKind.LAUNCH_PROLOG, job.prologNodes()));
+    if (!JobLifecycle.isRunning(job)
+        || job.reason() != JobReason.PROLOG
+        || job.prologNodes().isEmpty()) {
+      return;
     }
+    if (change.facts().unsavedAt() != null
+        && change.follows(ClusterRule.PROLOGS_ARE_ASKED_FOR_AFTER_A_DEATH)) {
+      // a node that was never told would refuse an old credential, and be drained
+      change.put(change.job(job.id()).toBuilder().launchTime(launchTime(change)));
+    } else if (!ControllerScripts.hasProlog(change)
+        || !job.launchTime().plus(LAST_ORDERS).isAfter(change.now())) {
+      return;
+    }
+    change.owe(owed(job, EffectKind.LAUNCH_PROLOG, job.prologNodes()));
   }
 
   /**

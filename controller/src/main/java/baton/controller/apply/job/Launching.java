@@ -87,7 +87,7 @@ public final class Launching {
    */
   public static Reply lost(Change change, LaunchLost command) {
     Job job = inDoubt(change, change.effect(command.effectId()));
-    if (job == null) {
+    if (job == null || UnsavedWork.holdIfUnsent(change, job)) {
       return Reply.ACCEPTED;
     }
     Job again = NextRun.counted(change, job).build();

@@ -1,6 +1,7 @@
 package baton.controller.apply.job;
 
 import baton.controller.apply.change.Change;
+import baton.controller.apply.change.ClusterRule;
 import baton.controller.lifecycle.job.Cron;
 import baton.controller.lifecycle.job.JobArrays;
 import baton.controller.lifecycle.job.JobLifecycle;
@@ -56,6 +57,9 @@ public final class UnsavedWork {
       if (job.launchState() == LaunchState.ACCEPTED && !JobLifecycle.isFinished(job)) {
         // the import has marked those that began last
         change.put(job.toBuilder().unseen(true).mayBeUnsent(job.unseen()));
+      } else if (job.launchState() == LaunchState.SENDING
+          && change.follows(ClusterRule.AWAITED_SCRIPTS_MAY_HAVE_RUN)) {
+        change.put(job.toBuilder().unseen(true).mayBeUnsent(true));
       }
     }
     awaitNodes(change);

@@ -9,14 +9,17 @@ import baton.controller.command.BatchScriptCompleted;
 import baton.controller.command.Configure;
 import baton.controller.command.EpilogCompleted;
 import baton.controller.command.ImportState;
+import baton.controller.command.LaunchLost;
 import baton.controller.command.RequeueJob;
 import baton.controller.command.TimePassed;
 import baton.controller.lifecycle.job.JobLifecycle;
 import baton.controller.lifecycle.node.NodeLifecycle;
 import baton.controller.model.Allocation;
 import baton.controller.model.CronSchedule;
+import baton.controller.model.Effect;
 import baton.controller.model.EffectKind;
 import baton.controller.model.Job;
+import baton.controller.model.JobReason;
 import baton.controller.model.JobRequest;
 import baton.controller.model.JobState;
 import baton.controller.model.LaunchState;
@@ -223,6 +226,30 @@ final class UnsavedWorkTest {
     assertEquals(JobState.PENDING, cluster.job(ID).state());
     assertEquals(0, cluster.job(ID).priority());
     assertEquals(UnsavedWork.UNSENT, cluster.job(ID).stateDescription());
+  }
+
+  /** It was saved while PrologSlurmctld ran, and may have run and ended since. */
+  @Test
+  void whatWasAboutToBeSentIsHeld() {
+    take(running(true).launchState(LaunchState.SENDING), true);
+    Effect launch = cluster.state().effects().values().iterator().next();
+    cluster.apply(LaunchLost.builder().time(cluster.now()).effectId(launch.id()).build());
+    assertEquals(JobState.PENDING, cluster.job(ID).state());
+    assertEquals(0, cluster.job(ID).priority());
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void theEndOfAPrologMayHaveGoneUnsaved(boolean died) {
+    cluster.configure(config -> config.prologFlags(ALLOC_AND_CONTAIN));
+    take(
+        running(true)
+            .reason(JobReason.PROLOG)
+            .prologNodes(List.of(N1))
+            .launchTime(cluster.now().minusSeconds(500)),
+        died);
+    assertEquals(died, owes(EffectKind.LAUNCH_PROLOG));
+    assertEquals(died, cluster.job(ID).launchTime().equals(cluster.now()), "a fresh credential");
   }
 
   @Test
