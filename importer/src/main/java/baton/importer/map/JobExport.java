@@ -9,6 +9,7 @@ import baton.controller.lifecycle.fit.PartitionMemory;
 import baton.controller.lifecycle.job.HetGroups;
 import baton.controller.lifecycle.job.JobArrays;
 import baton.controller.lifecycle.job.JobLifecycle;
+import baton.controller.lifecycle.job.UnseenScript;
 import baton.controller.lifecycle.priority.Multifactor;
 import baton.controller.lifecycle.reservation.Reservations;
 import baton.controller.model.ClusterState;
@@ -132,6 +133,7 @@ final class JobExport {
             inDetails(saved, details -> LaterFacts.update(now.request(), was.details(), details)));
     parts.put("the features that it runs with", (now, was, saved, own) -> features(now, saved));
     parts.put("that its memory is settled", (now, was, saved, own) -> memory(now, saved));
+    parts.put("that it may have ended", (now, was, saved, own) -> mayHaveEnded(now, saved));
     parts.put("its distribution", (now, was, saved, own) -> distribution(saved));
     parts.put("its dependency", (now, was, saved, own) -> dependency(now, saved));
     parts.put("its reservation", this::reservation);
@@ -341,6 +343,13 @@ final class JobExport {
     boolean isStartedHere = own || !AllocationExport.isSameRun(now, was);
     if (!JobLifecycle.isPending(now) && isStartedHere) {
       saved.bitFlags(saved.bitFlags() & ~RequestFlag.STEPS_MADE_ON_NODE);
+    }
+  }
+
+  /** slurmctld would queue it again when it misses its script. */
+  private void mayHaveEnded(Job now, SavedJob.Builder saved) {
+    if (UnseenScript.mayHaveEnded(state.facts(), now)) {
+      inDetails(saved, details -> details.requeue(0));
     }
   }
 

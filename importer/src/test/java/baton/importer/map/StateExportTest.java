@@ -311,6 +311,20 @@ class StateExportTest {
     assertEquals(3, made.details().maxNodes());
   }
 
+  /** slurmctld would miss its script, and queue it again. */
+  @Test
+  void aJobThatMayHaveEndedUnsavedIsNotToRunAgain() {
+    ImportedFixture fixture = ImportedFixture.of("24.11");
+    Job unseen = fixture.job("two").toBuilder().unseen(true).build();
+    assertEquals(1, savedAlone(fixture, unseen).details().requeue(), "it was never sent");
+    ClusterState state = with(fixture.state(), unseen);
+    ClusterState afterDeath =
+        state.toBuilder()
+            .facts(state.facts().toBuilder().unsavedAt(state.facts().now()).build())
+            .build();
+    assertEquals(0, saved(fixture, afterDeath, unseen).get(0).details().requeue());
+  }
+
   /** slurmctld queues those again that ended by a node's failure, at each start. */
   @ParameterizedTest
   @ValueSource(strings = {"22.05", "23.11", "24.11", "26.05"})

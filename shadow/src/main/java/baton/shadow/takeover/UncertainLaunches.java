@@ -58,7 +58,7 @@ final class UncertainLaunches {
         told = true;
       }
     }
-    say("not known whether %s came to start: the node does not answer", sending(last, open));
+    say("not known whether %s came to start: the node does not show it", sending(last, open));
     return last;
   }
 
@@ -84,7 +84,15 @@ final class UncertainLaunches {
         "no node has shown the script of %s since the takeover: if there is no output once the"
             + " prolog is over, scontrol requeue it",
         given.jobs().values().stream()
-            .filter(job -> UnseenScript.is(given.facts(), job))
+            .filter(job -> UnseenScript.is(job) && !UnseenScript.mayHaveEnded(given.facts(), job))
+            .map(job -> job.id().toString())
+            .toList());
+    say(
+        "no node has shown the script of %s since slurmctld died, and it may have run: it goes"
+            + " back with Requeue=0. If it ends as NODE_FAIL or TIMEOUT and has left no output,"
+            + " submit it again",
+        given.jobs().values().stream()
+            .filter(job -> UnseenScript.mayHaveEnded(given.facts(), job))
             .map(job -> job.id().toString())
             .toList());
   }
@@ -100,15 +108,16 @@ final class UncertainLaunches {
   private static Set<Run> of(ClusterState state) {
     Set<Run> found = new LinkedHashSet<>();
     for (Job job : state.jobs().values()) {
-      if (JobLifecycle.isRunning(job) && (isSending(job) || awaitsProlog(state, job))) {
+      if (JobLifecycle.isRunning(job) && (isInDoubt(state, job) || awaitsProlog(state, job))) {
         found.add(new Run(job.id(), job.restartCount()));
       }
     }
     return found;
   }
 
-  private static boolean isSending(Job job) {
-    return job.launchState() == LaunchState.SENDING;
+  private static boolean isInDoubt(ClusterState state, Job job) {
+    return job.launchState() == LaunchState.SENDING
+        || UnseenScript.mayHaveEnded(state.facts(), job);
   }
 
   /** For those of its nodes, or for PrologSlurmctld. Nodes that boot take too long to wait for. */
@@ -122,11 +131,11 @@ final class UncertainLaunches {
   }
 
   private static List<String> sending(ClusterState state, Set<Run> runs) {
-    return ids(state, runs, UncertainLaunches::isSending);
+    return ids(state, runs, job -> isInDoubt(state, job));
   }
 
   private static List<String> inProlog(ClusterState state, Set<Run> runs) {
-    return ids(state, runs, job -> !isSending(job));
+    return ids(state, runs, job -> !isInDoubt(state, job));
   }
 
   private static List<String> ids(ClusterState state, Set<Run> runs, Predicate<Job> which) {

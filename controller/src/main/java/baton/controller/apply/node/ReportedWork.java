@@ -160,7 +160,7 @@ final class ReportedWork {
             && !seen
             && !isNewer(said, job)
             && !(change.follows(ClusterRule.UNSENT_SCRIPTS_ARE_QUEUED_AGAIN)
-                && UnseenScript.isOverdue(config, change.facts(), job, change.now()));
+                && UnseenScript.isOverdue(config, job, change.now()));
     int usual = graceSeconds(config);
     return maySitInProlog
         ? Math.max(usual, PINGS_TO_REGISTRATION * config.slurmdTimeoutSeconds() / 3)

@@ -11,8 +11,8 @@ import java.time.Duration;
 import java.time.Instant;
 
 /**
- * A script that slurmctld may not have sent before its end, on a cluster with prologs. A node shows
- * no script that waits for a prolog, so its absence proves nothing at first.
+ * A script that slurmctld may not have sent, or whose end it may not have saved. A node shows no
+ * script that waits for a prolog, so on a cluster with prologs its absence proves nothing at first.
  */
 public final class UnseenScript {
   /** How long a time limit is deferred at most: a node may answer, and yet never register. */
@@ -30,28 +30,30 @@ public final class UnseenScript {
 
   private UnseenScript() {}
 
-  /** Whether its node has still to show that it was sent. */
-  public static boolean is(ClusterFacts facts, Job job) {
-    return job.unseen()
-        && (facts.unsavedAt() == null || job.mayBeUnsent())
-        && job.batchHost() != null
-        && JobLifecycle.isRunning(job);
+  /** Whether its node has still to show it. */
+  public static boolean is(Job job) {
+    return job.unseen() && job.batchHost() != null && JobLifecycle.isRunning(job);
+  }
+
+  /** Whether slurmctld may have heard of its end, and died before it saved that. */
+  public static boolean mayHaveEnded(ClusterFacts facts, Job job) {
+    return is(job) && facts.unsavedAt() != null;
   }
 
   /** Whether to wait longer is of no use: its prolog has reported its end, or its time is up. */
-  public static boolean isOverdue(ClusterConfig config, ClusterFacts facts, Job job, Instant now) {
+  public static boolean isOverdue(ClusterConfig config, Job job, Instant now) {
     boolean reports = (config.prologFlags() & (ALLOC | NO_HOLD)) == ALLOC;
-    return is(facts, job)
+    return is(job)
         && ((reports && !job.prologNodes().contains(job.batchHost()))
             || (job.endTime() != null && !job.endTime().isAfter(now)));
   }
 
   /**
    * Whether its node is asked before the job times out. A registration shows the script, or two
-   * miss it and the job is queued again or held. A node that cannot be asked defers nothing.
+   * miss it and the job is lost. A node that cannot be asked defers nothing.
    */
   public static boolean defersTimeLimit(ClusterState state, Job job) {
-    return is(state.facts(), job)
+    return is(job)
         && job.launchState() == LaunchState.ACCEPTED
         && state.nodes().get(job.batchHost()).stream()
             .anyMatch(node -> !NodeLifecycle.isDown(node) && !NodeLifecycle.has(node, SILENT));

@@ -264,6 +264,16 @@ final class UnsavedWorkTest {
   }
 
   @Test
+  void whatHadEndedDoesNotTimeOut() {
+    cluster.configure(config -> config.hasProlog(true));
+    take(running(false).timeLimitMinutes(1).endTime(cluster.now()), true);
+    cluster.pass(30);
+    cluster.apply(TimePassed.builder().time(cluster.now()).build());
+    missTwice();
+    assertEquals(JobState.NODE_FAIL, cluster.job(ID).state());
+  }
+
+  @Test
   void whatItsNodeHasShownWasSent() {
     take(running(false).unseen(true), true);
     register(7);
