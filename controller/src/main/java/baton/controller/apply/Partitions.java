@@ -130,8 +130,18 @@ final class Partitions {
     List<NodeName> members = new ArrayList<>(named);
     members.sort((a, b) -> Integer.compare(change.order().indexOf(a), change.order().indexOf(b)));
     String ranged = HostList.of(members.stream().map(NodeName::value).toList()).ranged();
-    next.members(members).nodes(ranged.isEmpty() ? null : ranged).nodeSets(null);
+    next.members(members)
+        .nodes(ranged.isEmpty() ? null : ranged)
+        .nodeSets(!relative && namesSet(change, typed) ? typed : null);
     return null;
+  }
+
+  /** Whether nodes that are made later may belong to what was typed. */
+  private static boolean namesSet(Change change, String typed) {
+    return change.follows(ClusterRule.PARTITIONS_KEEP_TYPED_SETS)
+        && (typed.equalsIgnoreCase("ALL")
+            || parts(typed).stream()
+                .anyMatch(part -> NodeSets.members(change.config(), part).isPresent()));
   }
 
   /** The parts of a list of nodes between the commas that are not in brackets. */
@@ -185,6 +195,9 @@ final class Partitions {
     if (wanted.jobDefaults() != null && JobDefaults.parse(wanted.jobDefaults()).isEmpty()) {
       return SlurmError.ESLURM_INVALID_JOB_DEFAULTS;
     }
+    if (isUnknownQos(change, wanted.qos())) {
+      return SlurmError.ESLURM_INVALID_QOS;
+    }
     if (wanted.jobDefaults() != null) {
       next.jobDefaults(wanted.jobDefaults().isEmpty() ? null : wanted.jobDefaults());
     }
@@ -204,6 +217,15 @@ final class Partitions {
       next.allowUids(wanted.allowUids());
     }
     return null;
+  }
+
+  /** Without slurmdbd there is no list to look in. */
+  private static boolean isUnknownQos(Change change, String name) {
+    return name != null
+        && !name.isEmpty()
+        && change.follows(ClusterRule.PARTITIONS_NEED_A_KNOWN_QOS)
+        && !change.accounting().qos().isEmpty()
+        && change.accounting().qos(name).isEmpty();
   }
 
   /** Null leaves a text; ALL or nothing clears it. */

@@ -8,6 +8,7 @@ import baton.controller.lifecycle.reservation.ReservationAccess;
 import baton.controller.lifecycle.reservation.ReservedNodes;
 import baton.controller.model.Allocation;
 import baton.controller.model.ClusterState;
+import baton.controller.model.Format;
 import baton.controller.model.JobRequest;
 import baton.controller.model.NodeAllocation;
 import baton.controller.model.NodeName;
@@ -108,6 +109,9 @@ public final class PartSearch {
     }
     ReservedNodes reserved = ReservedNodes.besides(state, draft, now);
     List<ReservedCores> parts = parts(partition, named, nodes, reserved, asJob);
+    if (parts.isEmpty() && state.facts().format().atLeast(Format.V5)) {
+      parts = parts(partition, named, nodes, ReservedNodes.withShared(state, draft, now), asJob);
+    }
     boolean shares = has(ReservationFlag.MAINTENANCE | ReservationFlag.OVERLAP);
     return parts.isEmpty() && shares
         ? new Found(parts(partition, named, nodes, ReservedNodes.NONE, asJob), null)

@@ -77,7 +77,16 @@ public enum ClusterRule implements Rule {
   /**
    * A script that slurmctld was about to send when it died is held if it is missing; it ran again.
    */
-  AWAITED_SCRIPTS_MAY_HAVE_RUN(Format.V5);
+  AWAITED_SCRIPTS_MAY_HAVE_RUN(Format.V5),
+
+  /** scontrol gives a partition only a QOS that exists; an unknown one lifted all limits. */
+  PARTITIONS_NEED_A_KNOWN_QOS(Format.V5),
+
+  /** Nodes that come later join a partition that scontrol gave ALL or a set of nodes. */
+  PARTITIONS_KEEP_TYPED_SETS(Format.V5),
+
+  /** Jobs for a partition that takes none go to its Alternate; they were refused. */
+  ALTERNATE_PARTITIONS_TAKE_JOBS(Format.V5);
 
   private final Format since;
 

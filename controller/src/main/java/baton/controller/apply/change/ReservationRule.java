@@ -46,7 +46,19 @@ public enum ReservationRule implements Rule {
   JOBS_END_WITH_THEIR_OWN_RESERVATION(Format.V5),
 
   /** Neither an import nor a repetition leaves a reservation without start or end. */
-  RESERVATIONS_HAVE_TIMES(Format.V5);
+  RESERVATIONS_HAVE_TIMES(Format.V5),
+
+  /** PURGE_COMP skips the rest of one time of a repeating reservation; all later ones were cut. */
+  PURGED_RESERVATIONS_KEEP_THEIR_LENGTH(Format.V5),
+
+  /** Counted nodes may be those of reservations that allow overlap; no reserved node was taken. */
+  COUNTED_NODES_MAY_OVERLAP(Format.V5),
+
+  /** Duration+= and Duration-= also work on a reservation that was given an EndTime. */
+  LENGTHS_FOLLOW_FROM_ENDS(Format.V5),
+
+  /** A reservation of a partition's nodes stays while that has none; it was deleted. */
+  EMPTY_PARTITIONS_KEEP_RESERVATIONS(Format.V5);
 
   private final Format since;
 

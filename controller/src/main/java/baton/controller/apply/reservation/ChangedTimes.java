@@ -1,11 +1,14 @@
 package baton.controller.apply.reservation;
 
+import baton.controller.apply.change.Change;
+import baton.controller.apply.change.ReservationRule;
 import baton.controller.command.ReservationChanges;
 import baton.controller.model.Reservation;
 import baton.controller.model.flag.ReservationFlag;
 import baton.controller.model.resource.Counts;
 import baton.protocol.error.SlurmError;
 import baton.protocol.type.NoVal;
+import java.time.Duration;
 import java.time.Instant;
 
 /** When a reservation begins and ends after a change of it. */
@@ -15,7 +18,8 @@ final class ChangedTimes {
   private ChangedTimes() {}
 
   static SlurmError take(
-      Instant now, ReservationChanges wanted, long asked, Reservation.Builder next) {
+      Change change, ReservationChanges wanted, long asked, Reservation.Builder next) {
+    Instant now = change.now();
     Instant earliest = now.minusSeconds(LATE_SECONDS);
     if (wanted.start() != null) {
       if (!next.build().start().isAfter(now)) {
@@ -37,12 +41,20 @@ final class ChangedTimes {
       next.end(wanted.end()).durationMinutes(NoVal.NO_VAL);
     }
     if (wanted.durationMinutes() != NoVal.NO_VAL) {
-      long minutes = minutes(next.build().durationMinutes(), wanted.durationMinutes(), asked);
+      long minutes = minutes(length(change, next.build()), wanted.durationMinutes(), asked);
       Instant end = next.build().start().plusSeconds(60 * minutes);
       next.durationMinutes(minutes).end(end.isBefore(now) ? now : end);
     }
     Reservation changed = next.build();
     return changed.start().isBefore(changed.end()) ? null : SlurmError.ESLURM_INVALID_TIME_VALUE;
+  }
+
+  /** In minutes. One that was given its end has no duration. */
+  private static long length(Change change, Reservation one) {
+    return one.durationMinutes() == NoVal.NO_VAL
+            && change.follows(ReservationRule.LENGTHS_FOLLOW_FROM_ENDS)
+        ? Duration.between(one.start(), one.end()).toMinutes()
+        : one.durationMinutes();
   }
 
   private static long minutes(long before, long given, long asked) {

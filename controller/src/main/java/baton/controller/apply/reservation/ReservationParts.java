@@ -65,7 +65,10 @@ final class ReservationParts {
     boolean shares =
         Reservations.has(wanted, ReservationFlag.MAINTENANCE | ReservationFlag.OVERLAP);
     boolean exist = wanted.nodes().stream().allMatch(name -> change.node(name) != null);
-    ReservedNodes left = ReservedNodes.besides(change.state(), wanted, change.now());
+    ReservedNodes left =
+        change.follows(ReservationRule.COUNTED_NODES_MAY_OVERLAP)
+            ? ReservedNodes.withShared(change.state(), wanted, change.now())
+            : ReservedNodes.besides(change.state(), wanted, change.now());
     return exist && (shares || (counted ? left : left.withoutCores()).leaves(wanted.cores()));
   }
 }

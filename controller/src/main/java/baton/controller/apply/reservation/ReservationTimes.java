@@ -121,7 +121,10 @@ public final class ReservationTimes {
     Partition partition = one.partition() == null ? null : change.partition(one.partition());
     List<NodeName> nodes = nodesNow(change, one, partition);
     boolean lost = one.partition() != null && partition == null;
-    if (lost || (nodes.isEmpty() && !one.nodes().isEmpty())) {
+    boolean refills =
+        Reservations.has(one, ReservationFlag.PARTITION_NODES)
+            && change.follows(ReservationRule.EMPTY_PARTITIONS_KEEP_RESERVATIONS);
+    if (lost || (nodes.isEmpty() && !one.nodes().isEmpty() && !refills)) {
       remove(change, one);
     } else if (!nodes.equals(one.nodes())) {
       StoredReservations.put(change, one.toBuilder().nodes(nodes).build());
@@ -270,6 +273,15 @@ public final class ReservationTimes {
       return one.toBuilder().idleSince(now).build();
     }
     boolean enough = !one.idleSince().plusSeconds(one.purgeAfterSeconds()).isAfter(now);
-    return enough ? one.toBuilder().end(now).build() : one;
+    if (!enough) {
+      return one;
+    }
+    boolean comesAgain =
+        Reservations.has(one, ReservationFlag.REPEATING)
+            && state
+                .facts()
+                .format()
+                .atLeast(ReservationRule.PURGED_RESERVATIONS_KEEP_THEIR_LENGTH.since());
+    return (comesAgain ? one.toBuilder().skipped(true) : one.toBuilder().end(now)).build();
   }
 }

@@ -164,7 +164,7 @@ public final class ReservationUpdates {
       refusal = ChangedPeople.take(change, wanted, next);
     }
     if (refusal == null) {
-      refusal = ChangedTimes.take(change.now(), wanted, asked, next);
+      refusal = ChangedTimes.take(change, wanted, asked, next);
     }
     if (refusal != null) {
       return Reply.rejected(refusal);

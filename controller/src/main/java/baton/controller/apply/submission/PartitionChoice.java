@@ -1,6 +1,7 @@
 package baton.controller.apply.submission;
 
 import baton.controller.apply.change.Change;
+import baton.controller.apply.change.ClusterRule;
 import baton.controller.lifecycle.partition.DefaultPartition;
 import baton.controller.lifecycle.reservation.Reservations;
 import baton.controller.model.JobRequest;
@@ -9,7 +10,10 @@ import baton.controller.model.PartitionName;
 import baton.controller.model.Reservation;
 import baton.protocol.error.SlurmError;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Optional;
+import java.util.Set;
 
 /** Which partitions a job is for. */
 public final class PartitionChoice {
@@ -56,11 +60,28 @@ public final class PartitionChoice {
       }
       if ((partition.stateUp() & SUBMITS) != 0) {
         open.add(name);
+      } else if (change.follows(ClusterRule.ALTERNATE_PARTITIONS_TAKE_JOBS)) {
+        alternate(change, partition)
+            .filter(other -> !open.contains(other) && !asked.contains(other))
+            .ifPresent(open::add);
       }
     }
     return open.isEmpty()
         ? new Choice(List.of(), SlurmError.ESLURM_PARTITION_NOT_AVAIL, null)
         : new Choice(open, null, null);
+  }
+
+  /** The first in the chain of its alternates that takes submissions. */
+  private static Optional<PartitionName> alternate(Change change, Partition closed) {
+    Set<PartitionName> seen = new HashSet<>();
+    Partition next = closed;
+    while (next != null && seen.add(next.name())) {
+      if ((next.stateUp() & SUBMITS) != 0) {
+        return Optional.of(next.name());
+      }
+      next = next.alternate() == null ? null : change.partition(PartitionName.of(next.alternate()));
+    }
+    return Optional.empty();
   }
 
   /** The default partition's name; null if there is none. */

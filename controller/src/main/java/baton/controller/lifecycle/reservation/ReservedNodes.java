@@ -44,6 +44,8 @@ public final class ReservedNodes {
   /** The nodes of the job's own reservation; null if it may have any. */
   private Set<NodeName> own;
 
+  private ReservedNodes firstChoice;
+
   private ReservedNodes(JobReason hindrance, String text) {
     this.hindrance = hindrance;
     this.text = text;
@@ -89,8 +91,26 @@ public final class ReservedNodes {
 
   private static ReservedNodes inside(
       ClusterState state, Reservation mine, Instant now, Instant from, Instant until) {
-    ReservedNodes left = new ReservedNodes(null, null);
     boolean bound = !Reservations.has(mine, ReservationFlag.FLEXIBLE | ReservationFlag.ANY_NODES);
+    ReservedNodes left = inside(state, mine, bound, now, from, until);
+    if (Reservations.has(mine, ReservationFlag.FLEXIBLE) && !mine.nodes().isEmpty()) {
+      ReservedNodes its = inside(state, mine, true, now, from, until);
+      left.firstChoice = its.hindrance == null ? its : null;
+    }
+    return left;
+  }
+
+  /**
+   * @param bound whether the job is to have the reservation's nodes alone
+   */
+  private static ReservedNodes inside(
+      ClusterState state,
+      Reservation mine,
+      boolean bound,
+      Instant now,
+      Instant from,
+      Instant until) {
+    ReservedNodes left = new ReservedNodes(null, null);
     if (bound) {
       left.own = new HashSet<>(mine.nodes());
       for (ReservedCores part : mine.cores()) {
@@ -156,9 +176,21 @@ public final class ReservedNodes {
 
   /** What is left to a reservation that is to be made, however often it comes again. */
   public static ReservedNodes besides(ClusterState state, Reservation wanted, Instant now) {
+    return besides(state, wanted, now, 0);
+  }
+
+  /** The same with the nodes of reservations that allow overlap: they are the second choice. */
+  public static ReservedNodes withShared(ClusterState state, Reservation wanted, Instant now) {
+    return besides(state, wanted, now, ReservationFlag.MAINTENANCE | ReservationFlag.OVERLAP);
+  }
+
+  private static ReservedNodes besides(
+      ClusterState state, Reservation wanted, Instant now, long unlessFlags) {
     ReservedNodes left = new ReservedNodes(null, null);
     for (Reservation one : state.reservations().values()) {
-      if (one.id() != wanted.id() && Meetings.meet(state, one, wanted, now)) {
+      if (one.id() != wanted.id()
+          && !Reservations.has(one, unlessFlags)
+          && Meetings.meet(state, one, wanted, now)) {
         left.close(one);
       }
     }
@@ -181,6 +213,11 @@ public final class ReservedNodes {
   /** Detail of the hindrance; null for none. */
   public String text() {
     return text;
+  }
+
+  /** The nodes of a FLEX reservation: its jobs take others only when these do not do. */
+  public Optional<ReservedNodes> firstChoice() {
+    return Optional.ofNullable(firstChoice);
   }
 
   /** True if some nodes or cores are not for this job. */

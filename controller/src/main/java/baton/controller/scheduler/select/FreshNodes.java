@@ -14,6 +14,7 @@ import baton.controller.model.flag.ReservationFlag;
 import baton.protocol.type.Behaviour;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
@@ -88,12 +89,15 @@ final class FreshNodes {
     if (partition == null) {
       return List.of();
     }
-    ReservedNodes others = ReservedNodes.besides(nodes.snapshot(), one, nodes.now());
+    ReservedNodes unreserved = ReservedNodes.besides(nodes.snapshot(), one, nodes.now());
+    ReservedNodes others = ReservedNodes.withShared(nodes.snapshot(), one, nodes.now());
     Constraints features = Constraints.of(one.features());
     Set<NodeName> own = new HashSet<>(one.nodes());
     boolean ignores = Reservations.has(one, ReservationFlag.IGNORE_JOBS) && !idle;
     List<NodeName> found = new ArrayList<>();
-    for (NodeName name : partition.members()) {
+    List<NodeName> members = new ArrayList<>(partition.members());
+    members.sort(Comparator.comparing(name -> !unreserved.isOpen(name)));
+    for (NodeName name : members) {
       int place = nodes.placeOf(name);
       boolean free =
           !own.contains(name)

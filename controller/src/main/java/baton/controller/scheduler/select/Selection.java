@@ -165,8 +165,19 @@ public final class Selection {
     return new Answer(null, JobReason.NODE_NOT_AVAILABLE, text);
   }
 
-  /** A core for each CPU that comes with a GPU, unless threads do it with fewer nodes, or alone. */
   private Allocation allocate() {
+    Allocation any = allocateAnywhere();
+    ReservedNodes first = any == null ? null : reserved.firstChoice().orElse(null);
+    Allocation own =
+        first == null ? null : new Selection(pool, request, partition, first).allocateAnywhere();
+    // a job that takes a range of nodes wants as many as there are
+    boolean isRange =
+        request.maxNodes() > request.minNodes() && (request.bitFlags() & FEWEST_NODES) == 0;
+    return own == null || (isRange && own.nodes().size() < any.nodes().size()) ? any : own;
+  }
+
+  /** A core for each CPU that comes with a GPU, unless threads do it with fewer nodes, or alone. */
+  private Allocation allocateAnywhere() {
     ClusterConfig config = pool.nodes().snapshot().config();
     JobRequest packed = GpuDefaults.onAllThreads(config, request).orElse(null);
     if (packed == null) {

@@ -25,6 +25,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 
 /** Which nodes a reservation gets: those that are named, or as many as are asked for. */
 public final class ReservationNodes {
@@ -110,27 +111,63 @@ public final class ReservationNodes {
     return ordered(change, new HashSet<>(nodes));
   }
 
-  /** Nodes of its partition that are in order, have its features, and are for nobody else then. */
+  /**
+   * How gladly a node is taken, the best first. Source: 22.05-26.05 reservation.c, _select_nodes.
+   */
+  private enum Tier {
+    FREE,
+    /** Only reservations with MAINT or OVERLAP have it. */
+    SHARED,
+    /** For one with MAINT or OVERLAP. */
+    RESERVED,
+    /** For one with MAINT. */
+    OUT_OF_ORDER
+  }
+
+  private static Tier tier(Change change, Reservation wanted, Node node) {
+    List<NodeName> alone = List.of(node.name());
+    if (!NodeLifecycle.isAvailable(node)) {
+      return Tier.OUT_OF_ORDER;
+    }
+    if (overlapping(change, wanted, alone, true) == null) {
+      return Tier.FREE;
+    }
+    return overlapping(change, wanted, alone, false) == null ? Tier.SHARED : Tier.RESERVED;
+  }
+
+  private static Tier lastTier(Change change, Reservation wanted) {
+    if (!change.follows(ReservationRule.COUNTED_NODES_MAY_OVERLAP)) {
+      return Tier.FREE;
+    }
+    if (Reservations.has(wanted, ReservationFlag.MAINTENANCE)) {
+      return Tier.OUT_OF_ORDER;
+    }
+    return Reservations.has(wanted, ReservationFlag.OVERLAP) ? Tier.RESERVED : Tier.SHARED;
+  }
+
+  private record Candidate(NodeName name, Tier tier, boolean used) {}
+
+  /** Nodes of its partition that have its features and that it may have, the best first. */
   private static List<NodeName> candidates(Change change, Reservation wanted) {
     Constraints features = Constraints.of(wanted.features());
-    List<NodeName> unused = new ArrayList<>();
-    List<NodeName> used = new ArrayList<>();
+    List<Candidate> found = new ArrayList<>();
     Partition partition = change.partition(wanted.partition());
     List<NodeName> members = partition == null ? List.of() : partition.members();
     for (NodeName name : members) {
       Node node = change.node(name);
-      boolean right =
-          node != null
-              && NodeLifecycle.isAvailable(node)
-              && (features.isNone() || features.accepts(NodeLifecycle.activeFeatures(node)));
-      if (right && overlapping(change, wanted, List.of(name), true) == null) {
-        (isUsed(change, wanted, List.of(name)) ? used : unused).add(name);
+      if (node != null
+          && (features.isNone() || features.accepts(NodeLifecycle.activeFeatures(node)))) {
+        found.add(
+            new Candidate(name, tier(change, wanted, node), isUsed(change, wanted, List.of(name))));
       }
     }
-    if (Reservations.has(wanted, ReservationFlag.IGNORE_JOBS)) {
-      unused.addAll(used);
-    }
-    return unused;
+    Tier last = lastTier(change, wanted);
+    boolean ignores = Reservations.has(wanted, ReservationFlag.IGNORE_JOBS);
+    return found.stream()
+        .filter(one -> one.tier().compareTo(last) <= 0 && (ignores || !one.used()))
+        .sorted(Comparator.comparing(Candidate::tier).thenComparing(Candidate::used))
+        .map(Candidate::name)
+        .collect(Collectors.toCollection(ArrayList::new));
   }
 
   /** Why the reservation cannot have its nodes; null if it can. */
@@ -187,14 +224,17 @@ public final class ReservationNodes {
     return false;
   }
 
-  /** Whether neither another reservation nor a job has a node when this one holds. */
+  /**
+   * Whether neither a job nor a reservation that allows no overlap has a node when this one holds.
+   */
   public static boolean isFreeFor(Change change, Reservation one, NodeName name) {
     List<NodeName> nodes = List.of(name);
     boolean used =
         Reservations.has(one, ReservationFlag.REPLACE)
             ? !change.holdingsOn(name).isEmpty()
             : !Reservations.has(one, ReservationFlag.IGNORE_JOBS) && isUsed(change, one, nodes);
-    return !used && overlapping(change, one, nodes, true) == null;
+    boolean ofAll = !change.follows(ReservationRule.COUNTED_NODES_MAY_OVERLAP);
+    return !used && overlapping(change, one, nodes, ofAll) == null;
   }
 
   public static List<NodeName> ordered(Change change, Set<NodeName> nodes) {

@@ -1,0 +1,61 @@
+package baton.controller.apply;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNull;
+
+import baton.controller.apply.change.Reply;
+import baton.controller.command.PartitionChanges;
+import baton.controller.command.UpdatePartition;
+import baton.controller.lifecycle.limit.LimitedCluster;
+import baton.controller.model.PartitionName;
+import baton.protocol.error.SlurmError;
+import org.junit.jupiter.api.Test;
+
+/** What scontrol may give a partition, and what comes of it. */
+final class PartitionsByHandTest {
+  private static final PartitionName MAIN = PartitionName.of("main");
+  private static final PartitionName SPARE = PartitionName.of("spare");
+  private static final int INACTIVE = 0;
+
+  private final Fixture cluster = new LimitedCluster().cluster;
+
+  private Reply change(PartitionName name, PartitionChanges.Builder changes) {
+    return cluster
+        .apply(
+            UpdatePartition.builder()
+                .time(cluster.now())
+                .caller(Fixture.ROOT)
+                .create(!cluster.state().partitions().contains(name))
+                .changes(changes.name(name).build())
+                .build())
+        .reply();
+  }
+
+  @Test
+  void aMistypedQosLiftsNoLimits() {
+    assertEquals(Reply.ACCEPTED, change(MAIN, PartitionChanges.builder().qos("ofmain")));
+    assertEquals(
+        Reply.rejected(SlurmError.ESLURM_INVALID_QOS),
+        change(MAIN, PartitionChanges.builder().qos("ofmian")));
+    assertEquals(Reply.ACCEPTED, change(MAIN, PartitionChanges.builder().qos("")));
+  }
+
+  @Test
+  void allNodesAreAlsoThoseThatComeLater() {
+    change(SPARE, PartitionChanges.builder().nodes("ALL"));
+    assertEquals("ALL", cluster.state().partitions().require(SPARE).nodeSets());
+    change(SPARE, PartitionChanges.builder().nodes("-n1"));
+    assertNull(cluster.state().partitions().require(SPARE).nodeSets());
+  }
+
+  @Test
+  void anAlternateTakesTheJobsUnlessItIsClosedToo() {
+    change(SPARE, PartitionChanges.builder().nodes("n2").alternate("main"));
+    change(MAIN, PartitionChanges.builder().alternate("spare").stateUp(INACTIVE));
+    assertEquals(SPARE, cluster.job(cluster.accepted(Fixture.batch())).partition());
+    change(SPARE, PartitionChanges.builder().stateUp(INACTIVE));
+    assertEquals(
+        Reply.rejected(SlurmError.ESLURM_PARTITION_NOT_AVAIL),
+        cluster.submit(Fixture.batch().build()));
+  }
+}

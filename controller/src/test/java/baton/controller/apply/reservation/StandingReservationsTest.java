@@ -1,0 +1,139 @@
+package baton.controller.apply.reservation;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNull;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import baton.controller.apply.Fixture;
+import baton.controller.command.PartitionChanges;
+import baton.controller.command.ReservationChanges;
+import baton.controller.command.TimePassed;
+import baton.controller.command.UpdatePartition;
+import baton.controller.lifecycle.reservation.Reservations;
+import baton.controller.model.NodeName;
+import baton.controller.model.NodeState;
+import baton.controller.model.PartitionName;
+import baton.controller.model.Reservation;
+import baton.controller.model.flag.NodeFlag;
+import baton.controller.model.flag.ReservationFlag;
+import baton.protocol.error.SlurmError;
+import baton.protocol.type.JobId;
+import baton.protocol.type.NoVal;
+import java.time.Duration;
+import java.time.ZoneOffset;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+/** Reservations that last: beside a planned maintenance, from day to day, and through changes. */
+final class StandingReservationsTest {
+  private static final NodeName N1 = NodeName.of("n1");
+  private static final NodeName N2 = NodeName.of("n2");
+  private static final int WEEK_MINUTES = 7 * 24 * 60;
+
+  private final Reserving site = new Reserving("24.11");
+  private final Fixture cluster = site.cluster;
+
+  private ReservationChanges.Builder wish(String name) {
+    return site.wish(name).users("alice");
+  }
+
+  private ReservationChanges.Builder counted(int nodes) {
+    return wish("r").nodes(null).nodeCount(nodes).durationMinutes(WEEK_MINUTES);
+  }
+
+  private void planMaintenance(String nodes) {
+    assertNull(
+        site.make(
+            wish("m")
+                .nodes(nodes)
+                .flags(ReservationFlag.MAINTENANCE)
+                .start(cluster.now().plus(Duration.ofDays(2)))));
+  }
+
+  private void pass(long seconds) {
+    cluster.pass(seconds);
+    cluster.apply(TimePassed.builder().time(cluster.now()).build());
+  }
+
+  @Test
+  void aPurgedTimeIsOverAndTheNextIsAsLong() {
+    long flags = ReservationFlag.DAILY | ReservationFlag.PURGE_WHEN_IDLE;
+    site.make(wish("r").flags(flags).purgeAfterSeconds(300));
+    pass(0);
+    pass(300);
+    Reservation purged = site.get("r");
+    assertTrue(ReservationTimes.isRepeatDue(purged, cluster.now()));
+    Reservations.Span next = Reservations.next(purged, cluster.now(), ZoneOffset.UTC);
+    assertEquals(Duration.ofHours(1), Duration.between(next.start(), next.end()));
+  }
+
+  @Test
+  void nodesAreCountedAcrossAMaintenance() {
+    planMaintenance("ALL");
+    assertNull(site.make(counted(1)));
+  }
+
+  @Test
+  void nodesWithoutMaintenanceComeFirst() {
+    planMaintenance("n1");
+    site.make(counted(1));
+    assertEquals(List.of(N2), site.get("r").nodes());
+  }
+
+  @Test
+  void onlyWhoMayOverlapCountsReservedNodes() {
+    site.make(wish("all").nodes("ALL"));
+    assertEquals(SlurmError.ESLURM_NODES_BUSY, site.make(counted(1)));
+    assertNull(site.make(counted(1).flags(ReservationFlag.OVERLAP)));
+  }
+
+  @Test
+  void aMaintenanceCountsDrainedNodes() {
+    int all = cluster.state().nodes().size();
+    cluster.setNode(N1, NodeFlag.DRAIN);
+    assertEquals(SlurmError.ESLURM_NODES_BUSY, site.make(counted(all)));
+    assertNull(site.make(counted(all).flags(ReservationFlag.MAINTENANCE)));
+  }
+
+  @Test
+  void aDownNodeIsReplacedBeforeAMaintenance() {
+    site.make(counted(1).flags(ReservationFlag.REPLACE_DOWN));
+    planMaintenance("ALL");
+    cluster.setNode(N1, NodeState.DOWN.value());
+    cluster.schedule();
+    assertEquals(List.of(N2), site.get("r").nodes());
+  }
+
+  @Test
+  void aFlexibleJobTakesReservedNodesFirst() {
+    site.make(wish("r").nodes("n2").flags(ReservationFlag.FLEXIBLE));
+    JobId first = cluster.accepted(Fixture.batch().userName("alice").reservation("r").minCpus(4));
+    JobId second = cluster.accepted(Fixture.batch().userName("alice").reservation("r").minCpus(4));
+    cluster.schedule();
+    assertEquals(N2, cluster.job(first).batchHost());
+    assertEquals(N1, cluster.job(second).batchHost());
+  }
+
+  @Test
+  void oneThatWasGivenItsEndIsMadeLonger() {
+    site.make(wish("r").durationMinutes(NoVal.NO_VAL).end(cluster.now().plusSeconds(7200)));
+    site.update(Reserving.changeOf("r").durationMinutes(60).flags(ReservationFlag.LONGER));
+    assertEquals(cluster.now().plusSeconds(10_800), site.get("r").end());
+  }
+
+  @Test
+  void oneOfAPartitionOutlivesItsBeingEmpty() {
+    site.make(wish("r").nodes("ALL").partition("main").flags(ReservationFlag.PARTITION_NODES));
+    for (String nodes : List.of("", "n2")) {
+      PartitionChanges changes =
+          PartitionChanges.builder().name(PartitionName.of("main")).nodes(nodes).build();
+      cluster.apply(
+          UpdatePartition.builder()
+              .time(cluster.now())
+              .caller(Fixture.ROOT)
+              .changes(changes)
+              .build());
+    }
+    assertEquals(List.of(N2), site.get("r").nodes());
+  }
+}
