@@ -158,7 +158,7 @@ public final class Deadlines {
         || isInactive(config, partition, job, now)
         || ClientNotices.isWarningDue(job, now)
         || Mail.isDue(job, now)
-        || StartDeadline.isMissed(job, now)
+        || missesDeadline(state, job, now)
         || OldRecords.isForgettable(config, state.arrays(), job, now);
   }
 
@@ -206,6 +206,12 @@ public final class Deadlines {
             || !node.silentSince().plusSeconds(config.slurmdTimeoutSeconds() / 2).isAfter(now));
   }
 
+  private static boolean missesDeadline(ClusterState state, Job job, Instant now) {
+    boolean waits =
+        JobLifecycle.isCompleting(job) && JobRule.DEADLINES_AWAIT_THE_CLEANUP.holdsIn(state);
+    return !waits && StartDeadline.isMissed(job, now);
+  }
+
   private static void timeOutOrAsk(Change change, Partition partition, Job job) {
     if (change.follows(ClusterRule.UNSENT_SCRIPTS_ARE_QUEUED_AGAIN)
         && UnseenScript.defersTimeLimit(change.state(), job)
@@ -227,7 +233,7 @@ public final class Deadlines {
             && LaunchLifecycle.awaitsNodes(change.state(), job);
     if (!waits && isTimedOut(change.config(), partition, job, now)) {
       timeOutOrAsk(change, partition, job);
-    } else if (StartDeadline.isMissed(job, now)) {
+    } else if (missesDeadline(change.state(), job, now)) {
       change.put(
           Transitions.bring(change, job.toBuilder(), JobState.DEADLINE)
               .exitCode(NEVER_RAN_WAIT_STATUS)

@@ -211,6 +211,29 @@ class HetJobTest {
   }
 
   @Test
+  void aComponentThatNeverRanAgainHasNotTheLeadersOldStart() {
+    JobId leader = submitted(1, 1);
+    JobId second = JobId.of(leader.value() + 1);
+    cluster.schedule();
+    cluster.pass(500);
+    requeue(leader);
+    NodeName node = cluster.job(second).completingNodes().get(0);
+    cluster.apply(EpilogCompleted.builder().time(cluster.now()).jobId(second).node(node).build());
+    cluster.apply(kill(leader));
+    assertEquals(cluster.now(), cluster.job(second).startTime());
+  }
+
+  @Test
+  void allComponentsKnowWhichNodeFailed() {
+    JobId second = JobId.of(submitted(1, 1).value() + 1);
+    cluster.schedule();
+    NodeName node = cluster.job(second).allocation().get(0).nodes().get(0).node();
+    cluster.setNode(node, NodeState.DOWN.value());
+    assertEquals(node, cluster.job(second).failedNode());
+    assertEquals(1, cluster.job(second).restartCount());
+  }
+
+  @Test
   void aComponentIsNotRequeuedAlone() {
     JobId second = JobId.of(submitted(1, 1).value() + 1);
     cluster.schedule();

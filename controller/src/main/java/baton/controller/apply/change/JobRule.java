@@ -143,7 +143,19 @@ public enum JobRule implements Rule {
   COMPONENTS_FOLLOW_IN_ANY_STATE(Format.V5),
 
   /** scontrol top takes a task that has no record of its own for its array; it was refused. */
-  WAITING_TASKS_GO_TO_THE_TOP(Format.V5);
+  WAITING_TASKS_GO_TO_THE_TOP(Format.V5),
+
+  /** A run begins without the last one's exit code; RequeueExit could requeue a job for ever. */
+  RUNS_BEGIN_WITHOUT_A_RESULT(Format.V5),
+
+  /** A suspended job misses no result of a prolog, and ends by no inactivity or reservation. */
+  SUSPENDED_JOBS_LOSE_NOTHING(Format.V5),
+
+  /** A failed prolog on any node gives a restarted job up; only the first node's did. */
+  ALL_PROLOGS_COUNT_IN_LATER_RUNS(Format.V5),
+
+  /** A requeued job misses its deadline when it has a new record; slurmdbd heard of no end. */
+  DEADLINES_AWAIT_THE_CLEANUP(Format.V5);
 
   private final Format since;
 

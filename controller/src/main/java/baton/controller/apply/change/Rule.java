@@ -1,5 +1,6 @@
 package baton.controller.apply.change;
 
+import baton.controller.model.ClusterState;
 import baton.controller.model.Format;
 
 /**
@@ -11,4 +12,9 @@ public sealed interface Rule
     permits AccountingRule, ClusterRule, JobRule, NodeRule, ReservationRule, StepRule {
   /** The first format in which the rule holds. */
   Format since();
+
+  /** For code that has a state and no change, as when the leader asks what is due. */
+  default boolean holdsIn(ClusterState state) {
+    return state.facts().format().atLeast(since());
+  }
 }

@@ -5,6 +5,7 @@ import baton.controller.apply.change.JobRule;
 import baton.controller.apply.change.Reply;
 import baton.controller.command.RequeueJob;
 import baton.controller.lifecycle.Settings;
+import baton.controller.lifecycle.job.HetGroups;
 import baton.controller.lifecycle.job.JobLifecycle;
 import baton.controller.model.EffectKind;
 import baton.controller.model.Job;
@@ -108,12 +109,31 @@ public final class FailedLaunch {
           change, NextRun.again(change, job).build(), JobState.PENDING, EffectKind.TERMINATE_JOB);
       return;
     }
+    giveUp(change, job, said.status() == SlurmError.ESLURMD_SETUP_ENVIRONMENT_ERROR.number());
+  }
+
+  /**
+   * A prolog of this run has failed. Its node asks for the requeue next, but for a restarted job
+   * that is only {@link #noted}, and no node but the script's can confirm it.
+   */
+  static void prologFailed(Change change, Job job, NodeName node) {
+    Job leader = HetGroups.withOthers(change.state(), job).get(0);
+    if (change.follows(JobRule.ALL_PROLOGS_COUNT_IN_LATER_RUNS)
+        && JobLifecycle.isRunning(leader)
+        && leader.request().batch()
+        && leader.restartCount() > 0
+        && !node.equals(leader.batchHost())) {
+      giveUp(change, leader, false);
+    }
+  }
+
+  private static void giveUp(Change change, Job job, boolean withoutEnvironment) {
     if (!job.request().requeue() && !isForced(change)) {
       Ending.end(change, job, JobState.CANCELLED, EffectKind.TERMINATE_JOB);
       return;
     }
     Job.Builder next = NextRun.again(change, job);
-    hold(change, next, said.status() == SlurmError.ESLURMD_SETUP_ENVIRONMENT_ERROR.number());
+    hold(change, next, withoutEnvironment);
     Ending.end(change, next.build(), JobState.PENDING, EffectKind.TERMINATE_JOB);
   }
 }

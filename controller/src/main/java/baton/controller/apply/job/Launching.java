@@ -163,6 +163,9 @@ public final class Launching {
         if (Behaviour.FAILED_PROLOGS_HAVE_EXIT_CODES.in(StandIn.of(change.config()))) {
           change.put(change.job(job.id()).toBuilder().exitCode(command.returnCode()));
         }
+        if (left.size() != job.prologNodes().size()) {
+          FailedLaunch.prologFailed(change, change.job(job.id()), command.node());
+        }
       } else if (job.request().batch()) {
         launchFailed(change, change.job(job.id()), SlurmError.ESLURMD_PROLOG_FAILED.number());
       }

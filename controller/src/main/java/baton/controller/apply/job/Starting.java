@@ -190,7 +190,7 @@ public final class Starting {
     flags |= (waits ? JobFlag.CONFIGURING : 0) | (boots ? JobFlag.POWER_UP_NODE : 0);
     long limitMinutes = RunLimit.minutes(change, job, partition);
     Instant end = RunLimit.endAfter(now, limitMinutes);
-    Job there = Alternatives.inPartition(change, job, start.partition());
+    Job there = withoutResult(change, Alternatives.inPartition(change, job, start.partition()));
     change.put(
         Transitions.bring(change, there.toBuilder(), JobState.RUNNING)
             .request(PartitionMemory.in(change.state(), partition, there.request()))
@@ -218,6 +218,13 @@ public final class Starting {
     } else if (!waits) {
       JobLaunch.launch(change, started);
     }
+  }
+
+  /** A requeued job shows how its last run ended until the next one starts. */
+  private static Job withoutResult(Change change, Job job) {
+    return job.restartCount() > 0 && change.follows(JobRule.RUNS_BEGIN_WITHOUT_A_RESULT)
+        ? job.toBuilder().exitCode(0).failedNode(null).build()
+        : job;
   }
 
   /** The first node, or the first with the features that its script wants, if there is one. */

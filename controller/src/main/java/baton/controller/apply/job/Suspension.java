@@ -1,6 +1,7 @@
 package baton.controller.apply.job;
 
 import baton.controller.apply.change.Change;
+import baton.controller.apply.change.JobRule;
 import baton.controller.apply.change.Reply;
 import baton.controller.apply.change.Transitions;
 import baton.controller.command.SuspendJob;
@@ -77,6 +78,10 @@ public final class Suspension {
       long leftSeconds = job.timeLimitMinutes() * 60 - job.beforeSuspendSeconds();
       next.endTime(change.now().plusSeconds(leftSeconds));
     }
+    boolean catchesUp = change.follows(JobRule.SUSPENDED_JOBS_LOSE_NOTHING);
+    if (catchesUp && job.clientSeen() != null) {
+      next.clientSeen(change.now()); // nobody has asked its client meanwhile
+    }
     change.put(next);
     long stoodSeconds = Duration.between(job.suspendTime(), change.now()).toSeconds();
     for (Step step : change.stepsOf(job.id())) {
@@ -86,6 +91,9 @@ public final class Suspension {
       }
     }
     tell(change, job, EffectKind.RESUME_JOB, EffectKind.SUSPEND_JOB);
+    if (catchesUp && JobLifecycle.isConfiguring(job)) {
+      JobLaunch.configured(change, change.job(job.id()));
+    }
     return Reply.ACCEPTED;
   }
 

@@ -36,14 +36,18 @@ public final class ScriptResults {
     boolean waits =
         effect.kind() == EffectKind.RUN_PROLOG
             && job.restartCount() == effect.restartCount()
-            && JobLifecycle.isRunning(job)
             && JobLifecycle.isConfiguring(job);
-    if (waits && command.failed()) {
+    if (waits && command.failed() && hasNodes(change, job)) {
       failed(change, job);
-    } else if (waits) {
+    } else if (waits && JobLifecycle.isRunning(job)) {
       JobLaunch.configured(change, job);
     }
     return Reply.ACCEPTED;
+  }
+
+  private static boolean hasNodes(Change change, Job job) {
+    return JobLifecycle.isRunning(job)
+        || (JobLifecycle.isSuspended(job) && change.follows(JobRule.SUSPENDED_JOBS_LOSE_NOTHING));
   }
 
   /** A job whose prolog failed is queued again, or cancelled if it may not be. */
@@ -51,7 +55,7 @@ public final class ScriptResults {
     boolean told = change.follows(JobRule.CLIENTS_HEAR_OF_FAILED_PROLOGS);
     // a heterogeneous job starts again, or ends, as a whole
     Job leader = told && HetGroups.isComponent(prepared) ? change.job(prepared.hetJobId()) : null;
-    Job job = leader != null && JobLifecycle.isRunning(leader) ? leader : prepared;
+    Job job = leader != null && hasNodes(change, leader) ? leader : prepared;
     if (job.request().batch() && job.request().requeue()) {
       Requeueing.afterFailedProlog(change, job);
       return;

@@ -1,6 +1,7 @@
 package baton.controller.apply.reservation;
 
 import baton.controller.apply.change.Change;
+import baton.controller.apply.change.JobRule;
 import baton.controller.apply.change.Reply;
 import baton.controller.apply.change.ReservationRule;
 import baton.controller.apply.job.Ending;
@@ -29,6 +30,7 @@ import baton.protocol.type.JobId;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Stream;
 
 /**
  * Reservations begin, end, come again and are deleted, and so do the claims of jobs on them.
@@ -223,7 +225,18 @@ public final class ReservationTimes {
     }
     return !state.index().reserved().isUsed(one.name())
         || Reservations.has(one, ReservationFlag.FLEXIBLE)
-        || !one.end().plusSeconds(overRunSeconds(state.config())).isAfter(now);
+        || (!one.end().plusSeconds(overRunSeconds(state.config())).isAfter(now)
+            && !jobsIn(state, one).allMatch(job -> isSpared(state, job)));
+  }
+
+  private static Stream<Job> jobsIn(ClusterState state, Reservation one) {
+    return state.index().reserved().running(one.name()).stream().map(state.jobs()::require);
+  }
+
+  /** No time passes for it. The reservation stays, so that it can be made longer. */
+  private static boolean isSpared(ClusterState state, Job job) {
+    return (JobLifecycle.isSuspended(job) || JobLifecycle.isConfiguring(job))
+        && JobRule.SUSPENDED_JOBS_LOSE_NOTHING.holdsIn(state);
   }
 
   /** False if some could not be ended: the reservation stays, and is over the next time too. */
@@ -231,17 +244,20 @@ public final class ReservationTimes {
     if (Reservations.has(over, ReservationFlag.FLEXIBLE)) {
       return true;
     }
-    return change.each(
-        "ending with its reservation job",
-        change.state().index().reserved().running(over.name()).stream()
-            .map(change::job)
-            .filter(job -> !runsInAnother(change, job))
-            .toList(),
-        Job::id,
-        job -> {
-          Job late = job.toBuilder().reason(JobReason.TIME_LIMIT).stateDescription(null).build();
-          Ending.end(change, late, JobState.TIMEOUT, EffectKind.KILL_TIME_LIMIT);
-        });
+    boolean isNeeded = jobsIn(change.state(), over).anyMatch(job -> isSpared(change.state(), job));
+    boolean ended =
+        change.each(
+            "ending with its reservation job",
+            jobsIn(change.state(), over)
+                .filter(job -> !runsInAnother(change, job) && !isSpared(change.state(), job))
+                .toList(),
+            Job::id,
+            job -> {
+              Job late =
+                  job.toBuilder().reason(JobReason.TIME_LIMIT).stateDescription(null).build();
+              Ending.end(change, late, JobState.TIMEOUT, EffectKind.KILL_TIME_LIMIT);
+            });
+    return ended && !isNeeded;
   }
 
   private static boolean runsInAnother(Change change, Job job) {
@@ -278,10 +294,7 @@ public final class ReservationTimes {
     }
     boolean comesAgain =
         Reservations.has(one, ReservationFlag.REPEATING)
-            && state
-                .facts()
-                .format()
-                .atLeast(ReservationRule.PURGED_RESERVATIONS_KEEP_THEIR_LENGTH.since());
+            && ReservationRule.PURGED_RESERVATIONS_KEEP_THEIR_LENGTH.holdsIn(state);
     return (comesAgain ? one.toBuilder().skipped(true) : one.toBuilder().end(now)).build();
   }
 }

@@ -135,9 +135,19 @@ public final class HetJobs {
             .requesterUid(leader.requesterUid());
     if (JobLifecycle.isPending(component)) {
       if (JobLifecycle.isFinished(leader)) {
-        change.put(Transitions.bring(change, next, leader.state()).startTime(leader.startTime()));
+        Transitions.bring(change, next, leader.state());
+        // a leader that still cleans up has the start of its last run
+        boolean isStale = inAnyState && JobLifecycle.isCompleting(leader);
+        change.put(isStale ? next : next.startTime(leader.startTime()));
       }
       return;
+    }
+    if (inAnyState && JobLifecycle.isPending(leader)) {
+      next.warnSent(false);
+      if (leader.failedNode() != null) {
+        Requeueing.afterNodeFault(change, next.failedNode(leader.failedNode()).build());
+        return;
+      }
     }
     if (JobLifecycle.isPending(leader)) {
       next.restartCount(NextRun.nextCount(change, component));

@@ -1,15 +1,18 @@
 package baton.controller.apply.reservation;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import baton.controller.apply.Fixture;
 import baton.controller.command.PartitionChanges;
 import baton.controller.command.ReservationChanges;
+import baton.controller.command.SuspendJob;
 import baton.controller.command.TimePassed;
 import baton.controller.command.UpdatePartition;
 import baton.controller.lifecycle.reservation.Reservations;
+import baton.controller.model.JobState;
 import baton.controller.model.NodeName;
 import baton.controller.model.NodeState;
 import baton.controller.model.PartitionName;
@@ -112,6 +115,21 @@ final class StandingReservationsTest {
     cluster.schedule();
     assertEquals(N2, cluster.job(first).batchHost());
     assertEquals(N1, cluster.job(second).batchHost());
+  }
+
+  @Test
+  void aSuspendedJobKeepsItsReservation() {
+    site.make(wish("r"));
+    JobId id = cluster.accepted(Fixture.batch().userName("alice").reservation("r"));
+    cluster.schedule();
+    SuspendJob.Builder order = SuspendJob.builder().caller(Fixture.ROOT).jobId(id);
+    cluster.apply(order.time(cluster.now()).build());
+    pass(4000);
+    assertEquals(JobState.SUSPENDED, cluster.job(id).state());
+    assertFalse(ReservationTimes.isDue(cluster.state(), cluster.now()));
+    cluster.apply(order.time(cluster.now()).resume(true).build());
+    pass(1);
+    assertEquals(JobState.TIMEOUT, cluster.job(id).state());
   }
 
   @Test
