@@ -8,6 +8,7 @@ import baton.controller.lifecycle.node.NodeLifecycle;
 import baton.controller.model.ClusterState;
 import baton.controller.model.Holding;
 import baton.controller.model.Job;
+import baton.controller.model.JobReason;
 import baton.controller.model.LaunchState;
 import baton.controller.model.NodeName;
 import baton.controller.model.flag.JobFlag;
@@ -52,15 +53,14 @@ final class UnsentScripts {
   }
 
   /**
-   * Nodes must show the scripts of jobs that began just before slurmctld saved last, or that it
-   * held back for prologs then. This sends nothing by itself, and so is safe however slurmctld
-   * ended.
+   * Nodes must show the scripts of jobs that began just before slurmctld saved last, or that waited
+   * for prologs then. This sends nothing by itself, and so is safe however slurmctld ended.
    */
   static ClusterState toBeSeen(ClusterState state, Instant savedAt) {
     ClusterState next = state;
     for (Job job : state.jobs().values()) {
       if (countsAsSent(job)
-          && (isWithin(QUEUED, job, savedAt) || DeferredLaunch.isHeld(state.config(), job))) {
+          && (isWithin(QUEUED, job, savedAt) || job.reason() == JobReason.PROLOG)) {
         next = next.with(job.toBuilder().unseen(true).build());
       }
     }

@@ -8,7 +8,9 @@ import baton.controller.model.Accounting;
 import baton.controller.model.AssociationUsage;
 import baton.controller.model.Job;
 import baton.controller.model.QosUsage;
+import baton.controller.model.Usage;
 import baton.controller.model.Usages;
+import baton.controller.model.accounting.QosId;
 import baton.importer.Fixture;
 import baton.importer.map.accounting.AccountingMap;
 import baton.importer.map.accounting.UsageMap;
@@ -16,6 +18,7 @@ import baton.importer.read.StateDirectory;
 import baton.importer.read.StateFiles;
 import baton.protocol.state.SavedUsage;
 import java.util.List;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -64,5 +67,12 @@ class AccountingMapTest {
     assertFalse(usages.qos().isEmpty());
     List<AssociationUsage> again = UsageMap.ofAssociations(UsageMap.savedAssociations(usages));
     assertEquals(List.copyOf(usages.associations().values()), again);
+  }
+
+  @Test
+  void moreWallTimeThanTheFileHoldsGoesBackAsTheMost() {
+    Usage much = Usage.builder().wallSeconds(1e10).build();
+    Usages usages = Usages.NONE.with(QosUsage.builder().qos(QosId.of(1)).usage(much).build());
+    assertEquals(0xffffffffL, UsageMap.savedQos(usages).get(0).groupUsedWall());
   }
 }

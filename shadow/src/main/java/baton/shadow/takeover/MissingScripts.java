@@ -2,6 +2,7 @@ package baton.shadow.takeover;
 
 import baton.controller.dispatch.node.NodeTargets;
 import baton.controller.lifecycle.job.JobLifecycle;
+import baton.controller.lifecycle.job.UnseenScript;
 import baton.controller.model.ClusterState;
 import baton.controller.model.Job;
 import baton.controller.model.LaunchState;
@@ -59,7 +60,10 @@ final class MissingScripts {
     this.state = last;
     this.open = new TreeMap<>();
     for (Job job : last.jobs().values()) {
-      if (JobLifecycle.isRunning(job) && isInDoubt(job) && job.batchHost() != null) {
+      if (JobLifecycle.isRunning(job)
+          && isInDoubt(job)
+          && job.batchHost() != null
+          && !UnseenScript.mayHaveEnded(last.facts(), job)) {
         open.putIfAbsent(job.batchHost(), job.id());
         if (!job.request().requeue()) {
           onlyOnce.add(job.id().toString());

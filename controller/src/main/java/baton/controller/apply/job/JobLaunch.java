@@ -74,7 +74,8 @@ public final class JobLaunch {
   /**
    * A slurmctld that ends takes PrologSlurmctld for over, and has nobody left who would send what
    * comes next. One that died may have heard of a prolog's end, which no node reports twice. A node
-   * that has been told already answers that, and runs no second prolog.
+   * that has been told already reports the end at once, even while its prolog still runs, and runs
+   * no second one.
    */
   public static void repeatPrologs(Change change, Job job) {
     if (!JobLifecycle.isRunning(job)
@@ -90,6 +91,7 @@ public final class JobLaunch {
         || !job.launchTime().plus(LAST_ORDERS).isAfter(change.now())) {
       return;
     }
+    change.put(change.job(job.id()).toBuilder().prologRepeated(true));
     change.owe(owed(job, EffectKind.LAUNCH_PROLOG, job.prologNodes()));
   }
 

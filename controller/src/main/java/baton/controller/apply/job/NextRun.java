@@ -93,6 +93,7 @@ public final class NextRun {
         .missedTime(null)
         .unseen(false)
         .mayBeUnsent(false)
+        .prologRepeated(false)
         .timeLimitSignalTime(null)
         .cronDue(Cron.isOf(draft))
         .timeLimitMinutes(request.timeLimitMinutes())

@@ -147,7 +147,7 @@ final class ReportedWork {
   private static int graceSeconds(Change change, Job job, Node before, NodeRegistration said) {
     ClusterConfig config = change.config();
     // PrologFlags=RunInJob: the external step is there while it runs the prolog
-    boolean inProlog = job.unseen() && job.prologNodes().contains(before.name());
+    boolean inProlog = job.unseen() && UnseenScript.mayBeInProlog(job, before.name());
     boolean seen =
         job.missedTime() != null
             || (!inProlog

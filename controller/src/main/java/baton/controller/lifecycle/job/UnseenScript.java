@@ -6,6 +6,7 @@ import baton.controller.model.ClusterFacts;
 import baton.controller.model.ClusterState;
 import baton.controller.model.Job;
 import baton.controller.model.LaunchState;
+import baton.controller.model.NodeName;
 import baton.controller.model.flag.NodeFlag;
 import java.time.Duration;
 import java.time.Instant;
@@ -40,11 +41,16 @@ public final class UnseenScript {
     return is(job) && facts.unsavedAt() != null;
   }
 
+  /** Whether a node has not reported the end of the job's prolog, or its report proves nothing. */
+  public static boolean mayBeInProlog(Job job, NodeName node) {
+    return job.prologRepeated() || job.prologNodes().contains(node);
+  }
+
   /** Whether to wait longer is of no use: its prolog has reported its end, or its time is up. */
   public static boolean isOverdue(ClusterConfig config, Job job, Instant now) {
     boolean reports = (config.prologFlags() & (ALLOC | NO_HOLD)) == ALLOC;
     return is(job)
-        && ((reports && !job.prologNodes().contains(job.batchHost()))
+        && ((reports && !mayBeInProlog(job, job.batchHost()))
             || (job.endTime() != null && !job.endTime().isAfter(now)));
   }
 

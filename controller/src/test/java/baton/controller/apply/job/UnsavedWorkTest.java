@@ -10,6 +10,7 @@ import baton.controller.command.Configure;
 import baton.controller.command.EpilogCompleted;
 import baton.controller.command.ImportState;
 import baton.controller.command.LaunchLost;
+import baton.controller.command.PrologCompleted;
 import baton.controller.command.RequeueJob;
 import baton.controller.command.TimePassed;
 import baton.controller.lifecycle.job.JobLifecycle;
@@ -261,6 +262,20 @@ final class UnsavedWorkTest {
     missTwice();
     assertEquals(JobState.PENDING, cluster.job(ID).state());
     assertEquals(0, cluster.job(ID).priority());
+  }
+
+  /** A node answers a repeated order at once, and shows the script only when its prolog is over. */
+  @Test
+  void theAnswerToARepeatedPrologProvesNothing() {
+    cluster.configure(config -> config.hasProlog(true).prologFlags(ALLOC_AND_CONTAIN));
+    take(running(true).reason(JobReason.PROLOG).prologNodes(List.of(N1)), true);
+    cluster.apply(PrologCompleted.builder().time(cluster.now()).jobId(ID).node(N1).build());
+    RunningStep extern = RunningStep.builder().jobId(ID).stepId(EXTERN_STEP).build();
+    for (int i = 0; i < 4; i++) {
+      cluster.register(N1, extern);
+      cluster.pass(15);
+    }
+    assertEquals(JobState.RUNNING, cluster.job(ID).state());
   }
 
   @Test

@@ -8,6 +8,7 @@ import baton.controller.model.Usages;
 import baton.controller.model.accounting.AssociationId;
 import baton.controller.model.accounting.QosId;
 import baton.protocol.state.SavedUsage;
+import baton.protocol.type.NoVal;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -87,7 +88,8 @@ public final class UsageMap {
         .id(id)
         .usageRaw(text(usage.billedSeconds()))
         .usageTresRaw(tres.length() == 0 ? null : tres.toString())
-        .groupUsedWall((long) usage.wallSeconds())
+        // 32 bits in the file, which 5,000 steadily running jobs exceed
+        .groupUsedWall(Math.min((long) usage.wallSeconds(), NoVal.INFINITE))
         .build();
   }
 
