@@ -161,14 +161,17 @@ final class StepExport {
 
   private static boolean hasExternEnded(Job job) {
     return job.externExited() != null
-        && job.externExited().cardinality() >= job.allocation().get(0).nodes().size();
+        && job.externExited().cardinality() >= job.externExited().size();
   }
 
   /** The extern step with the nodes that have ended it, and what it used there. */
   private static SavedStep withEnds(Job job, SavedStep extern) {
     BitString exited = job.externExited();
     // a job that has shrunk numbers its nodes otherwise than the step
-    if (exited == null || exited.size() != extern.layout().nodeCount() || hasExternEnded(job)) {
+    if (exited == null
+        || !JobLifecycle.isCompleting(job)
+        || exited.size() != extern.layout().nodeCount()
+        || hasExternEnded(job)) {
       return extern;
     }
     SavedStep.Builder saved =

@@ -2,6 +2,7 @@ package baton.controller.apply.accounting;
 
 import baton.controller.apply.change.AccountingRule;
 import baton.controller.apply.change.Change;
+import baton.controller.apply.change.StepRule;
 import baton.controller.command.StepCompleted;
 import baton.controller.lifecycle.AccountingSettings;
 import baton.controller.lifecycle.accounting.StepRecords;
@@ -11,6 +12,8 @@ import baton.controller.lifecycle.node.NodeLifecycle;
 import baton.controller.model.Job;
 import baton.controller.model.LaunchState;
 import baton.controller.model.Node;
+import baton.controller.model.NodeAllocation;
+import baton.controller.model.NodeName;
 import baton.controller.model.Step;
 import baton.controller.model.StepUsage;
 import baton.protocol.message.DbdStepComplete;
@@ -18,6 +21,7 @@ import baton.protocol.message.MessageType;
 import baton.protocol.type.BitString;
 import baton.protocol.type.NoVal;
 import java.util.BitSet;
+import java.util.List;
 
 /** Tells slurmdbd how steps ended, and what they used. */
 public final class StepEnds {
@@ -27,7 +31,11 @@ public final class StepEnds {
   public static void ended(Change change, Job job, Step step) {
     boolean alone = !ExternalStep.isMade(change.config());
     Job counted = counted(change, job, step.usage(), alone);
-    tell(change, StepRecords.complete(change.state(), counted, step, change.now()));
+    boolean wasZero =
+        step.exitCode() == NoVal.NO_VAL
+            && !change.follows(StepRule.UNREPORTED_STEPS_DID_NOT_SUCCEED);
+    Step told = wasZero ? step.toBuilder().exitCode(0).build() : step;
+    tell(change, StepRecords.complete(change.state(), counted, told, change.now()));
   }
 
   /** A batch script is over. */
@@ -43,8 +51,8 @@ public final class StepEnds {
     if (!isTold(change) || job.allocation().isEmpty()) {
       return;
     }
-    int nodes = job.allocation().get(0).nodes().size();
-    BitSet exited = job.externExited() == null ? new BitSet() : job.externExited().toBitSet();
+    int nodes = externNodes(change, job);
+    BitSet exited = externExited(job);
     if (command.firstNode() > command.lastNode() || command.lastNode() >= nodes) {
       return;
     }
@@ -58,6 +66,29 @@ public final class StepEnds {
           StepRecords.externComplete(
               change.state(), counted, command.waitStatus(), usage, change.now()));
     }
+  }
+
+  /** Nodes report by the ranks that they had before the job lost any. */
+  private static int externNodes(Change change, Job job) {
+    return job.externExited() != null && change.follows(StepRule.STEPS_GET_OVER_LOST_NODES)
+        ? job.externExited().size()
+        : job.allocation().get(0).nodes().size();
+  }
+
+  private static BitSet externExited(Job job) {
+    return job.externExited() == null ? new BitSet() : job.externExited().toBitSet();
+  }
+
+  /** The ranks on which the external step is over when a running job loses these nodes. */
+  public static BitString externWithout(Job job, List<NodeName> gone) {
+    BitSet before = externExited(job);
+    BitSet exited = (BitSet) before.clone();
+    int rank = -1;
+    for (NodeAllocation share : job.allocation().get(0).nodes()) {
+      rank = before.nextClearBit(rank + 1);
+      exited.set(rank, gone.contains(share.node()));
+    }
+    return BitString.of(Math.max(rank + 1, exited.length()), exited);
   }
 
   /**
@@ -79,7 +110,7 @@ public final class StepEnds {
       batchEnded(change, job, NoVal.NO_VAL, null);
     }
     int exited = job.externExited() == null ? 0 : job.externExited().cardinality();
-    if (ExternalStep.isMade(change.config()) && exited < job.allocation().get(0).nodes().size()) {
+    if (ExternalStep.isMade(change.config()) && exited < externNodes(change, job)) {
       tell(
           change,
           StepRecords.externComplete(

@@ -23,7 +23,16 @@ public enum StepRule implements Rule {
   LAUNCHERS_LEAVE_NODES_IDLE(Format.V5),
 
   /** Steps run in a job that asks for none of a resource, as with gpu:0; they were refused. */
-  STEPS_INHERIT_NO_UNKNOWN_GRES(Format.V5);
+  STEPS_INHERIT_NO_UNKNOWN_GRES(Format.V5),
+
+  /** A step's srun hears of a failed node, and the step ends if no node is left; both hung. */
+  STEPS_GET_OVER_LOST_NODES(Format.V5),
+
+  /** slurmdbd is told that no node reported a step's end; it was told exit code 0. */
+  UNREPORTED_STEPS_DID_NOT_SUCCEED(Format.V5),
+
+  /** No step is made while PrologSlurmctld runs. */
+  STEPS_AWAIT_THE_CONTROLLERS_PROLOG(Format.V5);
 
   private final Format since;
 

@@ -1,9 +1,12 @@
 package baton.controller.apply.job;
 
+import baton.controller.apply.accounting.StepEnds;
 import baton.controller.apply.change.Change;
+import baton.controller.apply.change.StepRule;
 import baton.controller.apply.step.Steps;
 import baton.controller.lifecycle.Settings;
 import baton.controller.lifecycle.job.Expansion;
+import baton.controller.lifecycle.job.ExternalStep;
 import baton.controller.model.Allocation;
 import baton.controller.model.Job;
 import baton.controller.model.NodeAllocation;
@@ -102,6 +105,13 @@ public final class Resizing {
       next.batchHost(left.get(0).node());
     }
     gone.forEach(node -> Steps.nodeLost(change, job, node, failed));
+    if (change.follows(StepRule.STEPS_GET_OVER_LOST_NODES)) {
+      Job counted = change.job(job.id()); // steps may have ended
+      next.derivedExitCode(counted.derivedExitCode()).consumedJoules(counted.consumedJoules());
+      if (ExternalStep.isMade(change.config())) {
+        next.externExited(StepEnds.externWithout(job, gone));
+      }
+    }
     Ending.fence(change, job, gone);
   }
 

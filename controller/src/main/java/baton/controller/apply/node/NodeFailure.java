@@ -11,6 +11,7 @@ import baton.controller.apply.job.Requeueing;
 import baton.controller.apply.job.Resizing;
 import baton.controller.apply.notice.ClientNotices;
 import baton.controller.apply.notice.MailOfV1;
+import baton.controller.apply.step.StepSignals;
 import baton.controller.apply.submission.HetJobs;
 import baton.controller.lifecycle.Settings;
 import baton.controller.lifecycle.StandIn;
@@ -153,6 +154,7 @@ public final class NodeFailure {
 
   private static void take(Change change, JobId id, NodeName name) {
     Job job = change.job(id);
+    StepSignals.nodeFailed(change, job, name);
     ClientNotices.nodeFailed(change, job, name);
     if (JobLifecycle.isCompleting(job)) {
       Ending.fence(change, job, List.of(name));

@@ -2,11 +2,13 @@ package baton.controller.apply.step;
 
 import baton.controller.apply.change.Change;
 import baton.controller.apply.change.JobRule;
+import baton.controller.apply.change.StepRule;
 import baton.controller.command.CreateStep;
 import baton.controller.lifecycle.access.Right;
 import baton.controller.lifecycle.job.GenericResources;
 import baton.controller.lifecycle.job.JobLifecycle;
 import baton.controller.lifecycle.job.OverTimeLimit;
+import baton.controller.model.EffectKind;
 import baton.controller.model.Job;
 import baton.controller.model.StepRequest;
 import baton.controller.model.flag.TaskDistribution;
@@ -48,9 +50,15 @@ final class StepChecks {
                 .plusSeconds(
                     OverTimeLimit.seconds(change.config(), change.partition(job.partition())));
     boolean late = last != null && !last.isAfter(change.now()) && !JobLifecycle.isConfiguring(job);
-    return JobLifecycle.isFinished(job) || job.allocation().isEmpty() || late
-        ? SlurmError.ESLURM_ALREADY_DONE
-        : null;
+    if (JobLifecycle.isFinished(job) || job.allocation().isEmpty() || late) {
+      return SlurmError.ESLURM_ALREADY_DONE;
+    }
+    boolean isPrepared =
+        change.effectsOf(job.id()).stream()
+            .noneMatch(effect -> effect.kind() == EffectKind.RUN_PROLOG);
+    return isPrepared || !change.follows(StepRule.STEPS_AWAIT_THE_CONTROLLERS_PROLOG)
+        ? null
+        : SlurmError.ESLURM_PROLOG_RUNNING;
   }
 
   private static boolean isTaken(Change change, Job job, StepRequest request) {

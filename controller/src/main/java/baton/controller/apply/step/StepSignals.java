@@ -2,6 +2,7 @@ package baton.controller.apply.step;
 
 import baton.controller.apply.change.Change;
 import baton.controller.apply.change.Reply;
+import baton.controller.apply.change.StepRule;
 import baton.controller.command.SignalJob;
 import baton.controller.lifecycle.Settings;
 import baton.controller.lifecycle.StandIn;
@@ -140,6 +141,18 @@ public final class StepSignals {
     for (Step step : change.stepsOf(job.id())) {
       if (step.state() != JobState.PENDING) {
         tell(change, step, EffectKind.CLIENT_JOB_COMPLETE, 0);
+      }
+    }
+  }
+
+  /** Each srun with tasks on a node hears that it has failed: it would wait for them for ever. */
+  public static void nodeFailed(Change change, Job job, NodeName node) {
+    if (!JobLifecycle.isRunning(job) || !change.follows(StepRule.STEPS_GET_OVER_LOST_NODES)) {
+      return;
+    }
+    for (Step step : change.stepsOf(job.id())) {
+      if (step.shares().stream().anyMatch(share -> share.node().equals(node))) {
+        tell(change, step, EffectKind.CLIENT_NODE_FAIL, 0, node.value());
       }
     }
   }

@@ -151,15 +151,20 @@ public final class Steps {
       int nodes = step.shares().size();
       BitSet exited = exited(step);
       exited.set(number);
-      change.put(
+      Step left =
           step.toBuilder()
               .exitedNodes(BitString.of(nodes, exited))
               .exitCode(worse(step.exitCode(), KILLED))
-              .build());
+              .build();
+      change.put(left);
       boolean whole = failed && (step.request().flags() & StepFlag.NO_KILL) == 0;
       List<NodeName> told =
           whole ? step.shares().stream().map(StepShare::node).toList() : List.of(node);
       StepSignals.owe(change, step, EffectKind.TERMINATE_STEP, SIGKILL, told);
+      if (exited.cardinality() == nodes && change.follows(StepRule.STEPS_GET_OVER_LOST_NODES)) {
+        end(change, change.job(job.id()), left);
+        StepSignals.wake(change, job.id());
+      }
     }
   }
 

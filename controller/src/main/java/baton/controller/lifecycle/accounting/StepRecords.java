@@ -69,12 +69,12 @@ public final class StepRecords {
         .build();
   }
 
-  /** A step of srun has ended. */
+  /** A step of srun has ended. slurmdbd records one without an exit code as cancelled. */
   public static DbdStepComplete complete(ClusterState state, Job job, Step step, Instant now) {
     return ended(state, job, now)
         .stepId(id(job, step.stepId(), step.hetComponent()))
         .startTime(WireTimes.seconds(step.startTime()))
-        .exitCode(step.exitCode() == NoVal.NO_VAL ? 0 : step.exitCode())
+        .exitCode(step.exitCode())
         .requestUserId(step.requesterUid().value() == NoVal.NO_VAL ? NOBODY : step.requesterUid())
         .state((int) step.state().value())
         .taskCount(step.taskCount())
