@@ -5,6 +5,7 @@ import baton.controller.lifecycle.accounting.JobQos;
 import baton.controller.lifecycle.node.NodeAliases;
 import baton.controller.lifecycle.node.NodeLists;
 import baton.controller.lifecycle.node.ToldCpus;
+import baton.controller.lifecycle.reservation.Reservations;
 import baton.controller.lifecycle.step.TasksPerNode;
 import baton.controller.model.Allocation;
 import baton.controller.model.ClusterState;
@@ -92,7 +93,7 @@ public final class AllocationAnswers {
             .aliasList(NodeAliases.ofAllocation(state, job, release))
             .partition(job.partition().value())
             .qos(JobQos.name(state, job))
-            .reservation(request.reservation())
+            .reservation(Reservations.nameHolding(state.reservations(), job))
             .ntasksPerBoard(request.tasksPerBoard())
             .ntasksPerCore(request.tasksPerCore())
             .ntasksPerSocket(request.tasksPerSocket())

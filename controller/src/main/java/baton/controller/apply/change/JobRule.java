@@ -155,7 +155,16 @@ public enum JobRule implements Rule {
   ALL_PROLOGS_COUNT_IN_LATER_RUNS(Format.V5),
 
   /** A requeued job misses its deadline when it has a new record; slurmdbd heard of no end. */
-  DEADLINES_AWAIT_THE_CLEANUP(Format.V5);
+  DEADLINES_AWAIT_THE_CLEANUP(Format.V5),
+
+  /** A priority or an end that was set by hand holds for later runs; a requeue undid it. */
+  SETTINGS_BY_HAND_SURVIVE_REQUEUES(Format.V5),
+
+  /** A held job loses its age only where limits count, and then also if a requeue held it. */
+  HOLDS_COST_AGE_UNDER_LIMITS(Format.V5),
+
+  /** PrologSlurmctld and EpilogSlurmctld are told the QOS, and the reservation that a job got. */
+  SCRIPTS_KNOW_QOS_AND_RESERVATION(Format.V5);
 
   private final Format since;
 

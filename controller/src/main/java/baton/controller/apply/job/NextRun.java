@@ -5,6 +5,7 @@ import baton.controller.apply.change.Change;
 import baton.controller.apply.change.JobRule;
 import baton.controller.apply.change.ReservationRule;
 import baton.controller.apply.change.Transitions;
+import baton.controller.lifecycle.AccountingSettings;
 import baton.controller.lifecycle.Settings;
 import baton.controller.lifecycle.StandIn;
 import baton.controller.lifecycle.accounting.JobQos;
@@ -108,10 +109,15 @@ public final class NextRun {
           .qosId(JobQos.each(change.state(), draft).get(0).qosId());
     }
     if (draft.priority() != 0) {
-      if (Behaviour.REQUEUED_JOBS_HAVE_NEW_PRIORITIES.in(StandIn.of(change.config()))) {
+      boolean isFixed =
+          draft.prioritySetByAdmin() && change.follows(JobRule.SETTINGS_BY_HAND_SURVIVE_REQUEUES);
+      if (!isFixed && Behaviour.REQUEUED_JOBS_HAVE_NEW_PRIORITIES.in(StandIn.of(change.config()))) {
         next.priority(Priorities.fresh(change, next.build()));
       }
       next.reason(JobReason.NONE).stateDescription(null);
+    } else if (change.follows(JobRule.HOLDS_COST_AGE_UNDER_LIMITS)
+        && AccountingSettings.enforcesLimits(change.config())) {
+      next.accrueTime(null); // it would take the place of a job that can start
     }
   }
 

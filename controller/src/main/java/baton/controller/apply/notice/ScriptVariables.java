@@ -1,10 +1,12 @@
 package baton.controller.apply.notice;
 
 import baton.controller.apply.change.Change;
+import baton.controller.apply.change.JobRule;
 import baton.controller.lifecycle.StandIn;
 import baton.controller.lifecycle.job.HetGroups;
 import baton.controller.lifecycle.job.JobArrays;
 import baton.controller.lifecycle.partition.ShownSharing;
+import baton.controller.lifecycle.reservation.Reservations;
 import baton.controller.model.Job;
 import baton.controller.model.JobRequest;
 import baton.controller.model.NodeAllocation;
@@ -41,6 +43,16 @@ final class ScriptVariables {
       for (String variable : JobArrays.environment(request.arrayIndexes())) {
         int equals = variable.indexOf('=');
         variables.put(variable.substring(0, equals), variable.substring(equals + 1));
+      }
+    }
+    if (change.follows(JobRule.SCRIPTS_KNOW_QOS_AND_RESERVATION)) {
+      put(variables, "SLURM_JOB_RESERVATION", Reservations.nameHolding(change.reservations(), job));
+      if (Behaviour.SCRIPTS_KNOW_SLUIDS.in(StandIn.of(change.config()))) {
+        change
+            .accounting()
+            .qos()
+            .get(job.qosId())
+            .ifPresent(qos -> put(variables, "SLURM_JOB_QOS", qos.name()));
       }
     }
     if (HetGroups.isComponent(job)) {

@@ -159,8 +159,11 @@ final class JobUpdates {
       next.priority(0)
           .prioritySetByAdmin(true)
           .reason(byUser ? JobReason.HELD_BY_USER : JobReason.HELD_BY_ADMIN)
-          .stateDescription(null)
-          .accrueTime(null);
+          .stateDescription(null);
+      if (AccountingSettings.enforcesLimits(change.config())
+          || !change.follows(JobRule.HOLDS_COST_AGE_UNDER_LIMITS)) {
+        next.accrueTime(null);
+      }
       begunAgain(change, job, next);
       return null;
     }

@@ -96,7 +96,11 @@ final class NewTimes {
       long seconds = wanted.endTime().getEpochSecond() - job.endTime().getEpochSecond();
       next.endTime(wanted.endTime());
       if (job.timeLimitMinutes() != NoVal.INFINITE) {
-        next.timeLimitMinutes(Math.max(0, job.timeLimitMinutes() + (seconds + 30) / 60));
+        long minutes = Math.max(0, job.timeLimitMinutes() + (seconds + 30) / 60);
+        next.timeLimitMinutes(minutes);
+        if (minutes > 0 && change.follows(JobRule.SETTINGS_BY_HAND_SURVIVE_REQUEUES)) {
+          request.timeLimitMinutes(minutes);
+        }
       }
     }
     if (wanted.deadline() != null && !JobLifecycle.isRunning(job)) {

@@ -6,6 +6,7 @@ import baton.controller.lifecycle.job.TaskCount;
 import baton.controller.lifecycle.node.NodeAliases;
 import baton.controller.lifecycle.node.ToldCpus;
 import baton.controller.lifecycle.partition.ShownSharing;
+import baton.controller.lifecycle.reservation.Reservations;
 import baton.controller.model.Allocation;
 import baton.controller.model.ClusterState;
 import baton.controller.model.Job;
@@ -193,7 +194,7 @@ public final class Credentials {
                 : sharing.shared())
         .partition(job.partition().value())
         .qos(JobQos.name(state, job))
-        .reservation(request.reservation())
+        .reservation(Reservations.nameHolding(state.reservations(), job))
         .restartCount(job.restartCount())
         .startTime(WireTimes.seconds(job.startTime()))
         .standardError(request.standardError())

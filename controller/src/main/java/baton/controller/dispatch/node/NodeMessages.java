@@ -10,6 +10,7 @@ import baton.controller.lifecycle.job.HetGroups;
 import baton.controller.lifecycle.job.TaskCount;
 import baton.controller.lifecycle.node.NodeAliases;
 import baton.controller.lifecycle.node.ToldCpus;
+import baton.controller.lifecycle.reservation.Reservations;
 import baton.controller.model.Allocation;
 import baton.controller.model.ClusterState;
 import baton.controller.model.Effect;
@@ -113,7 +114,7 @@ final class NodeMessages {
             .selectPluginId(SelectPlugin.idOf(state.config()))
             .account(request.account())
             .qos(JobQos.name(state, job))
-            .reservation(request.reservation())
+            .reservation(Reservations.nameHolding(state.reservations(), job))
             .profile(request.profile())
             .acctGatherFrequency(request.samplingIntervals())
             .tresBind(request.tresBind())

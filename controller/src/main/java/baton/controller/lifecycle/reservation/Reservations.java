@@ -164,6 +164,14 @@ public final class Reservations {
     return namedBy(reservations, job.request()).filter(one -> holds(one, job)).toList();
   }
 
+  /** Of those that a running job names the one that it runs in; null if it names none. */
+  public static String nameHolding(
+      OrderedTable<ReservationName, Reservation> reservations, Job job) {
+    List<Reservation> holding =
+        namesOf(job.request()).size() > 1 ? holding(reservations, job) : List.of();
+    return holding.isEmpty() ? job.request().reservation() : holding.get(0).name().value();
+  }
+
   private static boolean holds(Reservation reservation, Job job) {
     if (has(reservation, ReservationFlag.FLEXIBLE)) {
       return true;

@@ -4,6 +4,7 @@ import baton.controller.journal.JobText;
 import baton.controller.lifecycle.StandIn;
 import baton.controller.lifecycle.node.HostListFunctions;
 import baton.controller.lifecycle.node.SystemCores;
+import baton.controller.lifecycle.tres.TresPerTask;
 import baton.controller.model.BlobId;
 import baton.controller.model.ClusterConfig;
 import baton.controller.model.ClusterState;
@@ -95,7 +96,7 @@ final class JobDescriptions {
         .prefer(orNull(asked.prefer()))
         .batchFeatures(asked.batchFeatures())
         .clusterFeatures(orNull(asked.clusterFeatures()))
-        .licenses(asked.licenses())
+        .licenses(TresPerTask.withLicenses(asked.licenses(), asked.tresPerTask(), asked.numTasks()))
         .reservation(orNull(asked.reservation()))
         .dependency(orNull(asked.dependency()))
         .network(asked.network())

@@ -2,24 +2,30 @@ package baton.controller.apply.job;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNull;
 
 import baton.controller.apply.Fixture;
 import baton.controller.command.EpilogCompleted;
+import baton.controller.command.JobChanges;
 import baton.controller.command.PrologCompleted;
 import baton.controller.command.RequeueJob;
 import baton.controller.command.ScriptEnded;
 import baton.controller.command.SuspendJob;
 import baton.controller.command.TimePassed;
+import baton.controller.command.UpdateJob;
 import baton.controller.lifecycle.job.JobLifecycle;
+import baton.controller.lifecycle.limit.LimitedCluster;
 import baton.controller.model.Effect;
 import baton.controller.model.JobRequest;
 import baton.controller.model.JobState;
 import baton.controller.model.LaunchState;
 import baton.controller.model.NodeName;
 import baton.controller.model.Parameter;
+import baton.controller.model.flag.JobFlag;
 import baton.protocol.error.SlurmError;
 import baton.protocol.type.JobId;
 import baton.protocol.type.Longs;
+import java.time.Instant;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -77,6 +83,50 @@ final class InterruptedRunsTest {
     pass(601);
     cleanUp(id);
     assertEquals(JobState.TIMEOUT, cluster.job(id).state());
+  }
+
+  @Test
+  void whatAnAdministratorSetHoldsForTheNextRun() {
+    cluster.configure(config -> config.release("24.11"));
+    JobId id = started(Fixture.batch());
+    JobChanges changes =
+        JobChanges.builder().priority(1_000_000).endTime(cluster.now().plusSeconds(1200)).build();
+    cluster.apply(
+        UpdateJob.builder()
+            .time(cluster.now())
+            .caller(Fixture.ROOT)
+            .jobId(id)
+            .changes(changes)
+            .build());
+    requeue(id);
+    cleanUp(id);
+    assertEquals(1_000_000, cluster.job(id).priority());
+    assertEquals(20, cluster.job(id).timeLimitMinutes());
+  }
+
+  @Test
+  void aJobThatIsRequeuedIntoAHoldDoesNotAgeUnderLimits() {
+    Fixture limited = new LimitedCluster().cluster;
+    JobId id = limited.accepted(Fixture.batch());
+    limited.schedule();
+    limited.end(id, 0);
+    limited.apply(
+        RequeueJob.builder()
+            .time(limited.now())
+            .caller(Fixture.ROOT)
+            .jobId(id)
+            .flags(JobFlag.REQUEUE_HOLD)
+            .build());
+    assertNull(limited.job(id).accrueTime());
+  }
+
+  @Test
+  void aHoldCostsNoAgeWithoutLimits() {
+    JobId id = cluster.accepted(Fixture.batch());
+    Instant since = cluster.now();
+    pass(100);
+    cluster.update(id, JobChanges.builder().priority(0));
+    assertEquals(since, cluster.job(id).accrueTime());
   }
 
   @Test

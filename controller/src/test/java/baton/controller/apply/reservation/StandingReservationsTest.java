@@ -11,10 +11,13 @@ import baton.controller.command.ReservationChanges;
 import baton.controller.command.SuspendJob;
 import baton.controller.command.TimePassed;
 import baton.controller.command.UpdatePartition;
+import baton.controller.command.UpdateReservation;
+import baton.controller.lifecycle.limit.LimitedCluster;
 import baton.controller.lifecycle.reservation.Reservations;
 import baton.controller.model.JobState;
 import baton.controller.model.NodeName;
 import baton.controller.model.NodeState;
+import baton.controller.model.Parameter;
 import baton.controller.model.PartitionName;
 import baton.controller.model.Reservation;
 import baton.controller.model.flag.NodeFlag;
@@ -115,6 +118,32 @@ final class StandingReservationsTest {
     cluster.schedule();
     assertEquals(N2, cluster.job(first).batchHost());
     assertEquals(N1, cluster.job(second).batchHost());
+  }
+
+  @Test
+  void scriptsAreToldTheReservationAndTheQosThatAJobGot() {
+    Fixture limited = new LimitedCluster().cluster;
+    Parameter prolog = Parameter.builder().name("PrologSlurmctld").value("/bin/true").build();
+    limited.configure(
+        config -> config.release("26.05").parameters(List.of(Fixture.SLURMDBD, prolog)));
+    for (ReservationChanges.Builder one :
+        List.of(wish("later").start(limited.now().plusSeconds(9000)), wish("now"))) {
+      limited.apply(
+          UpdateReservation.builder()
+              .time(limited.now())
+              .caller(Fixture.ROOT)
+              .create(true)
+              .changes(one.build())
+              .build());
+    }
+    JobId id =
+        limited.accepted(
+            Fixture.batch().userName("alice").timeLimitMinutes(5).reservation("later,now"));
+    limited.schedule();
+    List<String> told = limited.state().effectsOf(id).iterator().next().environment();
+    assertTrue(
+        told.containsAll(List.of("SLURM_JOB_RESERVATION=now", "SLURM_JOB_QOS=normal")),
+        told::toString);
   }
 
   @Test
