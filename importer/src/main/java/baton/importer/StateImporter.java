@@ -15,6 +15,7 @@ import baton.controller.model.collection.SortedTable;
 import baton.importer.map.JobImport.Blobs;
 import baton.importer.map.PartitionFacts;
 import baton.importer.map.StateImport;
+import baton.importer.map.log.LoggedRuns;
 import baton.importer.read.DamagedState;
 import baton.importer.read.StateDirectory;
 import baton.importer.read.StateFiles;
@@ -83,6 +84,7 @@ public final class StateImporter {
   private JobReview review = JobReview.NONE;
   private SlurmctldEnd end = SlurmctldEnd.UNKNOWN;
   private Optional<NodeInfoResponse> shown = Optional.empty();
+  private LoggedRuns logged = LoggedRuns.NONE;
   private BesideJobs beside;
   private JobId lastOwner;
   private BlobId lastScript;
@@ -119,6 +121,12 @@ public final class StateImporter {
   /** Says how slurmctld ended, which decides whether its files tell all that it did. */
   public StateImporter after(SlurmctldEnd known) {
     end = known;
+    return this;
+  }
+
+  /** Gives the runs that slurmctld has logged, in case it died before it saved them. */
+  public StateImporter knowing(LoggedRuns runs) {
+    logged = runs;
     return this;
   }
 
@@ -231,7 +239,7 @@ public final class StateImporter {
     if (!losses.isEmpty() && !withoutLost) {
       throw new LeftBehind(losses);
     }
-    ClusterState state = withShownNodes(withUnsaved(scripts.state()));
+    ClusterState state = withShownNodes(withUnsaved(logged.hold(scripts.state(), changes::add)));
     boolean dropsReboots =
         (!stillRuns() && isUnfinished()) || SavedReboots.areRunByController(state.config());
     return dropsReboots ? SavedReboots.withoutRequests(state, changes::add) : state;

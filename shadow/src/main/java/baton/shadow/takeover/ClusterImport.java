@@ -6,12 +6,14 @@ import baton.importer.ImportAhead;
 import baton.importer.JobReview;
 import baton.importer.SlurmctldEnd;
 import baton.importer.StateImporter;
+import baton.importer.map.log.LoggedRuns;
 import baton.importer.read.StateDirectory;
 import baton.importer.read.StateFiles;
 import baton.importer.read.StateSource;
 import baton.importer.state.Fault;
 import baton.protocol.message.NodeInfoResponse;
 import baton.protocol.message.PartitionInfo;
+import baton.shadow.takeover.host.SlurmctldLog;
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
@@ -41,24 +43,40 @@ public record ClusterImport(int jobs, List<Fault> left, List<Fault> changes, Lis
    * @param told partitions as slurmctld showed them last; empty if it was not asked
    * @param nodes likewise
    * @param end how slurmctld ended
+   * @param logged what its log says that it ran, if it died
    */
   public record Manner(
       boolean beforeStart,
       boolean withoutLost,
       List<PartitionInfo> told,
       Optional<NodeInfoResponse> nodes,
-      SlurmctldEnd end) {
+      SlurmctldEnd end,
+      LoggedRuns logged) {
     /** For files that are all there is to go by. */
     public Manner(boolean beforeStart, boolean withoutLost) {
-      this(beforeStart, withoutLost, List.of(), Optional.empty(), SlurmctldEnd.UNKNOWN);
+      this(
+          beforeStart,
+          withoutLost,
+          List.of(),
+          Optional.empty(),
+          SlurmctldEnd.UNKNOWN,
+          LoggedRuns.NONE);
     }
 
-    Manner after(SlurmctldEnd known) {
-      return new Manner(beforeStart, withoutLost, told, nodes, known);
+    Manner after(SlurmctldEnd known, Site site) {
+      LoggedRuns runs =
+          known == SlurmctldEnd.DIED
+              ? SlurmctldLog.runs(site.conf(), site.release())
+              : LoggedRuns.NONE;
+      return new Manner(beforeStart, withoutLost, told, nodes, known, runs);
+    }
+
+    Manner telling(List<PartitionInfo> partitions) {
+      return new Manner(beforeStart, withoutLost, partitions, nodes, end, logged);
     }
 
     Manner showing(Optional<NodeInfoResponse> shown) {
-      return new Manner(beforeStart, withoutLost, told, shown, end);
+      return new Manner(beforeStart, withoutLost, told, shown, end, logged);
     }
   }
 
@@ -148,6 +166,7 @@ public record ClusterImport(int jobs, List<Fault> left, List<Fault> changes, Lis
     return new StateImporter(
             state, StateFiles.read(state), before, target, manner.withoutLost(), manner.told())
         .showing(manner.nodes())
+        .knowing(manner.logged())
         .after(manner.end());
   }
 

@@ -105,9 +105,7 @@ public final class Takeover {
     move.say("the controllers stand by for %d nodes", configured.nodes().size());
     move.say("slurmctld %s", running.map(place -> "answers at " + place).orElse("does not answer"));
     List<PartitionInfo> told = seen.live().map(partitions).orElse(List.of());
-    manner =
-        new ClusterImport.Manner(
-            false, manner.withoutLost(), told, Optional.empty(), SlurmctldEnd.UNKNOWN);
+    manner = new ClusterImport.Manner(false, manner.withoutLost()).telling(told);
     if (dryRun) {
       ClusterImport would =
           lastSaved().read(saved -> ClusterImport.look(configured, saved, manner, review()));
@@ -312,9 +310,9 @@ public final class Takeover {
             "slurmctld has not saved what it had queued for slurmdbd, which may be slow: records may be missing. Look for open ones with sacctmgr show runawayjobs");
       }
       if (ran) {
-        manner = manner.after(saved.end());
+        manner = manner.after(saved.end(), move.site());
       } else if (SlurmctldLog.showsDeath(move.site().conf(), move.site().release())) {
-        manner = manner.after(SlurmctldEnd.DIED);
+        manner = manner.after(SlurmctldEnd.DIED, move.site());
       }
       move.interruption().check();
     } catch (IOException failure) {
@@ -370,7 +368,7 @@ public final class Takeover {
 
   /** Takes the cluster back from a slurmctld that had it for a moment, and has ended so. */
   void takeBack(SlurmctldEnd end) throws IOException, InterruptedException {
-    manner = manner.after(end);
+    manner = manner.after(end, move.site());
     take(move.controllers().state(), System.nanoTime());
   }
 

@@ -1,6 +1,7 @@
 package baton.shadow.takeover.host;
 
 import baton.controller.conf.SlurmConf;
+import baton.importer.map.log.LoggedRuns;
 import baton.protocol.type.Release;
 import java.io.IOException;
 import java.io.RandomAccessFile;
@@ -14,9 +15,13 @@ import java.util.regex.Pattern;
 /** What slurmctld writes to its log from a moment on: why it does not start stands there. */
 public final class SlurmctldLog {
   private static final int MOST_BYTES = 64 << 10;
+
+  /** Minutes of a busy slurmctld, which saves every few seconds then. */
+  private static final int MOST_BYTES_OF_RUNS = 16 << 20;
+
   private static final int MOST_LINES = 8;
   private static final String ENDS = "Saving all slurm state";
-  private static final Pattern STARTS = Pattern.compile("(Started|Allocate) JobId=");
+  private static final Pattern STARTS = Pattern.compile("(Started|Allocate|_job_complete:) JobId=");
 
   private final Optional<Path> file;
   private final long from;
@@ -38,8 +43,9 @@ public final class SlurmctldLog {
   }
 
   /**
-   * Whether its log has the start of a job after the last orderly end. Files cannot tell a death
-   * soon after a periodic save from such an end, and backfill starts jobs without saving them.
+   * Whether its log has the start or end of a job after the last orderly end. Files cannot tell a
+   * death soon after a periodic save from such an end, and backfill starts jobs without saving
+   * them.
    *
    * <p>Source: 22.05-26.05 src/slurmctld/controller.c, job_scheduler.c, backfill.c.
    */
@@ -49,6 +55,11 @@ public final class SlurmctldLog {
       started = !line.contains(ENDS) && (started || STARTS.matcher(line).find());
     }
     return started;
+  }
+
+  /** The runs of jobs that its end tells of; none if there is no log. */
+  public static LoggedRuns runs(SlurmConf conf, Release release) {
+    return LoggedRuns.of(new SlurmctldLog(fileOf(conf, release), 0).lines(MOST_BYTES_OF_RUNS));
   }
 
   private static long size(Path path) {
@@ -88,12 +99,16 @@ public final class SlurmctldLog {
   }
 
   private List<String> lines() {
+    return lines(MOST_BYTES);
+  }
+
+  private List<String> lines(int mostBytes) {
     if (file.isEmpty()) {
       return List.of();
     }
     try (RandomAccessFile log = new RandomAccessFile(file.get().toFile(), "r")) {
       long begin = from <= log.length() ? from : 0; // it was begun anew
-      long start = Math.max(begin, log.length() - MOST_BYTES);
+      long start = Math.max(begin, log.length() - mostBytes);
       byte[] bytes = new byte[(int) (log.length() - start)];
       log.seek(start);
       log.readFully(bytes);

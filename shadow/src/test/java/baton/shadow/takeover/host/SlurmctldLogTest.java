@@ -90,5 +90,7 @@ final class SlurmctldLogTest {
     assertFalse(SlurmctldLog.showsDeath(conf, Release.V24_11));
     Files.writeString(file, end + start + "Node n2 now responding\n");
     assertTrue(SlurmctldLog.showsDeath(conf, Release.V24_11));
+    Files.writeString(file, end + "_job_complete: JobId=7 done\n");
+    assertTrue(SlurmctldLog.showsDeath(conf, Release.V26_05), "its backfill logs no starts");
   }
 }

@@ -1,0 +1,73 @@
+package baton.importer.map.log;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import baton.controller.model.ClusterState;
+import baton.controller.model.Job;
+import baton.controller.model.JobRequest;
+import baton.controller.model.PartitionName;
+import baton.importer.state.Fault;
+import baton.protocol.type.BitString;
+import baton.protocol.type.JobId;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+final class LoggedRunsTest {
+  private static final JobId ID = JobId.of(12);
+  private static final String STARTED =
+      "sched: Allocate JobId=12 NodeList=n1 #CPUs=1 Partition=main";
+
+  private final List<Fault> told = new ArrayList<>();
+
+  private static Job.Builder waiting() {
+    return Job.builder()
+        .id(ID)
+        .request(JobRequest.builder().build())
+        .partition(PartitionName.of("main"))
+        .priority(7);
+  }
+
+  private boolean isHeld(Job.Builder job, String... lines) {
+    ClusterState saved = ClusterState.builder().build().with(job.build());
+    return LoggedRuns.of(List.of(lines)).hold(saved, told::add).jobs().require(ID).priority() == 0;
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = ';',
+      value = {
+        STARTED + "; true",
+        "sched/backfill: _start_job: Started JobId=11+1(12) in main on n1; true",
+        "_job_complete: JobId=9_3(12) done; true",
+        "_job_complete: JobId=120 done; false",
+        "_job_complete: JobId=12_3(15) done; false",
+        "_slurm_rpc_submit_batch_job: JobId=12 InitPrio=1 usec=200; false"
+      })
+  void aJobThatRanIsHeld(String line, boolean held) {
+    assertEquals(held, isHeld(waiting(), "[2026-01-01T10:00:00.000] " + line));
+  }
+
+  @Test
+  void runsThatWereSavedDoNotCount() {
+    assertFalse(isHeld(waiting().restartCount(1), STARTED, "_job_complete: JobId=12 done"));
+    assertTrue(isHeld(waiting().restartCount(1), STARTED, STARTED));
+  }
+
+  @Test
+  void norDoesAJobOfTheSameIdBeforeSlurmctldsLastStart() {
+    assertFalse(isHeld(waiting(), STARTED, "Running as primary controller"));
+  }
+
+  @Test
+  void anArrayIsHeldForTasksThatItStillLists() {
+    Job.Builder array = waiting().arrayJobId(ID).arrayPendingTasks(BitString.ofIndices(9, 3, 4, 5));
+    assertFalse(isHeld(array, "_job_complete: JobId=12_2(14) done"));
+    assertTrue(isHeld(array, "_job_complete: JobId=12_3(15) done"));
+    assertTrue(told.get(0).reason().startsWith("job 12_[3] is held"), told::toString);
+  }
+}
