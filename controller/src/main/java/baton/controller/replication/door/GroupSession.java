@@ -69,6 +69,11 @@ public final class GroupSession implements AutoCloseable {
 
   @Override
   public void close() throws IOException {
-    socket.close();
+    try (SSLSocket closing = socket) {
+      if (!closing.isClosed()) {
+        // TLS waits for the other end's last word, as long as for an answer
+        closing.setSoTimeout(1);
+      }
+    }
   }
 }
