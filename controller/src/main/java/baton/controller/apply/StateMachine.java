@@ -102,8 +102,11 @@ import baton.controller.command.UpdateStep;
 import baton.controller.model.ClusterState;
 import baton.controller.model.Ownership;
 import baton.protocol.error.SlurmError;
+import baton.protocol.type.JobId;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.Map;
+import java.util.Set;
 import java.util.function.BiFunction;
 
 /**
@@ -214,10 +217,12 @@ public final class StateMachine {
       // who they wait for may come with the next part
       return change.outcome(reply);
     }
-    do {
-      Dependents.update(change);
-      HetJobs.update(change); // others may wait for the components that this ends
-    } while (change.hasStirred() && change.follows(JobRule.COMPONENTS_FOLLOW_IN_ANY_STATE));
+    Dependents.update(change);
+    Set<JobId> followed = new HashSet<>();
+    while (HetJobs.update(change, followed)
+        && change.follows(JobRule.COMPONENTS_FOLLOW_IN_ANY_STATE)) {
+      Dependents.update(change); // others may wait for the components that have just ended
+    }
     Ageing.update(change);
     Mail.update(change);
     ClientNotices.update(change);

@@ -256,10 +256,6 @@ public final class Change extends ChangingState {
     return touched.takeStirred();
   }
 
-  public boolean hasStirred() {
-    return touched.hasStirred();
-  }
-
   /** Forgets a job. */
   public void removeJob(JobId id) {
     Job old = job(id);

@@ -88,10 +88,6 @@ final class Touched {
     return taken;
   }
 
-  boolean hasStirred() {
-    return !stirred.isEmpty();
-  }
-
   void node(NodeName name) {
     nodes.add(name);
   }

@@ -21,6 +21,7 @@ import baton.protocol.type.HostList;
 import baton.protocol.type.JobId;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import java.util.function.Function;
 
 /**
@@ -73,8 +74,14 @@ public final class HetJobs {
     return new Reply.JobAccepted(leader, null);
   }
 
-  /** What happened to a leader happens to its components. */
-  public static void update(Change change) {
+  /**
+   * What happened to a leader happens to its components.
+   *
+   * @param followed leaders for which this was done, or tried, in this command; gets those of now
+   * @return true if there was one more
+   */
+  public static boolean update(Change change, Set<JobId> followed) {
+    int known = followed.size();
     for (JobId id : List.copyOf(change.changedJobs())) {
       Job before = change.jobBefore(id);
       if (before != null && HetGroups.isComponent(before) && JobLifecycle.isConfiguring(before)) {
@@ -86,10 +93,11 @@ public final class HetJobs {
       }
       boolean ended = JobLifecycle.isFinished(leader) && !JobLifecycle.isFinished(before);
       boolean requeued = JobLifecycle.isPending(leader) && !JobLifecycle.isPending(before);
-      if (ended || requeued) {
+      if ((ended || requeued) && followed.add(id)) {
         followAll(change, leader);
       }
     }
+    return followed.size() > known;
   }
 
   /** A component has got its nodes, or has ended before it did. */
