@@ -9,6 +9,7 @@ import baton.controller.lifecycle.AccountingSettings;
 import baton.controller.lifecycle.StandIn;
 import baton.controller.lifecycle.accounting.ClusterRecords;
 import baton.controller.lifecycle.accounting.JobRecords;
+import baton.controller.lifecycle.job.BackedUpRuns;
 import baton.controller.lifecycle.job.JobLifecycle;
 import baton.controller.model.Job;
 import baton.controller.model.JobReason;
@@ -56,7 +57,10 @@ public final class Records {
         new TreeSet<>(change.changedReservations()),
         name -> name,
         reservations::changed);
-    if (AccountingSettings.recordsJobs(change.config())) {
+    // what a restore changes of jobs is older news than their records
+    boolean restores =
+        !Objects.equals(change.before().facts().restoredAt(), change.facts().restoredAt());
+    if (AccountingSettings.recordsJobs(change.config()) && !restores) {
       change.each(OF_JOB, change.transitions(), one -> one.to().id(), records::became);
       change.each(OF_JOB, new TreeSet<>(change.changedJobs()), id -> id, records::changed);
     }
@@ -165,7 +169,7 @@ public final class Records {
   private void became(JobTransition transition) {
     Job from = transition.from();
     Job to = latest(transition.to());
-    if (from != null && isOver(from)) {
+    if ((from != null && isOver(from)) || BackedUpRuns.isKnownBetter(change.facts(), to)) {
       return;
     }
     if (transition.starts()) {
@@ -221,6 +225,9 @@ public final class Records {
   }
 
   private void start(Job job) {
+    if (BackedUpRuns.isKnownBetter(change.facts(), job)) {
+      return;
+    }
     // until slurmdbd has told the new record's number, the time of the change names it
     if (job.resizeTime() != null
         && job.databaseIndex() == 0

@@ -7,6 +7,7 @@ import baton.controller.command.StepCompleted;
 import baton.controller.lifecycle.AccountingSettings;
 import baton.controller.lifecycle.accounting.StepRecords;
 import baton.controller.lifecycle.accounting.StepUsages;
+import baton.controller.lifecycle.job.BackedUpRuns;
 import baton.controller.lifecycle.job.ExternalStep;
 import baton.controller.lifecycle.node.NodeLifecycle;
 import baton.controller.model.Job;
@@ -29,6 +30,9 @@ public final class StepEnds {
 
   /** A step of srun is over. */
   public static void ended(Change change, Job job, Step step) {
+    if (BackedUpRuns.isKnownBetter(change.facts(), job)) {
+      return;
+    }
     boolean alone = !ExternalStep.isMade(change.config());
     Job counted = counted(change, job, step.usage(), alone);
     boolean wasZero =

@@ -86,7 +86,10 @@ public enum ClusterRule implements Rule {
   PARTITIONS_KEEP_TYPED_SETS(Format.V5),
 
   /** Jobs for a partition that takes none go to its Alternate; they were refused. */
-  ALTERNATE_PARTITIONS_TAKE_JOBS(Format.V5);
+  ALTERNATE_PARTITIONS_TAKE_JOBS(Format.V5),
+
+  /** A restore spares jobs that were released or requeued since, and their records in slurmdbd. */
+  RESTORES_SPARE_LATER_RUNS(Format.V5);
 
   private final Format since;
 

@@ -1,8 +1,10 @@
 package baton.controller.apply.job;
 
 import baton.controller.apply.change.Change;
+import baton.controller.apply.change.ClusterRule;
 import baton.controller.apply.change.Reply;
 import baton.controller.command.RestoreCluster;
+import baton.controller.lifecycle.job.BackedUpRuns;
 import baton.controller.lifecycle.job.Cron;
 import baton.controller.lifecycle.job.JobLifecycle;
 import baton.controller.lifecycle.job.LaunchLifecycle;
@@ -12,6 +14,7 @@ import baton.controller.model.Job;
 import baton.controller.model.JobReason;
 import baton.controller.model.LaunchState;
 import baton.controller.model.Node;
+import baton.controller.model.NodeName;
 import baton.controller.model.machine.Machines;
 import baton.protocol.type.JobId;
 import baton.protocol.type.NoVal;
@@ -23,8 +26,6 @@ import java.util.List;
  * the state merely does not know.
  */
 public final class RestoredJobs {
-  private static final String IN_DOUBT = "restored from a backup: it may have run since";
-
   private RestoredJobs() {}
 
   /** The cluster goes on from a backup. */
@@ -32,11 +33,17 @@ public final class RestoredJobs {
     long next =
         Math.min(change.facts().nextJobId().value() + command.idsSkipped(), NoVal.NO_VAL - 1);
     change.put(change.facts().toBuilder().nextJobId(JobId.of(next)).lastIdInDoubt(next - 1));
+    boolean sparesMore = change.follows(ClusterRule.RESTORES_SPARE_LATER_RUNS);
+    if (sparesMore) {
+      change.put(change.facts().toBuilder().restoredAt(change.now()));
+    }
     for (Job job : List.copyOf(change.jobs().values())) {
       if (JobLifecycle.isPending(job)) {
         // those of scrontab run again and again by their nature; who is held already stays so
         if (!Cron.isOf(job) && job.priority() != 0) {
-          hold(change, job, IN_DOUBT);
+          hold(change, job, BackedUpRuns.IN_DOUBT);
+        } else if (!Cron.isOf(job) && sparesMore) {
+          change.put(job.toBuilder().stateDescription(BackedUpRuns.IN_DOUBT));
         }
       } else if (JobLifecycle.isRunning(job) || JobLifecycle.isSuspended(job)) {
         goOn(change, job);
@@ -74,12 +81,16 @@ public final class RestoredJobs {
     change.put(next);
   }
 
-  /** Whether a node may run a job that the state does not know, or that waits to be released. */
-  public static boolean mayRunUnknown(Change change, JobId id) {
+  /**
+   * Whether a node may run a job that the state does not know, knows elsewhere, or that waits to be
+   * released.
+   */
+  public static boolean mayRunUnknown(Change change, JobId id, NodeName node) {
     Job job = change.job(id);
     return id.value() <= change.facts().lastIdInDoubt()
         && (job == null
-            || IN_DOUBT.equals(job.stateDescription())
+            || BackedUpRuns.mayHaveMovedTo(change.facts(), job, node)
+            || BackedUpRuns.IN_DOUBT.equals(job.stateDescription())
             || UnsavedWork.BEGUN.equals(job.stateDescription()));
   }
 }

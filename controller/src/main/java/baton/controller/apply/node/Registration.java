@@ -212,7 +212,7 @@ public final class Registration {
   /** What runs there since the backup that the cluster goes on from gets no company. */
   private static void spare(Change change, Node before, NodeRegistration said) {
     for (RunningStep step : said.runningSteps()) {
-      if (RestoredJobs.mayRunUnknown(change, step.jobId())
+      if (RestoredJobs.mayRunUnknown(change, step.jobId(), said.node())
           && !UnsavedWork.isLeftOver(change, before, said, step.jobId())) {
         String reason = UnknownWork.reason(change.facts(), step.jobId());
         Draining.drain(change, said.node(), reason);

@@ -68,7 +68,7 @@ final class ReportedWork {
             if (!leftOver) {
               UnsavedWork.found(change, step.jobId(), job);
             }
-            if (leftOver || !RestoredJobs.mayRunUnknown(change, step.jobId())) {
+            if (leftOver || !RestoredJobs.mayRunUnknown(change, step.jobId(), node.name())) {
               abort(change, node.name(), step.jobId());
             }
           }

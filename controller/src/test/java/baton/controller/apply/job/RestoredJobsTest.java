@@ -5,7 +5,9 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import baton.controller.apply.Fixture;
+import baton.controller.command.JobChanges;
 import baton.controller.command.RestoreCluster;
+import baton.controller.command.SignalJob;
 import baton.controller.command.UpdateNodes;
 import baton.controller.lifecycle.node.NodeLifecycle;
 import baton.controller.lifecycle.node.UnknownWork;
@@ -83,6 +85,49 @@ final class RestoredJobsTest {
     assertFalse(owesAnAbort());
     assertTrue(NodeLifecycle.has(node(), NodeFlag.DRAIN));
     assertEquals("runs job " + waited + ", which is not in the restored backup", node().reason());
+  }
+
+  @Test
+  void whoWasHeldMayHaveBeenReleasedSince() {
+    JobId id = cluster.accepted(Fixture.batch());
+    cluster.update(id, JobChanges.builder().priority(0));
+    restore();
+    cluster.schedule();
+    cluster.register(N1, script(id));
+    assertFalse(owesAnAbort());
+    assertEquals(JobReason.HELD_BY_USER, cluster.job(id).reason());
+  }
+
+  @Test
+  void whatRanMayRunElsewhereNow() {
+    Fixture two = Fixture.withNodes(2);
+    JobId id = two.accepted(Fixture.batch());
+    two.schedule();
+    two.pass(100);
+    two.apply(RestoreCluster.builder().time(two.now()).idsSkipped(SKIPPED).build());
+    two.register(NodeName.of("n2"), script(id));
+    assertTrue(two.state().effects().isEmpty(), "it is not aborted");
+    assertTrue(UnknownWork.isOn(two.state().nodes().require(NodeName.of("n2"))));
+  }
+
+  @Test
+  void slurmdbdKeepsWhatItKnowsBetter() {
+    cluster.accounted();
+    JobId ran = cluster.accepted(Fixture.batch());
+    cluster.schedule();
+    JobId waited = cluster.accepted(Fixture.batch());
+    int told = cluster.state().dbdMessages().size();
+    cluster.pass(100);
+    restore();
+    cluster.apply(
+        SignalJob.builder().time(cluster.now()).caller(Fixture.ROOT).jobId(waited).build());
+    for (int i = 0; i < 2; i++) {
+      cluster.pass(100);
+      cluster.register(N1);
+    }
+    assertEquals(JobState.CANCELLED, cluster.job(waited).state());
+    assertEquals(JobState.NODE_FAIL, cluster.job(ran).state());
+    assertEquals(told, cluster.state().dbdMessages().size());
   }
 
   private void drain(String reason) {
