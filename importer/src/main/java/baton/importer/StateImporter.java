@@ -239,7 +239,8 @@ public final class StateImporter {
     if (!losses.isEmpty() && !withoutLost) {
       throw new LeftBehind(losses);
     }
-    ClusterState state = withShownNodes(withUnsaved(logged.hold(scripts.state(), changes::add)));
+    ClusterState state =
+        withShownNodes(withUnsaved(logged.hold(scripts.state(), savedAt(), changes::add)));
     boolean dropsReboots =
         (!stillRuns() && isUnfinished()) || SavedReboots.areRunByController(state.config());
     return dropsReboots ? SavedReboots.withoutRequests(state, changes::add) : state;

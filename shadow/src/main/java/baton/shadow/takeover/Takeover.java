@@ -133,6 +133,11 @@ public final class Takeover {
     } else if (running.isPresent()) {
       move.say("slurmctld has saved its state and ended: %d ms", Move.millisSince(began));
     }
+    boolean mayHaveDied = running.isEmpty() || manner.end() == SlurmctldEnd.DIED;
+    if (mayHaveDied && SlurmctldLog.isMissing(move.site().conf(), move.site().release())) {
+      move.say(
+          "SlurmctldLogFile is not set, empty or unreadable: if slurmctld died, a job that both started and ended after its last save runs again");
+    }
     take(configured, began);
   }
 

@@ -8,6 +8,10 @@ import baton.controller.model.Job;
 import baton.controller.model.JobReason;
 import baton.importer.state.Fault;
 import baton.importer.state.StateFormats;
+import java.time.Instant;
+import java.time.LocalDateTime;
+import java.time.ZoneId;
+import java.time.format.DateTimeParseException;
 import java.util.BitSet;
 import java.util.HashMap;
 import java.util.List;
@@ -40,37 +44,71 @@ public final class LoggedRuns {
       Pattern.compile("(?:sched: Allocate|: Started) " + JOB + " ");
   private static final Pattern END = Pattern.compile("_job_complete: " + JOB + " done$");
 
-  private static final int MOST_TASK_TEXT = 200;
+  private static final Pattern UNDONE = Pattern.compile("Deallocate " + JOB + " due to hetjob");
+
+  /** The default LogTimeFormat and its relatives begin so, in the zone of slurmctld's host. */
+  private static final Pattern TIME =
+      Pattern.compile("^\\[(\\d{4}-\\d\\d-\\d\\dT\\d\\d:\\d\\d:\\d\\d)");
 
   /** Far beyond MaxArraySize, and a bound on what a damaged line can cost. */
   private static final int MOST_TASKS = 1 << 24;
 
-  private final Map<Long, Integer> starts = new HashMap<>();
-  private final Map<Long, Integer> ends = new HashMap<>();
+  private final Map<Long, Seen> starts = new HashMap<>();
+  private final Map<Long, Seen> ends = new HashMap<>();
   private final Map<Long, BitSet> tasksByArray = new HashMap<>();
+
+  /**
+   * Lines of one kind about one job.
+   *
+   * @param last the second of the last one; the epoch if that cannot be read
+   */
+  private record Seen(int count, Instant last) {
+    static final Seen NEVER = new Seen(0, Instant.EPOCH);
+
+    Seen and(Seen later) {
+      return new Seen(count + later.count, later.last);
+    }
+  }
 
   private LoggedRuns() {}
 
-  /** From the end of a log, the oldest line first. */
-  public static LoggedRuns of(List<String> lines) {
+  /**
+   * From the end of a log, the oldest line first.
+   *
+   * @param zone of the host that wrote it
+   */
+  public static LoggedRuns of(List<String> lines, ZoneId zone) {
     LoggedRuns runs = new LoggedRuns();
     for (String line : lines) {
       if (line.endsWith(NEW_START)) {
         runs = new LoggedRuns();
       } else if (line.contains("JobId=")) {
-        runs.count(START.matcher(line), runs.starts);
-        runs.count(END.matcher(line), runs.ends);
+        Seen once = new Seen(1, timeOf(line, zone));
+        runs.note(START.matcher(line), once, runs.starts);
+        runs.note(UNDONE.matcher(line), new Seen(-1, Instant.EPOCH), runs.starts);
+        runs.note(END.matcher(line), once, runs.ends);
       }
     }
     return runs;
   }
 
-  private void count(Matcher line, Map<Long, Integer> counts) {
+  private static Instant timeOf(String line, ZoneId zone) {
+    Matcher time = TIME.matcher(line);
+    try {
+      return time.find()
+          ? LocalDateTime.parse(time.group(1)).atZone(zone).toInstant()
+          : Instant.EPOCH;
+    } catch (DateTimeParseException damaged) {
+      return Instant.EPOCH;
+    }
+  }
+
+  private void note(Matcher line, Seen seen, Map<Long, Seen> byJob) {
     if (!line.find()) {
       return;
     }
     long named = Long.parseLong(line.group(1));
-    counts.merge(line.group(4) == null ? named : Long.parseLong(line.group(4)), 1, Integer::sum);
+    byJob.merge(line.group(4) == null ? named : Long.parseLong(line.group(4)), seen, Seen::and);
     if ("_".equals(line.group(2)) && Integer.parseInt(line.group(3)) < MOST_TASKS) {
       tasksByArray.computeIfAbsent(named, id -> new BitSet()).set(Integer.parseInt(line.group(3)));
     }
@@ -81,11 +119,11 @@ public final class LoggedRuns {
    *
    * @param told hears of each
    */
-  public ClusterState hold(ClusterState saved, Consumer<Fault> told) {
+  public ClusterState hold(ClusterState saved, Instant savedAt, Consumer<Fault> told) {
     ClusterState next = saved;
     for (Job job : saved.jobs().values()) {
       Optional<String> ran =
-          JobLifecycle.isPending(job) && !Cron.isOf(job) ? whatRan(job) : Optional.empty();
+          JobLifecycle.isPending(job) && !Cron.isOf(job) ? whatRan(job, savedAt) : Optional.empty();
       if (ran.isPresent()) {
         next =
             next.with(
@@ -99,24 +137,36 @@ public final class LoggedRuns {
         told.accept(
             Fault.of(
                 StateFormats.JOBS.fileName(),
-                "job %s is held: slurmctld's log has a run that it did not save"
-                    .formatted(ran.get())));
+                "job %s is held: slurmctld's log has a run that it did not save%s"
+                    .formatted(
+                        ran.get(),
+                        JobArrays.isUnsplit(job)
+                            ? ". The tasks behind are held too: cancel these, and release the array"
+                            : "")));
       }
     }
     return next;
   }
 
   /** As scancel takes it. */
-  private Optional<String> whatRan(Job job) {
+  private Optional<String> whatRan(Job job, Instant savedAt) {
     long id = job.id().value();
     if (JobArrays.isUnsplit(job)) {
       BitSet tasks = job.arrayPendingTasks().toBitSet();
       tasks.and(tasksByArray.getOrDefault(id, new BitSet()));
       return tasks.isEmpty()
           ? Optional.empty()
-          : Optional.of(id + "_[" + JobArrays.text(tasks, MOST_TASK_TEXT) + "]");
+          : Optional.of(id + "_[" + JobArrays.text(tasks, Integer.MAX_VALUE) + "]");
     }
-    int runs = Math.max(starts.getOrDefault(id, 0), ends.getOrDefault(id, 0));
-    return runs > job.restartCount() ? Optional.of(job.id().toString()) : Optional.empty();
+    Seen start = starts.getOrDefault(id, Seen.NEVER);
+    Seen end = ends.getOrDefault(id, Seen.NEVER);
+    // the log may lack earlier runs, and its times may be unreadable: either sign is enough
+    boolean ran =
+        !start.last().isBefore(savedAt)
+            || end.last().isAfter(savedAt)
+            || Math.max(start.count(), end.count()) > job.restartCount();
+    String name =
+        JobArrays.isTask(job) ? job.arrayJobId() + "_" + job.arrayTaskId() : job.id().toString();
+    return ran ? Optional.of(name) : Optional.empty();
   }
 }

@@ -11,6 +11,8 @@ import baton.controller.model.PartitionName;
 import baton.importer.state.Fault;
 import baton.protocol.type.BitString;
 import baton.protocol.type.JobId;
+import java.time.Instant;
+import java.time.ZoneOffset;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -18,6 +20,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 final class LoggedRunsTest {
+  private static final Instant SAVED_AT = Instant.parse("2026-01-01T10:00:05Z");
   private static final JobId ID = JobId.of(12);
   private static final String STARTED =
       "sched: Allocate JobId=12 NodeList=n1 #CPUs=1 Partition=main";
@@ -34,7 +37,12 @@ final class LoggedRunsTest {
 
   private boolean isHeld(Job.Builder job, String... lines) {
     ClusterState saved = ClusterState.builder().build().with(job.build());
-    return LoggedRuns.of(List.of(lines)).hold(saved, told::add).jobs().require(ID).priority() == 0;
+    return LoggedRuns.of(List.of(lines), ZoneOffset.UTC)
+            .hold(saved, SAVED_AT, told::add)
+            .jobs()
+            .require(ID)
+            .priority()
+        == 0;
   }
 
   @ParameterizedTest
@@ -59,7 +67,22 @@ final class LoggedRunsTest {
   }
 
   @Test
-  void norDoesAJobOfTheSameIdBeforeSlurmctldsLastStart() {
+  void itsTimeTellsARunWhereTheLogLacksTheEarlierOnes() {
+    Job.Builder again = waiting().restartCount(3);
+    assertFalse(isHeld(again, "[2026-01-01T10:00:04.900] " + STARTED));
+    assertTrue(isHeld(again, "[2026-01-01T10:00:05.900] " + STARTED));
+    assertTrue(isHeld(again, "[2026-01-01T10:00:07.000] _job_complete: JobId=12 done"));
+  }
+
+  @Test
+  void aStartThatWasTakenBackIsNoRun() {
+    String started = "sched/backfill: _start_job: Started JobId=12+0(12) in main on n1";
+    assertFalse(
+        isHeld(waiting(), started, "Deallocate JobId=12+0(12) due to hetjob start failure"));
+  }
+
+  @Test
+  void anIdBeforeSlurmctldsLastStartMayBeAnotherJobs() {
     assertFalse(isHeld(waiting(), STARTED, "Running as primary controller"));
   }
 

@@ -8,6 +8,8 @@ import java.io.RandomAccessFile;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.ZoneId;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.regex.Pattern;
@@ -51,7 +53,7 @@ public final class SlurmctldLog {
    */
   public static boolean showsDeath(SlurmConf conf, Release release) {
     boolean started = false;
-    for (String line : new SlurmctldLog(fileOf(conf, release), 0).lines()) {
+    for (String line : lastLines(conf, release, MOST_BYTES)) {
       started = !line.contains(ENDS) && (started || STARTS.matcher(line).find());
     }
     return started;
@@ -59,7 +61,23 @@ public final class SlurmctldLog {
 
   /** The runs of jobs that its end tells of; none if there is no log. */
   public static LoggedRuns runs(SlurmConf conf, Release release) {
-    return LoggedRuns.of(new SlurmctldLog(fileOf(conf, release), 0).lines(MOST_BYTES_OF_RUNS));
+    return LoggedRuns.of(lastLines(conf, release, MOST_BYTES_OF_RUNS), ZoneId.systemDefault());
+  }
+
+  /** Whether there is nothing to read, so that runs after the last save cannot be found. */
+  public static boolean isMissing(SlurmConf conf, Release release) {
+    return lastLines(conf, release, MOST_BYTES).isEmpty();
+  }
+
+  /** logrotate may have run since slurmctld died, or just before. */
+  private static List<String> lastLines(SlurmConf conf, Release release, int mostBytes) {
+    Optional<Path> file = fileOf(conf, release);
+    List<String> lines = new ArrayList<>();
+    if (file.map(SlurmctldLog::size).orElse(0L) < mostBytes) {
+      lines.addAll(new SlurmctldLog(file.map(path -> Path.of(path + ".1")), 0).lines(mostBytes));
+    }
+    lines.addAll(new SlurmctldLog(file, 0).lines(mostBytes));
+    return lines;
   }
 
   private static long size(Path path) {

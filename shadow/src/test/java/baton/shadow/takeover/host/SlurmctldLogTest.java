@@ -81,6 +81,15 @@ final class SlurmctldLogTest {
   }
 
   @Test
+  void aLogThatWasRotatedAwayIsReadToo() throws IOException {
+    SlurmConf conf = conf("SlurmctldLogFile=" + file);
+    Files.writeString(file, "");
+    assertTrue(SlurmctldLog.isMissing(conf, Release.V24_11));
+    Files.writeString(Path.of(file + ".1"), "_job_complete: JobId=7 done\n");
+    assertTrue(SlurmctldLog.showsDeath(conf, Release.V24_11));
+  }
+
+  @Test
   void aJobThatStartedAfterTheLastOrderlyEndShowsADeath() throws IOException {
     SlurmConf conf = conf("SlurmctldLogFile=" + file);
     String start = "sched/backfill: _start_job: Started JobId=7 in main on n1\n";
