@@ -11,16 +11,19 @@ import baton.controller.model.JobRequest;
 import baton.controller.model.JobState;
 import baton.controller.scheduler.Budget;
 import baton.controller.scheduler.Scheduler;
+import baton.protocol.message.JobIdMessage;
 import baton.protocol.message.KillJobs;
 import baton.protocol.message.MessageType;
+import baton.protocol.net.server.Answer;
 import baton.protocol.type.JobId;
+import baton.protocol.type.NoVal;
 import baton.protocol.type.Release;
 import java.time.Instant;
 import java.util.List;
 import java.util.Locale;
 import org.junit.jupiter.api.Test;
 
-/** Which jobs {@code scancel --ctld} means. */
+/** Which jobs {@code scancel --ctld} and a SLUID mean. */
 final class CancelFiltersTest {
   private static final long OWNER = 2001;
   private static final long ANY_STATE = 12;
@@ -68,6 +71,16 @@ final class CancelFiltersTest {
     send(SIGKILL, KillJobs.builder().jobIds(List.of(sluid)));
     assertEquals(JobState.RUNNING, job(1).state());
     assertEquals(JobState.CANCELLED, job(2).state());
+  }
+
+  @Test
+  void aQueryBySluid() {
+    startPair();
+    JobIdMessage asked =
+        JobIdMessage.builder().jobId(JobId.of(NoVal.NO_VAL)).sluid(job(2).sluid().value()).build();
+    Answer answer =
+        controller.ask(Release.NEWEST, MessageType.REQUEST_JOB_INFO_SINGLE, asked, OWNER);
+    assertEquals(MessageType.RESPONSE_JOB_INFO, answer.messages().get(0).type());
   }
 
   @Test

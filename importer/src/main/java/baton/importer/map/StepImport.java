@@ -232,15 +232,21 @@ final class StepImport {
     // tasks stand in the order of the layout, CPUs and memory in that of the job's nodes
     int[] places = names.stream().mapToInt(name -> placeOf(name, held)).toArray();
     int[] counting = Arrays.stream(places).sorted().toArray();
+    if (Arrays.stream(places).allMatch(place -> place < 0) && !names.isEmpty()) {
+      throw new Unmappable(
+          "has step " + saved.stepId() + " on " + names.get(0) + ", which it does not hold");
+    }
     List<StepShare> shares = new ArrayList<>();
     for (int i = 0; i < names.size(); i++) {
       int place = places[i];
-      int rank = Arrays.binarySearch(counting, place);
-      if (place < 0) {
-        throw new Unmappable(
-            "has step " + saved.stepId() + " on " + names.get(i) + ", which it does not hold");
-      }
       Longs tasks = layout.tasks().get(i).taskIds();
+      if (place < 0) {
+        // the job has lost that node, and the step runs on (--no-kill)
+        shares.add(NodeResources.stepShare(names.get(i), Resources.NONE).taskIds(tasks).build());
+        continue;
+      }
+      // where a lost node stood among the job's is not saved: most layouts have the same order
+      int rank = counting[0] < 0 ? i : Arrays.binarySearch(counting, place);
       boolean counted = saved.memoryAllocated().size() == names.size();
       shares.add(
           NodeResources.stepShare(

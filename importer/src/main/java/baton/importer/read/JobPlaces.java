@@ -75,7 +75,8 @@ final class JobPlaces {
       if (id < FIRST_SPECIAL_STEP && id > job.nextStepId()) {
         findings.tell(job.jobId(), "has step " + id + ", and the next is " + job.nextStepId());
       }
-      if (step.layout().present() != 0) {
+      // a step keeps the nodes that its job has lost
+      if (step.layout().present() != 0 && job.resizeTime() == 0) {
         inside(job, held, hosts(job, step.layout().nodeList()), "has step " + id + " on");
       }
     }

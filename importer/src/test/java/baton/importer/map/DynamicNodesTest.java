@@ -226,6 +226,19 @@ class DynamicNodesTest {
     assertEquals(Longs.of(2), step(now).gresAllocated().get(0).countPerNode());
   }
 
+  @Test
+  void aStepThatHasLostANodeIsTakenOver() {
+    ClusterState both = withStep(running(share("d1", 2, 0, 1), share("d2", 2, 0, 1)));
+    SavedJob was = job(export(both, "26.05", saved("d1", "d2")));
+    ClusterState shrunk = withStep(running(share("d2", 2, 0, 1)));
+    SavedStep saved = step(job(export(shrunk, "26.05", saved("d1", "d2")), was));
+    List<StepShare> shares =
+        new StepImport(new SavedGres(shrunk.config()), NOW)
+            .shares(shrunk.jobs().require(WAITS.id()), saved);
+    assertEquals(0, shares.get(0).cpuCount());
+    assertEquals(shrunk.stepsOf(WAITS.id()).iterator().next().shares().get(1), shares.get(1));
+  }
+
   /** From 23.02.2 to 23.11.1 a restart sorts them among the nodes of slurm.conf. */
   @Test
   void aJobIsReadInTheOrderInWhichNodesWereSaved() {

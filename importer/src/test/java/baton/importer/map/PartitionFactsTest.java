@@ -87,6 +87,15 @@ final class PartitionFactsTest {
 
   /** After {@code scontrol update PartitionName=main Nodes=} slurmctld saves no text at all. */
   @Test
+  void aSetThatHasNoNodesYetGoesBack() {
+    SavedPartition saved = saved("byhand", null);
+    ClusterState state = taken(saved);
+    Partition empty = state.partitions().require(PartitionName.of("byhand"));
+    assertEquals(
+        "joiners", exported(state.with(empty.toBuilder().nodeSets("joiners").build()), saved));
+  }
+
+  @Test
   void aPartitionThatWasEmptiedStaysEmpty() {
     ClusterState state = taken(saved("main", null));
     assertEquals(List.of(), state.partitions().require(PartitionName.of("main")).members());

@@ -6,6 +6,7 @@ import baton.controller.lifecycle.node.NodeLists;
 import baton.controller.lifecycle.tres.OtherTres;
 import baton.controller.model.Allocation;
 import baton.controller.model.ClusterState;
+import baton.controller.model.Format;
 import baton.controller.model.Job;
 import baton.controller.model.JobState;
 import baton.controller.model.NodeAllocation;
@@ -72,7 +73,7 @@ public final class StepRecords {
   /** A step of srun has ended. slurmdbd records one without an exit code as cancelled. */
   public static DbdStepComplete complete(ClusterState state, Job job, Step step, Instant now) {
     return ended(state, job, now)
-        .stepId(id(job, step.stepId(), step.hetComponent()))
+        .stepId(endId(state, job, step))
         .startTime(WireTimes.seconds(step.startTime()))
         .exitCode(step.exitCode())
         .requestUserId(step.requesterUid().value() == NoVal.NO_VAL ? NOBODY : step.requesterUid())
@@ -161,6 +162,18 @@ public final class StepRecords {
         .jobSubmitTime(WireTimes.seconds(JobRecords.submitted(job)))
         .requestUserId(NOBODY)
         .endTime(now.getEpochSecond());
+  }
+
+  /** slurmdbd 26.05 finds a step by this SLUID, and a resized job has a record of another. */
+  private static StepId endId(ClusterState state, Job job, Step step) {
+    StepId id = id(job, step.stepId(), step.hetComponent());
+    boolean isOfLaterRecord =
+        job.resizeTime() != null
+            && step.startTime() != null
+            && !step.startTime().isBefore(job.resizeTime())
+            && !job.sluid().isNone()
+            && state.facts().format().atLeast(Format.V5);
+    return isOfLaterRecord ? id.toBuilder().sluid(JobRecords.index(state, job)).build() : id;
   }
 
   private static StepId id(Job job, long stepId, long hetComponent) {

@@ -66,7 +66,8 @@ public final class JobDetailReads {
     Asker asker = context.asker(request, state, asked.showFlags());
     Failures failures = new Failures();
     Optional<JobStepInfoResponse> steps =
-        StepAnswers.of(state, asker, step.jobId(), step.stepId(), failures);
+        JobTarget.idOf(state, step.jobId(), step.sluid())
+            .flatMap(id -> StepAnswers.of(state, asker, id, step.stepId(), failures));
     context.quarantine().failed(failures.all());
     return steps
         .map(all -> Answer.of(MessageType.RESPONSE_JOB_STEP_INFO, all))
@@ -92,7 +93,8 @@ public final class JobDetailReads {
   private CompletionStage<Answer> script(Request request) {
     JobIdMessage asked = (JobIdMessage) request.body();
     ClusterState state = context.snapshots().current();
-    Job job = state.jobs().get(asked.jobId()).orElse(null);
+    Job job =
+        JobTarget.idOf(state, asked.jobId(), asked.sluid()).flatMap(state.jobs()::get).orElse(null);
     if (job == null) {
       return Replies.refusedNow(SlurmError.ESLURM_INVALID_JOB_ID);
     }

@@ -54,8 +54,8 @@ public final class JobReads {
   private Answer single(Request request) {
     JobIdMessage asked = (JobIdMessage) request.body();
     ClusterState state = context.snapshots().current();
-    return answers
-        .single(state, context.asker(request, state, asked.showFlags()), asked.jobId())
+    return JobTarget.idOf(state, asked.jobId(), asked.sluid())
+        .flatMap(id -> answers.single(state, context.asker(request, state, asked.showFlags()), id))
         .map(JobReads::jobs)
         .orElseGet(() -> Answer.returnCode(SlurmError.ESLURM_INVALID_JOB_ID));
   }

@@ -2,6 +2,7 @@ package baton.controller.rpc.job;
 
 import baton.controller.lifecycle.job.HetGroups;
 import baton.controller.model.ClusterState;
+import baton.controller.model.Job;
 import baton.controller.model.Sluid;
 import baton.protocol.type.JobId;
 import baton.protocol.type.NoVal;
@@ -41,6 +42,18 @@ record JobTarget(JobId jobId, String arrayTasks, boolean alone) {
         .findFirst();
   }
 
+  /** The job that a query means: its SLUID counts where it gives no id. Empty if none has that. */
+  static Optional<JobId> idOf(ClusterState state, JobId number, long sluid) {
+    boolean hasNumber = number.value() != 0 && number.value() != NoVal.NO_VAL;
+    return hasNumber || sluid == 0
+        ? Optional.of(number)
+        : bySluid(state, Sluid.of(sluid)).map(Job::id);
+  }
+
+  private static Optional<Job> bySluid(ClusterState state, Sluid sluid) {
+    return state.jobs().values().stream().filter(job -> sluid.equals(job.sluid())).findFirst();
+  }
+
   /** The job of the text if there is one, else that of the number; empty if neither names a job. */
   static Optional<JobTarget> ofWhole(ClusterState state, JobId number, String text) {
     if (text == null || text.isEmpty()) {
@@ -49,10 +62,8 @@ record JobTarget(JobId jobId, String arrayTasks, boolean alone) {
     }
     Sluid sluid = Sluid.parse(text);
     if (!sluid.isNone()) {
-      return state.jobs().values().stream()
-          .filter(job -> sluid.equals(job.sluid()))
-          .map(job -> new JobTarget(job.id(), null, !HetGroups.isLeader(job)))
-          .findFirst();
+      return bySluid(state, sluid)
+          .map(job -> new JobTarget(job.id(), null, !HetGroups.isLeader(job)));
     }
     Matcher matcher = TEXT.matcher(text.trim());
     if (!matcher.matches()) {

@@ -2,16 +2,19 @@ package baton.controller.apply.job;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
 
 import baton.controller.apply.Fixture;
 import baton.controller.apply.change.Reply;
 import baton.controller.command.CreateStep;
 import baton.controller.command.StepCompleted;
+import baton.controller.lifecycle.accounting.StepRecords;
 import baton.controller.model.Effect;
 import baton.controller.model.EffectKind;
 import baton.controller.model.NodeName;
 import baton.controller.model.NodeState;
 import baton.controller.model.Parameter;
+import baton.controller.model.Step;
 import baton.controller.model.StepRequest;
 import baton.controller.model.flag.StepFlag;
 import baton.protocol.error.SlurmError;
@@ -130,6 +133,19 @@ final class LostStepNodesTest {
     assertEquals(List.of(), recordedExitCodes(StepId.EXTERN.value()));
     ends(job, StepId.EXTERN.value(), 0);
     assertEquals(List.of(0L), recordedExitCodes(StepId.EXTERN.value()));
+  }
+
+  @Test
+  void aLaterStepEndsInTheRecordThatItBeganIn() {
+    cluster.configure(config -> config.release("26.05"));
+    JobId job = started(2);
+    cluster.setNode(N2, NodeState.DOWN.value());
+    srun(job, 1);
+    Step step = cluster.state().stepsOf(job).iterator().next();
+    DbdStepComplete end =
+        StepRecords.complete(cluster.state(), cluster.job(job), step, cluster.now());
+    assertNotEquals(cluster.job(job).sluid().value(), end.databaseIndex());
+    assertEquals(end.databaseIndex(), end.stepId().sluid());
   }
 
   @Test
