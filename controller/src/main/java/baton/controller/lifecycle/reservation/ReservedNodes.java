@@ -1,6 +1,8 @@
 package baton.controller.lifecycle.reservation;
 
+import baton.controller.lifecycle.StandIn;
 import baton.controller.lifecycle.reservation.Reservations.Span;
+import baton.controller.model.ClusterConfig;
 import baton.controller.model.ClusterState;
 import baton.controller.model.Job;
 import baton.controller.model.JobReason;
@@ -15,6 +17,7 @@ import baton.controller.model.ReservedCores;
 import baton.controller.model.collection.OrderedTable;
 import baton.controller.model.flag.ReservationFlag;
 import baton.controller.model.resource.Resources;
+import baton.protocol.type.Behaviour;
 import baton.protocol.type.BitString;
 import java.time.Instant;
 import java.util.Collection;
@@ -181,7 +184,13 @@ public final class ReservedNodes {
 
   /** The same with the nodes of reservations that allow overlap: they are the second choice. */
   public static ReservedNodes withShared(ClusterState state, Reservation wanted, Instant now) {
-    return besides(state, wanted, now, ReservationFlag.MAINTENANCE | ReservationFlag.OVERLAP);
+    long shared = ReservationFlag.MAINTENANCE | ReservationFlag.OVERLAP;
+    return besides(state, wanted, now, areShared(state.config()) ? shared : 0);
+  }
+
+  /** Whether the release knows that second choice. */
+  public static boolean areShared(ClusterConfig config) {
+    return Behaviour.COUNTED_NODES_MAY_BE_SHARED.in(StandIn.of(config));
   }
 
   private static ReservedNodes besides(

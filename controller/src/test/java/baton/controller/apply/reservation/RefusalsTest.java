@@ -69,8 +69,17 @@ class RefusalsTest {
   }
 
   @ParameterizedTest
-  @CsvSource({"25.05, true", "25.11, false"})
-  void nodesOfDistantMaintenanceCanBeChosen(String release, boolean busy) {
+  @CsvSource({"25.05, n2", "25.11, n1"})
+  void nodesOfDistantMaintenanceCountAsFree(String release, String chosen) {
+    Reserving site = new Reserving(release);
+    site.make(hers(site, "m").flags(1).start(site.cluster.now().plus(Duration.ofDays(30))));
+    assertNull(site.make(hers(site, "r").nodes(null).nodeCount(1).flags(DAILY)));
+    assertEquals(chosen, site.get("r").nodes().get(0).value());
+  }
+
+  @ParameterizedTest
+  @CsvSource({"23.11, true", "24.05, false"})
+  void nodesOfAMaintenanceCanBeChosen(String release, boolean busy) {
     Reserving site = new Reserving(release);
     site.make(
         hers(site, "m").nodes("ALL").flags(1).start(site.cluster.now().plus(Duration.ofDays(30))));

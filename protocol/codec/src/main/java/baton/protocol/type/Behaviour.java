@@ -56,6 +56,8 @@ public enum Behaviour {
    * (reservation.c).
    */
   RESERVATIONS_CHOOSE_AS_JOBS(V23_11),
+  /** Any reservation may count nodes of those with MAINT or OVERLAP (reservation.c). */
+  COUNTED_NODES_MAY_BE_SHARED(V24_05),
   /**
    * The node list of an arbitrary distribution says how many tasks each node gets; it and the
    * number of nodes agree, and cannot be changed (job_mgr.c).

@@ -9,6 +9,7 @@ import baton.controller.lifecycle.job.JobLifecycle;
 import baton.controller.lifecycle.node.NodeLifecycle;
 import baton.controller.lifecycle.reservation.Meetings;
 import baton.controller.lifecycle.reservation.Reservations;
+import baton.controller.lifecycle.reservation.ReservedNodes;
 import baton.controller.model.Holding;
 import baton.controller.model.Job;
 import baton.controller.model.Node;
@@ -132,7 +133,10 @@ public final class ReservationNodes {
     if (overlapping(change, wanted, alone, true) == null) {
       return Tier.FREE;
     }
-    return overlapping(change, wanted, alone, false) == null ? Tier.SHARED : Tier.RESERVED;
+    boolean isShared =
+        ReservedNodes.areShared(change.config())
+            && overlapping(change, wanted, alone, false) == null;
+    return isShared ? Tier.SHARED : Tier.RESERVED;
   }
 
   private static Tier lastTier(Change change, Reservation wanted) {
@@ -233,7 +237,9 @@ public final class ReservationNodes {
         Reservations.has(one, ReservationFlag.REPLACE)
             ? !change.holdingsOn(name).isEmpty()
             : !Reservations.has(one, ReservationFlag.IGNORE_JOBS) && isUsed(change, one, nodes);
-    boolean ofAll = !change.follows(ReservationRule.COUNTED_NODES_MAY_OVERLAP);
+    boolean ofAll =
+        !change.follows(ReservationRule.COUNTED_NODES_MAY_OVERLAP)
+            || !ReservedNodes.areShared(change.config());
     return !used && overlapping(change, one, nodes, ofAll) == null;
   }
 
