@@ -102,14 +102,12 @@ public final class StartLimits {
 
   /**
    * slurmctld judges what a job gets. Its request may say too little for that: {@code -n8} counts
-   * as one node, {@code --exclusive} as one CPU, and {@code --mem=0} as any node's memory.
+   * as one node, and {@code --exclusive} as one CPU.
    */
   private JobReason ofAmounts(LimitedJob limited, Partition partition) {
     Job job = limited.job();
     JobReason reason = met(limited, JobTres.asked(state, job.request(), partition));
-    if (reason == null
-        || partition == null
-        || !(TresLimits.dependsOnNodes(reason) || job.request().memoryMiB() == 0)) {
+    if (reason == null || partition == null || !TresLimits.dependsOnNodes(reason)) {
       return reason;
     }
     Optional<Allocation> likely = prospect.of(job, partition);

@@ -97,7 +97,7 @@ public final class SubmitLimits {
             ? limited.withoutFactor(state.partitions().get(partition).orElse(null))
             : limited;
     return first(
-        new CountLimits(books, limited).wallsRefused(),
+        new CountLimits(books, asIs).wallsRefused(),
         new TresLimits(books, asIs, asked, null).refused());
   }
 
