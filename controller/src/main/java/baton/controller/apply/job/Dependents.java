@@ -8,6 +8,7 @@ import baton.controller.apply.change.Transitions;
 import baton.controller.apply.notice.MailOfV1;
 import baton.controller.lifecycle.Settings;
 import baton.controller.lifecycle.StandIn;
+import baton.controller.lifecycle.job.BackedUpRuns;
 import baton.controller.lifecycle.job.Dependencies;
 import baton.controller.lifecycle.job.JobArrays;
 import baton.controller.lifecycle.job.JobLifecycle;
@@ -245,7 +246,8 @@ public final class Dependents {
         job.reason() == JobReason.DEPENDENCY
             || job.reason() == JobReason.DEPENDENCY_NEVER_SATISFIED;
     next.dependencySatisfied(now.remaining() == null);
-    if (now.never() && isKilled(change, request)) {
+    // after a restore it may run, and the other job only seem to have failed
+    if (now.never() && isKilled(change, request) && !BackedUpRuns.isInDoubt(change.facts(), job)) {
       // with these times, even while nodes clean up after an earlier run
       Transitions.bring(change, next, JobState.CANCELLED)
           .reason(JobReason.DEPENDENCY_NEVER_SATISFIED)

@@ -95,6 +95,7 @@ public final class NextRun {
         .unseen(false)
         .mayBeUnsent(false)
         .prologRepeated(false)
+        .restored(false)
         .timeLimitSignalTime(null)
         .cronDue(Cron.isOf(draft))
         .timeLimitMinutes(request.timeLimitMinutes())

@@ -75,6 +75,7 @@ public final class RestoredJobs {
       }
     }
     Job.Builder next = job.toBuilder().request(job.request().toBuilder().requeue(false).build());
+    next.restored(change.follows(ClusterRule.RESTORES_SPARE_LATER_RUNS));
     if (LaunchLifecycle.isUnanswered(job)) {
       next.launchState(LaunchState.ACCEPTED).launchAnswerTime(change.now());
     }

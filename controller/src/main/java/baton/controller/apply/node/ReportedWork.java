@@ -82,11 +82,15 @@ final class ReportedWork {
           // its external step may be there, and its script never have been sent
           boolean isToShow = job.unseen() && node.name().equals(job.batchHost());
           if ((isToShow ? scripts : alive).contains(job.id())) {
-            if (job.launchGivenUpTime() != null || job.missedTime() != null || isToShow) {
+            if (job.launchGivenUpTime() != null
+                || job.missedTime() != null
+                || isToShow
+                || job.restored()) {
               change.put(
                   job.toBuilder()
                       .launchGivenUpTime(null)
                       .missedTime(null)
+                      .restored(false)
                       .unseen(job.unseen() && !isToShow)
                       .mayBeUnsent(job.mayBeUnsent() && !isToShow));
             }

@@ -226,7 +226,13 @@ public final class ReservationTimes {
     return !state.index().reserved().isUsed(one.name())
         || Reservations.has(one, ReservationFlag.FLEXIBLE)
         || (!one.end().plusSeconds(overRunSeconds(state.config())).isAfter(now)
-            && !jobsIn(state, one).allMatch(job -> isSpared(state, job)));
+            && !onlyWaitsForSpared(state, one, now));
+  }
+
+  private static boolean onlyWaitsForSpared(ClusterState state, Reservation one, Instant now) {
+    return jobsIn(state, one).anyMatch(job -> isSpared(state, job))
+        && jobsIn(state, one)
+            .allMatch(job -> isSpared(state, job) || runsInAnother(state, job, now));
   }
 
   private static Stream<Job> jobsIn(ClusterState state, Reservation one) {
@@ -249,7 +255,10 @@ public final class ReservationTimes {
         change.each(
             "ending with its reservation job",
             jobsIn(change.state(), over)
-                .filter(job -> !runsInAnother(change, job) && !isSpared(change.state(), job))
+                .filter(
+                    job ->
+                        !runsInAnother(change.state(), job, change.now())
+                            && !isSpared(change.state(), job))
                 .toList(),
             Job::id,
             job -> {
@@ -260,10 +269,10 @@ public final class ReservationTimes {
     return ended && !isNeeded;
   }
 
-  private static boolean runsInAnother(Change change, Job job) {
-    return change.follows(ReservationRule.JOBS_END_WITH_THEIR_OWN_RESERVATION)
-        && Reservations.holding(change.reservations(), job).stream()
-            .anyMatch(one -> !isOver(one, change.now()));
+  private static boolean runsInAnother(ClusterState state, Job job, Instant now) {
+    return ReservationRule.JOBS_END_WITH_THEIR_OWN_RESERVATION.holdsIn(state)
+        && Reservations.holding(state.reservations(), job).stream()
+            .anyMatch(one -> !isOver(one, now));
   }
 
   /** ResvOverRun: how long jobs may go on after the end. */

@@ -150,14 +150,16 @@ public final class HetJobs {
       }
       return;
     }
-    if (inAnyState && JobLifecycle.isPending(leader)) {
-      next.warnSent(false);
-      if (leader.failedNode() != null) {
-        Requeueing.afterNodeFault(change, next.failedNode(leader.failedNode()).build());
-        return;
-      }
+    boolean lostNode = inAnyState && leader.failedNode() != null;
+    if (lostNode) {
+      next.failedNode(leader.failedNode());
     }
     if (JobLifecycle.isPending(leader)) {
+      if (lostNode) {
+        Requeueing.afterNodeFault(change, next.build());
+        return;
+      }
+      next.warnSent(component.warnSent() && !inAnyState);
       next.restartCount(NextRun.nextCount(change, component));
     }
     Ending.end(change, next.build(), leader.state(), EffectKind.TERMINATE_JOB);

@@ -23,9 +23,15 @@ public final class BackedUpRuns {
 
   /** Whether slurmdbd's record of it may be truer than any that the state could give. */
   public static boolean isKnownBetter(ClusterFacts facts, Job job) {
-    boolean endedUnheard =
-        job.state() == JobState.NODE_FAIL && job.failedNode() == null && beganBefore(facts, job);
-    return endedUnheard || (facts.restoredAt() != null && IN_DOUBT.equals(job.stateDescription()));
+    boolean isGuessed =
+        job.state() == JobState.TIMEOUT
+            || (job.state() == JobState.NODE_FAIL && job.failedNode() == null);
+    return (job.restored() && isGuessed) || isInDoubt(facts, job);
+  }
+
+  /** Whether it waited when the backup was made, and nobody has released it since. */
+  public static boolean isInDoubt(ClusterFacts facts, Job job) {
+    return facts.restoredAt() != null && IN_DOUBT.equals(job.stateDescription());
   }
 
   private static boolean beganBefore(ClusterFacts facts, Job job) {

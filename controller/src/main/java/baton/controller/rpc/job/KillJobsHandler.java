@@ -1,5 +1,6 @@
 package baton.controller.rpc.job;
 
+import baton.controller.apply.change.JobRule;
 import baton.controller.apply.change.Reply;
 import baton.controller.command.Caller;
 import baton.controller.command.SignalJob;
@@ -108,7 +109,9 @@ public final class KillJobsHandler {
         return Replies.refusedNow(SlurmError.ESLURM_PATHNAME_TOO_LONG);
       }
     }
-    dropFollowers(verdicts);
+    if (JobRule.COMPONENTS_FOLLOW_IN_ANY_STATE.holdsIn(state)) {
+      dropFollowers(verdicts);
+    }
     Caller caller = Asking.caller(request, state);
     return commands
         .submit(

@@ -8,6 +8,7 @@ import baton.controller.apply.Fixture;
 import baton.controller.command.JobChanges;
 import baton.controller.command.RestoreCluster;
 import baton.controller.command.SignalJob;
+import baton.controller.command.TimePassed;
 import baton.controller.command.UpdateNodes;
 import baton.controller.lifecycle.node.NodeLifecycle;
 import baton.controller.lifecycle.node.UnknownWork;
@@ -23,11 +24,14 @@ import baton.protocol.type.JobId;
 import baton.protocol.type.StepId;
 import java.util.List;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** The cluster goes on from a backup, and knows nothing of what happened since. */
 final class RestoredJobsTest {
   private static final NodeName N1 = NodeName.of("n1");
   private static final long BATCH_STEP = 0xfffffffbL;
+  private static final long KILL_INVALID = 0x1;
   private static final int SKIPPED = 1000;
 
   private final Fixture cluster = Fixture.withNodes(1);
@@ -128,6 +132,36 @@ final class RestoredJobsTest {
     assertEquals(JobState.CANCELLED, cluster.job(waited).state());
     assertEquals(JobState.NODE_FAIL, cluster.job(ran).state());
     assertEquals(told, cluster.state().dbdMessages().size());
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void aTimeLimitIsRecordedOnlyForARunThatANodeHasShown(boolean shown) {
+    cluster.accounted();
+    JobId id = cluster.accepted(Fixture.batch().timeLimitMinutes(10));
+    cluster.schedule();
+    restore();
+    if (shown) {
+      cluster.register(N1, script(id));
+    }
+    int told = cluster.state().dbdMessages().size();
+    cluster.pass(700);
+    cluster.apply(TimePassed.builder().time(cluster.now()).build());
+    assertEquals(JobState.TIMEOUT, cluster.job(id).state());
+    assertEquals(shown, cluster.state().dbdMessages().size() > told);
+  }
+
+  @Test
+  void aDependencyThatOnlySeemsToHaveFailedKillsNoJob() {
+    JobId first = cluster.accepted(Fixture.batch());
+    cluster.schedule();
+    JobId second =
+        cluster.accepted(Fixture.batch().dependency("afterok:" + first).bitFlags(KILL_INVALID));
+    restore();
+    cluster.end(first, 1 << 8);
+    cluster.register(N1, script(second));
+    assertEquals(JobState.PENDING, cluster.job(second).state());
+    assertFalse(owesAnAbort());
   }
 
   private void drain(String reason) {
