@@ -9,6 +9,7 @@ import baton.controller.apply.reservation.ReservationTimes;
 import baton.controller.command.DeletePartition;
 import baton.controller.command.PartitionChanges;
 import baton.controller.command.UpdatePartition;
+import baton.controller.lifecycle.StandIn;
 import baton.controller.lifecycle.access.Right;
 import baton.controller.lifecycle.job.JobDefaults;
 import baton.controller.lifecycle.job.JobLifecycle;
@@ -19,6 +20,7 @@ import baton.controller.model.NodeName;
 import baton.controller.model.Partition;
 import baton.controller.model.PartitionName;
 import baton.protocol.error.SlurmError;
+import baton.protocol.type.Behaviour;
 import baton.protocol.type.HostList;
 import baton.protocol.type.NoVal;
 import java.util.ArrayList;
@@ -195,7 +197,11 @@ final class Partitions {
     if (wanted.jobDefaults() != null && JobDefaults.parse(wanted.jobDefaults()).isEmpty()) {
       return SlurmError.ESLURM_INVALID_JOB_DEFAULTS;
     }
-    if (isUnknownQos(change, wanted.qos())) {
+    boolean isUnknownQos = isUnknownQos(change, wanted.qos());
+    boolean isReported =
+        wanted.nodes() == null
+            || Behaviour.UNKNOWN_QOS_ARE_REPORTED_BESIDE_NODES.in(StandIn.of(change.config()));
+    if (isUnknownQos && isReported) {
       return SlurmError.ESLURM_INVALID_QOS;
     }
     if (wanted.jobDefaults() != null) {
@@ -206,7 +212,7 @@ final class Partitions {
     set(wanted.allowQos(), next::allowQos);
     set(wanted.denyAccounts(), next::denyAccounts);
     set(wanted.denyQos(), next::denyQos);
-    set(wanted.qos(), next::qos);
+    set(isUnknownQos ? null : wanted.qos(), next::qos);
     if (wanted.alternate() != null) {
       boolean none = wanted.alternate().equalsIgnoreCase("NONE") || wanted.alternate().isEmpty();
       next.alternate(none ? null : wanted.alternate());

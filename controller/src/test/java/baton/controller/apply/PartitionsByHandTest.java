@@ -10,6 +10,8 @@ import baton.controller.lifecycle.limit.LimitedCluster;
 import baton.controller.model.PartitionName;
 import baton.protocol.error.SlurmError;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** What scontrol may give a partition, and what comes of it. */
 final class PartitionsByHandTest {
@@ -38,6 +40,16 @@ final class PartitionsByHandTest {
         Reply.rejected(SlurmError.ESLURM_INVALID_QOS),
         change(MAIN, PartitionChanges.builder().qos("ofmian")));
     assertEquals(Reply.ACCEPTED, change(MAIN, PartitionChanges.builder().qos("")));
+  }
+
+  @ParameterizedTest
+  @CsvSource({"23.02, true", "23.11, false"})
+  void olderReleasesSayNothingOfItWhereNodesAreGiven(String release, boolean accepted) {
+    cluster.configure(config -> config.release(release));
+    change(MAIN, PartitionChanges.builder().qos("ofmain"));
+    Reply reply = change(MAIN, PartitionChanges.builder().qos("ofmian").nodes("n1"));
+    assertEquals(accepted, reply.equals(Reply.ACCEPTED));
+    assertEquals("ofmain", cluster.state().partitions().require(MAIN).qos());
   }
 
   @Test

@@ -58,6 +58,8 @@ public enum Behaviour {
   RESERVATIONS_CHOOSE_AS_JOBS(V23_11),
   /** Any reservation may count nodes of those with MAINT or OVERLAP (reservation.c). */
   COUNTED_NODES_MAY_BE_SHARED(V24_05),
+  /** A partition's unknown QOS is an error also where its nodes are given (partition_mgr.c). */
+  UNKNOWN_QOS_ARE_REPORTED_BESIDE_NODES(V23_11),
   /**
    * The node list of an arbitrary distribution says how many tasks each node gets; it and the
    * number of nodes agree, and cannot be changed (job_mgr.c).
