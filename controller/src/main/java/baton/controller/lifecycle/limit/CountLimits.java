@@ -76,13 +76,16 @@ final class CountLimits {
 
   private JobReason walls(boolean alone) {
     for (Qos one : limited.qos()) {
-      if (isOver(one.groupWallMinutes(), () -> books.past().wallMinutes(one), alone)) {
+      boolean tooLong = isFull(Kind.WALL, one.maxWallMinutesPerJob(), limited.minutes() - 1);
+      // at a submission slurmctld names MaxWall first
+      if (!(alone && tooLong)
+          && isOver(one.groupWallMinutes(), () -> books.past().wallMinutes(one), alone)) {
         return JobReason.QOS_GRP_WALL;
       }
       if (QosOrder.isSet(one.groupWallMinutes())) {
         before.add(Kind.GROUP_WALL);
       }
-      if (isFull(Kind.WALL, one.maxWallMinutesPerJob(), limited.minutes() - 1)) {
+      if (tooLong) {
         return JobReason.QOS_MAX_WALL_PER_JOB;
       }
     }

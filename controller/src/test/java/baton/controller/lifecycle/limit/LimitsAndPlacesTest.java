@@ -139,6 +139,16 @@ final class LimitsAndPlacesTest {
   }
 
   @Test
+  void aJobsOwnTimeIsNamedBeforeThatOfItsGroup() {
+    limited.qos(
+        qos -> qos.groupWallMinutes(30).maxWallMinutesPerJob(30).flags(QosFlag.DENY_ON_LIMIT));
+    Reply reply = cluster.submit(job().timeLimitMinutes(31).build());
+    assertEquals(
+        JobReason.QOS_MAX_WALL_PER_JOB.limit(),
+        assertInstanceOf(Reply.Rejected.class, reply).text());
+  }
+
+  @Test
   void aGroupsTimeRefusesOnlyAJobThatIsLongerAlone() {
     limited.qos(qos -> qos.groupWallMinutes(60).flags(QosFlag.DENY_ON_LIMIT));
     assertInstanceOf(Reply.Rejected.class, cluster.submit(job().timeLimitMinutes(61).build()));
