@@ -34,6 +34,11 @@ final class Allowance {
     return refusal(entry.job(), entry.partition(), limits.of(entry.job(), entry.name()));
   }
 
+  /** The same for a partition that exists. */
+  JobReason refusal(Job job, Partition partition) {
+    return refusal(job, partition, limits.of(job, partition.name()));
+  }
+
   /** Why it may not have just this; null if it may. */
   JobReason refusal(Job job, Partition partition, Allocation allocation) {
     return limits.of(job, partition, allocation);

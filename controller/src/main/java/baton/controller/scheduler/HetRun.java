@@ -8,11 +8,9 @@ import baton.controller.model.JobReason;
 import baton.controller.model.JobRequest;
 import baton.controller.model.NodeAllocation;
 import baton.controller.model.Partition;
-import baton.controller.model.PartitionName;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.function.BiFunction;
 import java.util.function.Predicate;
 
 /**
@@ -29,35 +27,32 @@ final class HetRun {
    * @param places one for each component, or none
    * @param components all of them
    * @param reason why they wait; null if they need not
-   * @param open partitions whose nodes they wait for
+   * @param open partitions whose nodes they wait for; none if nodes would not help
    */
   record Answer(List<Place> places, List<Job> components, JobReason reason, List<Partition> open) {}
+
+  /** What a job can have of a partition at some moment. */
+  interface Chooser {
+    /** Null for nothing. */
+    Allocation find(Job job, Partition partition);
+  }
 
   private final ClusterState snapshot;
   private final Instant now;
   private final Bars bars;
-  private final BiFunction<Job, Partition, Allocation> chooser;
 
-  /**
-   * @param chooser what a job can have of a partition now; null for nothing
-   */
-  HetRun(
-      ClusterState snapshot,
-      Instant now,
-      Bars bars,
-      BiFunction<Job, Partition, Allocation> chooser) {
+  HetRun(ClusterState snapshot, Instant now, Bars bars) {
     this.snapshot = snapshot;
     this.now = now;
     this.bars = bars;
-    this.chooser = chooser;
   }
 
   /**
-   * Looks for the places; nothing is set aside.
+   * Looks for places that are free now; nothing is set aside.
    *
    * @param blocked partitions that another job waits for in front
    */
-  Answer find(Job leader, Predicate<Partition> blocked) {
+  Answer find(Job leader, Predicate<Partition> blocked, Chooser chooser) {
     List<Job> components = HetGroups.of(snapshot, leader);
     for (Job job : components) {
       JobReason notYet = Eligibility.isWaiting(job) ? Eligibility.reason(job, now) : JobReason.NONE;
@@ -65,38 +60,47 @@ final class HetRun {
         return new Answer(List.of(), components, notYet, List.of());
       }
     }
+    List<Partition> open = new ArrayList<>();
+    for (Job job : components) {
+      List<Partition> own = partitionsOf(job);
+      if (own.isEmpty()) {
+        Partition first = Queue.partition(snapshot, job, job.request().partitions().get(0));
+        return new Answer(List.of(), components, bars.of(job, first), List.of());
+      }
+      open.addAll(own);
+    }
+    List<Place> places =
+        places(components, (job, where) -> blocked.test(where) ? null : chooser.find(job, where));
+    JobReason reason = open.stream().anyMatch(blocked) ? JobReason.PRIORITY : JobReason.RESOURCES;
+    return new Answer(places, components, places.isEmpty() ? reason : null, open);
+  }
+
+  /** Those of a component's partitions that take it. */
+  List<Partition> partitionsOf(Job job) {
+    return job.request().partitions().stream()
+        .map(name -> Queue.partition(snapshot, job, name))
+        .filter(partition -> bars.of(job, partition) == null)
+        .toList();
+  }
+
+  /** A place for each component, or none at all. */
+  List<Place> places(List<Job> components, Chooser chooser) {
     List<Place> places = new ArrayList<>();
     List<String> taken = new ArrayList<>();
-    List<Partition> open = new ArrayList<>();
-    JobReason reason = null;
     for (Job job : components) {
-      Place place = null;
-      for (PartitionName name : job.request().partitions()) {
-        Partition partition = Queue.partition(snapshot, job, name);
-        JobReason barred = bars.of(job, partition);
-        if (barred == null) {
-          open.add(partition);
-          barred = blocked.test(partition) ? JobReason.PRIORITY : null;
-        }
-        place = barred == null ? place(job, partition, taken) : null;
-        if (place != null) {
-          break;
-        }
-        reason = reason == null && barred != null ? barred : reason;
-      }
+      Place place = place(job, taken, chooser);
       if (place == null) {
-        reason = reason == null ? JobReason.RESOURCES : reason;
-        return new Answer(List.of(), components, reason, open);
+        return List.of();
       }
       for (NodeAllocation share : place.allocation().nodes()) {
         taken.add(share.node().value());
       }
       places.add(place);
     }
-    return new Answer(places, components, null, open);
+    return places;
   }
 
-  private Place place(Job job, Partition partition, List<String> taken) {
+  private Place place(Job job, List<String> taken, Chooser chooser) {
     JobRequest request = job.request();
     List<String> excluded = new ArrayList<>(taken);
     if (request.excludedNodes() != null) {
@@ -109,7 +113,12 @@ final class HetRun {
                     .excludedNodes(excluded.isEmpty() ? null : String.join(",", excluded))
                     .build())
             .build();
-    Allocation found = chooser.apply(apart, partition);
-    return found == null ? null : new Place(job, partition, found);
+    for (Partition partition : partitionsOf(job)) {
+      Allocation found = chooser.find(apart, partition);
+      if (found != null) {
+        return new Place(job, partition, found);
+      }
+    }
+    return null;
   }
 }

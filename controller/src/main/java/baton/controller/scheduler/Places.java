@@ -7,6 +7,7 @@ import baton.controller.model.PartitionName;
 import baton.protocol.type.Uid;
 import java.util.BitSet;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 
 /**
@@ -48,11 +49,35 @@ final class Places {
     boolean keepsLater = placed < parameters.backfillMaxJobs();
     Timetable.Place place = timetable.place(job, partition, shape, keepsLater);
     if (keepsLater || place != null) {
-      placed++;
-      ofUser.merge(job.request().userId(), 1, Integer::sum);
-      ofPartition.merge(partition.name(), 1, Integer::sum);
+      count(job, partition);
     }
     return place;
+  }
+
+  /**
+   * The earliest places of a heterogeneous job, which counts as one; null for none. They are not
+   * kept yet.
+   *
+   * @param later whether places will do that begin later than now
+   */
+  Timetable.Together together(HetRun run, List<Job> components, boolean later) {
+    Job leader = components.get(0);
+    Partition partition = run.partitionsOf(leader).get(0);
+    if (!allows(leader, partition)) {
+      return null;
+    }
+    boolean keepsLater = later && placed < parameters.backfillMaxJobs();
+    Timetable.Together found = timetable.together(run, components, keepsLater);
+    if (keepsLater || found != null) {
+      count(leader, partition);
+    }
+    return found;
+  }
+
+  private void count(Job job, Partition partition) {
+    placed++;
+    ofUser.merge(job.request().userId(), 1, Integer::sum);
+    ofPartition.merge(partition.name(), 1, Integer::sum);
   }
 
   /** A place of a job that begins at once; null if there is none. */

@@ -9,7 +9,6 @@ import baton.controller.lifecycle.job.HetGroups;
 import baton.controller.lifecycle.job.JobArrays;
 import baton.controller.lifecycle.job.StartDeadline;
 import baton.controller.lifecycle.limit.NodeLimit;
-import baton.controller.lifecycle.limit.StartLimits;
 import baton.controller.lifecycle.reservation.MagneticReservations;
 import baton.controller.model.Allocation;
 import baton.controller.model.ClusterState;
@@ -53,7 +52,6 @@ final class Round implements Plan.Sequel {
   private static final String NODES_NOT_LEFT =
       "Nodes required for job are DOWN, DRAINED or reserved for jobs in higher priority partitions";
 
-  private final ClusterState snapshot;
   private final Instant now;
   private final Pool pool;
 
@@ -71,6 +69,7 @@ final class Round implements Plan.Sequel {
   private final ArrayRun arrays;
   private final Starts starts;
   private final Waits waits = new Waits();
+  private final HetTurns hetTurns;
   private final Map<JobId, Waiting> waiting = new LinkedHashMap<>();
   private final boolean preferringHoldsNobodyUp;
   private final Iterator<Queue.Entry> queue;
@@ -102,7 +101,6 @@ final class Round implements Plan.Sequel {
   }
 
   Round(ClusterState snapshot, Instant now) {
-    this.snapshot = snapshot;
     this.now = now;
     this.pool = new Pool(snapshot, now);
     this.replacements = pool.replaceNodes();
@@ -114,6 +112,9 @@ final class Round implements Plan.Sequel {
     this.allowance = new Allowance(snapshot, pool, now);
     this.arrays = new ArrayRun(snapshot);
     this.starts = new Starts(arrays, pool);
+    this.hetTurns =
+        new HetTurns(
+            now, new HetRun(snapshot, now, bars), timetable, places, allowance, starts, waits);
     this.backfill = snapshot.config().schedulerType().endsWith("backfill");
     // without what it prefers the job is looked at right after this
     this.preferringHoldsNobodyUp =
@@ -213,8 +214,8 @@ final class Round implements Plan.Sequel {
   private void consider(Queue.Entry entry) {
     Job job = entry.job();
     if (HetGroups.isComponent(job)) {
-      if (HetGroups.isLeader(job)) {
-        considerTogether(job);
+      if (HetGroups.isLeader(job) && hetTurns.first(job, front, backfill)) {
+        open.add(entry);
       }
       return;
     }
@@ -232,73 +233,6 @@ final class Round implements Plan.Sequel {
     if (backfill && known != null && known.isOpenAt(entry)) {
       open.add(entry);
     }
-  }
-
-  /** Starts all components of a heterogeneous job, or none; then places are kept for them. */
-  private void considerTogether(Job leader) {
-    HetRun.Answer answer =
-        new HetRun(snapshot, now, bars, this::find).find(leader, front::overlaps);
-    tried += answer.components().size();
-    if (!answer.places().isEmpty()) {
-      startTogether(answer);
-      return;
-    }
-    answer.open().forEach(front::block);
-    for (Job job : answer.components()) {
-      if (Eligibility.isWaiting(job) && answer.reason() != JobReason.NONE) {
-        JobReason reason = reasonOf(job, answer.reason());
-        Timetable.Place later = backfill ? placeOfComponent(job, answer.open()) : null;
-        boolean known = later != null && later.start().isAfter(now);
-        String nodes = known ? Waits.nodes(later.allocation()) : null;
-        boolean isHeld = job.priority() == 0 && reason == job.reason();
-        waits.put(
-            job,
-            reason,
-            isHeld ? job.stateDescription() : null,
-            known ? later.start() : null,
-            nodes,
-            null);
-      }
-    }
-  }
-
-  private void startTogether(HetRun.Answer answer) {
-    List<StartLimits.Start> all =
-        answer.places().stream()
-            .map(one -> new StartLimits.Start(one.job(), one.partition(), one.allocation()))
-            .toList();
-    JobReason limit = allowance.startedTogether(all);
-    if (limit != null) {
-      answer.components().forEach(job -> waits.put(job, limit, null));
-      return;
-    }
-    for (HetRun.Place place : answer.places()) {
-      timetable.started(place.job(), place.partition(), place.allocation());
-      starts.add(place.job(), place.partition(), place.allocation(), false);
-    }
-  }
-
-  /** What a job can have now. */
-  private Allocation find(Job job, Partition partition) {
-    Pool open = pool.during(now, now.plus(Shape.time(job, partition))).without(front.named());
-    return Selection.find(open, job, partition);
-  }
-
-  private Timetable.Place placeOfComponent(Job job, List<Partition> open) {
-    for (Partition partition : open) {
-      Timetable.Place place = places.place(job, partition);
-      if (place != null) {
-        return place;
-      }
-    }
-    return null;
-  }
-
-  /** A component that could start, were it not for another, waits for what that one holds up. */
-  private JobReason reasonOf(Job component, JobReason ofAll) {
-    boolean ready = Eligibility.reason(component, now) == null;
-    boolean notYet = ofAll == JobReason.HELD_BY_USER || ofAll == JobReason.HELD_BY_ADMIN;
-    return ready && notYet ? JobReason.RESOURCES : ofAll;
   }
 
   /** Starts a job, or as many tasks of an array as can be. */
@@ -434,6 +368,10 @@ final class Round implements Plan.Sequel {
    */
   private void settle(Queue.Entry entry) {
     Job job = entry.job();
+    if (HetGroups.isComponent(job)) {
+      hetTurns.again(job);
+      return;
+    }
     Waiting behind = waiting.get(job.id());
     boolean more = !starts.has(job);
     // nothing is kept for it in a reservation that it has not asked for

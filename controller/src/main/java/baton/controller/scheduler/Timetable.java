@@ -13,9 +13,12 @@ import baton.protocol.type.Behaviour;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.BitSet;
+import java.util.Comparator;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.NavigableSet;
+import java.util.Objects;
 import java.util.stream.Stream;
 
 /**
@@ -40,6 +43,9 @@ final class Timetable {
   /** A place in the timetable. */
   record Place(Partition partition, Allocation allocation, Instant start) {}
 
+  /** Places for all components of a heterogeneous job, which begin at one moment. */
+  record Together(List<HetRun.Place> places, Instant start) {}
+
   /**
    * @param window how far ahead a place is looked for
    */
@@ -60,9 +66,55 @@ final class Timetable {
 
   /** Notes that a job was started by the plan itself. */
   void started(Job job, Partition partition, Allocation allocation) {
-    Instant end = now.plus(Shape.time(job, partition));
-    pool.promise(job, partition, allocation, now, end);
+    keep(job, partition, allocation, now);
+  }
+
+  /** Keeps a place for a job. */
+  void keep(Job job, Partition partition, Allocation allocation, Instant start) {
+    Instant end = start.plus(Shape.time(job, partition));
+    pool.promise(job, partition, allocation, start, end);
     changes.add(end);
+  }
+
+  /**
+   * The earliest moment at which all components of a heterogeneous job have places; null if there
+   * is none in sight. Nothing is kept for them yet.
+   *
+   * @param later whether a moment will do that is later than now
+   */
+  Together together(HetRun run, List<Job> components, boolean later) {
+    Instant last = later ? now.plus(window) : now;
+    Instant moment = now;
+    while (moment != null && !moment.isAfter(last)) {
+      Instant first = firstForEach(run, components, moment, last);
+      if (moment.equals(first)) {
+        List<HetRun.Place> places =
+            run.places(components, (job, where) -> find(job, where, first, new BitSet()));
+        if (!places.isEmpty()) {
+          return new Together(places, first);
+        }
+        moment = changes.higher(moment);
+      } else {
+        moment = first;
+      }
+    }
+    return null;
+  }
+
+  /** Before this moment one of the components finds nothing; null if one never does. */
+  private Instant firstForEach(HetRun run, List<Job> components, Instant from, Instant last) {
+    Instant moment = from;
+    for (int i = 0; i < components.size() && moment != null; i++) {
+      Job job = components.get(i);
+      Instant since = moment;
+      moment =
+          run.partitionsOf(job).stream()
+              .map(where -> pool.next(job, where, since, last, Shape.time(job, where), changes))
+              .filter(Objects::nonNull)
+              .min(Comparator.naturalOrder())
+              .orElse(null);
+    }
+    return moment;
   }
 
   /**
@@ -98,9 +150,13 @@ final class Timetable {
 
   /** What a job can have at once, without some nodes; null for nothing. */
   Allocation findNow(Job job, Partition partition, BitSet closed) {
+    return find(job, partition, now, closed);
+  }
+
+  private Allocation find(Job job, Partition partition, Instant start, BitSet closed) {
     tried++;
-    Instant end = now.plus(Shape.time(job, partition));
-    return Selection.find(pool.during(now, end).without(closed), job, partition);
+    Instant end = start.plus(Shape.time(job, partition));
+    return Selection.find(pool.during(start, end).without(closed), job, partition);
   }
 
   /** The same, kept for it. */

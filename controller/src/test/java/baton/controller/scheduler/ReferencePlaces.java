@@ -6,6 +6,7 @@ import baton.controller.model.Partition;
 import baton.controller.model.PartitionName;
 import baton.protocol.type.Uid;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 
 /**
@@ -40,10 +41,25 @@ final class ReferencePlaces {
     if (!allows(job, partition) || timetable.isHopeless(job, partition)) {
       return null;
     }
+    count(job, partition);
+    return timetable.place(job, partition);
+  }
+
+  /** The earliest places of a heterogeneous job, which counts as one; null for none. */
+  Timetable.Together together(HetRun run, List<Job> components) {
+    Job leader = components.get(0);
+    Partition partition = run.partitionsOf(leader).get(0);
+    if (!allows(leader, partition)) {
+      return null;
+    }
+    count(leader, partition);
+    return timetable.together(run, components);
+  }
+
+  private void count(Job job, Partition partition) {
     placed++;
     ofUser.merge(job.request().userId(), 1, Integer::sum);
     ofPartition.merge(partition.name(), 1, Integer::sum);
-    return timetable.place(job, partition);
   }
 
   private boolean allows(Job job, Partition partition) {

@@ -63,6 +63,8 @@ public final class ReferenceScheduler {
     private final ReferencePlaces places;
     private final Bars bars;
     private final Front front;
+    private final HetRun het;
+    private final Map<JobId, HetRun.Answer> answers = new HashMap<>();
     private final Map<Shape, ReferenceSelection.Answer> failed = new HashMap<>();
     private final ArrayRun arrays;
     private final List<JobStart> starts = new ArrayList<>();
@@ -80,6 +82,7 @@ public final class ReferenceScheduler {
       this.timetable = new ReferenceTimetable(snapshot, pool, now, parameters.backfillWindow());
       this.places = new ReferencePlaces(parameters, timetable);
       this.bars = new Bars(snapshot, now);
+      this.het = new HetRun(snapshot, now, bars);
       this.front = new Front(snapshot);
       this.arrays = new ArrayRun(snapshot);
       this.backfill = snapshot.config().schedulerType().endsWith("backfill");
@@ -100,8 +103,8 @@ public final class ReferenceScheduler {
         examined++;
         Job job = entry.job();
         if (HetGroups.isComponent(job)) {
-          if (HetGroups.isLeader(job)) {
-            considerTogether(job);
+          if (HetGroups.isLeader(job) && considerTogether(job)) {
+            behind.add(entry);
           }
           continue;
         }
@@ -120,7 +123,9 @@ public final class ReferenceScheduler {
       boolean inTime = backfill && complete;
       for (Queue.Entry entry : behind) {
         Waiting job = inTime ? waiting.get(entry.job().id()) : null;
-        if (job != null && job.isOpenAt(entry)) {
+        if (inTime && HetGroups.isLeader(entry.job())) {
+          settleTogether(answers.get(entry.job().id()));
+        } else if (job != null && job.isOpenAt(entry)) {
           inTime = budget.allowsAnother();
           if (inTime) {
             settle(job, entry);
@@ -141,26 +146,50 @@ public final class ReferenceScheduler {
           List.of());
     }
 
-    /** Starts all components of a heterogeneous job, or none; then places are kept for them. */
-    private void considerTogether(Job leader) {
-      HetRun.Answer answer =
-          new HetRun(snapshot, now, bars, this::find).find(leader, front::overlaps);
+    /** Starts all components of a heterogeneous job, or none; true if it waits for nodes. */
+    private boolean considerTogether(Job leader) {
+      HetRun.Answer answer = het.find(leader, front::overlaps, this::find);
       tried += answer.components().size();
-      for (HetRun.Place place : answer.places()) {
+      if (!answer.places().isEmpty()) {
+        startTogether(answer.places());
+        return false;
+      }
+      answer.open().forEach(front::block);
+      boolean again = backfill && !answer.open().isEmpty();
+      answers.put(leader.id(), answer);
+      if (!again) {
+        tellTogether(answer);
+      }
+      return again;
+    }
+
+    private void settleTogether(HetRun.Answer answer) {
+      Timetable.Together found = places.together(het, answer.components());
+      if (found == null) {
+        tellTogether(answer);
+      } else if (found.start().equals(now)) {
+        places.countStart();
+        startTogether(found.places());
+      } else {
+        for (HetRun.Place one : found.places()) {
+          timetable.keep(one.job(), one.partition(), one.allocation(), found.start());
+          String nodes = Waits.nodes(one.allocation());
+          waits.put(one.job(), answer.reason(), null, found.start(), nodes, null);
+        }
+      }
+    }
+
+    private void startTogether(List<HetRun.Place> found) {
+      for (HetRun.Place place : found) {
         timetable.started(place.job(), place.partition(), place.allocation());
         start(place.job(), place.partition(), place.allocation(), false);
       }
-      if (!answer.places().isEmpty()) {
-        return;
-      }
-      answer.open().forEach(front::block);
+    }
+
+    private void tellTogether(HetRun.Answer answer) {
       for (Job job : answer.components()) {
         if (Eligibility.isWaiting(job) && answer.reason() != JobReason.NONE) {
-          JobReason reason = reasonOf(job, answer.reason());
-          Timetable.Place later = backfill ? placeOfComponent(job, answer.open()) : null;
-          boolean known = later != null && later.start().isAfter(now);
-          String nodes = known ? Waits.nodes(later.allocation()) : null;
-          waits.put(job, reason, null, known ? later.start() : null, nodes, null);
+          waits.put(job, reasonOf(job, answer.reason()), null);
         }
       }
     }
@@ -168,16 +197,6 @@ public final class ReferenceScheduler {
     private Allocation find(Job job, Partition partition) {
       Instant end = now.plus(Shape.time(job, partition));
       return ReferenceSelection.find(pool.during(now, end).without(front.named()), job, partition);
-    }
-
-    private Timetable.Place placeOfComponent(Job job, List<Partition> open) {
-      for (Partition partition : open) {
-        Timetable.Place place = places.place(job, partition);
-        if (place != null) {
-          return place;
-        }
-      }
-      return null;
     }
 
     /** A component that could start, were it not for another, waits for what that one holds up. */

@@ -14,6 +14,7 @@ import baton.protocol.type.Behaviour;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.TreeSet;
 import java.util.stream.Stream;
@@ -68,9 +69,32 @@ final class ReferenceTimetable {
 
   /** Notes that a job was started by the plan itself. */
   void started(Job job, Partition partition, Allocation allocation) {
-    Instant end = now.plusSeconds(Shape.time(job, partition).toSeconds());
-    pool.promise(job, partition, allocation, now, end);
+    keep(job, partition, allocation, now);
+  }
+
+  void keep(Job job, Partition partition, Allocation allocation, Instant start) {
+    Instant end = start.plus(Shape.time(job, partition));
+    pool.promise(job, partition, allocation, start, end);
     changes.add(end);
+  }
+
+  /** Tries each moment for all components of a heterogeneous job; null if none will do. */
+  Timetable.Together together(HetRun run, List<Job> components) {
+    for (Instant moment = now;
+        moment != null && !moment.isAfter(now.plus(window));
+        moment = changes.higher(moment)) {
+      Instant start = moment;
+      List<HetRun.Place> places =
+          run.places(
+              components,
+              (job, where) ->
+                  ReferenceSelection.find(
+                      pool.during(start, start.plus(Shape.time(job, where))), job, where));
+      if (!places.isEmpty()) {
+        return new Timetable.Together(places, start);
+      }
+    }
+    return null;
   }
 
   /** The earliest place of a job in a partition, kept for it; null if there is none in sight. */

@@ -1,0 +1,132 @@
+package baton.controller.scheduler;
+
+import baton.controller.lifecycle.limit.StartLimits;
+import baton.controller.model.Job;
+import baton.controller.model.JobReason;
+import baton.protocol.type.JobId;
+import java.time.Instant;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+
+/**
+ * The turns of heterogeneous jobs. All components start at one moment, each in a partition of its
+ * own choice, and backfill keeps places for them at one moment too. Lives within one planning.
+ *
+ * <p>Source of the behaviour: 22.05-26.05 src/plugins/sched/backfill/backfill.c.
+ */
+final class HetTurns {
+  private final Instant now;
+  private final HetRun run;
+  private final Timetable timetable;
+  private final Places places;
+  private final Allowance allowance;
+  private final Starts starts;
+  private final Waits waits;
+
+  /** What the first turn found, by leader, until the second one. */
+  private final Map<JobId, HetRun.Answer> open = new HashMap<>();
+
+  HetTurns(
+      Instant now,
+      HetRun run,
+      Timetable timetable,
+      Places places,
+      Allowance allowance,
+      Starts starts,
+      Waits waits) {
+    this.now = now;
+    this.run = run;
+    this.timetable = timetable;
+    this.places = places;
+    this.allowance = allowance;
+    this.starts = starts;
+    this.waits = waits;
+  }
+
+  /**
+   * Starts all components if no job in front waits for their nodes.
+   *
+   * @return true if the job is due a turn in backfill
+   */
+  boolean first(Job leader, Front front, boolean backfill) {
+    HetRun.Answer answer =
+        run.find(
+            leader, front::overlaps, (job, where) -> timetable.findNow(job, where, front.named()));
+    if (!answer.places().isEmpty()) {
+      start(answer.places());
+      return false;
+    }
+    answer.open().forEach(front::block);
+    if (backfill && !answer.open().isEmpty()) {
+      open.put(leader.id(), answer);
+      return true;
+    }
+    tell(answer);
+    return false;
+  }
+
+  /** Starts all components in a gap of the timetable, or keeps the earliest places for them. */
+  void again(Job leader) {
+    HetRun.Answer answer = open.remove(leader.id());
+    List<Job> components = answer.components();
+    JobReason limit =
+        components.stream()
+            .map(job -> allowance.refusal(job, run.partitionsOf(job).get(0)))
+            .filter(Objects::nonNull)
+            .findFirst()
+            .orElse(null);
+    if (limit != null) {
+      components.forEach(job -> waits.put(job, limit, null));
+      return;
+    }
+    Timetable.Together found = places.together(run, components, allowance.mayReserve(leader));
+    if (found == null) {
+      tell(answer);
+    } else if (found.start().isAfter(now)) {
+      for (HetRun.Place place : found.places()) {
+        timetable.keep(place.job(), place.partition(), place.allocation(), found.start());
+        String nodes = Waits.nodes(place.allocation());
+        waits.put(place.job(), answer.reason(), null, found.start(), nodes, null);
+      }
+    } else if (start(found.places())) {
+      places.countStart();
+    }
+  }
+
+  /** False if limits do not let them start together. */
+  private boolean start(List<HetRun.Place> found) {
+    JobReason limit =
+        allowance.startedTogether(
+            found.stream()
+                .map(one -> new StartLimits.Start(one.job(), one.partition(), one.allocation()))
+                .toList());
+    for (HetRun.Place place : found) {
+      if (limit == null) {
+        timetable.started(place.job(), place.partition(), place.allocation());
+        starts.add(place.job(), place.partition(), place.allocation(), false);
+      } else {
+        waits.put(place.job(), limit, null);
+      }
+    }
+    return limit == null;
+  }
+
+  private void tell(HetRun.Answer answer) {
+    for (Job job : answer.components()) {
+      if (Eligibility.isWaiting(job) && answer.reason() != JobReason.NONE) {
+        JobReason reason = reasonOf(job, answer.reason());
+        boolean isHeld = job.priority() == 0 && reason == job.reason();
+        waits.put(job, reason, isHeld ? job.stateDescription() : null);
+      }
+    }
+  }
+
+  /** A component that could start, were it not for another, waits for what that one holds up. */
+  private JobReason reasonOf(Job component, JobReason ofAll) {
+    boolean ready = Eligibility.reason(component, now) == null;
+    boolean notYet = ofAll == JobReason.HELD_BY_USER || ofAll == JobReason.HELD_BY_ADMIN;
+    return ready && notYet ? JobReason.RESOURCES : ofAll;
+  }
+}

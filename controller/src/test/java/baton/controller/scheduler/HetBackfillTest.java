@@ -1,0 +1,114 @@
+package baton.controller.scheduler;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+
+import baton.controller.apply.Fixture;
+import baton.controller.apply.change.Reply;
+import baton.controller.command.SubmitHetJob;
+import baton.controller.command.SubmitJob;
+import baton.controller.model.Job;
+import baton.controller.model.JobRequest;
+import baton.controller.model.JobState;
+import baton.controller.model.NodeName;
+import baton.controller.model.Partition;
+import baton.controller.model.PartitionName;
+import baton.protocol.type.JobId;
+import java.util.List;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+/** Heterogeneous jobs in the timetable. Partition main has n1 to n4, and side has n5 and n6. */
+class HetBackfillTest {
+  private final Fixture cluster = Fixture.withNodes(6);
+
+  @BeforeEach
+  void configure() {
+    Partition all = cluster.state().config().partitions().get(0);
+    List<NodeName> nodes = all.members();
+    Partition main = all.toBuilder().nodes("n[1-4]").members(nodes.subList(0, 4)).build();
+    Partition side =
+        all.toBuilder()
+            .name(PartitionName.of("side"))
+            .flags(0)
+            .nodes("n[5-6]")
+            .members(nodes.subList(4, 6))
+            .build();
+    cluster.configure(
+        config -> config.schedulerType("sched/backfill").partitions(List.of(main, side)));
+  }
+
+  @Test
+  void eachComponentKeepsNodesOfItsOwnPartitionAtOneTime() {
+    started(wholeNodes("side", 1, 10));
+    List<JobId> het = submitted(wholeNodes("main", 1, 10), wholeNodes("side", 2, 10));
+    JobId later = cluster.accepted(wholeNodes("side", 1, 20));
+    cluster.schedule();
+    assertEquals(JobState.PENDING, cluster.job(later).state(), "it would delay the job before it");
+    assertEquals(List.of("n1", "n[5-6]"), each(het).map(Job::expectedNodes).toList());
+    assertEquals(
+        List.of(cluster.now().plusSeconds(600)),
+        each(het).map(Job::expectedStart).distinct().toList());
+  }
+
+  @Test
+  void smallComponentsAreNotExpectedOnOneNode() {
+    started(wholeNodes("side", 2, 10));
+    List<JobId> het =
+        submitted(wholeNodes("side", 1, 10).minCpus(1), wholeNodes("side", 1, 10).minCpus(1));
+    cluster.schedule();
+    assertEquals(List.of("n5", "n6"), each(het).map(Job::expectedNodes).toList());
+  }
+
+  @Test
+  void itStartsInAGapThatDelaysNobody() {
+    started(wholeNodes("main", 1, 60));
+    cluster.accepted(wholeNodes("main", 4, 60));
+    List<JobId> tooLong = submitted(wholeNodes("main", 1, 10), wholeNodes("main", 1, 90));
+    List<JobId> fits = submitted(wholeNodes("main", 1, 10), wholeNodes("main", 1, 10));
+    JobId plain = cluster.accepted(wholeNodes("main", 1, 10));
+    cluster.schedule();
+    assertEquals(List.of(JobState.PENDING), each(tooLong).map(Job::state).distinct().toList());
+    assertEquals(List.of(JobState.RUNNING), each(fits).map(Job::state).distinct().toList());
+    assertEquals(JobState.RUNNING, cluster.job(plain).state());
+  }
+
+  private static JobRequest.Builder wholeNodes(String partition, int nodes, int minutes) {
+    return Fixture.batch()
+        .partitions(List.of(PartitionName.of(partition)))
+        .minNodes(nodes)
+        .minCpus(4L * nodes)
+        .memoryMiB(1)
+        .timeLimitMinutes(minutes);
+  }
+
+  private void started(JobRequest.Builder request) {
+    JobId id = cluster.accepted(request);
+    cluster.schedule();
+    assertEquals(JobState.RUNNING, cluster.job(id).state());
+  }
+
+  private List<JobId> submitted(JobRequest.Builder first, JobRequest.Builder second) {
+    List<SubmitJob> components =
+        Stream.of(first, second.batch(false).script(null))
+            .map(
+                one ->
+                    SubmitJob.builder()
+                        .time(cluster.now())
+                        .caller(Fixture.ALICE)
+                        .request(one.build())
+                        .build())
+            .toList();
+    Reply reply =
+        cluster
+            .apply(SubmitHetJob.builder().time(cluster.now()).components(components).build())
+            .reply();
+    JobId leader = assertInstanceOf(Reply.JobAccepted.class, reply).jobId();
+    return List.of(leader, JobId.of(leader.value() + 1));
+  }
+
+  private Stream<Job> each(List<JobId> ids) {
+    return ids.stream().map(cluster::job);
+  }
+}
