@@ -191,7 +191,11 @@ final class Partitions {
   private static SlurmError texts(Change change, PartitionChanges wanted, Partition.Builder next) {
     if (wanted.billingWeights() != null
         && !BillingWeights.areValid(
-            wanted.billingWeights(), change.follows(AccountingRule.WEIGHTS_MAY_BE_NEGATIVE))) {
+            wanted.billingWeights(),
+            change.follows(AccountingRule.COUNTED_RESOURCES_HAVE_WEIGHTS)
+                ? change.accounting().tres()
+                : List.of(),
+            change.follows(AccountingRule.WEIGHTS_MAY_BE_NEGATIVE))) {
       return SlurmError.ESLURM_INVALID_TRES_BILLING_WEIGHTS;
     }
     if (wanted.jobDefaults() != null && JobDefaults.parse(wanted.jobDefaults()).isEmpty()) {

@@ -249,9 +249,21 @@ public record Accounting(
   }
 
   /**
+   * A user's default account; null if he has none. slurmdbd marks only some of his associations
+   * with that account as the default.
+   */
+  public String defaultAccount(Uid user) {
+    return of(user).stream()
+        .filter(Association::isDefault)
+        .map(Association::account)
+        .findFirst()
+        .orElse(null);
+  }
+
+  /**
    * A user's association with an account. One for the partition comes before one for any.
    *
-   * @param account null or empty for his default
+   * @param account null or empty for an association that is marked as the default
    * @param partition null where none is known yet
    */
   public Optional<Association> association(Uid user, String account, PartitionName partition) {

@@ -38,7 +38,7 @@ public final class AccountingLists {
             command.removedAssociations(),
             next,
             (all, gone) -> {
-              UsageCount.leaveToParent(change, gone);
+              UsageCount.leaveToParent(change, gone, all);
               return all.without(gone);
             });
     next =

@@ -65,14 +65,19 @@ public record Standing(
       return this;
     }
     Accounting accounting = change.accounting();
+    String byDefault =
+        change.follows(AccountingRule.DEFAULTS_ARE_ACCOUNTS)
+            ? accounting.defaultAccount(request.userId())
+            : null;
+    boolean open = request.account() == null || request.account().isEmpty();
     Optional<Association> found =
-        accounting.association(request.userId(), request.account(), partition);
+        accounting.association(request.userId(), open ? byDefault : request.account(), partition);
     if (found.isEmpty() && AccountingSettings.enforcesAssociations(change.config())) {
       return refused(SlurmError.ESLURM_INVALID_ACCOUNT, request);
     }
     // who is not to be refused counts for his default account rather than for one that is not his
     Association own =
-        found.or(() -> accounting.association(request.userId(), null, partition)).orElse(null);
+        found.or(() -> accounting.association(request.userId(), byDefault, partition)).orElse(null);
     return own == null
         ? new Standing(null, request, AssociationId.NONE, qos)
         : new Standing(null, request.toBuilder().account(own.account()).build(), own.id(), qos);
@@ -112,7 +117,7 @@ public record Standing(
     List<Qos> named =
         chooses
             ? JobQos.listed(accounting, request.qos())
-            : qos(accounting, request.qos(), own).stream().toList();
+            : qos(change, request.qos(), own).stream().toList();
     boolean enforced = AccountingSettings.enforcesQos(change.config());
     boolean asked = request.qos() != null && !request.qos().isEmpty();
     boolean unknown = chooses ? named.size() < 2 : named.isEmpty() && asked && enforced;
@@ -126,10 +131,13 @@ public record Standing(
 
   /** With the wckey that the request names, or else the user's default. */
   public Standing withWckey(Change change) {
-    if (refusal != null || !AccountingSettings.tracksWckeys(change.config())) {
+    boolean needed =
+        AccountingSettings.enforcesWckeys(change.config())
+            && change.follows(AccountingRule.ENFORCED_WCKEYS_ARE_NEEDED);
+    if (refusal != null || !(needed || AccountingSettings.tracksWckeys(change.config()))) {
       return this;
     }
-    Optional<String> wckey = wckey(change.accounting(), request);
+    Optional<String> wckey = wckey(change.accounting(), request, needed);
     if (wckey.isEmpty() && AccountingSettings.enforcesWckeys(change.config())) {
       return refused(SlurmError.ESLURM_INVALID_WCKEY, request);
     }
@@ -170,32 +178,48 @@ public record Standing(
     return new Standing(refusal, request, AssociationId.NONE, QosId.NONE);
   }
 
-  private static Optional<Qos> qos(Accounting accounting, String asked, Association association) {
+  private static Optional<Qos> qos(Change change, String asked, Association association) {
+    Accounting accounting = change.accounting();
     if (asked != null && !asked.isEmpty()) {
       return accounting.qos(asked);
     }
-    if (association != null && isSet(association.defaultQos())) {
+    boolean checked = change.follows(AccountingRule.DEFAULT_QOS_IS_AN_ALLOWED_ONE);
+    if (association != null
+        && isSet(association.defaultQos())
+        && (!checked || association.qos().contains(association.defaultQos()))) {
       return accounting.qos().get(association.defaultQos());
     }
     if (association != null && association.qos().size() == 1) {
       return accounting.qos().get(association.qos().get(0));
     }
-    return accounting.qos(NORMAL);
+    QosId ofRoot = checked ? defaultOfRoot(accounting) : QosId.NONE;
+    return isSet(ofRoot) ? accounting.qos().get(ofRoot) : accounting.qos(NORMAL);
+  }
+
+  private static QosId defaultOfRoot(Accounting accounting) {
+    // slurmdbd makes the root with the cluster, so it comes first
+    return accounting.associations().values().stream()
+        .limit(1)
+        .filter(one -> accounting.above(one) == null && one.user() == null)
+        .map(Association::defaultQos)
+        .findFirst()
+        .orElse(QosId.NONE);
   }
 
   private static boolean isSet(QosId qos) {
     return qos.value() != 0 && qos.value() != NoVal.NO_VAL && qos.value() != NoVal.INFINITE;
   }
 
-  private static Optional<String> wckey(Accounting accounting, JobRequest request) {
+  private static Optional<String> wckey(Accounting accounting, JobRequest request, boolean needed) {
     String asked = request.wckey();
     boolean open = asked == null || asked.isEmpty();
     Uid user = request.userId();
     for (Wckey one : accounting.wckeys().values()) {
-      if (one.userId().equals(user) && (open ? one.isDefault() : one.name().equals(asked))) {
-        return Optional.of(open ? BY_DEFAULT + one.name() : one.name());
+      boolean named = needed ? one.name().equalsIgnoreCase(asked) : one.name().equals(asked);
+      if (one.userId().equals(user) && (open ? one.isDefault() : named)) {
+        return Optional.of(open ? BY_DEFAULT + one.name() : asked);
       }
     }
-    return open ? Optional.of(BY_DEFAULT) : Optional.empty();
+    return open && !needed ? Optional.of(BY_DEFAULT) : Optional.empty();
   }
 }

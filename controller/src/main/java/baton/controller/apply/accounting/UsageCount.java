@@ -14,6 +14,7 @@ import baton.controller.lifecycle.share.ShareTree;
 import baton.controller.lifecycle.share.UsagePeriod;
 import baton.controller.lifecycle.share.UsageSums;
 import baton.controller.lifecycle.tres.JobTres;
+import baton.controller.model.Accounting;
 import baton.controller.model.Association;
 import baton.controller.model.AssociationUsage;
 import baton.controller.model.ClusterConfig;
@@ -182,16 +183,28 @@ public final class UsageCount {
     return Reply.ACCEPTED;
   }
 
-  /** An association goes: its account keeps what it used. */
-  static void leaveToParent(Change change, AssociationId gone) {
+  /**
+   * An association goes: its account keeps what it used.
+   *
+   * @param left the lists without those that the same command has removed before
+   */
+  static void leaveToParent(Change change, AssociationId gone, Accounting left) {
     Association association = change.accounting().associations().get(gone).orElse(null);
     Usages usages = change.usages();
-    Usage left = usages.of(gone);
+    Usage used = usages.of(gone);
     usages = usages.without(gone);
-    if (association != null && !left.equals(Usage.DEFAULT)) {
-      usages = with(change, usages, association.parentId(), left);
+    if (association != null && !used.equals(Usage.DEFAULT)) {
+      usages = with(change, usages, heir(change, association, left), used);
     }
     change.put(usages);
+  }
+
+  private static AssociationId heir(Change change, Association gone, Accounting left) {
+    Association above = change.accounting().above(gone);
+    boolean goesToo = above != null && !left.associations().contains(above.id());
+    return goesToo && change.follows(AccountingRule.USAGE_OUTLIVES_WHOLE_BRANCHES)
+        ? heir(change, above, left)
+        : gone.parentId();
   }
 
   private static boolean holds(Job job) {

@@ -76,7 +76,22 @@ public enum AccountingRule implements Rule {
   IMPORTED_JOBS_GET_RECORDS(Format.V5),
 
   /** Each time of a repeating reservation has a record; before, one was stretched to the next. */
-  REPEATED_RESERVATIONS_GET_RECORDS(Format.V5);
+  REPEATED_RESERVATIONS_GET_RECORDS(Format.V5),
+
+  /** All associations of a user's default account count; only the one marked as default did. */
+  DEFAULTS_ARE_ACCOUNTS(Format.V5),
+
+  /** A default QOS that the association may not use is passed over, and the root's is tried. */
+  DEFAULT_QOS_IS_AN_ALLOWED_ONE(Format.V5),
+
+  /** Wckeys that are enforced are tracked, match in any case, and cannot be left out. */
+  ENFORCED_WCKEYS_ARE_NEEDED(Format.V5),
+
+  /** An account that goes together with its users leaves their usage to the one above it. */
+  USAGE_OUTLIVES_WHOLE_BRANCHES(Format.V5),
+
+  /** scontrol may give a billing weight to each resource that slurmdbd counts. */
+  COUNTED_RESOURCES_HAVE_WEIGHTS(Format.V5);
 
   private final Format since;
 

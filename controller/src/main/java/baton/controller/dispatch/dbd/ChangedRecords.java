@@ -37,7 +37,8 @@ record ChangedRecords(
 
   private static ChangedRecords of(AccountingUpdate told) {
     return switch (told.type()) {
-      case 1, 3, 4, 6, 8 -> ofUsers(names(told));
+      // a new name is that of the user's associations and wckeys too
+      case 1, 3, 4, 6, 8 -> renames(told) ? ALL : ofUsers(names(told));
       case 2, 5, 7 -> ofAssociations(each(told.associations()));
       case 12, 13, 14 -> ofWckeys(each(told.wckeys()));
       // QOS, licences and TRES; usage is not read
@@ -45,6 +46,11 @@ record ChangedRecords(
       // a QOS that is removed leaves associations, too
       default -> ALL;
     };
+  }
+
+  private static boolean renames(AccountingUpdate told) {
+    return each(told.users()).stream()
+        .anyMatch(one -> one.present() && one.detail().oldName() != null);
   }
 
   private static <T> List<T> each(List<T> told) {

@@ -1,6 +1,9 @@
 package baton.controller.lifecycle.priority;
 
+import baton.controller.lifecycle.tres.OtherTres;
 import baton.controller.lifecycle.tres.TresId;
+import baton.controller.model.TresKind;
+import java.util.List;
 import java.util.Locale;
 
 /** TRESBillingWeights as slurm.conf and scontrol write them: {@code CPU=1.0,Mem=0.25G}. */
@@ -12,15 +15,16 @@ public final class BillingWeights {
   /**
    * True if each item names a resource that is counted, and a number with or without a unit.
    *
+   * @param counted resources that have a weight besides the basic ones
    * @param signed true if a weight may be less than nothing
    */
-  public static boolean areValid(String text, boolean signed) {
+  public static boolean areValid(String text, List<TresKind> counted, boolean signed) {
     if (text.isEmpty()) {
       return true;
     }
     for (String item : text.toLowerCase(Locale.ROOT).split(",", -1)) {
       int equals = item.indexOf('=');
-      if (equals < 0 || !TresId.BASIC.contains(item.substring(0, equals).trim())) {
+      if (equals < 0 || !isCounted(item.substring(0, equals).trim(), counted)) {
         return false;
       }
       if (!isWeight(item.substring(equals + 1).trim(), signed)) {
@@ -28,6 +32,11 @@ public final class BillingWeights {
       }
     }
     return true;
+  }
+
+  private static boolean isCounted(String name, List<TresKind> counted) {
+    return TresId.BASIC.contains(name)
+        || counted.stream().map(OtherTres::name).anyMatch(name::equalsIgnoreCase);
   }
 
   private static boolean isWeight(String text, boolean signed) {

@@ -2,11 +2,9 @@ package baton.controller.rpc.job;
 
 import baton.controller.lifecycle.Settings;
 import baton.controller.model.Accounting;
-import baton.controller.model.Association;
 import baton.controller.model.ClusterConfig;
 import baton.controller.model.ClusterState;
 import baton.controller.model.JobRequest;
-import baton.controller.model.PartitionName;
 import baton.controller.rpc.handler.RpcContext;
 import baton.protocol.type.NoVal;
 import baton.protocol.type.Uid;
@@ -92,14 +90,7 @@ final class McsLabels {
 
   /** The one that it names, or else its owner's default. */
   private String account(JobRequest job) {
-    if (job.account() != null) {
-      return job.account();
-    }
-    PartitionName partition = job.partitions().isEmpty() ? null : job.partitions().get(0);
-    return accounting
-        .association(job.userId(), null, partition)
-        .map(Association::account)
-        .orElse(null);
+    return job.account() == null ? accounting.defaultAccount(job.userId()) : job.account();
   }
 
   private static List<String> known(String name) {

@@ -10,12 +10,15 @@ import baton.controller.model.Job;
 import baton.controller.model.JobRequest;
 import baton.controller.model.PartitionName;
 import baton.controller.model.Qos;
+import baton.controller.model.Wckey;
 import baton.controller.model.accounting.AssociationId;
 import baton.controller.model.accounting.QosId;
+import baton.controller.model.accounting.WckeyId;
 import baton.protocol.error.SlurmError;
 import baton.protocol.type.Uid;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -86,6 +89,64 @@ class StandingTest {
   void severalQos(String release, String qos, int enforced, String expected) {
     cluster.configure(config -> config.release(release).accountingStorageEnforce(enforced));
     assertEquals(expected, told(cluster.submit(Fixture.batch().qos(qos).build())));
+  }
+
+  /** slurmdbd does not mark an association that is added to the default account later. */
+  @Test
+  void theDefaultIsAnAccountWithAllItsPartitions() {
+    cluster.configure(config -> config.accountingStorageEnforce(1));
+    put(alice(7, "physics").partition(PartitionName.of("main")));
+    assertEquals("physics 7 normal", told(cluster.submit(Fixture.batch().build())));
+    put(alice(4, "physics").isDefault(true).partition(PartitionName.of("other")));
+    assertEquals("physics 7 normal", told(cluster.submit(Fixture.batch().build())));
+  }
+
+  @Test
+  void aDefaultQosThatIsNotAllowedIsPassedOver() {
+    cluster.configure(config -> config.accountingStorageEnforce(9));
+    put(alice(4, "physics").isDefault(true).defaultQos(QosId.of(1)).qos(List.of(QosId.of(3))));
+    assertEquals("physics 4 narrow", told(cluster.submit(Fixture.batch().build())));
+  }
+
+  @Test
+  void theDefaultQosOfTheRootComesBeforeNormal() {
+    put(Association.builder().id(AssociationId.of(1)).account("root").defaultQos(QosId.of(2)));
+    assertEquals("physics 4 urgent", told(cluster.submit(Fixture.batch().build())));
+  }
+
+  /** slurm.conf has no TrackWCKey here. */
+  @ParameterizedTest(name = "{0}, with a default {1}: {2}")
+  @CsvSource({
+    "nothing, true, ESLURM_INVALID_WCKEY",
+    "ProjX, false, ProjX",
+    ", true, *projx",
+    ", false, ESLURM_INVALID_WCKEY",
+  })
+  void enforcedWckeys(String asked, boolean isDefault, String expected) {
+    cluster.configure(config -> config.accountingStorageEnforce(5));
+    Wckey own =
+        Wckey.builder()
+            .id(WckeyId.of(1))
+            .name("projx")
+            .user("alice")
+            .userId(Uid.of(2001))
+            .isDefault(isDefault)
+            .build();
+    cluster.apply(AccountingChanged.builder().time(cluster.now()).wckeys(List.of(own)).build());
+    Reply reply = cluster.submit(Fixture.batch().wckey(asked).build());
+    assertEquals(
+        expected,
+        reply instanceof Reply.JobAccepted job
+            ? cluster.job(job.jobId()).request().wckey()
+            : told(reply));
+  }
+
+  private void put(Association.Builder association) {
+    cluster.apply(
+        AccountingChanged.builder()
+            .time(cluster.now())
+            .associations(List.of(association.build()))
+            .build());
   }
 
   private String told(Reply reply) {

@@ -3,12 +3,15 @@ package baton.controller.apply.accounting;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import baton.controller.apply.Fixture;
+import baton.controller.apply.change.Reply;
 import baton.controller.command.AccountingChanged;
 import baton.controller.command.ForgetUsage;
 import baton.controller.command.ImportState;
 import baton.controller.command.JobChanges;
+import baton.controller.command.PartitionChanges;
 import baton.controller.command.ResetUsage;
 import baton.controller.command.TimePassed;
+import baton.controller.command.UpdatePartition;
 import baton.controller.model.Association;
 import baton.controller.model.AssociationUsage;
 import baton.controller.model.Job;
@@ -18,6 +21,7 @@ import baton.controller.model.TresKind;
 import baton.controller.model.Usage;
 import baton.controller.model.accounting.AssociationId;
 import baton.controller.model.flag.JobFlag;
+import baton.protocol.error.SlurmError;
 import baton.protocol.type.JobId;
 import baton.protocol.type.Uid;
 import java.util.List;
@@ -236,5 +240,53 @@ class UsageCountTest {
             .build());
     assertEquals(Usage.DEFAULT, used());
     assertEquals(40, cluster.state().usages().of(ROOT).billedSeconds());
+  }
+
+  @Test
+  void anAccountThatGoesWithItsUsersLeavesItToTheOneAbove() {
+    AssociationId lab = AssociationId.of(3);
+    AssociationId member = AssociationId.of(4);
+    cluster.apply(
+        AccountingChanged.builder()
+            .time(cluster.now())
+            .removedAssociations(List.of(ALICE))
+            .associations(
+                List.of(
+                    association(lab, ROOT).account("lab").build(),
+                    alice().toBuilder().id(member).parentId(lab).account("lab").build()))
+            .build());
+    tick(0);
+    JobId id = running();
+    cluster.pass(40);
+    cluster.end(id, 0);
+    cluster.apply(
+        AccountingChanged.builder()
+            .time(cluster.now())
+            .removedAssociations(List.of(lab, member))
+            .build());
+    assertEquals(40, cluster.state().usages().of(ROOT).billedSeconds());
+    assertEquals(Usage.DEFAULT, cluster.state().usages().of(lab));
+  }
+
+  @Test
+  void scontrolWeighsWhatSlurmdbdCounts() {
+    TresKind gpus = TresKind.builder().id(1001).type("gres").name("gpu").build();
+    cluster.apply(AccountingChanged.builder().time(cluster.now()).tres(List.of(gpus)).build());
+    assertEquals(Reply.ACCEPTED, weigh("CPU=1.0,GRES/gpu=2.0"));
+    assertEquals(
+        Reply.rejected(SlurmError.ESLURM_INVALID_TRES_BILLING_WEIGHTS), weigh("GRES/fpga=2.0"));
+  }
+
+  private Reply weigh(String weights) {
+    PartitionChanges changes =
+        PartitionChanges.builder().name(PartitionName.of("main")).billingWeights(weights).build();
+    return cluster
+        .apply(
+            UpdatePartition.builder()
+                .time(cluster.now())
+                .caller(Fixture.ROOT)
+                .changes(changes)
+                .build())
+        .reply();
   }
 }

@@ -261,6 +261,23 @@ class DbdAgentTest {
     assertTrue(association(8).isPresent(), "what is below an account is not named");
   }
 
+  @Test
+  void aRenamedUserKeepsHisAssociations() {
+    AssociationRecord misspelt =
+        AssociationRecord.builder().id(7).account("physics").user("alcie").build();
+    slurmdbd.associations.add(misspelt);
+    work();
+    slurmdbd.associations.remove(misspelt);
+    slurmdbd.associations.add(misspelt.toBuilder().user("alice").build());
+    UserDetail renamed = UserDetail.builder().name("alice").oldName("alcie").build();
+    push(
+        AccountingUpdate.builder()
+            .type(4)
+            .users(List.of(UserRecord.builder().detail(renamed).build())));
+    work();
+    assertEquals("alice", association(7).map(Association::user).orElseThrow());
+  }
+
   /** slurmdbd 24.11 has the old coordinators until all clusters have answered its push. */
   @Test
   void coordinatorsAreReadAgainAfterTheAnswer() {
