@@ -1,8 +1,8 @@
 package baton.controller.query;
 
 import baton.controller.fault.Failures;
-import baton.controller.lifecycle.StandIn;
 import baton.controller.lifecycle.node.NodeLists;
+import baton.controller.lifecycle.reservation.ReservationAccess;
 import baton.controller.lifecycle.reservation.Reservations;
 import baton.controller.lifecycle.reservation.Reservations.Span;
 import baton.controller.lifecycle.tres.ReservedTres;
@@ -15,7 +15,6 @@ import baton.protocol.message.ReservationCoreSpec;
 import baton.protocol.message.ReservationInfo;
 import baton.protocol.message.ReservationInfoResponse;
 import baton.protocol.type.NoVal;
-import baton.protocol.type.Release;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -41,15 +40,13 @@ public final class ReservationAnswers {
   public static ReservationInfoResponse all(
       ClusterState state, Asker asker, String userName, Failures failures) {
     boolean withheld = areWithheld(state, asker);
-    Release release = StandIn.of(state.config());
     List<ReservationInfo> shown = new ArrayList<>();
     failures.each(
         "looking whether to show reservation",
         state.reservations().values(),
         Reservation::name,
         reservation -> {
-          if (!withheld
-              || Reservations.isFor(reservation, asker.uid().value(), userName, release)) {
+          if (!withheld || ReservationAccess.isFor(state, reservation, asker.uid(), userName)) {
             shown.add(shown(state, reservation, asker, failures));
           }
         });

@@ -102,6 +102,10 @@ public final class PartSearch {
     if (named == null) {
       return Found.NOTHING;
     }
+    if (!named.isEmpty()) {
+      // nodes that are named need not be in the partition
+      partition = partition.toBuilder().members(named).build();
+    }
     long nodes = wanted.nodeCount() == NoVal.NO_VAL ? 0 : wanted.nodeCount();
     boolean asJob = Behaviour.RESERVATIONS_CHOOSE_AS_JOBS.in(StandIn.of(state.config()));
     if (isCounted() && !isPossible(Math.max(nodes, named.size()), named, asJob)) {

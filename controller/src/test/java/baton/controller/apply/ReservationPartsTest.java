@@ -3,6 +3,7 @@ package baton.controller.apply;
 import static baton.controller.apply.Fixture.ROOT;
 import static baton.controller.apply.Fixture.batch;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import baton.controller.apply.change.Reply;
 import baton.controller.command.ReservationChanges;
@@ -16,6 +17,7 @@ import baton.controller.model.NodeDefinition;
 import baton.controller.model.NodeName;
 import baton.controller.model.NodeResources;
 import baton.controller.model.Parameter;
+import baton.controller.model.Partition;
 import baton.controller.model.Reservation;
 import baton.controller.model.ReservedCores;
 import baton.controller.model.flag.ReservationFlag;
@@ -59,6 +61,15 @@ class ReservationPartsTest {
           node.name(),
           told -> told.cpus(8).coresPerSocket(8).realMemoryMiB(1000).gres(List.of(gpus)));
     }
+  }
+
+  @Test
+  void aNamedNodeNeedNotBeInTheDefaultPartition() {
+    configure("24.11");
+    Partition main = cluster.state().config().partitions().get(0);
+    Partition small = main.toBuilder().nodes("n1").members(List.of(NodeName.of("n1"))).build();
+    cluster.configure(config -> config.partitions(List.of(small)));
+    assertTrue(make(wish("r").nodes("n2").coreCount(1), null).startsWith("n2"));
   }
 
   private ReservationChanges.Builder wish(String name) {

@@ -2,6 +2,7 @@ package baton.controller.lifecycle.reservation;
 
 import baton.controller.lifecycle.AccountingSettings;
 import baton.controller.lifecycle.StandIn;
+import baton.controller.model.Accounting;
 import baton.controller.model.Association;
 import baton.controller.model.ClusterState;
 import baton.controller.model.Format;
@@ -13,6 +14,7 @@ import baton.controller.model.Reservation;
 import baton.controller.model.flag.ReservationFlag;
 import baton.protocol.error.SlurmError;
 import baton.protocol.type.Behaviour;
+import baton.protocol.type.Uid;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collection;
@@ -75,6 +77,34 @@ public final class ReservationAccess {
         : Arrays.stream(list.split(",", -1))
             .map(name -> name.startsWith("-") ? name.substring(1) : name)
             .toList();
+  }
+
+  /**
+   * True if a user counts as one of its users, who see it in spite of PrivateData and may be
+   * allowed to delete it. Where associations are enforced, his accounts count too.
+   *
+   * @param userName null if he has none
+   */
+  public static boolean isFor(
+      ClusterState state, Reservation reservation, Uid user, String userName) {
+    boolean namesSomebody =
+        reservation.users() != null
+            || reservation.groups() != null
+            || reservation.accounts() != null;
+    if (!namesSomebody || !AccountingSettings.enforcesAssociations(state.config())) {
+      return Reservations.isFor(reservation, user.value(), userName, StandIn.of(state.config()));
+    }
+    boolean inherits =
+        reservation.accounts() != null && !Reservations.isForUsersInAccounts(reservation);
+    List<String> accounts = new ArrayList<>();
+    for (Association own : state.accounting().of(user)) {
+      for (Association one = own;
+          one != null;
+          one = inherits ? state.accounting().above(one) : null) {
+        accounts.add(one.account());
+      }
+    }
+    return !accounts.isEmpty() && Reservations.admits(reservation, user, userName, accounts);
   }
 
   /** True if the owner of a job may use it. */
@@ -169,11 +199,10 @@ public final class ReservationAccess {
             && AccountingSettings.enforcesAssociations(state.config());
     if (inherits) {
       PartitionName partition = request.partitions().isEmpty() ? null : request.partitions().get(0);
-      Association own =
-          state
-              .accounting()
-              .association(request.userId(), request.account(), partition)
-              .orElse(null);
+      Accounting all = state.accounting();
+      String account =
+          request.account() == null ? all.defaultAccount(request.userId()) : request.account();
+      Association own = all.association(request.userId(), account, partition).orElse(null);
       for (Association one = own; one != null; one = state.accounting().above(one)) {
         accounts.add(one.account());
       }

@@ -15,6 +15,7 @@ import baton.controller.model.flag.ReservationFlag;
 import baton.protocol.type.Behaviour;
 import baton.protocol.type.NoVal;
 import baton.protocol.type.Release;
+import baton.protocol.type.Uid;
 import java.time.DayOfWeek;
 import java.time.Duration;
 import java.time.Instant;
@@ -224,14 +225,17 @@ public final class Reservations {
    * @param accounts those that the job counts for; null among them is none
    */
   static boolean isOpenTo(Reservation reservation, JobRequest request, List<String> accounts) {
-    if (has(reservation, ReservationFlag.FLOATING)) {
-      return false;
-    }
+    return !has(reservation, ReservationFlag.FLOATING)
+        && admits(reservation, request.userId(), request.userName(), accounts);
+  }
+
+  /** True if its groups, users and accounts all let a user of these accounts in. */
+  static boolean admits(Reservation reservation, Uid user, String userName, List<String> accounts) {
     boolean member =
         reservation.groups() == null
-            || reservation.memberIds().stream().anyMatch(id -> id == request.userId().value());
+            || reservation.memberIds().stream().anyMatch(id -> id == user.value());
     return member
-        && isAmong(reservation.users(), request.userName(), request.userId().toString())
+        && isAmong(reservation.users(), userName, user.toString())
         && isAnyAmong(reservation.accounts(), accounts);
   }
 
@@ -252,12 +256,11 @@ public final class Reservations {
   }
 
   /**
-   * True if a user counts as one of its users, who see it in spite of PrivateData and may be
-   * allowed to delete it. slurmctld asks for no accounts there, and up to 25.11 does not tell those
-   * whom {@code Users=-name} keeps out from those whom it lets in: it is the former who count then.
+   * True if a user counts as one of its users where associations are not enforced. slurmctld asks
+   * for no accounts then, and up to 25.11 does not tell those whom {@code Users=-name} keeps out
+   * from those whom it lets in: it is the former who count then.
    */
-  public static boolean isFor(
-      Reservation reservation, long userId, String userName, Release release) {
+  static boolean isFor(Reservation reservation, long userId, String userName, Release release) {
     boolean member = reservation.memberIds().stream().anyMatch(id -> id == userId);
     String users = reservation.users() == null ? "" : reservation.users();
     boolean except = users.startsWith(EXCEPT);

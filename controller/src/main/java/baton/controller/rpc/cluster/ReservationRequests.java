@@ -10,6 +10,7 @@ import baton.controller.command.UpdateReservation;
 import baton.controller.conf.GroupMembers;
 import baton.controller.lifecycle.StandIn;
 import baton.controller.lifecycle.access.Right;
+import baton.controller.lifecycle.reservation.ReservationAccess;
 import baton.controller.lifecycle.reservation.Reservations;
 import baton.controller.lifecycle.tres.TresOption;
 import baton.controller.model.ClusterState;
@@ -281,7 +282,6 @@ public final class ReservationRequests {
 
   private static boolean isFor(
       Reservation reservation, Caller caller, String userName, ClusterState state) {
-    return Reservations.isFor(
-        reservation, caller.uid().value(), userName, StandIn.of(state.config()));
+    return ReservationAccess.isFor(state, reservation, caller.uid(), userName);
   }
 }
