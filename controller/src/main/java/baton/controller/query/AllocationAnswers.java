@@ -3,6 +3,7 @@ package baton.controller.query;
 import baton.controller.lifecycle.SelectPlugin;
 import baton.controller.lifecycle.accounting.JobQos;
 import baton.controller.lifecycle.node.NodeAliases;
+import baton.controller.lifecycle.node.NodeLifecycle;
 import baton.controller.lifecycle.node.NodeLists;
 import baton.controller.lifecycle.node.ToldCpus;
 import baton.controller.lifecycle.reservation.Reservations;
@@ -74,8 +75,8 @@ public final class AllocationAnswers {
     for (Allocation allocation : job.allocation()) {
       for (NodeAllocation share : allocation.nodes()) {
         Node node = state.nodes().get(share.node()).orElse(null);
-        if (node != null && !node.registration().isEmpty()) {
-          lowest = Math.min(lowest, node.registration().get(0).protocolVersion());
+        if (node != null) {
+          lowest = Math.min(lowest, NodeLifecycle.protocolVersion(node).orElse(lowest));
         }
       }
     }

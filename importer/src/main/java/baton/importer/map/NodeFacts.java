@@ -10,6 +10,7 @@ import baton.controller.model.NodeState;
 import baton.controller.model.flag.NodeFlag;
 import baton.protocol.state.SavedNode;
 import baton.protocol.type.NoVal;
+import baton.protocol.type.Release;
 import java.time.Instant;
 import java.util.List;
 import java.util.Objects;
@@ -156,6 +157,8 @@ final class NodeFacts {
     return node.definition(definition.build())
         .powerTime(powerTime(saved))
         .registrationOwed(true)
+        .importedProtocolVersion(
+            Release.of(saved.protocolVersion()).map(Release::protocolVersion).orElse(0))
         .build();
   }
 

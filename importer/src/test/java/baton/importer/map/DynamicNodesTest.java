@@ -2,6 +2,7 @@ package baton.importer.map;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import baton.controller.dispatch.node.NodeTargets;
 import baton.controller.lifecycle.node.DynamicNodes;
 import baton.controller.model.Allocation;
 import baton.controller.model.ClusterConfig;
@@ -69,6 +70,15 @@ class DynamicNodesTest {
     Node node = NodeFacts.take(saved, FIXTURE.state().config());
     assertEquals(
         List.of("gpu:3"), node.gres().stream().map(one -> one.name() + ":" + one.count()).toList());
+  }
+
+  /** In a rolling upgrade its slurmd is older than slurmctld, and understands nothing newer. */
+  @Test
+  void aNodeIsSpokenToInItsOwnReleaseBeforeItRegisters() {
+    SavedNode saved =
+        dynamic("d1").toBuilder().protocolVersion(Release.V23_11.protocolVersion()).build();
+    Node node = NodeFacts.take(saved, FIXTURE.state().config());
+    assertEquals(Release.V23_11, NodeTargets.release(FIXTURE.state().with(node), node.name()));
   }
 
   /** The fixture with d1 and d2, which the controllers list by their names. */

@@ -4,6 +4,7 @@ import baton.controller.dispatch.credential.AddressCredentials;
 import baton.controller.dispatch.credential.Credentials;
 import baton.controller.dispatch.names.KeptAnswers;
 import baton.controller.lifecycle.node.NodeAliases;
+import baton.controller.lifecycle.node.NodeLifecycle;
 import baton.controller.model.ClusterState;
 import baton.controller.model.Job;
 import baton.controller.model.Node;
@@ -83,13 +84,15 @@ public final class NodeTargets {
                     host -> AddressCredentials.address(new InetSocketAddress(host, node.port()))));
   }
 
-  /** What a node registered with; before that, what this controller stands in for. */
+  /**
+   * What a node registered with, here or with slurmctld; before that, what this controller stands
+   * in for.
+   */
   public static Release release(ClusterState state, NodeName name) {
     return state
         .nodes()
         .get(name)
-        .filter(node -> !node.registration().isEmpty())
-        .flatMap(node -> Release.of(node.registration().get(0).protocolVersion()))
+        .flatMap(node -> Release.of(NodeLifecycle.protocolVersion(node).orElse(0)))
         .or(() -> Release.ofLabel(state.config().release()))
         .orElse(Release.OLDEST);
   }

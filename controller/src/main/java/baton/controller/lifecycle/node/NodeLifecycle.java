@@ -5,6 +5,7 @@ import baton.controller.model.NodeState;
 import baton.controller.model.flag.NodeFlag;
 import java.util.Arrays;
 import java.util.HashSet;
+import java.util.OptionalInt;
 import java.util.Set;
 
 /**
@@ -74,5 +75,14 @@ public final class NodeLifecycle {
   /** True if nothing runs there that could be ended: a job may have got it before it is up. */
   public static boolean isOff(Node node) {
     return has(node, NodeFlag.POWERED_DOWN | NodeFlag.POWERING_UP);
+  }
+
+  /** The protocol version that its slurmd spoke last; empty if nobody has heard it yet. */
+  public static OptionalInt protocolVersion(Node node) {
+    if (!node.registration().isEmpty()) {
+      return OptionalInt.of(node.registration().get(0).protocolVersion());
+    }
+    int imported = node.importedProtocolVersion();
+    return imported == 0 ? OptionalInt.empty() : OptionalInt.of(imported);
   }
 }
