@@ -10,7 +10,7 @@ import baton.protocol.type.NoVal;
  * @param jobId the job
  * @param stepId the step's number, or one of Slurm's for steps without
  * @param hetComponent component of a heterogeneous step, or NO_VAL
- * @param waiter process id of an srun that waits for a step; else 0
+ * @param waiter tells the sruns apart that wait for a step; else 0
  */
 public record StepKey(JobId jobId, long stepId, long hetComponent, long waiter)
     implements Comparable<StepKey> {

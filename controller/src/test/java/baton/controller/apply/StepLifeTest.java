@@ -396,4 +396,31 @@ class StepLifeTest {
     }
     assertTrue(cluster.state().steps().isEmpty());
   }
+
+  @Test
+  void srunsOfTwoHostsWaitWithTheSameProcessId() {
+    created(asks(2, 8));
+    create(asks(1, 1).host("n1"));
+    create(asks(1, 1).host("n2"));
+    assertEquals(2, waiting());
+  }
+
+  /** As MPI_Abort with status 0 does through PMIx. */
+  @Test
+  void aStepThatIsAbortedWithoutFailureSucceeds() {
+    long noSignalFailure = 1 << 10;
+    Step step = created(asks(1, 1));
+    cluster.apply(
+        SignalJob.builder()
+            .time(cluster.now())
+            .caller(Fixture.ALICE)
+            .jobId(job)
+            .stepId(step.stepId())
+            .signal(9)
+            .flags(noSignalFailure)
+            .build());
+    assertEquals(noSignalFailure, owed(EffectKind.SIGNAL_JOB).flags());
+    ended(step, 0, 0, 9);
+    assertEquals(0, cluster.job(job).derivedExitCode());
+  }
 }

@@ -32,7 +32,13 @@ public enum StepRule implements Rule {
   UNREPORTED_STEPS_DID_NOT_SUCCEED(Format.V5),
 
   /** No step is made while PrologSlurmctld runs. */
-  STEPS_AWAIT_THE_CONTROLLERS_PROLOG(Format.V5);
+  STEPS_AWAIT_THE_CONTROLLERS_PROLOG(Format.V5),
+
+  /** Waiting sruns are told apart by host and process id; one replaced another of the same id. */
+  WAITERS_ARE_OF_THEIR_HOSTS(Format.V5),
+
+  /** A step that PMIx aborts with status 0 has not failed by the signal that ends it. */
+  ABORTS_MAY_SUCCEED(Format.V5);
 
   private final Format since;
 

@@ -9,6 +9,7 @@ import baton.controller.lifecycle.StandIn;
 import baton.controller.lifecycle.gres.GresRequest;
 import baton.controller.lifecycle.gres.StepGresCheck;
 import baton.controller.lifecycle.gres.StepTres;
+import baton.controller.lifecycle.node.NodeLifecycle;
 import baton.controller.lifecycle.step.OpenTaskCount;
 import baton.controller.lifecycle.step.StepPlacement;
 import baton.controller.lifecycle.step.StepRoom;
@@ -153,7 +154,7 @@ public final class StepCreation {
         Step.builder()
             .jobId(job.id())
             .stepId(StepId.PENDING.value())
-            .waiter(request.srunPid())
+            .waiter(waiter(change, request))
             .request(request)
             .state(JobState.PENDING)
             .cpuCount(request.taskCount())
@@ -163,6 +164,15 @@ public final class StepCreation {
             .lastActive(change.now())
             .build());
     return new Reply.Accepted(refusal);
+  }
+
+  /** Nodes that were booted together give out the same process ids. */
+  private static long waiter(Change change, StepRequest request) {
+    if (request.host() == null || !change.follows(StepRule.WAITERS_ARE_OF_THEIR_HOSTS)) {
+      return request.srunPid();
+    }
+    // host names differ in the low bits of their hash, which process ids fill
+    return request.srunPid() ^ Integer.toUnsignedLong(Integer.reverse(request.host().hashCode()));
   }
 
   private static Reply add(
@@ -181,7 +191,7 @@ public final class StepCreation {
     }
     long number = StepNumbers.take(change, job, request, place.nextNode());
     change.removeStep(
-        new StepKey(job.id(), StepId.PENDING.value(), NoVal.NO_VAL, request.srunPid()));
+        new StepKey(job.id(), StepId.PENDING.value(), NoVal.NO_VAL, waiter(change, request)));
     Step step =
         Step.builder()
             .jobId(job.id())
@@ -228,8 +238,8 @@ public final class StepCreation {
     int lowest = ofClient;
     for (StepShare share : shares) {
       Node node = change.node(share.node());
-      if (node != null && !node.registration().isEmpty()) {
-        lowest = Math.min(lowest, node.registration().get(0).protocolVersion());
+      if (node != null) {
+        lowest = Math.min(lowest, NodeLifecycle.protocolVersion(node).orElse(lowest));
       }
     }
     return lowest;

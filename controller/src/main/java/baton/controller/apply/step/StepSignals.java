@@ -18,6 +18,7 @@ import baton.controller.model.NodeName;
 import baton.controller.model.Step;
 import baton.controller.model.StepKey;
 import baton.controller.model.StepShare;
+import baton.controller.model.flag.StepFlag;
 import baton.protocol.error.SlurmError;
 import baton.protocol.type.Behaviour;
 import baton.protocol.type.JobId;
@@ -41,6 +42,9 @@ public final class StepSignals {
 
   /** slurm.h KILL_OOM. */
   private static final long OUT_OF_MEMORY = 1 << 6;
+
+  /** slurm.h KILL_NO_SIG_FAIL. */
+  private static final long NO_SIGNAL_FAILURE = 1 << 10;
 
   private static final long OUT_OF_MEMORY_STATUS = 253;
 
@@ -94,8 +98,12 @@ public final class StepSignals {
       next.requesterUid(command.caller().uid());
       tell(change, step, EffectKind.CLIENT_JOB_COMPLETE, 0);
     }
+    if ((command.flags() & NO_SIGNAL_FAILURE) != 0 && change.follows(StepRule.ABORTS_MAY_SUCCEED)) {
+      long flags = step.request().flags() | StepFlag.NO_SIGNAL_FAILURE;
+      next.request(step.request().toBuilder().flags(flags).build());
+    }
     change.put(next.build());
-    owe(change, step, EffectKind.SIGNAL_JOB, command.signal());
+    owe(change, next.build(), EffectKind.SIGNAL_JOB, command.signal());
   }
 
   /** The batch script and the extern step have no record. */
@@ -133,7 +141,14 @@ public final class StepSignals {
             .hetComponent(step.hetComponent())
             .restartCount(job.restartCount())
             .signal(signal)
+            .flags(mayBeKilled(change, step) ? NO_SIGNAL_FAILURE : 0)
             .nodes(nodes));
+  }
+
+  /** True if a signal that ends the step's tasks is no failure. */
+  static boolean mayBeKilled(Change change, Step step) {
+    return (step.request().flags() & StepFlag.NO_SIGNAL_FAILURE) != 0
+        && change.follows(StepRule.ABORTS_MAY_SUCCEED);
   }
 
   /** The job ends: each srun hears of it. */

@@ -33,6 +33,7 @@ public final class Steps {
   /** Wait status of a step that ran out of memory; it outranks any other. */
   private static final long OUT_OF_MEMORY = 253;
 
+  private static final long SIGNAL_BITS = 0x7f;
   private static final int SIGKILL = 9;
   private static final long KILLED = 9;
 
@@ -62,20 +63,31 @@ public final class Steps {
     }
     BitSet exited = exited(step);
     exited.set((int) command.firstNode(), (int) command.lastNode() + 1);
-    Step told =
+    boolean forgiven = StepSignals.mayBeKilled(change, step) && isBySignal(command.waitStatus());
+    goOnOrEnd(
+        change,
+        job,
         step.toBuilder()
             .exitedNodes(BitString.of(nodes, exited))
-            .exitCode(worse(step.exitCode(), command.waitStatus()))
+            .exitCode(forgiven ? 0 : worse(step.exitCode(), command.waitStatus()))
             .usage(StepUsages.plus(step.usage(), command.usage()))
             .lastActive(change.now())
-            .build();
-    if (exited.cardinality() < nodes) {
-      change.put(told);
+            .build());
+    return Reply.ACCEPTED;
+  }
+
+  private static boolean isBySignal(long waitStatus) {
+    return (waitStatus & SIGNAL_BITS) != 0 && waitStatus != OUT_OF_MEMORY;
+  }
+
+  /** A step ends when it has exited on all of its nodes. */
+  private static void goOnOrEnd(Change change, Job job, Step step) {
+    if (exited(step).cardinality() < step.shares().size()) {
+      change.put(step);
     } else {
-      end(change, job, told);
+      end(change, job, step);
       StepSignals.wake(change, job.id());
     }
-    return Reply.ACCEPTED;
   }
 
   private static BitSet exited(Step step) {
@@ -161,9 +173,8 @@ public final class Steps {
       List<NodeName> told =
           whole ? step.shares().stream().map(StepShare::node).toList() : List.of(node);
       StepSignals.owe(change, step, EffectKind.TERMINATE_STEP, SIGKILL, told);
-      if (exited.cardinality() == nodes && change.follows(StepRule.STEPS_GET_OVER_LOST_NODES)) {
-        end(change, change.job(job.id()), left);
-        StepSignals.wake(change, job.id());
+      if (change.follows(StepRule.STEPS_GET_OVER_LOST_NODES)) {
+        goOnOrEnd(change, change.job(job.id()), left);
       }
     }
   }
@@ -212,13 +223,7 @@ public final class Steps {
     }
     BitSet exited = exited(step);
     exited.set(number);
-    Step told = step.toBuilder().exitedNodes(BitString.of(nodes, exited)).build();
-    if (exited.cardinality() < nodes) {
-      change.put(told);
-    } else {
-      end(change, job, told);
-      StepSignals.wake(change, job.id());
-    }
+    goOnOrEnd(change, job, step.toBuilder().exitedNodes(BitString.of(nodes, exited)).build());
   }
 
   private static boolean isSame(RunningStep there, Step step) {

@@ -23,6 +23,9 @@ public final class StepFlag {
   /** --overlap: what the step uses is not counted as used. */
   public static final long OVERLAP = 1 << 6;
 
+  /** The signal that ends it is no failure: PMIx has aborted it with status 0. */
+  public static final long NO_SIGNAL_FAILURE = 1 << 7;
+
   /** --external-launcher, as mpirun starts its daemons: slurmctld counts nothing as used. */
   public static final long EXTERNAL_LAUNCHER = 1 << 8;
 
