@@ -6,6 +6,7 @@ import baton.controller.lifecycle.gres.StepTres;
 import baton.controller.model.Allocation;
 import baton.controller.model.Job;
 import baton.controller.model.Step;
+import baton.controller.model.resource.GresAmount;
 import baton.controller.query.WireGres;
 import baton.protocol.message.GresJobState;
 import baton.protocol.message.GresNodeBits;
@@ -20,6 +21,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Objects;
 import java.util.function.Predicate;
+import java.util.stream.LongStream;
 
 /** Generic resources of jobs and steps as slurmctld saves them. */
 final class GresExport {
@@ -74,16 +76,16 @@ final class GresExport {
       GresJobState.Builder saved) {
     int nodes = job.allocation().get(0).nodes().size();
     long[] counts = new long[nodes];
-    long total = 0;
     BitString[] bits = new BitString[nodes];
     List<GresPerDevice> perDevice = none(nodes);
     for (GresJobState one : given) {
       if (!meant.test(one)) {
         continue;
       }
-      total += one.totalGres();
       for (int n = 0; n < nodes; n++) {
-        counts[n] += one.countPerNode().get(n);
+        // only the list of what a job holds marks a no_consume resource
+        long count = one.countPerNode().get(n);
+        counts[n] += count == GresAmount.UNCOUNTED ? Math.max(1, saved.gresPerNode()) : count;
         BitString own = one.bitsPerNode().get(n).bits();
         bits[n] = own == null || bits[n] == null ? (own == null ? bits[n] : own) : bits[n].or(own);
         if (one.perDevice().get(n).present()) {
@@ -96,7 +98,7 @@ final class GresExport {
       devices.add(GresNodeBits.builder().bits(own).build());
     }
     saved
-        .totalGres(total)
+        .totalGres(LongStream.of(counts).sum())
         .nodeCount(nodes)
         .hasCountPerNode(true)
         .countPerNode(Longs.owning(counts))
@@ -156,7 +158,9 @@ final class GresExport {
   private static void add(
       GresStepState used, long[] counts, BitString[] bits, List<GresPerDevice> perDevice) {
     for (int n = 0; n < counts.length; n++) {
-      counts[n] += used.countPerNode().get(n);
+      // steps use up nothing of a no_consume resource
+      long count = used.countPerNode().get(n);
+      counts[n] += count == GresAmount.UNCOUNTED ? 0 : count;
       BitString own = used.bitsPerNode().get(n).bits();
       if (own != null) {
         bits[n] = bits[n] == null ? own : bits[n].or(own);

@@ -162,6 +162,7 @@ public final class StateWriter implements AutoCloseable {
     }
     makeDirectories(directory.getParent());
     Files.createDirectory(directory, PosixFilePermissions.asFileAttribute(PRIVATE_DIRECTORY));
+    Files.setPosixFilePermissions(directory, PRIVATE_DIRECTORY); // whatever the umask
     owner.give(directory);
   }
 

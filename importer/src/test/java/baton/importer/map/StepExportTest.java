@@ -18,9 +18,11 @@ import baton.controller.model.NodeName;
 import baton.controller.model.NodeResources;
 import baton.controller.model.Step;
 import baton.controller.model.StepRequest;
+import baton.controller.model.StepShare;
 import baton.controller.model.StepUsage;
 import baton.controller.model.flag.JobFlag;
 import baton.controller.model.flag.StepFlag;
+import baton.controller.model.resource.GresAmount;
 import baton.controller.model.resource.Resources;
 import baton.importer.map.accounting.CountedTres;
 import baton.protocol.message.GresJobState;
@@ -133,6 +135,24 @@ class StepExportTest {
     SavedStep uncounted = last(saved).toBuilder().cpuAllocationValues(Ints.of()).build();
     StepImport mapper = new StepImport(new SavedGres(state.config()), now);
     assertEquals(1, mapper.shares(runs, uncounted).get(0).cpuCount());
+  }
+
+  @Test
+  void aStepUsesUpNothingOfANoConsumeResource() {
+    HeldGres lustre = HeldGres.builder().name("lustre").count(GresAmount.UNCOUNTED).build();
+    NodeAllocation share = SHARE.toBuilder().gres(List.of(lustre)).build();
+    Job runs =
+        job.toBuilder()
+            .request(job.request().toBuilder().tresPerNode("gres/lustre:2").build())
+            .allocation(List.of(Allocation.builder().nodes(List.of(share)).build()))
+            .build();
+    StepShare all =
+        NodeResources.stepShare(share.node(), NodeResources.heldBy(share))
+            .taskIds(Longs.of(0))
+            .build();
+    Step step = onOneThread().toBuilder().shares(List.of(all)).build();
+    assertEquals(Longs.of(0), GresExport.allocated(runs, List.of(step)).get(0).stepCountPerNode());
+    assertEquals(Longs.of(2), GresExport.requested(runs).get(0).countPerNode());
   }
 
   private static SavedStep last(SavedJob saved) {

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 
 import baton.controller.conf.ConfOutcome;
 import baton.controller.conf.SlurmConf;
+import baton.controller.lifecycle.job.BackedUpRuns;
 import baton.controller.model.Association;
 import baton.controller.model.ClusterConfig;
 import baton.controller.model.ClusterState;
@@ -22,6 +23,7 @@ import baton.protocol.type.Release;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Instant;
 import java.util.List;
 import java.util.OptionalLong;
 import org.junit.jupiter.api.Test;
@@ -59,6 +61,22 @@ final class DroppedRecordsTest {
     assertEquals(
         List.of("slurmctld would lose jobs: there are 3, and MaxJobCount is 3"),
         reasons(state, "MaxJobCount=3"));
+  }
+
+  @Test
+  void accountingRecordsOfARestoredBackup() throws IOException {
+    ClusterState state = with("AccountingStorageType", "accounting_storage/slurmdbd");
+    state =
+        state.toBuilder()
+            .facts(state.facts().toBuilder().restoredAt(Instant.ofEpochSecond(1)).build())
+            .build()
+            .with(Job.builder().id(JobId.of(1)).build());
+    assertEquals(List.of(), reasons(state, ""));
+    Job held = Job.builder().id(JobId.of(2)).stateDescription(BackedUpRuns.IN_DOUBT).build();
+    assertEquals(
+        List.of(
+            "slurmctld would overwrite the accounting records of jobs from the restored backup: 2"),
+        reasons(state.with(held), ""));
   }
 
   @Test

@@ -1,0 +1,43 @@
+package baton.shadow.takeover.danger;
+
+import baton.controller.lifecycle.AccountingSettings;
+import baton.controller.lifecycle.job.BackedUpRuns;
+import baton.controller.model.ClusterState;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * Jobs of a restored backup whose records in slurmdbd are truer than the state. slurmctld reports
+ * the end of each job that it loads as ended, and of each that is cancelled later.
+ *
+ * <p>Source of the behaviour: 22.05-26.05 src/slurmctld/job_mgr.c.
+ */
+final class RestoredRecords {
+  private static final int MOST_NAMED = 10;
+
+  private RestoredRecords() {}
+
+  static Optional<Danger> of(ClusterState state) {
+    if (state.facts().restoredAt() == null || !AccountingSettings.recordsJobs(state.config())) {
+      return Optional.empty();
+    }
+    List<String> jobs =
+        state.jobs().values().stream()
+            .filter(job -> BackedUpRuns.isKnownBetter(state.facts(), job))
+            .map(job -> job.id().toString())
+            .toList();
+    if (jobs.isEmpty()) {
+      return Optional.empty();
+    }
+    String named =
+        String.join(", ", jobs.subList(0, Math.min(jobs.size(), MOST_NAMED)))
+            + (jobs.size() > MOST_NAMED ? " and more" : "");
+    return Optional.of(
+        new Danger(
+            List.of(),
+            "slurmctld would overwrite the accounting records of jobs from the restored backup: "
+                + named,
+            "release or cancel those that are held, and wait until squeue -t all no longer shows"
+                + " those that have ended (MinJobAge)"));
+  }
+}
