@@ -54,6 +54,7 @@ class EndToEndIT {
           "placement",
           "questions",
           "reservations",
+          "shapes",
           "steps",
           "texts",
           "triggers",

@@ -164,7 +164,16 @@ public enum JobRule implements Rule {
   HOLDS_COST_AGE_UNDER_LIMITS(Format.V5),
 
   /** PrologSlurmctld and EpilogSlurmctld are told the QOS, and the reservation that a job got. */
-  SCRIPTS_KNOW_QOS_AND_RESERVATION(Format.V5);
+  SCRIPTS_KNOW_QOS_AND_RESERVATION(Format.V5),
+
+  /** Tasks count as asked for if a client names their number, not if it follows from others. */
+  DERIVED_TASKS_ARE_NOT_GIVEN(Format.V5),
+
+  /** --spread-job without a number of tasks sets no range of nodes; it took all nodes. */
+  ONLY_TASKS_ARE_SPREAD(Format.V5),
+
+  /** MaxMemPerCPU of the first of a job's partitions adds no CPUs to it in the others. */
+  MEMORY_IS_SHAPED_WHERE_IT_RUNS(Format.V5);
 
   private final Format since;
 

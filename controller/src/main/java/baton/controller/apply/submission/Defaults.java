@@ -21,8 +21,15 @@ import java.util.List;
 final class Defaults {
   private Defaults() {}
 
+  /**
+   * @param hasTasks whether the client has named the number of tasks
+   */
   static JobRequest completed(
-      Change change, Access caller, JobRequest asked, List<PartitionName> partitions) {
+      Change change,
+      Access caller,
+      JobRequest asked,
+      List<PartitionName> partitions,
+      boolean hasTasks) {
     Partition first = change.partition(partitions.get(0));
     JobRequest.Builder full = asked.toBuilder().partitions(partitions);
     full.partitionGiven(!asked.partitions().isEmpty());
@@ -30,8 +37,7 @@ final class Defaults {
     long flags = asked.bitFlags() & ~notTheirs;
     boolean memoryGiven = asked.memoryMiB() != NoVal.NO_VAL64;
     boolean tasksGiven =
-        asked.taskCount() != NoVal.NO_VAL
-            && Behaviour.GIVEN_TASKS_ARE_FLAGGED.in(StandIn.of(change.config()));
+        hasTasks && Behaviour.GIVEN_TASKS_ARE_FLAGGED.in(StandIn.of(change.config()));
     flags |= memoryGiven ? RequestFlag.MEMORY_GIVEN : 0;
     full.bitFlags(flags | (tasksGiven ? RequestFlag.TASKS_GIVEN : 0));
     if (!memoryGiven) {
@@ -50,7 +56,10 @@ final class Defaults {
       full.beginTime(null);
     }
     boolean spreads = (asked.bitFlags() & RequestFlag.SPREAD) != 0;
-    if (spreads && asked.maxNodes() == 0 && asked.taskCount() != 0) {
+    boolean none =
+        asked.taskCount() == 0
+            || (asked.taskCount() == NoVal.NO_VAL && change.follows(JobRule.ONLY_TASKS_ARE_SPREAD));
+    if (spreads && asked.maxNodes() == 0 && !none) {
       full.maxNodes(Math.min(change.nodes().size(), asked.taskCount()));
     }
     if (!caller.may(Right.FAVOUR_JOBS) && asked.priorityAsked() != 0) {

@@ -159,11 +159,14 @@ final class Prospects {
   }
 
   /**
-   * The job with the CPUs that MaxMemPerCPU adds for its memory, unless its first partition does
-   * not take it anyway.
+   * The job with the CPUs that MaxMemPerCPU adds for its memory, unless its partition does not take
+   * it anyway. One for several partitions gets them where it starts.
    */
   static JobRequest shaped(Change change, JobRequest request, CountedFor whose) {
     PartitionName first = request.partitions().get(0);
+    if (request.partitions().size() > 1 && change.follows(JobRule.MEMORY_IS_SHAPED_WHERE_IT_RUNS)) {
+      return request;
+    }
     if (change.follows(JobRule.PARTITIONS_ADMIT_ALIKE)) {
       PartitionAdmission.Bar bar =
           new PartitionAdmission(change.state())

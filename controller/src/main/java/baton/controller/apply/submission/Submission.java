@@ -86,7 +86,12 @@ public final class Submission {
     if (refusal != null) {
       return Reply.rejected(refusal);
     }
-    JobRequest open = Defaults.completed(change, caller, standing.request(), choice.names());
+    boolean hasTasks =
+        (change.follows(JobRule.DERIVED_TASKS_ARE_NOT_GIVEN) ? command.request() : asked)
+                .taskCount()
+            != NoVal.NO_VAL;
+    JobRequest open =
+        Defaults.completed(change, caller, standing.request(), choice.names(), hasTasks);
     JobRequest full = withinWallLimits(change, open, standing);
     if (!Prospects.mayHaveMemory(change, full)) {
       return Reply.rejected(SlurmError.ESLURM_INVALID_TASK_MEMORY);

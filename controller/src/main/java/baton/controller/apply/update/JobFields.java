@@ -170,6 +170,11 @@ final class JobFields {
       before = before.toBuilder().maxNodes(0).build();
       request.bitFlags(request.build().bitFlags() & ~RequestFlag.IMPLICIT_MAX_NODES);
     }
+    if (wanted.taskCount() != NoVal.NO_VAL
+        && change.follows(JobRule.DERIVED_TASKS_ARE_NOT_GIVEN)
+        && Behaviour.GIVEN_TASKS_ARE_FLAGGED.in(StandIn.of(change.config()))) {
+      request.bitFlags(request.bitFlags() | RequestFlag.TASKS_GIVEN);
+    }
     if (tasksGetCpus) {
       return NewSize.of(before, wanted, request);
     }

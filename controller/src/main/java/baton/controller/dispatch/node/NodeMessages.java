@@ -82,7 +82,7 @@ final class NodeMessages {
             .userId(request.userId())
             .groupId(request.groupId())
             .partition(job.partition().value())
-            .taskCount(TaskCount.of(state, job))
+            .taskCount(TaskCount.forScript(state, job))
             .minMemoryPerNodeMib(memory)
             .openMode(request.openMode())
             .overcommit(request.overcommit() ? 1 : 0)

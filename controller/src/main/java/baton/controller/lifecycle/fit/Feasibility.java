@@ -3,6 +3,7 @@ package baton.controller.lifecycle.fit;
 import baton.controller.lifecycle.SelectPlugin;
 import baton.controller.lifecycle.StandIn;
 import baton.controller.lifecycle.gres.GpuDefaults;
+import baton.controller.lifecycle.job.TaskCount;
 import baton.controller.lifecycle.node.NodeLifecycle;
 import baton.controller.lifecycle.node.SystemCores;
 import baton.controller.model.ClusterConfig;
@@ -82,7 +83,6 @@ public record Feasibility(ClusterState state) {
     ClusterConfig config = state.config();
     JobRequest there = PartitionMemory.in(state, partition, asked);
     JobRequest request = atLeast(GpuDefaults.in(config, partition, there));
-    GresFit gres = new GresFit(config, request, state.facts().format());
     Set<String> excluded = excluded(request);
     RequiredNodes named = RequiredNodes.of(request);
     HostList required = named.all();
@@ -94,9 +94,18 @@ public record Feasibility(ClusterState state) {
     long allowed = request.maxNodes() != 0 ? most : partition.maxNodes();
     long counted =
         state.facts().format().atLeast(Format.V5) ? Math.max(allowed, least) : Long.MAX_VALUE;
+    long withTasks =
+        state.facts().format().atLeast(Format.V5)
+            ? Math.min(counted, TaskCount.mostNodes(state, request, least))
+            : counted;
+    GresFit gres = new GresFit(config, request, state.facts().format(), withTasks);
     long minCpus = request.overcommit() ? 0 : request.minCpus();
     // JobRule.WHOLE_NODES_KEEP_TO_THE_PARTITION
     boolean heedsShare = state.facts().format().atLeast(Format.V5);
+    boolean hasRoom =
+        !state.facts().format().atLeast(Format.V5)
+            || request.maxNodes() == 0
+            || nodesForTasks(request) <= request.maxNodes();
     String text = null;
     FeatureFit fit =
         new FeatureFit(
@@ -119,15 +128,15 @@ public record Feasibility(ClusterState state) {
       if (heedsShare && isTooLarge(config, request, partition, node.definition())) {
         continue;
       }
-      int usable = gres.cpus(node, gres.idleCpus(node, memory));
+      int usable = gres.cpus(node, gres.idleCpus(node, partition, memory));
       if (usable > 0) {
         fit.add(node, usable, state.order().indexOf(name));
-        if (fit.sufficesAlready(least, minCpus) && gres.suffices()) {
+        if (hasRoom && fit.sufficesAlready(least, minCpus) && gres.suffices()) {
           return null;
         }
       }
     }
-    if (fit.suffices(least, most, minCpus) && gres.suffices()) {
+    if (hasRoom && fit.suffices(least, most, minCpus) && gres.suffices()) {
       return null;
     }
     return new Verdict(
@@ -171,11 +180,14 @@ public record Feasibility(ClusterState state) {
 
   private static long leastNodes(JobRequest request, Partition partition) {
     long least = Math.max(1, Math.max(request.minNodes(), partition.minNodes()));
-    if (request.tasksPerNode() > 0 && request.taskCount() != NoVal.NO_VAL) {
-      long forTasks = (request.taskCount() + request.tasksPerNode() - 1) / request.tasksPerNode();
-      least = Math.max(least, forTasks);
-    }
-    return least;
+    return Math.max(least, nodesForTasks(request));
+  }
+
+  /** The nodes that the tasks fill under --ntasks-per-node; 0 for no say. */
+  private static long nodesForTasks(JobRequest request) {
+    return request.tasksPerNode() > 0 && request.taskCount() != NoVal.NO_VAL
+        ? (request.taskCount() + request.tasksPerNode() - 1) / request.tasksPerNode()
+        : 0;
   }
 
   /** True if the node is no smaller than the job wants each of its nodes, whoever else uses it. */

@@ -6,7 +6,6 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
-import java.util.PriorityQueue;
 import java.util.Set;
 
 /** Whether nodes, all idle, suffice for a job with its constraint on their features. */
@@ -21,10 +20,7 @@ final class FeatureFit {
   private final boolean anyWillDo;
   private final long mostCounted;
 
-  /** The CPUs of the largest nodes so far, and their sum. */
-  private final PriorityQueue<Integer> largest = new PriorityQueue<>();
-
-  private long cpusSoFar;
+  private final Largest cpusSoFar;
 
   /**
    * @param required names of nodes that the job must have
@@ -33,6 +29,7 @@ final class FeatureFit {
    */
   FeatureFit(Constraints wanted, Set<String> required, NodeCounts listed, long mostCounted) {
     this.mostCounted = mostCounted;
+    this.cpusSoFar = new Largest(mostCounted);
     this.listed = listed;
     this.wanted = wanted;
     this.required = required;
@@ -50,11 +47,7 @@ final class FeatureFit {
    * @param order the node's place in the cluster
    */
   void add(Node node, int cpus, int order) {
-    cpusSoFar += cpus;
-    largest.add(cpus);
-    if (largest.size() > mostCounted) {
-      cpusSoFar -= largest.remove();
-    }
+    cpusSoFar.add(cpus);
     candidates.add(
         new Candidate(
             node.name().value(),
@@ -70,7 +63,7 @@ final class FeatureFit {
 
   /** True if the nodes so far are enough whatever else there is: most jobs are small. */
   boolean sufficesAlready(long leastNodes, long minCpus) {
-    return anyWillDo && candidates.size() >= leastNodes && cpusSoFar >= minCpus;
+    return anyWillDo && candidates.size() >= leastNodes && cpusSoFar.sum() >= minCpus;
   }
 
   /** True if the nodes are enough. */

@@ -1,5 +1,6 @@
 package baton.controller.lifecycle.fit;
 
+import baton.controller.lifecycle.SelectPlugin;
 import baton.controller.lifecycle.gres.GresNeed;
 import baton.controller.lifecycle.gres.GresRequest;
 import baton.controller.lifecycle.gres.RestrictedCores;
@@ -7,11 +8,13 @@ import baton.controller.lifecycle.gres.fit.GresOffer;
 import baton.controller.lifecycle.gres.fit.GresRules;
 import baton.controller.lifecycle.node.NodeCapacity;
 import baton.controller.lifecycle.node.SystemCores;
+import baton.controller.lifecycle.node.WholeCores;
 import baton.controller.model.ClusterConfig;
 import baton.controller.model.Format;
 import baton.controller.model.JobRequest;
 import baton.controller.model.Node;
 import baton.controller.model.NodeResources;
+import baton.controller.model.Partition;
 import baton.controller.model.resource.Resources;
 import baton.protocol.type.BitString;
 import java.util.BitSet;
@@ -29,9 +32,18 @@ final class GresFit {
   /** Cores kept for the system; null where the rules of an earlier format count. */
   private final SystemCores system;
 
-  private final Map<GresNeed, Long> found = new HashMap<>();
+  /** What the nodes so far have of each need. */
+  private final Map<GresNeed, Largest> found = new HashMap<>();
 
-  GresFit(ClusterConfig config, JobRequest request, Format format) {
+  private final long mostNodes;
+  private final Format format;
+
+  /**
+   * @param mostNodes of how many nodes the devices count together
+   */
+  GresFit(ClusterConfig config, JobRequest request, Format format, long mostNodes) {
+    this.mostNodes = mostNodes;
+    this.format = format;
     this.config = config;
     this.request = request;
     this.asked = GresRequest.of(request, format);
@@ -39,14 +51,21 @@ final class GresFit {
   }
 
   /** CPUs that the request can use of a node that nobody else uses. */
-  int idleCpus(Node node, boolean memory) {
+  int idleCpus(Node node, Partition partition, boolean memory) {
     NodeCapacity idle = idle(node, memory);
     if (system == null) {
       return idle.cpus(request);
     }
     BitString kept = system.keptFrom(request, node.definition());
-    BitString open = idle.free().cores().andNot(kept);
-    return system.left(request, node.definition(), idle.withCores(open).cpus(request));
+    NodeCapacity open = idle.withCores(idle.free().cores().andNot(kept));
+    int cpus = system.left(request, node.definition(), open.cpus(request));
+    if (partition.maxShare() == 0 || request.shareMode() == 0 || SelectPlugin.isLinear(config)) {
+      return cpus;
+    }
+    boolean tooFew =
+        WholeCores.areForTasksAlone(config, request)
+            && open.forTasks(request).freeCpus(request) < request.minCpusPerNode();
+    return tooFew ? 0 : WholeCores.usable(open, request, config.selectTypeParameters(), cpus);
   }
 
   /** The node, but for cores that are kept for others. */
@@ -68,7 +87,7 @@ final class GresFit {
       cores.andNot(system.keptFrom(request, node.definition()).toBitSet());
     }
     // slurmctld lets jobs in that ask for more of a shared device than one has
-    GresRules rules = GresRules.of(config, request).withSeveralShared();
+    GresRules rules = GresRules.of(config, request).withSeveralShared().in(format);
     GresOffer offer = GresOffer.of(node, idle.gres(), asked, rules, cores);
     long memoryMiB = (config.selectTypeParameters() & MEMORY) == 0 ? -1 : idle.memoryMiB();
     if (offer == null || !offer.limit(request, usable, memoryMiB, cores, false)) {
@@ -78,12 +97,15 @@ final class GresFit {
     if (share == null) {
       return 0;
     }
-    asked.needs().forEach(need -> found.merge(need, share.of(need), Long::sum));
+    for (GresNeed need : asked.needs()) {
+      found.computeIfAbsent(need, first -> new Largest(mostNodes)).add(share.of(need));
+    }
     return share.cpus();
   }
 
   /** True if the nodes so far have what is asked for as a whole. */
   boolean suffices() {
-    return asked.needs().stream().allMatch(need -> found.getOrDefault(need, 0L) >= need.perJob());
+    return asked.needs().stream()
+        .allMatch(need -> need.perJob() <= (found.containsKey(need) ? found.get(need).sum() : 0));
   }
 }

@@ -3,6 +3,7 @@ package baton.controller.lifecycle.node;
 import baton.controller.model.JobRequest;
 import baton.controller.model.NodeDefinition;
 import baton.controller.model.NodeResources;
+import baton.controller.model.flag.RequestFlag;
 import baton.controller.model.resource.Resources;
 import baton.protocol.type.BitString;
 import baton.protocol.type.NoVal;
@@ -41,6 +42,13 @@ public record NodeCapacity(
   /** True for nothing per node, as with {@code --mem=0}. Nothing per CPU is no memory. */
   public static boolean wantsAllMemory(JobRequest request) {
     return request.memoryMiB() == 0 && !request.memoryPerCpu();
+  }
+
+  /** Whether a job gets the memory that comes with its devices, and no other. */
+  public static boolean takesMemoryOfDevices(JobRequest request) {
+    return request.memoryMiB() == 0
+        && request.memoryPerTres() != null
+        && (request.bitFlags() & RequestFlag.MEMORY_GIVEN) == 0;
   }
 
   /** Memory that comes with so many CPUs on these cores of a node. */
@@ -205,8 +213,7 @@ public record NodeCapacity(
       return cpus;
     }
     if (wantsAllMemory(request)) {
-      // with its GPUs it gets the memory that comes with them
-      return untouchedMemory || request.memoryPerTres() != null ? cpus : 0;
+      return untouchedMemory || takesMemoryOfDevices(request) ? cpus : 0;
     }
     if (!request.memoryPerCpu()) {
       return request.memoryMiB() > free.memoryMiB() ? 0 : cpus;

@@ -1,6 +1,7 @@
 package baton.controller.scheduler.select;
 
 import baton.controller.lifecycle.node.NodeCapacity;
+import baton.controller.lifecycle.node.WholeCores;
 import baton.controller.model.JobRequest;
 import baton.controller.model.NodeDefinition;
 import baton.protocol.type.BitString;
@@ -30,7 +31,7 @@ final class CoreChoice {
     this.size = capacity.free().cores().size();
     this.free = capacity.free().cores().toBitSet();
     this.perCore = NodeCapacity.usedOfCore(request, defined);
-    this.missing = cpus;
+    this.missing = WholeCores.forCpus(request, defined, cpus) * perCore;
   }
 
   /** The cores for {@code cpus} CPUs. */
@@ -104,6 +105,12 @@ final class CoreChoice {
           free.clear(core);
           over--;
         }
+      }
+    }
+    // the first sockets stay untouched as long as the others suffice
+    for (int socket = 0; socket < defined.sockets(); socket++) {
+      if ((free.cardinality() - freeOf(socket)) * perCore >= missing) {
+        free.clear(first(socket), first(socket + 1));
       }
     }
   }

@@ -76,12 +76,7 @@ final class GivenGres {
     return false;
   }
 
-  /** Whether the job gets the memory that comes with its devices, and no other. */
-  static boolean setsMemory(JobRequest request) {
-    return request.memoryMiB() == 0 && request.memoryPerTres() != null;
-  }
-
-  /** That memory. */
+  /** The memory that comes with these devices. */
   static long memoryMiB(JobRequest request, Gres gres) {
     long memoryMiB = 0;
     for (GresNeed need : GresRequest.of(request).needs()) {

@@ -6,6 +6,7 @@ import baton.controller.lifecycle.gres.GresRequest;
 import baton.controller.model.JobRequest;
 import java.util.Arrays;
 import java.util.List;
+import java.util.stream.IntStream;
 
 /** What a job asks for as a whole of generic resources, while its nodes are chosen one by one. */
 final class GresQuota {
@@ -58,6 +59,12 @@ final class GresQuota {
       missing[i] -= here;
     }
     return used == 0 ? cpus : used;
+  }
+
+  /** True if the job takes all that a node offers, and still has one for each later node. */
+  boolean needsAllOf(NodeOffer offer, int laterNodes) {
+    return IntStream.range(0, missing.length)
+        .allMatch(i -> offer.share().of(needs.get(i)) + Math.max(0, laterNodes) <= missing[i]);
   }
 
   /** True if these nodes have all that is missing. */

@@ -296,6 +296,9 @@ final class NodeChoice {
       if (cpus > left) {
         cpus = (int) Math.max(left, Math.max(1, request.minCpusPerNode()));
         cpus = Math.max(cpus, (int) Math.min(offered, gres.cpusOfNode()));
+        if (offer.bringsCores(request) && gres.needsAllOf(offer, minMissingNodes - 1)) {
+          cpus = Math.max(cpus, Math.min(offered, offer.leastCpus()));
+        }
       }
     }
     int ofDevices = gres.isNone() ? cpus : gres.take(offer, cpus);

@@ -8,6 +8,7 @@ import baton.controller.lifecycle.gres.fit.GresOffer;
 import baton.controller.lifecycle.gres.fit.GresRules;
 import baton.controller.lifecycle.node.NodeCapacity;
 import baton.controller.lifecycle.node.NodeLifecycle;
+import baton.controller.lifecycle.node.WholeCores;
 import baton.controller.model.Holding;
 import baton.controller.model.JobRequest;
 import baton.controller.model.Node;
@@ -140,7 +141,11 @@ record NodeOffer(
       capacity = capacity.withCores(BitString.of(free.cores().size(), cores));
     }
     int cpus = rules.system().left(request, defined, capacity.cpus(request));
-    if (cpus > 0 && rules.wholeTasks() && !exclusive) {
+    if (!exclusive) {
+      cpus = WholeCores.usable(capacity, request, pool.selectParameters(partition), cpus);
+    }
+    // where devices are wanted, they choose the cores
+    if (cpus > 0 && rules.wholeTasks() && !exclusive && asked.isNone()) {
       capacity = capacity.forTasks(request);
       cpus = Math.min(cpus, capacity.freeCpus(request));
       cpus = cpus < request.minCpusPerNode() ? 0 : cpus;
@@ -155,6 +160,16 @@ record NodeOffer(
                     capacity.free().cores().toBitSet(),
                     exclusive));
     return enough ? new NodeOffer(node, place, capacity, cpus, gres, null, free.cores()) : null;
+  }
+
+  /** The CPUs that the job must have here for its devices; 0 for no say. */
+  int leastCpus() {
+    return share == null ? 0 : share.leastCpus();
+  }
+
+  /** True if the job gets the cores beside its devices, though its tasks need fewer. */
+  boolean bringsCores(JobRequest request) {
+    return gres != null && gres.bringsCores(request);
   }
 
   /** True if the job is to have only cores near its devices, though it need not. */

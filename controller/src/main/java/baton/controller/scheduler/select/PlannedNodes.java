@@ -107,15 +107,9 @@ final class PlannedNodes {
    * @param memory whether memory is given out
    * @param wholeNodes whether all jobs get whole nodes
    * @param wholeTasks whether a node offers no cores beyond those that whole tasks fill
-   * @param givenTasks whether CPUs follow the number of tasks that was asked for, not of CPUs
    * @param system which cores are kept for the system
    */
-  record Rules(
-      boolean memory,
-      boolean wholeNodes,
-      boolean wholeTasks,
-      boolean givenTasks,
-      SystemCores system) {}
+  record Rules(boolean memory, boolean wholeNodes, boolean wholeTasks, SystemCores system) {}
 
   PlannedNodes(ClusterState snapshot, Instant now) {
     this.snapshot = snapshot;
@@ -130,7 +124,6 @@ final class PlannedNodes {
             (snapshot.config().selectTypeParameters() & MEMORY) != 0,
             SelectPlugin.isLinear(snapshot.config()),
             Behaviour.NODES_OFFER_WHOLE_TASKS.in(StandIn.of(snapshot.config())),
-            Behaviour.GIVEN_TASKS_ARE_LAID_OUT.in(StandIn.of(snapshot.config())),
             SystemCores.of(snapshot.config()));
     this.kinds = new int[nodes.length];
     Map<Kind, Integer> known = new HashMap<>();

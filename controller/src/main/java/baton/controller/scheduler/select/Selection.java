@@ -8,6 +8,7 @@ import baton.controller.lifecycle.fit.PartitionMemory;
 import baton.controller.lifecycle.fit.RequiredNodes;
 import baton.controller.lifecycle.gres.GpuDefaults;
 import baton.controller.lifecycle.gres.GresRequest;
+import baton.controller.lifecycle.job.TaskCount;
 import baton.controller.lifecycle.limit.NodeRanges;
 import baton.controller.lifecycle.node.NodeCapacity;
 import baton.controller.lifecycle.reservation.ReservedNodes;
@@ -390,16 +391,16 @@ public final class Selection {
       long forTasks = (request.taskCount() + request.tasksPerNode() - 1) / request.tasksPerNode();
       least = (int) Math.max(least, Math.min(MOST_NODES, forTasks));
     }
-    if (request.taskCount() != NoVal.NO_VAL && request.taskCount() > 0) {
-      most = (int) Math.min(most, Math.max(request.taskCount(), least));
-    }
+    most = (int) Math.min(most, TaskCount.mostNodes(pool.nodes().snapshot(), request, least));
     return new Numbers(least, most, wanted);
   }
 
   private Allocation allocation(
       JobRequest sized, List<NodeOffer> chosen, Map<Integer, Integer> taken) {
     int[] available = chosen.stream().mapToInt(offer -> taken.get(offer.index())).toArray();
-    TaskLayout layout = new TaskLayout(sized, chosen, available, pool.nodes().rules.givenTasks());
+    TaskLayout layout =
+        new TaskLayout(
+            sized, chosen, available, TaskCount.isLaidOut(pool.nodes().snapshot(), request));
     GivenGres gres = new GivenGres(pool.nodes().snapshot().config(), request, exclusive);
     List<BitString> cores = new ArrayList<>();
     for (int n = 0; n < chosen.size(); n++) {
@@ -444,7 +445,7 @@ public final class Selection {
     long memory = 0;
     if (pool.nodes().rules.memory()) {
       memory =
-          GivenGres.setsMemory(request)
+          NodeCapacity.takesMemoryOfDevices(request)
               ? GivenGres.memoryMiB(request, gres)
               : NodeCapacity.memoryFor(request, defined, system ? offer.cpus() : given, cores);
     }

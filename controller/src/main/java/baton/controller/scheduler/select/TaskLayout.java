@@ -46,10 +46,28 @@ final class TaskLayout {
     this.cpusPerTask = NodeCapacity.cpusPerTask(request);
     boolean counted = request.taskCount() != NoVal.NO_VAL && request.taskCount() > 0;
     layOut(asGiven && counted && !request.overcommit() ? request.taskCount() : mostTasks());
+    if (request.tasksPerNode() > 0) {
+      addCpusOfDevices();
+    }
     for (int n = 0; n < cpus.length; n++) {
-      GresOffer.Share share = offers.get(n).share();
-      int least = share == null ? 0 : share.leastCpus();
-      cpus[n] = Math.max(cpus[n], Math.min(available[n], least));
+      cpus[n] = Math.max(cpus[n], Math.min(available[n], offers.get(n).leastCpus()));
+    }
+  }
+
+  /** CPUs that come with devices are the job's also where it has no task for them. */
+  private void addCpusOfDevices() {
+    long missing =
+        GresCpus.ofJob(GresRequest.of(request), request, cpus.length) - IntStream.of(cpus).sum();
+    boolean progress = true;
+    while (missing > 0 && progress) {
+      progress = false;
+      for (int n = 0; n < cpus.length && missing > 0; n++) {
+        if (cpus[n] < available[n]) {
+          cpus[n]++;
+          missing--;
+          progress = true;
+        }
+      }
     }
   }
 

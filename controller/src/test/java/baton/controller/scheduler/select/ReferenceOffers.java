@@ -1,6 +1,7 @@
 package baton.controller.scheduler.select;
 
 import baton.controller.lifecycle.node.NodeCapacity;
+import baton.controller.lifecycle.node.WholeCores;
 import baton.controller.model.Holding;
 import baton.controller.model.JobRequest;
 import baton.controller.model.Node;
@@ -74,6 +75,9 @@ final class ReferenceOffers {
     NodeCapacity capacity =
         new NodeCapacity(defined, free, pool.memoryIsConsumed(), untouched, byPartition, limit);
     int cpus = capacity.cpus(request);
+    if (!exclusive) {
+      cpus = WholeCores.usable(capacity, request, pool.selectParameters(partition), cpus);
+    }
     if (pool.offersWholeTasks() && !exclusive) {
       capacity = capacity.forTasks(request);
       cpus = Math.min(cpus, capacity.freeCpus(request));

@@ -140,9 +140,8 @@ public final class ReferencePool {
     return Behaviour.NODES_OFFER_WHOLE_TASKS.in(StandIn.of(snapshot.config()));
   }
 
-  /** CPUs follow the number of tasks that was asked for, not the CPUs that were. */
-  boolean laysOutGivenTasks() {
-    return Behaviour.GIVEN_TASKS_ARE_LAID_OUT.in(StandIn.of(snapshot.config()));
+  ClusterState snapshot() {
+    return snapshot;
   }
 
   /**

@@ -2,6 +2,7 @@ package baton.controller.scheduler.select;
 
 import baton.controller.lifecycle.fit.Constraints;
 import baton.controller.lifecycle.fit.RequiredNodes;
+import baton.controller.lifecycle.job.TaskCount;
 import baton.controller.lifecycle.node.NodeCapacity;
 import baton.controller.lifecycle.node.NodeLifecycle;
 import baton.controller.lifecycle.reservation.ReservedNodes;
@@ -163,9 +164,7 @@ public final class ReferenceSelection {
       long forTasks = (request.taskCount() + request.tasksPerNode() - 1) / request.tasksPerNode();
       least = (int) Math.max(least, Math.min(MOST_NODES, forTasks));
     }
-    if (request.taskCount() != NoVal.NO_VAL && request.taskCount() > 0) {
-      most = (int) Math.min(most, Math.max(request.taskCount(), least));
-    }
+    most = (int) Math.min(most, TaskCount.mostNodes(pool.snapshot(), request, least));
     Map<Integer, Integer> taken = features.choose(sized, places, least, most, wanted);
     return taken == null ? null : allocation(sized, offers, taken);
   }
@@ -175,7 +174,8 @@ public final class ReferenceSelection {
     List<NodeOffer> chosen =
         offers.stream().filter(offer -> taken.containsKey(offer.index())).toList();
     int[] available = chosen.stream().mapToInt(offer -> taken.get(offer.index())).toArray();
-    TaskLayout layout = new TaskLayout(sized, chosen, available, pool.laysOutGivenTasks());
+    TaskLayout layout =
+        new TaskLayout(sized, chosen, available, TaskCount.isLaidOut(pool.snapshot(), request));
     List<NodeAllocation> shares = new ArrayList<>();
     for (int n = 0; n < chosen.size(); n++) {
       NodeAllocation share = give(chosen.get(n), layout.cpus[n], layout.taskCount(n));

@@ -288,6 +288,12 @@ public enum Behaviour {
   PREFERENCES_HOLD_NOBODY_UP(V25_11),
   /** A node offers no cores beyond those that whole tasks fill (select/cons_tres). */
   NODES_OFFER_WHOLE_TASKS(V23_02),
+  /** With --ntasks-per-node a job may get more nodes than it has tasks (common_topo.c). */
+  TASKS_PER_NODE_LIMIT_NO_NODES(V23_11),
+  /** With --ntasks-per-gpu and no fixed number of nodes, each has as many as its GPUs serve. */
+  TASKS_PER_GPU_MAY_BE_UNEVEN(V23_02),
+  /** Each node has CPUs for --ntasks-per-node tasks, though the job has fewer (dist_tasks.c). */
+  TASKS_PER_NODE_OUTRANK_TASKS(V25_11),
   /** CPUs follow the tasks that were asked for, not the CPUs (cons_tres/dist_tasks.c). */
   GIVEN_TASKS_ARE_LAID_OUT(V24_11),
   /** A job that is queued again gets a new priority (job_mgr.c). */

@@ -2,6 +2,7 @@ package baton.controller.lifecycle.gres.fit;
 
 import baton.controller.lifecycle.gres.GresNeed;
 import baton.controller.lifecycle.node.NodeCapacity;
+import baton.controller.model.Format;
 import baton.controller.model.JobRequest;
 import baton.controller.model.NodeDefinition;
 import baton.controller.model.resource.GresKind;
@@ -30,6 +31,7 @@ final class CoreBinding {
   private final int coresPerSocket;
   private final int perCore;
   private final int threads;
+  private final int usedOfCore;
   private final int cpusPerTask;
   private final BitSet cores;
   private int cpus;
@@ -66,6 +68,7 @@ final class CoreBinding {
     boolean fewer = request.threadsPerCore() != NoVal.NO_VAL16 && request.threadsPerCore() > 0;
     this.threads = fewer ? Math.min(all, request.threadsPerCore()) : all;
     this.perCore = rules.followCores() ? threads : all;
+    this.usedOfCore = NodeCapacity.usedOfCore(request, node);
     this.cpusPerTask = NodeCapacity.cpusPerTask(request);
     this.cpus = cpus;
     this.cores = (BitSet) cores.clone();
@@ -126,8 +129,10 @@ final class CoreBinding {
       leastTasks = request.tasksPerCore();
       mostTasks = leastTasks * node.sockets() * node.coresPerSocket();
     } else if (request.tasksPerGpu() != NoVal.NO_VAL16 && request.tasksPerGpu() != 0) {
-      leastTasks = Math.max(1, count / Math.max(1, request.minNodes()));
-      mostTasks = leastTasks;
+      boolean even = !rules.unevenTasks() || request.minNodes() == request.maxNodes();
+      long each = Math.max(1, count / Math.max(1, request.minNodes()));
+      leastTasks = even ? each : request.tasksPerGpu();
+      mostTasks = even ? each : Math.max(leastTasks, count);
     } else if (request.maxNodes() == 1) {
       leastTasks = Math.max(1, count);
       mostTasks = count == 0 ? ANY_TASKS : count;
@@ -311,7 +316,12 @@ final class CoreBinding {
       needed = Math.max(needed, (come + perCore - 1) / perCore);
     }
     needed = bound ? Math.max(needed, wanted.cardinality()) : needed;
-    if (needed > there || (bound && needed * threads > cpus)) {
+    // a core on each socket of the devices must be within the CPUs that the job may have here
+    long least =
+        rules.format().atLeast(Format.V5)
+            ? (long) wanted.cardinality() * usedOfCore
+            : needed * threads;
+    if (needed > there || (bound && least > cpus)) {
       return false;
     }
     for (int s = 0; s < sockets && !bound && !near; s++) {

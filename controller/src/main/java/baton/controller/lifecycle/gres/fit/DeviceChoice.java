@@ -78,6 +78,11 @@ public final class DeviceChoice {
         long had = sofar.getOrDefault(need, 0L);
         pick.perJob(mostHere(place, gres, need.perJob() - had - (nodesLeft - 1)));
       }
+      long due = need.perNode() > 0 ? need.perNode() : need.perTask() * place.tasks();
+      if (pick.count() < due && !GresKind.isShare(gres.stock.name())) {
+        // a device that is far from the job's cores is better than a task without one
+        pick.more(due - pick.count());
+      }
       sofar.merge(need, pick.count(), Long::sum);
       here.add(pick);
     }

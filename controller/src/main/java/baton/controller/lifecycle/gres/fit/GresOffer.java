@@ -7,6 +7,7 @@ import baton.controller.model.JobRequest;
 import baton.controller.model.Node;
 import baton.controller.model.NodeDefinition;
 import baton.controller.model.resource.Gres;
+import baton.protocol.type.NoVal;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.List;
@@ -124,6 +125,21 @@ public final class GresOffer {
       part.limitTo((long) cores.cardinality() * NodeCapacity.cpusOfCore(node) / cpusEach);
     }
     return part.total >= least && (part.most == 0 || part.most >= least);
+  }
+
+  /**
+   * True if a job gets the cores that binding has left to it, though its tasks need fewer. Up to
+   * 23.11 that takes a known number of tasks on the node. Under a limit of tasks per core, binding
+   * leaves all cores, which a job with fewer tasks has no use for.
+   */
+  public boolean bringsCores(JobRequest request) {
+    boolean known =
+        request.tasksPerNode() > 0
+            || (request.maxNodes() == 1 && request.taskCount() != NoVal.NO_VAL);
+    boolean perCore = request.tasksPerCore() != NoVal.INFINITE16 && request.tasksPerCore() != 0;
+    boolean leavesAll =
+        perCore && request.tasksPerNode() == 0 && request.taskCount() != NoVal.NO_VAL;
+    return rules.bound() && !leavesAll && (rules.followCores() || known);
   }
 
   /** GPUs beside free cores: nodes with more of them come first. */

@@ -2,6 +2,7 @@ package baton.controller.lifecycle.gres.fit;
 
 import baton.controller.lifecycle.StandIn;
 import baton.controller.model.ClusterConfig;
+import baton.controller.model.Format;
 import baton.controller.model.JobRequest;
 import baton.controller.model.flag.RequestFlag;
 import baton.protocol.type.Behaviour;
@@ -13,14 +14,18 @@ import baton.protocol.type.Behaviour;
  * @param followCores whether devices go to sockets by the cores that the job has there
  * @param severalShared whether it may have parts of several devices of a node
  * @param leastLoaded whether parts are taken of the device that has most of its own left
+ * @param unevenTasks whether nodes may have different numbers of tasks under --ntasks-per-gpu
  * @param selectParameters SelectTypeParameters, as bits
+ * @param format whose rules count: they decide which jobs are accepted
  */
 public record GresRules(
     boolean bound,
     boolean followCores,
     boolean severalShared,
     boolean leastLoaded,
-    int selectParameters) {
+    boolean unevenTasks,
+    int selectParameters,
+    Format format) {
   /** SelectTypeParameters=LL_SHARED_GRES (23.11 and later). */
   private static final int LEAST_LOADED = 0x400;
 
@@ -35,11 +40,21 @@ public record GresRules(
         followCores,
         (parameters & SEVERAL_SHARED) != 0,
         (parameters & LEAST_LOADED) != 0,
-        parameters);
+        Behaviour.TASKS_PER_GPU_MAY_BE_UNEVEN.in(StandIn.of(config)),
+        parameters,
+        Format.newest());
   }
 
   /** The same where a job may have parts of several devices. */
   public GresRules withSeveralShared() {
-    return new GresRules(bound, followCores, true, leastLoaded, selectParameters);
+    return new GresRules(
+        bound, followCores, true, leastLoaded, unevenTasks, selectParameters, format);
+  }
+
+  /** The same for a cluster whose log has this format. */
+  public GresRules in(Format other) {
+    boolean uneven = unevenTasks && other.atLeast(Format.V5);
+    return new GresRules(
+        bound, followCores, severalShared, leastLoaded, uneven, selectParameters, other);
   }
 }

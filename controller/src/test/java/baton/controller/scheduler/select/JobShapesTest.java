@@ -1,0 +1,168 @@
+package baton.controller.scheduler.select;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+
+import baton.controller.apply.Fixture;
+import baton.controller.apply.change.Reply;
+import baton.controller.lifecycle.gres.GresFlag;
+import baton.controller.lifecycle.job.TaskCount;
+import baton.controller.model.GresLine;
+import baton.controller.model.JobRequest;
+import baton.controller.model.NodeDefinition;
+import baton.controller.model.NodeName;
+import baton.controller.model.NodeResources;
+import baton.controller.model.Parameter;
+import baton.controller.model.Partition;
+import baton.controller.model.PartitionName;
+import baton.controller.model.flag.RequestFlag;
+import baton.controller.model.resource.Resources;
+import baton.protocol.error.SlurmError;
+import baton.protocol.type.JobId;
+import baton.protocol.type.NoVal;
+import java.util.List;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+/**
+ * What slurmctld 24.11 gives jobs on idle nodes with two sockets, each with eight cores of two
+ * threads and two GPUs. The session {@code shapes} compares more of them with real programs.
+ */
+class JobShapesTest {
+  private final Fixture cluster = Fixture.withNodes(3);
+
+  @BeforeEach
+  void configure() {
+    List<NodeName> names = Stream.of("n1", "n2", "n3").map(NodeName::of).toList();
+    List<NodeDefinition> nodes = names.stream().map(JobShapesTest::defined).toList();
+    List<Parameter> types = List.of(Parameter.builder().name("GresTypes").value("gpu").build());
+    cluster.configure(
+        config ->
+            config.release("24.11").nodes(nodes).parameters(types).selectTypeParameters(0x14));
+    for (NodeName name : names) {
+      cluster.register(
+          name,
+          told ->
+              told.cpus(32)
+                  .sockets(2)
+                  .coresPerSocket(8)
+                  .threadsPerCore(2)
+                  .realMemoryMiB(16_000)
+                  .gres(List.of(gpus("0-7"), gpus("8-15"))));
+    }
+  }
+
+  private static NodeDefinition defined(NodeName name) {
+    return NodeDefinition.builder()
+        .name(name)
+        .cpus(32)
+        .sockets(2)
+        .coresPerSocket(8)
+        .threadsPerCore(2)
+        .realMemoryMiB(16_000)
+        .gres("gpu:4")
+        .build();
+  }
+
+  private static GresLine gpus(String cores) {
+    return GresLine.builder().name("gpu").count(2).flags(GresFlag.HAS_FILE).cores(cores).build();
+  }
+
+  private static JobRequest.Builder nodes(int least, int most) {
+    return Fixture.batch().minNodes(least).maxNodes(most).minCpus(least).taskCount(NoVal.NO_VAL);
+  }
+
+  /** CPUs and GPUs of each node. */
+  private String given(JobId id) {
+    return cluster.job(id).allocation().stream()
+        .flatMap(allocation -> allocation.nodes().stream())
+        .map(NodeResources::heldBy)
+        .map(held -> held.cpus() + "/" + gpusOf(held))
+        .collect(Collectors.joining(" "));
+  }
+
+  private String given(JobRequest.Builder request) {
+    JobId id = cluster.accepted(request);
+    cluster.schedule();
+    return given(id);
+  }
+
+  private static long gpusOf(Resources held) {
+    return held.gres().amounts().values().stream().mapToLong(amount -> amount.count()).sum();
+  }
+
+  @Test
+  void gpusBringTheirCpusBesideTasksPerNode() {
+    assertEquals(
+        "16/4 16/4",
+        given(nodes(2, 2).tasksPerNode(4).tresPerNode("gres/gpu:4").cpusPerTres("gres/gpu:4")));
+  }
+
+  @Test
+  void aBoundJobHasACoreBesideEachOfItsGpus() {
+    assertEquals(
+        "4/4",
+        given(
+            nodes(1, 1)
+                .taskCount(1)
+                .tresPerNode("gres/gpu:4")
+                .bitFlags(RequestFlag.GRES_ENFORCE_BINDING)));
+  }
+
+  @Test
+  void noTaskGoesWithoutItsGpus() {
+    assertEquals(
+        "12/4 12/4",
+        given(
+            nodes(2, 2)
+                .tasksPerNode(4)
+                .taskCount(8)
+                .cpusPerTask(3)
+                .tresPerTask("gres/gpu:1")
+                .bitFlags(RequestFlag.GRES_ENFORCE_BINDING)));
+  }
+
+  @Test
+  void tasksOfGpusSpreadOverAsManyNodesAsItTakes() {
+    assertEquals("4/4 4/4", given(nodes(1, 0).tresPerJob("gres/gpu:8").tasksPerGpu(1)));
+  }
+
+  @Test
+  void eachNodeOfARangeHasItsTasks() {
+    JobId id = cluster.accepted(nodes(1, 3).tasksPerNode(3));
+    cluster.schedule();
+    assertEquals("4/0 4/0 4/0", given(id));
+    assertEquals(0, TaskCount.forScript(cluster.state(), cluster.job(id)), "srun counts them");
+  }
+
+  @Test
+  void moreGpusThanItsNodesHaveAreRefused() {
+    Reply reply = cluster.submit(nodes(1, 1).tresPerJob("gres/gpu:8").build());
+    assertEquals(
+        SlurmError.ESLURM_REQUESTED_NODE_CONFIG_UNAVAILABLE,
+        assertInstanceOf(Reply.JobFailed.class, reply).error());
+  }
+
+  @Test
+  void maxMemPerCpuOfAnotherPartitionAddsNoCpus() {
+    Partition main = cluster.state().config().partitions().get(0);
+    Partition capped =
+        main.toBuilder()
+            .name(PartitionName.of("capped"))
+            .flags(0)
+            .priorityTier(0)
+            .maxMemoryMiB(400)
+            .maxMemoryPerCpu(true)
+            .build();
+    cluster.configure(config -> config.partitions(List.of(main, capped)));
+    assertEquals(
+        "2/0",
+        given(
+            nodes(1, 1)
+                .partitions(List.of(capped.name(), main.name()))
+                .memoryMiB(1000)
+                .memoryPerCpu(true)));
+  }
+}
