@@ -7,6 +7,7 @@ import baton.controller.model.BlobId;
 import baton.controller.model.ClusterState;
 import baton.controller.model.Job;
 import baton.controller.model.JobRequest;
+import baton.controller.model.JobState;
 import baton.importer.StateExporter.Contents;
 import baton.importer.state.JobFiles;
 import baton.importer.state.StateFormats;
@@ -91,7 +92,10 @@ final class ExportedScripts {
             JobLifecycle.isPending(job)
                 ? " cannot start any more, and slurmctld will fail it: "
                 : " cannot be queued again: ";
-        aside.name(StateFormats.JOBS.fileName(), "job " + job.id() + fate + reason);
+        // a refused submission leaves a record that never had a script
+        if (job.state() != JobState.FAILED || !job.allocation().isEmpty()) {
+          aside.name(StateFormats.JOBS.fileName(), "job " + job.id() + fate + reason);
+        }
         next = next.with(LostScripts.runsOnce(job));
       }
     }

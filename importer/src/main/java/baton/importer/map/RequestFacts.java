@@ -187,13 +187,13 @@ final class RequestFacts {
               JobRequest.Builder::tresPerTask)
           .add(
               Form.TEXT,
-              SavedJob::cpusPerTres,
+              SavedGres::cpusAsked,
               SavedJob.Builder::cpusPerTres,
               JobRequest::cpusPerTres,
               JobRequest.Builder::cpusPerTres)
           .add(
               Form.TEXT,
-              SavedJob::memoryPerTres,
+              SavedGres::memoryAsked,
               SavedJob.Builder::memoryPerTres,
               JobRequest::memoryPerTres,
               JobRequest.Builder::memoryPerTres)

@@ -23,12 +23,16 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.function.ToLongFunction;
+import java.util.regex.Pattern;
 
 /**
  * The devices that jobs and steps hold, as slurmctld saved them: by the number of a resource, with
  * a place for each node of the job. And what nodes have.
  */
 final class SavedGres {
+  private static final Pattern DEFAULT_OF_GPUS = Pattern.compile("(gres[:/])?gpu:[1-9][0-9]*");
+
   private final Map<Long, String> names = new HashMap<>();
 
   SavedGres(ClusterConfig config) {
@@ -143,6 +147,31 @@ final class SavedGres {
   private static Longs perDevice(List<GresPerDevice> perDevice, int place) {
     boolean told = place < perDevice.size() && perDevice.get(place).present();
     return told ? perDevice.get(place).counts() : Longs.EMPTY;
+  }
+
+  /** The CPUs for each device that a job has asked for; null for none. */
+  static String cpusAsked(SavedJob job) {
+    return unlessDefault(job, job.cpusPerTres(), GresJobState::cpusPerGres);
+  }
+
+  /** The memory for each device that a job has asked for; null for none. */
+  static String memoryAsked(SavedJob job) {
+    return unlessDefault(job, job.memoryPerTres(), GresJobState::memoryPerGresMib);
+  }
+
+  /**
+   * slurmctld writes DefCpuPerGPU and DefMemPerGPU of the partition that it tried last into a job's
+   * text. The job's own value stands in its list of resources too.
+   */
+  private static String unlessDefault(SavedJob job, String text, ToLongFunction<GresJobState> own) {
+    List<GresJobState> gpus =
+        job.gresRequested().stream().filter(one -> one.pluginId() == WireGres.id("gpu")).toList();
+    boolean isDefault =
+        text != null
+            && DEFAULT_OF_GPUS.matcher(text).matches()
+            && !gpus.isEmpty()
+            && gpus.stream().allMatch(one -> own.applyAsLong(one) == 0);
+    return isDefault ? null : text;
   }
 
   /** True if two jobs asked for the same generic resources in the same words. */
