@@ -41,7 +41,8 @@ public final class GresCpus {
         });
   }
 
-  private static long sockets(JobRequest request) {
+  /** The fewest sockets that a job has of each node. */
+  public static long sockets(JobRequest request) {
     return request.socketsPerNode() == NoVal.NO_VAL16 ? 1 : Math.max(1, request.socketsPerNode());
   }
 

@@ -125,6 +125,12 @@ class JobShapesTest {
   }
 
   @Test
+  void eachSocketThatIsAskedForHasItsGpu() {
+    JobRequest.Builder request = nodes(1, 1).taskCount(2).tasksPerSocket(1).socketsPerNode(2);
+    assertEquals("2/2", given(request.tresPerSocket("gres/gpu:1")));
+  }
+
+  @Test
   void tasksOfGpusSpreadOverAsManyNodesAsItTakes() {
     assertEquals("4/4 4/4", given(nodes(1, 0).tresPerJob("gres/gpu:8").tasksPerGpu(1)));
   }

@@ -1,5 +1,6 @@
 package baton.controller.lifecycle.gres.fit;
 
+import baton.controller.lifecycle.gres.GresCpus;
 import baton.controller.lifecycle.gres.GresNeed;
 import baton.controller.lifecycle.node.NodeCapacity;
 import baton.controller.model.JobRequest;
@@ -78,7 +79,7 @@ public final class DeviceChoice {
         long had = sofar.getOrDefault(need, 0L);
         pick.perJob(mostHere(place, gres, need.perJob() - had - (nodesLeft - 1)));
       }
-      long due = need.perNode() > 0 ? need.perNode() : need.perTask() * place.tasks();
+      long due = due(need, place);
       if (pick.count() < due && !GresKind.isShare(gres.stock.name())) {
         // a device that is far from the job's cores is better than a task without one
         pick.more(due - pick.count());
@@ -87,6 +88,16 @@ public final class DeviceChoice {
       here.add(pick);
     }
     picks.add(here);
+  }
+
+  /** The fewest that the job must have of a thing on one node. */
+  private long due(GresNeed need, Place place) {
+    if (need.perNode() > 0) {
+      return need.perNode();
+    }
+    return need.perSocket() > 0
+        ? need.perSocket() * GresCpus.sockets(request)
+        : need.perTask() * place.tasks();
   }
 
   private long mostHere(Place place, SocketGres gres, long wanted) {
