@@ -25,6 +25,7 @@ public final class BackedUpRuns {
   public static boolean isKnownBetter(ClusterFacts facts, Job job) {
     boolean isGuessed =
         job.state() == JobState.TIMEOUT
+            || job.state() == JobState.CANCELLED
             || (job.state() == JobState.NODE_FAIL && job.failedNode() == null);
     return (job.restored() && isGuessed) || isInDoubt(facts, job);
   }

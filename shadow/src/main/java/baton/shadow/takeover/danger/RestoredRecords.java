@@ -2,7 +2,9 @@ package baton.shadow.takeover.danger;
 
 import baton.controller.lifecycle.AccountingSettings;
 import baton.controller.lifecycle.job.BackedUpRuns;
+import baton.controller.lifecycle.job.JobLifecycle;
 import baton.controller.model.ClusterState;
+import baton.controller.model.Job;
 import java.util.List;
 import java.util.Optional;
 
@@ -23,7 +25,7 @@ final class RestoredRecords {
     }
     List<String> jobs =
         state.jobs().values().stream()
-            .filter(job -> BackedUpRuns.isKnownBetter(state.facts(), job))
+            .filter(job -> BackedUpRuns.isKnownBetter(state.facts(), job) || isUnconfirmed(job))
             .map(job -> job.id().toString())
             .toList();
     if (jobs.isEmpty()) {
@@ -37,7 +39,12 @@ final class RestoredRecords {
             List.of(),
             "slurmctld would overwrite the accounting records of jobs from the restored backup: "
                 + named,
-            "release or cancel those that are held, and wait until squeue -t all no longer shows"
-                + " those that have ended (MinJobAge)"));
+            "release or cancel those that are held, cancel those that sacct shows as ended, and"
+                + " wait until squeue -t all no longer shows the ended ones (MinJobAge)"));
+  }
+
+  /** It may have ended since the backup. slurmctld would end it again at its time limit. */
+  private static boolean isUnconfirmed(Job job) {
+    return job.restored() && !JobLifecycle.isFinished(job);
   }
 }

@@ -10,6 +10,7 @@ import baton.controller.model.Association;
 import baton.controller.model.ClusterConfig;
 import baton.controller.model.ClusterState;
 import baton.controller.model.Job;
+import baton.controller.model.JobState;
 import baton.controller.model.Node;
 import baton.controller.model.NodeDefinition;
 import baton.controller.model.NodeName;
@@ -73,10 +74,13 @@ final class DroppedRecordsTest {
             .with(Job.builder().id(JobId.of(1)).build());
     assertEquals(List.of(), reasons(state, ""));
     Job held = Job.builder().id(JobId.of(2)).stateDescription(BackedUpRuns.IN_DOUBT).build();
+    Job unseen = Job.builder().id(JobId.of(3)).state(JobState.RUNNING).restored(true).build();
+    Job cancelled = unseen.toBuilder().id(JobId.of(4)).state(JobState.CANCELLED).build();
     assertEquals(
         List.of(
-            "slurmctld would overwrite the accounting records of jobs from the restored backup: 2"),
-        reasons(state.with(held), ""));
+            "slurmctld would overwrite the accounting records of jobs from the restored backup:"
+                + " 2, 3, 4"),
+        reasons(state.with(held).with(unseen).with(cancelled), ""));
   }
 
   @Test
