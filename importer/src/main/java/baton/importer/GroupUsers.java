@@ -16,12 +16,30 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 
-/** Whom the groups of partitions and reservations let in. Who is in one this host alone knows. */
+/**
+ * Whom the groups of partitions and reservations let in. Who is in one this host alone knows, and a
+ * directory may take minutes to tell: each list of groups is looked up once. For one thread.
+ */
 final class GroupUsers {
-  private GroupUsers() {}
+  private final Map<String, List<Long>> found;
+
+  /**
+   * @param known the members of lists of groups that were looked up a moment ago
+   */
+  GroupUsers(Map<String, List<Long>> known) {
+    this.found = new HashMap<>(known);
+  }
+
+  /** Looks up all groups of a state; tells the members of each list that has some. */
+  Map<String, List<Long>> ahead(ClusterState state) {
+    ofPartitions(state);
+    ofReservations(state);
+    found.values().removeIf(List::isEmpty); // a name service that is away may say so
+    return Map.copyOf(found);
+  }
 
   /** Those in slurm.conf's own groups were looked up with it; scontrol may have named others. */
-  static List<Partition> ofPartitions(ClusterState state) {
+  List<Partition> ofPartitions(ClusterState state) {
     Map<PartitionName, Partition> configured = new HashMap<>();
     state.config().partitions().forEach(one -> configured.put(one.name(), one));
     return state.partitions().values().stream()
@@ -36,7 +54,7 @@ final class GroupUsers {
         .toList();
   }
 
-  static List<Reservation> ofReservations(ClusterState state) {
+  List<Reservation> ofReservations(ClusterState state) {
     ClusterConfig config = state.config();
     return state.reservations().values().stream()
         .map(
@@ -52,21 +70,24 @@ final class GroupUsers {
   }
 
   /** Empty where the name service does not answer: the leader asks again ({@code GroupWatch}). */
-  private static Optional<List<Long>> members(String groups) {
+  private Optional<List<Long>> members(String groups) {
     try {
       return Optional.of(
-          groups == null ? List.of() : new SystemGroups().members(List.of(groups.split(",", -1))));
+          groups == null
+              ? List.of()
+              : found.computeIfAbsent(
+                  groups, all -> new SystemGroups().members(List.of(all.split(",", -1)))));
     } catch (NameServiceFailure silent) {
       return Optional.empty();
     }
   }
 
-  private static Longs allowed(String groups, ClusterConfig config) {
+  private Longs allowed(String groups, ClusterConfig config) {
     return groups == null
         ? Longs.EMPTY
         : members(groups)
-            .filter(found -> !found.isEmpty()) // a name service that is away may say so
-            .map(found -> GroupMembers.ofPartition(found, config.slurmUserUid()))
+            .filter(ids -> !ids.isEmpty()) // a name service that is away may say so
+            .map(ids -> GroupMembers.ofPartition(ids, config.slurmUserUid()))
             .orElse(Longs.EMPTY);
   }
 }

@@ -9,6 +9,8 @@ import baton.controller.model.StepKey;
 import baton.controller.model.collection.SortedTable;
 import baton.protocol.type.JobId;
 import java.util.Collection;
+import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 
@@ -21,13 +23,15 @@ import java.util.Set;
  * @param contents that are there
  * @param jobs with the names of their scripts and environments
  * @param steps of these jobs
+ * @param groupMembers the users in each list of groups of partitions and reservations
  */
 public record ImportAhead(
     long importId,
     int parts,
     Set<BlobId> contents,
     SortedTable<JobId, Job> jobs,
-    SortedTable<StepKey, Step> steps) {
+    SortedTable<StepKey, Step> steps,
+    Map<String, List<Long>> groupMembers) {
 
   /**
    * Nothing yet.
@@ -35,7 +39,8 @@ public record ImportAhead(
    * @param importId a number that no other import has
    */
   public static ImportAhead none(long importId) {
-    return new ImportAhead(importId, 0, Set.of(), SortedTable.empty(), SortedTable.empty());
+    return new ImportAhead(
+        importId, 0, Set.of(), SortedTable.empty(), SortedTable.empty(), Map.of());
   }
 
   /** What was asked of a job that came with its script and environment; empty if it did not. */

@@ -32,6 +32,7 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 
 /**
@@ -192,11 +193,14 @@ final class ImportParts {
    * @param all jobs that were given
    * @param stepsOfAll their steps
    */
-  ImportAhead endAhead(SortedTable<JobId, Job> all, SortedTable<StepKey, Step> stepsOfAll)
+  ImportAhead endAhead(
+      SortedTable<JobId, Job> all,
+      SortedTable<StepKey, Step> stepsOfAll,
+      Map<String, List<Long>> groupMembers)
       throws IOException {
     send(ImportState.builder());
     scratch.release();
-    return new ImportAhead(importId, number, Set.copyOf(there), all, stepsOfAll);
+    return new ImportAhead(importId, number, Set.copyOf(there), all, stepsOfAll, groupMembers);
   }
 
   private void sendIfFull() throws IOException {

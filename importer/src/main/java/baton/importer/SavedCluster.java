@@ -30,6 +30,7 @@ import java.io.IOException;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Function;
@@ -138,12 +139,13 @@ public record SavedCluster(ClusterState state, List<Fault> faults) {
     TreeMap<JobId, Job> jobs = new TreeMap<>();
     state.jobs().values().forEach(job -> jobs.put(job.id(), users.complete(job)));
     OrderedTable<ReservationName, Reservation> reservations = OrderedTable.empty();
-    for (Reservation one : GroupUsers.ofReservations(state)) {
+    GroupUsers groups = new GroupUsers(Map.of());
+    for (Reservation one : groups.ofReservations(state)) {
       reservations = reservations.with(one.name(), one);
     }
     ClusterState next =
         state.toBuilder().jobs(SortedTable.copyOf(jobs)).reservations(reservations).build();
-    for (Partition partition : GroupUsers.ofPartitions(state)) {
+    for (Partition partition : groups.ofPartitions(state)) {
       next = next.with(partition);
     }
     return next;

@@ -75,6 +75,7 @@ public final class StateImporter {
   private final StateDirectory directory;
   private final StateFiles files;
   private final ImportAhead before;
+  private final GroupUsers groups;
   private final Target target;
   private final List<Fault> faults = new ArrayList<>();
   private final List<Fault> changes = new ArrayList<>();
@@ -107,6 +108,7 @@ public final class StateImporter {
     this.directory = directory;
     this.files = files;
     this.before = before;
+    this.groups = new GroupUsers(before.groupMembers());
     this.target = target;
     this.withoutLost = withoutLost;
     this.told = List.copyOf(told);
@@ -153,7 +155,7 @@ public final class StateImporter {
     ImportParts parts = new ImportParts(target, before, false);
     parts.begin(
         inOrder(state),
-        GroupUsers.ofPartitions(state),
+        groups.ofPartitions(state),
         before.jobs().keys().stream().filter(job -> !state.jobs().contains(job)).toList());
     add(state, parts);
     Set<String> paths = new TreeSet<>(directory.pathsBesideScripts());
@@ -175,7 +177,7 @@ public final class StateImporter {
     parts.end(
         beside.counters().toBuilder()
             .nextJobId(state.facts().nextJobId())
-            .reservations(GroupUsers.ofReservations(state))
+            .reservations(groups.ofReservations(state))
             .keepsPartitions(beforeStart)
             .unsaved(isUnfinished()));
     return state.jobs().size();
@@ -192,7 +194,7 @@ public final class StateImporter {
     ImportParts parts = new ImportParts(target, before, true);
     SortedTable<JobId, Job> jobs = add(state, parts);
     keep(directory.pathsBesideScripts(), parts);
-    return parts.endAhead(jobs, state.steps());
+    return parts.endAhead(jobs, state.steps(), groups.ahead(state));
   }
 
   /** Nodes that slurm.conf does not have are counted in the order in which they come. */

@@ -42,9 +42,8 @@ public final class SystemGroups implements ClusterConfigs.GroupLookup {
       }
     }
     // a directory service need not list all of its users
-    SystemUsers users = new SystemUsers();
     names.remove("");
-    names.forEach(name -> users.uid(name).ifPresent(members::add));
+    members.addAll(new SystemUsers().uids(names).values());
     return List.copyOf(members);
   }
 

@@ -12,6 +12,7 @@ import baton.protocol.type.Uid;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.function.Supplier;
@@ -43,8 +44,11 @@ public final class KeptIdentities implements Identities {
 
   @Override
   public CompletionStage<List<String>> strangers(List<String> users) {
-    SystemUsers known = new SystemUsers();
-    return lookUps.ask(() -> users.stream().filter(name -> known.uid(name).isEmpty()).toList());
+    return lookUps.ask(
+        () -> {
+          Set<String> known = new SystemUsers().uids(users).keySet();
+          return users.stream().filter(name -> !known.contains(name)).toList();
+        });
   }
 
   private static Optional<Identity> find(NameService names, Key key) {

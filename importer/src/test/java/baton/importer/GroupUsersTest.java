@@ -1,0 +1,37 @@
+package baton.importer;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import baton.controller.model.ClusterState;
+import baton.controller.model.Reservation;
+import baton.controller.model.ReservationName;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+
+/** Groups are looked up while slurmctld still serves, not in the pause. */
+class GroupUsersTest {
+  private static ClusterState reservedFor(String groups) {
+    Reservation one = Reservation.builder().name(ReservationName.of("r")).groups(groups).build();
+    ClusterState empty = ClusterState.empty();
+    return empty.toBuilder().reservations(empty.reservations().with(one.name(), one)).build();
+  }
+
+  @Test
+  void aGroupIsLookedUpAhead() {
+    assertTrue(new GroupUsers(Map.of()).ahead(reservedFor("root")).get("root").contains(0L));
+  }
+
+  @Test
+  void oneWithoutMembersIsAskedForAgain() {
+    assertEquals(Map.of(), new GroupUsers(Map.of()).ahead(reservedFor("no-such-group")));
+  }
+
+  @Test
+  void whatWasFoundAheadIsUsed() {
+    GroupUsers groups = new GroupUsers(Map.of("no-such-group", List.of(4711L)));
+    Reservation taken = groups.ofReservations(reservedFor("no-such-group")).get(0);
+    assertTrue(taken.memberIds().stream().anyMatch(id -> id == 4711));
+  }
+}
