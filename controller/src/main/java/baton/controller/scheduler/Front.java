@@ -2,16 +2,20 @@ package baton.controller.scheduler;
 
 import baton.controller.lifecycle.fit.RequiredNodes;
 import baton.controller.lifecycle.node.NodeLifecycle;
+import baton.controller.lifecycle.reservation.Reservations;
 import baton.controller.model.ClusterState;
 import baton.controller.model.JobRequest;
 import baton.controller.model.Node;
 import baton.controller.model.NodeName;
 import baton.controller.model.Partition;
 import baton.controller.model.PartitionName;
+import baton.controller.model.Reservation;
+import baton.controller.model.flag.ReservationFlag;
 import java.util.BitSet;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 
 /**
@@ -70,6 +74,25 @@ final class Front {
       block(partition);
     } else {
       reservations.add(request.reservation());
+      if (Reservations.namedBy(snapshot.reservations(), request).anyMatch(Front::reachesBeyond)) {
+        block(partition);
+      }
+    }
+  }
+
+  /** True if its jobs may run on nodes that are not reserved. */
+  private static boolean reachesBeyond(Reservation reservation) {
+    return Reservations.has(reservation, ReservationFlag.FLEXIBLE | ReservationFlag.ANY_NODES);
+  }
+
+  /** A heterogeneous job waits for the partitions and reservations of all its components. */
+  void block(HetRun.Answer waiting) {
+    waiting.open().forEach(this::block);
+    if (!waiting.open().isEmpty()) {
+      waiting.components().stream()
+          .map(job -> job.request().reservation())
+          .filter(Objects::nonNull)
+          .forEach(reservations::add);
     }
   }
 

@@ -8,9 +8,12 @@ import baton.controller.model.JobReason;
 import baton.controller.model.JobRequest;
 import baton.controller.model.NodeAllocation;
 import baton.controller.model.Partition;
+import baton.protocol.type.NoVal;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.function.Predicate;
 
 /**
@@ -52,8 +55,11 @@ final class HetRun {
    *
    * @param blocked partitions that another job waits for in front
    */
-  Answer find(Job leader, Predicate<Partition> blocked, Chooser chooser) {
-    List<Job> components = HetGroups.of(snapshot, leader);
+  Answer find(Job component, Predicate<Partition> blocked, Chooser chooser) {
+    List<Job> components = HetGroups.withOthers(snapshot, component);
+    if (!HetGroups.isLeader(components.get(0))) {
+      return new Answer(List.of(), components, JobReason.NONE, List.of());
+    }
     for (Job job : components) {
       JobReason notYet = Eligibility.isWaiting(job) ? Eligibility.reason(job, now) : JobReason.NONE;
       if (notYet != null) {
@@ -81,6 +87,38 @@ final class HetRun {
         .map(name -> Queue.partition(snapshot, job, name))
         .filter(partition -> bars.of(job, partition) == null)
         .toList();
+  }
+
+  /**
+   * For components that are alike but for their number of nodes, a job that stands for all of them
+   * together. It tells quickly when there are too few nodes for all, though enough for each.
+   */
+  List<Job> leastTogether(List<Job> components) {
+    Map<Shape, Job> sums = new LinkedHashMap<>();
+    for (Job job : components) {
+      List<Partition> own = partitionsOf(job);
+      if (own.size() == 1 && job.request().requiredNodes() == null) {
+        long nodes = job.request().minNodes();
+        sums.merge(
+            Shape.of(onNodes(job, 1), own.get(0)),
+            onNodes(job, nodes),
+            (sum, more) -> onNodes(sum, sum.request().minNodes() + nodes));
+      }
+    }
+    return sums.values().stream().filter(sum -> !partitionsOf(sum).isEmpty()).toList();
+  }
+
+  /** The job on so many nodes, with no more than what it needs of each. */
+  private static Job onNodes(Job job, long nodes) {
+    JobRequest.Builder request =
+        job.request().toBuilder()
+            .minNodes(nodes)
+            .maxNodes(0)
+            .nodeCounts(null)
+            .minCpus(nodes)
+            .maxCpus(NoVal.NO_VAL)
+            .taskCount(NoVal.NO_VAL);
+    return job.toBuilder().request(request.build()).build();
   }
 
   /** A place for each component, or none at all. */

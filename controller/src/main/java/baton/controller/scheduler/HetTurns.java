@@ -6,9 +6,11 @@ import baton.controller.model.JobReason;
 import baton.protocol.type.JobId;
 import java.time.Instant;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 
 /**
  * The turns of heterogeneous jobs. All components start at one moment, each in a partition of its
@@ -24,6 +26,8 @@ final class HetTurns {
   private final Allowance allowance;
   private final Starts starts;
   private final Waits waits;
+
+  private final Set<JobId> hadTurn = new HashSet<>();
 
   /** What the first turn found, by leader, until the second one. */
   private final Map<JobId, HetRun.Answer> open = new HashMap<>();
@@ -46,21 +50,27 @@ final class HetTurns {
   }
 
   /**
-   * Starts all components if no job in front waits for their nodes.
+   * Starts all components if no job in front waits for their nodes. The job has its turn with the
+   * component that ranks highest: later jobs in that one's partition would starve it otherwise.
    *
    * @return true if the job is due a turn in backfill
    */
-  boolean first(Job leader, Front front, boolean backfill) {
+  boolean first(Job component, Front front, boolean backfill) {
+    if (!hadTurn.add(component.hetJobId())) {
+      return false;
+    }
     HetRun.Answer answer =
         run.find(
-            leader, front::overlaps, (job, where) -> timetable.findNow(job, where, front.named()));
+            component,
+            front::overlaps,
+            (job, where) -> timetable.findNow(job, where, front.named()));
     if (!answer.places().isEmpty()) {
       start(answer.places());
       return false;
     }
-    answer.open().forEach(front::block);
+    front.block(answer);
     if (backfill && !answer.open().isEmpty()) {
-      open.put(leader.id(), answer);
+      open.put(component.hetJobId(), answer);
       return true;
     }
     tell(answer);
@@ -68,8 +78,8 @@ final class HetTurns {
   }
 
   /** Starts all components in a gap of the timetable, or keeps the earliest places for them. */
-  void again(Job leader) {
-    HetRun.Answer answer = open.remove(leader.id());
+  void again(Job component) {
+    HetRun.Answer answer = open.remove(component.hetJobId());
     List<Job> components = answer.components();
     JobReason limit =
         components.stream()
@@ -81,7 +91,7 @@ final class HetTurns {
       components.forEach(job -> waits.put(job, limit, null));
       return;
     }
-    Timetable.Together found = places.together(run, components, allowance.mayReserve(leader));
+    Timetable.Together found = places.together(run, components, allowance.mayReserve(component));
     if (found == null) {
       tell(answer);
     } else if (found.start().isAfter(now)) {

@@ -214,7 +214,7 @@ final class Round implements Plan.Sequel {
   private void consider(Queue.Entry entry) {
     Job job = entry.job();
     if (HetGroups.isComponent(job)) {
-      if (HetGroups.isLeader(job) && hetTurns.first(job, front, backfill)) {
+      if (hetTurns.first(job, front, backfill)) {
         open.add(entry);
       }
       return;

@@ -12,6 +12,7 @@ import baton.controller.scheduler.select.Selection;
 import baton.protocol.type.Behaviour;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -84,9 +85,11 @@ final class Timetable {
    */
   Together together(HetRun run, List<Job> components, boolean later) {
     Instant last = later ? now.plus(window) : now;
+    List<Job> needs = new ArrayList<>(components);
+    needs.addAll(run.leastTogether(components));
     Instant moment = now;
     while (moment != null && !moment.isAfter(last)) {
-      Instant first = firstForEach(run, components, moment, last);
+      Instant first = firstForEach(run, needs, moment, last);
       if (moment.equals(first)) {
         List<HetRun.Place> places =
             run.places(components, (job, where) -> find(job, where, first, new BitSet()));
@@ -101,11 +104,11 @@ final class Timetable {
     return null;
   }
 
-  /** Before this moment one of the components finds nothing; null if one never does. */
-  private Instant firstForEach(HetRun run, List<Job> components, Instant from, Instant last) {
+  /** Before this moment one of these jobs finds nothing; null if one never does. */
+  private Instant firstForEach(HetRun run, List<Job> jobs, Instant from, Instant last) {
     Instant moment = from;
-    for (int i = 0; i < components.size() && moment != null; i++) {
-      Job job = components.get(i);
+    for (int i = 0; i < jobs.size() && moment != null; i++) {
+      Job job = jobs.get(i);
       Instant since = moment;
       moment =
           run.partitionsOf(job).stream()

@@ -5,21 +5,27 @@ import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 
 import baton.controller.apply.Fixture;
 import baton.controller.apply.change.Reply;
+import baton.controller.command.ReservationChanges;
 import baton.controller.command.SubmitHetJob;
 import baton.controller.command.SubmitJob;
+import baton.controller.command.UpdateReservation;
 import baton.controller.model.Job;
 import baton.controller.model.JobRequest;
 import baton.controller.model.JobState;
 import baton.controller.model.NodeName;
 import baton.controller.model.Partition;
 import baton.controller.model.PartitionName;
+import baton.controller.model.flag.ReservationFlag;
 import baton.protocol.type.JobId;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** Heterogeneous jobs in the timetable. Partition main has n1 to n4, and side has n5 and n6. */
+/**
+ * Jobs in the timetable that wait for more than one set of nodes. Partition main has n1 to n4, and
+ * side has n5 and n6.
+ */
 class HetBackfillTest {
   private final Fixture cluster = Fixture.withNodes(6);
 
@@ -74,8 +80,65 @@ class HetBackfillTest {
     assertEquals(JobState.RUNNING, cluster.job(plain).state());
   }
 
+  @Test
+  void itRanksAsItsHighestComponent() {
+    List<Partition> both = cluster.state().config().partitions();
+    Partition higher = both.get(1).toBuilder().priorityTier(9).build();
+    cluster.configure(config -> config.partitions(List.of(both.get(0), higher)));
+    started(wholeNodes("side", 1, 10));
+    submitted(wholeNodes("main", 1, 10), wholeNodes("side", 2, 10));
+    JobId later = cluster.accepted(wholeNodes("side", 1, 20));
+    cluster.schedule();
+    assertEquals(JobState.PENDING, cluster.job(later).state());
+  }
+
+  @Test
+  void laterJobsOfItsReservationDoNotDelayIt() {
+    reserve(0);
+    started(wholeNodes("main", 1, 10).reservation("r"));
+    submitted(
+        wholeNodes("main", 1, 10).reservation("r"), wholeNodes("main", 1, 10).reservation("r"));
+    JobId later = cluster.accepted(wholeNodes("main", 1, 20).reservation("r"));
+    cluster.schedule();
+    assertEquals(JobState.PENDING, cluster.job(later).state());
+  }
+
+  @Test
+  void aFlexibleJobWaitsForAndGetsMoreNodesThanAreReserved() {
+    reserve(ReservationFlag.FLEXIBLE);
+    JobId first = started(wholeNodes("main", 1, 10));
+    JobId wide = cluster.accepted(wholeNodes("main", 4, 10).reservation("r"));
+    JobId later = cluster.accepted(wholeNodes("main", 1, 20));
+    cluster.schedule();
+    assertEquals(JobState.PENDING, cluster.job(later).state());
+    cluster.sendLaunch(first);
+    cluster.end(first, 0);
+    cluster.schedule();
+    assertEquals(JobState.RUNNING, cluster.job(wide).state());
+  }
+
+  private void reserve(long flags) {
+    ReservationChanges changes =
+        ReservationChanges.builder()
+            .name("r")
+            .users("alice")
+            .nodes("n[1-2]")
+            .flags(flags)
+            .start(cluster.now())
+            .durationMinutes(600)
+            .build();
+    cluster.apply(
+        UpdateReservation.builder()
+            .time(cluster.now())
+            .caller(Fixture.ROOT)
+            .create(true)
+            .changes(changes)
+            .build());
+  }
+
   private static JobRequest.Builder wholeNodes(String partition, int nodes, int minutes) {
     return Fixture.batch()
+        .userName("alice")
         .partitions(List.of(PartitionName.of(partition)))
         .minNodes(nodes)
         .minCpus(4L * nodes)
@@ -83,10 +146,11 @@ class HetBackfillTest {
         .timeLimitMinutes(minutes);
   }
 
-  private void started(JobRequest.Builder request) {
+  private JobId started(JobRequest.Builder request) {
     JobId id = cluster.accepted(request);
     cluster.schedule();
     assertEquals(JobState.RUNNING, cluster.job(id).state());
+    return id;
   }
 
   private List<JobId> submitted(JobRequest.Builder first, JobRequest.Builder second) {

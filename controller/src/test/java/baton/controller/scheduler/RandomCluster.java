@@ -3,6 +3,8 @@ package baton.controller.scheduler;
 import baton.controller.apply.Fixture;
 import baton.controller.command.JobChanges;
 import baton.controller.command.ReservationChanges;
+import baton.controller.command.SubmitHetJob;
+import baton.controller.command.SubmitJob;
 import baton.controller.command.UpdateReservation;
 import baton.controller.model.ClusterConfig;
 import baton.controller.model.Job;
@@ -17,6 +19,7 @@ import baton.protocol.type.Uid;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
+import java.util.stream.Stream;
 
 /** A small cluster of nodes, partitions and jobs of every kind, all from one seed. */
 final class RandomCluster {
@@ -103,7 +106,12 @@ final class RandomCluster {
   void liveOn() {
     int jobs = random.nextInt(8);
     for (int i = 0; i < jobs; i++) {
-      submit();
+      // what could never run is refused, and makes no difference
+      if (chance(1)) {
+        submitTogether();
+      } else {
+        fixture.submit(request().build());
+      }
     }
     if (chance(2)) {
       reserve();
@@ -122,7 +130,24 @@ final class RandomCluster {
     return 1L + random.nextInt(chance(5) ? 20 : 300);
   }
 
-  private void submit() {
+  /** A heterogeneous job; in half of them the components differ in their number of nodes alone. */
+  private void submitTogether() {
+    JobRequest first = request().build();
+    JobRequest.Builder second = chance(5) ? first.toBuilder().minNodes(1).minCpus(1) : request();
+    List<SubmitJob> components =
+        Stream.of(first, second.batch(false).script(null).build())
+            .map(
+                one ->
+                    SubmitJob.builder()
+                        .time(fixture.now())
+                        .caller(Fixture.ROOT)
+                        .request(one)
+                        .build())
+            .toList();
+    fixture.apply(SubmitHetJob.builder().time(fixture.now()).components(components).build());
+  }
+
+  private JobRequest.Builder request() {
     int nodes = 1 + random.nextInt(chance(7) ? 2 : nodeCount);
     JobRequest.Builder request =
         Fixture.batch()
@@ -161,8 +186,7 @@ final class RandomCluster {
     if (chance(1)) {
       request.partitions(PARTITIONS.stream().map(PartitionName::of).toList());
     }
-    // what could never run is refused, and makes no difference
-    fixture.submit(request.build());
+    return request;
   }
 
   private void reserve() {

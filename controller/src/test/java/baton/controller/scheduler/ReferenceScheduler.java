@@ -103,7 +103,7 @@ public final class ReferenceScheduler {
         examined++;
         Job job = entry.job();
         if (HetGroups.isComponent(job)) {
-          if (HetGroups.isLeader(job) && considerTogether(job)) {
+          if (!answers.containsKey(job.hetJobId()) && considerTogether(job)) {
             behind.add(entry);
           }
           continue;
@@ -123,8 +123,8 @@ public final class ReferenceScheduler {
       boolean inTime = backfill && complete;
       for (Queue.Entry entry : behind) {
         Waiting job = inTime ? waiting.get(entry.job().id()) : null;
-        if (inTime && HetGroups.isLeader(entry.job())) {
-          settleTogether(answers.get(entry.job().id()));
+        if (inTime && HetGroups.isComponent(entry.job())) {
+          settleTogether(answers.get(entry.job().hetJobId()));
         } else if (job != null && job.isOpenAt(entry)) {
           inTime = budget.allowsAnother();
           if (inTime) {
@@ -147,16 +147,16 @@ public final class ReferenceScheduler {
     }
 
     /** Starts all components of a heterogeneous job, or none; true if it waits for nodes. */
-    private boolean considerTogether(Job leader) {
-      HetRun.Answer answer = het.find(leader, front::overlaps, this::find);
+    private boolean considerTogether(Job component) {
+      HetRun.Answer answer = het.find(component, front::overlaps, this::find);
+      answers.put(component.hetJobId(), answer);
       tried += answer.components().size();
       if (!answer.places().isEmpty()) {
         startTogether(answer.places());
         return false;
       }
-      answer.open().forEach(front::block);
+      front.block(answer);
       boolean again = backfill && !answer.open().isEmpty();
-      answers.put(leader.id(), answer);
       if (!again) {
         tellTogether(answer);
       }

@@ -191,7 +191,9 @@ public final class Reservations {
     return reservation.name() != null && namesOf(request).contains(reservation.name().value());
   }
 
-  /** True if a job wants more nodes of a partition than its reservation has there. */
+  /**
+   * True if a job wants more nodes of a partition than its reservation has there, and lets it have.
+   */
   public static boolean isTooSmall(
       OrderedTable<ReservationName, Reservation> reservations,
       JobRequest request,
@@ -205,6 +207,7 @@ public final class Reservations {
         .noneMatch(
             one ->
                 one.nodes().isEmpty()
+                    || has(one, ReservationFlag.FLEXIBLE)
                     || one.nodes().stream().filter(members::contains).count()
                         >= request.minNodes());
   }

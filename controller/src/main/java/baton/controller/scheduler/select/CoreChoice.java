@@ -99,7 +99,9 @@ final class CoreChoice {
   private void leaveOnly(int cpus) {
     int cores = (cpus + perCore - 1) / perCore;
     for (int socket = 0; socket < defined.sockets(); socket++) {
-      int over = freeOf(socket) - cores;
+      // devices may have left the job one socket, which must then hold all of its CPUs
+      int spare = free.cardinality() - missing / perCore;
+      int over = Math.min(freeOf(socket) - cores, spare);
       for (int core = first(socket + 1) - 1; over > 0 && core >= first(socket); core--) {
         if (free.get(core)) {
           free.clear(core);

@@ -304,7 +304,7 @@ final class NodeChoice {
     int ofDevices = gres.isNone() ? cpus : gres.take(offer, cpus);
     cpus = Math.max(ofDevices, (int) Math.min(cpus, forTasks()));
     taken.put(offer.index(), cpus);
-    missingCpus -= cpus;
+    missingCpus -= Math.min(cpus, offer.cpusOfServedTasks(request));
     // what tasks need beyond that must not be missed by the devices of later nodes
     mostCpus -= ofDevices;
     missingNodes--;

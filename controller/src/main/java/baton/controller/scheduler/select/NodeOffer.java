@@ -167,6 +167,12 @@ record NodeOffer(
     return share == null ? 0 : share.leastCpus();
   }
 
+  /** CPUs beyond these serve no task, as the node has no devices for more. */
+  long cpusOfServedTasks(JobRequest request) {
+    boolean limited = share != null && share.mostTasks() > 0 && request.cpusPerTres() == null;
+    return limited ? share.mostTasks() * NodeCapacity.cpusPerTask(request) : Long.MAX_VALUE;
+  }
+
   /** True if the job gets the cores beside its devices, though its tasks need fewer. */
   boolean bringsCores(JobRequest request) {
     return gres != null && gres.bringsCores(request);

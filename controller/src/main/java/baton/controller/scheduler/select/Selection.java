@@ -392,7 +392,7 @@ public final class Selection {
       least = (int) Math.max(least, Math.min(MOST_NODES, forTasks));
     }
     most = (int) Math.min(most, TaskCount.mostNodes(pool.nodes().snapshot(), request, least));
-    return new Numbers(least, most, wanted);
+    return new Numbers(least, most, Math.max(wanted, least));
   }
 
   private Allocation allocation(

@@ -131,6 +131,19 @@ class JobShapesTest {
   }
 
   @Test
+  void tasksPerSocketCostAJobWithOneGpuNoCpus() {
+    assertEquals(
+        "4/1", given(nodes(1, 1).taskCount(4).tasksPerSocket(2).tresPerNode("gres/gpu:1")));
+  }
+
+  /** The clients of 22.05 do not derive the number of nodes. */
+  @Test
+  void tasksPerNodeSpreadGpusWithoutANumberOfNodes() {
+    JobRequest.Builder request = nodes(1, 0).taskCount(4).tasksPerNode(2).tresPerJob("gres/gpu:2");
+    assertEquals("2/1 2/1", given(request.cpusPerTres("gres/gpu:2")));
+  }
+
+  @Test
   void tasksOfGpusSpreadOverAsManyNodesAsItTakes() {
     assertEquals("4/4 4/4", given(nodes(1, 0).tresPerJob("gres/gpu:8").tasksPerGpu(1)));
   }

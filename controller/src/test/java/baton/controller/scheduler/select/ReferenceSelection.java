@@ -165,7 +165,8 @@ public final class ReferenceSelection {
       least = (int) Math.max(least, Math.min(MOST_NODES, forTasks));
     }
     most = (int) Math.min(most, TaskCount.mostNodes(pool.snapshot(), request, least));
-    Map<Integer, Integer> taken = features.choose(sized, places, least, most, wanted);
+    Map<Integer, Integer> taken =
+        features.choose(sized, places, least, most, Math.max(wanted, least));
     return taken == null ? null : allocation(sized, offers, taken);
   }
 

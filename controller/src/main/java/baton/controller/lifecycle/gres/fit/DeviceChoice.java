@@ -127,8 +127,16 @@ public final class DeviceChoice {
         }
       }
     }
-    return sofar.entrySet().stream()
-        .allMatch(one -> one.getKey().perJob() <= one.getValue() || one.getKey().perTask() > 0);
+    return sofar.entrySet().stream().allMatch(one -> ofJob(one.getKey()) <= one.getValue());
+  }
+
+  /** The fewest that the job must have of a thing on all nodes together. */
+  private long ofJob(GresNeed need) {
+    if (need.perTask() == 0) {
+      return need.perJob();
+    }
+    boolean counted = request.taskCount() != NoVal.NO_VAL && !request.overcommit();
+    return counted ? need.perTask() * request.taskCount() : 0;
   }
 
   private List<Gres> result() {
