@@ -12,6 +12,7 @@ import baton.controller.lifecycle.job.JobLifecycle;
 import baton.controller.lifecycle.job.UnseenScript;
 import baton.controller.lifecycle.priority.Multifactor;
 import baton.controller.lifecycle.reservation.Reservations;
+import baton.controller.lifecycle.step.StepManagers;
 import baton.controller.model.ClusterState;
 import baton.controller.model.EffectKind;
 import baton.controller.model.Job;
@@ -141,8 +142,7 @@ final class JobExport {
     parts.put("its association and QOS", this::associate);
     parts.put(
         "its limits",
-        (now, was, saved, own) ->
-            saved.limitSet(LimitFacts.of(now, own && isGivenLimit(now), was)));
+        (now, was, saved, own) -> saved.limitSet(LimitFacts.of(now, isGivenLimit(now), was)));
     parts.put(
         "its array", (now, was, saved, own) -> saved.arrayTasks(arrays.of(now, was.arrayTasks())));
     parts.put("its SLUID", (now, was, saved, own) -> sluid(now, was, saved));
@@ -338,11 +338,14 @@ final class JobExport {
 
   /**
    * A job that Baton has started has no slurmstepd that makes steps: srun would ask one in vain.
+   * slurmctld applies enable_stepmgr only at submission, so a job that still waits is marked here.
    */
   private void stepManager(Job now, SavedJob was, SavedJob.Builder saved, boolean own) {
     boolean isStartedHere = own || !AllocationExport.isSameRun(now, was);
-    if (!JobLifecycle.isPending(now) && isStartedHere) {
+    if ((!JobLifecycle.isPending(now) && isStartedHere) || (own && HetGroups.isComponent(now))) {
       saved.bitFlags(saved.bitFlags() & ~RequestFlag.STEPS_MADE_ON_NODE);
+    } else if (own && StepManagers.isDefault(state.config(), now, release)) {
+      saved.bitFlags(saved.bitFlags() | RequestFlag.STEPS_MADE_ON_NODE);
     }
   }
 
@@ -521,6 +524,8 @@ final class JobExport {
 
   /** True if it runs with a limit that it did not ask for. */
   private static boolean isGivenLimit(Job job) {
-    return job.startTime() != null && job.request().timeLimitMinutes() == NoVal.NO_VAL;
+    return job.startTime() != null
+        && job.timeLimitMinutes() != NoVal.NO_VAL
+        && job.request().timeLimitMinutes() == NoVal.NO_VAL;
   }
 }

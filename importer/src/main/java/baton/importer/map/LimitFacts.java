@@ -31,7 +31,15 @@ final class LimitFacts {
     return lifted;
   }
 
-  /** Of one that runs it says only that it did not ask for its limit. */
+  /** True for a job that has started with a limit that it did not ask for: a requeue drops it. */
+  static boolean wasGiven(SavedJob saved) {
+    return (saved.jobState() & STATE) != JobState.PENDING.value()
+        && saved.startTime() != 0
+        && saved.timeLimit() != NoVal.NO_VAL
+        && saved.limitSet().time() == FOLLOWS;
+  }
+
+  /** True for a waiting job whose time limit follows from limits. */
   static boolean follows(SavedJob saved) {
     return (saved.jobState() & STATE) == JobState.PENDING.value()
         && saved.limitSet().time() == FOLLOWS
@@ -46,7 +54,7 @@ final class LimitFacts {
   static SavedLimits of(Job now, boolean given, SavedJob saved) {
     SavedLimits was = saved.limitSet();
     boolean follows = now.timeLimitFollows() || given;
-    if (lifted(was) == now.liftedLimits() && follows(saved) == follows) {
+    if (lifted(was) == now.liftedLimits() && (follows(saved) || wasGiven(saved)) == follows) {
       return was;
     }
     int lifted = now.liftedLimits();

@@ -336,8 +336,7 @@ final class RequestFacts {
 
   static void take(SavedJob saved, JobRequest.Builder request) {
     TABLE.take(saved, request);
-    // a limit has one place only; what it was before the job started is not known
-    request.timeLimitMinutes(saved.timeLimit());
+    request.timeLimitMinutes(LimitFacts.wasGiven(saved) ? NoVal.NO_VAL : saved.timeLimit());
     request.priorityAsked(saved.directSetPriority() != 0 ? saved.priority() : NoVal.NO_VAL);
   }
 

@@ -424,6 +424,46 @@ class StateExportTest {
     assertEquals(NodeFlag.NO_RESPOND, back.nodeState() & NodeFlag.NO_RESPOND);
   }
 
+  @Test
+  void aWaitingJobGetsTheStepManagerThatSlurmctldWouldHaveGivenIt() {
+    ImportedFixture fixture = ImportedFixture.of("26.05");
+    Parameter enabled =
+        Parameter.builder().name("SlurmctldParameters").value("enable_stepmgr").build();
+    int contain = 0x4;
+    ClusterState state =
+        fixture.state().toBuilder()
+            .config(
+                fixture.state().config().toBuilder()
+                    .parameters(List.of(enabled))
+                    .prologFlags(contain)
+                    .build())
+            .build();
+    SavedJob saved = fixture.export(state).of(fixture.job("later")).orElseThrow();
+    assertEquals(RequestFlag.STEPS_MADE_ON_NODE, saved.bitFlags() & RequestFlag.STEPS_MADE_ON_NODE);
+  }
+
+  /** slurmctld marks the limit that a partition gave a job, and drops it at a requeue. */
+  @Test
+  void aLimitThatWasNotAskedForStaysSoBothWays() {
+    ImportedFixture fixture = ImportedFixture.of("24.11");
+    Job later = fixture.job("later");
+    Job open =
+        later.toBuilder()
+            .request(later.request().toBuilder().timeLimitMinutes(NoVal.NO_VAL).build())
+            .build();
+    Job runs =
+        started(open, fixture.state().facts().now(), NodeName.of("n3")).toBuilder()
+            .timeLimitMinutes(10)
+            .build();
+    StateExport export = fixture.export(fixture.state().with(runs));
+    export.note(fixture.saved(later));
+    SavedJob saved = export.of(fixture.saved(later)).get(0);
+    assertEquals(List.of(10L, 1L), List.of(saved.timeLimit(), (long) saved.limitSet().time()));
+    JobRequest.Builder taken = JobRequest.builder();
+    RequestFacts.take(saved, taken);
+    assertEquals(NoVal.NO_VAL, taken.build().timeLimitMinutes());
+  }
+
   /** With enable_stepmgr srun asks the first node for steps: a job of Baton's has nobody there. */
   @ParameterizedTest
   @ValueSource(strings = {"24.11", "26.05"})

@@ -38,7 +38,10 @@ public enum StepRule implements Rule {
   WAITERS_ARE_OF_THEIR_HOSTS(Format.V5),
 
   /** A step that PMIx aborts with status 0 has not failed by the signal that ends it. */
-  ABORTS_MAY_SUCCEED(Format.V5);
+  ABORTS_MAY_SUCCEED(Format.V5),
+
+  /** A job keeps --stepmgr where slurmctld would, for a handback; it was dropped. */
+  STEP_MANAGERS_ARE_KEPT(Format.V5);
 
   private final Format since;
 

@@ -12,6 +12,7 @@ import baton.controller.lifecycle.accounting.JobQos;
 import baton.controller.lifecycle.job.Cron;
 import baton.controller.lifecycle.job.JobLifecycle;
 import baton.controller.lifecycle.job.LateLaunch;
+import baton.controller.lifecycle.limit.WallLimits;
 import baton.controller.lifecycle.reservation.MagneticReservations;
 import baton.controller.model.ClusterConfig;
 import baton.controller.model.EffectKind;
@@ -108,6 +109,10 @@ public final class NextRun {
           .externUsage(null)
           .waitedFor(JobReason.NONE)
           .qosId(JobQos.each(change.state(), draft).get(0).qosId());
+    }
+    if (change.follows(AccountingRule.OPEN_JOBS_FOLLOW_LIMITS)) {
+      // it would wait for good under a MaxWall
+      WallLimits.give(change.state(), next);
     }
     if (draft.priority() != 0) {
       boolean isFixed =

@@ -3,12 +3,14 @@ package baton.controller.apply.submission;
 import baton.controller.apply.change.Change;
 import baton.controller.apply.change.JobRule;
 import baton.controller.apply.change.NamedNodes;
+import baton.controller.apply.change.StepRule;
 import baton.controller.lifecycle.StandIn;
 import baton.controller.lifecycle.access.Access;
 import baton.controller.lifecycle.access.Right;
 import baton.controller.lifecycle.fit.ArbitraryLayout;
 import baton.controller.lifecycle.fit.Constraints;
 import baton.controller.lifecycle.fit.PartitionMemory;
+import baton.controller.lifecycle.step.StepManagers;
 import baton.controller.model.JobRequest;
 import baton.controller.model.Partition;
 import baton.controller.model.PartitionName;
@@ -34,6 +36,10 @@ final class Defaults {
     JobRequest.Builder full = asked.toBuilder().partitions(partitions);
     full.partitionGiven(!asked.partitions().isEmpty());
     long notTheirs = RequestFlag.CONTROLLERS | (asked.cron().isEmpty() ? RequestFlag.CRON_JOB : 0);
+    if (change.follows(StepRule.STEP_MANAGERS_ARE_KEPT)
+        && StepManagers.arePossible(change.config(), StandIn.of(change.config()))) {
+      notTheirs &= ~RequestFlag.STEPS_MADE_ON_NODE;
+    }
     long flags = asked.bitFlags() & ~notTheirs;
     boolean memoryGiven = asked.memoryMiB() != NoVal.NO_VAL64;
     boolean tasksGiven =

@@ -14,9 +14,7 @@ import baton.controller.lifecycle.limit.SubmitLimits;
 import baton.controller.lifecycle.limit.WallLimits;
 import baton.controller.model.Job;
 import baton.controller.model.JobRequest;
-import baton.controller.model.Partition;
 import baton.protocol.error.SlurmError;
-import baton.protocol.type.NoVal;
 import java.util.List;
 import java.util.Objects;
 
@@ -110,20 +108,10 @@ final class NewStanding {
    */
   static void limitTime(Change change, Job job, Job.Builder next) {
     Job now = next.build();
-    if (!change.follows(AccountingRule.OPEN_JOBS_FOLLOW_LIMITS)
-        || now.timeLimitMinutes() != NoVal.NO_VAL
-        || !JobLifecycle.isPending(now)
-        || !isMoved(job, now)) {
-      return;
-    }
-    long minutes =
-        WallLimits.tightest(
-            change.state(), now.request(), now.partition(), now.associationId(), now.qosId());
-    Partition partition = change.partition(now.partition());
-    if (minutes != NoVal.NO_VAL && partition != null && minutes < partition.maxTimeMinutes()) {
-      next.request(now.request().toBuilder().timeLimitMinutes(minutes).build())
-          .timeLimitMinutes(minutes)
-          .timeLimitFollows(true);
+    if (change.follows(AccountingRule.OPEN_JOBS_FOLLOW_LIMITS)
+        && JobLifecycle.isPending(now)
+        && isMoved(job, now)) {
+      WallLimits.give(change.state(), next);
     }
   }
 

@@ -4,7 +4,9 @@ import baton.controller.lifecycle.AccountingSettings;
 import baton.controller.model.Association;
 import baton.controller.model.ClusterState;
 import baton.controller.model.Format;
+import baton.controller.model.Job;
 import baton.controller.model.JobRequest;
+import baton.controller.model.Partition;
 import baton.controller.model.PartitionName;
 import baton.controller.model.Qos;
 import baton.controller.model.accounting.AssociationId;
@@ -40,6 +42,22 @@ public final class WallLimits {
       }
     }
     return minutes;
+  }
+
+  /** Gives a job without a time limit what limits leave it, if that is less than MaxTime. */
+  public static void give(ClusterState state, Job.Builder next) {
+    Job job = next.build();
+    if (job.timeLimitMinutes() != NoVal.NO_VAL) {
+      return;
+    }
+    long minutes =
+        tightest(state, job.request(), job.partition(), job.associationId(), job.qosId());
+    Partition partition = state.partitions().get(job.partition()).orElse(null);
+    if (minutes != NoVal.NO_VAL && partition != null && minutes < partition.maxTimeMinutes()) {
+      next.request(job.request().toBuilder().timeLimitMinutes(minutes).build())
+          .timeLimitMinutes(minutes)
+          .timeLimitFollows(true);
+    }
   }
 
   private static long tightest(

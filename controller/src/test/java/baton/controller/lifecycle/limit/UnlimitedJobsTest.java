@@ -5,9 +5,12 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 
 import baton.controller.apply.Fixture;
 import baton.controller.apply.change.Reply;
+import baton.controller.command.EpilogCompleted;
 import baton.controller.command.JobChanges;
+import baton.controller.command.RequeueJob;
 import baton.controller.model.JobReason;
 import baton.controller.model.JobState;
+import baton.controller.model.NodeName;
 import baton.controller.model.accounting.TresAmounts;
 import baton.controller.model.flag.QosFlag;
 import baton.protocol.error.SlurmError;
@@ -130,5 +133,18 @@ class UnlimitedJobsTest {
                 .usageFactor(2)
                 .groupTresMinutes(TWENTY));
     assertEquals(20, cluster.job(cluster.accepted(Fixture.batch())).timeLimitMinutes());
+  }
+
+  /** As one that was taken over while it ran: slurmctld does not save where its limit came from. */
+  @Test
+  void aRequeueGivesThemTheMaxWallThatHoldsThen() {
+    JobId id = cluster.accepted(Fixture.batch());
+    cluster.schedule();
+    cluster.sendLaunch(id);
+    limited.qos(one -> one.maxWallMinutesPerJob(30));
+    cluster.apply(RequeueJob.builder().time(cluster.now()).caller(Fixture.ROOT).jobId(id).build());
+    cluster.apply(
+        EpilogCompleted.builder().time(cluster.now()).jobId(id).node(NodeName.of("n1")).build());
+    assertEquals(30, cluster.job(id).timeLimitMinutes());
   }
 }

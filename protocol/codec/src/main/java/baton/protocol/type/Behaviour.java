@@ -294,6 +294,8 @@ public enum Behaviour {
   TASKS_PER_GPU_MAY_BE_UNEVEN(V23_02),
   /** Each node has CPUs for --ntasks-per-node tasks, though the job has fewer (dist_tasks.c). */
   TASKS_PER_NODE_OUTRANK_TASKS(V25_11),
+  /** A job's first node can make its steps: --stepmgr (job_mgr.c). */
+  NODES_MAY_MAKE_STEPS(V24_05),
   /** CPUs follow the tasks that were asked for, not the CPUs (cons_tres/dist_tasks.c). */
   GIVEN_TASKS_ARE_LAID_OUT(V24_11),
   /** A job that is queued again gets a new priority (job_mgr.c). */
