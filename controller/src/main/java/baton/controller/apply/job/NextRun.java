@@ -112,7 +112,7 @@ public final class NextRun {
     }
     if (change.follows(AccountingRule.OPEN_JOBS_FOLLOW_LIMITS)) {
       // it would wait for good under a MaxWall
-      WallLimits.give(change.state(), next);
+      WallLimits.give(change.state(), next, now);
     }
     if (draft.priority() != 0) {
       boolean isFixed =

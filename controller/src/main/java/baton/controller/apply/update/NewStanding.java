@@ -111,7 +111,7 @@ final class NewStanding {
     if (change.follows(AccountingRule.OPEN_JOBS_FOLLOW_LIMITS)
         && JobLifecycle.isPending(now)
         && isMoved(job, now)) {
-      WallLimits.give(change.state(), next);
+      WallLimits.give(change.state(), next, change.now());
     }
   }
 

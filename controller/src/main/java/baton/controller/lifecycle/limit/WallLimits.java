@@ -1,17 +1,19 @@
 package baton.controller.lifecycle.limit;
 
 import baton.controller.lifecycle.AccountingSettings;
+import baton.controller.lifecycle.partition.JobsPartition;
 import baton.controller.model.Association;
 import baton.controller.model.ClusterState;
+import baton.controller.model.CountedFor;
 import baton.controller.model.Format;
 import baton.controller.model.Job;
 import baton.controller.model.JobRequest;
-import baton.controller.model.Partition;
 import baton.controller.model.PartitionName;
 import baton.controller.model.Qos;
 import baton.controller.model.accounting.AssociationId;
 import baton.controller.model.accounting.QosId;
 import baton.protocol.type.NoVal;
+import java.time.Instant;
 
 /**
  * The time limit of a job that has none: what the limits of its QOS and association leave it.
@@ -44,19 +46,27 @@ public final class WallLimits {
     return minutes;
   }
 
-  /** Gives a job without a time limit what limits leave it, if that is less than MaxTime. */
-  public static void give(ClusterState state, Job.Builder next) {
+  /**
+   * Gives a job without a time limit what limits leave it, as at its submission. Where no partition
+   * allows that much, it keeps none and gets MaxTime.
+   */
+  public static void give(ClusterState state, Job.Builder next, Instant now) {
     Job job = next.build();
     if (job.timeLimitMinutes() != NoVal.NO_VAL) {
       return;
     }
     long minutes =
-        tightest(state, job.request(), job.partition(), job.associationId(), job.qosId());
-    Partition partition = state.partitions().get(job.partition()).orElse(null);
-    if (minutes != NoVal.NO_VAL && partition != null && minutes < partition.maxTimeMinutes()) {
-      next.request(job.request().toBuilder().timeLimitMinutes(minutes).build())
-          .timeLimitMinutes(minutes)
-          .timeLimitFollows(true);
+        Math.min(
+            tightest(state, job.request(), job.partition(), job.associationId(), job.qosId()),
+            MinuteLimits.given(state, job.request(), CountedFor.of(job), now));
+    JobRequest limited = job.request().toBuilder().timeLimitMinutes(minutes).build();
+    boolean isAllowed =
+        limited.partitions().stream()
+            .flatMap(name -> state.partitions().get(name).stream())
+            .map(partition -> JobsPartition.of(state, limited, job.qosId(), partition))
+            .anyMatch(partition -> minutes <= partition.maxTimeMinutes());
+    if (minutes != NoVal.NO_VAL && isAllowed) {
+      next.request(limited).timeLimitMinutes(minutes).timeLimitFollows(true);
     }
   }
 

@@ -11,11 +11,13 @@ import baton.controller.command.RequeueJob;
 import baton.controller.model.JobReason;
 import baton.controller.model.JobState;
 import baton.controller.model.NodeName;
+import baton.controller.model.Qos;
 import baton.controller.model.accounting.TresAmounts;
 import baton.controller.model.flag.QosFlag;
 import baton.protocol.error.SlurmError;
 import baton.protocol.type.JobId;
 import baton.protocol.type.NoVal;
+import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.Test;
 
 /** Limits on the minutes of resources, for jobs that have no time limit. */
@@ -112,7 +114,8 @@ class UnlimitedJobsTest {
     limited.partition(one -> one.qos(null));
     JobId job = cluster.accepted(Fixture.batch());
     assertEquals(Reply.ACCEPTED, cluster.update(job, JobChanges.builder().qos("ofmain")));
-    assertEquals(JobReason.QOS_MAX_CPU_MINS_PER_JOB, limited.reason(job));
+    assertEquals(20, cluster.job(job).timeLimitMinutes());
+    assertNull(limited.reason(job));
   }
 
   @Test
@@ -138,13 +141,32 @@ class UnlimitedJobsTest {
   /** As one that was taken over while it ran: slurmctld does not save where its limit came from. */
   @Test
   void aRequeueGivesThemTheMaxWallThatHoldsThen() {
+    assertEquals(30, limitAfterRequeue(one -> one.maxWallMinutesPerJob(30)));
+  }
+
+  @Test
+  void alsoOneBeyondMaxTimeIfTheQosLiftsThat() {
+    limited.partition(one -> one.maxTimeMinutes(10));
+    assertEquals(
+        30,
+        limitAfterRequeue(one -> one.maxWallMinutesPerJob(30).flags(QosFlag.PARTITION_TIME_LIMIT)));
+  }
+
+  @Test
+  void orTheMinutesThatAQosWhichDeniesLeavesThem() {
+    assertEquals(
+        20,
+        limitAfterRequeue(one -> one.maxTresMinutesPerJob(TWENTY).flags(QosFlag.DENY_ON_LIMIT)));
+  }
+
+  private long limitAfterRequeue(UnaryOperator<Qos.Builder> limits) {
     JobId id = cluster.accepted(Fixture.batch());
     cluster.schedule();
     cluster.sendLaunch(id);
-    limited.qos(one -> one.maxWallMinutesPerJob(30));
+    limited.qos(limits);
     cluster.apply(RequeueJob.builder().time(cluster.now()).caller(Fixture.ROOT).jobId(id).build());
     cluster.apply(
         EpilogCompleted.builder().time(cluster.now()).jobId(id).node(NodeName.of("n1")).build());
-    assertEquals(30, cluster.job(id).timeLimitMinutes());
+    return cluster.job(id).timeLimitMinutes();
   }
 }
