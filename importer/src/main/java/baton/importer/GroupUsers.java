@@ -10,18 +10,24 @@ import baton.controller.model.Partition;
 import baton.controller.model.PartitionName;
 import baton.controller.model.Reservation;
 import baton.protocol.type.Longs;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Optional;
 
 /**
  * Whom the groups of partitions and reservations let in. Who is in one this host alone knows, and a
  * directory may take minutes to tell: each list of groups is looked up once. For one thread.
  */
 final class GroupUsers {
+  /** Of all reservations together: 8 MiB in a command of 16. */
+  private static final long MOST_MEMBERS = 2 << 20;
+
   private final Map<String, List<Long>> found;
+
+  /** Whether the name service has failed: each further question would wait as long. */
+  private boolean isSilent;
 
   /**
    * @param known the members of lists of groups that were looked up a moment ago
@@ -30,11 +36,10 @@ final class GroupUsers {
     this.found = new HashMap<>(known);
   }
 
-  /** Looks up all groups of a state; tells the members of each list that has some. */
+  /** Looks up all groups of a state; tells the members of each list, none where that failed. */
   Map<String, List<Long>> ahead(ClusterState state) {
     ofPartitions(state);
     ofReservations(state);
-    found.values().removeIf(List::isEmpty); // a name service that is away may say so
     return Map.copyOf(found);
   }
 
@@ -54,40 +59,39 @@ final class GroupUsers {
         .toList();
   }
 
+  /** All reservations go in one command: those beyond its size get their members later. */
   List<Reservation> ofReservations(ClusterState state) {
     ClusterConfig config = state.config();
-    return state.reservations().values().stream()
-        .map(
-            one ->
-                one.toBuilder()
-                    .memberIds(
-                        GroupMembers.ofReservation(
-                            members(one.groups()).orElse(List.of()),
-                            config.slurmUserUid(),
-                            StandIn.of(config)))
-                    .build())
-        .toList();
+    List<Reservation> all = new ArrayList<>();
+    long room = MOST_MEMBERS;
+    for (Reservation one : state.reservations().values()) {
+      List<Long> members = members(one.groups());
+      List<Long> given = members.size() > room ? List.of() : members;
+      room -= given.size();
+      Longs ids = GroupMembers.ofReservation(given, config.slurmUserUid(), StandIn.of(config));
+      all.add(one.toBuilder().memberIds(ids).build());
+    }
+    return all;
   }
 
-  /** Empty where the name service does not answer: the leader asks again ({@code GroupWatch}). */
-  private Optional<List<Long>> members(String groups) {
+  /** None where the name service does not answer: the leader asks again ({@code GroupWatch}). */
+  private List<Long> members(String groups) {
+    return groups == null ? List.of() : found.computeIfAbsent(groups, this::lookUp);
+  }
+
+  private List<Long> lookUp(String groups) {
     try {
-      return Optional.of(
-          groups == null
-              ? List.of()
-              : found.computeIfAbsent(
-                  groups, all -> new SystemGroups().members(List.of(all.split(",", -1)))));
+      return isSilent ? List.of() : new SystemGroups().members(List.of(groups.split(",", -1)));
     } catch (NameServiceFailure silent) {
-      return Optional.empty();
+      isSilent = true;
+      return List.of();
     }
   }
 
   private Longs allowed(String groups, ClusterConfig config) {
-    return groups == null
+    List<Long> members = members(groups);
+    return members.isEmpty()
         ? Longs.EMPTY
-        : members(groups)
-            .filter(ids -> !ids.isEmpty()) // a name service that is away may say so
-            .map(ids -> GroupMembers.ofPartition(ids, config.slurmUserUid()))
-            .orElse(Longs.EMPTY);
+        : GroupMembers.ofPartition(members, config.slurmUserUid());
   }
 }

@@ -4,6 +4,7 @@ import baton.controller.command.AccountingChanged;
 import baton.controller.command.ImportState;
 import baton.controller.journal.wire.CrontabCodec;
 import baton.controller.journal.wire.JobCodec;
+import baton.controller.journal.wire.PartitionCodec;
 import baton.controller.journal.wire.StepCodec;
 import baton.controller.model.AssociationUsage;
 import baton.controller.model.BlobId;
@@ -91,7 +92,21 @@ final class ImportParts {
    */
   void begin(Collection<Node> nodes, List<Partition> partitions, List<JobId> gone)
       throws IOException {
-    send(ImportState.builder().nodes(List.copyOf(nodes)).partitions(partitions).goneJobs(gone));
+    ImportState.Builder part = ImportState.builder().nodes(List.copyOf(nodes)).goneJobs(gone);
+    List<Partition> some = new ArrayList<>();
+    long size = 0;
+    for (Partition one : partitions) {
+      // each has the members of its groups, and all its nodes
+      if (size >= FULL_BYTES) {
+        send(part.partitions(List.copyOf(some)));
+        part = ImportState.builder();
+        some.clear();
+        size = 0;
+      }
+      some.add(one);
+      size += sizeOf(one);
+    }
+    send(part.partitions(List.copyOf(some)));
   }
 
   void add(Job job, Collection<Step> ofJob) throws IOException {
@@ -247,6 +262,12 @@ final class ImportParts {
   private int sizeOf(Step step) {
     scratch.clear();
     StepCodec.encode(step, new WireWriter(scratch), Format.newest());
+    return scratch.readableBytes();
+  }
+
+  private int sizeOf(Partition partition) {
+    scratch.clear();
+    PartitionCodec.encode(partition, new WireWriter(scratch), Format.newest());
     return scratch.readableBytes();
   }
 }

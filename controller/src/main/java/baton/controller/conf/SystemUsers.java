@@ -57,7 +57,14 @@ public final class SystemUsers implements UserLookup {
         }
       }
       // a directory may write names otherwise than they are asked for
-      some.stream().filter(found::containsKey).forEach(name -> ids.put(name, found.get(name)));
+      List<String> matched = some.stream().filter(found::containsKey).toList();
+      matched.forEach(name -> ids.put(name, found.get(name)));
+      if (matched.size() < found.size()) {
+        // as alice@domain for alice: only single questions tell which answer is whose
+        some.stream()
+            .filter(name -> !ids.containsKey(name))
+            .forEach(name -> uid(name).ifPresent(id -> ids.put(name, id)));
+      }
     }
     return ids;
   }
