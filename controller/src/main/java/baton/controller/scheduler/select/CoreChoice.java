@@ -7,6 +7,8 @@ import baton.controller.model.NodeDefinition;
 import baton.protocol.type.BitString;
 import baton.protocol.type.NoVal;
 import java.util.BitSet;
+import java.util.function.IntUnaryOperator;
+import java.util.stream.IntStream;
 
 /** Chooses cores within a node: around the sockets unless a block distribution is asked for. */
 final class CoreChoice {
@@ -110,8 +112,11 @@ final class CoreChoice {
       }
     }
     // the first sockets stay untouched as long as the others suffice
+    IntUnaryOperator offered = socket -> Math.min(freeOf(socket) * perCore, cpus);
+    int total = IntStream.range(0, defined.sockets()).map(offered).sum();
     for (int socket = 0; socket < defined.sockets(); socket++) {
-      if ((free.cardinality() - freeOf(socket)) * perCore >= missing) {
+      if (total - offered.applyAsInt(socket) >= missing) {
+        total -= offered.applyAsInt(socket);
         free.clear(first(socket), first(socket + 1));
       }
     }
