@@ -21,9 +21,6 @@ import java.util.Objects;
  * directory may take minutes to tell: each list of groups is looked up once. For one thread.
  */
 final class GroupUsers {
-  /** Of all reservations together: 8 MiB in a command of 16. */
-  private static final long MOST_MEMBERS = 2 << 20;
-
   private final Map<String, List<Long>> found;
 
   /** Whether the name service has failed: each further question would wait as long. */
@@ -63,7 +60,7 @@ final class GroupUsers {
   List<Reservation> ofReservations(ClusterState state) {
     ClusterConfig config = state.config();
     List<Reservation> all = new ArrayList<>();
-    long room = MOST_MEMBERS;
+    long room = ImportParts.roomBesideReservations(state) / Integer.BYTES;
     for (Reservation one : state.reservations().values()) {
       List<Long> members = members(one.groups());
       List<Long> given = members.size() > room ? List.of() : members;

@@ -5,9 +5,11 @@ import baton.controller.command.ImportState;
 import baton.controller.journal.wire.CrontabCodec;
 import baton.controller.journal.wire.JobCodec;
 import baton.controller.journal.wire.PartitionCodec;
+import baton.controller.journal.wire.ReservationCodec;
 import baton.controller.journal.wire.StepCodec;
 import baton.controller.model.AssociationUsage;
 import baton.controller.model.BlobId;
+import baton.controller.model.ClusterState;
 import baton.controller.model.Crontab;
 import baton.controller.model.DbdMessage;
 import baton.controller.model.Format;
@@ -15,6 +17,7 @@ import baton.controller.model.Job;
 import baton.controller.model.Node;
 import baton.controller.model.Partition;
 import baton.controller.model.QosUsage;
+import baton.controller.model.Reservation;
 import baton.controller.model.SavedFile;
 import baton.controller.model.Step;
 import baton.controller.model.StepKey;
@@ -78,6 +81,32 @@ final class ImportParts {
     this.number = before.parts();
     this.there = new HashSet<>(before.contents());
     this.ahead = ahead;
+  }
+
+  /** The bytes that all reservations leave in the last part; negative if they do not fit. */
+  static long roomBesideReservations(ClusterState state) {
+    ByteBuf encoded = Unpooled.buffer();
+    long room = JobFiles.MOST_BYTES;
+    for (Reservation one : state.reservations().values()) {
+      ReservationCodec.encode(one, new WireWriter(encoded.clear()), Format.newest());
+      room -= encoded.readableBytes();
+    }
+    encoded.release();
+    return room;
+  }
+
+  /** Refuses early what would fail with the last part, when slurmctld has been stopped. */
+  static void checkReservations(ClusterState state) throws IOException {
+    long room = roomBesideReservations(state);
+    if (room < 0) {
+      throw new IOException(
+          ("the %d reservations take %d MiB with their lists of nodes, and at most %d MiB can be"
+                  + " taken over. Delete some with scontrol, and create them again afterwards")
+              .formatted(
+                  state.reservations().size(),
+                  ((JobFiles.MOST_BYTES - room) >> 20) + 1,
+                  JobFiles.MOST_BYTES >> 20));
+    }
   }
 
   /** Whether slurmctld runs on meanwhile. */

@@ -1,6 +1,7 @@
 package baton.importer;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import baton.controller.conf.KnownMembers;
@@ -39,7 +40,7 @@ class GroupUsersTest {
 
   @Test
   void soAreMembersForWhomACommandHasNoRoom() {
-    List<Long> many = LongStream.range(1000, 1_200_000).boxed().toList();
+    List<Long> many = LongStream.range(1000, 2_200_000).boxed().toList();
     ClusterState one = reservedFor("huge");
     Reservation second = Reservation.builder().name(ReservationName.of("s")).groups("huge").build();
     ClusterState two =
@@ -48,6 +49,15 @@ class GroupUsersTest {
         List.of(false, true),
         new GroupUsers(Map.of("huge", many))
             .ofReservations(two).stream().map(KnownMembers::areUnknown).toList());
+  }
+
+  @Test
+  void reservationsThatFitNoCommandAreRefusedWhenTheyAreRead() throws IOException {
+    ImportParts.checkReservations(reservedFor("g".repeat(14 << 20)));
+    ClusterState tooLarge = reservedFor("g".repeat(15 << 20));
+    String message =
+        assertThrows(IOException.class, () -> ImportParts.checkReservations(tooLarge)).getMessage();
+    assertTrue(message.contains("take 16 MiB"), message);
   }
 
   @Test

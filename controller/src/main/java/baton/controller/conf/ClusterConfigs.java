@@ -49,6 +49,9 @@ public final class ClusterConfigs {
   /** The name service has not answered. */
   private boolean isSilent;
 
+  /** By AllowGroups: many partitions may name the same large group. */
+  private final Map<String, Longs> members = new HashMap<>();
+
   private ClusterConfigs(SlurmConf conf, GroupLookup groups) {
     this.conf = conf;
     this.release = conf.release();
@@ -285,7 +288,7 @@ public final class ClusterConfigs {
   /**
    * Nobody where the name service does not answer ({@link KnownMembers}); it is not asked again.
    */
-  private Longs members(String allowGroups) {
+  private Longs lookUp(String allowGroups) {
     if (isSilent) {
       return Longs.EMPTY;
     }
@@ -310,7 +313,10 @@ public final class ClusterConfigs {
         .allocNodes(line.allocNodes())
         .allowAccounts(line.allowAccounts())
         .allowGroups(line.allowGroups())
-        .allowUids(line.allowGroups() == null ? Longs.EMPTY : members(line.allowGroups()))
+        .allowUids(
+            line.allowGroups() == null
+                ? Longs.EMPTY
+                : members.computeIfAbsent(line.allowGroups(), this::lookUp))
         .allowQos(line.allowQos())
         .denyAccounts(line.denyAccounts())
         .denyQos(line.denyQos())

@@ -5,6 +5,8 @@ import baton.controller.model.ClusterState;
 import baton.controller.model.Partition;
 import baton.controller.model.Reservation;
 import baton.protocol.type.Longs;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Objects;
 
 /**
@@ -12,6 +14,9 @@ import java.util.Objects;
  * answer when slurm.conf was read, a partition has groups and nobody in them, not even root.
  */
 public final class KnownMembers {
+  /** Of all partitions together: 8 MiB in a command of 16. */
+  private static final int MOST_MEMBERS = 2 << 20;
+
   private KnownMembers() {}
 
   /** Whether nobody could be asked yet who is in a partition's groups. */
@@ -43,6 +48,18 @@ public final class KnownMembers {
         .findFirst()
         .map(one -> partition.toBuilder().allowUids(one.allowUids()).build())
         .orElse(partition);
+  }
+
+  /** A configuration goes in one command: partitions beyond its size get their members later. */
+  public static ClusterConfig fitted(ClusterConfig config) {
+    List<Partition> partitions = new ArrayList<>();
+    int room = MOST_MEMBERS;
+    for (Partition one : config.partitions()) {
+      boolean fits = one.allowUids().size() <= room;
+      room -= fits ? one.allowUids().size() : 0;
+      partitions.add(fits ? one : one.toBuilder().allowUids(Longs.EMPTY).build());
+    }
+    return config.toBuilder().partitions(List.copyOf(partitions)).build();
   }
 
   /** Whether two configurations say the same, whoever is in their groups. */

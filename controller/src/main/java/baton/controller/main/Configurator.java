@@ -311,7 +311,8 @@ final class Configurator implements StateFollower<ClusterState, Delta> {
   }
 
   private boolean commit(boolean start, boolean anyLeader) {
-    ClusterConfig config = KnownMembers.complete(configuration.config(), log.state());
+    ClusterConfig config =
+        KnownMembers.fitted(KnownMembers.complete(configuration.config(), log.state()));
     return commit(configure(config, configuration.conf().digest(), start), anyLeader);
   }
 
@@ -321,8 +322,14 @@ final class Configurator implements StateFollower<ClusterState, Delta> {
             ? log.propose(command, configuration.conf().messageTimeout())
             : log.submit(command);
     try {
-      return submitted.toCompletableFuture().get(COMMIT_WITHIN.toSeconds(), TimeUnit.SECONDS)
-          instanceof CommitOutcome.Committed<Reply>;
+      CommitOutcome<Reply> outcome =
+          submitted.toCompletableFuture().get(COMMIT_WITHIN.toSeconds(), TimeUnit.SECONDS);
+      if (outcome.equals(CommitOutcome.refused(CommitOutcome.Refusal.TOO_LARGE))) {
+        LOG.error(
+            "slurm.conf cannot be put in force: it takes more than 16 MiB with the nodes of each"
+                + " partition. Define fewer or smaller partitions");
+      }
+      return outcome instanceof CommitOutcome.Committed<Reply>;
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
       return false;

@@ -8,8 +8,10 @@ import baton.controller.model.ClusterConfig;
 import baton.controller.model.ClusterState;
 import baton.controller.model.NodeDefinition;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Collectors;
+import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -54,6 +56,25 @@ class ClusterConfigsTest {
     ClusterState state = ClusterState.empty().with(known.partitions().get(0));
     assertEquals(known, KnownMembers.complete(unknown, state));
     assertEquals(unknown, KnownMembers.complete(unknown, ClusterState.empty()));
+  }
+
+  /** The configuration fitted no entry of the log, and the controller never became ready. */
+  @Test
+  void membersOfAHugeGroupAreLookedUpOnceAndLeftOutWhereThereIsNoRoom() {
+    String partitions = "PartitionName=%s Nodes=n1 AllowGroups=staff\n".repeat(2);
+    SlurmConf conf = SampleConf.loaded(directory, WITH_GPUS + partitions.formatted("p", "q"));
+    List<List<String>> asked = new ArrayList<>();
+    ClusterConfig config =
+        ClusterConfigs.of(
+            conf,
+            groups -> {
+              asked.add(groups);
+              return LongStream.range(1000, 1_200_000).boxed().toList();
+            });
+    assertEquals(List.of(List.of("staff")), asked);
+    assertEquals(
+        List.of(false, false, true),
+        KnownMembers.fitted(config).partitions().stream().map(KnownMembers::areUnknown).toList());
   }
 
   @Test
