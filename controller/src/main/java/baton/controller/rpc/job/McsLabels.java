@@ -75,7 +75,7 @@ final class McsLabels {
     if (possible == null) {
       return job;
     }
-    JobRequest apart = isApart(job) ? job.toBuilder().shareMode(FOR_LABEL).build() : job;
+    JobRequest apart = job.toBuilder().shareMode(shareMode(job)).build();
     if (job.mcsLabel() != null) {
       return possible.contains(job.mcsLabel()) ? apart : null;
     }
@@ -97,10 +97,16 @@ final class McsLabels {
     return name == null ? List.of() : List.of(name);
   }
 
-  /** With {@code select} jobs of other labels are kept off its nodes though it does not ask. */
-  private boolean isApart(JobRequest job) {
-    boolean always = has("select") && !has("noselect") && !has("ondemandselect");
-    return always && job.shareMode() == NoVal.NO_VAL16;
+  /**
+   * With {@code select} jobs of other labels are kept off its nodes though it does not ask. With
+   * {@code noselect} they are not, though it asks.
+   */
+  private int shareMode(JobRequest job) {
+    if (has("noselect")) {
+      return job.shareMode() == FOR_LABEL ? NoVal.NO_VAL16 : job.shareMode();
+    }
+    boolean always = has("select") && !has("ondemandselect");
+    return always && job.shareMode() == NoVal.NO_VAL16 ? FOR_LABEL : job.shareMode();
   }
 
   private boolean has(String option) {

@@ -68,4 +68,12 @@ final class McsLabelsTest {
     JobRequest job = labels("mcs/user", "enforced,select").labelled(job().build());
     assertEquals(FOR_LABEL, job.shareMode());
   }
+
+  @Test
+  void withNoselectAJobThatAsksGetsALabelButNoNodeForIt() {
+    JobRequest job =
+        labels("mcs/user", "ondemand,noselect").labelled(job().shareMode(FOR_LABEL).build());
+    assertEquals("alice", job.mcsLabel());
+    assertEquals(job().build().shareMode(), job.shareMode());
+  }
 }
