@@ -8,7 +8,6 @@ import baton.controller.lifecycle.gres.fit.GresOffer;
 import baton.controller.lifecycle.gres.fit.GresRules;
 import baton.controller.lifecycle.node.NodeCapacity;
 import baton.controller.lifecycle.node.SystemCores;
-import baton.controller.lifecycle.node.WholeCores;
 import baton.controller.model.ClusterConfig;
 import baton.controller.model.Format;
 import baton.controller.model.JobRequest;

@@ -1,7 +1,7 @@
 package baton.controller.scheduler.select;
 
+import baton.controller.lifecycle.fit.WholeCores;
 import baton.controller.lifecycle.node.NodeCapacity;
-import baton.controller.lifecycle.node.WholeCores;
 import baton.controller.model.JobRequest;
 import baton.controller.model.NodeDefinition;
 import baton.protocol.type.BitString;

@@ -1,6 +1,7 @@
 package baton.controller.scheduler.select;
 
 import baton.controller.lifecycle.fit.Feasibility;
+import baton.controller.lifecycle.fit.WholeCores;
 import baton.controller.lifecycle.gres.GresInventory;
 import baton.controller.lifecycle.gres.GresRequest;
 import baton.controller.lifecycle.gres.RestrictedCores;
@@ -8,7 +9,6 @@ import baton.controller.lifecycle.gres.fit.GresOffer;
 import baton.controller.lifecycle.gres.fit.GresRules;
 import baton.controller.lifecycle.node.NodeCapacity;
 import baton.controller.lifecycle.node.NodeLifecycle;
-import baton.controller.lifecycle.node.WholeCores;
 import baton.controller.model.Holding;
 import baton.controller.model.JobRequest;
 import baton.controller.model.Node;

@@ -1,7 +1,8 @@
-package baton.controller.lifecycle.node;
+package baton.controller.lifecycle.fit;
 
 import baton.controller.lifecycle.StandIn;
 import baton.controller.lifecycle.gres.GresRequest;
+import baton.controller.lifecycle.node.NodeCapacity;
 import baton.controller.model.ClusterConfig;
 import baton.controller.model.JobRequest;
 import baton.controller.model.NodeDefinition;
