@@ -56,16 +56,13 @@ final class GroupUsers {
         .toList();
   }
 
-  /** All reservations go in one command: those beyond its size get their members later. */
   List<Reservation> ofReservations(ClusterState state) {
     ClusterConfig config = state.config();
     List<Reservation> all = new ArrayList<>();
-    long room = ImportParts.roomBesideReservations(state) / Integer.BYTES;
     for (Reservation one : state.reservations().values()) {
-      List<Long> members = members(one.groups());
-      List<Long> given = members.size() > room ? List.of() : members;
-      room -= given.size();
-      Longs ids = GroupMembers.ofReservation(given, config.slurmUserUid(), StandIn.of(config));
+      Longs ids =
+          GroupMembers.ofReservation(
+              members(one.groups()), config.slurmUserUid(), StandIn.of(config));
       all.add(one.toBuilder().memberIds(ids).build());
     }
     return all;

@@ -9,7 +9,6 @@ import baton.controller.journal.wire.ReservationCodec;
 import baton.controller.journal.wire.StepCodec;
 import baton.controller.model.AssociationUsage;
 import baton.controller.model.BlobId;
-import baton.controller.model.ClusterState;
 import baton.controller.model.Crontab;
 import baton.controller.model.DbdMessage;
 import baton.controller.model.Format;
@@ -83,32 +82,6 @@ final class ImportParts {
     this.ahead = ahead;
   }
 
-  /** The bytes that all reservations leave in the last part; negative if they do not fit. */
-  static long roomBesideReservations(ClusterState state) {
-    ByteBuf encoded = Unpooled.buffer();
-    long room = JobFiles.MOST_BYTES;
-    for (Reservation one : state.reservations().values()) {
-      ReservationCodec.encode(one, new WireWriter(encoded.clear()), Format.newest());
-      room -= encoded.readableBytes();
-    }
-    encoded.release();
-    return room;
-  }
-
-  /** Refuses early what would fail with the last part, when slurmctld has been stopped. */
-  static void checkReservations(ClusterState state) throws IOException {
-    long room = roomBesideReservations(state);
-    if (room < 0) {
-      throw new IOException(
-          ("the %d reservations take %d MiB with their lists of nodes, and at most %d MiB can be"
-                  + " taken over. Delete some with scontrol, and create them again afterwards")
-              .formatted(
-                  state.reservations().size(),
-                  ((JobFiles.MOST_BYTES - room) >> 20) + 1,
-                  JobFiles.MOST_BYTES >> 20));
-    }
-  }
-
   /** Whether slurmctld runs on meanwhile. */
   boolean goAhead() {
     return ahead;
@@ -122,28 +95,19 @@ final class ImportParts {
   void begin(Collection<Node> nodes, List<Partition> partitions, List<JobId> gone)
       throws IOException {
     ImportState.Builder part = ImportState.builder().nodes(List.copyOf(nodes)).goneJobs(gone);
-    List<Partition> some = new ArrayList<>();
-    long size = 0;
-    for (Partition one : partitions) {
-      // each has the members of its groups, and all its nodes
-      if (size >= FULL_BYTES) {
-        send(part.partitions(List.copyOf(some)));
-        part = ImportState.builder();
-        some.clear();
-        size = 0;
-      }
-      some.add(one);
-      size += sizeOf(one);
+    // each has the members of its groups, and all its nodes
+    for (List<Partition> batch : batches(partitions, PartitionCodec::encode)) {
+      send(part.partitions(batch));
+      part = ImportState.builder();
     }
-    send(part.partitions(List.copyOf(some)));
   }
 
   void add(Job job, Collection<Step> ofJob) throws IOException {
     jobs.add(job);
     steps.addAll(ofJob);
-    bytes += sizeOf(job);
+    bytes += sizeOf(job, JobCodec::encode);
     for (Step step : ofJob) {
-      bytes += sizeOf(step);
+      bytes += sizeOf(step, StepCodec::encode);
     }
     sendIfFull();
   }
@@ -157,9 +121,7 @@ final class ImportParts {
 
   /** Adds a user's crontab; false for one that fits no part. */
   boolean add(Crontab crontab) throws IOException {
-    scratch.clear();
-    CrontabCodec.encode(crontab, new WireWriter(scratch), Format.newest());
-    int size = scratch.readableBytes();
+    int size = sizeOf(crontab, CrontabCodec::encode);
     if (size > JobFiles.MOST_BYTES) {
       return false;
     }
@@ -225,8 +187,22 @@ final class ImportParts {
     }
   }
 
-  /** Ends with what stands in one part: reservations, triggers and counters. */
-  void end(ImportState.Builder last) throws IOException {
+  /**
+   * Ends with reservations, and with what stands in one part: triggers and counters.
+   *
+   * @param format the target's: before format 5 it takes reservations from the last part alone
+   */
+  void end(ImportState.Builder last, List<Reservation> reservations, Format format)
+      throws IOException {
+    List<List<Reservation>> batches =
+        format.atLeast(Format.V5)
+            ? batches(reservations, ReservationCodec::encode)
+            : List.of(reservations);
+    int count = batches.size();
+    for (int batch = 1; batch < count; batch++) {
+      send(ImportState.builder().reservations(batches.get(batch - 1)).reservationBatch(batch));
+    }
+    last.reservations(batches.get(count - 1)).reservationBatch(count == 1 ? 0 : count);
     send(last.last(true));
     scratch.release();
   }
@@ -282,21 +258,30 @@ final class ImportParts {
     bytes = 0;
   }
 
-  private int sizeOf(Job job) {
-    scratch.clear();
-    JobCodec.encode(job, new WireWriter(scratch), Format.newest());
+  /** Cuts a list where a part is full. An empty list is one batch. */
+  private <T> List<List<T>> batches(List<T> all, Encoder<T> encoder) {
+    List<List<T>> batches = new ArrayList<>();
+    int from = 0;
+    long size = 0;
+    for (int next = 0; next < all.size(); next++) {
+      if (size >= FULL_BYTES) {
+        batches.add(all.subList(from, next));
+        from = next;
+        size = 0;
+      }
+      size += sizeOf(all.get(next), encoder);
+    }
+    batches.add(all.subList(from, all.size()));
+    return batches;
+  }
+
+  private <T> int sizeOf(T value, Encoder<T> encoder) {
+    encoder.encode(value, new WireWriter(scratch.clear()), Format.newest());
     return scratch.readableBytes();
   }
 
-  private int sizeOf(Step step) {
-    scratch.clear();
-    StepCodec.encode(step, new WireWriter(scratch), Format.newest());
-    return scratch.readableBytes();
-  }
-
-  private int sizeOf(Partition partition) {
-    scratch.clear();
-    PartitionCodec.encode(partition, new WireWriter(scratch), Format.newest());
-    return scratch.readableBytes();
+  @FunctionalInterface
+  private interface Encoder<T> {
+    void encode(T value, WireWriter out, Format format);
   }
 }

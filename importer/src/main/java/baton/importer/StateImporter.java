@@ -177,9 +177,10 @@ public final class StateImporter {
     parts.end(
         beside.counters().toBuilder()
             .nextJobId(state.facts().nextJobId())
-            .reservations(groups.ofReservations(state))
             .keepsPartitions(beforeStart)
-            .unsaved(isUnfinished()));
+            .unsaved(isUnfinished()),
+        groups.ofReservations(state),
+        configured.facts().format());
     return state.jobs().size();
   }
 
@@ -219,7 +220,6 @@ public final class StateImporter {
     DamagedState.refuse(directory);
     review.end();
     RemovedNodes removed = RemovedNodes.of(taken.end(header), header.savedAt());
-    ImportParts.checkReservations(removed.state());
     faults.addAll(taken.faults());
     changes.addAll(taken.changes());
     changes.addAll(PowerExceptions.dropped(files.nodes(), configured.config()));

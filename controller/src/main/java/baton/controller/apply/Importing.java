@@ -104,10 +104,20 @@ final class Importing {
             .broughtContents(joined(contents, part.contents()))
             .clusterNumber(Math.max(part.clusterNumber(), before.clusterNumber()))
             .savedFiles(with(files, part.files())));
+    reserve(change, part);
     if (part.last()) {
       own(change, part);
     }
     return Reply.ACCEPTED;
+  }
+
+  /** The first batch of reservations, or the only one, replaces those that the cluster had. */
+  private static void reserve(Change change, ImportState part) {
+    if (part.reservationBatch() > 1) {
+      part.reservations().forEach(change::put);
+    } else if (part.reservationBatch() == 1 || part.last()) {
+      change.putReservations(part.reservations());
+    }
   }
 
   /** What was made by hand before the cluster was handed back may be gone since. */
@@ -187,7 +197,6 @@ final class Importing {
             .prioritiesAt(last.usageCountedAt())
             .usageResetAt(last.usageResetAt())
             .lastTriggerId(Triggers.lastId(last.triggers())));
-    change.putReservations(last.reservations());
     change.putTriggers(last.triggers());
     change.put(change.facts().toBuilder().unsavedAt(null));
     if (last.unsaved()) {

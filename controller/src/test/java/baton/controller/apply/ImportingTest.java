@@ -27,6 +27,8 @@ import baton.controller.model.Ownership;
 import baton.controller.model.Parameter;
 import baton.controller.model.Partition;
 import baton.controller.model.PartitionName;
+import baton.controller.model.Reservation;
+import baton.controller.model.ReservationName;
 import baton.controller.model.SavedFile;
 import baton.controller.model.Step;
 import baton.controller.model.flag.JobFlag;
@@ -541,6 +543,28 @@ class ImportingTest {
             SavedFile.builder().path("job_state").chunks(List.of(first, second)).build(),
             file("resv_state", first)),
         facts().savedFiles());
+  }
+
+  @Test
+  void reservationsMayFillSeveralParts() {
+    take(0, ImportState.builder().reservations(reserved("stale")).reservationBatch(1));
+    take(0, ImportState.builder().reservations(reserved("a")).reservationBatch(1));
+    take(1, ImportState.builder().reservations(reserved("b")).reservationBatch(2));
+    take(2, last().reservations(reserved("c")).reservationBatch(3));
+    assertEquals(
+        List.of("a", "b", "c"),
+        cluster.state().reservations().values().stream()
+            .map(one -> one.name().toString())
+            .toList());
+  }
+
+  private List<Reservation> reserved(String name) {
+    return List.of(
+        Reservation.builder()
+            .name(ReservationName.of(name))
+            .start(cluster.now().plusSeconds(60))
+            .end(cluster.now().plusSeconds(120))
+            .build());
   }
 
   private static SavedFile file(String path, BlobId chunk) {
