@@ -7,8 +7,8 @@ import baton.controller.lifecycle.gres.GresInventory;
 import baton.controller.lifecycle.gres.GresText;
 import baton.controller.lifecycle.gres.RestrictedCores;
 import baton.controller.lifecycle.node.SystemCores;
-import baton.controller.lifecycle.tres.Billing;
 import baton.controller.lifecycle.tres.ConfiguredTres;
+import baton.controller.lifecycle.tres.NodeBilling;
 import baton.controller.lifecycle.tres.OtherTres;
 import baton.controller.model.ClusterState;
 import baton.controller.model.Holding;
@@ -20,7 +20,6 @@ import baton.controller.model.NodeName;
 import baton.controller.model.NodeRegistration;
 import baton.controller.model.NodeResources;
 import baton.controller.model.NodeState;
-import baton.controller.model.Partition;
 import baton.controller.model.flag.NodeFlag;
 import baton.controller.model.flag.PrivateDataFlag;
 import baton.controller.model.resource.Gres;
@@ -152,8 +151,7 @@ public final class NodeAnswers {
     registered(node, info);
     standing(node, info);
     used(state, node, info);
-    List<Partition> weighted = marks.weighted().getOrDefault(node.name(), List.of());
-    info.tres(configured(state, node.definition(), weighted));
+    info.tres(configured(state, node.definition(), marks.billing()));
     gres(state, node, asker, info);
     info.suspendTime(marks.suspendTime(node.name()))
         .reservationName(marks.reservations().get(place));
@@ -207,22 +205,11 @@ public final class NodeAnswers {
         .extSensorsCurrentWatts(0);
   }
 
-  /**
-   * Configured resources; billed as the dearest of the node's partitions bills it.
-   *
-   * @param weighted those of them that have weights
-   */
-  private static String configured(
-      ClusterState state, NodeDefinition node, List<Partition> weighted) {
-    Tres has = ConfiguredTres.ofNode(state, node);
-    OtherTres others = OtherTres.ofNodes(state.accounting(), List.of(node));
-    Billing billing = new Billing(has, others);
-    double dearest = 0;
-    for (Partition partition : weighted) {
-      dearest = Math.max(dearest, billing.in(partition, state.config()));
-    }
-    long billed = dearest == 0 ? has.cpus() : (long) dearest;
-    return TresText.of(has.onNodes(0), others, billed);
+  private static String configured(ClusterState state, NodeDefinition node, NodeBilling billing) {
+    return TresText.of(
+        ConfiguredTres.ofNode(state, node).onNodes(0),
+        OtherTres.ofNodes(state.accounting(), List.of(node)),
+        billing.of(node));
   }
 
   private static void registered(Node node, NodeInfo.Builder info) {

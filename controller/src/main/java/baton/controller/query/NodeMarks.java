@@ -3,21 +3,19 @@ package baton.controller.query;
 import baton.controller.fault.Failures;
 import baton.controller.lifecycle.node.NodeLists;
 import baton.controller.lifecycle.node.PowerSaving;
+import baton.controller.lifecycle.tres.NodeBilling;
 import baton.controller.model.ClusterState;
 import baton.controller.model.Job;
 import baton.controller.model.JobState;
 import baton.controller.model.NodeName;
-import baton.controller.model.Partition;
 import baton.controller.model.Reservation;
 import baton.controller.model.flag.NodeFlag;
 import baton.controller.model.flag.ReservationFlag;
 import baton.protocol.type.NoVal;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.HashMap;
 import java.util.HashSet;
-import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -26,14 +24,13 @@ import java.util.Set;
  * What jobs that wait, reservations and partitions make of nodes, by their places in the cluster.
  *
  * @param reservations which one holds a node now; the last of several
- * @param weighted the partitions of a node that have weights for what is billed; absent for none
  */
 record NodeMarks(
     BitSet planned,
     BitSet reserved,
     BitSet maintained,
     Map<Integer, String> reservations,
-    Map<NodeName, List<Partition>> weighted,
+    NodeBilling billing,
     Optional<PowerSaving> saving) {
 
   static NodeMarks of(ClusterState state, Failures failures) {
@@ -59,20 +56,8 @@ record NodeMarks(
         reserved,
         maintained,
         names,
-        weighted(state),
+        NodeBilling.in(state),
         PowerSaving.of(state));
-  }
-
-  private static Map<NodeName, List<Partition>> weighted(ClusterState state) {
-    Map<NodeName, List<Partition>> partitions = new HashMap<>();
-    for (Partition partition : state.partitions().values()) {
-      if (partition.billingWeights() != null) {
-        for (NodeName member : partition.members()) {
-          partitions.computeIfAbsent(member, name -> new ArrayList<>()).add(partition);
-        }
-      }
-    }
-    return partitions;
   }
 
   /** Seconds; INFINITE for a node that stays up. */

@@ -107,16 +107,35 @@ class LicenseTest {
   void whatIsUsedElsewhereIsMissing() {
     RemoteLicense license =
         RemoteLicense.builder().name("c@server").total(2).elsewhere(1).lastConsumed(2).build();
-    cluster.apply(
-        AccountingChanged.builder()
-            .time(cluster.now())
-            .licensesTold(true)
-            .licenses(List.of(license))
-            .build());
+    tell(List.of(license));
     Job two = accepted("c@server:2");
     Job one = accepted("c@server");
     cluster.schedule();
     assertEquals(JobReason.LICENSES, cluster.job(two.id()).reason());
     assertNotNull(cluster.job(one.id()).startTime());
+  }
+
+  /** A deficit was worked out anew, with what jobs held by then, when any other license changed. */
+  @Test
+  void newsOfOneLicenseLeavesTheDeficitOfAnother() {
+    RemoteLicense scarce =
+        RemoteLicense.builder().name("c@server").total(3).lastConsumed(2).build();
+    tell(List.of(scarce));
+    Job first = accepted("c@server");
+    cluster.schedule();
+    assertNotNull(cluster.job(first.id()).startTime());
+    tell(List.of(scarce, RemoteLicense.builder().name("d@server").total(1).build()));
+    Job second = accepted("c@server");
+    cluster.schedule();
+    assertEquals(JobReason.LICENSES, cluster.job(second.id()).reason());
+  }
+
+  private void tell(List<RemoteLicense> licenses) {
+    cluster.apply(
+        AccountingChanged.builder()
+            .time(cluster.now())
+            .licensesTold(true)
+            .licenses(licenses)
+            .build());
   }
 }

@@ -137,6 +137,13 @@ public final class AccountingLists {
 
   /** What its server saw in use beyond what others may have, and what jobs hold here. */
   private static RemoteLicense withDeficit(Change change, RemoteLicense one) {
+    if (change.follows(AccountingRule.DEFICITS_STAY_UNTIL_NEWS)) {
+      for (RemoteLicense known : change.facts().remoteLicenses()) {
+        if (known.equals(one.toBuilder().deficit(known.deficit()).build())) {
+          return known;
+        }
+      }
+    }
     long held = change.state().index().licenses().get(one.name()).orElse(0L);
     long deficit = Math.max(0, one.lastConsumed() - one.elsewhere() - held);
     return one.toBuilder().deficit(deficit).build();

@@ -7,7 +7,6 @@ import baton.controller.apply.change.Reply;
 import baton.controller.command.TellDbdAnew;
 import baton.controller.lifecycle.AccountingSettings;
 import baton.controller.lifecycle.StandIn;
-import baton.controller.lifecycle.accounting.ClusterRecords;
 import baton.controller.lifecycle.accounting.JobRecords;
 import baton.controller.lifecycle.job.BackedUpRuns;
 import baton.controller.lifecycle.job.JobLifecycle;
@@ -15,7 +14,6 @@ import baton.controller.model.Job;
 import baton.controller.model.JobReason;
 import baton.controller.model.JobState;
 import baton.controller.model.Node;
-import baton.controller.model.NodeName;
 import baton.controller.model.Reservation;
 import baton.controller.model.Sluid;
 import baton.protocol.message.MessageType;
@@ -51,7 +49,11 @@ public final class Records {
     }
     Records records = new Records(change);
     ReservationRecords reservations = new ReservationRecords(change);
-    change.each(OF_NODE, new TreeSet<>(change.changedNodes()), name -> name, records::changed);
+    change.each(
+        OF_NODE,
+        new TreeSet<>(change.changedNodes()),
+        name -> name,
+        new NodeRecords(change)::changed);
     change.each(
         OF_RESERVATION,
         new TreeSet<>(change.changedReservations()),
@@ -76,18 +78,7 @@ public final class Records {
   /** All that is so now is told, as far as slurmdbd may not know it. */
   public static Reply tellAnew(Change change, TellDbdAnew command) {
     Records records = new Records(change);
-    change.each(
-        OF_NODE,
-        change.nodes().values(),
-        Node::name,
-        node -> {
-          if (ClusterRecords.isOut(change.state(), node)) {
-            DbdQueue.tell(
-                change,
-                MessageType.DBD_NODE_STATE,
-                ClusterRecords.down(change.state(), node, change.now()));
-          }
-        });
+    change.each(OF_NODE, change.nodes().values(), Node::name, new NodeRecords(change)::tellAnew);
     if (command.reservations()) {
       change.each(
           OF_RESERVATION,
@@ -321,29 +312,5 @@ public final class Records {
 
   private static boolean waitsForItsArray(Job job) {
     return job.reason() == JobReason.ARRAY_TASK_LIMIT;
-  }
-
-  // --- nodes ---
-
-  private void changed(NodeName name) {
-    Node before = change.before().nodes().get(name).orElse(null);
-    Node node = change.node(name);
-    if (node == null) {
-      return;
-    }
-    boolean wasOut = before != null && ClusterRecords.isOut(change.before(), before);
-    boolean isOut = ClusterRecords.isOut(change.state(), node);
-    boolean otherwise =
-        wasOut
-            && (before.baseState() != node.baseState()
-                || !Objects.equals(before.reason(), node.reason()));
-    if (isOut && (!wasOut || otherwise)) {
-      DbdQueue.tell(
-          change,
-          MessageType.DBD_NODE_STATE,
-          ClusterRecords.down(change.state(), node, change.now()));
-    } else if (wasOut && !isOut) {
-      DbdQueue.tell(change, MessageType.DBD_NODE_STATE, ClusterRecords.up(node, change.now()));
-    }
   }
 }

@@ -91,7 +91,11 @@ public enum AccountingRule implements Rule {
   USAGE_OUTLIVES_WHOLE_BRANCHES(Format.V5),
 
   /** scontrol may give a billing weight to each resource that slurmdbd counts. */
-  COUNTED_RESOURCES_HAVE_WEIGHTS(Format.V5);
+  COUNTED_RESOURCES_HAVE_WEIGHTS(Format.V5),
+  /** A node that is lost is billed by TRESBillingWeights; before, by its CPUs. */
+  LOST_NODES_ARE_BILLED_BY_WEIGHTS(Format.V5),
+  /** The deficit of a remote license is worked out only when slurmdbd changes that license. */
+  DEFICITS_STAY_UNTIL_NEWS(Format.V5);
 
   private final Format since;
 

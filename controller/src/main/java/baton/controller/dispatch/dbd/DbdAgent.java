@@ -13,7 +13,10 @@ import baton.controller.lifecycle.AccountingSettings;
 import baton.controller.lifecycle.accounting.ClusterRecords;
 import baton.controller.model.ClusterConfig;
 import baton.controller.model.ClusterState;
+import baton.controller.model.Partition;
+import baton.controller.model.PartitionName;
 import baton.controller.model.TresKind;
+import baton.controller.model.collection.SortedTable;
 import baton.controller.replication.proposal.CommitOutcome;
 import baton.protocol.error.SlurmError;
 import baton.protocol.message.AccountingUpdate;
@@ -85,7 +88,10 @@ public final class DbdAgent implements Agent {
   private volatile boolean connected;
 
   /** All that {@link ClusterRecords#cluster} is made of; making it takes long on large clusters. */
-  private record Described(ClusterConfig config, List<TresKind> tres) {}
+  private record Described(
+      ClusterConfig config,
+      List<TresKind> tres,
+      SortedTable<PartitionName, Partition> partitions) {}
 
   /**
    * @param port where slurmdbd finds this controller
@@ -326,7 +332,7 @@ public final class DbdAgent implements Agent {
   /** The cluster is told of when it is otherwise than it was told last. */
   private void tellCluster() throws IOException {
     ClusterState state = log.state();
-    Described next = new Described(state.config(), state.accounting().tres());
+    Described next = new Described(state.config(), state.accounting().tres(), state.partitions());
     if (next.equals(described)) {
       return;
     }

@@ -6,8 +6,10 @@ import baton.controller.lifecycle.job.JobLifecycle;
 import baton.controller.lifecycle.node.NodeLifecycle;
 import baton.controller.lifecycle.node.NodeLists;
 import baton.controller.lifecycle.tres.ConfiguredTres;
+import baton.controller.lifecycle.tres.NodeBilling;
 import baton.controller.lifecycle.tres.OtherTres;
 import baton.controller.lifecycle.tres.ReservedTres;
+import baton.controller.lifecycle.tres.TresId;
 import baton.controller.model.Association;
 import baton.controller.model.ClusterState;
 import baton.controller.model.Holding;
@@ -52,7 +54,8 @@ public final class ClusterRecords {
   public static DbdClusterTres cluster(ClusterState state, Instant now) {
     StringBuilder text = new StringBuilder();
     for (TresRecord one : tres(state)) {
-      text.append(text.isEmpty() ? "" : ",").append(one.id()).append('=').append(one.count());
+      long count = one.id() == TresId.BILLING ? NodeBilling.in(state).ofCluster() : one.count();
+      text.append(text.isEmpty() ? "" : ",").append(one.id()).append('=').append(count);
     }
     return DbdClusterTres.builder()
         .nodeList(NodeLists.text(state.order(), state.order().names()))
@@ -61,7 +64,10 @@ public final class ClusterRecords {
         .build();
   }
 
-  /** What slurmdbd counts, with what the cluster has of it. */
+  /**
+   * What slurmdbd counts, with what the cluster has of it. Billing is given as CPUs: each node that
+   * registers gets this list and reads only the names, while weights take a pass over all nodes.
+   */
   public static List<TresRecord> tres(ClusterState state) {
     Tres all = ConfiguredTres.ofCluster(state);
     OtherTres others = OtherTres.all(state);
@@ -137,7 +143,7 @@ public final class ClusterRecords {
   }
 
   /** A node is lost. */
-  public static DbdNodeState down(ClusterState state, Node node, Instant now) {
+  public static DbdNodeState down(ClusterState state, Node node, NodeBilling billing, Instant now) {
     return DbdNodeState.builder()
         .nodeList(node.name().value())
         .newState(IS_DOWN)
@@ -149,7 +155,8 @@ public final class ClusterRecords {
         .tres(
             TresNumbers.ofNode(
                 ConfiguredTres.ofNode(state, node.definition()),
-                OtherTres.ofNodes(state.accounting(), List.of(node.definition()))))
+                OtherTres.ofNodes(state.accounting(), List.of(node.definition())),
+                billing.of(node.definition())))
         .build();
   }
 

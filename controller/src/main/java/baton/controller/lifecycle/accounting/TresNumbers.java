@@ -45,11 +45,11 @@ public final class TresNumbers {
   }
 
   /** What a node has. */
-  static String ofNode(Tres tres, OtherTres others) {
+  static String ofNode(Tres tres, OtherTres others, long billing) {
     return new TresNumbers()
         .add(TresId.CPU, tres.cpus())
         .add(TresId.MEMORY, tres.memoryMiB())
-        .add(TresId.BILLING, tres.cpus())
+        .add(TresId.BILLING, billing)
         .add(others)
         .text();
   }

@@ -1,6 +1,7 @@
 package baton.controller.lifecycle.priority;
 
 import baton.controller.lifecycle.AccountingSettings;
+import baton.controller.lifecycle.tres.Billing;
 import baton.controller.lifecycle.tres.ConfiguredTres;
 import baton.controller.lifecycle.tres.TresId;
 import baton.controller.model.Accounting;
@@ -108,13 +109,13 @@ public final class Multifactor {
     }
     this.topPartition = top;
     String text = this.config.weightTres();
-    Map<String, Double> weights = weights(text);
+    // before, only CPUs, memory and nodes counted, and billing as if it were CPUs
+    boolean all = state.facts().format().atLeast(Format.V5);
+    Map<String, Double> weights = weights(text, all);
     this.tresWeights =
         text == null || text.isEmpty()
             ? null
             : TresId.BASIC.stream().mapToDouble(name -> weights.getOrDefault(name, 0.0)).toArray();
-    // before, only CPUs, memory and nodes counted, and billing as if it were CPUs
-    boolean all = state.facts().format().atLeast(Format.V5);
     this.others = OtherFactors.of(state, all ? weights : Map.of());
     this.shares = all ? new PartitionShares(state) : null;
     this.topQos =
@@ -313,15 +314,22 @@ public final class Multifactor {
     return boxed(parts);
   }
 
-  /** By lower-case names; empty where nothing is said. */
-  private static Map<String, Double> weights(String text) {
+  /**
+   * By lower-case names; empty where nothing is said.
+   *
+   * @param anyNumber whether a weight may have a sign or a unit
+   */
+  private static Map<String, Double> weights(String text, boolean anyNumber) {
     Map<String, Double> weights = new HashMap<>();
     for (String item :
         text == null ? new String[0] : text.toLowerCase(Locale.ROOT).split(",", -1)) {
       int equals = item.indexOf('=');
+      String name = item.substring(0, Math.max(0, equals)).trim();
       String number = item.substring(equals + 1).trim();
       if (equals > 0 && number.matches("[0-9]{1,12}(\\.[0-9]{1,12})?")) {
-        weights.put(item.substring(0, equals).trim(), Double.parseDouble(number));
+        weights.put(name, Double.parseDouble(number));
+      } else if (equals > 0 && anyNumber && Billing.weight(name, number) != 0) {
+        weights.put(name, Billing.weight(name, number));
       }
     }
     return weights;

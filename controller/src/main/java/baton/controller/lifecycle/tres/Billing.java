@@ -61,7 +61,7 @@ public record Billing(Tres tres, OtherTres others) {
   }
 
   /** With a unit above that in which the resource is counted, it is the price of one such unit. */
-  private static double weight(String name, String text) {
+  public static double weight(String name, String text) {
     Matcher parts = WEIGHT.matcher(text);
     if (!parts.matches()) {
       return 0;

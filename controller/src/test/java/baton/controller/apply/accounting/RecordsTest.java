@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import baton.controller.apply.Fixture;
 import baton.controller.apply.Ledger;
+import baton.controller.command.AccountingChanged;
 import baton.controller.command.BatchScriptCompleted;
 import baton.controller.command.DbdAnswered;
 import baton.controller.command.DeleteReservation;
@@ -31,8 +32,10 @@ import baton.controller.model.LaunchState;
 import baton.controller.model.NodeAllocation;
 import baton.controller.model.NodeName;
 import baton.controller.model.Parameter;
+import baton.controller.model.Partition;
 import baton.controller.model.PartitionName;
 import baton.controller.model.StepUsage;
+import baton.controller.model.TresKind;
 import baton.controller.model.accounting.DbdMessageId;
 import baton.controller.model.flag.JobFlag;
 import baton.controller.model.flag.NodeFlag;
@@ -481,5 +484,20 @@ class RecordsTest {
     Fixture other = Fixture.withNodes(1);
     other.accepted(Fixture.batch());
     assertTrue(other.state().dbdMessages().isEmpty());
+  }
+
+  /** sreport's utilisation of billing was far above 100 percent: its total was that of CPUs. */
+  @Test
+  void nodesAndTheClusterAreBilledByWeights() {
+    TresKind billing = TresKind.builder().id(5).type("billing").build();
+    cluster.apply(AccountingChanged.builder().time(cluster.now()).tres(List.of(billing)).build());
+    Partition plain = cluster.state().config().partitions().get(0);
+    Partition weighted =
+        plain.toBuilder().billingWeights("CPU=10").members(List.of(NodeName.of("n1"))).build();
+    cluster.show(state -> state.with(weighted));
+    assertEquals("5=44", ClusterRecords.cluster(cluster.state(), cluster.now()).tres());
+    cluster.setNode(NodeName.of("n1"), DOWN);
+    DbdNodeState lost = assertInstanceOf(DbdNodeState.class, told().get(0).body());
+    assertEquals("1=4,2=1000,5=40", lost.tres());
   }
 }

@@ -217,4 +217,11 @@ class MultifactorTest {
         with(PriorityConfig.builder().weightTres("bogus=1,cpu,=,mem=x")).tresWeights();
     assertTrue(weights.stream().allMatch(weight -> weight == 0));
   }
+
+  /** Sites favour small jobs with a negative weight, and weigh memory by the gigabyte. */
+  @Test
+  void weightsMayHaveASignAndAUnit() {
+    Multifactor multifactor = with(PriorityConfig.builder().weightTres("CPU=-400,Mem=2048G"));
+    assertEquals(List.of(-400.0, 2.0), multifactor.tresWeights().subList(0, 2));
+  }
 }
