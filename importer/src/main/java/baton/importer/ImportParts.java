@@ -187,6 +187,26 @@ final class ImportParts {
     }
   }
 
+  /** Refuses early what would fail with the last part, when slurmctld has been stopped. */
+  static void checkRoom(Collection<Reservation> reservations, Format format) throws IOException {
+    if (format.atLeast(Format.V5)) {
+      return;
+    }
+    ByteBuf encoded = Unpooled.buffer();
+    long size = 0;
+    for (Reservation one : reservations) {
+      ReservationCodec.encode(one, new WireWriter(encoded.clear()), format);
+      size += encoded.readableBytes();
+    }
+    encoded.release();
+    if (size > JobFiles.MOST_BYTES) {
+      throw new IOException(
+          "the reservations take more than "
+              + (JobFiles.MOST_BYTES >> 20)
+              + " MiB, which needs log format 5: upgrade all controllers first");
+    }
+  }
+
   /**
    * Ends with reservations, and with what stands in one part: triggers and counters.
    *

@@ -220,6 +220,7 @@ public final class StateImporter {
     DamagedState.refuse(directory);
     review.end();
     RemovedNodes removed = RemovedNodes.of(taken.end(header), header.savedAt());
+    ImportParts.checkRoom(removed.state().reservations().values(), configured.facts().format());
     faults.addAll(taken.faults());
     changes.addAll(taken.changes());
     changes.addAll(PowerExceptions.dropped(files.nodes(), configured.config()));

@@ -1,6 +1,7 @@
 package baton.importer;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import baton.controller.command.ImportState;
 import baton.controller.model.Format;
@@ -57,5 +58,12 @@ class ImportPartsTest {
     parts.end(ImportState.builder(), reservations("a", "b", "c"), Format.V4);
     assertEquals(List.of(3), ofParts(part -> part.reservations().size()));
     assertEquals(List.of(0L), ofParts(ImportState::reservationBatch));
+  }
+
+  @Test
+  void whatOlderControllersCannotTakeIsRefusedBeforehand() throws IOException {
+    List<Reservation> large = reservations("a", "b", "c", "d", "e", "f", "g");
+    ImportParts.checkRoom(large, Format.V5);
+    assertThrows(IOException.class, () -> ImportParts.checkRoom(large, Format.V4));
   }
 }

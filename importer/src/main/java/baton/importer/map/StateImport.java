@@ -4,6 +4,7 @@ import baton.controller.lifecycle.SelectPlugin;
 import baton.controller.lifecycle.job.JobLifecycle;
 import baton.controller.lifecycle.node.DynamicNodes;
 import baton.controller.lifecycle.node.HostListFunctions;
+import baton.controller.lifecycle.reservation.Reservations;
 import baton.controller.model.ClusterConfig;
 import baton.controller.model.ClusterFacts;
 import baton.controller.model.ClusterState;
@@ -211,6 +212,7 @@ public final class StateImport {
         }
         job = job.toBuilder().stateFlags(job.stateFlags() & ~UNDER_WAY).build();
         job = StepImport.withEnds(StepImport.withHost(job, nodes), saved.steps(), config);
+        job = withReservation(job, saved.reservationId());
         check(job);
         arrays.note(job, saved.arrayTasks());
         if (jobs.putIfAbsent(job.id(), job) != null) {
@@ -256,6 +258,18 @@ public final class StateImport {
     SavedGres gres = new SavedGres(config);
     return new Jobs(
         new JobImport(among, gres, savedAt, qosNames), new StepImport(gres, savedAt), blobs);
+  }
+
+  /** Of several reservations slurmctld saves by its number the one that a job started in. */
+  private Job withReservation(Job job, long id) {
+    if (job.allocation().isEmpty() || Reservations.namesOf(job.request()).size() < 2) {
+      return job;
+    }
+    return Reservations.namedBy(reservations, job.request())
+        .filter(one -> one.id() == id)
+        .findFirst()
+        .map(one -> job.toBuilder().runsIn(one.name().value()).build())
+        .orElse(job);
   }
 
   /** slurmctld saves host lists as they were typed, with their functions. */

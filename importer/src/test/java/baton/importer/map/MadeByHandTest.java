@@ -30,6 +30,8 @@ import baton.importer.StateImporter;
 import baton.importer.read.StateDirectory;
 import baton.importer.read.StateFiles;
 import baton.importer.read.StateSource;
+import baton.protocol.state.JobStateHeader;
+import baton.protocol.state.SavedJob;
 import baton.protocol.state.SavedNode;
 import baton.protocol.state.SavedPartition;
 import baton.protocol.state.SavedReservation;
@@ -38,6 +40,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.List;
+import java.util.Map;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -207,5 +210,24 @@ class MadeByHandTest {
     take(saved, true);
     assertFalse(cluster.jobs().contains(held.id()));
     assertEquals(fixture.state().jobs().size() - 1, cluster.jobs().size());
+  }
+
+  /** Its nodes do not tell: a reservation with REPLACE gives up those that are in use. */
+  @Test
+  void aRunningJobComesWithTheReservationThatItStartedIn() {
+    ImportedFixture fixture = ImportedFixture.of("24.11");
+    StateImport taken = new StateImport(fixture.configured());
+    fixture.nodes().records().forEach(taken::accept);
+    fixture.partitions().records().forEach(taken::accept);
+    SavedReservation.Builder any =
+        SavedReservation.builder().startTime(1).endTime(2).nodeList("n1");
+    taken.accept(any.name("short").reservationId(41).build());
+    taken.accept(any.name("long").reservationId(42).build());
+    SavedJob runs = fixture.saved(fixture.job("two"));
+    JobStateHeader header = fixture.jobs().header().orElseThrow();
+    taken
+        .jobs(header, Map.of(), owner -> JobImport.Blobs.NONE)
+        .accept(runs.toBuilder().reservation("short,long").reservationId(42).build());
+    assertEquals("long", taken.end(header).jobs().require(runs.jobId()).runsIn());
   }
 }

@@ -108,12 +108,15 @@ final class ReservationRecords {
   }
 
   /** True if its record would say something else of what is reserved, or for whom. */
-  private static boolean isOther(Reservation before, Reservation now) {
+  private boolean isOther(Reservation before, Reservation now) {
     return before.flags() != now.flags()
         || !before.nodes().equals(now.nodes())
         || !before.cores().equals(now.cores())
         || !Objects.equals(before.accounts(), now.accounts())
         || !Objects.equals(before.users(), now.users())
+        || (!(Objects.equals(before.groups(), now.groups())
+                && Objects.equals(before.licenses(), now.licenses()))
+            && change.follows(AccountingRule.RESERVATIONS_KEEP_THEIR_RECORDS))
         || !Objects.equals(before.comment(), now.comment());
   }
 

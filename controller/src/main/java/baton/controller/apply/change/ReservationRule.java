@@ -58,7 +58,10 @@ public enum ReservationRule implements Rule {
   LENGTHS_FOLLOW_FROM_ENDS(Format.V5),
 
   /** A reservation of a partition's nodes stays while that has none; it was deleted. */
-  EMPTY_PARTITIONS_KEEP_RESERVATIONS(Format.V5);
+  EMPTY_PARTITIONS_KEEP_RESERVATIONS(Format.V5),
+
+  /** A job that names several reservations notes the one that it starts in. */
+  RUNS_KNOW_THEIR_RESERVATION(Format.V5);
 
   private final Format since;
 

@@ -1,8 +1,12 @@
 package baton.controller.apply.job;
 
 import baton.controller.apply.change.Change;
+import baton.controller.apply.change.ReservationRule;
 import baton.controller.lifecycle.reservation.MagneticReservations;
+import baton.controller.lifecycle.reservation.Reservations;
+import baton.controller.lifecycle.reservation.ReservedNodes;
 import baton.controller.model.Job;
+import baton.controller.model.Partition;
 import baton.controller.model.PartitionName;
 import baton.controller.model.accounting.QosId;
 import java.util.ArrayList;
@@ -31,6 +35,17 @@ final class Alternatives {
    */
   static Job inReservation(Job job, String name) {
     return name == null ? job : MagneticReservations.drawn(job, name);
+  }
+
+  /** Of several reservations the name of the one that it starts in now; else null. */
+  static String reservationOf(Change change, Job job, Partition partition) {
+    if (Reservations.namesOf(job.request()).size() < 2
+        || !change.follows(ReservationRule.RUNS_KNOW_THEIR_RESERVATION)) {
+      return null;
+    }
+    return ReservedNodes.chosen(change.state(), job, partition, change.now())
+        .map(one -> one.name().value())
+        .orElse(null);
   }
 
   /** Of several partitions the one that it runs in comes first, and gives its priority. */

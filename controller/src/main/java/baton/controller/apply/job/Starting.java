@@ -195,6 +195,7 @@ public final class Starting {
         Transitions.bring(change, there.toBuilder(), JobState.RUNNING)
             .request(PartitionMemory.in(change.state(), partition, there.request()))
             .preferred(start.preferred())
+            .runsIn(Alternatives.reservationOf(change, job, partition))
             .reason(JobReason.NONE)
             .stateDescription(null)
             .endTime(end)

@@ -10,7 +10,6 @@ import baton.controller.lifecycle.tres.NodeBilling;
 import baton.controller.lifecycle.tres.OtherTres;
 import baton.controller.lifecycle.tres.ReservedTres;
 import baton.controller.lifecycle.tres.TresId;
-import baton.controller.model.Association;
 import baton.controller.model.ClusterState;
 import baton.controller.model.Holding;
 import baton.controller.model.Node;
@@ -185,7 +184,7 @@ public final class ClusterRecords {
         .flags(reservation.flags())
         .nodeList(NodeLists.text(state.order(), reservation.nodes()))
         .nodeIndexes(indexes(state, reservation.nodes()))
-        .associations(associations(state, reservation))
+        .associations(ReservedAssociations.text(state, reservation))
         .startTime(WireTimes.seconds(startOfRecord(reservation)))
         .endTime(WireTimes.seconds(reservation.end()))
         .previousStartTime(WireTimes.seconds(previousStart))
@@ -206,25 +205,5 @@ public final class ClusterRecords {
   /** When what the reservation is now began: a change while it is in force begins a record. */
   public static Instant startOfRecord(Reservation reservation) {
     return reservation.recordStart() == null ? reservation.start() : reservation.recordStart();
-  }
-
-  /** The associations of those that may use it, by number and between commas; null for none. */
-  private static String associations(ClusterState state, Reservation reservation) {
-    Set<Long> ids = new TreeSet<>();
-    for (Association association : state.accounting().associations().values()) {
-      boolean named =
-          isNamed(reservation.accounts(), association.account())
-              || (association.user() != null && isNamed(reservation.users(), association.user()));
-      if (named) {
-        ids.add(association.id().value());
-      }
-    }
-    StringBuilder text = new StringBuilder();
-    ids.forEach(id -> text.append(text.isEmpty() ? "," : "").append(id).append(','));
-    return text.isEmpty() ? null : text.toString();
-  }
-
-  private static boolean isNamed(String list, String name) {
-    return list != null && List.of(list.split(",", -1)).contains(name);
   }
 }

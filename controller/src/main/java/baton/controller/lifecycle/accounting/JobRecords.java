@@ -18,6 +18,7 @@ import baton.controller.model.JobState;
 import baton.controller.model.NodeAllocation;
 import baton.controller.model.NodeName;
 import baton.controller.model.PartitionName;
+import baton.controller.model.Reservation;
 import baton.controller.model.flag.JobFlag;
 import baton.protocol.message.DbdJobComplete;
 import baton.protocol.message.DbdJobStart;
@@ -113,7 +114,7 @@ public final class JobRecords {
             .requestedCpus(request.minCpus())
             .requestedMemory(request.memoryMiB() | (request.memoryPerCpu() ? PER_CPU : 0))
             .requestedReservations(request.reservation())
-            .reservationId(reservation(state, request))
+            .reservationId(reservation(state, job))
             .restartCount(job.restartCount())
             .timeLimit(job.timeLimitMinutes())
             .submitLine(request.submitLine())
@@ -182,10 +183,11 @@ public final class JobRecords {
         : job.partition().value();
   }
 
-  private static long reservation(ClusterState state, JobRequest request) {
-    return Reservations.namedBy(state.reservations(), request)
-        .map(reservation -> reservation.id())
-        .findFirst()
+  private static long reservation(ClusterState state, Job job) {
+    return Reservations.find(
+            state.reservations(), JobLifecycle.isPending(job) ? null : job.runsIn())
+        .or(() -> Reservations.namedBy(state.reservations(), job.request()).findFirst())
+        .map(Reservation::id)
         .orElse(0L);
   }
 

@@ -162,7 +162,12 @@ public final class Reservations {
   /** Those of the reservations that a running job names in which it can be running. */
   public static List<Reservation> holding(
       OrderedTable<ReservationName, Reservation> reservations, Job job) {
-    return namedBy(reservations, job.request()).filter(one -> holds(one, job)).toList();
+    // a reservation may get other nodes while the job runs, so they tell only where nothing else
+    // does
+    boolean isKnown = job.runsIn() != null && namesOf(job.request()).contains(job.runsIn());
+    return isKnown
+        ? find(reservations, job.runsIn()).stream().toList()
+        : namedBy(reservations, job.request()).filter(one -> holds(one, job)).toList();
   }
 
   /** Of those that a running job names the one that it runs in; null if it names none. */

@@ -70,15 +70,18 @@ public final class ReservedNodes {
           ? NONE
           : outside(reservations.values(), partition, now, from, until);
     }
-    for (String name : Reservations.namesOf(request)) {
-      Reservation mine = Reservations.find(reservations, name).orElse(null);
-      if (mine != null
-          && isUsable(state, mine, request, from)
-          && ReservationAccess.bar(state, mine, job, partition.name()) == null) {
-        return inside(state, mine, now, from, until);
-      }
-    }
-    return new ReservedNodes(JobReason.RESERVATION, null);
+    return chosen(state, job, partition, from)
+        .map(mine -> inside(state, mine, now, from, until))
+        .orElseGet(() -> new ReservedNodes(JobReason.RESERVATION, null));
+  }
+
+  /** The first of the reservations that a job names in which it could start then. */
+  public static Optional<Reservation> chosen(
+      ClusterState state, Job job, Partition partition, Instant from) {
+    return Reservations.namedBy(state.reservations(), job.request())
+        .filter(mine -> isUsable(state, mine, job.request(), from))
+        .filter(mine -> ReservationAccess.bar(state, mine, job, partition.name()) == null)
+        .findFirst();
   }
 
   /** Its nodes can be had in its time alone, unless it is a flexible one. */

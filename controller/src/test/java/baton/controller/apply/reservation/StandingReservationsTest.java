@@ -12,6 +12,7 @@ import baton.controller.command.SuspendJob;
 import baton.controller.command.TimePassed;
 import baton.controller.command.UpdatePartition;
 import baton.controller.command.UpdateReservation;
+import baton.controller.lifecycle.accounting.JobRecords;
 import baton.controller.lifecycle.limit.LimitedCluster;
 import baton.controller.lifecycle.reservation.Reservations;
 import baton.controller.model.JobState;
@@ -20,6 +21,7 @@ import baton.controller.model.NodeState;
 import baton.controller.model.Parameter;
 import baton.controller.model.PartitionName;
 import baton.controller.model.Reservation;
+import baton.controller.model.ReservationName;
 import baton.controller.model.flag.NodeFlag;
 import baton.controller.model.flag.ReservationFlag;
 import baton.protocol.error.SlurmError;
@@ -182,5 +184,20 @@ final class StandingReservationsTest {
               .build());
     }
     assertEquals(List.of(N2), site.get("r").nodes());
+  }
+
+  /** Its nodes told where it ran, so it ended with the other one once they had been replaced. */
+  @Test
+  void aJobStaysInTheReservationThatItStartedIn() {
+    site.make(wish("short").nodes("n2").start(cluster.now().plusSeconds(60)).durationMinutes(1));
+    site.make(wish("long").nodes("n1"));
+    JobId id = cluster.accepted(Fixture.batch().userName("alice").reservation("short,long"));
+    cluster.schedule();
+    Reservation own = cluster.state().reservations().get(ReservationName.of("long")).orElseThrow();
+    cluster.show(state -> state.with(own.toBuilder().nodes(List.of(N2)).build()));
+    assertEquals(own.id(), JobRecords.start(cluster.state(), cluster.job(id)).reservationId());
+    pass(61);
+    pass(120);
+    assertEquals(JobState.RUNNING, cluster.job(id).state());
   }
 }
