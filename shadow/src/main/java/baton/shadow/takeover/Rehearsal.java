@@ -30,6 +30,7 @@ import java.time.ZoneId;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.function.Predicate;
 import java.util.regex.Pattern;
@@ -83,6 +84,7 @@ public final class Rehearsal {
   private final Class<?> baton;
   private final boolean withoutLost;
   private final PrintWriter out;
+  private volatile Process played;
 
   /**
    * @param conf the site's slurm.conf
@@ -107,7 +109,9 @@ public final class Rehearsal {
   public int run() throws IOException, Refused, InterruptedException {
     requireNamespaces(NAMESPACES);
     new LastSaved(site.state(), () -> true).read(LastSaved::whole);
+    requireAccounts();
     Path work = Files.createTempDirectory("baton-rehearsal-");
+    Runtime.getRuntime().addShutdownHook(new Thread(() -> cleanUp(work), "rehearsal-cleanup"));
     try {
       Files.setPosixFilePermissions(work, PosixFilePermissions.fromString("rwxr-xr-x"));
       copy(
@@ -119,10 +123,36 @@ public final class Rehearsal {
       withoutTriggers(work.resolve("state"));
       writeCommand(work.resolve("baton"), Files.createDirectory(work.resolve("tmp")));
       boolean fine = lookAhead(work.resolve("state"));
-      int played = play(work);
-      return played == 0 && !fine ? STRANGE : played;
+      int code = play(work);
+      return code == 0 && !fine ? STRANGE : code;
     } finally {
-      DurableFile.deleteTree(work);
+      cleanUp(work);
+    }
+  }
+
+  /** The copy reaches no slurmdbd, and slurmctld does not start without knowing the accounts. */
+  private void requireAccounts() throws Refused {
+    String storage = site.conf().values().text("AccountingStorageType", site.release());
+    if (storage != null
+        && storage.toLowerCase(Locale.ROOT).endsWith("slurmdbd")
+        && !Files.exists(site.state().resolve(StateFormats.ASSOCIATIONS.fileName()))) {
+      throw new Refused(
+          "slurmctld has not saved its accounts yet, and a rehearsal reaches no slurmdbd: try again"
+              + " in five minutes. Nothing was changed");
+    }
+  }
+
+  /** Also at a signal. All processes in the namespaces end with the one that made them. */
+  private synchronized void cleanUp(Path work) {
+    try {
+      if (played != null) {
+        played.destroyForcibly().onExit().join();
+      }
+      if (Files.exists(work)) {
+        DurableFile.deleteTree(work);
+      }
+    } catch (IOException e) {
+      say("the copy in " + work + " could not be deleted: " + e.getMessage());
     }
   }
 
@@ -275,7 +305,8 @@ public final class Rehearsal {
     environment.put("RELEASE", site.release().label());
     environment.put("HOSTS", hosts());
     environment.put("WITHOUT", withoutLost ? "--without-lost" : "");
-    return unshare.inheritIO().start().waitFor();
+    played = unshare.inheritIO().start();
+    return played.waitFor();
   }
 
   private String hosts() throws IOException {

@@ -44,8 +44,11 @@ failed() { echo "$1" >&2; tail -n 40 "$WORK/baton.log" "$WORK/slurmctld.log" >&2
 echo "-- slurmctld starts on a copy"
 # with all that scontrol has changed, as the real one has it
 "$WORK/start" -R || failed "slurmctld does not start"
-for ((round = 0; round < 600; round++)); do
-  ! squeue -h -n none >/dev/null 2>&1 || break
+# It may end after it has gone to the background; a large queue takes minutes to load.
+deadline=$((SECONDS + 600))
+until timeout 5 squeue -h -n none >/dev/null 2>&1; do
+  grep -qsx slurmctld /proc/[0-9]*/comm || failed "slurmctld has ended at its start"
+  [ $SECONDS -lt $deadline ] || failed "slurmctld does not answer within ten minutes"
   sleep 0.1
 done
 before=$(queue PD,R,S) || failed "slurmctld does not answer"

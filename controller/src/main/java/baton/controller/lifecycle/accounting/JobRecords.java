@@ -7,10 +7,12 @@ import baton.controller.lifecycle.job.HetGroups;
 import baton.controller.lifecycle.job.JobArrays;
 import baton.controller.lifecycle.job.JobLifecycle;
 import baton.controller.lifecycle.node.NodeLists;
+import baton.controller.lifecycle.partition.ShownSharing;
 import baton.controller.lifecycle.reservation.Reservations;
 import baton.controller.lifecycle.tres.JobTres;
 import baton.controller.model.BlobId;
 import baton.controller.model.ClusterState;
+import baton.controller.model.Format;
 import baton.controller.model.Job;
 import baton.controller.model.JobReason;
 import baton.controller.model.JobRequest;
@@ -129,6 +131,10 @@ public final class JobRecords {
           .standardError(request.standardError())
           .standardInput(request.standardInput())
           .standardOutput(output(job, StandIn.of(state.config())));
+    }
+    if (state.facts().format().atLeast(Format.V5)) {
+      ShownSharing sharing = ShownSharing.of(state, job);
+      record.exclusive(sharing.exclusive()).oversubscribe(sharing.oversubscribe());
     }
     times(job, record);
     array(job, record);

@@ -25,6 +25,7 @@ import baton.controller.command.SuspendJob;
 import baton.controller.command.TellDbdAnew;
 import baton.controller.command.UpdateReservation;
 import baton.controller.lifecycle.accounting.ClusterRecords;
+import baton.controller.lifecycle.accounting.JobRecords;
 import baton.controller.model.Allocation;
 import baton.controller.model.Job;
 import baton.controller.model.JobState;
@@ -499,5 +500,12 @@ class RecordsTest {
     cluster.setNode(NodeName.of("n1"), DOWN);
     DbdNodeState lost = assertInstanceOf(DbdNodeState.class, told().get(0).body());
     assertEquals("1=4,2=1000,5=40", lost.tres());
+  }
+
+  /** sacct of 26.05 shows it. */
+  @Test
+  void aRecordSaysWhetherItsJobIsExclusive() {
+    JobId id = cluster.accepted(Fixture.batch().shareMode(0));
+    assertEquals(1, JobRecords.start(cluster.state(), cluster.job(id)).exclusive());
   }
 }
