@@ -29,6 +29,7 @@ import baton.protocol.type.JobId;
 import baton.protocol.type.Longs;
 import baton.protocol.type.NoVal;
 import java.util.List;
+import java.util.function.ToLongFunction;
 import java.util.stream.Collectors;
 
 /**
@@ -129,6 +130,7 @@ public final class JobView {
 
   private void standing(JobInfo.Builder info) {
     int batch = 1 + job.batchFailures();
+    Longs priorities = priorities();
     info.jobState(job.state().value() | job.stateFlags())
         .batchFlag(request.batch() ? batch : 0)
         .restartCount(job.restartCount())
@@ -140,8 +142,8 @@ public final class JobView {
         .batchHost(name(job.batchHost()))
         .failedNode(name(job.failedNode()))
         .partition(partitionText())
-        .priorityArray(priorities())
-        .priorityArrayNames(priorities().size() == 0 ? null : partitionText())
+        .priorityArray(priorities)
+        .priorityArrayNames(priorities.size() == 0 ? null : askedPartitions())
         .bitFlags(bitFlags())
         .requeue(request.requeue() ? 1 : 0)
         .reboot(request.reboot() ? 1 : 0);
@@ -186,27 +188,31 @@ public final class JobView {
     if (!JobLifecycle.isPending(job)) {
       return job.partition() == null ? null : job.partition().value();
     }
-    List<PartitionName> asked = request.partitions();
-    return asked.stream().map(PartitionName::value).collect(Collectors.joining(","));
+    return askedPartitions();
+  }
+
+  private String askedPartitions() {
+    return request.partitions().stream().map(PartitionName::value).collect(Collectors.joining(","));
   }
 
   /** Of a job for several partitions its priority in each; empty where there is only one. */
   private Longs priorities() {
     List<PartitionName> names = request.partitions();
-    boolean several = JobLifecycle.isPending(job) && names.size() > 1;
-    if (!several || !Multifactor.isConfigured(state.config())) {
+    if (names.size() < 2 || !Multifactor.isConfigured(state.config())) {
       return Longs.of();
     }
     Multifactor factors = Multifactor.of(state);
-    boolean fixed = job.priority() == 0 || job.prioritySetByAdmin();
+    boolean fixed = job.priority() == 0 || job.prioritySetByAdmin() || job.partition() == null;
+    ToLongFunction<PartitionName> now =
+        name -> factors.priority(job, state.partitions().get(name).orElse(null), asker.now());
+    // once it has started its priority stands, and so do the distances between its partitions
+    long since =
+        fixed || JobLifecycle.isPending(job)
+            ? 0
+            : now.applyAsLong(job.partition()) - job.priority();
     return Longs.of(
         names.stream()
-            .mapToLong(
-                name ->
-                    fixed
-                        ? job.priority()
-                        : factors.priority(
-                            job, state.partitions().get(name).orElse(null), asker.now()))
+            .mapToLong(name -> fixed ? job.priority() : Math.max(1, now.applyAsLong(name) - since))
             .toArray());
   }
 

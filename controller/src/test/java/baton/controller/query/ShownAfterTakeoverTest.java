@@ -12,10 +12,12 @@ import baton.controller.fault.Failures;
 import baton.controller.model.Job;
 import baton.controller.model.NodeName;
 import baton.controller.model.NodeState;
+import baton.controller.model.PartitionName;
 import baton.controller.model.accounting.AssociationId;
 import baton.protocol.message.JobInfo;
 import baton.protocol.message.NodeInfo;
 import baton.protocol.type.JobId;
+import baton.protocol.type.Longs;
 import baton.protocol.type.Release;
 import baton.protocol.type.Uid;
 import java.util.List;
@@ -100,5 +102,22 @@ final class ShownAfterTakeoverTest {
             .request(job.request().toBuilder().features("fast&ssd").prefer("ssd").build());
     assertEquals("fast&ssd", shown(asked.build()).features());
     assertEquals("ssd", shown(asked.preferred(true).build()).features());
+  }
+
+  @Test
+  void aRunningJobKeepsItsPriorityInEachPartition() {
+    cluster.configure(config -> config.priorityType("priority/multifactor"));
+    JobId id = cluster.accepted(Fixture.batch());
+    cluster.schedule();
+    Job job = cluster.job(id);
+    List<PartitionName> both = List.of(job.partition(), PartitionName.of("long"));
+    JobInfo info =
+        shown(
+            job.toBuilder()
+                .priority(700)
+                .request(job.request().toBuilder().partitions(both).build())
+                .build());
+    assertEquals("main,long", info.priorityArrayNames());
+    assertEquals(Longs.of(700, 700), info.priorityArray());
   }
 }
