@@ -1,7 +1,7 @@
 # shellcheck shell=bash
 # Sourced by `shadow-check --site`: a cluster as many sites have it, with slurmdbd, accounts, limits, fair share, GPUs, licences and
 # reservations, and with more jobs than its nodes can take. Twice slurm.conf changes, once slurmctld is restarted, and now and then
-# somebody runs sacctmgr; the first four minutes have some of each. It uses the caller's cluster, name, dir, release, run and submit.
+# somebody runs sacctmgr; the first four minutes have some of each. It uses the caller's cluster, name, dir, release, run, ask and submit.
 # shellcheck disable=SC2154,SC2016,SC2034  # the caller's, what jobs' shells expand, what the caller uses
 
 site_settings=(
@@ -66,6 +66,16 @@ site_user() {
     round=$((round + 1))
     sleep 2
   done
+}
+
+# Requests through the relay that accounts and limits decide.
+site_changes() {
+  local job
+  ask bob sbatch -o /dev/null -A nowhere --wrap hostname
+  ask bob sbatch -o /dev/null -p long -A chemistry --wrap hostname
+  ask alice sbatch -o /dev/null -H -J relayed -A chemistry --qos=low --wrap hostname
+  job=$(run alice squeue -h -n relayed -t PD -o %A | tail -n 1) || true
+  [ -z "$job" ] || ask alice scancel "$job"
 }
 
 # What administrators do meanwhile; the caller calls it each minute with its number.

@@ -6,6 +6,7 @@ import baton.dist.console.HostPort;
 import baton.dist.console.Signals;
 import baton.shadow.AcceptedDifferences;
 import baton.shadow.Playback;
+import baton.shadow.Readiness;
 import baton.shadow.Report;
 import baton.shadow.ReportFile;
 import baton.shadow.ReportPage;
@@ -13,10 +14,10 @@ import baton.shadow.Shadow;
 import baton.shadow.ShadowOptions;
 import java.io.IOException;
 import java.io.PrintWriter;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.LocalDate;
 import java.time.ZoneId;
-import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -94,6 +95,9 @@ final class ShadowCommand implements Callable<Integer> {
   @Option(names = "--report", description = "Print the report in --data, and end.")
   private boolean report;
 
+  @Option(names = "--json", description = "With --report: print it as /api/v1/shadow has it.")
+  private boolean json;
+
   @Option(
       names = "--since",
       paramLabel = "DATE",
@@ -102,10 +106,10 @@ final class ShadowCommand implements Callable<Integer> {
 
   @Option(
       names = "--accept",
-      paramLabel = "FIELD",
+      paramLabel = "NAME",
       description = {
-        "Count a kind of difference as explained from now on, and end. FIELD is what the report calls"
-            + " it, such as JobInfo.comment."
+        "Accept a kind of difference or an ignored setting from now on, and end. NAME is what the"
+            + " report calls it, such as JobInfo.comment or PreemptType."
       })
   private String accepted;
 
@@ -118,10 +122,12 @@ final class ShadowCommand implements Callable<Integer> {
         return play(out, err);
       }
       if (accepted != null) {
-        new AcceptedDifferences(data).add(accepted.strip());
-        return ExitCode.DONE;
+        return accept(accepted.strip(), out, err);
       }
-      return report ? print(out, err) : run(out);
+      if (!report && (json || since != null)) {
+        throw new ParameterException(spec.commandLine(), "--json and --since go with --report");
+      }
+      return report ? print(out) : run(out);
     } catch (StartRefused refused) {
       refused.lines().forEach(err::println);
       return refused.isWrongConfiguration() ? ExitCode.USAGE : ExitCode.FAILED;
@@ -144,16 +150,50 @@ final class ShadowCommand implements Callable<Integer> {
     return ExitCode.DONE;
   }
 
-  private int print(PrintWriter out, PrintWriter err) throws IOException {
-    Optional<Report> last = new ReportFile(data).read();
-    if (last.isEmpty()) {
-      err.println("there is no report in " + data);
+  private Report lastReport() throws IOException {
+    return new ReportFile(data)
+        .read()
+        .orElseThrow(() -> new IOException("there is no report in " + data));
+  }
+
+  private int accept(String name, PrintWriter out, PrintWriter err) throws IOException {
+    AcceptedDifferences differences = new AcceptedDifferences(data);
+    Report last = lastReport();
+    if (!differences.add(name, last)) {
+      err.println(
+          "the report has no difference or setting "
+              + name
+              + " that can be accepted; copy the name from baton shadow --report");
       return ExitCode.FAILED;
     }
-    Report all = new AcceptedDifferences(data).in(last.get());
+    printVerdict(out, differences.in(last).readiness());
+    return ExitCode.DONE;
+  }
+
+  private void printVerdict(PrintWriter out, Readiness readiness) {
+    String colour =
+        switch (readiness.stage()) {
+          case READY -> "green";
+          case NOT_KNOWN -> "yellow";
+          case NOT_READY -> "red";
+        };
+    out.println(
+        spec.commandLine()
+            .getColorScheme()
+            .ansi()
+            .string("@|bold," + colour + " " + readiness.sentence() + "|@"));
+  }
+
+  private int print(PrintWriter out) throws IOException {
+    Report all = new AcceptedDifferences(data).in(lastReport());
     Report shown =
         since == null ? all : all.since(since.atStartOfDay(ZoneId.systemDefault()).toInstant());
-    out.print(ReportPage.text(shown));
+    if (json) {
+      out.println(new String(new ReportFile(data).text(shown), StandardCharsets.UTF_8));
+    } else {
+      printVerdict(out, shown.readiness());
+      out.print(ReportPage.details(shown));
+    }
     return shown.hasCompared() && shown.unexplained() == 0 ? ExitCode.DONE : ExitCode.DIFFERENT;
   }
 

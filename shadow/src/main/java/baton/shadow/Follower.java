@@ -145,7 +145,7 @@ final class Follower {
     Told<ToldAccounting> told = newAccounting.getAndSet(null);
     if (told != null) {
       if (accounting != null && !told.what().hasSameRecords(accounting)) {
-        sightings.forgetSince(sightings.knownUntil(Asked.ACCOUNTING));
+        sightings.doubtAccountsSince(sightings.knownUntil(Asked.ACCOUNTING));
       }
       accounting = told.what();
       saved.know(accounting);

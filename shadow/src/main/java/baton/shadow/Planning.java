@@ -5,6 +5,7 @@ import baton.controller.model.ClusterState;
 import baton.controller.scheduler.Budget;
 import baton.protocol.type.Release;
 import baton.shadow.compare.Decisions;
+import baton.shadow.compare.Finding;
 import baton.shadow.compare.Findings;
 import baton.shadow.compare.Replay;
 import baton.shadow.compare.SameState;
@@ -110,7 +111,7 @@ final class Planning {
 
   private void failed(RuntimeException fault, Instant at) {
     LOG.error("Baton's scheduler failed; its comparison begins with the next state", fault);
-    findings.addFault("plan", fault, release, at);
+    findings.addFault(Finding.PLAN, fault, release, at);
   }
 
   private void record(ClusterState state, Instant at) {

@@ -1,16 +1,18 @@
 package baton.shadow;
 
-import baton.shadow.compare.Decisions;
 import baton.shadow.compare.Finding;
 import baton.shadow.compare.Meaning;
+import baton.shadow.compare.Totals;
 import baton.shadow.compare.Verdict;
 import com.fasterxml.jackson.annotation.JsonProperty;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.EnumMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.stream.Stream;
+import java.util.Set;
+import java.util.stream.Collectors;
 
 /**
  * Whether a cluster can move, as far as a report tells.
@@ -29,54 +31,96 @@ public record Readiness(@JsonProperty Stage stage, @JsonProperty String sentence
     NOT_KNOWN
   }
 
+  /** So many things of one kind that speak against a move. */
+  private record Obstacle(String text, long count) {}
+
   static Readiness of(Report report) {
-    if (!report.hasCompared()) {
-      return new Readiness(Stage.NOT_KNOWN, "Not known yet: nothing was compared yet.");
-    }
-    List<String> parts = new ArrayList<>();
-    unexplained(report).forEach((meaning, count) -> parts.add(meaning.text() + " (" + count + ")"));
-    Decisions decisions = report.decisions();
-    if (decisions.started() >= ENOUGH_STARTS && decisions.waitsAreLonger()) {
-      parts.add(
-          "jobs would wait longer ("
-              + decisions.wouldHaveWaitedSeconds() / decisions.started()
-              + " s instead of "
-              + decisions.waitedSeconds() / decisions.started()
-              + " s)");
-    }
-    if (!parts.isEmpty()) {
+    Map<Meaning, Set<String>> unexplained = unexplained(report);
+    List<Obstacle> obstacles = obstacles(report, unexplained);
+    if (!obstacles.isEmpty()) {
+      long count = obstacles.stream().mapToLong(Obstacle::count).sum();
       return new Readiness(
-          Stage.NOT_READY, "Not ready: " + String.join(", ", parts) + ". See each kind below.");
+          Stage.NOT_READY,
+          "Not ready, because of "
+              + counted(count, "thing")
+              + " that would matter: "
+              + obstacles.stream()
+                  .map(one -> one.text() + (count > 1 ? " (" + one.count() + ")" : ""))
+                  .collect(Collectors.joining("; "))
+              + ".");
     }
     List<String> lacks = lacks(report);
-    return lacks.isEmpty()
-        ? new Readiness(Stage.READY, "Ready to move, as far as was compared.")
-        : new Readiness(
-            Stage.NOT_KNOWN,
-            "Not known yet: no difference is unexplained, but " + String.join("; ", lacks) + ".");
+    if (!lacks.isEmpty()) {
+      return new Readiness(Stage.NOT_KNOWN, "Not known yet: " + String.join("; ", lacks) + ".");
+    }
+    int inJson = unexplained.getOrDefault(Meaning.JSON_VALUE, Set.of()).size();
+    return new Readiness(
+        Stage.READY,
+        "Ready to move"
+            + (inJson == 0
+                ? ""
+                : ", unless a script reads " + counted(inJson, "field") + " of JSON listed below")
+            + (report.answers().answers() == 0
+                ? "; submissions were not compared, since no client used the relay"
+                : "")
+            + ".");
   }
 
-  /** How many kinds of differences nobody has explained, by what they mean; the worst first. */
-  private static Map<Meaning, Long> unexplained(Report report) {
-    Map<Meaning, Long> kinds = new EnumMap<>(Meaning.class);
-    Stream.of(report.state(), report.answers())
-        .flatMap(comparison -> comparison.findings().stream())
-        .filter(finding -> finding.verdict() == Verdict.UNEXPLAINED)
-        .map((Finding finding) -> Meaning.of(finding))
-        .forEach(meaning -> kinds.merge(meaning, 1L, Long::sum));
-    return kinds;
+  /** The fields that differ without a reason, by what they mean; the worst first. */
+  private static Map<Meaning, Set<String>> unexplained(Report report) {
+    Map<Meaning, Set<String>> fields = new EnumMap<>(Meaning.class);
+    for (Finding finding : report.findings(Verdict.UNEXPLAINED)) {
+      fields.computeIfAbsent(finding.meaning(), any -> new HashSet<>()).add(finding.field());
+    }
+    return fields;
+  }
+
+  private static List<Obstacle> obstacles(Report report, Map<Meaning, Set<String>> unexplained) {
+    List<Obstacle> all = new ArrayList<>();
+    all.add(new Obstacle("Baton could not read all that slurmctld saved", report.problemCount()));
+    unexplained.forEach(
+        (meaning, fields) ->
+            all.add(new Obstacle(meaning.text(), meaning.matters() ? fields.size() : 0)));
+    Totals jobs = report.decisions().all();
+    if (jobs.jobs() >= ENOUGH_STARTS && jobs.waitsAreLonger()) {
+      all.add(
+          new Obstacle(
+              "jobs would wait "
+                  + ReportLayout.time(jobs.meanWouldHaveWaited())
+                  + " instead of "
+                  + ReportLayout.time(jobs.meanWait()),
+              1));
+    }
+    all.add(
+        new Obstacle(
+            "Baton would ignore settings of slurm.conf",
+            report.ignoredSettings().stream().filter(one -> !one.accepted()).count()));
+    all.removeIf(one -> one.count() == 0);
+    return all;
   }
 
   private static List<String> lacks(Report report) {
-    List<String> lacks = new ArrayList<>();
-    long starts = report.decisions().started();
-    if (starts < ENOUGH_STARTS) {
-      lacks.add(starts + " starts of jobs were compared, and " + ENOUGH_STARTS + " are wanted");
+    if (!report.hasCompared()) {
+      return List.of("nothing was compared yet");
     }
-    Duration time = Duration.between(report.since(), report.at());
-    if (time.compareTo(ENOUGH_TIME) < 0) {
-      lacks.add("it was looked for " + time.toMinutes() + " minutes, and a day is wanted");
+    List<String> lacks = new ArrayList<>();
+    long starts = report.decisions().all().started();
+    if (starts < ENOUGH_STARTS) {
+      lacks.add(
+          "the shadow has compared "
+              + counted(starts, "job start")
+              + " and needs "
+              + ENOUGH_STARTS);
+    }
+    long seconds = report.decisions().observedSeconds();
+    if (seconds < ENOUGH_TIME.toSeconds()) {
+      lacks.add(
+          "the shadow has watched for " + ReportLayout.time((double) seconds) + " and needs a day");
     }
     return lacks;
+  }
+
+  static String counted(long count, String noun) {
+    return count + " " + noun + (count == 1 ? "" : "s");
   }
 }

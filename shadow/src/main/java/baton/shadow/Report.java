@@ -2,10 +2,18 @@ package baton.shadow;
 
 import baton.shadow.compare.Comparison;
 import baton.shadow.compare.Decisions;
+import baton.shadow.compare.Finding;
+import baton.shadow.compare.Verdict;
 import com.fasterxml.jackson.annotation.JsonProperty;
 import java.time.Instant;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.BinaryOperator;
 import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
 
 /**
  * What a shadow has found since it was first started.
@@ -22,7 +30,7 @@ import java.util.function.UnaryOperator;
  * @param decisions what Baton's scheduler would have done with the jobs against what slurmctld did
  * @param dropped answers that were not compared, for lack of room or time
  * @param problems what could not be taken from the saved state the last time
- * @param notCompared settings of slurm.conf that Baton does not honour: nothing here tells what
+ * @param ignoredSettings settings of slurm.conf that Baton does not honour: nothing here tells what
  *     they change
  */
 public record Report(
@@ -37,13 +45,13 @@ public record Report(
     Decisions decisions,
     long dropped,
     List<String> problems,
-    List<String> notCompared) {
+    List<IgnoredSetting> ignoredSettings) {
   private static final String WITHHELD =
       "PrivateData is set: jobs, nodes and values are told by baton shadow --report alone.";
 
   public Report {
     // reports of earlier versions have none
-    notCompared = notCompared == null ? List.of() : List.copyOf(notCompared);
+    ignoredSettings = ignoredSettings == null ? List.of() : List.copyOf(ignoredSettings);
     memory = memory == null ? new Memory(0, 0) : memory;
   }
 
@@ -95,10 +103,39 @@ public record Report(
 
   /** Only differences that were seen since then. */
   public Report since(Instant day) {
-    return withComparisons(comparison -> comparison.since(day));
+    return with(comparison -> comparison.since(day), ignoredSettings);
   }
 
-  Report withComparisons(UnaryOperator<Comparison> change) {
+  /** The same where differences and settings of these names are accepted. */
+  Report accepting(Set<String> names, String reason) {
+    return with(
+        comparison -> comparison.accepting(names, reason),
+        ignoredSettings.stream()
+            .map(one -> names.contains(one.key()) ? one.asAccepted() : one)
+            .toList());
+  }
+
+  /** The kinds of differences of both comparisons, the worst first. */
+  List<Finding> findings(Verdict verdict) {
+    // the shadow's own questions and those of clients find the same
+    Map<List<String>, Finding> kinds = new LinkedHashMap<>();
+    Stream.concat(state.findings().stream(), answers.findings().stream())
+        .filter(one -> one.verdict() == verdict)
+        .forEach(
+            one ->
+                kinds.merge(
+                    List.of(one.field(), one.release(), one.reason()),
+                    one,
+                    BinaryOperator.maxBy(Comparator.comparing(Finding::last))));
+    return kinds.values().stream().sorted(Comparator.comparing(Finding::meaning)).toList();
+  }
+
+  /** How many problems there are, whether or not their texts are withheld. */
+  long problemCount() {
+    return problems.stream().filter(one -> !one.equals(WITHHELD)).count();
+  }
+
+  private Report with(UnaryOperator<Comparison> change, List<IgnoredSetting> settings) {
     return new Report(
         cluster,
         release,
@@ -111,7 +148,7 @@ public record Report(
         decisions,
         dropped,
         problems,
-        notCompared);
+        settings);
   }
 
   /** The figures alone, for those who may not see every job and node. */
@@ -127,8 +164,8 @@ public record Report(
         answers.withoutRecords(),
         decisions.withoutRecords(),
         dropped,
-        List.of(WITHHELD),
-        notCompared);
+        Stream.concat(Stream.of(WITHHELD), problems.stream().map(any -> "(withheld)")).toList(),
+        ignoredSettings);
   }
 
   /** One line for a log. */
@@ -144,7 +181,7 @@ public record Report(
         + " records, "
         + answers.answers()
         + " answers to clients, "
-        + decisions.started()
+        + decisions.all().started()
         + " starts of jobs; asked slurmctld "
         + load.questions()
         + " times, "

@@ -81,7 +81,7 @@ public final class ReportFile {
   }
 
   /** A report as it stands in the file. */
-  byte[] text(Report report) throws IOException {
+  public byte[] text(Report report) throws IOException {
     return json.writeValueAsBytes(report);
   }
 }

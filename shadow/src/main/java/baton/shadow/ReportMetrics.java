@@ -26,12 +26,14 @@ final class ReportMetrics {
     counter("answers", Tags.of(COMPARISON, "state"), last -> last.state().answers());
     counter("answers", Tags.of(COMPARISON, "answers"), last -> last.answers().answers());
     counter(
-        "wait.seconds", Tags.of(SCHEDULER, "slurmctld"), last -> last.decisions().waitedSeconds());
+        "wait.seconds",
+        Tags.of(SCHEDULER, "slurmctld"),
+        last -> last.decisions().all().waitedSeconds());
     counter(
         "wait.seconds",
         Tags.of(SCHEDULER, "baton"),
-        last -> last.decisions().wouldHaveWaitedSeconds());
-    counter("started", Tags.empty(), last -> last.decisions().started());
+        last -> last.decisions().all().wouldHaveWaitedSeconds());
+    counter("started", Tags.empty(), last -> last.decisions().all().started());
     Gauge.builder(
             "baton.shadow.memory.bytes",
             this,

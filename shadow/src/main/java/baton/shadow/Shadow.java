@@ -327,12 +327,12 @@ public final class Shadow implements AutoCloseable {
             + clients.dropped()
             + (relay == null ? 0 : relay.notRecorded()),
         follower.problems(),
-        notCompared());
+        ignoredSettings());
   }
 
-  private List<String> notCompared() {
+  private List<IgnoredSetting> ignoredSettings() {
     return new SettingsCheck(configuration.conf().placedSettings())
-        .differences().stream().map(one -> one.brief() + ": " + one.otherwise()).toList();
+        .withKeys().stream().map(IgnoredSetting::of).toList();
   }
 
   /** Whether there is no slurmctld any more to compare with. */

@@ -17,11 +17,11 @@ final class PlaybackTest {
   void theSameSchedulerDecidesTheSame(@TempDir Path data) throws IOException {
     long jobs = RecordedDays.write(data, Duration.ofHours(6), 100);
     Decisions decisions = Playback.of(data).decisions();
-    assertTrue(decisions.started() > jobs * 9 / 10, decisions::toString);
-    assertTrue(decisions.waitedSeconds() > decisions.started(), "some wait");
+    assertTrue(decisions.all().started() > jobs * 9 / 10, decisions::toString);
+    assertTrue(decisions.all().waitedSeconds() > decisions.all().started(), "some wait");
     assertEquals(0, decisions.earlier(), decisions::toString);
     assertEquals(0, decisions.later(), decisions::toString);
-    assertEquals(decisions.waitedSeconds(), decisions.wouldHaveWaitedSeconds());
+    assertEquals(decisions.all().waitedSeconds(), decisions.all().wouldHaveWaitedSeconds());
     assertEquals(decisions.utilisation(), decisions.wouldHaveUtilisation(), 0.5);
   }
 }

@@ -8,114 +8,175 @@ import baton.shadow.Readiness.Stage;
 import baton.shadow.compare.Comparison;
 import baton.shadow.compare.Decisions;
 import baton.shadow.compare.Finding;
+import baton.shadow.compare.Meaning;
+import baton.shadow.compare.Totals;
 import baton.shadow.compare.Verdict;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** What people read of a report: first of all, whether to move. */
 final class ReportPageTest {
   private static final Instant SINCE = Instant.ofEpochSecond(1_700_000_000);
+  private static final IgnoredSetting PREEMPTION =
+      new IgnoredSetting("PreemptType", "slurm.conf:7", "No job is preempted.", false, false);
 
-  private static Report report(Comparison state, Duration time, long starts) {
+  private Duration observed = Duration.ofDays(2);
+  private Totals jobs = waits(500, 100, 100);
+  private List<String> problems = List.of();
+  private List<IgnoredSetting> settings = List.of();
+  @TempDir private Path data;
+
+  private Report report(Finding... findings) {
     return new Report(
         "one",
         "24.11",
         SINCE,
-        SINCE.plus(time),
+        SINCE.plus(Duration.ofDays(9)),
         new Report.Load(0, 0, 0),
         new Report.Memory(300, 2048),
-        state,
-        Comparison.NONE,
-        new Decisions(starts, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, List.of(), List.of()),
+        new Comparison(50, 400, 0, List.of(findings)),
+        new Comparison(9, 9, 0, List.of()),
+        new Decisions(jobs, 0, 0, 0, 0, observed.toSeconds(), List.of(), List.of()),
         0,
-        List.of(),
-        List.of("PreemptType=preempt/qos: no job is preempted"));
+        problems,
+        settings);
   }
 
-  private static Finding finding(String field, String question, String example) {
+  private static Finding finding(String field, String example, String ours) {
     return new Finding(
         Verdict.UNEXPLAINED,
         "24.11",
-        question,
+        "REQUEST_JOB_INFO",
         field,
         "",
         3,
         9,
         List.of("5000", example),
         example,
-        "ours",
+        ours,
         "theirs",
         SINCE,
         SINCE);
   }
 
-  private static Comparison with(Finding... findings) {
-    return new Comparison(50, 400, 0, List.of(findings));
+  /** Half of the jobs wait as long as before, and the others make up for it. */
+  private static Totals waits(long jobs, long theirs, long ours) {
+    double squares = jobs / 2.0 * 4 * (ours - theirs) * (ours - theirs);
+    return new Totals(jobs, jobs * theirs, jobs * ours, 0, 0, 0, squares, 0, 0, 0, 0);
   }
 
-  /** No differences of no answers are no reason to move a cluster. */
+  /** The report is nine days old, but the shadow was stopped for most of them. */
   @Test
   void littleThatWasSeenIsNoReasonToMove() {
-    Report nothing = report(Comparison.NONE, Duration.ofDays(9), 0);
-    assertEquals(Stage.NOT_KNOWN, nothing.readiness().stage());
-    assertTrue(ReportPage.html(nothing).contains("nothing was compared yet"));
-    assertTrue(ReportPage.text(nothing).contains("nothing was compared yet"));
-    Report minute = report(with(), Duration.ofMinutes(1), 500);
-    assertEquals(Stage.NOT_KNOWN, minute.readiness().stage());
-    assertTrue(minute.readiness().sentence().contains("1 minutes, and a day is wanted"));
-    Report idle = report(with(), Duration.ofDays(2), 3);
-    assertEquals(Stage.NOT_KNOWN, idle.readiness().stage());
-    assertEquals(Stage.READY, report(with(), Duration.ofDays(2), 500).readiness().stage());
+    assertEquals("Ready to move.", report().readiness().sentence());
+    observed = Duration.ofMinutes(1);
+    assertEquals(
+        "Not known yet: the shadow has watched for 1 min 0 s and needs a day.",
+        report().readiness().sentence());
+    observed = Duration.ofDays(2);
+    jobs = waits(3, 0, 0);
+    assertEquals(Stage.NOT_KNOWN, report().readiness().stage());
   }
 
   @Test
   void differencesStandByWhatTheyMeanAndSayHowToSeeThem() {
-    Finding value = finding("JobInfo.comment", "REQUEST_JOB_INFO", "5001");
-    Finding start = finding("Decision.start", "plan", "5002");
-    Report report = report(with(value, start), Duration.ofDays(2), 500);
-    String text = ReportPage.text(report);
+    Report report =
+        report(
+            finding("JobInfo.comment", "5001", "<b>\u001b"),
+            finding("Decision.start", "5002", "waits"));
     assertEquals(
-        "Not ready: jobs would not start (1), commands would show another value (1). See each kind"
-            + " below.",
+        "Not ready, because of 2 things that would matter: jobs would not start (1); commands would"
+            + " show another value (1).",
         report.readiness().sentence());
-    assertTrue(text.indexOf("scontrol show job 5002") < text.indexOf("scontrol show job 5001"));
-    assertTrue(text.contains("scontrol show job 5002"), text);
-    assertTrue(text.contains("PreemptType=preempt/qos: no job is preempted"), text);
+    for (String page : List.of(ReportPage.details(report), ReportPage.html(report))) {
+      assertTrue(page.contains("scontrol show job 5002"), page);
+      assertTrue(page.indexOf("scontrol show job 5002") < page.indexOf("scontrol show job 5001"));
+      assertFalse(page.contains("\u001b"));
+    }
+    assertTrue(ReportPage.html(report).contains("&lt;b&gt;"));
     assertEquals(0, report.since(SINCE.plusSeconds(1)).unexplained());
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "Decision.place.kindOfNode, 2 CPUs on n1, ELSEWHERE",
+    "REQUEST_SUBMIT_BATCH_JOB.(record), error 2045 ESLURM_INVALID_ACCOUNT, REFUSED",
+    "REQUEST_UPDATE_JOB.returnCode, error 2002, REFUSED",
+    "REQUEST_UPDATE_JOB.returnCode, success, OTHER_RESULT",
+    "JobInfo.associationId, 0, JSON_VALUE"
+  })
+  void whatADifferenceMeans(String field, String ours, Meaning expected) {
+    assertEquals(expected, finding(field, "7", ours).meaning());
+  }
+
+  @Test
+  void aNumberInJsonIsNamedAndKeepsNobodyFromMoving() {
+    Report report = report(finding("JobInfo.associationId", "5001", "0"));
+    assertEquals(
+        "Ready to move, unless a script reads 1 field of JSON listed below.",
+        report.readiness().sentence());
+    assertTrue(ReportPage.details(report).contains("squeue --json -j 5001"));
   }
 
   /** Chance moves the means of a few jobs by more than a tenth. */
   @Test
   void longerWaitsAreAReasonToStay() {
-    Decisions decisions = waits(400, 100, 150);
-    assertTrue(decisions.waitsAreLonger());
     assertFalse(waits(400, 100, 108).waitsAreLonger());
     assertFalse(waits(4, 100, 150).waitsAreLonger());
     assertFalse(waits(400, 100, 50).waitsAreLonger());
-  }
-
-  /** Half of the jobs wait as long as before, and the others make up for it. */
-  private static Decisions waits(long jobs, long theirs, long ours) {
-    double squares = jobs / 2.0 * 4 * (ours - theirs) * (ours - theirs);
-    return new Decisions(
-        jobs, 0, 0, 0, jobs * theirs, jobs * ours, squares, 0, 0, 0, 0, 0, List.of(), List.of());
+    jobs = waits(400, 100, 150);
+    assertEquals(
+        "Not ready, because of 1 thing that would matter: jobs would wait 2 min 30 s instead of 1 min 40 s.",
+        report().readiness().sentence());
   }
 
   @Test
-  void whatIsAcceptedCountsAsExplained(@TempDir Path data) throws IOException {
-    Finding value = finding("JobInfo.comment", "REQUEST_JOB_INFO", "5001");
-    Report report = report(with(value), Duration.ofDays(2), 500);
+  void whatCannotBeReadIsAReasonToStay() {
+    problems = List.of("job_state: job 7 is damaged");
+    assertEquals(Stage.NOT_READY, report().readiness().stage());
+  }
+
+  @Test
+  void anIgnoredSettingIsAReasonToStayUntilItIsAccepted() throws IOException {
     AcceptedDifferences accepted = new AcceptedDifferences(data);
+    settings = List.of(PREEMPTION);
+    assertEquals(Stage.NOT_READY, report().readiness().stage());
+    assertTrue(accepted.add("PreemptType", report()));
+    assertEquals(Stage.READY, accepted.in(report()).readiness().stage());
+    assertTrue(ReportPage.details(accepted.in(report())).contains("No job is preempted."));
+    settings = List.of(new IgnoredSetting("AuthType", "slurm.conf:2", "No client.", true, false));
+    assertFalse(accepted.add("AuthType", report()));
+  }
+
+  @Test
+  void whatIsAcceptedCountsAsExplained() throws IOException {
+    Report report = report(finding("JobInfo.comment", "5001", "ours"));
+    AcceptedDifferences accepted = new AcceptedDifferences(data);
+    assertFalse(accepted.add("JobInfo.coment", report));
     assertEquals(3, accepted.in(report).unexplained());
-    accepted.add("JobInfo.comment");
-    accepted.add("JobInfo.comment");
+    assertTrue(accepted.add("JobInfo.comment", report));
     assertEquals(0, accepted.in(report).unexplained());
     assertEquals(Stage.READY, accepted.in(report).readiness().stage());
-    assertFalse(ReportPage.html(accepted.in(report)).contains("<table><tr><th>unexplained"));
+  }
+
+  @Test
+  void theListIsReadAsEditorsSaveIt() throws IOException {
+    Files.writeString(data.resolve("accepted.txt"), "\uFEFFJobInfo.name \r\nJobInfo.comment");
+    Report report =
+        report(
+            finding("JobInfo.name", "1", "a"),
+            finding("JobInfo.comment", "1", "a"),
+            finding("JobInfo.nice", "1", "a"));
+    AcceptedDifferences accepted = new AcceptedDifferences(data);
+    assertTrue(accepted.add("JobInfo.nice", report));
+    assertEquals(0, accepted.in(report).unexplained());
   }
 }

@@ -6,17 +6,22 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import baton.shadow.compare.Comparison;
 import baton.shadow.compare.Decisions;
 import baton.shadow.compare.Finding;
+import baton.shadow.compare.Totals;
 import baton.shadow.compare.Verdict;
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.List;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 /** What is told of a cluster whose users may not see each other's jobs. */
 final class ReportTest {
   private static final Instant NOW = Instant.ofEpochSecond(1_700_000_000);
+  private static final Totals ONE = new Totals(1, 5, 5, 0, 0, 0, 0, 0, 0, 0, 0);
 
   private static Report report() {
     Finding finding =
@@ -37,19 +42,13 @@ final class ReportTest {
     Comparison comparison = new Comparison(5, 40, 0, List.of(finding));
     Decisions decisions =
         new Decisions(
-            1,
+            ONE,
             0,
             0,
             1,
-            5,
-            5,
             0,
             0,
-            0,
-            0,
-            0,
-            0,
-            List.of(new Decisions.Group(Decisions.Kind.USER, "secret-alice", 1, 5, 5)),
+            List.of(new Decisions.Group(Decisions.Kind.USER, "secret-alice", ONE)),
             List.of(
                 new Decisions.Decision(
                     "secret-8", "main", "secret-alice", NOW, NOW, "secret-n1", NOW, "secret-n2")));
@@ -75,6 +74,23 @@ final class ReportTest {
     String json = new String(new ReportFile(Path.of("/")).text(told), StandardCharsets.UTF_8);
     assertFalse((page + json).contains("secret"), page + json);
     assertEquals(6, told.unexplained());
-    assertEquals(1, told.decisions().started());
+    assertEquals(report().readiness(), told.readiness());
+    assertEquals(1, told.decisions().all().started());
+  }
+
+  @Test
+  void aReportIsReadAsItWasWritten(@TempDir Path data) throws IOException {
+    ReportFile file = new ReportFile(data);
+    file.write(report());
+    assertEquals(report(), file.read().orElseThrow());
+  }
+
+  /** Programs read these at the top of "decisions" since the first release. */
+  @Test
+  void figuresOfDecisionsKeepTheirPlace() throws IOException {
+    JsonNode json = new ObjectMapper().readTree(new ReportFile(Path.of("/")).text(report()));
+    assertEquals(1, json.at("/decisions/started").asLong());
+    assertEquals(5, json.at("/decisions/wouldHaveWaitedSeconds").asLong());
+    assertEquals("OTHER_VALUE", json.at("/state/findings/0/meaning").asText());
   }
 }

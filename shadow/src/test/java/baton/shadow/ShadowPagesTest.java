@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import baton.controller.http.HttpEndpoint.Page;
 import baton.shadow.compare.Comparison;
 import baton.shadow.compare.Decisions;
+import baton.shadow.compare.Totals;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import java.io.IOException;
@@ -33,7 +34,8 @@ final class ShadowPagesTest {
         new Report.Memory(300, 2048),
         new Comparison(5, 40, 0, List.of()),
         new Comparison(7, 70, 0, List.of()),
-        new Decisions(2, 0, 0, 0, 11, 12, 0, 0, 0, 0, 0, 0, List.of(), List.of()),
+        new Decisions(
+            new Totals(2, 11, 12, 0, 0, 0, 0, 0, 0, 0, 0), 0, 0, 0, 0, 0, List.of(), List.of()),
         4,
         List.of(),
         List.of());

@@ -1,8 +1,14 @@
 package baton.shadow.compare;
 
+import static baton.protocol.type.StepId.BATCH;
+import static baton.protocol.type.StepId.EXTERN;
+import static baton.protocol.type.StepId.INTERACTIVE;
+
+import baton.protocol.error.SlurmError;
 import baton.protocol.message.StepId;
 import baton.shadow.compare.RecordFields.Property;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -34,6 +40,12 @@ final class AnswerComparison {
           "JobState", List.of("jobId"),
           "ConfigKeyPair", List.of("name"),
           "ConfigFile", List.of("fileName"));
+
+  /** As scontrol takes them. */
+  private static final Map<Long, String> STEP_NAMES =
+      Map.of(BATCH.value(), "batch", EXTERN.value(), "extern", INTERACTIVE.value(), "interactive");
+
+  private static final String CODE = "returnCode";
 
   private final Predicate<Object> motion;
   private final List<Difference> differences = new ArrayList<>();
@@ -83,8 +95,23 @@ final class AnswerComparison {
     } else if (isKeyed(theirs, ours)) {
       records(place, (List<?>) theirs, ours);
     } else if (!ours.contains(theirs) && !isSamePlaceByPlace(place, theirs, ours)) {
-      differ(place, RecordFields.text(ours.get(ours.size() - 1)), RecordFields.text(theirs), ours);
+      differ(place, text(place, ours.get(ours.size() - 1)), text(place, theirs), ours);
     }
+  }
+
+  /** An error is told by its number and name; a few numbers have had two. */
+  private static String text(Place place, Object value) {
+    boolean isAnswer =
+        place.key().isEmpty() && place.path().isEmpty() && RecordFields.isRecord(value);
+    Object code =
+        isAnswer ? RecordFields.value(value, CODE) : place.path().equals(CODE) ? value : null;
+    if (code instanceof Number number && number.longValue() != 0) {
+      return Arrays.stream(SlurmError.values())
+          .filter(error -> error.wireNumber() == number.longValue())
+          .map(error -> " " + error.name())
+          .collect(Collectors.joining(" or", Difference.ERROR + number, ""));
+    }
+    return isAnswer || code != null ? "success" : RecordFields.text(value);
   }
 
   private void differ(Place place, String ours, String theirs, List<?> all) {
@@ -193,7 +220,7 @@ final class AnswerComparison {
 
   private static String key(Object value) {
     return value instanceof StepId step
-        ? step.jobId() + "." + step.stepId()
+        ? step.jobId() + "." + STEP_NAMES.getOrDefault(step.stepId(), Long.toString(step.stepId()))
         : RecordFields.text(value);
   }
 

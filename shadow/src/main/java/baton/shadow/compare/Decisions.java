@@ -1,57 +1,47 @@
 package baton.shadow.compare;
 
+import baton.controller.model.Job;
 import com.fasterxml.jackson.annotation.JsonProperty;
+import com.fasterxml.jackson.annotation.JsonUnwrapped;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 
 /**
  * What two schedulers did with the same jobs.
  *
- * @param started jobs that both have started; the waits are theirs
- * @param earlier how many of them Baton would have started earlier, by more than slurmctld takes to
+ * @param all the totals of all jobs
+ * @param earlier how many jobs Baton would have started earlier, by more than slurmctld takes to
  *     look at its queue again
  * @param later how many it would have started later by more than that
  * @param elsewhere how many it would have started on other nodes
- * @param waitedSeconds how long they waited for slurmctld, together
- * @param wouldHaveWaitedSeconds how long they would have waited for Baton
- * @param squaredDifferences of the two waits of each job, in seconds: what the means are worth
- * @param sameOrder pairs of jobs of a partition that both started in the same order
- * @param otherOrder those that Baton would have started the other way round
- * @param cpuSeconds what all jobs had of CPUs under slurmctld
- * @param wouldHaveCpuSeconds what they would have had under Baton
  * @param allCpuSeconds what the cluster had to give meanwhile
- * @param groups the jobs of each partition and of each user
+ * @param observedSeconds for how long both were compared; time without a shadow does not count
+ * @param groups the totals of each partition and of each user
  * @param latest the last jobs that both have started, the latest last
  */
 public record Decisions(
-    long started,
+    @JsonUnwrapped Totals all,
     long earlier,
     long later,
     long elsewhere,
-    long waitedSeconds,
-    long wouldHaveWaitedSeconds,
-    double squaredDifferences,
-    long sameOrder,
-    long otherOrder,
-    long cpuSeconds,
-    long wouldHaveCpuSeconds,
     long allCpuSeconds,
+    long observedSeconds,
     List<Group> groups,
     List<Decision> latest) {
   private static final int MOST_LATEST = 50;
+
+  /** Of each kind; later ones are added up as one. */
   private static final int MOST_GROUPS = 200;
+
   private static final String OTHERS = "(others)";
-
-  /** Two means that differ by less than two standard errors may be the same. */
-  private static final double ERRORS = 2;
-
-  private static final int NOTICED_SECONDS = 5;
 
   /** Before any job was started. */
   public static final Decisions NONE =
-      new Decisions(0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, List.of(), List.of());
+      new Decisions(Totals.NONE, 0, 0, 0, 0, 0, List.of(), List.of());
 
   public Decisions {
     // reports of earlier versions have none
@@ -65,21 +55,24 @@ public record Decisions(
     USER
   }
 
-  /**
-   * The jobs of a partition or a user.
-   *
-   * @param started those that both have started
-   * @param waitedSeconds how long they waited for slurmctld, together
-   * @param wouldHaveWaitedSeconds how long they would have waited for Baton
-   */
-  public record Group(
-      Kind kind, String name, long started, long waitedSeconds, long wouldHaveWaitedSeconds) {}
+  /** The jobs of a partition or a user. */
+  public record Group(Kind kind, String name, @JsonUnwrapped Totals totals) {}
+
+  /** The two groups that a job counts for. */
+  record Member(String partition, String user) {
+    static Member of(Job job) {
+      String name = job.request().userName();
+      return new Member(
+          job.partition() == null ? "" : job.partition().value(),
+          name == null ? job.request().userId().toString() : name);
+    }
+  }
 
   /**
    * A job that both have started.
    *
    * @param job its id, or that of a task of an array
-   * @param partition where slurmctld started it
+   * @param partition where Baton would have started it
    * @param user whose it is
    * @param eligible since when it could have started, and was in the comparison
    * @param start when slurmctld started it
@@ -108,154 +101,103 @@ public record Decisions(
     long wouldHaveWaited() {
       return Duration.between(eligible, wouldStart).toSeconds();
     }
+
+    /** Whether a scheduler had the choice between both jobs. */
+    private boolean competedWith(Decision other) {
+      return partition.equals(other.partition)
+          && stillWaitedAt(other.eligible)
+          && other.stillWaitedAt(eligible);
+    }
+
+    private boolean stillWaitedAt(Instant moment) {
+      return !start.isBefore(moment) || !wouldStart.isBefore(moment);
+    }
   }
 
   /** What of the cluster's CPUs was in use under slurmctld, in percent. */
   @JsonProperty
   public double utilisation() {
-    return share(cpuSeconds, allCpuSeconds);
+    return percentOfCpus(all.cpuSeconds());
   }
 
   /** What would have been under Baton. */
   @JsonProperty
   public double wouldHaveUtilisation() {
-    return share(wouldHaveCpuSeconds, allCpuSeconds);
+    return percentOfCpus(all.wouldHaveCpuSeconds());
   }
 
-  /** Of the pairs of jobs that both could have started in either order, in percent. */
-  @JsonProperty
-  public double inTheSameOrder() {
-    return share(sameOrder, sameOrder + otherOrder);
-  }
-
-  /** How far chance may have moved the difference of the mean waits, in seconds. */
-  @JsonProperty
-  public double uncertainSeconds() {
-    if (started < 2) {
-      return 0;
-    }
-    double mean = (double) (wouldHaveWaitedSeconds - waitedSeconds) / started;
-    double variance = Math.max(0, squaredDifferences / started - mean * mean);
-    return Math.round(10 * ERRORS * Math.sqrt(variance / (started - 1))) / 10.0;
-  }
-
-  /** Whether users would notice: by a tenth and by some seconds, and not by chance. */
-  public boolean waitsAreLonger() {
-    double mean = (double) waitedSeconds / Math.max(1, started);
-    double more = (double) (wouldHaveWaitedSeconds - waitedSeconds) / Math.max(1, started);
-    return more > Math.max(NOTICED_SECONDS, mean / 10) + uncertainSeconds();
+  /** A CPU time as a share of what the cluster had to give. */
+  public double percentOfCpus(long cpuSeconds) {
+    return Totals.percent(cpuSeconds, allCpuSeconds);
   }
 
   /** The same without single jobs and users. */
   public Decisions withoutRecords() {
-    return with(
-        groups.stream().filter(group -> group.kind() == Kind.PARTITION).toList(), List.of());
-  }
-
-  private Decisions with(List<Group> others, List<Decision> jobs) {
+    List<Group> partitions = groups.stream().filter(one -> one.kind() == Kind.PARTITION).toList();
     return new Decisions(
-        started,
-        earlier,
-        later,
-        elsewhere,
-        waitedSeconds,
-        wouldHaveWaitedSeconds,
-        squaredDifferences,
-        sameOrder,
-        otherOrder,
-        cpuSeconds,
-        wouldHaveCpuSeconds,
-        allCpuSeconds,
-        others,
-        jobs);
+        all, earlier, later, elsewhere, allCpuSeconds, observedSeconds, partitions, List.of());
   }
 
-  private static double share(long part, long whole) {
-    return whole == 0 ? 0 : Math.round(1000.0 * part / whole) / 10.0;
-  }
-
+  /** With one more job that both have started. */
   Decisions and(Decision one, Duration cycle) {
-    long difference = one.wouldHaveWaited() - one.waited();
     long same = 0;
     long other = 0;
     for (Decision before : latest) {
       long theirs = one.start().compareTo(before.start());
       long ours = one.wouldStart().compareTo(before.wouldStart());
-      if (before.partition().equals(one.partition()) && theirs != 0 && ours != 0) {
+      if (one.competedWith(before) && theirs != 0 && ours != 0) {
         same += theirs > 0 == ours > 0 ? 1 : 0;
         other += theirs > 0 == ours > 0 ? 0 : 1;
       }
     }
-    List<Decision> all = new ArrayList<>(latest);
-    all.add(one);
-    List<Group> grouped = new ArrayList<>(groups);
-    add(grouped, Kind.PARTITION, one.partition(), one);
-    add(grouped, Kind.USER, one.user(), one);
+    Totals more = Totals.ofStart(one.waited(), one.wouldHaveWaited(), same, other);
+    long difference = one.wouldHaveWaited() - one.waited();
+    List<Decision> jobs = new ArrayList<>(latest);
+    jobs.add(one);
     return new Decisions(
-        started + 1,
+        all.plus(more),
         earlier + (difference < -cycle.toSeconds() ? 1 : 0),
         later + (difference > cycle.toSeconds() ? 1 : 0),
         elsewhere + (one.nodes().equals(one.wouldNodes()) ? 0 : 1),
-        waitedSeconds + one.waited(),
-        wouldHaveWaitedSeconds + one.wouldHaveWaited(),
-        squaredDifferences + (double) difference * difference,
-        sameOrder + same,
-        otherOrder + other,
-        cpuSeconds,
-        wouldHaveCpuSeconds,
         allCpuSeconds,
-        grouped,
-        all.subList(Math.max(0, all.size() - MOST_LATEST), all.size()));
+        observedSeconds,
+        groupsWith(Map.of(new Member(one.partition(), one.user()), more)),
+        jobs.subList(Math.max(0, jobs.size() - MOST_LATEST), jobs.size()));
   }
 
-  private static void add(List<Group> groups, Kind kind, String name, Decision one) {
-    int at = indexOf(groups, kind, name);
-    if (at < 0 && groups.size() >= MOST_GROUPS) {
-      at = indexOf(groups, kind, OTHERS);
-    }
-    boolean isNew = at < 0;
-    Group before =
-        isNew
-            ? new Group(kind, groups.size() >= MOST_GROUPS ? OTHERS : name, 0, 0, 0)
-            : groups.get(at);
-    Group next =
-        new Group(
-            kind,
-            before.name(),
-            before.started() + 1,
-            before.waitedSeconds() + one.waited(),
-            before.wouldHaveWaitedSeconds() + one.wouldHaveWaited());
-    if (isNew) {
-      groups.add(next);
-    } else {
-      groups.set(at, next);
-    }
-  }
-
-  private static int indexOf(List<Group> groups, Kind kind, String name) {
-    for (int i = 0; i < groups.size(); i++) {
-      if (groups.get(i).kind() == kind && groups.get(i).name().equals(name)) {
-        return i;
-      }
-    }
-    return -1;
-  }
-
-  Decisions and(long moreCpu, long moreWouldHaveCpu, long moreAll) {
+  /**
+   * With the time between two states.
+   *
+   * @param cpus how many the cluster had
+   * @param used the CPU time that jobs had in it
+   */
+  Decisions and(Duration time, long cpus, Map<Member, Totals> used) {
     return new Decisions(
-        started,
+        used.values().stream().reduce(all, Totals::plus),
         earlier,
         later,
         elsewhere,
-        waitedSeconds,
-        wouldHaveWaitedSeconds,
-        squaredDifferences,
-        sameOrder,
-        otherOrder,
-        cpuSeconds + moreCpu,
-        wouldHaveCpuSeconds + moreWouldHaveCpu,
-        allCpuSeconds + moreAll,
-        groups,
+        allCpuSeconds + cpus * time.toSeconds(),
+        observedSeconds + time.toSeconds(),
+        groupsWith(used),
         latest);
+  }
+
+  private List<Group> groupsWith(Map<Member, Totals> more) {
+    List<Group> next = new ArrayList<>();
+    for (Kind kind : Kind.values()) {
+      Map<String, Totals> byName = new LinkedHashMap<>();
+      groups.stream()
+          .filter(group -> group.kind() == kind)
+          .forEach(group -> byName.put(group.name(), group.totals()));
+      more.forEach(
+          (member, totals) -> {
+            String name = kind == Kind.USER ? member.user() : member.partition();
+            boolean hasRoom = byName.size() < MOST_GROUPS || byName.containsKey(name);
+            byName.merge(hasRoom ? name : OTHERS, totals, Totals::plus);
+          });
+      byName.forEach((name, totals) -> next.add(new Group(kind, name, totals)));
+    }
+    return next;
   }
 }

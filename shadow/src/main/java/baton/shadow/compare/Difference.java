@@ -22,6 +22,9 @@ record Difference(
   /** The field of a difference that is about a whole record. */
   static final String WHOLE = "(record)";
 
+  /** Begins the text of an answer that is a refusal. */
+  static final String ERROR = "error ";
+
   /** What rules are about. */
   String path() {
     return record + "." + field;

@@ -1,5 +1,6 @@
 package baton.shadow.compare;
 
+import com.fasterxml.jackson.annotation.JsonProperty;
 import java.time.Instant;
 import java.util.List;
 
@@ -34,9 +35,24 @@ public record Finding(
     String theirs,
     Instant first,
     Instant last) {
+  /** Stands for the question where a decision of the scheduler differs. */
+  public static final String PLAN = "plan";
+
   public Finding {
     keys = List.copyOf(keys);
     example = example == null ? "" : example; // reports of earlier versions have none
+  }
+
+  /** What it would mean for users. */
+  @JsonProperty
+  public Meaning meaning() {
+    return Meaning.of(field, ours);
+  }
+
+  /** The command that shows its example; empty if none is known. */
+  @JsonProperty
+  public String command() {
+    return Meaning.command(this);
   }
 
   Finding explained(String why) {

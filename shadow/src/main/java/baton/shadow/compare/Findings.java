@@ -103,7 +103,7 @@ public final class Findings {
 
   /** Judges what Baton would have decided otherwise. */
   public synchronized void add(SameState decided, Release release, Instant at) {
-    decided.differences().forEach(difference -> add(release, "plan", at, difference));
+    decided.differences().forEach(difference -> add(release, Finding.PLAN, at, difference));
   }
 
   /** A fault of Baton's own, where slurmctld went on. */

@@ -3,13 +3,9 @@ package baton.shadow.compare;
 import baton.controller.model.ClusterState;
 import baton.protocol.auth.Caller;
 import baton.protocol.error.SlurmError;
-import baton.protocol.message.JobDescription;
 import baton.protocol.message.ReturnCode;
 import baton.protocol.message.ReturnCodeMessage;
 import baton.protocol.net.frame.OverheardMessage;
-import baton.protocol.type.Gid;
-import baton.protocol.type.NoVal;
-import baton.protocol.type.Uid;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -21,25 +17,14 @@ import org.slf4j.LoggerFactory;
 /**
  * Compares one answer of slurmctld's with Baton's.
  *
- * <p>Who asked is not known, because his credential must not be opened. Baton's answers for root
- * and for a user without rights are both compared, and that with fewer unexplained differences
- * counts.
+ * <p>Who asked is not known. Of the answers for each user who may have ({@link Askers}), that with
+ * the fewest unexplained differences counts.
  */
 public final class Judge {
   private static final Logger LOG = LoggerFactory.getLogger(Judge.class);
 
-  /** A user that no cluster has: he may see and do what everybody may. */
-  static final Uid ANYBODY_ID = Uid.of(0xfffffff0L);
-
-  private static final Caller ANYBODY = caller(ANYBODY_ID, Gid.of(ANYBODY_ID.value()));
-
-  private static final Caller ROOT = caller(Uid.ROOT, Gid.of(0));
-
   /** time() tells the second as of the kernel's last tick, which is that long ago at most. */
   private static final Duration CLOCK_TICK = Duration.ofMillis(10);
-
-  /** Stands in submissions of newer clients, which leave it to their credential who they are. */
-  private static final long NOBODY = 99;
 
   private final OwnAnswers answers;
   private final Findings state;
@@ -64,30 +49,23 @@ public final class Judge {
     if (isUnchanged(exchange.answer())) {
       return;
     }
-    AnswerComparison.Result found = compare(exchange, states, asker(exchange.question()));
-    boolean fromClient = exchange.origin() == Exchange.Origin.CLIENT;
-    Findings findings = fromClient ? clients : state;
-    long unexplained = findings.unexplained(exchange.release(), found);
-    if (fromClient && unexplained > 0) {
-      AnswerComparison.Result other = compare(exchange, states, ANYBODY);
-      boolean isNearer = findings.unexplained(exchange.release(), other) < unexplained;
-      found = isNearer ? other : found;
+    Findings findings = exchange.origin() == Exchange.Origin.CLIENT ? clients : state;
+    AnswerComparison.Result nearest = null;
+    long fewest = Long.MAX_VALUE;
+    for (Caller asker : Askers.of(exchange, states)) {
+      AnswerComparison.Result found = compare(exchange, states, asker);
+      long unexplained = findings.unexplained(exchange.release(), found);
+      if (unexplained < fewest) {
+        nearest = found;
+        fewest = unexplained;
+      }
+      if (fewest == 0) {
+        break;
+      }
     }
-    findings.add(exchange, found);
-  }
-
-  private static Caller caller(Uid user, Gid group) {
-    return new Caller(user, group, Optional.empty());
-  }
-
-  /** A submission may say whose job it is to be, and that is nearly always who asks. */
-  private static Caller asker(Object question) {
-    if (question instanceof JobDescription job
-        && job.userId().value() != NoVal.NO_VAL
-        && job.userId().value() != NOBODY) {
-      return caller(job.userId(), job.groupId());
+    if (nearest != null) {
+      findings.add(exchange, nearest);
     }
-    return ROOT;
   }
 
   private AnswerComparison.Result compare(

@@ -1,20 +1,32 @@
 package baton.shadow.compare;
 
 import java.util.Map;
+import java.util.regex.Pattern;
 
 /** What a difference would mean for users, the worst first. */
 public enum Meaning {
   FAULT("Baton would fail"),
   NO_START("jobs would not start"),
+  REFUSED("requests would be refused"),
   EARLY_START("jobs would start that slurmctld lets wait"),
+  ELSEWHERE("jobs would start elsewhere"),
   OTHER_RESULT("commands would end otherwise"),
   OTHER_RECORDS("commands would show too much, or too little"),
-  OTHER_VALUE("commands would show another value");
+  OTHER_VALUE("commands would show another value"),
+  JSON_VALUE("JSON would have another value");
 
   private static final String DECISION = "Decision.";
   private static final String HELD_BACK = "Decision.wait.";
+  private static final String PLACED = "Decision.place.";
   private static final String FAILED = "Fault.";
   private static final String ANSWER = "REQUEST_";
+
+  /** Fields that no command prints unless it is asked for JSON, or for that very field. */
+  private static final Pattern JSON_ALONE =
+      Pattern.compile(
+          "JobInfo\\.(associationId|billableTres|priorityArray\\w*|profile|startProtocolVersion"
+              + "|jobResources\\.(nodeRequirement|wholeNode|selectTypeParameters|threadsPerCore))"
+              + "|JobStepInfo\\.startProtocolVersion");
 
   /** What shows a record of a type; the record's name goes behind it. */
   private static final Map<String, String> SHOWN_BY =
@@ -52,28 +64,43 @@ public enum Meaning {
     return text;
   }
 
+  /** Whether it speaks against a move. */
+  public boolean matters() {
+    return this != JSON_VALUE;
+  }
+
   /** What a kind of difference means. */
-  public static Meaning of(Finding finding) {
-    String field = finding.field();
+  static Meaning of(String field, String ours) {
     boolean whole = field.endsWith(Difference.WHOLE);
     if (field.startsWith(FAILED)) {
       return FAULT;
     }
     if (field.startsWith(DECISION)) {
-      return field.startsWith(HELD_BACK) ? EARLY_START : NO_START;
+      return field.startsWith(HELD_BACK)
+          ? EARLY_START
+          : field.startsWith(PLACED) ? ELSEWHERE : NO_START;
     }
     if (field.startsWith(ANSWER) && (whole || field.endsWith("Code"))) {
-      return OTHER_RESULT;
+      return ours.startsWith(Difference.ERROR) ? REFUSED : OTHER_RESULT;
     }
-    return whole ? OTHER_RECORDS : OTHER_VALUE;
+    if (whole) {
+      return OTHER_RECORDS;
+    }
+    return JSON_ALONE.matcher(field).matches() ? JSON_VALUE : OTHER_VALUE;
   }
 
   /** The command that shows the example of a difference; empty if none is known. */
-  public static String command(Finding finding) {
+  static String command(Finding finding) {
     String record = finding.field().substring(0, Math.max(0, finding.field().indexOf('.')));
     String shown = SHOWN_BY.get(record);
-    return shown == null
-        ? ASKED_BY.getOrDefault(finding.question(), "")
-        : (shown + " " + finding.example()).strip();
+    if (shown == null) {
+      return ASKED_BY.getOrDefault(finding.question(), "");
+    }
+    // a priority is named by its job and its partition
+    String name = finding.example().split("/", -1)[0];
+    return (finding.meaning() == JSON_VALUE && record.equals("JobInfo")
+            ? "squeue --json -j " + name
+            : shown + " " + name)
+        .strip();
   }
 }

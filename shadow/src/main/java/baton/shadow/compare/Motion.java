@@ -11,7 +11,6 @@ import baton.protocol.message.JobStepInfo;
 import baton.protocol.message.LicenseInfo;
 import baton.protocol.message.NodeInfo;
 import baton.protocol.message.ReservationInfo;
-import baton.protocol.message.StepId;
 import baton.protocol.type.JobId;
 import java.time.Duration;
 import java.time.Instant;
@@ -83,18 +82,7 @@ final class Motion {
 
   /** Whether a question is about a job that changed, by any of the ways in which one is named. */
   boolean concerns(Object question) {
-    if (!RecordFields.isRecord(question)) {
-      return false;
-    }
-    Object step = RecordFields.value(question, "stepId");
-    Object named = RecordFields.value(question, "jobIdString");
-    return jobs.contains(RecordFields.value(question, "jobId"))
-        || (step instanceof StepId id && jobs.contains(id.jobId()))
-        || (named instanceof String text && jobs.stream().anyMatch(job -> isNamed(job, text)));
-  }
-
-  private static boolean isNamed(JobId job, String text) {
-    return text.matches(job + "([^0-9].*)?");
+    return jobs.contains(Askers.jobOf(question));
   }
 
   /** Whether slurmctld may have told of it what none of the states has. */

@@ -158,7 +158,7 @@ public final class OwnAnswers {
   private record WithoutAnybody(Identities host) implements Identities {
     @Override
     public CompletionStage<Optional<Identity>> of(Uid uid, Gid gid) {
-      return uid.equals(Judge.ANYBODY_ID)
+      return uid.equals(Askers.ANYBODY_ID)
           ? CompletableFuture.completedStage(Optional.empty())
           : host.of(uid, gid);
     }

@@ -44,6 +44,9 @@ import java.util.TreeSet;
  * their time limits ({@link Lengths}). For one thread.
  */
 public final class Replay {
+  /** Jobs that still wait here after slurmctld has forgotten them must not fill the memory. */
+  private static final int MOST_LATE = 20_000;
+
   private final Map<JobId, Track> tracks = new HashMap<>();
   private final ArrayTasks tasks = new ArrayTasks();
   private final Lengths lengths = new Lengths();
@@ -65,6 +68,9 @@ public final class Replay {
 
   private final TreeMap<Instant, List<JobId>> ends = new TreeMap<>();
   private final NavigableSet<Instant> moments = new TreeSet<>();
+
+  /** The CPU time of jobs on both sides since the last state. */
+  private final Map<Decisions.Member, Totals> used = new HashMap<>();
 
   /**
    * @param before what was counted earlier
@@ -101,16 +107,35 @@ public final class Replay {
       world = with(real, atFirst(jobs, now));
       moments.add(now);
     } else {
-      count(real, jobs, now);
+      countTheirs(jobs, now);
       Map<JobId, Job> next = carriedOn(jobs, now);
       isChanged |= !isSameCluster(saved, lastSaved);
       world = with(real, next);
       foresee(real, now);
     }
     pass(now, budget);
+    if (last != null) {
+      world.jobs().values().stream().filter(Replay::holds).forEach(job -> countOurs(job, now));
+      long cpus = real.groups().all().tres().cpus();
+      decisions = decisions.and(Duration.between(last, now), cpus, used);
+    }
+    used.clear();
     last = now;
     lastSaved = saved;
     settle(jobs.keySet());
+    if (present.size() - jobs.size() > MOST_LATE) {
+      beginAnew();
+    }
+  }
+
+  /** What was counted stays, and the next state is the first again. */
+  private void beginAnew() {
+    decisions = decisions();
+    world = null;
+    last = null;
+    present.forEach(tasks::forget);
+    present = Set.of();
+    tracks.clear();
   }
 
   /** Whether what could start did so when the last of its jobs came or ended. */
@@ -148,18 +173,28 @@ public final class Replay {
     return cpus;
   }
 
-  /** What all could have had of CPUs since the state before, and what they had under slurmctld. */
-  private void count(ClusterState real, Map<JobId, Job> jobs, Instant now) {
-    long all = real.nodes().values().stream().mapToLong(node -> node.definition().cpus()).sum();
-    long used = 0;
-    for (Map.Entry<JobId, Job> one : jobs.entrySet()) {
-      long seconds =
-          one.getValue().allocation().isEmpty()
-              ? 0
-              : track(one.getKey()).ranWithin(last, now).toSeconds();
-      used += seconds == 0 ? 0 : seconds * cpus(one.getValue());
-    }
-    decisions = decisions.and(used, 0, all * Duration.between(last, now).toSeconds());
+  /** What jobs had of CPUs under slurmctld since the state before. */
+  private void countTheirs(Map<JobId, Job> jobs, Instant now) {
+    jobs.forEach(
+        (id, job) -> {
+          long seconds =
+              job.allocation().isEmpty() ? 0 : track(id).ranWithin(last, now).toSeconds();
+          if (seconds > 0) {
+            count(job, Totals.ofCpuSeconds(seconds * cpus(job), 0));
+          }
+        });
+  }
+
+  /** What a job has had of CPUs in the replay since the state before. */
+  private void countOurs(Job job, Instant until) {
+    Instant from = last == null ? until : last;
+    Instant start =
+        job.startTime() != null && job.startTime().isAfter(from) ? job.startTime() : from;
+    count(job, Totals.ofCpuSeconds(0, Duration.between(start, until).toSeconds() * cpus(job)));
+  }
+
+  private void count(Job job, Totals more) {
+    used.merge(Decisions.Member.of(owners.named(job)), more, Totals::plus);
   }
 
   private Map<JobId, Job> atFirst(Map<JobId, Job> real, Instant now) {
@@ -209,7 +244,9 @@ public final class Replay {
       // slurmctld has forgotten it, and it has not come to its end here
       if (!real.containsKey(own.id()) && track(own.id()).isLate(holds(own))) {
         jobs.put(own.id(), own);
-        endLater(own.id(), own, last);
+        if (holds(own)) {
+          endLater(own.id(), own, last);
+        }
       }
     }
     return jobs;
@@ -292,39 +329,31 @@ public final class Replay {
 
   /** Plans whenever something has changed, as a controller does. */
   private void pass(Instant until, Budget budget) {
-    Instant at = last == null ? until : last;
-    long held = world.jobs().values().stream().filter(Replay::holds).mapToLong(Replay::cpus).sum();
-    long used = 0;
     while (!moments.isEmpty() && !moments.first().isAfter(until)) {
       Instant now = moments.pollFirst();
-      used += held * Duration.between(at, now).toSeconds();
-      at = now;
       isChanged |= !now.equals(until) || ends.containsKey(now) || arrivals.containsKey(now);
-      held -= end(now);
+      end(now);
       arrive(now);
       if (isChanged && (now.equals(until) || budget.allowsAnother())) {
-        held += plan(now, budget);
+        plan(now, budget);
         isChanged = false;
       }
     }
     moments.clear();
     ends.clear();
-    decisions = decisions.and(0, used, 0);
   }
 
-  /** Ends those whose time has come, and tells how many CPUs they had. */
-  private long end(Instant now) {
-    long freed = 0;
+  /** Ends those whose time has come. */
+  private void end(Instant now) {
     while (!ends.isEmpty() && !ends.firstKey().isAfter(now)) {
       for (JobId id : ends.pollFirstEntry().getValue()) {
         Job own = world.jobs().get(id).filter(Replay::holds).orElse(null);
         if (own != null) {
-          freed += cpus(own);
+          countOurs(own, now);
           world = world.without(id);
         }
       }
     }
-    return freed;
   }
 
   private void arrive(Instant now) {
@@ -335,32 +364,29 @@ public final class Replay {
     }
   }
 
-  /** Starts what can start, and tells how many CPUs that takes. */
-  private long plan(Instant now, Budget budget) {
+  /** Starts what can start. */
+  private void plan(Instant now, Budget budget) {
     if (world.jobs().values().stream().noneMatch(JobLifecycle::isPending)) {
-      return 0;
+      return;
     }
     Plan plan = Scheduler.plan(world, now, budget);
     if (plan.starts().isEmpty()) {
-      return 0;
+      return;
     }
     ApplyPlan starts = ApplyPlan.builder().time(now).starts(plan.starts()).build();
     world = StateMachine.apply(world, starts).next();
     for (Effect owed : List.copyOf(world.effects().values())) {
       world = world.without(owed.id());
     }
-    long taken = 0;
     for (JobStart start : plan.starts()) {
       Job job = world.jobs().get(start.jobId()).filter(Replay::holds).orElse(null);
       if (job != null) {
-        taken += cpus(job);
         Track track = track(job.id());
         track.starts(job, now);
         compare(job, track);
         endLater(job.id(), job, now);
       }
     }
-    return taken;
   }
 
   private void compare(Job job, Track track) {
@@ -389,7 +415,12 @@ public final class Replay {
 
   /** What both did until now. */
   public Decisions decisions() {
-    return decisions;
+    if (last == null) {
+      return decisions;
+    }
+    Map<Decisions.Member, Totals> unmatched = new HashMap<>();
+    tracks.values().forEach(track -> track.addIfUnmatched(last, unmatched));
+    return decisions.and(Duration.ZERO, 0, unmatched);
   }
 
   /** slurmctld knows of GPUs what its nodes told, and saves it not. */

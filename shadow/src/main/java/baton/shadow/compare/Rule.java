@@ -20,7 +20,9 @@ import java.util.regex.PatternSyntaxException;
  *     matches
  * @param ours an expression that Baton's whole value matches; or {@code bits} and a hexadecimal
  *     number, where both values are numbers that differ in no other bits
- * @param theirs an expression that slurmctld's whole value matches
+ * @param theirs an expression that slurmctld's whole value matches; null if the rule names none
+ * @param twin written as {@code as FIELD} in its place: another field of slurmctld's record that
+ *     has the same value; null for none
  * @param bits 0 if the rule names none
  * @param reason for a person
  */
@@ -31,10 +33,12 @@ record Rule(
     Where where,
     Pattern ours,
     Pattern theirs,
+    String twin,
     long bits,
     String reason) {
   private static final int PARTS = 7;
   private static final String BITS = "bits 0x";
+  private static final String TWIN = "as ";
   private static final int HEXADECIMAL = 16;
   private static final Pattern NUMBER = Pattern.compile("-?[0-9]{1,18}");
 
@@ -64,13 +68,15 @@ record Rule(
       throw new IllegalArgumentException("explains nothing");
     }
     boolean isAboutBits = parts[4].startsWith(BITS);
+    String twin = parts[5].startsWith(TWIN) ? parts[5].substring(TWIN.length()) : null;
     return new Rule(
         verdict,
         releases(parts[1]),
         Pattern.compile(Pattern.quote(parts[2]).replace("*", "\\E.*\\Q")),
         where(parts[3]),
         isAboutBits ? NUMBER : expression(parts[4]),
-        isAboutBits ? NUMBER : expression(parts[5]),
+        isAboutBits ? NUMBER : expression(twin == null ? parts[5] : ""),
+        twin,
         isAboutBits ? Long.parseUnsignedLong(parts[4].substring(BITS.length()), HEXADECIMAL) : 0,
         parts[6]);
   }
@@ -114,6 +120,9 @@ record Rule(
         && (where == null || where.matches(difference.holder()))
         && (ours == null || ours.matcher(difference.ours()).matches())
         && (theirs == null || theirs.matcher(difference.theirs()).matches())
+        && (twin == null
+            || new Where(twin, Pattern.compile(difference.theirs(), Pattern.LITERAL))
+                .matches(difference.holder()))
         && (bits == 0 || differInBitsAlone(difference));
   }
 

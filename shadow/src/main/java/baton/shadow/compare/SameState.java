@@ -1,11 +1,15 @@
 package baton.shadow.compare;
 
+import baton.controller.apply.StateMachine;
 import baton.controller.command.JobStart;
 import baton.controller.command.JobWait;
 import baton.controller.lifecycle.job.HetGroups;
 import baton.controller.lifecycle.job.JobLifecycle;
+import baton.controller.lifecycle.node.NodeLifecycle;
 import baton.controller.model.ClusterState;
 import baton.controller.model.Job;
+import baton.controller.model.JobReason;
+import baton.controller.model.Node;
 import baton.controller.model.collection.SortedTable;
 import baton.controller.scheduler.Budget;
 import baton.controller.scheduler.Plan;
@@ -15,6 +19,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
+import java.util.EnumSet;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -24,8 +29,8 @@ import java.util.TreeMap;
 
 /**
  * What Baton decides with slurmctld's own cluster at the same moment, while in a {@link Replay}
- * other jobs may run than there: may each job start that slurmctld has started, and does each wait
- * that it lets wait? For one thread.
+ * other jobs may run than there: may each job start that slurmctld has started, on nodes of the
+ * same kind, and does each wait that it lets wait? For one thread.
  */
 public final class SameState {
   /** slurmctld looks at its queue again, saves, and may have been about to start it. */
@@ -33,6 +38,13 @@ public final class SameState {
 
   private static final String WAITS = "waits: ";
   private static final Duration PATIENCE = Duration.ofMinutes(1);
+
+  /** So long after a job's end its nodes may still be cleaning up. */
+  private static final Duration CLEANING = Duration.ofSeconds(30);
+
+  /** No nodes are kept for a job that waits for one of these. */
+  private static final Set<JobReason> WAITS_APART =
+      EnumSet.of(JobReason.DEPENDENCY, JobReason.BEGIN_TIME, JobReason.PARTITION_DOWN);
 
   private final Map<JobId, Instant> startable = new HashMap<>();
   private final List<Difference> differences = new ArrayList<>();
@@ -55,6 +67,8 @@ public final class SameState {
           String reason = refusal(job, real, real);
           if (reason != null && refusal(job, real, before) != null) {
             differences.add(difference(job, "start." + reason, WAITS + reason, "started"));
+          } else if (reason == null && hadFreeChoice(job, real)) {
+            comparePlaces(job, real);
           }
         }
       }
@@ -83,18 +97,8 @@ public final class SameState {
    * @param cluster whose nodes, accounts and reservations count: they may have changed since
    */
   private String refusal(Job job, ClusterState real, ClusterState cluster) {
-    TreeMap<JobId, Job> jobs = new TreeMap<>();
-    for (Job other : real.jobs().values()) {
-      boolean ran =
-          JobLifecycle.isRunning(other)
-              && other.startTime() != null
-              && other.startTime().isBefore(job.startTime());
-      if (ran) {
-        jobs.put(other.id(), other);
-      }
-    }
-    jobs.put(job.id(), Replay.asBeforeItsStart(owners.named(job)));
-    Plan plan = Scheduler.plan(with(cluster, jobs), job.startTime(), Budget.unlimited());
+    Plan plan =
+        Scheduler.plan(beforeStart(job, real, cluster), job.startTime(), Budget.unlimited());
     return plan.starts().isEmpty()
         ? plan.waits().stream()
             .map(JobWait::reason)
@@ -102,6 +106,74 @@ public final class SameState {
             .findFirst()
             .orElse("NONE")
         : null;
+  }
+
+  /** The cluster with that job waiting, beside those that ran before it and still do. */
+  private ClusterState beforeStart(Job job, ClusterState real, ClusterState cluster) {
+    TreeMap<JobId, Job> jobs = new TreeMap<>();
+    for (Job other : real.jobs().values()) {
+      if (ranBefore(other, job)) {
+        jobs.put(other.id(), other);
+      }
+    }
+    jobs.put(job.id(), Replay.asBeforeItsStart(owners.named(job)));
+    return with(cluster, jobs);
+  }
+
+  private static boolean ranBefore(Job other, Job job) {
+    return JobLifecycle.isRunning(other)
+        && other.startTime() != null
+        && other.startTime().isBefore(job.startTime());
+  }
+
+  /**
+   * Whether it is certain what was free when a job started. It is not when another job started or
+   * ended about then, when nodes changed, or when slurmctld kept nodes for a job that waited.
+   */
+  private boolean hadFreeChoice(Job job, ClusterState real) {
+    Instant quietFrom = job.startTime().minus(CLEANING);
+    for (Job other : real.jobs().values()) {
+      boolean isKnown =
+          other.id().equals(job.id())
+              || ranBefore(other, job)
+              || other.submitTime().isAfter(job.startTime())
+              || (JobLifecycle.isPending(other)
+                  && (other.priority() == 0 || WAITS_APART.contains(other.reason())))
+              || (JobLifecycle.isFinished(other)
+                  && other.completingNodes().isEmpty()
+                  && other.endTime() != null
+                  && other.endTime().isBefore(quietFrom));
+      if (!isKnown) {
+        return false;
+      }
+    }
+    return real.reservations().equals(before.reservations())
+        && real.partitions().equals(before.partitions())
+        && real.nodes().values().stream().allMatch(this::isSteady);
+  }
+
+  /** Whether it could be had in the state before as it can now. */
+  private boolean isSteady(Node node) {
+    Node old = before.nodes().get(node.name()).orElse(null);
+    return old != null
+        && old.flags() == node.flags()
+        && old.weight() == node.weight()
+        && NodeLifecycle.isDown(old) == NodeLifecycle.isDown(node);
+  }
+
+  private void comparePlaces(Job job, ClusterState real) {
+    ClusterState free = beforeStart(job, real, real);
+    Plan plan = Scheduler.plan(free, job.startTime(), Budget.unlimited());
+    ClusterState started = StateMachine.apply(free, plan.toCommand(job.startTime())).next();
+    Job own = started.jobs().require(job.id());
+    if (!own.allocation().isEmpty() && job.resizeTime() == null) {
+      Placement ours = Placement.of(real, own);
+      Placement theirs = Placement.of(real, job);
+      ours.differenceTo(theirs)
+          .ifPresent(
+              what ->
+                  differences.add(difference(job, "place." + what, ours.text(), theirs.text())));
+    }
   }
 
   private static ClusterState with(ClusterState cluster, Map<JobId, Job> jobs) {

@@ -6,6 +6,9 @@ import baton.controller.model.NodeAllocation;
 import baton.controller.model.NodeName;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
 import java.util.stream.Collectors;
 
 /** What slurmctld did with a job, and what is done with it in a replay. For one thread. */
@@ -22,6 +25,7 @@ final class Track {
   private Instant wouldStart;
   private String wouldNodes;
   private boolean counted;
+  private Decisions.Member member;
 
   /**
    * Takes what a state of slurmctld's says; later ones may be learnt before earlier ones.
@@ -83,6 +87,8 @@ final class Track {
   void comes(Job job, Instant when) {
     runs = job.restartCount();
     could = when;
+    member = Decisions.Member.of(job);
+    eligible = started == null ? eligible(job) : eligible;
     wouldStart = null;
     counted = false;
   }
@@ -98,6 +104,7 @@ final class Track {
   void starts(Job job, Instant when) {
     wouldStart = when;
     wouldNodes = nodes(job);
+    member = Decisions.Member.of(job);
   }
 
   /**
@@ -128,18 +135,35 @@ final class Track {
       return null;
     }
     counted = true;
-    Instant first = started.isBefore(wouldStart) ? started : wouldStart;
-    Instant since = eligible.isAfter(could) ? eligible : could;
     return new Decisions.Decision(
         ArrayTasks.name(job),
-        job.partition() == null ? "" : job.partition().value(),
-        job.request().userName() == null
-            ? job.request().userId().toString()
-            : job.request().userName(),
-        since.isAfter(first) ? first : since,
+        member.partition(),
+        member.user(),
+        waitsSince(started, wouldStart),
         started,
         nodes,
         wouldStart,
         wouldNodes);
+  }
+
+  /** Adds its waits until then, if only one side has started it. */
+  void addIfUnmatched(Instant now, Map<Decisions.Member, Totals> totals) {
+    boolean ran = started != null && !started.isAfter(now);
+    if (counted || member == null || ran == (wouldStart != null)) {
+      return;
+    }
+    Instant theirs = ran ? started : ended != null && ended.isBefore(now) ? ended : now;
+    Instant ours = wouldStart == null ? now : wouldStart;
+    Instant since = waitsSince(theirs, ours);
+    totals.merge(
+        member,
+        Totals.ofUnmatched(
+            Duration.between(since, theirs).toSeconds(), Duration.between(since, ours).toSeconds()),
+        Totals::plus);
+  }
+
+  private Instant waitsSince(Instant theirs, Instant ours) {
+    Instant since = eligible.isAfter(could) ? eligible : could;
+    return Collections.min(List.of(since, theirs, ours));
   }
 }

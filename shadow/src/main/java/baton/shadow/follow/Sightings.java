@@ -57,6 +57,9 @@ public final class Sightings implements History {
     private final Instant from;
     private boolean given;
 
+    /** Whether slurmctld may have gone by other accounts than the state has. */
+    private boolean staleAccounts;
+
     Sighting(ClusterState state, Instant from) {
       this.state = state;
       this.from = from;
@@ -125,15 +128,27 @@ public final class Sightings implements History {
   }
 
   /** States that were seen since then went by what was no longer true. */
-  public synchronized void forgetSince(Instant moment) {
+  private void forgetSince(Instant moment) {
     kept.removeIf(one -> !one.from.isBefore(moment));
+    awaitAnotherLook();
+  }
+
+  /** States that were seen since then are good only for what does not depend on accounts. */
+  public synchronized void doubtAccountsSince(Instant moment) {
+    kept.forEach(one -> one.staleAccounts |= !one.from.isBefore(moment));
+    awaitAnotherLook();
+  }
+
+  /** Else an answer would be compared with the state before it alone. */
+  private void awaitAnotherLook() {
+    lookedAt = Instant.MIN;
   }
 
   /** Gives each state once, when it is certain that it stays. */
   public synchronized List<Seen> takeSettled() {
     List<Seen> settled = new ArrayList<>();
     for (Sighting one : kept) {
-      if (!one.given && !one.from.isAfter(knownUntil())) {
+      if (!one.given && !one.staleAccounts && !one.from.isAfter(knownUntil())) {
         one.given = true;
         settled.add(new Seen(one.state, one.from));
       }
@@ -160,6 +175,9 @@ public final class Sightings implements History {
     boolean isKnown = false;
     boolean later = false;
     for (Sighting sighting : kept) {
+      if (accounts && sighting.staleAccounts) {
+        continue;
+      }
       if (!sighting.from.isAfter(from)) {
         around.clear();
         isKnown = true;

@@ -28,19 +28,29 @@ public final class SettingsCheck implements Check {
 
   /** One finding for each thing that is otherwise; none if all settings hold. */
   public List<Finding> differences() {
-    List<Finding> findings = new ArrayList<>();
+    return withKeys().stream().map(Keyed::finding).toList();
+  }
+
+  /** A finding, and the first key of slurm.conf that causes it. */
+  public record Keyed(String key, Finding finding) {}
+
+  /** The differences with their keys. */
+  public List<Keyed> withKeys() {
+    List<Keyed> findings = new ArrayList<>();
     for (SettingRule rule : SettingRule.all()) {
       List<PlacedSetting> set = settings.stream().filter(rule::tells).toList();
       boolean has = rule.with().isEmpty() || settings.stream().anyMatch(rule::needs);
       if (!set.isEmpty() && has) {
         findings.add(
-            new Finding(
-                NAME,
-                rule.verdict(),
-                places(set, set.size()),
-                places(set, MOST_PLACES),
-                rule.otherwise(),
-                rule.remedy()));
+            new Keyed(
+                set.get(0).key(),
+                new Finding(
+                    NAME,
+                    rule.verdict(),
+                    places(set, set.size()),
+                    places(set, MOST_PLACES),
+                    rule.otherwise(),
+                    rule.remedy())));
       }
     }
     return findings;

@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import baton.controller.model.Accounting;
 import baton.controller.model.Association;
 import baton.controller.model.ClusterState;
+import baton.controller.model.PartitionName;
 import baton.controller.model.Reservation;
 import baton.controller.model.ReservationName;
 import baton.controller.model.accounting.AssociationId;
@@ -43,7 +44,7 @@ class FaultsTest {
   private List<String> found() {
     return findings.sum().findings().stream()
         .filter(one -> one.verdict() == Verdict.UNEXPLAINED)
-        .map(one -> Meaning.of(one).text() + ": " + one.field() + ", " + Meaning.command(one))
+        .map(one -> one.meaning().text() + ": " + one.field() + ", " + one.command())
         .toList();
   }
 
@@ -173,5 +174,53 @@ class FaultsTest {
     assertFalse(passing.lasts(difference, at(0)));
     assertFalse(passing.lasts(difference, at(0)));
     assertTrue(passing.lasts(difference, at(5)));
+    for (int day = 1; day < 9; day++) {
+      assertFalse(passing.lasts(difference, at(day * 86_400L)), "a moment each day");
+    }
+  }
+
+  private OneNode withALighterNode() throws IOException {
+    return new OneNode(
+        directory,
+        """
+        NodeName=n0 CPUs=2 RealMemory=1000 Weight=0
+        PartitionName=all Nodes=n[0-1]
+        """);
+  }
+
+  private static void toAll(OneNode cluster) {
+    PartitionName all = PartitionName.of("all");
+    cluster.jobs.replaceAll(
+        (id, job) ->
+            job.toBuilder()
+                .partition(all)
+                .request(job.request().toBuilder().partitions(List.of(all)).build())
+                .build());
+  }
+
+  @Test
+  void aSchedulerThatTakesAnotherKindOfNode() throws IOException {
+    OneNode cluster = withALighterNode();
+    cluster.waits(1, 1, 0);
+    toAll(cluster);
+    look(cluster.state(), 1);
+    cluster.runs(1, 2);
+    look(cluster.state(), 3);
+    assertEquals(
+        List.of("jobs would start elsewhere: Decision.place.kindOfNode, scontrol show job 1"),
+        found());
+  }
+
+  /** slurmctld may have kept the other node for it. */
+  @Test
+  void placesAreNotComparedBesideAJobThatWaits() throws IOException {
+    OneNode cluster = withALighterNode();
+    cluster.waits(1, 1, 0);
+    cluster.waits(2, 2, 0);
+    toAll(cluster);
+    look(cluster.state(), 1);
+    cluster.runs(1, 2);
+    look(cluster.state(), 3);
+    assertEquals(List.of(), found());
   }
 }

@@ -63,13 +63,11 @@ final class OneNode {
             .start(true)
             .build();
     ClusterState configured = StateMachine.apply(ClusterState.empty(), configure).next();
-    Node node = configured.nodes().require(NODE);
-    empty =
-        configured.toBuilder()
-            .nodes(
-                configured.nodes().with(NODE, node.toBuilder().baseState(NodeState.IDLE).build()))
-            .effects(SortedTable.empty())
-            .build();
+    ClusterState idle = configured;
+    for (Node node : configured.nodes().values()) {
+      idle = idle.with(node.toBuilder().baseState(NodeState.IDLE).build());
+    }
+    empty = idle.toBuilder().effects(SortedTable.empty()).build();
   }
 
   static Instant at(long second) {

@@ -43,8 +43,8 @@ class ReplayTest {
     observe(5);
     cluster.runs(2, 6);
     observe(10);
-    assertEquals(1, replay.decisions().started());
-    assertEquals(5, replay.decisions().waitedSeconds());
+    assertEquals(1, replay.decisions().all().started());
+    assertEquals(5, replay.decisions().all().waitedSeconds());
   }
 
   @Test
@@ -56,14 +56,14 @@ class ReplayTest {
     cluster.runs(1, 50);
     observe(51);
     Decisions decisions = replay.decisions();
-    assertEquals(1, decisions.started());
+    assertEquals(1, decisions.all().started());
     assertEquals(1, decisions.earlier());
-    assertEquals(40, decisions.waitedSeconds());
-    assertEquals(0, decisions.wouldHaveWaitedSeconds());
+    assertEquals(40, decisions.all().waitedSeconds());
+    assertEquals(0, decisions.all().wouldHaveWaitedSeconds());
     assertEquals(0, decisions.elsewhere());
     assertEquals(102, decisions.allCpuSeconds());
-    assertEquals(2, decisions.cpuSeconds());
-    assertEquals(82, decisions.wouldHaveCpuSeconds());
+    assertEquals(2, decisions.all().cpuSeconds());
+    assertEquals(82, decisions.all().wouldHaveCpuSeconds());
   }
 
   /** slurmctld looks at its queue now and then: to be faster by that is no other decision. */
@@ -73,7 +73,7 @@ class ReplayTest {
     cluster.waits(1, 2, 10);
     cluster.runs(1, 35);
     observe(36);
-    assertEquals(25, replay.decisions().waitedSeconds());
+    assertEquals(25, replay.decisions().all().waitedSeconds());
     assertEquals(0, replay.decisions().earlier());
   }
 
@@ -84,9 +84,9 @@ class ReplayTest {
     observe(0);
     cluster.runs(1, 3);
     observe(5);
-    assertEquals(1, replay.decisions().started());
-    assertEquals(3, replay.decisions().waitedSeconds());
-    assertEquals(0, replay.decisions().wouldHaveWaitedSeconds());
+    assertEquals(1, replay.decisions().all().started());
+    assertEquals(3, replay.decisions().all().waitedSeconds());
+    assertEquals(0, replay.decisions().all().wouldHaveWaitedSeconds());
   }
 
   /** One that starts earlier ends earlier, too, if it is known by then how long it runs. */
@@ -105,8 +105,8 @@ class ReplayTest {
     cluster.ends(1, 60);
     cluster.runs(2, 60);
     observe(61);
-    assertEquals(2, replay.decisions().started());
-    assertEquals(9, replay.decisions().wouldHaveWaitedSeconds()); // from 11 until 20
+    assertEquals(2, replay.decisions().all().started());
+    assertEquals(9, replay.decisions().all().wouldHaveWaitedSeconds()); // from 11 until 20
   }
 
   @Test
@@ -129,9 +129,9 @@ class ReplayTest {
         cluster.jobs.get(JobId.of(7)).toBuilder().arrayJobId(head.id()).arrayTaskId(1).build());
     observe(51);
     Decisions decisions = replay.decisions();
-    assertEquals(1, decisions.started());
+    assertEquals(1, decisions.all().started());
     assertEquals("1_1", decisions.latest().get(0).job());
-    assertEquals(0, decisions.wouldHaveWaitedSeconds());
+    assertEquals(0, decisions.all().wouldHaveWaitedSeconds());
   }
 
   @Test
@@ -146,7 +146,7 @@ class ReplayTest {
     observe(26);
     cluster.ends(2, 30);
     observe(60);
-    assertEquals(2, replay.decisions().started());
+    assertEquals(2, replay.decisions().all().started());
     assertEquals(0, replay.decisions().later(), () -> "" + replay.decisions());
     assertEquals(0, replay.decisions().earlier());
   }
@@ -164,9 +164,9 @@ class ReplayTest {
     cluster.waits(2, 2, 10);
     cluster.runs(2, 23);
     observe(29);
-    assertEquals(2, replay.decisions().started());
-    assertEquals(1 + 13, replay.decisions().waitedSeconds());
-    assertEquals(9, replay.decisions().wouldHaveWaitedSeconds()); // the first ends at 19
+    assertEquals(2, replay.decisions().all().started());
+    assertEquals(1 + 13, replay.decisions().all().waitedSeconds());
+    assertEquals(9, replay.decisions().all().wouldHaveWaitedSeconds()); // the first ends at 19
   }
 
   private List<String> differences() {
@@ -203,5 +203,54 @@ class ReplayTest {
     cluster.runs(1, 201);
     observe(202);
     assertEquals(List.of(), differences());
+  }
+
+  @Test
+  void eachPartitionAndUserHasItsOwnFigures() {
+    observe(0);
+    cluster.waits(1, 2, 10);
+    observe(10);
+    cluster.runs(1, 50);
+    observe(51);
+    Decisions decisions = replay.decisions();
+    assertEquals(
+        List.of(
+            new Decisions.Group(Decisions.Kind.PARTITION, "main", decisions.all()),
+            new Decisions.Group(Decisions.Kind.USER, "alice", decisions.all())),
+        decisions.groups());
+    assertEquals(51, decisions.observedSeconds());
+  }
+
+  /** Jobs that never waited together start in one order whoever schedules them. */
+  @Test
+  void onlyAChoiceCountsForTheOrder() {
+    observe(0);
+    cluster.waits(1, 1, 1);
+    cluster.runs(1, 1);
+    observe(5);
+    cluster.ends(1, 6);
+    cluster.waits(2, 1, 10);
+    cluster.runs(2, 10);
+    observe(15);
+    assertEquals(2, replay.decisions().all().started());
+    assertEquals(0, replay.decisions().all().sameOrder());
+  }
+
+  /** Only jobs that both had started were counted, so one that starved did not show. */
+  @Test
+  void aJobThatBatonNeverStartsCountsWithWhatItHasWaited() {
+    observe(0);
+    cluster.waits(1, 3, 0);
+    cluster.waits(2, 3, 0);
+    observe(1);
+    cluster.runs(1, 10);
+    cluster.ends(1, 20);
+    observe(30);
+    cluster.jobs.remove(JobId.of(1)); // after MinJobAge
+    observe(500);
+    Totals all = replay.decisions().all();
+    assertEquals(1, all.jobs(), "the other one waits on both sides");
+    assertEquals(10, all.meanWait());
+    assertEquals(500, all.meanWouldHaveWaited());
   }
 }

@@ -74,4 +74,11 @@ class RulesTest {
       assertTrue(refused.getMessage().startsWith("line 2 "), refused::getMessage);
     }
   }
+
+  @Test
+  void aValueMayHaveToBeThatOfAnotherField() {
+    String rule = "expected | all | JobInfo.maxNodes | | | as jobState | r";
+    assertTrue(matches(rule, difference("maxNodes", "0", "1")));
+    assertFalse(matches(rule, difference("maxNodes", "0", "2")));
+  }
 }

@@ -75,8 +75,23 @@ class SightingsTest {
     for (long second = 0; second <= 30; second += 10) {
       sightings.add(state(1 + second), at(second));
     }
-    sightings.forgetSince(at(20));
+    sightings.seenUntil(at(39));
+    sightings.configuredSince(at(20));
+    assertFalse(sightings.isSettled(at(25), false), "the state after it is not read yet");
     sightings.add(state(41), at(40));
     assertEquals(List.of(11L, 41L), numbers(sightings.around(at(25), at(25), false)));
+  }
+
+  /** Sites run sacctmgr all day, and what squeue shows does not depend on it. */
+  @Test
+  void aChangeOfAccountsLeavesTheStatesForOtherAnswers() {
+    Sightings sightings = new Sightings(Set.of());
+    for (long second = 0; second <= 30; second += 10) {
+      sightings.add(state(1 + second), at(second));
+    }
+    sightings.doubtAccountsSince(at(20));
+    sightings.add(state(41), at(40));
+    assertEquals(List.of(21L, 31L, 41L), numbers(sightings.around(at(25), at(25), false)));
+    assertEquals(List.of(11L, 41L), numbers(sightings.around(at(25), at(25), true)));
   }
 }

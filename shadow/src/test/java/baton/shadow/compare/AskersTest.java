@@ -1,0 +1,67 @@
+package baton.shadow.compare;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import baton.protocol.auth.Caller;
+import baton.protocol.message.JobDescription;
+import baton.protocol.message.MessageType;
+import baton.protocol.message.SubmitBatchJobResponse;
+import baton.protocol.type.JobId;
+import baton.protocol.type.Release;
+import baton.protocol.type.Uid;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Clients from 23.11 on do not say in a submission whose it is. */
+class AskersTest {
+  private static final Uid ALICE = Uid.of(2001);
+  private static final JobDescription ANONYMOUS =
+      JobDescription.builder().userId(Uid.of(99)).build();
+
+  private OneNode cluster;
+
+  @BeforeEach
+  void aliceHasAJob(@TempDir Path directory) throws IOException {
+    cluster = new OneNode(directory, "");
+    cluster.waits(7, 1, 0);
+  }
+
+  private List<Uid> askers(MessageType type, Object question, Object answer) {
+    Exchange exchange =
+        new Exchange(
+            Exchange.Origin.CLIENT,
+            Release.V24_11,
+            type,
+            question,
+            MessageType.RESPONSE_SLURM_RC,
+            answer,
+            OneNode.at(0),
+            OneNode.at(0));
+    return Askers.of(exchange, List.of(cluster.state())).stream().map(Caller::uid).toList();
+  }
+
+  /** Judged as root's, each submission looked as if Baton refused its account. */
+  @Test
+  void aJobThatWasAcceptedTellsItsOwner() {
+    Object accepted = SubmitBatchJobResponse.builder().jobId(JobId.of(7)).build();
+    assertEquals(List.of(ALICE), askers(MessageType.REQUEST_SUBMIT_BATCH_JOB, ANONYMOUS, accepted));
+  }
+
+  @Test
+  void oneThatWasRefusedIsJudgedOnlyIfItsEnvironmentTells() {
+    JobDescription told = ANONYMOUS.toBuilder().environment(List.of("USER=alice")).build();
+    assertEquals(List.of(ALICE), askers(MessageType.REQUEST_SUBMIT_BATCH_JOB, told, null));
+    assertEquals(List.of(), askers(MessageType.REQUEST_SUBMIT_BATCH_JOB, ANONYMOUS, null));
+  }
+
+  @Test
+  void anUpdateMayBeByTheOwner() {
+    JobDescription update = ANONYMOUS.toBuilder().jobIdString("7_3").build();
+    assertTrue(askers(MessageType.REQUEST_UPDATE_JOB, update, null).contains(ALICE));
+  }
+}
