@@ -85,7 +85,7 @@ public final class LocalLog implements ClusterLog {
   }
 
   /** Whether a majority has said lately that this replica leads. */
-  void prove(boolean lead) {
+  public void prove(boolean lead) {
     proven = () -> lead;
   }
 

@@ -1,5 +1,8 @@
 package baton.controller.dispatch.dbd;
 
+import baton.controller.model.Accounting;
+import baton.controller.model.Association;
+import baton.controller.model.accounting.AssociationId;
 import baton.protocol.message.AccountingUpdate;
 import baton.protocol.message.AssociationRecord;
 import baton.protocol.message.UserRecord;
@@ -26,20 +29,20 @@ record ChangedRecords(
   /** More are read faster all together. */
   private static final int MOST = 500;
 
-  /** What these say; all if they say nothing. */
-  static ChangedRecords of(List<AccountingUpdate> told) {
+  /** What these say of what is known; all if they say nothing. */
+  static ChangedRecords of(List<AccountingUpdate> told, Accounting known) {
     ChangedRecords changed = told.isEmpty() ? ALL : NONE;
     for (AccountingUpdate one : told) {
-      changed = changed.plus(of(one));
+      changed = changed.plus(of(one, known));
     }
     return changed;
   }
 
-  private static ChangedRecords of(AccountingUpdate told) {
+  private static ChangedRecords of(AccountingUpdate told, Accounting known) {
     return switch (told.type()) {
       // a new name is that of the user's associations and wckeys too
       case 1, 3, 4, 6, 8 -> renames(told) ? ALL : ofUsers(names(told));
-      case 2, 5, 7 -> ofAssociations(each(told.associations()));
+      case 2, 5, 7 -> ofAssociations(each(told.associations()), known);
       case 12, 13, 14 -> ofWckeys(each(told.wckeys()));
       // QOS, licences and TRES; usage is not read
       case 9, 11, 17, 18, 19, 20, 21, 22 -> NONE;
@@ -76,15 +79,22 @@ record ChangedRecords(
    * With an association its user may have become a coordinator. Limits and coordinators of an
    * account are those of all below it, which slurmdbd does not name.
    */
-  private static ChangedRecords ofAssociations(List<AssociationRecord> told) {
+  private static ChangedRecords ofAssociations(List<AssociationRecord> told, Accounting known) {
     Set<String> ids = new HashSet<>();
     Set<String> users = new HashSet<>();
     for (AssociationRecord one : told) {
-      if (one.user() == null || one.user().isEmpty()) {
+      // of one that was modified or removed slurmdbd tells the number alone
+      String user =
+          known
+              .associations()
+              .get(AssociationId.of(one.id()))
+              .map(Association::user)
+              .orElse(one.user());
+      if (user == null || user.isEmpty()) {
         return ALL;
       }
       ids.add(Long.toString(one.id()));
-      users.add(one.user());
+      users.add(user);
     }
     return new ChangedRecords(false, ids, users, Set.of());
   }

@@ -25,6 +25,9 @@ public final class ConfiguredSlurmdbd implements Slurmdbd {
   private final Supplier<ClusterConfig> config;
   private final Authenticator authenticator;
 
+  /** Tried first: each reading connects anew, and must not wait for a primary that is down. */
+  private volatile String answered;
+
   public ConfiguredSlurmdbd(Supplier<ClusterConfig> config, Authenticator authenticator) {
     this.config = config;
     this.authenticator = authenticator;
@@ -63,15 +66,17 @@ public final class ConfiguredSlurmdbd implements Slurmdbd {
   public DbdSession connect() throws IOException {
     ClusterConfig now = config.get();
     StringJoiner failures = new StringJoiner("; ");
+    String primary = setting(now, "AccountingStorageHost", "localhost");
+    String backup = setting(now, "AccountingStorageBackupHost", "");
     for (String host :
-        List.of(
-            setting(now, "AccountingStorageHost", "localhost"),
-            setting(now, "AccountingStorageBackupHost", ""))) {
+        backup.equals(answered) ? List.of(backup, primary) : List.of(primary, backup)) {
       if (host.isEmpty()) {
         continue;
       }
       try {
-        return open(now, host);
+        DbdSession session = open(now, host);
+        answered = host;
+        return session;
       } catch (IOException failed) {
         failures.add(failed.getMessage());
       }

@@ -11,6 +11,7 @@ import baton.controller.fault.Quarantine;
 import baton.controller.journal.ClusterLog;
 import baton.controller.lifecycle.AccountingSettings;
 import baton.controller.lifecycle.accounting.ClusterRecords;
+import baton.controller.model.Accounting;
 import baton.controller.model.ClusterConfig;
 import baton.controller.model.ClusterState;
 import baton.controller.model.Partition;
@@ -55,6 +56,9 @@ public final class DbdAgent implements Agent {
   private static final Duration COMMIT = Duration.ofSeconds(30);
   private static final long RETRY_NANOS = Duration.ofSeconds(10).toNanos();
 
+  /** A proof of the lead takes about so long. After a whole rest it would be stale again. */
+  private static final long PROOF_NANOS = Duration.ofMillis(20).toNanos();
+
   /** How long sacctmgr waits for its change to count here. */
   private static final Duration PATIENCE = Duration.ofSeconds(2);
 
@@ -75,10 +79,12 @@ public final class DbdAgent implements Agent {
   private final Quarantine quarantine;
   private DbdSession session;
   private DbdSender sender;
+  private SessionWatch watch;
   private DbdClusterTres told;
   private Described described;
   private long triedNanos;
   private boolean tried;
+  private boolean awaitsProof;
   private long readNanos;
   private long readingTook;
   private final Queue<CompletableFuture<Void>> changes = new ConcurrentLinkedQueue<>();
@@ -128,8 +134,9 @@ public final class DbdAgent implements Agent {
    */
   public CompletionStage<Void> listsChanged(List<AccountingUpdate> told) {
     CompletableFuture<Void> counted = new CompletableFuture<>();
-    changed.accumulateAndGet(ChangedRecords.of(told), ChangedRecords::plus);
-    coordinators.pushed(told);
+    Accounting known = log.state().accounting();
+    changed.accumulateAndGet(ChangedRecords.of(told, known), ChangedRecords::plus);
+    coordinators.pushed(told, known);
     if (connected) {
       // who has waited long enough is gone, if nothing was read meanwhile
       changes.removeIf(CompletableFuture::isDone);
@@ -158,15 +165,18 @@ public final class DbdAgent implements Agent {
     if (!log.isLeader() || !AccountingSettings.isOn(state.config())) {
       disconnect();
       tried = false;
+      awaitsProof = false;
       return 0;
     }
-    if (!log.mayAct(() -> {})) {
+    awaitsProof = !log.mayAct(() -> {});
+    if (awaitsProof) {
       return 0;
     }
     try {
       if (session == null) {
         return connect(state) ? 1 : 0;
       }
+      watch.check();
       if ((listsChanged || ids.isDue()) && mayRead()) {
         attempt(READING, this::read);
       }
@@ -227,6 +237,7 @@ public final class DbdAgent implements Agent {
     session = slurmdbd.connect();
     connected = true;
     sender = new DbdSender(session, log, this::commit, time, quarantine);
+    watch = new SessionWatch(session, time);
     long number = register(state);
     // what was pushed before is in what is read now
     changed.set(ChangedRecords.ALL);
@@ -243,6 +254,9 @@ public final class DbdAgent implements Agent {
 
   @Override
   public long restNanos() {
+    if (awaitsProof) {
+      return PROOF_NANOS;
+    }
     return listsChanged && !quarantine.holds(READING, ROLE, null)
         ? Math.max(1, untilReading())
         : Agent.super.restNanos();
@@ -283,8 +297,13 @@ public final class DbdAgent implements Agent {
   private void read(long clusterNumber, ChangedRecords asked) throws IOException {
     long begun = time.monotonicNanos();
     ClusterState state = log.state();
-    AccountingLists lists = new AccountingLists(session, ids, quarantine);
-    for (AccountingChanged change : lists.changes(state, log.now(), asked)) {
+    List<AccountingChanged> differences;
+    // With CommitDelay the session that carries records stays in one transaction for seconds, and
+    // would read the database as it was when that began.
+    try (DbdSession reader = slurmdbd.connect()) {
+      differences = new AccountingLists(reader, ids, quarantine).changes(state, log.now(), asked);
+    }
+    for (AccountingChanged change : differences) {
       takeOver(change);
     }
     if (clusterNumber != 0 && clusterNumber != state.facts().clusterNumber()) {

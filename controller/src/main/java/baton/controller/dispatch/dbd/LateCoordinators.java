@@ -44,12 +44,12 @@ final class LateCoordinators {
   }
 
   /** slurmdbd has told of changes. */
-  synchronized void pushed(List<AccountingUpdate> told) {
+  synchronized void pushed(List<AccountingUpdate> told, Accounting known) {
     for (AccountingUpdate one : told) {
       if (one.type() == COORDINATOR_ADDED || one.type() == COORDINATOR_REMOVED) {
         named.addAll(ChangedRecords.names(one));
         begin();
-      } else if (ChangedRecords.of(List.of(one)).all()) {
+      } else if (ChangedRecords.of(List.of(one), known).all()) {
         // an account that comes, goes or moves has the coordinators of those above it
         accountsChanged = true;
         begin();

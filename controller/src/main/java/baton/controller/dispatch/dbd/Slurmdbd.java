@@ -6,7 +6,7 @@ import java.io.IOException;
 @FunctionalInterface
 public interface Slurmdbd {
   /**
-   * Connects to the first that answers: AccountingStorageHost, then AccountingStorageBackupHost.
+   * Connects to the first that answers: AccountingStorageHost or AccountingStorageBackupHost.
    *
    * @throws IOException if none does, with what was tried
    */

@@ -49,9 +49,7 @@ final class UserIds {
   /** Whether somebody who had no id may have one by now. */
   boolean isDue() {
     long since = time.monotonicNanos() - lookedNanos;
-    return anew
-        || (isSilent && since > SOONEST_NANOS)
-        || (!missing.isEmpty() && since > againNanos);
+    return anew || (!missing.isEmpty() && since > againNanos);
   }
 
   /**
@@ -89,6 +87,9 @@ final class UserIds {
     } catch (NameServiceFailure failure) {
       LOG.warn("Users of slurmdbd are not looked up for now: {}", failure.getMessage());
       isSilent = true;
+      // the next reading forgets the silence, and must not forget them
+      missing.addAll(asked);
+      againNanos = SOONEST_NANOS;
     } catch (RuntimeException one) {
       LOG.debug("each is looked up alone", one);
     }

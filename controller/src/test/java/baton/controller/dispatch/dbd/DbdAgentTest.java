@@ -242,7 +242,10 @@ class DbdAgentTest {
     slurmdbd.associations.clear();
     slurmdbd.associations.add(alice.toBuilder().maxJobs(3).build());
     AccountingUpdate changed =
-        AccountingUpdate.builder().type(5).associations(List.of(alice)).build();
+        AccountingUpdate.builder()
+            .type(5)
+            .associations(List.of(AssociationRecord.builder().id(7).build()))
+            .build();
     CompletableFuture<Void> counted = agent.listsChanged(List.of(changed)).toCompletableFuture();
     work();
     assertTrue(counted.isDone());
@@ -404,5 +407,39 @@ class DbdAgentTest {
     work();
     assertEquals(8, log.state().accounting().associations().size());
     assertEquals(1, faults.reportedFaults().size());
+  }
+
+  /** Of changes in quick succession all but the first were lost, withdrawn rights among them. */
+  @Test
+  void seesAChangeThoughSlurmdbdDelaysItsCommits() {
+    slurmdbd.delaysCommits = true;
+    work();
+    slurmdbd.associations.add(
+        AssociationRecord.builder().id(7).account("physics").user("alice").build());
+    agent.listsChanged(List.of());
+    work();
+    assertTrue(association(7).isPresent());
+  }
+
+  /** On an idle cluster no change by sacctmgr counted until the next job came. */
+  @Test
+  void registersAgainWithASlurmdbdThatWasRestarted() {
+    work();
+    slurmdbd.restarts++;
+    slurmdbd.associations.add(
+        AssociationRecord.builder().id(7).account("physics").user("alice").build());
+    work();
+    work();
+    assertTrue(association(7).isPresent());
+  }
+
+  /** In an idle group the proof could be stale at each look. */
+  @Test
+  void looksAgainSoonAfterItHasAskedForAProofOfItsLead() {
+    work();
+    long usual = agent.restNanos();
+    log.prove(false);
+    work();
+    assertTrue(agent.restNanos() < usual);
   }
 }

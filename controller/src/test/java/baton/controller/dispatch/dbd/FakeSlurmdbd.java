@@ -34,8 +34,14 @@ public final class FakeSlurmdbd implements Slurmdbd {
   DbdJobList jobs = DbdJobList.builder().jobs(List.of()).build();
   boolean isAway;
 
+  /** CommitDelay: a session that has registered sees associations as they were then. */
+  boolean delaysCommits;
+
   /** The connection breaks after the next message of this type was heard, before its answer. */
   MessageType breaksAfter;
+
+  /** Sessions from before the last restart are closed. */
+  int restarts;
 
   private long lastIndex = 100;
 
@@ -58,6 +64,9 @@ public final class FakeSlurmdbd implements Slurmdbd {
   }
 
   private final class Session implements DbdSession {
+    private final int since = restarts;
+    private List<AssociationRecord> visible = associations;
+
     @Override
     public Release release() {
       return Release.V22_05;
@@ -89,6 +98,9 @@ public final class FakeSlurmdbd implements Slurmdbd {
 
     private Message one(Message message) throws IOException {
       told.add(message);
+      if (delaysCommits && message.type() == MessageType.DBD_REGISTER_CTLD) {
+        visible = List.copyOf(associations);
+      }
       if (message.type() == breaksAfter) {
         breaksAfter = null;
         throw new IOException("broken");
@@ -124,7 +136,7 @@ public final class FakeSlurmdbd implements Slurmdbd {
 
     private List<AssociationRecord> asked(OptionalAssociationCondition which) {
       List<String> ids = which.condition().ids();
-      return associations.stream()
+      return visible.stream()
           .filter(one -> ids == null || ids.isEmpty() || ids.contains(Long.toString(one.id())))
           .toList();
     }
@@ -143,7 +155,7 @@ public final class FakeSlurmdbd implements Slurmdbd {
 
     @Override
     public boolean isOpen() {
-      return !isAway;
+      return !isAway && since == restarts;
     }
 
     @Override

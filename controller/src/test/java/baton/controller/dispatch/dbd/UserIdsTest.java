@@ -89,4 +89,14 @@ final class UserIdsTest {
     lookUp();
     assertEquals(2003, ids.of("carol"));
   }
+
+  /** She stayed locked out until a reconfiguration. */
+  @Test
+  void anotherChangeDoesNotMakeItForgetWhomItCouldNotLookUp() {
+    isSilent = true;
+    lookUp();
+    ids.lookUp(ALICE_IS_KNOWN, List.of(), false);
+    time.pass(Duration.ofSeconds(61));
+    assertTrue(ids.isDue());
+  }
 }
