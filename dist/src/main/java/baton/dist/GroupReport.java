@@ -62,19 +62,13 @@ final class GroupReport {
 
   static void status(PrintWriter out, Map<String, String> status) {
     String leader = status.getOrDefault("leader", "");
-    out.println(
-        "cluster: "
-            + phase(status)
-            + "; "
-            + status.getOrDefault("jobs", "0")
-            + " jobs, "
-            + status.getOrDefault("owed", "0")
-            + " messages owed to nodes and clients");
+    boolean isKnown = status.containsKey(PHASE);
+    out.println("cluster: " + (isKnown ? summary(status) : "not known without a leader"));
     out.println("leader: " + (leader.isEmpty() ? leaderless(status) : leader));
     out.println("term: " + status.getOrDefault("term", ""));
     out.println("committed: " + status.getOrDefault("committed", ""));
     out.println("applied: " + status.getOrDefault("applied", ""));
-    out.println("format of the log: " + status.getOrDefault("format", "1"));
+    out.println("format of the log: " + status.getOrDefault("format", isKnown ? "1" : "not known"));
     out.println("answered by: " + status.getOrDefault("answered-by", ""));
     if (status.containsKey("failover-at")) {
       out.println(
@@ -102,6 +96,15 @@ final class GroupReport {
 
   private static String leaderless(Map<String, String> status) {
     return "none; " + status.getOrDefault(MISSING, "the controllers choose one");
+  }
+
+  private static String summary(Map<String, String> status) {
+    return phase(status)
+        + "; "
+        + status.getOrDefault("jobs", "0")
+        + " jobs, "
+        + status.getOrDefault("owed", "0")
+        + " messages owed to nodes and clients";
   }
 
   private static String phase(Map<String, String> status) {

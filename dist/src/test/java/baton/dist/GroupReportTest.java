@@ -86,4 +86,9 @@ final class GroupReportTest {
             + " null}]}\n",
         said(GroupReport::json, STATUS));
   }
+
+  @Test
+  void withoutALeaderNoNumberOfJobsIsMadeUp() {
+    assertTrue(said(GroupReport::status, Map.of()).startsWith("cluster: not known"));
+  }
 }

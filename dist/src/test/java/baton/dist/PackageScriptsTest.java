@@ -43,6 +43,7 @@ final class PackageScriptsTest {
     ProcessBuilder shell =
         new ProcessBuilder("/bin/sh", SCRIPTS.resolve(script).toString(), argument);
     shell.environment().put("DPKG_ROOT", root.toString());
+    shell.environment().put("BATON_CONF", root.resolve("etc/baton/baton.yaml").toString());
     shell.environment().put("PATH", root.resolve("bin") + ":/usr/bin:/bin");
     Process process = shell.redirectErrorStream(true).start();
     said = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
@@ -105,5 +106,25 @@ final class PackageScriptsTest {
     assertEquals(List.of(), lines.stream().filter(line -> line.startsWith("Condition")).toList());
     assertTrue(lines.contains("EnvironmentFile=-/etc/default/baton"));
     assertTrue(Files.readString(SCRIPTS.resolve("baton.default")).contains("SLURM_CONF="));
+  }
+
+  /** An upgrade took the cluster over from a slurmctld that was stopped for maintenance. */
+  @Test
+  void onlyAnAdministratorsStartTakesTheClusterOver() throws Exception {
+    program(
+        "systemctl",
+        "case $1 in is-active) echo inactive;; show) cat \"$DPKG_ROOT/restarts\";; esac");
+    program("baton", "echo \"$1\" '\"phase\": \"standby\", \"slurmctld\": null'");
+    String script = "../src/main/bin/take-over-if-stopped";
+    Files.writeString(root.resolve("restarts"), "1");
+    assertEquals(0, run(script, ""), said);
+    assertEquals("", said);
+    Files.writeString(root.resolve("restarts"), "0");
+    Files.createFile(root.resolve("run/baton-upgrading"));
+    assertEquals(0, run(script, ""), said);
+    assertEquals("", said);
+    assertEquals(0, run("baton.postinst", "configure"), said);
+    assertEquals(0, run(script, ""), said);
+    assertTrue(said.startsWith("takeover"), said);
   }
 }
