@@ -212,7 +212,7 @@ public final class StateImport {
         }
         job = job.toBuilder().stateFlags(job.stateFlags() & ~UNDER_WAY).build();
         job = StepImport.withEnds(StepImport.withHost(job, nodes), saved.steps(), config);
-        job = withReservation(job, saved.reservationId());
+        job = withReservation(job);
         check(job);
         arrays.note(job, saved.arrayTasks());
         if (jobs.putIfAbsent(job.id(), job) != null) {
@@ -260,16 +260,18 @@ public final class StateImport {
         new JobImport(among, gres, savedAt, qosNames), new StepImport(gres, savedAt), blobs);
   }
 
-  /** Of several reservations slurmctld saves by its number the one that a job started in. */
-  private Job withReservation(Job job, long id) {
+  /**
+   * Notes which of several reservations a job runs in, if its nodes tell. The number that slurmctld
+   * saved does not: after a restart or a reconfiguration it is the lowest of them.
+   */
+  private Job withReservation(Job job) {
     if (job.allocation().isEmpty() || Reservations.namesOf(job.request()).size() < 2) {
       return job;
     }
-    return Reservations.namedBy(reservations, job.request())
-        .filter(one -> one.id() == id)
-        .findFirst()
-        .map(one -> job.toBuilder().runsIn(one.name().value()).build())
-        .orElse(job);
+    List<Reservation> holding = Reservations.holding(reservations, job);
+    return holding.size() == 1
+        ? job.toBuilder().runsIn(holding.get(0).name().value()).build()
+        : job;
   }
 
   /** slurmctld saves host lists as they were typed, with their functions. */

@@ -212,22 +212,22 @@ class MadeByHandTest {
     assertEquals(fixture.state().jobs().size() - 1, cluster.jobs().size());
   }
 
-  /** Its nodes do not tell: a reservation with REPLACE gives up those that are in use. */
+  /** After a reconfiguration slurmctld saves the number of another one. */
   @Test
   void aRunningJobComesWithTheReservationThatItStartedIn() {
     ImportedFixture fixture = ImportedFixture.of("24.11");
     StateImport taken = new StateImport(fixture.configured());
     fixture.nodes().records().forEach(taken::accept);
     fixture.partitions().records().forEach(taken::accept);
+    SavedJob runs = fixture.saved(fixture.job("two"));
     SavedReservation.Builder any =
         SavedReservation.builder().startTime(1).endTime(2).nodeList("n1");
     taken.accept(any.name("short").reservationId(41).build());
-    taken.accept(any.name("long").reservationId(42).build());
-    SavedJob runs = fixture.saved(fixture.job("two"));
+    taken.accept(any.name("long").reservationId(42).nodeList(runs.nodes()).build());
     JobStateHeader header = fixture.jobs().header().orElseThrow();
     taken
         .jobs(header, Map.of(), owner -> JobImport.Blobs.NONE)
-        .accept(runs.toBuilder().reservation("short,long").reservationId(42).build());
+        .accept(runs.toBuilder().reservation("short,long").reservationId(41).build());
     assertEquals("long", taken.end(header).jobs().require(runs.jobId()).runsIn());
   }
 }

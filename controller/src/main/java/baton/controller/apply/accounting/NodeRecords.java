@@ -3,15 +3,27 @@ package baton.controller.apply.accounting;
 import baton.controller.apply.change.AccountingRule;
 import baton.controller.apply.change.Change;
 import baton.controller.lifecycle.accounting.ClusterRecords;
+import baton.controller.lifecycle.reservation.Reservations;
 import baton.controller.lifecycle.tres.NodeBilling;
+import baton.controller.model.ClusterState;
 import baton.controller.model.Node;
 import baton.controller.model.NodeName;
+import baton.controller.model.Reservation;
+import baton.controller.model.ReservationName;
+import baton.controller.model.flag.NodeFlag;
+import baton.controller.model.flag.ReservationFlag;
 import baton.protocol.message.MessageType;
+import java.util.HashSet;
+import java.util.List;
 import java.util.Objects;
+import java.util.Set;
+import java.util.stream.Stream;
 
 /** Tells slurmdbd of nodes that are lost, and of those that come back. */
 final class NodeRecords {
   private final Change change;
+  private final Set<NodeName> told = new HashSet<>();
+  private Set<NodeName> maintained;
 
   NodeRecords(Change change) {
     this.change = change;
@@ -42,7 +54,51 @@ final class NodeRecords {
     }
   }
 
+  /** Nodes that are out begin another event when a maintenance comes to cover them, or ends. */
+  void reservationChanged(ReservationName name) {
+    if (!change.follows(AccountingRule.LOST_NODES_TELL_OF_MAINTENANCE)) {
+      return;
+    }
+    List<NodeName> before = maintainedBy(change.before().reservations().get(name).orElse(null));
+    List<NodeName> now = maintainedBy(change.reservations().get(name).orElse(null));
+    if (before.equals(now)) {
+      return;
+    }
+    Set<NodeName> were = maintained(change.before());
+    Stream.concat(before.stream(), now.stream())
+        .distinct()
+        .filter(node -> were.contains(node) != isMaintained(node) && !told.contains(node))
+        .map(change::node)
+        .filter(Objects::nonNull)
+        .forEach(this::tellAnew);
+  }
+
+  private static List<NodeName> maintainedBy(Reservation one) {
+    boolean holds =
+        one != null && one.begun() && Reservations.has(one, ReservationFlag.MAINTENANCE);
+    return holds ? one.nodes() : List.of();
+  }
+
+  private static Set<NodeName> maintained(ClusterState state) {
+    Set<NodeName> nodes = new HashSet<>();
+    state.reservations().values().forEach(one -> nodes.addAll(maintainedBy(one)));
+    return nodes;
+  }
+
+  private boolean isMaintained(NodeName node) {
+    if (maintained == null) {
+      boolean tells = change.follows(AccountingRule.LOST_NODES_TELL_OF_MAINTENANCE);
+      maintained = tells ? maintained(change.state()) : Set.of();
+    }
+    return maintained.contains(node);
+  }
+
   private void tellLost(Node node) {
+    told.add(node.name());
+    Node shown =
+        isMaintained(node.name())
+            ? node.toBuilder().flags(node.flags() | NodeFlag.MAINTENANCE).build()
+            : node;
     NodeBilling billing =
         change.follows(AccountingRule.LOST_NODES_ARE_BILLED_BY_WEIGHTS)
             ? NodeBilling.in(change.state())
@@ -50,6 +106,6 @@ final class NodeRecords {
     DbdQueue.tell(
         change,
         MessageType.DBD_NODE_STATE,
-        ClusterRecords.down(change.state(), node, billing, change.now()));
+        ClusterRecords.down(change.state(), shown, billing, change.now()));
   }
 }

@@ -49,11 +49,13 @@ public final class Records {
     }
     Records records = new Records(change);
     ReservationRecords reservations = new ReservationRecords(change);
+    NodeRecords nodes = new NodeRecords(change);
+    change.each(OF_NODE, new TreeSet<>(change.changedNodes()), name -> name, nodes::changed);
     change.each(
-        OF_NODE,
-        new TreeSet<>(change.changedNodes()),
+        OF_RESERVATION,
+        new TreeSet<>(change.changedReservations()),
         name -> name,
-        new NodeRecords(change)::changed);
+        nodes::reservationChanged);
     change.each(
         OF_RESERVATION,
         new TreeSet<>(change.changedReservations()),

@@ -95,7 +95,10 @@ public enum AccountingRule implements Rule {
   /** A node that is lost is billed by TRESBillingWeights; before, by its CPUs. */
   LOST_NODES_ARE_BILLED_BY_WEIGHTS(Format.V5),
   /** The deficit of a remote license is worked out only when slurmdbd changes that license. */
-  DEFICITS_STAY_UNTIL_NEWS(Format.V5);
+  DEFICITS_STAY_UNTIL_NEWS(Format.V5),
+
+  /** The event of a node that is out says whether a maintenance covers it: that is planned time. */
+  LOST_NODES_TELL_OF_MAINTENANCE(Format.V5);
 
   private final Format since;
 

@@ -232,7 +232,7 @@ public final class ReservationTimes {
   private static boolean onlyWaitsForSpared(ClusterState state, Reservation one, Instant now) {
     return jobsIn(state, one).anyMatch(job -> isSpared(state, job))
         && jobsIn(state, one)
-            .allMatch(job -> isSpared(state, job) || runsInAnother(state, job, now));
+            .allMatch(job -> isSpared(state, job) || namesAnother(state, job, now));
   }
 
   private static Stream<Job> jobsIn(ClusterState state, Reservation one) {
@@ -257,7 +257,7 @@ public final class ReservationTimes {
             jobsIn(change.state(), over)
                 .filter(
                     job ->
-                        !runsInAnother(change.state(), job, change.now())
+                        !namesAnother(change.state(), job, change.now())
                             && !isSpared(change.state(), job))
                 .toList(),
             Job::id,
@@ -269,9 +269,10 @@ public final class ReservationTimes {
     return ended && !isNeeded;
   }
 
-  private static boolean runsInAnother(ClusterState state, Job job, Instant now) {
-    return ReservationRule.JOBS_END_WITH_THEIR_OWN_RESERVATION.holdsIn(state)
-        && Reservations.holding(state.reservations(), job).stream()
+  /** Which of them it runs in is not always known, and no job is ended on a guess. */
+  private static boolean namesAnother(ClusterState state, Job job, Instant now) {
+    return ReservationRule.JOBS_END_WITH_THEIR_LAST_RESERVATION.holdsIn(state)
+        && Reservations.namedBy(state.reservations(), job.request())
             .anyMatch(one -> !isOver(one, now));
   }
 

@@ -59,6 +59,8 @@ public final class DbdAgent implements Agent {
   /** A proof of the lead takes about so long. After a whole rest it would be stale again. */
   private static final long PROOF_NANOS = Duration.ofMillis(20).toNanos();
 
+  private static final long UNCOMMITTED_NANOS = Duration.ofSeconds(2).toNanos();
+
   /** How long sacctmgr waits for its change to count here. */
   private static final Duration PATIENCE = Duration.ofSeconds(2);
 
@@ -177,6 +179,11 @@ public final class DbdAgent implements Agent {
         return connect(state) ? 1 : 0;
       }
       watch.check();
+      if (watch.isToConfirm()) {
+        register(state);
+        changed.set(ChangedRecords.ALL);
+        listsChanged = true;
+      }
       if ((listsChanged || ids.isDue()) && mayRead()) {
         attempt(READING, this::read);
       }
@@ -316,6 +323,12 @@ public final class DbdAgent implements Agent {
     if (asked.all()) {
       readNanos = time.monotonicNanos();
       readingTook = readNanos - begun;
+      if (log.state().accounting().associations().isEmpty()) {
+        // with CommitDelay slurmdbd 22.05 has not committed a new cluster's root association yet
+        changed.set(ChangedRecords.ALL);
+        listsChanged = true;
+        readingTook = Math.max(readingTook, UNCOMMITTED_NANOS);
+      }
     }
   }
 

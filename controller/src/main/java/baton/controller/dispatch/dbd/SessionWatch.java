@@ -17,16 +17,21 @@ final class SessionWatch {
   /** A host that lost its power has closed nothing: only a message finds that out. */
   private static final long ASK_NANOS = Duration.ofMinutes(1).toNanos();
 
+  private static final long CONFIRM_NANOS = Duration.ofSeconds(15).toNanos();
+
   private final DbdSession session;
   private final TimeSource time;
   private long lookedNanos;
   private long askedNanos;
+  private final long begunNanos;
+  private boolean isConfirmed;
 
   SessionWatch(DbdSession session, TimeSource time) {
     this.session = session;
     this.time = time;
     this.lookedNanos = time.monotonicNanos();
     this.askedNanos = lookedNanos;
+    this.begunNanos = lookedNanos;
   }
 
   /** Throws if the session is found to have ended. */
@@ -43,5 +48,15 @@ final class SessionWatch {
       askedNanos = now;
       session.call(new Message(MessageType.DBD_GET_TRES, TresCondition.DEFAULT));
     }
+  }
+
+  /**
+   * True once, when it is time to register a second time. A slurmdbd that was stalled may serve the
+   * end of the last controller's connection after this one's registration, and so wipe that out.
+   */
+  boolean isToConfirm() {
+    boolean isDue = !isConfirmed && time.monotonicNanos() - begunNanos >= CONFIRM_NANOS;
+    isConfirmed |= isDue;
+    return isDue;
   }
 }

@@ -38,7 +38,10 @@ final class ReservedAssociations {
   private static String asSlurmctld(ClusterState state, Reservation reservation) {
     Set<String> accounts = names(reservation.accounts());
     Set<String> users = names(reservation.users());
-    reservation.memberIds().stream().forEach(id -> users.add(Long.toString(id)));
+    // root and SlurmUser are let in beside a group's members, and are not charged
+    reservation.memberIds().stream()
+        .filter(id -> id != 0 && id != state.config().slurmUserUid().value())
+        .forEach(id -> users.add(Long.toString(id)));
     Predicate<Association> ofUser =
         one ->
             one.user() != null

@@ -37,7 +37,9 @@ public final class NodeBilling {
     if (weighted.isEmpty()) {
       return has.cpus();
     }
-    Billing billing = new Billing(has, OtherTres.ofNodes(state.accounting(), List.of(node)));
+    // as in slurmctld, a weight for nodes counts for jobs alone
+    Billing billing =
+        new Billing(has.onNodes(0), OtherTres.ofNodes(state.accounting(), List.of(node)));
     double highest = 0;
     for (Partition partition : weighted) {
       if (state.isMember(partition.name(), node.name())) {

@@ -14,6 +14,7 @@ import baton.protocol.message.AccountingUpdateRequest;
 import baton.protocol.message.MessageType;
 import baton.protocol.message.PersistInitRequest;
 import baton.protocol.message.PersistReturnCode;
+import baton.protocol.message.ReturnCode;
 import baton.protocol.net.frame.Message;
 import baton.protocol.net.server.Answer;
 import baton.protocol.net.server.Request;
@@ -121,7 +122,8 @@ public final class AccountingPushes {
   private CompletionStage<Message> next(Message message, Release release) {
     int about = message.type().number(release);
     return message.type() == MessageType.ACCOUNTING_UPDATE_MSG
-        ? take(message.body()).thenApply(counted -> returnCode(SlurmError.SLURM_SUCCESS, about))
+        ? take(message.body())
+            .thenApply(counted -> new Message(MessageType.RESPONSE_SLURM_RC, ReturnCode.DEFAULT))
         : CompletableFuture.completedStage(returnCode(SlurmError.EINVAL, about));
   }
 

@@ -23,6 +23,7 @@ import baton.controller.command.ReservationChanges;
 import baton.controller.command.SignalJob;
 import baton.controller.command.SuspendJob;
 import baton.controller.command.TellDbdAnew;
+import baton.controller.command.TimePassed;
 import baton.controller.command.UpdateReservation;
 import baton.controller.lifecycle.accounting.ClusterRecords;
 import baton.controller.lifecycle.accounting.JobRecords;
@@ -494,7 +495,10 @@ class RecordsTest {
     cluster.apply(AccountingChanged.builder().time(cluster.now()).tres(List.of(billing)).build());
     Partition plain = cluster.state().config().partitions().get(0);
     Partition weighted =
-        plain.toBuilder().billingWeights("CPU=10").members(List.of(NodeName.of("n1"))).build();
+        plain.toBuilder()
+            .billingWeights("CPU=10,Node=100")
+            .members(List.of(NodeName.of("n1")))
+            .build();
     cluster.show(state -> state.with(weighted));
     assertEquals("5=44", ClusterRecords.cluster(cluster.state(), cluster.now()).tres());
     cluster.setNode(NodeName.of("n1"), DOWN);
@@ -507,5 +511,42 @@ class RecordsTest {
   void aRecordSaysWhetherItsJobIsExclusive() {
     JobId id = cluster.accepted(Fixture.batch().shareMode(0));
     assertEquals(1, JobRecords.start(cluster.state(), cluster.job(id)).exclusive());
+  }
+
+  /** sreport counts time under a maintenance as planned, and other time as down. */
+  @Test
+  void aLostNodeBeginsAnotherEventWhenItsMaintenanceBeginsAndEnds() {
+    cluster.setNode(NodeName.of("n1"), DOWN);
+    told();
+    cluster.apply(
+        UpdateReservation.builder()
+            .time(cluster.now())
+            .caller(Fixture.ROOT)
+            .create(true)
+            .changes(
+                ReservationChanges.builder()
+                    .name("upkeep")
+                    .users("root")
+                    .nodes("n[1-2]")
+                    .flags(ReservationFlag.MAINTENANCE)
+                    .start(cluster.now().plusSeconds(5))
+                    .durationMinutes(1)
+                    .build())
+            .build());
+    assertEquals(List.of(), maintenanceTold());
+    cluster.pass(5);
+    cluster.apply(TimePassed.builder().time(cluster.now()).build());
+    assertEquals(List.of(true), maintenanceTold());
+    cluster.pass(61);
+    cluster.apply(TimePassed.builder().time(cluster.now()).build());
+    assertEquals(List.of(false), maintenanceTold());
+  }
+
+  private List<Boolean> maintenanceTold() {
+    return told().stream()
+        .map(Message::body)
+        .filter(DbdNodeState.class::isInstance)
+        .map(event -> (((DbdNodeState) event).state() & NodeFlag.MAINTENANCE) != 0)
+        .toList();
   }
 }

@@ -238,7 +238,7 @@ class DbdAgentTest {
         AssociationRecord.builder().id(7).account("physics").user("alice").build();
     AssociationRecord bob = alice.toBuilder().id(8).user("bob").build();
     slurmdbd.associations.addAll(List.of(alice, bob));
-    work();
+    settle();
     slurmdbd.associations.clear();
     slurmdbd.associations.add(alice.toBuilder().maxJobs(3).build());
     AccountingUpdate changed =
@@ -300,6 +300,8 @@ class DbdAgentTest {
 
   @Test
   void aNewAccountGetsTheCoordinatorsAboveItAndThenReadingEnds() {
+    slurmdbd.associations.add(AssociationRecord.builder().id(1).account("root").build());
+    settle();
     slurmdbd.users.add(coordinator("lab"));
     work();
     AssociationRecord below = AssociationRecord.builder().id(9).account("bench").build();
@@ -441,5 +443,31 @@ class DbdAgentTest {
     log.prove(false);
     work();
     assertTrue(agent.restNanos() < usual);
+  }
+
+  @Test
+  void readsAgainWhileANewClusterHasNoAssociation() {
+    work();
+    slurmdbd.associations.add(AssociationRecord.builder().id(1).account("root").build());
+    work();
+    assertTrue(association(1).isPresent());
+  }
+
+  /** The close of the last controller's connection wiped it out, and no change was pushed. */
+  @Test
+  void registersASecondTimeAndNoMore() {
+    for (int i = 0; i < 9; i++) {
+      work();
+    }
+    assertEquals(
+        2,
+        slurmdbd.told.stream().filter(one -> one.type() == MessageType.DBD_REGISTER_CTLD).count());
+  }
+
+  /** Until the registration is confirmed, which reads all once more. */
+  private void settle() {
+    work();
+    work();
+    work();
   }
 }

@@ -41,6 +41,7 @@ class ReservedAssociationsTest {
   void areThoseOfSlurmctld(String users, String accounts, Long member, String expected) {
     Accounting accounting =
         Accounting.NONE
+            .with(of(2, "root", "root", 0))
             .with(of(3, "physics", null, 0))
             .with(of(4, "chem", null, 0))
             .with(of(6, "physics", "alice", 2001))
@@ -51,7 +52,7 @@ class ReservedAssociationsTest {
         Reservation.builder()
             .users(users)
             .accounts(accounts)
-            .memberIds(member == null ? Longs.of() : Longs.of(member))
+            .memberIds(member == null ? Longs.of() : Longs.of(0, member))
             .build();
     assertEquals(expected, ReservedAssociations.text(state, reservation));
   }
