@@ -248,6 +248,9 @@ public final class Rehearsal {
     List<String> lines = new ArrayList<>(List.of("include " + SITE_CONF));
     lines.add("StateSaveLocation=" + work.resolve("state"));
     lines.add("SlurmctldLogFile=" + work.resolve("slurmctld.log"));
+    // slurmctld ends if it cannot open these, and nothing else can be written there
+    lines.add("SlurmSchedLogFile=" + work.resolve("sched.log"));
+    lines.add("JobCompType=jobcomp/none");
     lines.add("SlurmctldPidFile=" + work.resolve("slurmctld.pid"));
     try (Stream<Path> files = Files.walk(work.resolve("conf"))) {
       for (Path file : files.filter(Files::isRegularFile).toList()) {

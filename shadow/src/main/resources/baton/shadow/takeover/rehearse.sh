@@ -23,7 +23,7 @@ ip link add rehearsal type bridge
 ip link set rehearsal up
 for host in $HOSTS; do ip address add "${host#*=}" dev rehearsal 2>/dev/null || true; done
 
-export SLURM_CONF=$WORK/conf/slurm.conf TMPDIR=$WORK/tmp # sort needs it for a long queue
+export SLURM_TIME_FORMAT=standard SLURM_CONF=$WORK/conf/slurm.conf TMPDIR=$WORK/tmp # sort needs it for a long queue
 # Jobs in these states, by what stays as it is when one starts: slurmctld gives it a time limit then.
 queue() { squeue -a -r -h -t "$1" -S i -o '%i|%j|%u|%P' | sort; }
 # What runs where, on how much, since when and until when.
@@ -72,7 +72,9 @@ move() {
 echo "-- takeover"
 move takeover "$WITHOUT"
 missing=$(lost "$before" "$(queue all)")
-otherwise=$(lost "$ran" "$(running)")
+runs=$(running)
+# Time goes on meanwhile: a job that has reached its limit has ended rightly.
+otherwise=$(lost "$ran" "$runs" | awk -F'|' -v now="$(date +%FT%T)" '$6 > now')
 echo "-- handback"
 move handback
 missing+=$(lost "$before" "$(queue all)")
