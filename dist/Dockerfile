@@ -18,6 +18,7 @@ RUN groupadd -g 64030 slurm && useradd -u 64030 -g slurm -d /var/lib/slurm -s /u
  && apt-get update \
  && DEBIAN_FRONTEND=noninteractive apt-get install -y --no-install-recommends curl munge \
  && rm -rf /var/lib/apt/lists/* /etc/munge/munge.key \
+ && chmod 755 /etc/munge \
  && install -d -o slurm -g slurm -m 700 /var/lib/baton \
  && install -d -o slurm -g slurm -m 755 /var/lib/slurm /run/munge /var/log/munge /var/lib/munge
 COPY --from=build /opt/baton /opt/baton
