@@ -73,7 +73,8 @@ final class ShadowCommand implements Callable<Integer> {
       names = "--questions",
       paramLabel = "NUMBER",
       description = {
-        "Ask slurmctld at most so many times a minute; less while it is slow.",
+        "Ask slurmctld for jobs, nodes or partitions at most so many times a minute; less while it"
+            + " is slow.",
         "Default: " + ShadowOptions.QUESTIONS_PER_MINUTE + "."
       })
   private int questions = ShadowOptions.QUESTIONS_PER_MINUTE;

@@ -21,6 +21,6 @@ public record ShadowOptions(
     Optional<InetSocketAddress> relay,
     int questionsPerMinute,
     int recordedDays) {
-  /** Each of the four questions once a minute. */
+  /** Jobs, nodes and partitions each more than once a minute. */
   public static final int QUESTIONS_PER_MINUTE = 4;
 }

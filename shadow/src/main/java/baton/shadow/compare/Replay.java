@@ -202,7 +202,7 @@ public final class Replay {
     real.forEach(
         (id, job) -> {
           if (JobLifecycle.isPending(job)) {
-            track(id).comes(job, now);
+            track(id).comes(owners.named(job), now);
             jobs.put(id, waiting(job));
           } else {
             track(id).wasThere(job, now);
@@ -231,7 +231,7 @@ public final class Replay {
         boolean isReleased = own != null && isHeld(own) && !isHeld(next);
         if (own == null || isReleased) {
           Instant when = arrival(job, track, isReleased, now);
-          track.comes(job, when);
+          track.comes(next, when);
           arrivals.computeIfAbsent(when, any -> new ArrayList<>()).add(next);
           moments.add(when);
         } else {

@@ -21,6 +21,7 @@ import baton.protocol.type.Release;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
@@ -48,13 +49,17 @@ public final class Questions {
    */
   private static final long CONFIGURATION_NANOS = Duration.ofSeconds(5).toNanos();
 
-  /** The last is for clusters with slurmdbd alone. */
+  /** Accounts are asked for so often while that takes slurmctld next to no time. */
+  private static final long ACCOUNTS_NANOS = Duration.ofSeconds(10).toNanos();
+
+  private static final int ACCOUNTS_REST_FACTOR = 500;
+  private static final long MINUTE_NANOS = Duration.ofMinutes(1).toNanos();
+
   private static final List<MessageType> ROUND =
       List.of(
           MessageType.REQUEST_JOB_INFO,
           MessageType.REQUEST_NODE_INFO,
-          MessageType.REQUEST_PARTITION_INFO,
-          MessageType.REQUEST_ASSOC_MGR_INFO);
+          MessageType.REQUEST_PARTITION_INFO);
 
   /** Is told answers, on a network thread. */
   @FunctionalInterface
@@ -70,22 +75,23 @@ public final class Questions {
   private final SlurmClient client;
   private final Supplier<List<InetSocketAddress>> controllers;
   private final long pauseNanos;
-  private final int count;
+  private final boolean isAccounted;
   private final Listener answered;
   private final Map<MessageType, Long> lastUpdates = new ConcurrentHashMap<>();
+  private final Map<MessageType, Long> lastTook = new EnumMap<>(MessageType.class);
   private final AtomicLong questions = new AtomicLong();
   private final AtomicLong failed = new AtomicLong();
   private final AtomicLong nanos = new AtomicLong();
   private int next;
   private int host;
   private boolean underWay;
-  private long lastTook;
   private long notBefore = System.nanoTime();
   private long configurationNotBefore = System.nanoTime();
+  private long accountsNotBefore = System.nanoTime();
 
   /**
    * @param controllers where slurmctld and its backups are, the first first; at least one
-   * @param mostPerMinute questions a minute at most
+   * @param mostPerMinute questions for jobs, nodes and partitions a minute at most
    * @param isAccounted whether there are accounts to be asked for
    * @param answered told each question and its answer
    */
@@ -97,9 +103,8 @@ public final class Questions {
       Listener answered) {
     this.client = client;
     this.controllers = controllers;
-    this.pauseNanos = Duration.ofMinutes(1).toNanos() / mostPerMinute;
-    this.count = isAccounted ? ROUND.size() : ROUND.size() - 1;
-    this.next = isAccounted ? count - 1 : 0;
+    this.pauseNanos = MINUTE_NANOS / mostPerMinute;
+    this.isAccounted = isAccounted;
     this.answered = answered;
   }
 
@@ -111,6 +116,8 @@ public final class Questions {
     }
     if (now - configurationNotBefore >= 0) {
       send(MessageType.REQUEST_BUILD_INFO, release);
+    } else if (isAccounted && now - accountsNotBefore >= 0) {
+      send(MessageType.REQUEST_ASSOC_MGR_INFO, release);
     } else if (now - notBefore >= 0) {
       send(ROUND.get(next), release);
     }
@@ -137,13 +144,16 @@ public final class Questions {
     nanos.addAndGet(took);
     synchronized (this) {
       underWay = false;
+      // one slow answer may be this process's own doing, and nothing is compared during a rest
+      long usual = Math.min(took, lastTook.getOrDefault(question.type(), 0L));
+      lastTook.put(question.type(), took);
       if (question.type() == MessageType.REQUEST_BUILD_INFO) {
-        configurationNotBefore = System.nanoTime() + Math.max(CONFIGURATION_NANOS, rest(took));
+        configurationNotBefore = System.nanoTime() + Math.max(CONFIGURATION_NANOS, rest(usual));
+      } else if (question.type() == MessageType.REQUEST_ASSOC_MGR_INFO) {
+        accountsNotBefore = System.nanoTime() + restAfterAccounts(usual);
       } else {
-        // one slow answer may be this process's own doing
-        notBefore = System.nanoTime() + Math.max(pauseNanos, rest(Math.min(took, lastTook)));
-        lastTook = took;
-        next = isAnswer(outcome) ? (next + 1) % count : next;
+        notBefore = System.nanoTime() + Math.max(pauseNanos, rest(usual));
+        next = isAnswer(outcome) ? (next + 1) % ROUND.size() : next;
       }
       if (!isAnswer(outcome)) {
         host++; // a backup may have taken over
@@ -154,6 +164,12 @@ public final class Questions {
       note(question.type(), reply.body());
       answered.answered(question, reply, asked);
     }
+  }
+
+  /** Tens of thousands of associations are asked for once a minute, or less often. */
+  static long restAfterAccounts(long took) {
+    long rest = Math.min(ACCOUNTS_REST_FACTOR * took, Math.max(MINUTE_NANOS, rest(took)));
+    return Math.max(ACCOUNTS_NANOS, rest);
   }
 
   private static long rest(long took) {
@@ -168,13 +184,15 @@ public final class Questions {
   private Message question(MessageType type) {
     long last = lastUpdates.getOrDefault(type, 0L);
     Object body =
-        switch (ROUND.indexOf(type)) {
-          case 0 -> JobInfoRequest.builder().lastUpdate(last).showFlags(SHOW_ALL_IN_DETAIL).build();
-          case 1 ->
+        switch (type) {
+          case REQUEST_JOB_INFO ->
+              JobInfoRequest.builder().lastUpdate(last).showFlags(SHOW_ALL_IN_DETAIL).build();
+          case REQUEST_NODE_INFO ->
               NodeInfoRequest.builder().lastUpdate(last).showFlags(SHOW_ALL_IN_DETAIL).build();
-          case 2 ->
+          case REQUEST_PARTITION_INFO ->
               PartitionInfoRequest.builder().lastUpdate(last).showFlags(SHOW_ALL_IN_DETAIL).build();
-          case 3 -> AssociationManagerRequest.builder().flags(ALL_OF_ACCOUNTING).build();
+          case REQUEST_ASSOC_MGR_INFO ->
+              AssociationManagerRequest.builder().flags(ALL_OF_ACCOUNTING).build();
           default -> BuildInfoRequest.builder().lastUpdate(last).build();
         };
     return new Message(type, body);
