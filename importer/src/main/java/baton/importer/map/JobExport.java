@@ -37,7 +37,6 @@ import baton.protocol.state.SavedStep;
 import baton.protocol.type.Behaviour;
 import baton.protocol.type.NoVal;
 import baton.protocol.type.Release;
-import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -274,13 +273,6 @@ final class JobExport {
               .map(Reservation::id)
               .orElse(0L));
       inDetails(saved, details -> details.reservationRequested(now.request().reservation()));
-    }
-    boolean runs = JobLifecycle.isRunning(now) || JobLifecycle.isSuspended(now);
-    if (runs && Reservations.namesOf(now.request()).size() > 1) {
-      // at its start slurmctld binds a job to the first of several, and would end it with that one
-      Reservations.holding(state.reservations(), now).stream()
-          .max(Comparator.comparing(Reservation::end))
-          .ifPresent(one -> saved.reservation(one.name().value()).reservationId(one.id()));
     }
   }
 

@@ -116,6 +116,7 @@ public final class StateExport {
             failures);
     state.reservations().values().stream()
         .filter(one -> Reservations.has(one, ReservationFlag.MAINTENANCE))
+        .filter(one -> Reservations.isActive(one, state.facts().now()))
         .forEach(one -> maintained.addAll(one.nodes()));
   }
 

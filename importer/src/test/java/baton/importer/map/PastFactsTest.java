@@ -94,6 +94,9 @@ class PastFactsTest {
     ClusterState reserved = state.with(reservation().flags(ReservationFlag.MAINTENANCE).build());
     assertEquals(NodeFlag.MAINTENANCE, node(reserved).nodeState() & NodeFlag.MAINTENANCE);
     assertEquals(0, node(state).nodeState() & NodeFlag.MAINTENANCE);
+    Reservation next =
+        reservation().flags(ReservationFlag.MAINTENANCE).start(now.plusSeconds(60)).build();
+    assertEquals(0, node(state.with(next)).nodeState() & NodeFlag.MAINTENANCE, "not yet");
   }
 
   @Test

@@ -249,9 +249,9 @@ class StateExportTest {
     assertEquals(7, saved.qosId());
   }
 
-  /** slurmctld would bind it to the first, and end it with that one. */
+  /** With one name alone slurmctld would end it when that reservation is over. */
   @Test
-  void aRunningJobGoesBackWithTheReservationThatItRunsIn() {
+  void aRunningJobGoesBackWithAllReservationsThatItNamed() {
     ImportedFixture fixture = ImportedFixture.of("24.11");
     Job runs = fixture.job("two");
     Reservation.Builder begun =
@@ -266,8 +266,7 @@ class StateExportTest {
             .request(runs.request().toBuilder().reservation("other,own").build())
             .build();
     SavedJob saved = saved(fixture, with(fixture.state().with(other).with(own), job), job).get(0);
-    assertEquals("own", saved.reservation());
-    assertEquals(42, saved.reservationId());
+    assertEquals("other,own", saved.reservation());
   }
 
   /** slurmctld would take the default anew, and give it twice the CPUs again. */

@@ -272,10 +272,18 @@ public final class Forecast {
       Job before = begin.jobs().get(job.id()).orElse(null);
       boolean lived = before != null && !JobLifecycle.isFinished(before);
       boolean isOver = JobLifecycle.isFinished(job) && ended.add(job.id());
-      if (lived && isOver && !IN_TIME.contains(job.state())) {
+      // here every job ends well, so one that waits for a failure waits in vain
+      boolean awaitedFailure =
+          job.reason() == JobReason.DEPENDENCY_NEVER_SATISFIED && lived && awaitsFailure(before);
+      if (lived && isOver && !IN_TIME.contains(job.state()) && !awaitedFailure) {
         strange.put(job.id(), "would end as " + job.state() + " (" + job.reason() + ")");
       }
     }
+  }
+
+  private static boolean awaitsFailure(Job job) {
+    String dependency = job.request().dependency();
+    return dependency != null && dependency.contains("afternotok");
   }
 
   private void noteThoseThatWait() {

@@ -41,6 +41,11 @@ X
 chmod 755 "$WORK/start" "$WORK/stop"
 failed() { echo "$1" >&2; tail -n 40 "$WORK/baton.log" "$WORK/slurmctld.log" >&2 || true; exit 1; }
 
+version=$(slurmctld -V 2>/dev/null) || true
+if [[ $version != *" $RELEASE."* ]]; then
+  echo "the cluster is of Slurm $RELEASE, and the first slurmctld in PATH is ${version:-missing}: put the cluster's own first" >&2
+  exit 1
+fi
 echo "-- slurmctld starts on a copy"
 # with all that scontrol has changed, as the real one has it
 "$WORK/start" -R || failed "slurmctld does not start"

@@ -212,4 +212,12 @@ final class ForecastTest {
     assertEquals(Map.of(), look().strange());
     assertEquals(1, look().started());
   }
+
+  /** The rehearsal failed on a healthy cluster. */
+  @Test
+  void aJobThatWaitsForAFailureIsNotStrange() {
+    JobId first = submit(job());
+    submit(job().dependency("afternotok:" + first).bitFlags(1)); // --kill-on-invalid-dep=yes
+    assertEquals(Map.of(), look().strange());
+  }
 }

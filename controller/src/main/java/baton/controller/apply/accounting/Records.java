@@ -12,6 +12,7 @@ import baton.controller.lifecycle.job.BackedUpRuns;
 import baton.controller.lifecycle.job.JobLifecycle;
 import baton.controller.model.Job;
 import baton.controller.model.JobReason;
+import baton.controller.model.JobRequest;
 import baton.controller.model.JobState;
 import baton.controller.model.Node;
 import baton.controller.model.Reservation;
@@ -300,7 +301,12 @@ public final class Records {
 
   /** True if its record would say something else; its age alone is no reason. */
   private static boolean isOther(Job before, Job job) {
-    return !before.request().equals(job.request())
+    // a run stays booked under its reservation when that ends and leaves the job's list
+    JobRequest asked =
+        job.runsIn() == null || JobLifecycle.isPending(job)
+            ? before.request()
+            : before.request().toBuilder().reservation(job.request().reservation()).build();
+    return !asked.equals(job.request())
         || !Objects.equals(before.eligibleTime(), job.eligibleTime())
         || !Objects.equals(before.arrayPendingTasks(), job.arrayPendingTasks())
         || !Objects.equals(before.partition(), job.partition())

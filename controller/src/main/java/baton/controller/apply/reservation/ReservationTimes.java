@@ -226,13 +226,12 @@ public final class ReservationTimes {
     return !state.index().reserved().isUsed(one.name())
         || Reservations.has(one, ReservationFlag.FLEXIBLE)
         || (!one.end().plusSeconds(overRunSeconds(state.config())).isAfter(now)
-            && !onlyWaitsForSpared(state, one, now));
+            && !onlyWaitsForSpared(state, one));
   }
 
-  private static boolean onlyWaitsForSpared(ClusterState state, Reservation one, Instant now) {
+  private static boolean onlyWaitsForSpared(ClusterState state, Reservation one) {
     return jobsIn(state, one).anyMatch(job -> isSpared(state, job))
-        && jobsIn(state, one)
-            .allMatch(job -> isSpared(state, job) || namesAnother(state, job, now));
+        && jobsIn(state, one).allMatch(job -> isSpared(state, job) || namesSeveral(state, job));
   }
 
   private static Stream<Job> jobsIn(ClusterState state, Reservation one) {
@@ -255,10 +254,7 @@ public final class ReservationTimes {
         change.each(
             "ending with its reservation job",
             jobsIn(change.state(), over)
-                .filter(
-                    job ->
-                        !namesAnother(change.state(), job, change.now())
-                            && !isSpared(change.state(), job))
+                .filter(job -> !namesSeveral(change.state(), job) && !isSpared(change.state(), job))
                 .toList(),
             Job::id,
             job -> {
@@ -269,11 +265,10 @@ public final class ReservationTimes {
     return ended && !isNeeded;
   }
 
-  /** Which of them it runs in is not always known, and no job is ended on a guess. */
-  private static boolean namesAnother(ClusterState state, Job job, Instant now) {
-    return ReservationRule.JOBS_END_WITH_THEIR_LAST_RESERVATION.holdsIn(state)
-        && Reservations.namedBy(state.reservations(), job.request())
-            .anyMatch(one -> !isOver(one, now));
+  /** slurmctld binds such a job to none of them, and so lets it run to its time limit. */
+  private static boolean namesSeveral(ClusterState state, Job job) {
+    return ReservationRule.JOBS_OUTLIVE_SEVERAL_RESERVATIONS.holdsIn(state)
+        && (job.runsIn() != null || Reservations.namesOf(job.request()).size() > 1);
   }
 
   /** ResvOverRun: how long jobs may go on after the end. */

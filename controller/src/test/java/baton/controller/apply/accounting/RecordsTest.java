@@ -549,4 +549,32 @@ class RecordsTest {
         .map(event -> (((DbdNodeState) event).state() & NodeFlag.MAINTENANCE) != 0)
         .toList();
   }
+
+  /** It was booked under the other one for its whole run. */
+  @Test
+  void aRunIsNotToldAgainWhenItsReservationEnds() {
+    for (int minutes : List.of(1, 60)) {
+      cluster.apply(
+          UpdateReservation.builder()
+              .time(cluster.now())
+              .caller(Fixture.ROOT)
+              .create(true)
+              .changes(
+                  ReservationChanges.builder()
+                      .name("r" + minutes)
+                      .users("2001")
+                      .nodes(minutes == 1 ? "n1" : "n2")
+                      .start(cluster.now())
+                      .durationMinutes(minutes)
+                      .build())
+              .build());
+    }
+    JobId id = cluster.accepted(Fixture.batch().reservation("r1,r60"));
+    cluster.schedule();
+    told();
+    cluster.pass(61);
+    cluster.apply(TimePassed.builder().time(cluster.now()).build());
+    assertEquals("r60", cluster.job(id).request().reservation());
+    assertEquals(List.of(MessageType.DBD_REMOVE_RESV), types());
+  }
 }

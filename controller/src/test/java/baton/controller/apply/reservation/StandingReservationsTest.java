@@ -186,7 +186,7 @@ final class StandingReservationsTest {
     assertEquals(List.of(N2), site.get("r").nodes());
   }
 
-  /** Its nodes told where it ran, so it ended with the other one once they had been replaced. */
+  /** It ended with the other one once its nodes had been replaced, and was recorded under that. */
   @Test
   void aJobStaysInTheReservationThatItStartedIn() {
     site.make(wish("short").nodes("n2").start(cluster.now().plusSeconds(60)).durationMinutes(1));
@@ -198,6 +198,7 @@ final class StandingReservationsTest {
     assertEquals(own.id(), JobRecords.start(cluster.state(), cluster.job(id)).reservationId());
     pass(61);
     pass(120);
+    pass(4000);
     assertEquals(JobState.RUNNING, cluster.job(id).state());
   }
 }
