@@ -162,8 +162,7 @@ public final class Reservations {
   /** Those of the reservations that a running job names in which it can be running. */
   public static List<Reservation> holding(
       OrderedTable<ReservationName, Reservation> reservations, Job job) {
-    // a reservation may get other nodes while the job runs, so they tell only where nothing else
-    // does
+    // nodes are the second choice: a reservation may get others while the job runs
     boolean isKnown = job.runsIn() != null && namesOf(job.request()).contains(job.runsIn());
     return isKnown
         ? find(reservations, job.runsIn()).stream().toList()
