@@ -108,7 +108,7 @@ public final class Replay {
       moments.add(now);
     } else {
       countTheirs(jobs, now);
-      Map<JobId, Job> next = carriedOn(jobs, now);
+      Map<JobId, Job> next = carriedOn(jobs, new CurrentPriorities(real, now), now);
       isChanged |= !isSameCluster(saved, lastSaved);
       world = with(real, next);
       foresee(real, now);
@@ -216,7 +216,8 @@ public final class Replay {
   }
 
   /** The jobs of the replay as the next state begins; others arrive on the way. */
-  private Map<JobId, Job> carriedOn(Map<JobId, Job> real, Instant now) {
+  private Map<JobId, Job> carriedOn(
+      Map<JobId, Job> real, CurrentPriorities priorities, Instant now) {
     TreeMap<JobId, Job> jobs = new TreeMap<>();
     for (Map.Entry<JobId, Job> one : real.entrySet()) {
       JobId id = one.getKey();
@@ -235,15 +236,16 @@ public final class Replay {
           arrivals.computeIfAbsent(when, any -> new ArrayList<>()).add(next);
           moments.add(when);
         } else {
-          isChanged |= !next.equals(own);
-          jobs.put(id, next);
+          Job current = JobLifecycle.isPending(job) ? next : priorities.of(next);
+          isChanged |= !current.equals(own);
+          jobs.put(id, current);
         }
       }
     }
     for (Job own : world.jobs().values()) {
       // slurmctld has forgotten it, and it has not come to its end here
       if (!real.containsKey(own.id()) && track(own.id()).isLate(holds(own))) {
-        jobs.put(own.id(), own);
+        jobs.put(own.id(), holds(own) ? own : priorities.of(own));
         if (holds(own)) {
           endLater(own.id(), own, last);
         }

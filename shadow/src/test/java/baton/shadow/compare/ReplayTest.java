@@ -253,4 +253,32 @@ class ReplayTest {
     assertEquals(10, all.meanWait());
     assertEquals(500, all.meanWouldHaveWaited());
   }
+
+  /** It kept the priority of its start, and starved behind jobs that went on ageing. */
+  @Test
+  void aJobThatSlurmctldHasStartedGoesOnAgeing(@TempDir Path directory) throws IOException {
+    cluster =
+        new OneNode(
+            directory,
+            """
+            PriorityType=priority/multifactor
+            PriorityWeightAge=10000
+            PriorityMaxAge=10
+            AccountingStorageType=accounting_storage/slurmdbd
+            """);
+    cluster.waits(1, 2, -100);
+    cluster.runs(1, -100);
+    cluster.waits(2, 2, 0);
+    cluster.waits(3, 2, 0);
+    observe(0);
+    cluster.runs(2, 5); // beside the first, which Baton would not do
+    cluster.ends(2, 15);
+    observe(20);
+    cluster.jobs.computeIfPresent(JobId.of(3), (id, job) -> job.toBuilder().priority(2000).build());
+    observe(290);
+    cluster.ends(1, 300);
+    observe(301);
+    assertEquals(1, replay.decisions().all().started());
+    assertEquals(300, replay.decisions().all().wouldHaveWaitedSeconds());
+  }
 }
