@@ -19,6 +19,7 @@ import baton.protocol.type.Release;
 import baton.shadow.takeover.ClusterContents;
 import baton.shadow.takeover.StrandedJobs;
 import baton.shadow.takeover.danger.Danger;
+import baton.shadow.takeover.danger.DisplacedScripts;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Files;
@@ -112,7 +113,7 @@ final class ExportCommand implements Callable<Integer> {
       List<Fault> behind =
           StateExporter.export(
               state, kept, contents, release, new WrittenScripts(), directory.toAbsolutePath());
-      List<Danger> dangers = dangers(state, release);
+      List<Danger> dangers = dangers(state, kept, release);
       PrintWriter out = spec.commandLine().getOut();
       if (json) {
         SavedStateReport.exportedJson(out, state.jobs().size(), behind, dangers);
@@ -131,7 +132,7 @@ final class ExportCommand implements Callable<Integer> {
   }
 
   /** What a handback is refused for. The state is written by now, and nothing here undoes that. */
-  private List<Danger> dangers(ClusterState state, Release release) {
+  private List<Danger> dangers(ClusterState state, SavedFiles kept, Release release) {
     List<Danger> all = new ArrayList<>();
     Ownership owner = state.facts().ownership();
     if (owner == Ownership.STANDBY || owner == Ownership.IMPORTING) {
@@ -153,6 +154,7 @@ final class ExportCommand implements Callable<Integer> {
       }
     }
     try {
+      DisplacedScripts.of(state, kept, release).ifPresent(all::add);
       all.addAll(
           slurmConf
               .load(release)

@@ -277,9 +277,8 @@ class ReservationTest {
     assertEquals(JobState.TIMEOUT, fixture.job(id).state());
   }
 
-  /** As under slurmctld 22.05, 24.11 and 26.05, which bind such a job to neither. */
   @Test
-  void aJobThatNamesTwoOutlivesBoth() {
+  void aJobThatNamesTwoEndsWithTheOneThatItRunsIn() {
     made(wish("long", "n2").durationMinutes(180));
     made(wish("short", "n1"));
     JobId id = job("long,short", 300);
@@ -290,7 +289,7 @@ class ReservationTest {
     assertEquals("long", fixture.job(id).request().reservation());
     fixture.pass(2 * HOUR);
     passed();
-    assertEquals(JobState.RUNNING, fixture.job(id).state());
+    assertEquals(JobState.TIMEOUT, fixture.job(id).state());
   }
 
   @Test

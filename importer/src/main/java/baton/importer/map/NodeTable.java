@@ -1,6 +1,7 @@
 package baton.importer.map;
 
 import baton.controller.lifecycle.Settings;
+import baton.controller.lifecycle.job.JobLifecycle;
 import baton.controller.lifecycle.node.DynamicNodes;
 import baton.controller.model.Allocation;
 import baton.controller.model.ClusterConfig;
@@ -26,7 +27,7 @@ import java.util.stream.Stream;
  * The order in which slurmctld counts nodes. What it saves of each node of a job is a list in this
  * order, whatever that of the host list beside it.
  */
-final class NodeTable {
+public final class NodeTable {
   private static final List<String> RANKS = List.of("SwitchAsNodeRank", "BlockAsNodeRank");
 
   private NodeTable() {}
@@ -87,6 +88,32 @@ final class NodeTable {
       }
     }
     return same ? state : state.toBuilder().config(config).jobs(jobs).build();
+  }
+
+  /**
+   * Running jobs whose script is on their first node by Baton's order, and not by the table's.
+   *
+   * @param release of the slurmctld that is to load
+   * @param saved node_state as it was
+   */
+  public static List<JobId> withDisplacedScripts(
+      ClusterState state, Release release, List<SavedNode> saved) {
+    NodeOrder table =
+        NodeOrder.of(
+            state.config().toBuilder().nodes(loaded(state.config(), release, saved)).build());
+    return state.jobs().values().stream()
+        .filter(job -> JobLifecycle.isRunning(job) || JobLifecycle.isSuspended(job))
+        .filter(job -> job.request().batch() && job.request().batchFeatures() == null)
+        .filter(job -> isScriptFirst(job, state.order()) && !isScriptFirst(job, table))
+        .map(Job::id)
+        .toList();
+  }
+
+  private static boolean isScriptFirst(Job job, NodeOrder order) {
+    return job.allocation().stream()
+        .flatMap(held -> order.sorted(held.nodes()).stream())
+        .limit(1)
+        .allMatch(share -> share.node().equals(job.batchHost()));
   }
 
   /** slurmctld sorts the nodes of slurm.conf, and appends dynamic ones as it reads node_state. */

@@ -16,6 +16,7 @@ import baton.controller.model.NodeAllocation;
 import baton.controller.model.NodeDefinition;
 import baton.controller.model.NodeName;
 import baton.controller.model.Parameter;
+import baton.controller.model.collection.SortedTable;
 import baton.importer.Fixture;
 import baton.importer.ImportAhead;
 import baton.importer.StateImporter;
@@ -197,6 +198,31 @@ class NodeTableTest {
     // up to 25.11 the first of these is where slurmctld looks for the script
     assertEquals("n[3,2]", saved.nodes());
     assertEquals("n3", saved.steps().get(0).layout().nodeList());
+  }
+
+  /** slurmctld 24.11 killed such a job when its script's node registered, and ran it again. */
+  @Test
+  void aScriptOnAnotherNodeThanTheFirstByRankIsNamed() {
+    ImportedFixture fixture = ImportedFixture.of("24.11");
+    Allocation two = Allocation.builder().nodes(List.of(share("n2", 0), share("n3", 0))).build();
+    Job runs =
+        fixture.job("later").toBuilder()
+            .state(JobState.RUNNING)
+            .batchHost(NodeName.of("n2"))
+            .allocation(List.of(two))
+            .build();
+    ClusterState byName =
+        fixture.state().toBuilder().jobs(SortedTable.copyOf(Map.of(runs.id(), runs))).build();
+    Parameter ranks = Parameter.builder().name("TopologyParam").value("SwitchAsNodeRank").build();
+    ClusterState byRank =
+        byName.toBuilder()
+            .config(byName.config().toBuilder().parameters(List.of(ranks)).build())
+            .build();
+    List<SavedNode> saved = new ArrayList<>(fixture.nodes().records());
+    assertEquals(List.of(), NodeTable.withDisplacedScripts(byRank, Release.V24_11, saved));
+    Collections.reverse(saved);
+    assertEquals(List.of(runs.id()), NodeTable.withDisplacedScripts(byRank, Release.V24_11, saved));
+    assertEquals(List.of(), NodeTable.withDisplacedScripts(byName, Release.V24_11, saved));
   }
 
   @ParameterizedTest

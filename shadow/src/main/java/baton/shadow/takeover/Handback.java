@@ -11,6 +11,8 @@ import baton.importer.WrittenScripts;
 import baton.importer.read.DamagedState;
 import baton.importer.read.StateSource;
 import baton.importer.state.Fault;
+import baton.shadow.takeover.danger.Danger;
+import baton.shadow.takeover.danger.DisplacedScripts;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -165,6 +167,7 @@ public final class Handback {
   private List<Fault> export(ClusterState state, FetchedBlobs blobs, StateSwap swap)
       throws IOException {
     SavedFiles kept = new SavedFiles(state.facts().savedFiles(), blobs);
+    requireScriptsFound(state, kept);
     try {
       return StateExporter.export(state, kept, blobs, move.site().release(), written, swap.next());
     } catch (IOException failure) {
@@ -177,6 +180,17 @@ public final class Handback {
                   + failure.getMessage(),
               failure)
           : failure;
+    }
+  }
+
+  /** Also asked of the last state: such a job may start while the first one is written. */
+  private void requireScriptsFound(ClusterState state, SavedFiles kept) throws IOException {
+    Danger lost = DisplacedScripts.of(state, kept, move.site().release()).orElse(null);
+    if (lost != null) {
+      throw new IOException(
+          "%s: %s; %s"
+              .formatted(
+                  HandMadePartitions.list("job", lost.jobs()), lost.reason(), lost.remedy()));
     }
   }
 
