@@ -14,6 +14,7 @@ import baton.controller.lifecycle.job.JobArrays;
 import baton.controller.lifecycle.job.JobLifecycle;
 import baton.controller.model.ClusterConfig;
 import baton.controller.model.ClusterState;
+import baton.controller.model.DependencyExpression;
 import baton.controller.model.Effect;
 import baton.controller.model.EffectKind;
 import baton.controller.model.Job;
@@ -31,7 +32,9 @@ import baton.protocol.type.JobId;
 import baton.protocol.type.Uid;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Deque;
 import java.util.EnumMap;
 import java.util.EnumSet;
 import java.util.HashMap;
@@ -274,16 +277,28 @@ public final class Forecast {
       boolean isOver = JobLifecycle.isFinished(job) && ended.add(job.id());
       // here every job ends well, so one that waits for a failure waits in vain
       boolean awaitedFailure =
-          job.reason() == JobReason.DEPENDENCY_NEVER_SATISFIED && lived && awaitsFailure(before);
+          job.reason() == JobReason.DEPENDENCY_NEVER_SATISFIED && lived && waitsInVain(before);
       if (lived && isOver && !IN_TIME.contains(job.state()) && !awaitedFailure) {
         strange.put(job.id(), "would end as " + job.state() + " (" + job.reason() + ")");
       }
     }
   }
 
-  private static boolean awaitsFailure(Job job) {
-    String dependency = job.request().dependency();
-    return dependency != null && dependency.contains("afternotok");
+  /** True if it waits for a failure, or for a job that does, however indirectly. */
+  private boolean waitsInVain(Job job) {
+    Set<JobId> seen = new HashSet<>();
+    Deque<Job> open = new ArrayDeque<>(List.of(job));
+    while (!open.isEmpty()) {
+      Job one = open.pop();
+      String dependency = one.request().dependency();
+      if (dependency != null && dependency.contains("afternotok")) {
+        return true;
+      }
+      DependencyExpression.of(one).waitsFor().stream()
+          .filter(seen::add)
+          .forEach(id -> begin.jobs().get(id).ifPresent(open::push));
+    }
+    return false;
   }
 
   private void noteThoseThatWait() {

@@ -217,7 +217,9 @@ final class ForecastTest {
   @Test
   void aJobThatWaitsForAFailureIsNotStrange() {
     JobId first = submit(job());
-    submit(job().dependency("afternotok:" + first).bitFlags(1)); // --kill-on-invalid-dep=yes
+    int killed = 1; // --kill-on-invalid-dep=yes
+    JobId repair = submit(job().dependency("afternotok:" + first).bitFlags(killed));
+    submit(job().dependency("afterok:" + repair).bitFlags(killed));
     assertEquals(Map.of(), look().strange());
   }
 }
