@@ -42,8 +42,8 @@ public enum ReservationRule implements Rule {
   /** A change of a reservation may be refused if it locks out a job that waits or runs there. */
   RESERVATIONS_STAY_OPEN_TO_THEIR_JOBS(Format.V5),
 
-  /** A job that names several reservations ends with none of them. */
-  JOBS_OUTLIVE_SEVERAL_RESERVATIONS(Format.V5),
+  /** A job that names several reservations ends only with the last of them. */
+  JOBS_END_WITH_THEIR_LAST_RESERVATION(Format.V5),
 
   /** Neither an import nor a repetition leaves a reservation without start or end. */
   RESERVATIONS_HAVE_TIMES(Format.V5),

@@ -265,10 +265,10 @@ public final class ReservationTimes {
     return ended && !isNeeded;
   }
 
-  /** slurmctld binds such a job to none of them, and so lets it run to its time limit. */
+  /** slurmctld binds such a job to a reservation only when no other one is left. */
   private static boolean namesSeveral(ClusterState state, Job job) {
-    return ReservationRule.JOBS_OUTLIVE_SEVERAL_RESERVATIONS.holdsIn(state)
-        && (job.runsIn() != null || Reservations.namesOf(job.request()).size() > 1);
+    return ReservationRule.JOBS_END_WITH_THEIR_LAST_RESERVATION.holdsIn(state)
+        && Reservations.namesOf(job.request()).size() > 1;
   }
 
   /** ResvOverRun: how long jobs may go on after the end. */

@@ -198,7 +198,6 @@ final class StandingReservationsTest {
     assertEquals(own.id(), JobRecords.start(cluster.state(), cluster.job(id)).reservationId());
     pass(61);
     pass(120);
-    pass(4000);
     assertEquals(JobState.RUNNING, cluster.job(id).state());
   }
 }
