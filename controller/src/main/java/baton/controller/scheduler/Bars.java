@@ -47,7 +47,7 @@ final class Bars {
 
   /** Why the partition does not take the job; null if it does. */
   JobReason of(Job job, Partition partition) {
-    PartitionAdmission.Applicant applicant = PartitionAdmission.Applicant.of(job);
+    PartitionAdmission.Applicant applicant = PartitionAdmission.Applicant.of(snapshot, job);
     if (job.request().timeMinMinutes() > 0 && !hasAllItsTimeSomewhere(job)) {
       applicant = applicant.withTimeLimit(JobsPartition.timeLimitMinutes(job, partition));
     }
@@ -98,7 +98,7 @@ final class Bars {
       partitions.add(Queue.partition(snapshot, job, name));
     }
     partitions.sort(Comparator.comparingInt(one -> one == null ? 0 : -one.priorityTier()));
-    PartitionAdmission.Applicant applicant = PartitionAdmission.Applicant.of(job);
+    PartitionAdmission.Applicant applicant = PartitionAdmission.Applicant.of(snapshot, job);
     for (Partition partition : partitions) {
       PartitionAdmission.Bar bar = admission.bar(applicant, partition);
       if (bar != null) {

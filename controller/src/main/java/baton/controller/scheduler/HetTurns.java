@@ -135,6 +135,9 @@ final class HetTurns {
 
   /** A component that could start, were it not for another, waits for what that one holds up. */
   private JobReason reasonOf(Job component, JobReason ofAll) {
+    if (component.priority() == 0) {
+      return Eligibility.reason(component, now); // it tells who may release the component
+    }
     boolean ready = Eligibility.reason(component, now) == null;
     boolean notYet = ofAll == JobReason.HELD_BY_USER || ofAll == JobReason.HELD_BY_ADMIN;
     return ready && notYet ? JobReason.RESOURCES : ofAll;

@@ -32,6 +32,13 @@ import java.util.Set;
  * its partition's nodes, and the nodes are free. In any other case it waits for a plan.
  */
 public final class ImmediateStart {
+  private static final Set<JobReason> KEPT_BACK =
+      Set.of(
+          JobReason.INVALID_ACCOUNT,
+          JobReason.INVALID_QOS,
+          JobReason.QOS_USAGE_THRESHOLD,
+          JobReason.NODE_NOT_AVAILABLE);
+
   private ImmediateStart() {}
 
   /**
@@ -181,11 +188,17 @@ public final class ImmediateStart {
           && !other.id().equals(job.id())
           && Objects.equals(other.request().reservation(), job.request().reservation())
           && Eligibility.reason(other, now) == null
+          && !isKeptBack(other.reason())
           && bars.of(other, snapshot.partitions().require(other.partition())) == null) {
         return false;
       }
     }
     return true;
+  }
+
+  /** True if free nodes would not help a job that waits for this. */
+  private static boolean isKeptBack(JobReason reason) {
+    return reason.limit() != null || KEPT_BACK.contains(reason);
   }
 
   private static Answer hindered(SlurmError error) {

@@ -20,6 +20,7 @@ import baton.controller.command.TimePassed;
 import baton.controller.model.Effect;
 import baton.controller.model.EffectKind;
 import baton.controller.model.Job;
+import baton.controller.model.JobReason;
 import baton.controller.model.JobRequest;
 import baton.controller.model.JobState;
 import baton.controller.model.LaunchState;
@@ -166,6 +167,23 @@ class HetJobTest {
     assertEquals(Reply.ACCEPTED, cluster.apply(kill(leader)).reply());
     assertEquals(JobState.CANCELLED, cluster.job(leader).state());
     assertEquals(JobState.CANCELLED, cluster.job(second).state());
+  }
+
+  /** It took the reason of an earlier component, and then its owner could release it. */
+  @Test
+  void aHeldComponentKeepsWhoHeldIt() {
+    JobId leader = submitted(1, 1);
+    JobId second = JobId.of(leader.value() + 1);
+    held(leader, JobReason.HELD_BY_USER);
+    held(second, JobReason.HELD_BY_ADMIN);
+    cluster.schedule();
+    assertEquals(JobReason.HELD_BY_USER, cluster.job(leader).reason());
+    assertEquals(JobReason.HELD_BY_ADMIN, cluster.job(second).reason());
+  }
+
+  private void held(JobId id, JobReason reason) {
+    Job held = cluster.job(id).toBuilder().priority(0).reason(reason).build();
+    cluster.show(state -> state.with(held));
   }
 
   @Test

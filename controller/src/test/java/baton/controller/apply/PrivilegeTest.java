@@ -14,6 +14,7 @@ import baton.controller.model.Association;
 import baton.controller.model.CoordinatedAccount;
 import baton.controller.model.Format;
 import baton.controller.model.JobRequest;
+import baton.controller.model.JobState;
 import baton.controller.model.Qos;
 import baton.controller.model.accounting.AssociationId;
 import baton.controller.model.accounting.QosId;
@@ -75,6 +76,11 @@ class PrivilegeTest {
     assertInstanceOf(
         Reply.JobAccepted.class,
         submit(cluster, Fixture.ROOT, own.toBuilder().userId(Uid.ROOT).build()));
+    cluster.configure(config -> config.slurmUserUid(ADMINISTRATOR.uid()));
+    Reply accepted = submit(cluster, ADMINISTRATOR, own);
+    cluster.schedule();
+    JobId id = assertInstanceOf(Reply.JobAccepted.class, accepted).jobId();
+    assertEquals(JobState.RUNNING, cluster.job(id).state());
   }
 
   private static Fixture accounted() {

@@ -6,12 +6,10 @@ import baton.controller.apply.change.Reply;
 import baton.controller.apply.change.ReservationRule;
 import baton.controller.command.AccountingChanged;
 import baton.controller.lifecycle.job.JobLifecycle;
-import baton.controller.lifecycle.limit.MinuteLimits;
 import baton.controller.lifecycle.limit.WallLimits;
 import baton.controller.lifecycle.reservation.AllowedNames;
 import baton.controller.model.Accounting;
 import baton.controller.model.Association;
-import baton.controller.model.CountedFor;
 import baton.controller.model.Job;
 import baton.controller.model.JobRequest;
 import baton.controller.model.Partition;
@@ -173,14 +171,10 @@ public final class AccountingLists {
 
   private static void adjustTimeLimit(Change change, Job job) {
     long minutes =
-        WallLimits.tightest(
-            change.state(), job.request(), job.partition(), job.associationId(), job.qosId());
-    if (change.follows(AccountingRule.OPEN_JOBS_FOLLOW_LIMITS)) {
-      minutes =
-          Math.min(
-              minutes,
-              MinuteLimits.given(change.state(), job.request(), CountedFor.of(job), change.now()));
-    }
+        change.follows(AccountingRule.OPEN_JOBS_FOLLOW_LIMITS)
+            ? WallLimits.left(change.state(), job, change.now())
+            : WallLimits.tightest(
+                change.state(), job.request(), job.partition(), job.associationId(), job.qosId());
     if (minutes != job.timeLimitMinutes()) {
       JobRequest request = job.request().toBuilder().timeLimitMinutes(minutes).build();
       change.put(job.toBuilder().request(request).timeLimitMinutes(minutes).timeLimitFollows(true));

@@ -117,7 +117,7 @@ final class NewPartitions {
     Partition partition = JobsPartition.of(change.state(), job, change.partition(name));
     PartitionAdmission.Bar bar =
         new PartitionAdmission(change.state())
-            .limits(PartitionAdmission.Applicant.of(job), partition);
+            .limits(PartitionAdmission.Applicant.of(change.state(), job), partition);
     // An owner who is not in the groups of a partition may be no bar to naming it.
     boolean strangerWaits =
         Behaviour.STRANGERS_MAY_QUEUE.in(StandIn.of(change.config()))

@@ -102,18 +102,22 @@ public final class StartLimits {
 
   /**
    * slurmctld judges what a job gets. Its request may say too little for that: {@code -n8} counts
-   * as one node, and {@code --exclusive} as one CPU.
+   * as one node, {@code --exclusive} as one CPU, and {@code --mem=0} as the memory of the first
+   * node.
    */
   private JobReason ofAmounts(LimitedJob limited, Partition partition) {
     Job job = limited.job();
     JobReason reason = met(limited, JobTres.asked(state, job.request(), partition));
-    if (reason == null || partition == null || !TresLimits.dependsOnNodes(reason)) {
+    if (reason == null || partition == null) {
+      return reason;
+    }
+    if (job.request().memoryMiB() != 0 && !TresLimits.dependsOnNodes(reason)) {
       return reason;
     }
     Optional<Allocation> likely = prospect.of(job, partition);
     return likely.isEmpty()
         ? reason
-        : met(limited, JobTres.of(state, job, partition, likely.get()));
+        : met(limited, JobTres.judged(state, job, partition, likely.get()));
   }
 
   private JobReason met(LimitedJob limited, JobTres amounts) {
@@ -141,7 +145,7 @@ public final class StartLimits {
         ? new TresLimits(
                 books,
                 asStarted(job, partition.name()),
-                Amounts.of(JobTres.of(state, job, partition, allocation)),
+                Amounts.of(JobTres.judged(state, job, partition, allocation)),
                 books.use().nodes(allocation))
             .met()
         : null;

@@ -55,6 +55,18 @@ public final class WallLimits {
     if (job.timeLimitMinutes() != NoVal.NO_VAL) {
       return;
     }
+    long minutes = left(state, job, now);
+    if (minutes != NoVal.NO_VAL) {
+      next.request(job.request().toBuilder().timeLimitMinutes(minutes).build())
+          .timeLimitMinutes(minutes)
+          .timeLimitFollows(true);
+    }
+  }
+
+  /**
+   * Minutes that limits leave a job; NO_VAL if they say nothing, or no partition allows so much.
+   */
+  public static long left(ClusterState state, Job job, Instant now) {
     long minutes =
         Math.min(
             tightest(state, job.request(), job.partition(), job.associationId(), job.qosId()),
@@ -65,9 +77,7 @@ public final class WallLimits {
             .flatMap(name -> state.partitions().get(name).stream())
             .map(partition -> JobsPartition.of(state, limited, job.qosId(), partition))
             .anyMatch(partition -> minutes <= partition.maxTimeMinutes());
-    if (minutes != NoVal.NO_VAL && isAllowed) {
-      next.request(limited).timeLimitMinutes(minutes).timeLimitFollows(true);
-    }
+    return isAllowed ? minutes : NoVal.NO_VAL;
   }
 
   private static long tightest(

@@ -15,6 +15,7 @@ import baton.controller.model.resource.Tres;
 import baton.protocol.error.SlurmError;
 import baton.protocol.type.Behaviour;
 import baton.protocol.type.NoVal;
+import baton.protocol.type.Uid;
 import java.util.List;
 
 /**
@@ -59,9 +60,13 @@ public final class PartitionAdmission {
   public record Applicant(
       JobRequest request, long timeLimitMinutes, CountedFor whose, boolean superUser) {
     /** A job that waits. */
-    public static Applicant of(Job job) {
-      boolean root = job.request().userId().value() == 0;
-      return new Applicant(job.request(), job.timeLimitMinutes(), CountedFor.of(job), root);
+    public static Applicant of(ClusterState state, Job job) {
+      Uid owner = job.request().userId();
+      boolean superUser =
+          owner.equals(Uid.ROOT)
+              || (owner.equals(state.config().slurmUserUid())
+                  && state.facts().format().atLeast(Format.V5));
+      return new Applicant(job.request(), job.timeLimitMinutes(), CountedFor.of(job), superUser);
     }
 
     public Applicant withTimeLimit(long minutes) {

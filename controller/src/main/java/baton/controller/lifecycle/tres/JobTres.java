@@ -70,6 +70,20 @@ public record JobTres(Tres tres, OtherTres others, double billing) {
         OtherTres.held(state.accounting(), allocation, job.request().licenses()));
   }
 
+  /**
+   * What limits judge of that before the start. A limit on one type of a generic resource does not
+   * hold back a job that asked for any type, unless it takes whole nodes.
+   */
+  public static JobTres judged(
+      ClusterState state, Job job, Partition partition, Allocation allocation) {
+    JobTres given = of(state, job, partition, allocation);
+    if (allocation.wholeNode() == 1 || !given.others().hasTypes()) {
+      return given;
+    }
+    OtherTres asked = OtherTres.asked(state.accounting(), job.request());
+    return billed(state, partition, given.tres(), given.others().withTypesOf(asked));
+  }
+
   private static Tres held(ClusterState state, Allocation allocation) {
     Tres held = NodeResources.heldBy(allocation);
     long cpus = 0;

@@ -145,6 +145,21 @@ public record OtherTres(Map<TresKind, Long> amounts) {
     return count;
   }
 
+  boolean hasTypes() {
+    return amounts.keySet().stream().anyMatch(OtherTres::isTyped);
+  }
+
+  /** The same without those types of generic resources, such as gpu:a100, that the other lacks. */
+  OtherTres withTypesOf(OtherTres other) {
+    Map<TresKind, Long> kept = new LinkedHashMap<>(amounts);
+    kept.keySet().removeIf(kind -> isTyped(kind) && !other.amounts.containsKey(kind));
+    return new OtherTres(kept);
+  }
+
+  private static boolean isTyped(TresKind kind) {
+    return GRES.equals(kind.type()) && kind.name().contains(":");
+  }
+
   /** Of one by its name, such as {@code license/matlab}. */
   public long of(String name) {
     return amounts.entrySet().stream()

@@ -157,7 +157,7 @@ final class JobDescriptions {
         .warnTimeSeconds(orZero16(asked.warnTime()))
         .priorityAsked(asked.priority())
         .nice(asked.nice() == NoVal.NO_VAL ? Nice.OFFSET : asked.nice())
-        .siteFactor(asked.siteFactor() == NoVal.NO_VAL ? Nice.OFFSET : asked.siteFactor());
+        .siteFactor(Nice.OFFSET); // the site's to set, by an update, and never the submitter's
   }
 
   /** How many nodes are named; 1 if none are, or no proper ones. */

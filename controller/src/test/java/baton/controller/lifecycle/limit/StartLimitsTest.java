@@ -14,22 +14,29 @@ import baton.controller.command.JobChanges;
 import baton.controller.command.RequeueJob;
 import baton.controller.command.TimePassed;
 import baton.controller.command.UpdateJob;
+import baton.controller.lifecycle.gres.GresFlag;
 import baton.controller.lifecycle.job.JobArrays;
 import baton.controller.lifecycle.partition.PartitionAdmission;
 import baton.controller.model.CountedFor;
+import baton.controller.model.GresLine;
 import baton.controller.model.Job;
 import baton.controller.model.JobReason;
 import baton.controller.model.JobRequest;
 import baton.controller.model.JobState;
+import baton.controller.model.NodeDefinition;
+import baton.controller.model.NodeName;
+import baton.controller.model.Parameter;
 import baton.controller.model.Partition;
 import baton.controller.model.accounting.QosId;
 import baton.controller.model.accounting.TresAmounts;
 import baton.controller.model.flag.QosFlag;
+import baton.controller.scheduler.ImmediateStart;
 import baton.protocol.error.SlurmError;
 import baton.protocol.type.JobId;
 import baton.protocol.type.NoVal;
 import baton.protocol.type.Release;
 import java.util.List;
+import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.Test;
 
 /** What limits mean beside each other, for jobs that run, and for whom they are lifted. */
@@ -368,5 +375,70 @@ class StartLimitsTest {
     cluster.end(first, 0);
     JobId third = cluster.accepted(Fixture.batch().minCpus(4));
     assertNotNull(cluster.job(third).accrueTime());
+  }
+
+  /** srun --immediate failed on idle nodes. */
+  @Test
+  void aJobThatWaitsForALimitDoesNotGoFirst() {
+    limited.alice(one -> one.maxTresPerJob(ONE));
+    JobId big = cluster.accepted(Fixture.batch().minCpus(2));
+    cluster.schedule();
+    assertEquals(JobReason.ASSOC_MAX_CPU_PER_JOB, cluster.job(big).reason());
+    Job small = cluster.job(cluster.accepted(Fixture.batch()));
+    assertNotNull(ImmediateStart.of(cluster.state(), small, cluster.now()).start());
+  }
+
+  @Test
+  void allMemoryIsThatOfTheNodeThatTheJobGets() {
+    redefine("n2", node -> node.realMemoryMiB(400));
+    limited.alice(one -> one.maxTresPerJob(TresAmounts.of("2=500")));
+    JobId small = cluster.accepted(Fixture.batch().memoryMiB(0).requiredNodes("n2"));
+    JobId large = cluster.accepted(Fixture.batch().memoryMiB(0).requiredNodes("n1"));
+    cluster.schedule();
+    assertEquals(JobState.RUNNING, cluster.job(small).state());
+    assertEquals(JobReason.ASSOC_MAX_MEM_PER_JOB, cluster.job(large).reason());
+  }
+
+  /** The job waited for ever, whatever other GPUs were free. */
+  @Test
+  void aLimitOnOneTypeOfGpuHoldsOnlyJobsThatAskForIt() {
+    Parameter types = Parameter.builder().name("GresTypes").value("gpu").build();
+    limited.configure(config -> config.parameters(List.of(Fixture.SLURMDBD, types)));
+    redefine("n1", node -> node.gres("gpu:a100:2"));
+    GresLine gpus =
+        GresLine.builder()
+            .name("gpu")
+            .type("a100")
+            .count(2)
+            .flags(GresFlag.HAS_FILE | GresFlag.HAS_TYPE)
+            .build();
+    cluster.register(NodeName.of("n1"), told -> told.gres(List.of(gpus)));
+    limited.alice(one -> one.maxTresPerJob(TresAmounts.of("1002=0")));
+    JobId any = cluster.accepted(Fixture.batch().tresPerNode("gres/gpu:1"));
+    JobId typed = cluster.accepted(Fixture.batch().tresPerNode("gres/gpu:a100:1"));
+    cluster.schedule();
+    assertEquals(JobState.RUNNING, cluster.job(any).state());
+    assertEquals(JobReason.ASSOC_MAX_GRES_PER_JOB, cluster.job(typed).reason());
+  }
+
+  private void redefine(String name, UnaryOperator<NodeDefinition.Builder> changes) {
+    List<NodeDefinition> nodes =
+        cluster.state().config().nodes().stream()
+            .map(
+                one ->
+                    one.name().value().equals(name) ? changes.apply(one.toBuilder()).build() : one)
+            .toList();
+    limited.configure(config -> config.nodes(nodes));
+  }
+
+  /** It got the limit, and waited for PartitionTimeLimit for ever. */
+  @Test
+  void aJobThatNamedNoTimeTakesNoLimitBeyondMaxTime() {
+    limited.partition(one -> one.maxTimeMinutes(60));
+    JobId open = cluster.accepted(Fixture.batch().timeLimitMinutes(NoVal.NO_VAL));
+    limited.qos(one -> one.maxWallMinutesPerJob(1440));
+    cluster.schedule();
+    assertEquals(JobState.RUNNING, cluster.job(open).state());
+    assertEquals(60, cluster.job(open).timeLimitMinutes());
   }
 }
