@@ -466,6 +466,20 @@ class LoopbackTest {
     }
   }
 
+  /** A port probe held its place until the idle timeout, and delayed a stop as long. */
+  @Test
+  void aConnectionThatEndsWithoutARequestIsClosed() throws Exception {
+    Duration never = Duration.ofHours(1);
+    ServerLimits patient =
+        new ServerLimits(1 << 20, 4 << 20, 8, 32, 8, Set.of(), never, never, never, never);
+    InetSocketAddress peer = serve(patient, request -> now(Answer.success()));
+    try (Socket probe = new Socket(peer.getAddress(), peer.getPort())) {
+      until(() -> server.openConnections() == 1);
+      probe.shutdownOutput();
+      until(() -> server.openConnections() == 0);
+    }
+  }
+
   /** With no room for another connection, the second one waits in the kernel's backlog. */
   @Test
   void drainingAnswersWhatWasNotAcceptedYet() throws Exception {

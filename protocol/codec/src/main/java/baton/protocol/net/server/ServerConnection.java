@@ -9,6 +9,7 @@ import baton.protocol.type.Release;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
+import io.netty.channel.socket.ChannelInputShutdownEvent;
 import io.netty.util.ReferenceCountUtil;
 import io.netty.util.concurrent.ScheduledFuture;
 import java.io.IOException;
@@ -143,6 +144,15 @@ public final class ServerConnection extends ChannelInboundHandlerAdapter {
       log.debug("{}: {}", ctx.channel().remoteAddress(), malformed.getMessage());
       end(ctx, Event.MALFORMED);
     }
+  }
+
+  /** The peer sends no more. A whole request is still answered; nothing else is waited for. */
+  @Override
+  public void userEventTriggered(ChannelHandlerContext ctx, Object event) {
+    if (event instanceof ChannelInputShutdownEvent && !arrived) {
+      ctx.close();
+    }
+    ctx.fireUserEventTriggered(event);
   }
 
   /** It is closed, or stays open for another kind of messages. */
