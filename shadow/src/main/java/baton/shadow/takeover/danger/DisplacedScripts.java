@@ -35,8 +35,8 @@ public final class DisplacedScripts {
         : Optional.of(
             new Danger(
                 jobs.stream().map(JobId::toString).toList(),
-                "slurmctld would kill them within half an hour: it counts their nodes in another"
-                    + " order, and looks for the script on the wrong one",
-                "let them end, and keep new jobs of several nodes from starting meanwhile"));
+                "slurmctld would kill such a job within half an hour: it counts the job's nodes in"
+                    + " another order, and looks for the script on the wrong one",
+                "wait for its end, and keep new jobs of several nodes from starting meanwhile"));
   }
 }
