@@ -3,6 +3,7 @@ package baton.controller.apply.accounting;
 import baton.controller.apply.change.AccountingRule;
 import baton.controller.apply.change.Change;
 import baton.controller.lifecycle.accounting.ClusterRecords;
+import baton.controller.lifecycle.node.NodeLifecycle;
 import baton.controller.lifecycle.reservation.Reservations;
 import baton.controller.lifecycle.tres.NodeBilling;
 import baton.controller.model.ClusterState;
@@ -41,11 +42,21 @@ final class NodeRecords {
         wasOut
             && (before.baseState() != node.baseState()
                 || !Objects.equals(before.reason(), node.reason()));
-    if (isOut && (!wasOut || otherwise)) {
+    boolean otherPower =
+        before != null
+            && isPoweredDown(before) != isPoweredDown(node)
+            && change.follows(AccountingRule.POWERED_DOWN_NODES_HAVE_EVENTS);
+    if (otherPower && isPoweredDown(node) && NodeLifecycle.has(before, NodeFlag.POWERING_DOWN)) {
+      tellLost(node.toBuilder().reason("Powered down after SuspendTimeout").build());
+    } else if (isOut && (!wasOut || otherwise || otherPower)) {
       tellLost(node);
     } else if (wasOut && !isOut) {
       DbdQueue.tell(change, MessageType.DBD_NODE_STATE, ClusterRecords.up(node, change.now()));
     }
+  }
+
+  private static boolean isPoweredDown(Node node) {
+    return NodeLifecycle.has(node, NodeFlag.POWERED_DOWN);
   }
 
   void tellAnew(Node node) {

@@ -215,7 +215,13 @@ public final class Records {
 
   private void started(Job job) {
     start(job);
-    StepStarts.withJob(change, job);
+    if (!beginsWithLaunch() || !StepStarts.areOwed(job)) {
+      StepStarts.withJob(change, job);
+    }
+  }
+
+  private boolean beginsWithLaunch() {
+    return change.follows(AccountingRule.RECORDS_BEGIN_WITH_THE_LAUNCH);
   }
 
   private void start(Job job) {
@@ -258,6 +264,8 @@ public final class Records {
     }
     if (before != null && !Objects.equals(before.resizeTime(), job.resizeTime()) && !isNew(job)) {
       resized(before, job);
+    } else if (beginsWithLaunch() && StepStarts.areLaunched(before, job)) {
+      started(job); // its start is later if its nodes had to boot
     } else if (isNew(job) || isOther(before, job)) {
       start(job);
     }

@@ -42,7 +42,7 @@ final class ReservationRecords {
       tell(
           MessageType.DBD_REMOVE_RESV,
           keeps
-              ? ClusterRecords.reservationOver(change.state(), before, change.now())
+              ? ClusterRecords.reservationOver(change.state(), before, endOf(before))
               : ClusterRecords.reservation(change.state(), before, null));
     } else if (before == null && now != null) {
       add(now);
@@ -61,6 +61,12 @@ final class ReservationRecords {
               begun(now, recordStart(before, now)),
               ClusterRecords.startOfRecord(before)));
     }
+  }
+
+  /** One whose jobs overran it is removed after its end. */
+  private Instant endOf(Reservation removed) {
+    Instant end = removed.end();
+    return end != null && end.isBefore(change.now()) ? end : change.now();
   }
 
   /** slurmdbd tells records apart by number and start, so the number may stay. */

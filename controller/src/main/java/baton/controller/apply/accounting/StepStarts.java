@@ -33,13 +33,22 @@ final class StepStarts {
   }
 
   /**
-   * True for an imported job that waits for its nodes, for PrologSlurmctld or for another
-   * component: slurmctld tells of these steps only when it launches them.
+   * True for a job that waits for its nodes, for PrologSlurmctld or for another component:
+   * slurmctld tells of these steps only when it launches them.
    */
   static boolean areOwed(Job job) {
     return JobLifecycle.isRunning(job)
         && (JobLifecycle.isConfiguring(job)
             || (HetGroups.hasScript(job) && job.launchState() == LaunchState.NONE));
+  }
+
+  /**
+   * True if that wait has ended.
+   *
+   * @param before null for a new job
+   */
+  static boolean areLaunched(Job before, Job job) {
+    return before != null && areOwed(before) && JobLifecycle.isRunning(job) && !areOwed(job);
   }
 
   /** A step of srun may have begun, or have another limit. */

@@ -98,7 +98,13 @@ public enum AccountingRule implements Rule {
   DEFICITS_STAY_UNTIL_NEWS(Format.V5),
 
   /** The event of a node that is out says whether a maintenance covers it: that is planned time. */
-  LOST_NODES_TELL_OF_MAINTENANCE(Format.V5);
+  LOST_NODES_TELL_OF_MAINTENANCE(Format.V5),
+
+  /** A node that is powered down begins an event of its own: that is planned time, too. */
+  POWERED_DOWN_NODES_HAVE_EVENTS(Format.V5),
+
+  /** A job's time, and its script and external step, are recorded from when its nodes are ready. */
+  RECORDS_BEGIN_WITH_THE_LAUNCH(Format.V5);
 
   private final Format since;
 

@@ -16,6 +16,7 @@ import baton.controller.model.ClusterConfig;
 import baton.controller.model.ClusterState;
 import baton.controller.model.Partition;
 import baton.controller.model.PartitionName;
+import baton.controller.model.RemoteLicense;
 import baton.controller.model.TresKind;
 import baton.controller.model.collection.SortedTable;
 import baton.controller.replication.proposal.CommitOutcome;
@@ -84,6 +85,8 @@ public final class DbdAgent implements Agent {
   private SessionWatch watch;
   private DbdClusterTres told;
   private Described described;
+  private boolean clusterRefused;
+  private long refusedNanos;
   private long triedNanos;
   private boolean tried;
   private boolean awaitsProof;
@@ -99,7 +102,8 @@ public final class DbdAgent implements Agent {
   private record Described(
       ClusterConfig config,
       List<TresKind> tres,
-      SortedTable<PartitionName, Partition> partitions) {}
+      SortedTable<PartitionName, Partition> partitions,
+      List<RemoteLicense> licenses) {}
 
   /**
    * @param port where slurmdbd finds this controller
@@ -364,8 +368,14 @@ public final class DbdAgent implements Agent {
   /** The cluster is told of when it is otherwise than it was told last. */
   private void tellCluster() throws IOException {
     ClusterState state = log.state();
-    Described next = new Described(state.config(), state.accounting().tres(), state.partitions());
-    if (next.equals(described)) {
+    Described next =
+        new Described(
+            state.config(),
+            state.accounting().tres(),
+            state.partitions(),
+            state.facts().remoteLicenses());
+    if (next.equals(described)
+        || (clusterRefused && time.monotonicNanos() - refusedNanos < RETRY_NANOS)) {
       return;
     }
     DbdClusterTres now = ClusterRecords.cluster(state, log.now());
@@ -375,18 +385,26 @@ public final class DbdAgent implements Agent {
       return;
     }
     long code = returnCode(MessageType.DBD_CLUSTER_TRES, now);
+    boolean first = code == FIRST_REGISTRATION;
+    boolean isNews = first || code == NODES_CHANGED || code == TRES_CHANGED;
+    if (code != 0 && !isNews) {
+      if (!clusterRefused) {
+        LOG.warn("slurmdbd does not take the cluster's nodes: error {}; trying again", code);
+      }
+      clusterRefused = true;
+      refusedNanos = time.monotonicNanos();
+      return;
+    }
+    clusterRefused = false;
     told = now;
     described = next;
-    boolean first = code == FIRST_REGISTRATION;
-    if (first || code == NODES_CHANGED || code == TRES_CHANGED) {
+    if (isNews) {
       commit(
           TellDbdAnew.builder()
               .time(log.now())
               .jobs(first)
               .reservations(first || code == NODES_CHANGED)
               .build());
-    } else if (code != 0) {
-      LOG.warn("slurmdbd does not take the cluster's nodes: error {}", code);
     }
   }
 

@@ -11,6 +11,7 @@ import baton.controller.lifecycle.tres.OtherTres;
 import baton.controller.lifecycle.tres.ReservedTres;
 import baton.controller.lifecycle.tres.TresId;
 import baton.controller.model.ClusterState;
+import baton.controller.model.Format;
 import baton.controller.model.Holding;
 import baton.controller.model.Node;
 import baton.controller.model.NodeName;
@@ -45,7 +46,6 @@ public final class ClusterRecords {
   private static final int IS_UP = 2;
   private static final String GPUS = "gres/gpu";
   private static final List<String> USE_OF_GPUS = List.of("gres/gpumem", "gres/gpuutil");
-  private static final long OFF = NodeFlag.POWERED_DOWN | NodeFlag.POWERING_DOWN;
 
   private ClusterRecords() {}
 
@@ -126,15 +126,20 @@ public final class ClusterRecords {
 
   /** True for a node that counts as lost: it is down, or drained and nobody is left there. */
   public static boolean isOut(ClusterState state, Node node) {
+    boolean old = !state.facts().format().atLeast(Format.V5);
     return NodeLifecycle.isDown(node)
         || node.baseState() == NodeState.FUTURE
-        || NodeLifecycle.has(node, NodeFlag.FAIL | OFF)
-        || (NodeLifecycle.has(node, NodeFlag.DRAIN) && !isUsed(state, node));
+        || NodeLifecycle.has(node, NodeFlag.FAIL | NodeFlag.POWERED_DOWN)
+        || (old && NodeLifecycle.has(node, NodeFlag.POWERING_DOWN))
+        || (NodeLifecycle.has(node, NodeFlag.DRAIN) && !isUsed(state, node, old));
   }
 
-  private static boolean isUsed(ClusterState state, Node node) {
+  /**
+   * @param old true before format 5, when a requeued job did not count while its node cleaned up
+   */
+  private static boolean isUsed(ClusterState state, Node node, boolean old) {
     for (Holding holding : state.holdingsOn(node.name())) {
-      if (!JobLifecycle.isPending(state.jobs().require(holding.jobId()))) {
+      if (!old || !JobLifecycle.isPending(state.jobs().require(holding.jobId()))) {
         return true;
       }
     }

@@ -577,4 +577,23 @@ class RecordsTest {
     assertEquals("r60", cluster.job(id).request().reservation());
     assertEquals(List.of(MessageType.DBD_REMOVE_RESV), types());
   }
+
+  @Test
+  void aReservationThatIsRemovedLateKeepsItsEnd() {
+    Instant end = cluster.now().plusSeconds(60);
+    ReservationChanges.Builder brief =
+        ReservationChanges.builder().name("r").users("2001").nodes("n1").start(cluster.now());
+    cluster.apply(
+        UpdateReservation.builder()
+            .time(cluster.now())
+            .caller(Fixture.ROOT)
+            .create(true)
+            .changes(brief.durationMinutes(1).build())
+            .build());
+    told();
+    cluster.pass(90);
+    cluster.apply(TimePassed.builder().time(cluster.now()).build());
+    DbdReservation over = assertInstanceOf(DbdReservation.class, told().get(0).body());
+    assertEquals(end.getEpochSecond(), over.previousStartTime());
+  }
 }

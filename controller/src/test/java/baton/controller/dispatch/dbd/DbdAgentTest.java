@@ -470,4 +470,20 @@ class DbdAgentTest {
     work();
     work();
   }
+
+  /** It counted as told, and sreport kept the cluster's old size. */
+  @Test
+  void theClusterIsToldAgainAfterARefusal() {
+    slurmdbd.refused.put(MessageType.DBD_CLUSTER_TRES, SLURM_ERROR);
+    work();
+    assertEquals(1, timesTold(MessageType.DBD_CLUSTER_TRES));
+    slurmdbd.refused.clear();
+    work();
+    work();
+    assertEquals(2, timesTold(MessageType.DBD_CLUSTER_TRES));
+  }
+
+  private long timesTold(MessageType type) {
+    return slurmdbd.told.stream().filter(message -> message.type() == type).count();
+  }
 }
