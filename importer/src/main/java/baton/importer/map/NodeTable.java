@@ -103,7 +103,7 @@ public final class NodeTable {
             state.config().toBuilder().nodes(loaded(state.config(), release, saved)).build());
     return state.jobs().values().stream()
         .filter(job -> JobLifecycle.isRunning(job) || JobLifecycle.isSuspended(job))
-        .filter(job -> job.request().batch() && job.request().batchFeatures() == null)
+        .filter(job -> job.request().batch())
         .filter(job -> isScriptFirst(job, state.order()) && !isScriptFirst(job, table))
         .map(Job::id)
         .toList();

@@ -5,13 +5,17 @@ import baton.controller.conf.SlurmConf;
 import baton.controller.conf.node.PartitionLine;
 import baton.controller.lifecycle.job.JobLifecycle;
 import baton.controller.model.ClusterState;
+import baton.controller.model.Job;
 import baton.controller.model.PartitionName;
 import baton.controller.model.Reservation;
 import baton.protocol.type.Behaviour;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Collection;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -54,6 +58,40 @@ record HandMadePartitions(List<String> names, List<String> jobs, List<String> re
             .toList();
     return new HandMadePartitions(
         made.stream().map(PartitionName::value).sorted().toList(), jobs, reservations);
+  }
+
+  /** Those that these jobs name, where the cluster's partitions are not at hand. */
+  static HandMadePartitions ofJobs(Collection<Job> all, SlurmConf conf) {
+    Set<String> configured =
+        conf.partitions().stream().map(PartitionLine::name).collect(Collectors.toSet());
+    Set<String> names = new TreeSet<>();
+    List<String> jobs = new ArrayList<>();
+    for (Job job : all) {
+      List<String> made =
+          Stream.concat(Stream.ofNullable(job.partition()), job.request().partitions().stream())
+              .map(PartitionName::value)
+              .filter(name -> !configured.contains(name))
+              .toList();
+      if (!made.isEmpty() && !JobLifecycle.isFinished(job)) {
+        names.addAll(made);
+        jobs.add(job.id().toString());
+      }
+    }
+    return new HandMadePartitions(List.copyOf(names), jobs, List.of());
+  }
+
+  /** What the site's start of slurmctld would cost, and what to do; empty if it costs nothing. */
+  Optional<String> lossAtStart(Move move) throws InterruptedException {
+    if (!areUsed() || areKeptBy(move.site().conf()) || move.slurmctld().keepsAll()) {
+      return Optional.empty();
+    }
+    return Optional.of(
+        "slurmctld would lose %s: slurm.conf does not have them. Add the partitions there%s"
+            .formatted(
+                this,
+                move.site().canKeepAll()
+                    ? ", or start slurmctld with " + StartCommand.advice()
+                    : ""));
   }
 
   private static Stream<PartitionName> partitionsOf(Reservation reservation) {

@@ -14,6 +14,7 @@ import baton.importer.state.Fault;
 import baton.shadow.takeover.danger.Danger;
 import baton.shadow.takeover.danger.DisplacedScripts;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -58,6 +59,7 @@ public final class Handback {
     ClusterState before = move.controllers().state();
     Ownership owner = before.facts().ownership();
     if (!owner.runs() && move.mark().reason().equals(Optional.of(ClusterMark.Reason.MOVING))) {
+      requireKept(HandMadePartitions.ofJobs(before.jobs().values(), move.site().conf()));
       giveUp(dryRun);
       return;
     }
@@ -128,14 +130,9 @@ public final class Handback {
 
   /** slurmctld fails the jobs of partitions that it does not have. */
   private void requireKept(HandMadePartitions made) throws Refused, InterruptedException {
-    boolean kept = move.slurmctld().keepsAll() || HandMadePartitions.areKeptBy(move.site().conf());
-    if (made.areUsed() && !kept) {
-      throw new Refused(
-          "slurmctld would lose "
-              + made
-              + ": slurm.conf does not have them. Add the partitions there, or start slurmctld with"
-              + " "
-              + StartCommand.advice());
+    Optional<String> loss = made.lossAtStart(move);
+    if (loss.isPresent()) {
+      throw new Refused(loss.get());
     }
   }
 
@@ -165,11 +162,13 @@ public final class Handback {
    * happened, and scripts need neither be fetched nor written while nobody serves.
    */
   private List<Fault> export(ClusterState state, FetchedBlobs blobs, StateSwap swap)
-      throws IOException {
+      throws IOException, Refused {
     SavedFiles kept = new SavedFiles(state.facts().savedFiles(), blobs);
-    requireScriptsFound(state, kept);
     try {
+      requireScriptsFound(state, kept);
       return StateExporter.export(state, kept, blobs, move.site().release(), written, swap.next());
+    } catch (UncheckedIOException failure) {
+      throw failure.getCause();
     } catch (IOException failure) {
       boolean full = Files.getFileStore(swap.next()).getUsableSpace() < LITTLE_ROOM;
       throw full
@@ -184,10 +183,10 @@ public final class Handback {
   }
 
   /** Also asked of the last state: such a job may start while the first one is written. */
-  private void requireScriptsFound(ClusterState state, SavedFiles kept) throws IOException {
+  private void requireScriptsFound(ClusterState state, SavedFiles kept) throws Refused {
     Danger lost = DisplacedScripts.of(state, kept, move.site().release()).orElse(null);
     if (lost != null) {
-      throw new IOException(
+      throw new Refused(
           "%s: %s; %s"
               .formatted(
                   HandMadePartitions.list("job", lost.jobs()), lost.reason(), lost.remedy()));
@@ -195,7 +194,7 @@ public final class Handback {
   }
 
   /** Only looks what slurmctld could be given. */
-  private void exportAhead(ClusterState state) throws IOException {
+  private void exportAhead(ClusterState state) throws IOException, Refused {
     StateSwap ahead = move.site().swap();
     try (FetchedBlobs blobs = new FetchedBlobs(move.controllers()::blob)) {
       tellAhead(export(state, blobs, ahead));
@@ -252,6 +251,8 @@ public final class Handback {
       return last;
     } catch (IOException failure) {
       throw takeBack(swap, failure);
+    } catch (Refused late) {
+      throw takeBack(swap, new IOException(late.getMessage(), late));
     } catch (RuntimeException | OutOfMemoryError | StackOverflowError thrown) {
       throw takeBack(swap, Move.failure(thrown));
     }

@@ -119,6 +119,8 @@ public final class Takeover {
       SavedAnew.requireRoom(move.site().state());
     }
     prepare(configured);
+    lossAtStart()
+        .ifPresent(loss -> move.say("if this fails, slurmctld is not started again: %s", loss));
     if (running.isPresent()) {
       awaitLaunches(seen.live().orElseThrow());
       // even a healthy one may skip its last save, if one of its threads holds a lock just then
@@ -348,6 +350,14 @@ public final class Takeover {
     if (move.slurmctld().answering().isPresent()) {
       return;
     }
+    Optional<String> loss = lossAtStart();
+    if (loss.isPresent()) {
+      move.interruption().arrives("nobody runs");
+      throw new IOException(
+          "NOBODY RUNS THE CLUSTER, and its jobs run on: %s. %s.\nOr run this again."
+              .formatted(failure.getMessage(), loss.get()),
+          failure);
+    }
     try {
       move.slurmctld().start();
     } catch (IOException second) {
@@ -359,6 +369,13 @@ public final class Takeover {
               + "\nMend that and start slurmctld, or run this again.",
           second);
     }
+  }
+
+  /** No controller for a while is better than one that ends jobs. */
+  private Optional<String> lossAtStart() throws InterruptedException {
+    return move.site().start().isEmpty()
+        ? Optional.empty()
+        : HandMadePartitions.ofJobs(ahead.jobs().values(), move.site().conf()).lossAtStart(move);
   }
 
   private IOException stayed(IOException failure) {

@@ -87,6 +87,13 @@ final class PlayedSite implements AutoCloseable {
   private final SlurmConf conf;
 
   PlayedSite(Path directory) throws Exception {
+    this(directory, UnaryOperator.identity());
+  }
+
+  /**
+   * @param edit makes the site's slurm.conf of the one that the state was saved with
+   */
+  PlayedSite(Path directory, UnaryOperator<String> edit) throws Exception {
     state = directory.resolve("state");
     running = directory.resolve("running");
     start = "touch '" + running + "'";
@@ -96,7 +103,7 @@ final class PlayedSite implements AutoCloseable {
     Path file = directory.resolve("slurm.conf");
     Files.writeString(
         file,
-        Files.readString(FIXTURES.resolve("slurm.conf"))
+        edit.apply(Files.readString(FIXTURES.resolve("slurm.conf")))
             .replaceAll("(?m)^ClusterName=.*$", "ClusterName=state2411")
             .replaceAll("(?m)^SlurmUser=.*$", "SlurmUser=" + System.getProperty("user.name")));
     conf = LoadedConfiguration.quietly(file, RELEASE);

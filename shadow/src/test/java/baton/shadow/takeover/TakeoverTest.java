@@ -178,6 +178,19 @@ final class TakeoverTest {
     staysWithSlurmctld();
   }
 
+  /** Started without -R, it ended the jobs of a partition that slurm.conf lacks. */
+  @Test
+  void aFailureStartsNoSlurmctldThatWouldEndJobs(@TempDir Path other) throws Exception {
+    site.close();
+    site = new PlayedSite(other, conf -> conf.replace("PartitionName=main", "PartitionName=new"));
+    site.stop += " && truncate -s 100 '" + site.state + "/job_state'";
+    String failure = assertThrows(IOException.class, this::takeOver).getMessage();
+    assertTrue(failure.startsWith("NOBODY RUNS THE CLUSTER, and its jobs run on"), failure);
+    assertTrue(failure.contains("would lose partition main, with jobs "), failure);
+    assertTrue(site.said().contains("if this fails, slurmctld is not started again"), site::said);
+    assertFalse(site.isRunning());
+  }
+
   @Test
   void aSlurmctldThatWasDeadIsNotSaidToRunAgain() throws Exception {
     Files.delete(directory.resolve("running"));
