@@ -181,6 +181,19 @@ class HetJobTest {
     assertEquals(JobReason.HELD_BY_ADMIN, cluster.job(second).reason());
   }
 
+  @Test
+  void soItDoesWhenAllAreRequeued() {
+    JobId leader = submitted(1, 1);
+    JobId second = JobId.of(leader.value() + 1);
+    cluster.schedule();
+    held(leader, JobReason.HELD_BY_USER);
+    held(second, JobReason.HELD_BY_ADMIN);
+    requeue(leader);
+    cleanUp();
+    cluster.schedule();
+    assertEquals(JobReason.HELD_BY_ADMIN, cluster.job(second).reason());
+  }
+
   private void held(JobId id, JobReason reason) {
     Job held = cluster.job(id).toBuilder().priority(0).reason(reason).build();
     cluster.show(state -> state.with(held));

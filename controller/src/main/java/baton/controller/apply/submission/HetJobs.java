@@ -136,10 +136,12 @@ public final class HetJobs {
     if (JobLifecycle.isCompleting(component) && !inAnyState) {
       return;
     }
+    // the reason of a hold tells who may release it
+    boolean staysHeld = inAnyState && component.priority() == 0 && JobLifecycle.isPending(leader);
     Job.Builder next =
         component.toBuilder()
             .exitCode(leader.exitCode())
-            .reason(leader.reason())
+            .reason(staysHeld ? component.reason() : leader.reason())
             .requesterUid(leader.requesterUid());
     if (JobLifecycle.isPending(component)) {
       if (JobLifecycle.isFinished(leader)) {

@@ -1,6 +1,7 @@
 package baton.controller.lifecycle.limit;
 
 import baton.controller.lifecycle.AccountingSettings;
+import baton.controller.lifecycle.fit.PartitionMemory;
 import baton.controller.lifecycle.tres.JobTres;
 import baton.controller.model.Accounting;
 import baton.controller.model.Allocation;
@@ -10,6 +11,7 @@ import baton.controller.model.ClusterState;
 import baton.controller.model.Format;
 import baton.controller.model.Job;
 import baton.controller.model.JobReason;
+import baton.controller.model.JobRequest;
 import baton.controller.model.Partition;
 import baton.controller.model.PartitionName;
 import baton.controller.model.Qos;
@@ -107,11 +109,13 @@ public final class StartLimits {
    */
   private JobReason ofAmounts(LimitedJob limited, Partition partition) {
     Job job = limited.job();
-    JobReason reason = met(limited, JobTres.asked(state, job.request(), partition));
+    JobRequest request =
+        partition == null ? job.request() : PartitionMemory.in(state, partition, job.request());
+    JobReason reason = met(limited, JobTres.asked(state, request, partition));
     if (reason == null || partition == null) {
       return reason;
     }
-    if (job.request().memoryMiB() != 0 && !TresLimits.dependsOnNodes(reason)) {
+    if (request.memoryMiB() != 0 && !TresLimits.dependsOnNodes(reason)) {
       return reason;
     }
     Optional<Allocation> likely = prospect.of(job, partition);

@@ -149,11 +149,19 @@ public record OtherTres(Map<TresKind, Long> amounts) {
     return amounts.keySet().stream().anyMatch(OtherTres::isTyped);
   }
 
-  /** The same without those types of generic resources, such as gpu:a100, that the other lacks. */
+  /**
+   * The same without those types of generic resources, such as gpu:a100, that the other lacks. A
+   * type stays where only types are counted: otherwise no limit would hold the job at all.
+   */
   OtherTres withTypesOf(OtherTres other) {
     Map<TresKind, Long> kept = new LinkedHashMap<>(amounts);
-    kept.keySet().removeIf(kind -> isTyped(kind) && !other.amounts.containsKey(kind));
+    kept.keySet()
+        .removeIf(kind -> isTyped(kind) && !other.amounts.containsKey(kind) && hasUntyped(kind));
     return new OtherTres(kept);
+  }
+
+  private boolean hasUntyped(TresKind typed) {
+    return of(GRES + "/" + typed.name().substring(0, typed.name().indexOf(':'))) > 0;
   }
 
   private static boolean isTyped(TresKind kind) {

@@ -118,8 +118,7 @@ final class JobDescriptions {
         .tresBind(orNull(asked.tresBind()))
         .tresFrequency(orNull(asked.tresFrequency()))
         .samplingIntervals(orNull(asked.accountingFrequency()))
-        .arrayIndexes(orNull(asked.arrayIndexes()))
-        .selinuxContext(orNull(asked.selinuxContext()));
+        .arrayIndexes(orNull(asked.arrayIndexes()));
   }
 
   private static void paths(JobDescription asked, JobRequest.Builder request) {

@@ -33,7 +33,8 @@ public final class LimitedCluster {
           TresKind.builder().id(4).type("node").build(),
           TresKind.builder().id(5).type("billing").build(),
           TresKind.builder().id(1001).type("license").name("a").build(),
-          TresKind.builder().id(1002).type("gres").name("gpu:a100").build());
+          TresKind.builder().id(1002).type("gres").name("gpu:a100").build(),
+          TresKind.builder().id(1003).type("gres").name("gpu").build());
   private static final Parameter LICENSES =
       Parameter.builder().name("Licenses").value("a:9").build();
 

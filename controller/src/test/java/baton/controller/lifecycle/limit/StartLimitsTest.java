@@ -441,4 +441,14 @@ class StartLimitsTest {
     assertEquals(JobState.RUNNING, cluster.job(open).state());
     assertEquals(60, cluster.job(open).timeLimitMinutes());
   }
+
+  @Test
+  void defaultMemoryIsThatOfThePartitionNow() {
+    limited.partition(one -> one.defaultMemoryMiB(800).defaultMemoryPerCpu(true));
+    limited.alice(one -> one.maxTresPerJob(TresAmounts.of("2=500")));
+    JobId id = cluster.accepted(Fixture.batch().memoryMiB(NoVal.NO_VAL64));
+    assertEquals(JobReason.ASSOC_MAX_MEM_PER_JOB, limited.reason(id));
+    limited.partition(one -> one.defaultMemoryMiB(100));
+    assertNull(limited.reason(id));
+  }
 }

@@ -83,6 +83,14 @@ class BillingTest {
   }
 
   @Test
+  void aTypeThatNobodyAskedForCountsWhereOnlyTypesDo() {
+    assertEquals(0, TRACKED.withTypesOf(OtherTres.NONE).of("gres/gpu:a100"));
+    Accounting typed = Accounting.NONE.withTres(List.of(gres(1001, "gpu:a100")));
+    assertEquals(
+        1, OtherTres.ofNodes(typed, List.of(NODE)).withTypesOf(OtherTres.NONE).of("gres/gpu:a100"));
+  }
+
+  @Test
   void genericResourcesAreCountedWhereAccountingTracksThem() {
     assertEquals(2, TRACKED.of("gres/gpu"));
     assertEquals(1, TRACKED.of("gres/gpu:a100"));

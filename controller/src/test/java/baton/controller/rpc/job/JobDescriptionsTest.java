@@ -1,6 +1,7 @@
 package baton.controller.rpc.job;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNull;
 
 import baton.controller.model.ClusterConfig;
 import baton.controller.model.job.Nice;
@@ -16,5 +17,12 @@ final class JobDescriptionsTest {
     assertEquals(
         Nice.OFFSET,
         JobDescriptions.request(asked, ClusterConfig.builder().build(), 0).siteFactor());
+  }
+
+  /** It is a wish for a job_submit plug-in; slurmstepd would run the job in whatever it named. */
+  @Test
+  void nobodyChoosesHisSelinuxContext() {
+    JobDescription asked = JobDescription.builder().selinuxContext("unconfined_t").build();
+    assertNull(JobDescriptions.request(asked, ClusterConfig.builder().build(), 0).selinuxContext());
   }
 }
