@@ -20,6 +20,7 @@ import baton.controller.model.Sluid;
 import baton.protocol.message.MessageType;
 import baton.protocol.type.Behaviour;
 import baton.protocol.type.JobId;
+import java.time.Instant;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Objects;
@@ -244,7 +245,9 @@ public final class Records {
    */
   private void ended(Job from, Job job, JobState outcome) {
     if (from != null && isStopped(from)) {
-      Job ending = job.toBuilder().state(JobState.CANCELLED).suspendTime(change.now()).build();
+      Instant end =
+          change.follows(AccountingRule.PAUSES_END_WITH_THEIR_JOBS) ? job.endTime() : change.now();
+      Job ending = job.toBuilder().state(JobState.CANCELLED).suspendTime(end).build();
       DbdQueue.tell(
           change, MessageType.DBD_JOB_SUSPEND, JobRecords.suspend(change.state(), ending));
     }

@@ -274,8 +274,9 @@ public final class UsageCount {
     JobTres held = JobTres.held(change.state(), job);
     Map<Long, Double> tres = new TreeMap<>();
     if (AccountingSettings.enforcesLimits(change.config())) {
+      boolean whole = change.follows(AccountingRule.BILLING_MINUTES_ARE_WHOLE);
       for (TresKind kind : change.accounting().tres()) {
-        double amount = held.of(kind.id());
+        double amount = whole ? Math.floor(held.of(kind.id())) : held.of(kind.id());
         if (amount != 0) {
           tres.put(kind.id(), amount);
         }

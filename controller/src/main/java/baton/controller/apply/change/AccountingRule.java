@@ -104,7 +104,16 @@ public enum AccountingRule implements Rule {
   POWERED_DOWN_NODES_HAVE_EVENTS(Format.V5),
 
   /** A job's time, and its script and external step, are recorded from when its nodes are ready. */
-  RECORDS_BEGIN_WITH_THE_LAUNCH(Format.V5);
+  RECORDS_BEGIN_WITH_THE_LAUNCH(Format.V5),
+
+  /** The pause of a job that ends while it is suspended is not taken off its elapsed time. */
+  PAUSES_END_WITH_THEIR_JOBS(Format.V5),
+
+  /** Limits on minutes count billing in whole units; only fair share counts its fraction. */
+  BILLING_MINUTES_ARE_WHOLE(Format.V5),
+
+  /** A task that waited for its array's limit is eligible from when that lets it go. */
+  THROTTLED_TASKS_ARE_NOT_ELIGIBLE(Format.V5);
 
   private final Format since;
 

@@ -1,6 +1,7 @@
 package baton.controller.apply.job;
 
 import baton.controller.apply.array.ArraySplit;
+import baton.controller.apply.change.AccountingRule;
 import baton.controller.apply.change.Change;
 import baton.controller.apply.change.JobRule;
 import baton.controller.apply.change.Reply;
@@ -201,7 +202,8 @@ public final class Starting {
             .endTime(end)
             .expectedStart(null)
             .expectedNodes(null)
-            .eligibleTime(job.eligibleTime() == null ? now : job.eligibleTime())
+            .eligibleTime(
+                job.eligibleTime() == null || wasThrottled(change, job) ? now : job.eligibleTime())
             .lastScheduleTime(now)
             .timeLimitMinutes(limitMinutes)
             .heldLicenses(LicenseRoom.grant(change.state(), job, now, end).text())
@@ -219,6 +221,12 @@ public final class Starting {
     } else if (!waits) {
       JobLaunch.launch(change, started);
     }
+  }
+
+  /** Its wait for other tasks of its array was no wait for the cluster. */
+  private static boolean wasThrottled(Change change, Job job) {
+    return job.reason() == JobReason.ARRAY_TASK_LIMIT
+        && change.follows(AccountingRule.THROTTLED_TASKS_ARE_NOT_ELIGIBLE);
   }
 
   /** A requeued job shows how its last run ended until the next one starts. */
@@ -255,7 +263,8 @@ public final class Starting {
     if (wait.reason() == JobReason.BAD_CONSTRAINTS && Impossible.is(change, job)) {
       next.priority(0);
     }
-    if (eligible && job.eligibleTime() == null) {
+    boolean isLetGo = wasThrottled(change, job) && wait.reason() != JobReason.ARRAY_TASK_LIMIT;
+    if (eligible && (job.eligibleTime() == null || isLetGo)) {
       next.eligibleTime(change.now());
     }
     if (eligible && job.accrueTime() == null) {

@@ -81,10 +81,13 @@ public final class NodeReads {
 
   /** Lists without functions stand for themselves. */
   private Answer expanded(Request request) {
+    ClusterState state = context.snapshots().current();
+    if (NodeAnswers.denied(state, context.asker(request, state, 0))) {
+      return Answer.returnCode(SlurmError.ESLURM_ACCESS_DENIED);
+    }
     String text =
         HostListFunctions.resolved(
-            ((HostlistExpansionText) request.body()).text(),
-            context.snapshots().current().nodes().values());
+            ((HostlistExpansionText) request.body()).text(), state.nodes().values());
     try {
       return Answer.of(
           MessageType.RESPONSE_HOSTLIST_EXPANSION,

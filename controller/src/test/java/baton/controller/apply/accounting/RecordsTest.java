@@ -44,6 +44,7 @@ import baton.controller.model.flag.NodeFlag;
 import baton.controller.model.flag.ReservationFlag;
 import baton.protocol.message.DbdJobComplete;
 import baton.protocol.message.DbdJobStart;
+import baton.protocol.message.DbdJobSuspend;
 import baton.protocol.message.DbdNodeState;
 import baton.protocol.message.DbdReservation;
 import baton.protocol.message.DbdStepStart;
@@ -309,8 +310,35 @@ class RecordsTest {
     JobId id = running();
     cluster.apply(SuspendJob.builder().time(cluster.now()).caller(Fixture.ROOT).jobId(id).build());
     told();
+    cluster.pass(30);
     cluster.apply(SignalJob.builder().time(cluster.now()).caller(Fixture.ALICE).jobId(id).build());
-    assertEquals(List.of(MessageType.DBD_JOB_SUSPEND, MessageType.DBD_JOB_COMPLETE), types());
+    List<Message> all = told();
+    assertEquals(2, all.size());
+    // slurmdbd takes the pause off the time between start and end
+    assertEquals(
+        assertInstanceOf(DbdJobComplete.class, all.get(1).body()).endTime(),
+        assertInstanceOf(DbdJobSuspend.class, all.get(0).body()).suspendTime());
+  }
+
+  @Test
+  void aThrottledTaskIsEligibleFromWhenItsTurnComes() {
+    JobId array = cluster.accepted(Fixture.batch().arrayIndexes("0-2%1"));
+    cluster.schedule();
+    cluster.schedule();
+    cluster.pass(20);
+    cluster.end(runningTask(), 0);
+    told();
+    cluster.schedule();
+    assertEquals(array, cluster.job(runningTask()).arrayJobId());
+    assertEquals(cluster.now(), cluster.job(runningTask()).eligibleTime());
+  }
+
+  private JobId runningTask() {
+    return cluster.state().jobs().values().stream()
+        .filter(job -> job.state() == JobState.RUNNING)
+        .findFirst()
+        .orElseThrow()
+        .id();
   }
 
   @Test

@@ -12,6 +12,7 @@ import baton.controller.command.PartitionChanges;
 import baton.controller.command.ResetUsage;
 import baton.controller.command.TimePassed;
 import baton.controller.command.UpdatePartition;
+import baton.controller.lifecycle.share.UsageSums;
 import baton.controller.model.Association;
 import baton.controller.model.AssociationUsage;
 import baton.controller.model.Job;
@@ -275,6 +276,17 @@ class UsageCountTest {
     assertEquals(Reply.ACCEPTED, weigh("CPU=1.0,GRES/gpu=2.0"));
     assertEquals(
         Reply.rejected(SlurmError.ESLURM_INVALID_TRES_BILLING_WEIGHTS), weigh("GRES/fpga=2.0"));
+  }
+
+  /** A job that shows billing=1 spent a budget of GrpTRESMins 75 % too fast. */
+  @Test
+  void limitsCountBillingInWholeUnits() {
+    TresKind billing = TresKind.builder().id(5).type("billing").build();
+    cluster.apply(AccountingChanged.builder().time(cluster.now()).tres(List.of(billing)).build());
+    weigh("CPU=1.75");
+    running();
+    tick(PERIOD);
+    assertEquals(1.75, used().billedSeconds() / UsageSums.of(used(), 5), 0.001);
   }
 
   private Reply weigh(String weights) {
