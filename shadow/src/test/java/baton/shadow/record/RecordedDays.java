@@ -84,6 +84,7 @@ public final class RecordedDays {
         SlurmctldHost=ctl
         SlurmUser=root
         SelectTypeParameters=CR_Core
+        PriorityType=priority/basic
         NodeName=n[1-%d] CPUs=4 RealMemory=4000
         PartitionName=main Nodes=ALL Default=YES MaxTime=INFINITE
         """
