@@ -76,6 +76,7 @@ import baton.controller.command.NodesSilent;
 import baton.controller.command.NotifyJob;
 import baton.controller.command.PrologCompleted;
 import baton.controller.command.RebootNodes;
+import baton.controller.command.RelayStepRecord;
 import baton.controller.command.RemoveMachine;
 import baton.controller.command.RepeatReservations;
 import baton.controller.command.RequeueJob;
@@ -123,6 +124,7 @@ public final class StateMachine {
     on(AdoptFormat.class, Configuration::adopt);
     on(AccountingChanged.class, AccountingLists::changed);
     on(DbdAnswered.class, DbdQueue::answered);
+    on(RelayStepRecord.class, DbdQueue::relay);
     on(TellDbdAnew.class, Records::tellAnew);
     on(ResetUsage.class, UsageCount::reset);
     on(ForgetUsage.class, UsageCount::forget);

@@ -9,6 +9,7 @@ import baton.controller.lifecycle.job.ExternalStep;
 import baton.controller.lifecycle.job.HetGroups;
 import baton.controller.lifecycle.job.JobLifecycle;
 import baton.controller.lifecycle.node.NodeLists;
+import baton.controller.lifecycle.step.StepManagers;
 import baton.controller.lifecycle.tres.OtherTres;
 import baton.controller.model.Allocation;
 import baton.controller.model.ClusterState;
@@ -31,6 +32,7 @@ import baton.protocol.message.JobStepInfoResponse;
 import baton.protocol.message.NodeTasks;
 import baton.protocol.message.StepId;
 import baton.protocol.message.StepLayout;
+import baton.protocol.message.StepManagerJob;
 import baton.protocol.type.HostList;
 import baton.protocol.type.JobId;
 import baton.protocol.type.Longs;
@@ -71,6 +73,7 @@ public final class StepAnswers {
     boolean all = jobId.value() == NoVal.NO_VAL;
     boolean found = all || jobId.value() == 0;
     List<JobStepInfo> steps = new ArrayList<>();
+    List<StepManagerJob> managed = new ArrayList<>();
     for (Job job : state.jobs().values()) {
       JobId array = job.arrayJobId() == null ? JobId.of(0) : job.arrayJobId();
       boolean asked = all || jobId.equals(job.id()) || jobId.equals(array);
@@ -80,6 +83,9 @@ public final class StepAnswers {
       try {
         if (visibility.shows(job)) {
           found = true;
+          if (!all) { // or each squeue -s would ask a node of every job
+            StepManagers.of(job).ifPresent(node -> managed.add(managedOn(node, job)));
+          }
           for (Step step : steps(state, job)) {
             if (stepId == NoVal.NO_VAL || stepId == step.stepId()) {
               steps.add(info(state, asker, job, step));
@@ -96,8 +102,17 @@ public final class StepAnswers {
                 .stepCount(steps.size())
                 .lastUpdate(asker.asOf().getEpochSecond())
                 .steps(steps)
+                .stepManagerJobs(managed.isEmpty() ? null : managed)
                 .build())
         : Optional.empty();
+  }
+
+  private static StepManagerJob managedOn(NodeName node, Job job) {
+    return StepManagerJob.builder()
+        .sluid(job.sluid().value())
+        .jobId(job.id())
+        .stepManager(node.value())
+        .build();
   }
 
   /** All steps of a job, those that follow from the job alone first. */

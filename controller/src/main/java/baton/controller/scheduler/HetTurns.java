@@ -133,13 +133,16 @@ final class HetTurns {
     }
   }
 
-  /** A component that could start, were it not for another, waits for what that one holds up. */
+  /**
+   * A component that could start, were it not for another, waits for what that one holds up. Any
+   * other keeps its own reason: that of a hold tells who may release it.
+   */
   private JobReason reasonOf(Job component, JobReason ofAll) {
-    if (component.priority() == 0) {
-      return Eligibility.reason(component, now); // it tells who may release the component
+    JobReason own = Eligibility.reason(component, now);
+    if (own != null) {
+      return own;
     }
-    boolean ready = Eligibility.reason(component, now) == null;
     boolean notYet = ofAll == JobReason.HELD_BY_USER || ofAll == JobReason.HELD_BY_ADMIN;
-    return ready && notYet ? JobReason.RESOURCES : ofAll;
+    return notYet ? JobReason.RESOURCES : ofAll;
   }
 }

@@ -22,6 +22,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 
 /**
@@ -176,6 +177,7 @@ public final class ImmediateStart {
         (other.priorityTier() > own.priorityTier() ? higher : equal).add(other.name());
       }
     }
+    StartLimits limits = null; // made only if needed: it counts all that runs
     for (Job other : snapshot.jobs().values()) {
       // there may be very many, and this is enough to pass over most of them
       boolean first = other.priority() > job.priority();
@@ -190,7 +192,16 @@ public final class ImmediateStart {
           && Eligibility.reason(other, now) == null
           && !isKeptBack(other.reason())
           && bars.of(other, snapshot.partitions().require(other.partition())) == null) {
-        return false;
+        if (other.reason() != JobReason.NONE) {
+          return false;
+        }
+        // no plan has looked at it yet
+        if (limits == null) {
+          limits = new StartLimits(snapshot, now, (any, where) -> Optional.empty());
+        }
+        if (limits.of(other, other.partition()) == null) {
+          return false;
+        }
       }
     }
     return true;

@@ -169,6 +169,11 @@ final class AskedController implements ClusterLog {
     state = state.toBuilder().nodes(state.nodes().with(name, marked)).build();
   }
 
+  /** Replaces a job without the commands that lead to it. */
+  void put(Job job) {
+    state = state.with(job);
+  }
+
   HandlerTable table() {
     return table;
   }

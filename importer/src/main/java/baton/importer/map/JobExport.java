@@ -25,6 +25,7 @@ import baton.controller.model.Reservation;
 import baton.controller.model.Sluid;
 import baton.controller.model.accounting.AssociationId;
 import baton.controller.model.accounting.QosId;
+import baton.controller.model.flag.JobFlag;
 import baton.controller.model.flag.RequestFlag;
 import baton.controller.model.flag.TaskDistribution;
 import baton.controller.query.JobHoldings;
@@ -333,7 +334,9 @@ final class JobExport {
    * slurmctld applies enable_stepmgr only at submission, so a job that still waits is marked here.
    */
   private void stepManager(Job now, SavedJob was, SavedJob.Builder saved, boolean own) {
-    boolean isStartedHere = own || !AllocationExport.isSameRun(now, was);
+    boolean isLaunchedHere =
+        (was.jobState() & JobFlag.CONFIGURING) != 0 && !JobLifecycle.isConfiguring(now);
+    boolean isStartedHere = own || isLaunchedHere || !AllocationExport.isSameRun(now, was);
     if ((!JobLifecycle.isPending(now) && isStartedHere) || (own && HetGroups.isComponent(now))) {
       saved.bitFlags(saved.bitFlags() & ~RequestFlag.STEPS_MADE_ON_NODE);
     } else if (own && StepManagers.isDefault(state.config(), now, release)) {

@@ -5,6 +5,7 @@ import baton.controller.lifecycle.job.JobLifecycle;
 import baton.controller.lifecycle.node.DynamicNodes;
 import baton.controller.lifecycle.node.HostListFunctions;
 import baton.controller.lifecycle.reservation.Reservations;
+import baton.controller.lifecycle.step.StepManagers;
 import baton.controller.model.ClusterConfig;
 import baton.controller.model.ClusterFacts;
 import baton.controller.model.ClusterState;
@@ -212,7 +213,7 @@ public final class StateImport {
         }
         job = job.toBuilder().stateFlags(job.stateFlags() & ~UNDER_WAY).build();
         job = StepImport.withEnds(StepImport.withHost(job, nodes), saved.steps(), config);
-        job = withReservation(job);
+        job = withStepManager(withReservation(job));
         check(job);
         arrays.note(job, saved.arrayTasks());
         if (jobs.putIfAbsent(job.id(), job) != null) {
@@ -271,6 +272,12 @@ public final class StateImport {
     List<Reservation> holding = Reservations.holding(reservations, job);
     return holding.size() == 1
         ? job.toBuilder().runsIn(holding.get(0).name().value()).build()
+        : job;
+  }
+
+  private static Job withStepManager(Job job) {
+    return StepManagers.wasLaunchedWithOne(job)
+        ? job.toBuilder().hasStepManager(true).build()
         : job;
   }
 

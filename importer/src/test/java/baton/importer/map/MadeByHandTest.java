@@ -23,7 +23,9 @@ import baton.controller.model.Partition;
 import baton.controller.model.PartitionName;
 import baton.controller.model.ReservationName;
 import baton.controller.model.collection.SortedTable;
+import baton.controller.model.flag.JobFlag;
 import baton.controller.model.flag.NodeFlag;
+import baton.controller.model.flag.RequestFlag;
 import baton.importer.ImportAhead;
 import baton.importer.LeftBehind;
 import baton.importer.StateImporter;
@@ -229,5 +231,28 @@ class MadeByHandTest {
         .jobs(header, Map.of(), owner -> JobImport.Blobs.NONE)
         .accept(runs.toBuilder().reservation("short,long").reservationId(41).build());
     assertEquals("long", taken.end(header).jobs().require(runs.jobId()).runsIn());
+  }
+
+  @Test
+  void aRunKeepsTheStepManagerThatItWasLaunchedWith() {
+    assertTrue(takenWithStepManager(0).hasStepManager());
+    assertFalse(takenWithStepManager(JobFlag.CONFIGURING).hasStepManager(), "Baton launches it");
+  }
+
+  private static Job takenWithStepManager(long stateFlags) {
+    ImportedFixture fixture = ImportedFixture.of("24.11");
+    StateImport taken = new StateImport(fixture.configured());
+    fixture.nodes().records().forEach(taken::accept);
+    fixture.partitions().records().forEach(taken::accept);
+    SavedJob runs = fixture.saved(fixture.job("two"));
+    JobStateHeader header = fixture.jobs().header().orElseThrow();
+    taken
+        .jobs(header, Map.of(), owner -> JobImport.Blobs.NONE)
+        .accept(
+            runs.toBuilder()
+                .jobState(runs.jobState() | stateFlags)
+                .bitFlags(runs.bitFlags() | RequestFlag.STEPS_MADE_ON_NODE)
+                .build());
+    return taken.end(header).jobs().require(runs.jobId());
   }
 }

@@ -71,7 +71,8 @@ public final class Handback {
       throw new Refused(
           "the controllers do not have the cluster: "
               + (owner == Ownership.STANDBY
-                  ? "they stand by, and slurmctld does not answer. Start it, or run baton takeover"
+                  ? "they stand by, and slurmctld does not answer. Start it, or run baton takeover."
+                      + " Without -R slurmctld ends the jobs of partitions that slurm.conf lacks"
                   : "a takeover ended on the way. Run baton takeover again"));
     }
     move.site().requireOwnHost(Optional.empty());

@@ -5,6 +5,7 @@ import baton.controller.apply.change.Change;
 import baton.controller.apply.change.Reply;
 import baton.controller.command.DbdAnswered;
 import baton.controller.command.JobRecordIndex;
+import baton.controller.command.RelayStepRecord;
 import baton.controller.lifecycle.AccountingSettings;
 import baton.controller.lifecycle.StandIn;
 import baton.controller.lifecycle.accounting.PackedMessages;
@@ -13,6 +14,7 @@ import baton.controller.model.DbdMessage;
 import baton.controller.model.Job;
 import baton.controller.model.accounting.DbdMessageId;
 import baton.protocol.buffer.WireException;
+import baton.protocol.error.SlurmError;
 import baton.protocol.message.MessageType;
 import baton.protocol.net.frame.Message;
 import baton.protocol.net.frame.PersistentMessage;
@@ -45,6 +47,27 @@ public final class DbdQueue {
     }
   }
 
+  /** Passes on what a job's step manager has recorded. */
+  public static Reply relay(Change change, RelayStepRecord command) {
+    Release release = Release.of(command.protocolVersion()).orElse(null);
+    if (release == null || command.message() == null) {
+      return Reply.rejected(SlurmError.EINVAL);
+    }
+    Message message;
+    try {
+      message = PersistentMessage.decode(command.message(), release);
+    } catch (WireException noMessage) {
+      return Reply.rejected(SlurmError.EINVAL);
+    }
+    if (!isOfStep(message.type())) {
+      return Reply.rejected(SlurmError.EINVAL);
+    }
+    if (AccountingSettings.recordsSteps(change.config())) {
+      tell(change, message.type(), message.body());
+    }
+    return Reply.ACCEPTED;
+  }
+
   private static boolean isFull(Change change) {
     return change.dbdMessages().size() >= AccountingSettings.mostMessages(change.config())
         && !AccountingSettings.endsWhenFull(change.config());
@@ -65,9 +88,11 @@ public final class DbdQueue {
   }
 
   private static boolean isOfStep(DbdMessage message) {
-    return PackedMessages.type(message)
-        .filter(one -> one == MessageType.DBD_STEP_START || one == MessageType.DBD_STEP_COMPLETE)
-        .isPresent();
+    return PackedMessages.type(message).filter(DbdQueue::isOfStep).isPresent();
+  }
+
+  private static boolean isOfStep(MessageType type) {
+    return type == MessageType.DBD_STEP_START || type == MessageType.DBD_STEP_COMPLETE;
   }
 
   private static void dropped(Change change, int count) {

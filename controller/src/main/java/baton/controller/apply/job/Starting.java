@@ -211,6 +211,7 @@ public final class Starting {
             .batchHost(batchHost(change, job, nodes))
             .clientSeen(job.request().batch() ? null : now)
             .endTold(null)
+            .hasStepManager(false)
             .stateFlags(flags));
     NodeReasons.busy(change, nodes);
     ReplacedNodes.replace(change, start.replacements());

@@ -82,7 +82,7 @@ public final class StepSignals {
         signal(change, command, step);
       }
     }
-    if (!found && isImplied(job, command.stepId())) {
+    if (!found && (isImplied(job, command.stepId()) || job.hasStepManager())) {
       signalImplied(change, command, job);
       found = true;
     }
@@ -112,6 +112,7 @@ public final class StepSignals {
         || (stepId == StepId.EXTERN.value() && !job.allocation().isEmpty());
   }
 
+  /** Also for a step that only its step manager knows: nodes without the step ignore it. */
   private static void signalImplied(Change change, SignalJob command, Job job) {
     List<NodeName> all =
         job.allocation().get(0).nodes().stream().map(NodeAllocation::node).toList();

@@ -3,6 +3,7 @@ package baton.controller.dispatch.node;
 import baton.controller.dispatch.credential.Credentials;
 import baton.controller.lifecycle.job.JobArrays;
 import baton.controller.lifecycle.partition.ShownSharing;
+import baton.controller.lifecycle.step.StepManagers;
 import baton.controller.lifecycle.step.TasksPerNode;
 import baton.controller.model.ClusterState;
 import baton.controller.model.Job;
@@ -16,11 +17,15 @@ import java.util.List;
 /** What the controller adds to a script's environment. */
 final class BatchEnvironment {
   private static final int OPEN_MODE_APPEND = 1;
+  private static final String STEP_MANAGER = "SLURM_STEPMGR";
 
   private BatchEnvironment() {}
 
   static List<String> of(ClusterState state, Job job, List<String> submitted, Release release) {
     List<String> variables = new ArrayList<>(submitted);
+    // sbatch inside a job passes on that job's step manager, which srun would ask in vain
+    variables.removeIf(variable -> variable.startsWith(STEP_MANAGER + "="));
+    StepManagers.of(job).ifPresent(node -> set(variables, STEP_MANAGER, node.value()));
     job.request().addedEnvironment().forEach(added -> set(variables, added));
     if (JobArrays.isTask(job) && job.request().arrayIndexes() != null) {
       JobArrays.environment(job.request().arrayIndexes()).forEach(added -> set(variables, added));

@@ -129,9 +129,9 @@ public final class ClusterRecords {
     boolean old = !state.facts().format().atLeast(Format.V5);
     return NodeLifecycle.isDown(node)
         || node.baseState() == NodeState.FUTURE
-        || NodeLifecycle.has(node, NodeFlag.FAIL | NodeFlag.POWERED_DOWN)
-        || (old && NodeLifecycle.has(node, NodeFlag.POWERING_DOWN))
-        || (NodeLifecycle.has(node, NodeFlag.DRAIN) && !isUsed(state, node, old));
+        || NodeLifecycle.has(node, NodeFlag.POWERED_DOWN)
+        || (old && NodeLifecycle.has(node, NodeFlag.FAIL | NodeFlag.POWERING_DOWN))
+        || (NodeLifecycle.has(node, NodeFlag.DRAIN | NodeFlag.FAIL) && !isUsed(state, node, old));
   }
 
   /**

@@ -2,14 +2,19 @@ package baton.controller.lifecycle.step;
 
 import baton.controller.lifecycle.Settings;
 import baton.controller.lifecycle.job.HetGroups;
+import baton.controller.lifecycle.job.JobLifecycle;
 import baton.controller.model.ClusterConfig;
 import baton.controller.model.Job;
+import baton.controller.model.NodeName;
+import baton.controller.model.flag.RequestFlag;
 import baton.protocol.type.Behaviour;
 import baton.protocol.type.Release;
+import java.util.Optional;
 
 /**
- * Which jobs slurmctld lets make their steps on their first node. Baton makes all steps itself, and
- * only keeps the mark for a handback.
+ * Which jobs slurmctld lets make their steps on their first node. Baton makes the steps of the jobs
+ * that it starts, and keeps their mark for a handback. A run that it takes over keeps its step
+ * manager.
  *
  * <p>Source of the behaviour: 24.05-26.05 src/slurmctld/job_mgr.c.
  */
@@ -18,6 +23,19 @@ public final class StepManagers {
   private static final int CONTAIN = 0x4;
 
   private StepManagers() {}
+
+  /** True if slurmctld has launched this job of its saved state with a step manager. */
+  public static boolean wasLaunchedWithOne(Job job) {
+    return (job.request().bitFlags() & RequestFlag.STEPS_MADE_ON_NODE) != 0
+        && (JobLifecycle.isRunning(job) || JobLifecycle.isSuspended(job))
+        && !JobLifecycle.isConfiguring(job);
+  }
+
+  /** The node that makes and knows the steps of a job; empty where the controller does. */
+  public static Optional<NodeName> of(Job job) {
+    boolean runs = JobLifecycle.isRunning(job) || JobLifecycle.isSuspended(job);
+    return job.hasStepManager() && runs ? Optional.ofNullable(job.batchHost()) : Optional.empty();
+  }
 
   /** True if a job that this release has submitted can have a step manager. */
   public static boolean arePossible(ClusterConfig config, Release release) {

@@ -11,6 +11,7 @@ import baton.controller.lifecycle.SelectPlugin;
 import baton.controller.lifecycle.access.Right;
 import baton.controller.lifecycle.job.HetGroups;
 import baton.controller.lifecycle.node.NodeLists;
+import baton.controller.lifecycle.step.StepManagers;
 import baton.controller.model.ClusterState;
 import baton.controller.model.Job;
 import baton.controller.model.NodeAllocation;
@@ -26,6 +27,7 @@ import baton.protocol.message.JobCredential;
 import baton.protocol.message.JobStepCreateRequest;
 import baton.protocol.message.JobStepCreateResponse;
 import baton.protocol.message.MessageType;
+import baton.protocol.message.Reroute;
 import baton.protocol.message.SbcastCredentialResponse;
 import baton.protocol.message.SelectedStep;
 import baton.protocol.message.StepId;
@@ -64,16 +66,21 @@ public final class StepRequests {
 
   private CompletionStage<Answer> create(Request request) {
     JobStepCreateRequest asked = (JobStepCreateRequest) request.body();
+    ClusterState state = context.snapshots().current();
+    JobId jobId = jobId(state, asked.stepId().jobId(), asked.arrayTaskId());
+    Optional<Answer> elsewhere = state.jobs().get(jobId).flatMap(job -> rerouted(request, job));
+    if (elsewhere.isPresent()) {
+      return Replies.now(elsewhere.get());
+    }
     if ((asked.flags() & StepFlag.ASYNC) != 0) {
       // srun would report success and go, and nobody would launch the step
       return Replies.refusedNow(SlurmError.ESLURM_INVALID_FEATURE);
     }
-    ClusterState state = context.snapshots().current();
     CreateStep command =
         CreateStep.builder()
             .time(context.now())
             .caller(Asking.caller(request, state))
-            .jobId(jobId(state, asked.stepId().jobId(), asked.arrayTaskId()))
+            .jobId(jobId)
             .request(StepDescriptions.request(asked, request.caller().uid()))
             .protocolVersion(request.release().protocolVersion())
             .build();
@@ -86,6 +93,18 @@ public final class StepRequests {
                     ? created(request, made.step())
                     : Replies.now(Replies.done(reply)))
         .thenCompose(Function.identity());
+  }
+
+  /** Sends the client to the job's step manager, if it has one: that numbers the steps. */
+  private static Optional<Answer> rerouted(Request request, Job job) {
+    return StepManagers.of(job)
+        .map(
+            node ->
+                Behaviour.NODES_MAY_MAKE_STEPS.in(request.release())
+                    ? Answer.of(
+                        MessageType.RESPONSE_SLURM_REROUTE_MSG,
+                        Reroute.builder().stepManager(node.value()).build())
+                    : Answer.returnCode(SlurmError.ESLURM_NOT_SUPPORTED));
   }
 
   /** A task of an array may be named by its number in the array. */
@@ -193,6 +212,7 @@ public final class StepRequests {
     }
     return StepAnswers.layout(state, job, asked.stepId(), asked.stepHetComponent())
         .map(layout -> Answer.of(MessageType.RESPONSE_STEP_LAYOUT, layout))
+        .or(() -> rerouted(request, job))
         .orElseGet(() -> Answer.returnCode(SlurmError.ESLURM_INVALID_JOB_ID));
   }
 
@@ -205,6 +225,10 @@ public final class StepRequests {
       return Replies.refusedNow(refusal);
     }
     Job job = jobs.get(0);
+    Optional<Answer> elsewhere = jobs.size() > 1 ? Optional.empty() : rerouted(request, job);
+    if (elsewhere.isPresent()) {
+      return Replies.now(elsewhere.get());
+    }
     // a step is of one component, so it cannot narrow down several
     long stepId = jobs.size() > 1 ? NoVal.NO_VAL : asked.stepId().stepId();
     Optional<String> nodes =

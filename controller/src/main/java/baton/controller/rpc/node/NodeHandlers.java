@@ -7,6 +7,7 @@ import baton.controller.command.Command;
 import baton.controller.command.EpilogCompleted;
 import baton.controller.command.NodeRegistered;
 import baton.controller.command.PrologCompleted;
+import baton.controller.command.RelayStepRecord;
 import baton.controller.command.StepCompleted;
 import baton.controller.journal.ClusterLog;
 import baton.controller.lifecycle.AccountingSettings;
@@ -14,6 +15,7 @@ import baton.controller.lifecycle.access.Access;
 import baton.controller.lifecycle.access.Right;
 import baton.controller.lifecycle.accounting.StepUsages;
 import baton.controller.lifecycle.job.LateLaunch;
+import baton.controller.model.Format;
 import baton.controller.model.NodeName;
 import baton.controller.model.StepUsage;
 import baton.controller.replication.proposal.CommitOutcome;
@@ -22,12 +24,15 @@ import baton.controller.rpc.handler.Replies;
 import baton.protocol.error.SlurmError;
 import baton.protocol.message.CompleteBatchScript;
 import baton.protocol.message.CompleteProlog;
+import baton.protocol.message.DbdRelay;
 import baton.protocol.message.EpilogComplete;
 import baton.protocol.message.JobAccounting;
 import baton.protocol.message.MessageType;
 import baton.protocol.message.NodeRegistrationStatus;
 import baton.protocol.message.StepComplete;
 import baton.protocol.message.StepId;
+import baton.protocol.net.frame.Message;
+import baton.protocol.net.frame.PersistentMessage;
 import baton.protocol.net.server.Answer;
 import baton.protocol.net.server.Request;
 import baton.protocol.type.Behaviour;
@@ -66,7 +71,29 @@ public final class NodeHandlers {
         .onReport(MessageType.REQUEST_COMPLETE_BATCH_SCRIPT, this::batchScriptCompleted)
         .onReport(MessageType.REQUEST_COMPLETE_PROLOG, this::prologCompleted)
         .onReport(MessageType.MESSAGE_EPILOG_COMPLETE, this::epilogCompleted)
-        .onReport(MessageType.REQUEST_STEP_COMPLETE, this::stepCompleted);
+        .onReport(MessageType.REQUEST_STEP_COMPLETE, this::stepCompleted)
+        .onReport(MessageType.REQUEST_DBD_RELAY, this::stepRecord);
+  }
+
+  private CompletionStage<Answer> stepRecord(Request request) {
+    DbdRelay said = (DbdRelay) request.body();
+    if (!mayActForNodes(request)) {
+      return refused(request, Answer.returnCode(SlurmError.ESLURM_ACCESS_DENIED));
+    }
+    MessageType type = MessageType.of(said.type(), request.release()).orElse(null);
+    boolean isStart = type == MessageType.DBD_STEP_START;
+    if ((!isStart && type != MessageType.DBD_STEP_COMPLETE)
+        || !log.state().facts().format().atLeast(Format.V5)) {
+      return Replies.refusedNow(SlurmError.EINVAL);
+    }
+    Message record = new Message(type, isStart ? said.stepStart() : said.stepComplete());
+    RelayStepRecord command =
+        RelayStepRecord.builder()
+            .time(log.now())
+            .protocolVersion(request.release().protocolVersion())
+            .message(PersistentMessage.encode(record, request.release()))
+            .build();
+    return submit(command, NodeHandlers::returnCode);
   }
 
   private CompletionStage<Answer> registration(Request request) {

@@ -101,4 +101,12 @@ final class NodeRecordsTest {
     cluster.apply(EpilogCompleted.builder().time(cluster.now()).jobId(id).node(NODE).build());
     assertEquals(1, events().size());
   }
+
+  @Test
+  void aFailingNodeIsNotOutWhileAJobRunsThere() {
+    cluster.accepted(Fixture.batch());
+    cluster.schedule();
+    cluster.setNode(NODE, NodeFlag.FAIL);
+    assertEquals(List.of(), events());
+  }
 }

@@ -104,4 +104,13 @@ class BatchEnvironmentTest {
   private JobCredentialBody credential(Job job, Release release) {
     return Credentials.prolog(cluster.state(), job, Identity.DEFAULT, release).body();
   }
+
+  /** sbatch 24.11 passes it on, and srun asked the first node of the job that had submitted. */
+  @Test
+  void theStepManagerOfAnotherJobIsNotInherited() {
+    Job job = running(Fixture.batch());
+    List<String> told =
+        BatchEnvironment.of(cluster.state(), job, List.of("SLURM_STEPMGR=n9"), Release.V24_11);
+    assertEquals(List.of(), told.stream().filter(one -> one.contains("STEPMGR")).toList());
+  }
 }

@@ -382,10 +382,12 @@ class StartLimitsTest {
   void aJobThatWaitsForALimitDoesNotGoFirst() {
     limited.alice(one -> one.maxTresPerJob(ONE));
     JobId big = cluster.accepted(Fixture.batch().minCpus(2));
+    Job first = cluster.job(cluster.accepted(Fixture.batch()));
+    assertNotNull(ImmediateStart.of(cluster.state(), first, cluster.now()).start());
     cluster.schedule();
     assertEquals(JobReason.ASSOC_MAX_CPU_PER_JOB, cluster.job(big).reason());
-    Job small = cluster.job(cluster.accepted(Fixture.batch()));
-    assertNotNull(ImmediateStart.of(cluster.state(), small, cluster.now()).start());
+    Job second = cluster.job(cluster.accepted(Fixture.batch()));
+    assertNotNull(ImmediateStart.of(cluster.state(), second, cluster.now()).start());
   }
 
   @Test

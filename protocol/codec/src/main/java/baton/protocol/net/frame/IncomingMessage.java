@@ -124,7 +124,9 @@ public record IncomingMessage(
   public Object decodeBody(MessageType type) {
     WireReader in = new WireReader(body.duplicate());
     Object decoded = MessageCodec.decodeBody(type, in, release);
-    in.expectEnd(type.name());
+    if (type != MessageType.REQUEST_DBD_RELAY) { // it comes with the unused rest of a buffer
+      in.expectEnd(type.name());
+    }
     return decoded;
   }
 }
