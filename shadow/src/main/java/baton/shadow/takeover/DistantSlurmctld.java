@@ -151,7 +151,7 @@ final class DistantSlurmctld {
     return versions;
   }
 
-  private void ask(RunningController.Answer live) throws IOException {
+  void ask(RunningController.Answer live) throws IOException {
     ShutdownRequest alone = ShutdownRequest.builder().options(THE_CONTROLLER_ALONE).build();
     SendOutcome outcome =
         RootMessages.send(

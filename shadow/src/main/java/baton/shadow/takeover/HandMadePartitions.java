@@ -6,15 +6,22 @@ import baton.controller.conf.node.PartitionLine;
 import baton.controller.lifecycle.job.JobLifecycle;
 import baton.controller.model.ClusterState;
 import baton.controller.model.Job;
+import baton.controller.model.JobState;
 import baton.controller.model.PartitionName;
 import baton.controller.model.Reservation;
+import baton.importer.read.StateDirectory;
+import baton.importer.read.StateSource;
+import baton.importer.state.StateFormats;
 import baton.protocol.type.Behaviour;
+import baton.protocol.type.JobId;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collection;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -28,6 +35,9 @@ import java.util.stream.Stream;
  */
 record HandMadePartitions(List<String> names, List<String> jobs, List<String> reservations) {
   private static final int MOST_NAMED = 10;
+
+  /** The bits of a saved job's state that are not flags. */
+  private static final long BASE_STATE = 0xff;
 
   /**
    * @param conf as slurmctld would read it now
@@ -62,21 +72,47 @@ record HandMadePartitions(List<String> names, List<String> jobs, List<String> re
 
   /** Those that these jobs name, where the cluster's partitions are not at hand. */
   static HandMadePartitions ofJobs(Collection<Job> all, SlurmConf conf) {
+    Map<JobId, List<String>> named = new TreeMap<>();
+    for (Job job : all) {
+      if (!JobLifecycle.isFinished(job)) {
+        named.put(
+            job.id(),
+            Stream.concat(Stream.ofNullable(job.partition()), job.request().partitions().stream())
+                .map(PartitionName::value)
+                .toList());
+      }
+    }
+    return named(named, conf);
+  }
+
+  /** The same for the jobs that slurmctld has saved, as far as they can be read. */
+  static HandMadePartitions ofSaved(Site site) {
+    Map<JobId, List<String>> named = new TreeMap<>();
+    StateDirectory.of(StateSource.of(site.state()), site.release())
+        .scan(
+            StateFormats.JOBS,
+            job -> {
+              if ((job.jobState() & BASE_STATE) <= JobState.SUSPENDED.value()) {
+                named.put(job.jobId(), NameList.names(job.partition()));
+              }
+            });
+    return named(named, site.conf());
+  }
+
+  private static HandMadePartitions named(Map<JobId, List<String>> named, SlurmConf conf) {
     Set<String> configured =
         conf.partitions().stream().map(PartitionLine::name).collect(Collectors.toSet());
     Set<String> names = new TreeSet<>();
     List<String> jobs = new ArrayList<>();
-    for (Job job : all) {
-      List<String> made =
-          Stream.concat(Stream.ofNullable(job.partition()), job.request().partitions().stream())
-              .map(PartitionName::value)
-              .filter(name -> !configured.contains(name))
-              .toList();
-      if (!made.isEmpty() && !JobLifecycle.isFinished(job)) {
-        names.addAll(made);
-        jobs.add(job.id().toString());
-      }
-    }
+    named.forEach(
+        (job, partitions) -> {
+          List<String> made =
+              partitions.stream().filter(name -> !configured.contains(name)).toList();
+          if (!made.isEmpty()) {
+            names.addAll(made);
+            jobs.add(job.toString());
+          }
+        });
     return new HandMadePartitions(List.copyOf(names), jobs, List.of());
   }
 

@@ -59,7 +59,7 @@ public final class Handback {
     ClusterState before = move.controllers().state();
     Ownership owner = before.facts().ownership();
     if (!owner.runs() && move.mark().reason().equals(Optional.of(ClusterMark.Reason.MOVING))) {
-      requireKept(HandMadePartitions.ofJobs(before.jobs().values(), move.site().conf()));
+      requireKept(HandMadePartitions.ofSaved(move.site()));
       giveUp(dryRun);
       return;
     }
@@ -328,7 +328,7 @@ public final class Handback {
       return;
     }
     SavedAnew saved = new SavedAnew(move.site().state());
-    move.slurmctld().stop();
+    move.slurmctld().stopStarting();
     if (hasRunOn()) {
       new Takeover(move, true).takeBack(saved.end());
     } else {

@@ -14,6 +14,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.locks.LockSupport;
 import java.util.function.Function;
 import java.util.function.Supplier;
 
@@ -30,6 +32,9 @@ final class Slurmctld {
   private static final long LOOK_MILLIS = 100;
 
   private static final long ENDS_MILLIS = 10;
+
+  /** By then it has written its pid file, without which a stop command may not find it. */
+  private static final Duration STOPPABLE_AFTER = Duration.ofSeconds(2);
 
   /** A sign of life comes at least so often. */
   private static final Duration HEARTBEAT = Duration.ofSeconds(30);
@@ -119,6 +124,52 @@ final class Slurmctld {
       throw new IOException("a controller answers still at " + place.get() + ", after: " + way());
     }
     return whole;
+  }
+
+  /**
+   * Stops one that may still be starting. It forgets a signal that comes before it is up, serves
+   * on, and is killed without saving what it accepted. So it is asked again as soon as it answers.
+   */
+  void stopStarting() throws IOException, InterruptedException {
+    stopStarting(new DistantSlurmctld(site)::ask);
+  }
+
+  /** Asks a slurmctld that answers to end. */
+  @FunctionalInterface
+  interface Shutdown {
+    void ask(RunningController.Answer live) throws IOException;
+  }
+
+  void stopStarting(Shutdown shutdown) throws IOException, InterruptedException {
+    if (site.stop().isEmpty() || answering().isPresent()) {
+      stop();
+      return;
+    }
+    AtomicBoolean stopped = new AtomicBoolean();
+    Thread asker = new Thread(() -> askUntil(stopped, shutdown), "slurmctld-shutdown");
+    asker.setDaemon(true);
+    asker.start();
+    try {
+      stop();
+    } finally {
+      stopped.set(true);
+      asker.join(); // whoever answers later is one of the controllers
+    }
+  }
+
+  private void askUntil(AtomicBoolean stopped, Shutdown shutdown) {
+    while (!stopped.get()) {
+      try {
+        Optional<RunningController.Answer> live = look().live();
+        if (live.isPresent()) {
+          shutdown.ask(live.get());
+          return;
+        }
+      } catch (IOException notYet) {
+        // it is asked again, unless it has ended meanwhile
+      }
+      LockSupport.parkNanos(Duration.ofMillis(LOOK_MILLIS).toNanos());
+    }
   }
 
   private static void stop(String command) throws IOException, InterruptedException {
@@ -215,7 +266,9 @@ final class Slurmctld {
             "slurmctld does not answer %d s after: %s. %s"
                 .formatted(patience.toSeconds(), start, log.end()));
       }
-      interruption.check();
+      if (System.nanoTime() - began > STOPPABLE_AFTER.toNanos()) {
+        interruption.check();
+      }
       Thread.sleep(LOOK_MILLIS);
     }
   }

@@ -331,6 +331,7 @@ public final class Takeover {
 
   private void giveUp(IOException failure, boolean ran) throws IOException, InterruptedException {
     move.requireAlone(); // the mark may be another's by now
+    requireHarmlessStart(failure);
     unmark(failure);
     if (!ran && move.slurmctld().answering().isEmpty()) {
       move.interruption().arrives("nobody runs");
@@ -350,14 +351,6 @@ public final class Takeover {
     if (move.slurmctld().answering().isPresent()) {
       return;
     }
-    Optional<String> loss = lossAtStart();
-    if (loss.isPresent()) {
-      move.interruption().arrives("nobody runs");
-      throw new IOException(
-          "NOBODY RUNS THE CLUSTER, and its jobs run on: %s. %s.\nOr run this again."
-              .formatted(failure.getMessage(), loss.get()),
-          failure);
-    }
     try {
       move.slurmctld().start();
     } catch (IOException second) {
@@ -371,7 +364,27 @@ public final class Takeover {
     }
   }
 
-  /** No controller for a while is better than one that ends jobs. */
+  /**
+   * No controller for a while is better than one that ends jobs. The mark stays, so that neither a
+   * reboot nor a start by hand ends them.
+   */
+  private void requireHarmlessStart(IOException failure) throws IOException, InterruptedException {
+    Optional<String> loss = lossAtStart();
+    if (loss.isEmpty() || move.slurmctld().answering().isPresent()) {
+      return;
+    }
+    try {
+      move.mark(ClusterMark.Reason.MOVING);
+    } catch (IOException second) {
+      failure.addSuppressed(second);
+    }
+    move.interruption().arrives("nobody runs");
+    throw new IOException(
+        "NOBODY RUNS THE CLUSTER, and its jobs run on: %s. %s.\nThen run baton handback; or run this again."
+            .formatted(failure.getMessage(), loss.get()),
+        failure);
+  }
+
   private Optional<String> lossAtStart() throws InterruptedException {
     return move.site().start().isEmpty()
         ? Optional.empty()
@@ -446,6 +459,7 @@ public final class Takeover {
               + failure.getMessage(),
           silent);
     }
+    requireHarmlessStart(failure);
     unmark(failure);
     startAgain(failure);
     throw stayed(failure);

@@ -7,9 +7,12 @@ import static org.junit.jupiter.api.Assertions.assertTimeoutPreemptively;
 
 import baton.controller.conf.ConfOutcome;
 import baton.controller.conf.SlurmConf;
+import baton.protocol.message.ClusterConfiguration;
 import baton.protocol.type.Release;
 import baton.shadow.running.RunningController;
 import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -115,5 +118,29 @@ final class SlurmctldTest {
       }
       Thread.sleep(10);
     }
+  }
+
+  /** It had forgotten the signal, accepted jobs for 20 s, and was killed without saving them. */
+  @Test
+  void oneThatComesUpDuringItsStopIsAskedAgain() throws Exception {
+    Path up = directory.resolve("up");
+    String command =
+        "touch '%1$s'; for i in $(seq 600); do [ -e '%1$s' ] || break; sleep 0.1; done"
+            .formatted(up);
+    InetSocketAddress address = new InetSocketAddress(InetAddress.getLoopbackAddress(), 6817);
+    RunningController.Answer live =
+        new RunningController.Answer(
+            "ctl:6817",
+            address,
+            Release.V24_11,
+            Optional.of(ClusterConfiguration.DEFAULT),
+            Optional.empty(),
+            false);
+    RunningController serves =
+        new RunningController(Instant.now(), Instant.now(), List.of(live), Optional.empty());
+    Site site = site(directory, "", Optional.of(command));
+    new Slurmctld(site, () -> Files.exists(up) ? serves : nobody())
+        .stopStarting(asked -> Files.delete(up));
+    assertFalse(Files.exists(up));
   }
 }

@@ -183,12 +183,20 @@ final class TakeoverTest {
   void aFailureStartsNoSlurmctldThatWouldEndJobs(@TempDir Path other) throws Exception {
     site.close();
     site = new PlayedSite(other, conf -> conf.replace("PartitionName=main", "PartitionName=new"));
+    byte[] whole = Files.readAllBytes(site.state.resolve("job_state"));
     site.stop += " && truncate -s 100 '" + site.state + "/job_state'";
     String failure = assertThrows(IOException.class, this::takeOver).getMessage();
     assertTrue(failure.startsWith("NOBODY RUNS THE CLUSTER, and its jobs run on"), failure);
     assertTrue(failure.contains("would lose partition main, with jobs "), failure);
     assertTrue(site.said().contains("if this fails, slurmctld is not started again"), site::said);
     assertFalse(site.isRunning());
+    assertEquals(Optional.of(ClusterMark.Reason.MOVING), site.mark(), "nor does a reboot");
+    Files.write(site.state.resolve("job_state"), whole);
+    Refused refused = assertThrows(Refused.class, () -> new Handback(site.move()).run(false));
+    assertTrue(refused.getMessage().contains("would lose partition main"), refused::getMessage);
+    site.start += " # $SLURMCTLD_OPTIONS";
+    new Handback(site.move()).run(false);
+    staysWithSlurmctld();
   }
 
   @Test
