@@ -1,16 +1,21 @@
 package baton.importer;
 
+import baton.controller.lifecycle.AccountingSettings;
+import baton.controller.lifecycle.accounting.JobRecords;
 import baton.controller.lifecycle.accounting.PackedMessages;
 import baton.controller.model.ClusterState;
 import baton.controller.model.DbdMessage;
+import baton.controller.model.Job;
 import baton.controller.model.JobState;
 import baton.controller.model.flag.JobFlag;
+import baton.importer.map.StateExport;
 import baton.importer.map.accounting.UsageMap;
 import baton.importer.state.DbdMessages;
 import baton.importer.state.StateFormats;
 import baton.protocol.buffer.WireException;
 import baton.protocol.message.DbdJobStart;
 import baton.protocol.message.MessageType;
+import baton.protocol.net.frame.Message;
 import baton.protocol.net.frame.PersistentMessage;
 import baton.protocol.state.AccountingStateHeader;
 import baton.protocol.state.DecayState;
@@ -86,9 +91,30 @@ final class ExportedAccounting {
         files.aside().add(DbdMessages.FILE, reason, message, thrown);
       }
     }
+    if (AccountingSettings.recordsJobs(state.config())) {
+      state.jobs().values().forEach(job -> takeStartBack(job, messages));
+    }
     int version = messages.isEmpty() ? 0 : files.release().protocolVersion();
     files.target().write(new DbdMessages(version, messages));
     return DbdMessages.FILE;
+  }
+
+  /** A started job that goes back as waiting would stay RUNNING in sacct, and be charged. */
+  private void takeStartBack(Job job, List<Bytes> messages) {
+    Job settled = StateExport.settled(state, job);
+    if (settled.state() == job.state()) {
+      return;
+    }
+    try {
+      Message waits = new Message(MessageType.DBD_JOB_START, JobRecords.start(state, settled));
+      Bytes packed = PersistentMessage.encode(waits, files.release());
+      if (!isToldBySlurmctld(packed)) {
+        messages.add(packed);
+      }
+    } catch (RuntimeException | StackOverflowError thrown) {
+      String reason = "slurmdbd cannot be told that job " + job.id() + " waits again";
+      files.aside().add(DbdMessages.FILE, reason, job, thrown);
+    }
   }
 
   /** Writes which resources are counted; returns the path. */

@@ -420,7 +420,7 @@ final class JobExport {
    * A launch that no node was sent has not been: the job waits again, with all components if it is
    * a heterogeneous one.
    */
-  private static Job settled(ClusterState state, Job job) {
+  static Job settled(ClusterState state, Job job) {
     Job leader = HetGroups.isComponent(job) ? state.jobs().get(job.hetJobId()).orElse(job) : job;
     return job.state() == JobState.RUNNING && isUnsent(leader)
         ? job.toBuilder()

@@ -120,6 +120,11 @@ public final class StateExport {
         .forEach(one -> maintained.addAll(one.nodes()));
   }
 
+  /** A job as it goes back: it waits again if its script was not sent. */
+  public static Job settled(ClusterState state, Job job) {
+    return JobExport.settled(state, job);
+  }
+
   /** What last_tres is to hold; empty if nothing more is counted than was saved. */
   public Optional<SavedTres> tres() {
     return tres.added().isEmpty() ? Optional.empty() : Optional.of(tres.saved());

@@ -141,6 +141,19 @@ final class AccountingExportTest {
         all, exported("24.11", queued(state, Release.V24_11, all)).dbdMessages().messages());
   }
 
+  /** It stayed RUNNING in sacct, and a cancel charged it for the whole wait. */
+  @Test
+  void slurmdbdIsToldOfAJobThatGoesBackAsWaiting() throws IOException {
+    ImportedFixture fixture = ImportedFixture.of("24.11");
+    Job boots = running(fixture).toBuilder().stateFlags(JobFlag.CONFIGURING).build();
+    List<Bytes> told = exported("24.11", accounted(fixture).with(boots)).dbdMessages().messages();
+    DbdJobStart last =
+        (DbdJobStart) PersistentMessage.decode(told.get(told.size() - 1), Release.V24_11).body();
+    assertEquals(boots.id(), last.jobId());
+    assertEquals(JobState.PENDING.value(), last.jobState());
+    assertEquals(0, last.startTime());
+  }
+
   private static Job taken(ImportedFixture fixture, SavedJob saved) {
     ClusterState state = fixture.state();
     return new JobImport(

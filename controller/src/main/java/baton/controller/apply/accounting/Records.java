@@ -121,7 +121,8 @@ public final class Records {
         job -> {
           boolean lacksSteps =
               change.follows(AccountingRule.IMPORTED_JOBS_GET_THEIR_STEPS)
-                  && StepStarts.areOwed(job);
+                  && StepStarts.areOwed(job)
+                  && !StepStarts.awaitBoot(change, job);
           // a job's record comes before those of its steps
           if (records.isMissed(job) || (lacksSteps && job.databaseIndex() == 0)) {
             records.start(job);

@@ -6,11 +6,13 @@ import baton.controller.lifecycle.accounting.StepRecords;
 import baton.controller.lifecycle.job.ExternalStep;
 import baton.controller.lifecycle.job.HetGroups;
 import baton.controller.lifecycle.job.JobLifecycle;
+import baton.controller.lifecycle.node.NodeLifecycle;
 import baton.controller.model.Job;
 import baton.controller.model.JobState;
 import baton.controller.model.LaunchState;
 import baton.controller.model.Step;
 import baton.controller.model.StepKey;
+import baton.controller.model.flag.NodeFlag;
 import baton.protocol.message.MessageType;
 
 /** Tells slurmdbd that steps have begun. It drops the end of a step that it has no record of. */
@@ -40,6 +42,15 @@ final class StepStarts {
     return JobLifecycle.isRunning(job)
         && (JobLifecycle.isConfiguring(job)
             || (HetGroups.hasScript(job) && job.launchState() == LaunchState.NONE));
+  }
+
+  /** True if a node of the job still boots: the steps begin later, with the job's new start. */
+  static boolean awaitBoot(Change change, Job job) {
+    return job.allocation().stream()
+            .flatMap(held -> held.nodes().stream())
+            .map(share -> change.node(share.node()))
+            .anyMatch(node -> node != null && NodeLifecycle.has(node, NodeFlag.POWERING_UP))
+        && JobLifecycle.isConfiguring(job);
   }
 
   /**

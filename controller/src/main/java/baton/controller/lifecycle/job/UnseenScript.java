@@ -56,11 +56,12 @@ public final class UnseenScript {
 
   /**
    * Whether its node is asked before the job times out. A registration shows the script, or two
-   * miss it and the job is lost. A node that cannot be asked defers nothing.
+   * miss it and the job is lost. So with a launch in doubt, which may take longer to clear than a
+   * short job has time. A node that cannot be asked defers nothing.
    */
   public static boolean defersTimeLimit(ClusterState state, Job job) {
-    return is(job)
-        && job.launchState() == LaunchState.ACCEPTED
+    boolean isInDoubt = JobLifecycle.isRunning(job) && job.launchState() == LaunchState.SENDING;
+    return (isInDoubt || (is(job) && job.launchState() == LaunchState.ACCEPTED))
         && state.nodes().get(job.batchHost()).stream()
             .anyMatch(node -> !NodeLifecycle.isDown(node) && !NodeLifecycle.has(node, SILENT));
   }

@@ -31,6 +31,7 @@ import baton.controller.model.Allocation;
 import baton.controller.model.Job;
 import baton.controller.model.JobState;
 import baton.controller.model.LaunchState;
+import baton.controller.model.Node;
 import baton.controller.model.NodeAllocation;
 import baton.controller.model.NodeName;
 import baton.controller.model.Parameter;
@@ -155,6 +156,15 @@ class RecordsTest {
         queued(DbdStepStart.class).stream()
             .map(start -> start.stepId().jobId() + "." + start.name())
             .toList());
+  }
+
+  @Test
+  void stepsOfAnImportedJobBeginWhenItsNodeHasBooted() {
+    Node node = cluster.state().nodes().require(NodeName.of("n1"));
+    take(
+        ImportState.builder().nodes(List.of(node.toBuilder().flags(NodeFlag.POWERING_UP).build())),
+        on(7, "n1").stateFlags(JobFlag.CONFIGURING | JobFlag.POWER_UP_NODE));
+    assertEquals(List.of(), queued(DbdStepStart.class));
   }
 
   /** What a slurmctld had queued dies with it; one that ends in good order saves that. */

@@ -354,6 +354,19 @@ final class UnsavedWorkTest {
     assertEquals(state, cluster.job(ID).state());
   }
 
+  /**
+   * It ended as TIMEOUT without having run, before its node had shown that the script is absent.
+   */
+  @Test
+  void aLaunchInDoubtDefersTheTimeLimit() {
+    take(running(false).launchState(LaunchState.SENDING).timeLimitMinutes(1), false);
+    for (JobState state : List.of(JobState.RUNNING, JobState.TIMEOUT)) {
+      cluster.pass(400);
+      cluster.apply(TimePassed.builder().time(cluster.now()).build());
+      assertEquals(state, cluster.job(ID).state());
+    }
+  }
+
   @Test
   void aNodeThatNeverRegistersDefersNoTimeLimitForLong() {
     take(running(false).unseen(true).timeLimitMinutes(1).endTime(cluster.now()), false);
