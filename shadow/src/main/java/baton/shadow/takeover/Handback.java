@@ -276,6 +276,7 @@ public final class Handback {
     if (move.slurmctld().answering().isEmpty()) {
       move.slurmctld().start();
     }
+    move.interruption().check(); // whoever interrupted it was told that the cluster goes back
     move.interruption().arrives("slurmctld runs");
     move.say("slurmctld answers: %d ms after the controllers ended", Move.millisSince(began));
   }

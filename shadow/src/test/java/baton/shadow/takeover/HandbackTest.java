@@ -157,12 +157,15 @@ final class HandbackTest {
     assertEquals(Ownership.ACTIVE, site.ownership());
   }
 
-  /** Ctrl-C while slurmctld is slow to start: nobody would run the cluster. */
-  @Test
-  void aHandbackThatIsInterruptedGoesBack() throws Exception {
+  /** Ctrl-C while slurmctld starts: nobody would run the cluster. */
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void aHandbackThatIsInterruptedGoesBack(boolean isSlow) throws Exception {
     new Takeover(site.move()).run(false);
-    site.start = "true";
-    site.stop = "true";
+    if (isSlow) {
+      site.start = "true";
+      site.stop = "true";
+    }
     Move move = site.move();
     assertTrue(move.interruption().signal().ends(), "nothing has happened yet");
     List<Interruption.Reply> replies = new ArrayList<>();
