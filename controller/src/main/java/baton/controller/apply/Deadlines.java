@@ -10,6 +10,7 @@ import baton.controller.apply.health.Draining;
 import baton.controller.apply.job.Dependents;
 import baton.controller.apply.job.Ending;
 import baton.controller.apply.job.Priorities;
+import baton.controller.apply.job.Requeueing;
 import baton.controller.apply.node.NodePower;
 import baton.controller.apply.node.NodeTransitions;
 import baton.controller.apply.node.Reboots;
@@ -21,6 +22,7 @@ import baton.controller.apply.notice.Triggers;
 import baton.controller.apply.reservation.ReservationTimes;
 import baton.controller.apply.step.Steps;
 import baton.controller.command.TimePassed;
+import baton.controller.lifecycle.job.DeferredLaunch;
 import baton.controller.lifecycle.job.JobLifecycle;
 import baton.controller.lifecycle.job.LaunchLifecycle;
 import baton.controller.lifecycle.job.OverTimeLimit;
@@ -218,6 +220,9 @@ public final class Deadlines {
         && !isTimedOut(
             change.config(), partition, job, change.now().minus(UnseenScript.ASKED_FOR))) {
       change.put(change.node(job.batchHost()).toBuilder().registrationOwed(true).build());
+    } else if (change.follows(ClusterRule.UNSENT_SCRIPTS_ARE_QUEUED_AGAIN)
+        && DeferredLaunch.waitsSinceTakeover(change.config(), job)) {
+      Requeueing.afterFailedProlog(change, job);
     } else {
       timeOut(change, job);
     }

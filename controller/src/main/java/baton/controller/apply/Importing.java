@@ -13,6 +13,7 @@ import baton.controller.apply.job.Dependents;
 import baton.controller.apply.job.Ending;
 import baton.controller.apply.job.JobLaunch;
 import baton.controller.apply.job.Priorities;
+import baton.controller.apply.job.Requeueing;
 import baton.controller.apply.job.UnsavedWork;
 import baton.controller.apply.node.Clients;
 import baton.controller.apply.node.NodeFailure;
@@ -252,6 +253,10 @@ final class Importing {
               .jobId(job.id())
               .restartCount(job.restartCount())
               .nodes(job.completingNodes()));
+    }
+    if (JobLaunch.mayLackStepManager(change, job)) {
+      Requeueing.afterFailedProlog(change, job);
+      return;
     }
     if (change.follows(ClusterRule.IMPORTED_JOBS_ARE_ASKED_FOR)
         && JobLaunch.mayAwaitPrologs(change, job)) {

@@ -56,6 +56,8 @@ public enum EffectKind {
   CLIENT_RESUME(26),
   /** SRUN_STEP_SIGNAL: a signal for a step, or 0 to try again to make one. */
   CLIENT_STEP_SIGNAL(27),
+  /** REQUEST_CANCEL_JOB_STEP to the job's step manager, which alone knows the step. */
+  CLIENT_CANCEL_STEP(28),
   /** SRUN_STEP_MISSING: a node does not know the step. */
   CLIENT_STEP_MISSING(40),
   /** A program that strigger has set, run by the leader. */

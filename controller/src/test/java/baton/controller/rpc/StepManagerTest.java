@@ -9,8 +9,12 @@ import baton.controller.apply.Fixture;
 import baton.controller.command.Configure;
 import baton.controller.command.SignalJob;
 import baton.controller.command.SubmitJob;
+import baton.controller.command.UpdateNodes;
 import baton.controller.model.DbdMessage;
+import baton.controller.model.Effect;
 import baton.controller.model.EffectKind;
+import baton.controller.model.NodeName;
+import baton.controller.model.NodeState;
 import baton.controller.scheduler.Budget;
 import baton.controller.scheduler.Scheduler;
 import baton.protocol.error.SlurmError;
@@ -105,7 +109,26 @@ final class StepManagerTest {
         SignalJob.builder().time(now).caller(Fixture.ALICE).jobId(JOB).stepId(3).signal(9).build());
     assertTrue(
         controller.state().effectsOf(JOB).stream()
-            .anyMatch(owed -> owed.kind() == EffectKind.SIGNAL_JOB && owed.stepId() == 3));
+            .anyMatch(owed -> owed.kind() == EffectKind.CLIENT_CANCEL_STEP && owed.stepId() == 3));
+  }
+
+  /** It tells each srun, which would wait for ever for the tasks of a node that has failed. */
+  @Test
+  void itHearsOfAFailedNodeAndOfTheEndOfItsJob() {
+    controller.apply(
+        UpdateNodes.builder()
+            .time(now)
+            .caller(Fixture.ROOT)
+            .nodes(List.of(NodeName.of("n1")))
+            .state(NodeState.DOWN.value())
+            .reason("lost")
+            .build());
+    assertEquals(
+        List.of(EffectKind.CLIENT_NODE_FAIL, EffectKind.CLIENT_JOB_COMPLETE),
+        controller.state().effects().values().stream()
+            .map(Effect::kind)
+            .filter(EffectKind::isToClient)
+            .toList());
   }
 
   @Test

@@ -68,6 +68,10 @@ public final class AccountingLists {
       find(change);
       change.attempt("ranking by usage", change, all -> "associations", UsageCount::rank);
     }
+    if (!command.removedAssociations().isEmpty()
+        && change.follows(AccountingRule.JOBS_FALL_BACK_TO_OTHER_ASSOCIATIONS)) {
+      find(change);
+    }
     if (!command.associations().isEmpty() || !command.qos().isEmpty()) {
       adjustTimeLimits(change);
     }

@@ -113,7 +113,10 @@ public enum AccountingRule implements Rule {
   BILLING_MINUTES_ARE_WHOLE(Format.V5),
 
   /** A task that waited for its array's limit is eligible from when that lets it go. */
-  THROTTLED_TASKS_ARE_NOT_ELIGIBLE(Format.V5);
+  THROTTLED_TASKS_ARE_NOT_ELIGIBLE(Format.V5),
+
+  /** A waiting job whose partition's association is removed counts for its user's general one. */
+  JOBS_FALL_BACK_TO_OTHER_ASSOCIATIONS(Format.V5);
 
   private final Format since;
 

@@ -111,6 +111,17 @@ public final class JobLaunch {
     }
   }
 
+  /**
+   * A step manager is started with the node's prolog, which slurmctld may have dropped when it
+   * ended PrologSlurmctld. The script has not run, and could make no step without one.
+   */
+  public static boolean mayLackStepManager(Change change, Job job) {
+    return job.hasStepManager()
+        && JobLifecycle.isRunning(job)
+        && job.launchState() == LaunchState.OWED
+        && ControllerScripts.hasProlog(change);
+  }
+
   /** slurmctld has ended in good order, and did not send the script. */
   public static void launchHeld(Change change, Job job) {
     change.put(job.toBuilder().launchTime(launchTime(change)));

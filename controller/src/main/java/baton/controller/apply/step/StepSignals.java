@@ -82,8 +82,11 @@ public final class StepSignals {
         signal(change, command, step);
       }
     }
-    if (!found && (isImplied(job, command.stepId()) || job.hasStepManager())) {
+    if (!found && isImplied(job, command.stepId())) {
       signalImplied(change, command, job);
+      found = true;
+    } else if (!found && job.hasStepManager()) {
+      ManagerNotices.signal(change, job, command);
       found = true;
     }
     return found ? Reply.ACCEPTED : Reply.rejected(SlurmError.ESLURM_INVALID_JOB_ID);
@@ -112,7 +115,6 @@ public final class StepSignals {
         || (stepId == StepId.EXTERN.value() && !job.allocation().isEmpty());
   }
 
-  /** Also for a step that only its step manager knows: nodes without the step ignore it. */
   private static void signalImplied(Change change, SignalJob command, Job job) {
     List<NodeName> all =
         job.allocation().get(0).nodes().stream().map(NodeAllocation::node).toList();
@@ -154,6 +156,7 @@ public final class StepSignals {
 
   /** The job ends: each srun hears of it. */
   public static void jobEnds(Change change, Job job) {
+    ManagerNotices.jobEnds(change, job);
     for (Step step : change.stepsOf(job.id())) {
       if (step.state() != JobState.PENDING) {
         tell(change, step, EffectKind.CLIENT_JOB_COMPLETE, 0);
@@ -166,6 +169,7 @@ public final class StepSignals {
     if (!JobLifecycle.isRunning(job) || !change.follows(StepRule.STEPS_GET_OVER_LOST_NODES)) {
       return;
     }
+    ManagerNotices.nodeFailed(change, job, node);
     for (Step step : change.stepsOf(job.id())) {
       if (step.shares().stream().anyMatch(share -> share.node().equals(node))) {
         tell(change, step, EffectKind.CLIENT_NODE_FAIL, 0, node.value());

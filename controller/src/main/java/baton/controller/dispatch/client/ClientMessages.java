@@ -68,6 +68,14 @@ final class ClientMessages {
           new Message(
               MessageType.SRUN_STEP_SIGNAL,
               JobStepKill.builder().stepId(step(effect, job)).signal(effect.signal()).build());
+      case CLIENT_CANCEL_STEP ->
+          new Message(
+              MessageType.REQUEST_CANCEL_JOB_STEP,
+              JobStepKill.builder()
+                  .stepId(step(effect, job))
+                  .signal(effect.signal())
+                  .flags((int) effect.flags() & 0xffff)
+                  .build());
       case LAUNCH_BATCH,
           LAUNCH_PROLOG,
           TERMINATE_JOB,

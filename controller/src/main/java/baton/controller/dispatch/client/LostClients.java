@@ -112,7 +112,7 @@ final class LostClients {
       return false;
     }
     String program = line.split(" ", 2)[0];
-    boolean unused = program.endsWith("salloc") && job.nextStepId() == 0;
+    boolean unused = program.endsWith("salloc") && job.nextStepId() == 0 && !job.hasStepManager();
     return program.endsWith("srun") || (unused && !line.contains("--no-s"));
   }
 

@@ -127,6 +127,7 @@ final class NodeOrders {
           CLIENT_SUSPEND,
           CLIENT_RESUME,
           CLIENT_STEP_SIGNAL,
+          CLIENT_CANCEL_STEP,
           CLIENT_STEP_MISSING ->
           throw new IllegalStateException("clients are told elsewhere");
     };

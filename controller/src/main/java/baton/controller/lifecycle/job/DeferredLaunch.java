@@ -3,6 +3,7 @@ package baton.controller.lifecycle.job;
 import baton.controller.model.ClusterConfig;
 import baton.controller.model.Job;
 import baton.controller.model.JobReason;
+import baton.controller.model.LaunchState;
 
 /** PrologFlags=DeferBatch: a script is sent when the prologs on all nodes of its job have ended. */
 public final class DeferredLaunch {
@@ -17,6 +18,14 @@ public final class DeferredLaunch {
   /** Whether a job's script is not to be sent yet. */
   public static boolean waits(ClusterConfig config, Job job) {
     return isOn(config) && !job.prologNodes().isEmpty();
+  }
+
+  /** Whether it waits since a takeover: slurmctld may have dropped the order for its prolog. */
+  public static boolean waitsSinceTakeover(ClusterConfig config, Job job) {
+    // only an import gives a time of its answer to a launch that is still owed
+    return waits(config, job)
+        && job.launchState() == LaunchState.OWED
+        && job.launchAnswerTime() != null;
   }
 
   /** Whether slurmctld has not sent a job's script, as it last knew of prologs that run. */

@@ -28,6 +28,7 @@ import baton.controller.model.Node;
 import baton.controller.model.NodeAllocation;
 import baton.controller.model.NodeName;
 import baton.controller.model.NodeState;
+import baton.controller.model.Parameter;
 import baton.controller.model.PartitionName;
 import baton.controller.model.RunningStep;
 import baton.controller.model.flag.JobFlag;
@@ -365,6 +366,33 @@ final class UnsavedWorkTest {
       cluster.apply(TimePassed.builder().time(cluster.now()).build());
       assertEquals(state, cluster.job(ID).state());
     }
+  }
+
+  /** PrologFlags=DeferBatch: slurmctld had dropped the order for the prolog. */
+  @Test
+  void aScriptThatWasHeldBackInVainIsQueuedAgain() {
+    cluster.configure(config -> config.prologFlags(0x21));
+    take(heldBack().timeLimitMinutes(1).endTime(cluster.now().plusSeconds(60)), false);
+    cluster.pass(61);
+    cluster.apply(TimePassed.builder().time(cluster.now()).build());
+    assertEquals(JobState.PENDING, cluster.job(ID).state());
+  }
+
+  /** Each srun of the script was refused. */
+  @Test
+  void soIsOneWhoseStepManagerMayNotHaveBeenStarted() {
+    Parameter prolog = Parameter.builder().name("PrologSlurmctld").value("/sbin/pro").build();
+    cluster.configure(config -> config.prologFlags(0x25).parameters(List.of(prolog)));
+    take(heldBack().hasStepManager(true), false);
+    assertEquals(JobState.PENDING, cluster.job(ID).state());
+  }
+
+  private Job.Builder heldBack() {
+    return running(false)
+        .launchState(LaunchState.OWED)
+        .reason(JobReason.PROLOG)
+        .launchTime(cluster.now())
+        .prologNodes(List.of(N1));
   }
 
   @Test

@@ -9,6 +9,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import baton.controller.apply.Fixture;
 import baton.controller.apply.change.Reply;
+import baton.controller.command.AccountingChanged;
 import baton.controller.command.Caller;
 import baton.controller.command.JobChanges;
 import baton.controller.command.RequeueJob;
@@ -17,6 +18,7 @@ import baton.controller.command.UpdateJob;
 import baton.controller.lifecycle.gres.GresFlag;
 import baton.controller.lifecycle.job.JobArrays;
 import baton.controller.lifecycle.partition.PartitionAdmission;
+import baton.controller.model.Association;
 import baton.controller.model.CountedFor;
 import baton.controller.model.GresLine;
 import baton.controller.model.Job;
@@ -27,6 +29,8 @@ import baton.controller.model.NodeDefinition;
 import baton.controller.model.NodeName;
 import baton.controller.model.Parameter;
 import baton.controller.model.Partition;
+import baton.controller.model.PartitionName;
+import baton.controller.model.accounting.AssociationId;
 import baton.controller.model.accounting.QosId;
 import baton.controller.model.accounting.TresAmounts;
 import baton.controller.model.flag.QosFlag;
@@ -452,5 +456,19 @@ class StartLimitsTest {
     assertEquals(JobReason.ASSOC_MAX_MEM_PER_JOB, limited.reason(id));
     limited.partition(one -> one.defaultMemoryMiB(100));
     assertNull(limited.reason(id));
+  }
+
+  @Test
+  void aWaitingJobFallsBackToItsUsersGeneralAssociation() {
+    Association general = cluster.state().accounting().associations().require(LimitedCluster.ALICE);
+    Association ofMain =
+        general.toBuilder().id(AssociationId.of(4)).partition(PartitionName.of("main")).build();
+    AccountingChanged.Builder changed = AccountingChanged.builder().time(cluster.now());
+    cluster.apply(changed.associations(List.of(ofMain)).build());
+    JobId id = cluster.accepted(Fixture.batch());
+    assertEquals(ofMain.id(), cluster.job(id).associationId());
+    cluster.apply(
+        changed.associations(List.of()).removedAssociations(List.of(ofMain.id())).build());
+    assertEquals(general.id(), cluster.job(id).associationId());
   }
 }
