@@ -20,7 +20,6 @@ import baton.controller.model.Sluid;
 import baton.protocol.message.MessageType;
 import baton.protocol.type.Behaviour;
 import baton.protocol.type.JobId;
-import java.time.Instant;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Objects;
@@ -245,10 +244,9 @@ public final class Records {
    * One that is stopped goes on for the moment of its end, or it would count as stopped for ever.
    */
   private void ended(Job from, Job job, JobState outcome) {
-    if (from != null && isStopped(from)) {
-      Instant end =
-          change.follows(AccountingRule.PAUSES_END_WITH_THEIR_JOBS) ? job.endTime() : change.now();
-      Job ending = job.toBuilder().state(JobState.CANCELLED).suspendTime(end).build();
+    boolean isClosed = change.follows(AccountingRule.PAUSES_END_WITH_THEIR_JOBS); // by Pauses
+    if (from != null && isStopped(from) && !isClosed) {
+      Job ending = job.toBuilder().state(JobState.CANCELLED).suspendTime(change.now()).build();
       DbdQueue.tell(
           change, MessageType.DBD_JOB_SUSPEND, JobRecords.suspend(change.state(), ending));
     }
@@ -277,6 +275,7 @@ public final class Records {
 
   /** Its record ends, and another one begins: what it had until now is not what it has from now. */
   private void resized(Job before, Job job) {
+    Pauses.endWithRecord(change, before);
     DbdQueue.tell(
         change,
         MessageType.DBD_JOB_COMPLETE,
@@ -290,6 +289,7 @@ public final class Records {
     }
     if (change.follows(AccountingRule.RESIZED_JOBS_HAVE_OTHER_RECORDS)) {
       startResized(change.job(job.id()));
+      Pauses.goOn(change, change.job(job.id()));
     } else {
       start(change.job(job.id()));
     }

@@ -1,5 +1,6 @@
 package baton.controller.apply.job;
 
+import baton.controller.apply.accounting.Pauses;
 import baton.controller.apply.accounting.StepEnds;
 import baton.controller.apply.change.Change;
 import baton.controller.apply.change.Effects;
@@ -52,6 +53,7 @@ public final class Ending {
         (NodeLifecycle.isDown(node) ? down : nodes).add(share.node());
       }
     }
+    Pauses.endWithRun(change, change.job(job.id()));
     settleLaunch(change, job);
     StepSignals.jobEnds(change, job);
     fence(change, job, down);

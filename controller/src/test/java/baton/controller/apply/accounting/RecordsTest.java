@@ -330,6 +330,38 @@ class RecordsTest {
         assertInstanceOf(DbdJobSuspend.class, all.get(0).body()).suspendTime());
   }
 
+  /** sacct showed 57 years of suspension, and no elapsed time, for steps that ended before it. */
+  @Test
+  void aPauseEndsBeforeTheStepsOfItsJob() {
+    JobId id = running();
+    cluster.sendLaunch(id);
+    cluster.apply(SuspendJob.builder().time(cluster.now()).caller(Fixture.ROOT).jobId(id).build());
+    told();
+    cluster.setNode(NodeName.of("n1"), DOWN);
+    List<MessageType> types = types();
+    assertEquals(
+        List.of(MessageType.DBD_JOB_SUSPEND, MessageType.DBD_STEP_COMPLETE), types.subList(0, 2));
+  }
+
+  @Test
+  void aPauseGoesOnInTheNextRecordOfAJobThatLosesANode() {
+    JobId id = cluster.accepted(Fixture.batch().minNodes(2).minCpus(2).killOnNodeFail(false));
+    cluster.schedule();
+    cluster.sendLaunch(id);
+    cluster.apply(SuspendJob.builder().time(cluster.now()).caller(Fixture.ROOT).jobId(id).build());
+    told();
+    cluster.pass(5);
+    cluster.setNode(NodeName.of("n2"), DOWN);
+    assertEquals(
+        List.of(
+            MessageType.DBD_NODE_STATE,
+            MessageType.DBD_JOB_SUSPEND,
+            MessageType.DBD_JOB_COMPLETE,
+            MessageType.DBD_JOB_START,
+            MessageType.DBD_JOB_SUSPEND),
+        types());
+  }
+
   @Test
   void aThrottledTaskIsEligibleFromWhenItsTurnComes() {
     JobId array = cluster.accepted(Fixture.batch().arrayIndexes("0-2%1"));
