@@ -123,7 +123,7 @@ final class GroupReport {
   private static String standby(String slurmctld) {
     return slurmctld.isEmpty()
         ? "run by nobody: no slurmctld answers, and these controllers stand by (start slurmctld, or"
-            + " baton takeover)"
+            + " baton takeover; after a takeover that failed, baton handback)"
         : "run by slurmctld at " + slurmctld + ", these controllers stand by";
   }
 

@@ -370,6 +370,9 @@ public final class Takeover {
    */
   private void requireHarmlessStart(IOException failure) throws IOException, InterruptedException {
     Optional<String> loss = lossAtStart();
+    if (loss.isEmpty() && move.site().start().isPresent()) {
+      loss = HandMadePartitions.ofSaved(move.site()).lossAtStart(move); // jobs that came since
+    }
     if (loss.isEmpty() || move.slurmctld().answering().isPresent()) {
       return;
     }

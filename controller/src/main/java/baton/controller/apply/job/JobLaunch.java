@@ -83,6 +83,9 @@ public final class JobLaunch {
         || job.prologNodes().isEmpty()) {
       return;
     }
+    if (job.hasStepManager() && !job.request().batch()) {
+      return; // its client would go on at once, and find no step manager yet
+    }
     if (change.facts().unsavedAt() != null
         && change.follows(ClusterRule.PROLOGS_ARE_ASKED_FOR_AFTER_A_DEATH)) {
       // a node that was never told would refuse an old credential, and be drained

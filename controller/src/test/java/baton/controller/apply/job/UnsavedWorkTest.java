@@ -387,6 +387,16 @@ final class UnsavedWorkTest {
     assertEquals(JobState.PENDING, cluster.job(ID).state());
   }
 
+  @Test
+  void thePrologOfAnAllocationWithAStepManagerIsNotRepeated() {
+    Parameter prolog = Parameter.builder().name("PrologSlurmctld").value("/sbin/pro").build();
+    cluster.configure(config -> config.prologFlags(0x5).parameters(List.of(prolog)));
+    Job.Builder waits = heldBack().launchState(LaunchState.NONE).hasStepManager(true);
+    take(waits.request(waits.request().toBuilder().batch(false).build()), false);
+    assertEquals(JobState.RUNNING, cluster.job(ID).state());
+    assertFalse(cluster.job(ID).prologRepeated());
+  }
+
   private Job.Builder heldBack() {
     return running(false)
         .launchState(LaunchState.OWED)
