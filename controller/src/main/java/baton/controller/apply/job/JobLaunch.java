@@ -83,16 +83,14 @@ public final class JobLaunch {
         || job.prologNodes().isEmpty()) {
       return;
     }
-    if (job.hasStepManager() && !job.request().batch()) {
-      return; // its client would go on at once, and find no step manager yet
-    }
     if (change.facts().unsavedAt() != null
         && change.follows(ClusterRule.PROLOGS_ARE_ASKED_FOR_AFTER_A_DEATH)) {
       // a node that was never told would refuse an old credential, and be drained
       change.put(change.job(job.id()).toBuilder().launchTime(launchTime(change)));
-    } else if (!ControllerScripts.hasProlog(change)
-        || !job.launchTime().plus(LAST_ORDERS).isAfter(change.now())) {
+    } else if (!mayBeDropped(change, job)) {
       return;
+    } else if (job.hasStepManager() && !job.request().batch()) {
+      return; // its client would go on at once, and find no step manager yet
     }
     change.put(change.job(job.id()).toBuilder().prologRepeated(true));
     change.owe(owed(job, EffectKind.LAUNCH_PROLOG, job.prologNodes()));
@@ -122,7 +120,13 @@ public final class JobLaunch {
     return job.hasStepManager()
         && JobLifecycle.isRunning(job)
         && job.launchState() == LaunchState.OWED
-        && ControllerScripts.hasProlog(change);
+        && mayBeDropped(change, job);
+  }
+
+  /** Whether slurmctld ordered its prolog so late that it may not have sent that. */
+  private static boolean mayBeDropped(Change change, Job job) {
+    return ControllerScripts.hasProlog(change)
+        && job.launchTime().plus(LAST_ORDERS).isAfter(change.now());
   }
 
   /** slurmctld has ended in good order, and did not send the script. */

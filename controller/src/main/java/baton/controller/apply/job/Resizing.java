@@ -9,6 +9,7 @@ import baton.controller.lifecycle.job.Expansion;
 import baton.controller.lifecycle.job.ExternalStep;
 import baton.controller.model.Allocation;
 import baton.controller.model.Job;
+import baton.controller.model.JobReason;
 import baton.controller.model.NodeAllocation;
 import baton.controller.model.NodeName;
 import baton.protocol.error.SlurmError;
@@ -106,6 +107,9 @@ public final class Resizing {
     }
     gone.forEach(node -> Steps.nodeLost(change, job, node, failed));
     if (change.follows(StepRule.STEPS_GET_OVER_LOST_NODES)) {
+      if (job.reason() == JobReason.PROLOG && next.prologNodes().isEmpty()) {
+        next.reason(JobReason.NONE);
+      }
       Job counted = change.job(job.id()); // steps may have ended
       next.derivedExitCode(counted.derivedExitCode()).consumedJoules(counted.consumedJoules());
       if (ExternalStep.isMade(change.config())) {

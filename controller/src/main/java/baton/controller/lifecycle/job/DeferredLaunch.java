@@ -20,12 +20,17 @@ public final class DeferredLaunch {
     return isOn(config) && !job.prologNodes().isEmpty();
   }
 
-  /** Whether it waits since a takeover: slurmctld may have dropped the order for its prolog. */
+  /**
+   * Whether it waits since a takeover: slurmctld may have dropped the order for its prolog. Not for
+   * a later run: after a crash slurmctld may have saved the wait of a script that it has sent, and
+   * what a node says of that is taken for the run before.
+   */
   public static boolean waitsSinceTakeover(ClusterConfig config, Job job) {
     // only an import gives a time of its answer to a launch that is still owed
     return waits(config, job)
         && job.launchState() == LaunchState.OWED
-        && job.launchAnswerTime() != null;
+        && job.launchAnswerTime() != null
+        && job.restartCount() == 0;
   }
 
   /** Whether slurmctld has not sent a job's script, as it last knew of prologs that run. */

@@ -387,14 +387,42 @@ final class UnsavedWorkTest {
     assertEquals(JobState.PENDING, cluster.job(ID).state());
   }
 
+  /** A slurmctld that crashed once keeps the reason Prolog for a job that runs. */
   @Test
-  void thePrologOfAnAllocationWithAStepManagerIsNotRepeated() {
+  void anOldReasonQueuesNothingAgain() {
+    Parameter prolog = Parameter.builder().name("PrologSlurmctld").value("/sbin/pro").build();
+    cluster.configure(config -> config.prologFlags(0x25).parameters(List.of(prolog)));
+    Job.Builder old = heldBack().launchTime(cluster.now().minusSeconds(600)).restartCount(1);
+    take(
+        old.hasStepManager(true).timeLimitMinutes(1).endTime(cluster.now().plusSeconds(60)), false);
+    assertEquals(JobState.RUNNING, cluster.job(ID).state());
+    cluster.pass(61);
+    cluster.apply(TimePassed.builder().time(cluster.now()).build());
+    assertEquals(JobState.TIMEOUT, cluster.job(ID).state());
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void thePrologOfAnAllocationWithAStepManagerIsRepeatedOnlyAfterADeath(boolean died) {
     Parameter prolog = Parameter.builder().name("PrologSlurmctld").value("/sbin/pro").build();
     cluster.configure(config -> config.prologFlags(0x5).parameters(List.of(prolog)));
     Job.Builder waits = heldBack().launchState(LaunchState.NONE).hasStepManager(true);
-    take(waits.request(waits.request().toBuilder().batch(false).build()), false);
+    take(waits.request(waits.request().toBuilder().batch(false).build()), died);
     assertEquals(JobState.RUNNING, cluster.job(ID).state());
-    assertFalse(cluster.job(ID).prologRepeated());
+    assertEquals(died, cluster.job(ID).prologRepeated());
+  }
+
+  /** The stale reason would make a later takeover believe that the script was never sent. */
+  @Test
+  void aJobThatLosesTheNodeOfItsLastPrologWaitsForNoneAnyMore() {
+    Fixture two = Fixture.withNodes(2);
+    two.configure(config -> config.prologFlags(0x1));
+    JobId id = two.accepted(Fixture.batch().minNodes(2).minCpus(2).killOnNodeFail(false));
+    two.schedule();
+    two.apply(PrologCompleted.builder().time(two.now()).jobId(id).node(N1).build());
+    assertEquals(JobReason.PROLOG, two.job(id).reason());
+    two.setNode(NodeName.of("n2"), NodeState.DOWN.value());
+    assertEquals(JobReason.NONE, two.job(id).reason());
   }
 
   private Job.Builder heldBack() {
