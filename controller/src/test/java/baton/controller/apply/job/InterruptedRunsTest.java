@@ -21,10 +21,12 @@ import baton.controller.model.JobState;
 import baton.controller.model.LaunchState;
 import baton.controller.model.NodeName;
 import baton.controller.model.Parameter;
+import baton.controller.model.RunningStep;
 import baton.controller.model.flag.JobFlag;
 import baton.protocol.error.SlurmError;
 import baton.protocol.type.JobId;
 import baton.protocol.type.Longs;
+import baton.protocol.type.StepId;
 import java.time.Instant;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -80,6 +82,8 @@ final class InterruptedRunsTest {
     startAgain(id);
     assertEquals(0, cluster.job(id).exitCode());
     cluster.sendLaunch(id);
+    RunningStep script = RunningStep.builder().jobId(id).stepId(StepId.BATCH.value()).build();
+    cluster.register(cluster.job(id).batchHost(), script); // or its launch would stay in doubt
     pass(601);
     cleanUp(id);
     assertEquals(JobState.TIMEOUT, cluster.job(id).state());
