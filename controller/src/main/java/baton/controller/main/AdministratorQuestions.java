@@ -3,6 +3,7 @@ package baton.controller.main;
 import baton.controller.apply.change.Reply;
 import baton.controller.command.ChangeOwnership;
 import baton.controller.command.Command;
+import baton.controller.command.ImportState;
 import baton.controller.dispatch.node.MarkedLaunches;
 import baton.controller.journal.CommandCodec;
 import baton.controller.journal.ReplicatorLog;
@@ -23,6 +24,7 @@ import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.zip.Deflater;
 import java.util.zip.DeflaterOutputStream;
@@ -38,18 +40,24 @@ final class AdministratorQuestions implements AutoCloseable {
 
   private final ReplicatorLog log;
   private final Function<Duration, CompletionStage<Boolean>> current;
+  private final BooleanSupplier hasRoom;
   private final Path directory;
   private long reading;
   private FileChannel read;
 
   /**
    * @param current waits until the state here is current, so long at most
+   * @param hasRoom whether the disk here has enough of it to serve clients
    * @param directory where a state that is read is put
    */
   AdministratorQuestions(
-      ReplicatorLog log, Function<Duration, CompletionStage<Boolean>> current, Path directory) {
+      ReplicatorLog log,
+      Function<Duration, CompletionStage<Boolean>> current,
+      BooleanSupplier hasRoom,
+      Path directory) {
     this.log = log;
     this.current = current;
+    this.hasRoom = hasRoom;
     this.directory = directory;
   }
 
@@ -80,6 +88,11 @@ final class AdministratorQuestions implements AutoCloseable {
   }
 
   private CompletionStage<byte[]> carryOut(Command command) throws IOException {
+    // only while slurmctld is not stopped yet: later a controller is better than none
+    if (command instanceof ImportState part && part.ahead() && !hasRoom.getAsBoolean()) {
+      throw new IOException(
+          "the disk of " + directory + " is too full for this controller to serve clients");
+    }
     if (command instanceof ChangeOwnership change
         && change.ownership() == Ownership.HANDED_BACK
         && log.state().facts().ownership() == Ownership.CLOSING) {

@@ -444,7 +444,8 @@ public final class Controller implements AutoCloseable {
   private void answerOthers(ControllerGroup member, StatisticsReads statistics) {
     member.answerMembers(statistics::answer);
     AdministratorQuestions questions =
-        new AdministratorQuestions(log, replicator::awaitCurrent, options.data());
+        new AdministratorQuestions(
+            log, replicator::awaitCurrent, replicator::hasRoom, options.data());
     toClose.push(questions);
     member.answerAdministrators(questions::answer);
     member.tellOfCluster(this::clusterStatus);

@@ -53,6 +53,7 @@ final class RunningControllersTest {
   private final SharedSeal trust = new SharedSeal();
   private final Deque<AutoCloseable> toClose = new ArrayDeque<>();
   private ReplicatorLog log;
+  private volatile boolean hasRoom = true;
 
   @BeforeEach
   void start() throws Exception {
@@ -96,7 +97,7 @@ final class RunningControllersTest {
 
   private AdministratorQuestions questions(boolean isCurrent) {
     return new AdministratorQuestions(
-        log, patience -> CompletableFuture.completedStage(isCurrent), directory);
+        log, patience -> CompletableFuture.completedStage(isCurrent), () -> hasRoom, directory);
   }
 
   private String sound() throws IOException {
@@ -153,5 +154,16 @@ final class RunningControllersTest {
         controller(question -> CompletableFuture.completedStage(AdministratorWire.done(SCRIPT)));
     assertArrayEquals(SCRIPT, asking(cutOff(), whole).blob(BlobStore.idOf(SCRIPT)).orElseThrow());
     assertEquals(Optional.empty(), asking(sound()).blob(BlobStore.idOf(SCRIPT)));
+  }
+
+  /** A takeover stopped a healthy slurmctld, and then nobody could submit or cancel. */
+  @Test
+  void oneWithoutRoomForClientsRefusesATakeoverBeforeSlurmctldIsStopped() throws IOException {
+    RunningControllers controllers = asking(sound());
+    assertEquals(Optional.empty(), controllers.carryOut(to(Ownership.STANDBY)));
+    hasRoom = false;
+    Optional<String> refusal = controllers.carryOut(ImportState.builder().ahead(true).build());
+    assertTrue(refusal.orElseThrow().contains("too full"), refusal::toString);
+    assertEquals(Optional.empty(), controllers.carryOut(ImportState.builder().build()));
   }
 }
