@@ -33,7 +33,6 @@ import java.util.Set;
 
 /** What slurmctld goes on with towards slurmdbd. */
 final class ExportedAccounting {
-  private static final long BASE_STATE = 0xff;
 
   /** What names a record in the database while it has no number. */
   private record Run(JobId job, long submitted) {}
@@ -55,7 +54,7 @@ final class ExportedAccounting {
   void note(SavedJob job) {
     // one that is still being cleaned up has the record of its last run
     boolean waits =
-        (job.jobState() & (BASE_STATE | JobFlag.COMPLETING)) == JobState.PENDING.value();
+        (job.jobState() & (JobFlag.BASE_STATE | JobFlag.COMPLETING)) == JobState.PENDING.value();
     if (waits
         && job.databaseIndex() == 0
         && job.resizeTime() == 0
@@ -99,7 +98,10 @@ final class ExportedAccounting {
     return DbdMessages.FILE;
   }
 
-  /** A started job that goes back as waiting would stay RUNNING in sacct, and be charged. */
+  /**
+   * A started job that goes back as waiting would be charged for its wait. This clears its start;
+   * sacct shows it as RUNNING all the same, since slurmdbd never lowers a state.
+   */
   private void takeStartBack(Job job, List<Bytes> messages) {
     Job settled = StateExport.settled(state, job);
     if (settled.state() == job.state()) {

@@ -186,25 +186,31 @@ public final class ImmediateStart {
       }
       boolean competes =
           higher.contains(other.partition()) || (first && equal.contains(other.partition()));
-      if (competes
-          && !other.id().equals(job.id())
-          && Objects.equals(other.request().reservation(), job.request().reservation())
-          && Eligibility.reason(other, now) == null
-          && !isKeptBack(other.reason())
-          && bars.of(other, snapshot.partitions().require(other.partition())) == null) {
-        if (other.reason() != JobReason.NONE) {
-          return false;
-        }
-        // no plan has looked at it yet
-        if (limits == null) {
-          limits = new StartLimits(snapshot, now, (any, where) -> Optional.empty());
-        }
-        if (limits.of(other, other.partition()) == null) {
-          return false;
-        }
+      if (!competes || !isRival(snapshot, bars, other, job, now)) {
+        continue;
+      }
+      if (other.reason() != JobReason.NONE) {
+        return false;
+      }
+      // no plan has looked at it yet, so its reason does not show whether a limit holds it
+      if (limits == null) {
+        limits = new StartLimits(snapshot, now, (any, where) -> Optional.empty());
+      }
+      if (limits.of(other, other.partition()) == null) {
+        return false;
       }
     }
     return true;
+  }
+
+  /** True if another job wants the same nodes, and nothing is known that keeps it from them. */
+  private static boolean isRival(
+      ClusterState snapshot, Bars bars, Job other, Job job, Instant now) {
+    return !other.id().equals(job.id())
+        && Objects.equals(other.request().reservation(), job.request().reservation())
+        && Eligibility.reason(other, now) == null
+        && !isKeptBack(other.reason())
+        && bars.of(other, snapshot.partitions().require(other.partition())) == null;
   }
 
   /** True if free nodes would not help a job that waits for this. */

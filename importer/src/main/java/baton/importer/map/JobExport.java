@@ -58,7 +58,6 @@ final class JobExport {
   static final int FEATURES = 1;
 
   private static final int PREFERRED = 2;
-  private static final long BASE_STATE = 0xff;
 
   /** Writes a part of the record over what the parts before it have written. */
   @FunctionalInterface
@@ -356,7 +355,7 @@ final class JobExport {
    * component that does, whether it runs or has ended.
    */
   private void nodeFailed(Job now, SavedJob was, SavedJob.Builder saved) {
-    boolean isNew = (was.jobState() & BASE_STATE) != JobState.NODE_FAIL.value();
+    boolean isNew = (was.jobState() & JobFlag.BASE_STATE) != JobState.NODE_FAIL.value();
     if (now.state() != JobState.NODE_FAIL || !isNew) {
       return;
     }
@@ -366,7 +365,7 @@ final class JobExport {
             && state.jobs().get(now.hetJobId()).stream()
                 .anyMatch(leader -> leader.state() != JobState.NODE_FAIL);
     if (isAlone) {
-      saved.jobState((saved.jobState() & ~BASE_STATE) | JobState.FAILED.value());
+      saved.jobState((saved.jobState() & ~JobFlag.BASE_STATE) | JobState.FAILED.value());
     }
   }
 

@@ -26,8 +26,6 @@ final class JobFacts {
    */
   static final int TOLD_TO_SLURMDBD = 0x10;
 
-  private static final long STATE = 0xff;
-
   /** JOB_UPDATE_DB. Releases whose indexes are SLUIDs use the bit for something else. */
   private static final long RECORD_IS_OUTDATED = 1L << 9;
 
@@ -146,7 +144,7 @@ final class JobFacts {
               SavedJob.Builder::jobState,
               // slurmctld would wait for the answer to a signal that it never sent
               job -> job.state().value() | (job.stateFlags() & ~JobFlag.SIGNALING),
-              (job, state) -> job.state(state(state)).stateFlags(state & ~STATE))
+              (job, state) -> job.state(state(state)).stateFlags(state & ~JobFlag.BASE_STATE))
           .add(
               saved -> (saved.warnFlags() & WARN_SENT) != 0,
               (saved, sent) ->
@@ -317,7 +315,9 @@ final class JobFacts {
     if (!launched) {
       return LaunchState.NONE;
     }
-    return (saved.jobState() & STATE) > SUSPENDED ? LaunchState.ENDED : LaunchState.ACCEPTED;
+    return (saved.jobState() & JobFlag.BASE_STATE) > SUSPENDED
+        ? LaunchState.ENDED
+        : LaunchState.ACCEPTED;
   }
 
   private static boolean hasBatchStep(SavedJob saved) {
@@ -326,18 +326,18 @@ final class JobFacts {
   }
 
   static boolean hasEnded(SavedJob saved) {
-    return (saved.jobState() & STATE) > SUSPENDED;
+    return (saved.jobState() & JobFlag.BASE_STATE) > SUSPENDED;
   }
 
   static boolean isPending(SavedJob saved) {
-    return (saved.jobState() & STATE) == JobState.PENDING.value();
+    return (saved.jobState() & JobFlag.BASE_STATE) == JobState.PENDING.value();
   }
 
   private static JobState state(long value) {
     try {
-      return JobState.of(value & STATE);
+      return JobState.of(value & JobFlag.BASE_STATE);
     } catch (IllegalArgumentException e) {
-      throw new Unmappable("has state " + (value & STATE) + ", which is none");
+      throw new Unmappable("has state " + (value & JobFlag.BASE_STATE) + ", which is none");
     }
   }
 

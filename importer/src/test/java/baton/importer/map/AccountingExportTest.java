@@ -141,7 +141,7 @@ final class AccountingExportTest {
         all, exported("24.11", queued(state, Release.V24_11, all)).dbdMessages().messages());
   }
 
-  /** It stayed RUNNING in sacct, and a cancel charged it for the whole wait. */
+  /** It kept its start in slurmdbd, and a cancel charged it for the whole wait. */
   @Test
   void slurmdbdIsToldOfAJobThatGoesBackAsWaiting() throws IOException {
     ImportedFixture fixture = ImportedFixture.of("24.11");

@@ -218,19 +218,14 @@ class MadeByHandTest {
   @Test
   void aRunningJobComesWithTheReservationThatItStartedIn() {
     ImportedFixture fixture = ImportedFixture.of("24.11");
-    StateImport taken = new StateImport(fixture.configured());
-    fixture.nodes().records().forEach(taken::accept);
-    fixture.partitions().records().forEach(taken::accept);
+    StateImport taken = begun(fixture);
     SavedJob runs = fixture.saved(fixture.job("two"));
     SavedReservation.Builder any =
         SavedReservation.builder().startTime(1).endTime(2).nodeList("n1");
     taken.accept(any.name("short").reservationId(41).build());
     taken.accept(any.name("long").reservationId(42).nodeList(runs.nodes()).build());
-    JobStateHeader header = fixture.jobs().header().orElseThrow();
-    taken
-        .jobs(header, Map.of(), owner -> JobImport.Blobs.NONE)
-        .accept(runs.toBuilder().reservation("short,long").reservationId(41).build());
-    assertEquals("long", taken.end(header).jobs().require(runs.jobId()).runsIn());
+    SavedJob both = runs.toBuilder().reservation("short,long").reservationId(41).build();
+    assertEquals("long", endWith(fixture, taken, both).runsIn());
   }
 
   @Test
@@ -241,18 +236,29 @@ class MadeByHandTest {
 
   private static Job takenWithStepManager(long stateFlags) {
     ImportedFixture fixture = ImportedFixture.of("24.11");
+    StateImport taken = begun(fixture);
+    SavedJob runs = fixture.saved(fixture.job("two"));
+    return endWith(
+        fixture,
+        taken,
+        runs.toBuilder()
+            .jobState(runs.jobState() | stateFlags)
+            .bitFlags(runs.bitFlags() | RequestFlag.STEPS_MADE_ON_NODE)
+            .build());
+  }
+
+  /** An import that has the nodes and partitions. */
+  private static StateImport begun(ImportedFixture fixture) {
     StateImport taken = new StateImport(fixture.configured());
     fixture.nodes().records().forEach(taken::accept);
     fixture.partitions().records().forEach(taken::accept);
-    SavedJob runs = fixture.saved(fixture.job("two"));
+    return taken;
+  }
+
+  /** Ends an import with one job; returns what has become of it. */
+  private static Job endWith(ImportedFixture fixture, StateImport taken, SavedJob job) {
     JobStateHeader header = fixture.jobs().header().orElseThrow();
-    taken
-        .jobs(header, Map.of(), owner -> JobImport.Blobs.NONE)
-        .accept(
-            runs.toBuilder()
-                .jobState(runs.jobState() | stateFlags)
-                .bitFlags(runs.bitFlags() | RequestFlag.STEPS_MADE_ON_NODE)
-                .build());
-    return taken.end(header).jobs().require(runs.jobId());
+    taken.jobs(header, Map.of(), owner -> JobImport.Blobs.NONE).accept(job);
+    return taken.end(header).jobs().require(job.jobId());
   }
 }

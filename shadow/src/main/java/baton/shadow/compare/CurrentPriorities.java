@@ -22,9 +22,7 @@ final class CurrentPriorities {
 
   /** The job with the priority that it would have if it still waited under slurmctld. */
   Job of(Job job) {
-    if (!Multifactor.isConfigured(real.config())
-        || job.priority() == 0
-        || job.prioritySetByAdmin()) {
+    if (!Multifactor.isConfigured(real.config()) || !Multifactor.weighs(job)) {
       return job;
     }
     if (factors == null) {
@@ -34,9 +32,6 @@ final class CurrentPriorities {
     Job ageing =
         job.accrueTime() == null ? job.toBuilder().accrueTime(Track.eligible(job)).build() : job;
     Partition partition = real.partitions().get(job.partition()).orElse(null);
-    long priority = factors.priority(ageing, partition, now);
-    return priority < job.priority() && factors.neverSinks()
-        ? job
-        : job.toBuilder().priority(priority).build();
+    return job.toBuilder().priority(factors.recalculated(ageing, partition, now)).build();
   }
 }

@@ -9,6 +9,7 @@ import baton.controller.model.Job;
 import baton.controller.model.JobState;
 import baton.controller.model.PartitionName;
 import baton.controller.model.Reservation;
+import baton.controller.model.flag.JobFlag;
 import baton.importer.read.StateDirectory;
 import baton.importer.read.StateSource;
 import baton.importer.state.StateFormats;
@@ -36,29 +37,18 @@ import java.util.stream.Stream;
 record HandMadePartitions(List<String> names, List<String> jobs, List<String> reservations) {
   private static final int MOST_NAMED = 10;
 
-  /** The bits of a saved job's state that are not flags. */
-  private static final long BASE_STATE = 0xff;
-
   /**
    * @param conf as slurmctld would read it now
    */
   static HandMadePartitions of(ClusterState state, SlurmConf conf) {
-    Set<PartitionName> configured =
-        conf.partitions().stream()
-            .map(PartitionLine::name)
-            .map(PartitionName::of)
-            .collect(Collectors.toSet());
+    Set<String> configured = configured(conf);
     Set<PartitionName> made =
         state.partitions().keys().stream()
-            .filter(name -> !configured.contains(name))
+            .filter(name -> !configured.contains(name.value()))
             .collect(Collectors.toSet());
     List<String> jobs =
         state.jobs().values().stream()
-            .filter(job -> !JobLifecycle.isFinished(job))
-            .filter(
-                job ->
-                    made.contains(job.partition())
-                        || job.request().partitions().stream().anyMatch(made::contains))
+            .filter(job -> partitionsNeeded(job).anyMatch(made::contains))
             .map(job -> job.id().toString())
             .toList();
     List<String> reservations =
@@ -74,13 +64,7 @@ record HandMadePartitions(List<String> names, List<String> jobs, List<String> re
   static HandMadePartitions ofJobs(Collection<Job> all, SlurmConf conf) {
     Map<JobId, List<String>> named = new TreeMap<>();
     for (Job job : all) {
-      if (!JobLifecycle.isFinished(job)) {
-        named.put(
-            job.id(),
-            Stream.concat(Stream.ofNullable(job.partition()), job.request().partitions().stream())
-                .map(PartitionName::value)
-                .toList());
-      }
+      named.put(job.id(), partitionsNeeded(job).map(PartitionName::value).toList());
     }
     return named(named, conf);
   }
@@ -92,7 +76,7 @@ record HandMadePartitions(List<String> names, List<String> jobs, List<String> re
         .scan(
             StateFormats.JOBS,
             job -> {
-              if ((job.jobState() & BASE_STATE) <= JobState.SUSPENDED.value()) {
+              if ((job.jobState() & JobFlag.BASE_STATE) <= JobState.SUSPENDED.value()) {
                 named.put(job.jobId(), NameList.names(job.partition()));
               }
             });
@@ -100,8 +84,7 @@ record HandMadePartitions(List<String> names, List<String> jobs, List<String> re
   }
 
   private static HandMadePartitions named(Map<JobId, List<String>> named, SlurmConf conf) {
-    Set<String> configured =
-        conf.partitions().stream().map(PartitionLine::name).collect(Collectors.toSet());
+    Set<String> configured = configured(conf);
     Set<String> names = new TreeSet<>();
     List<String> jobs = new ArrayList<>();
     named.forEach(
@@ -128,6 +111,16 @@ record HandMadePartitions(List<String> names, List<String> jobs, List<String> re
                 move.site().canKeepAll()
                     ? ", or start slurmctld with " + StartCommand.advice()
                     : ""));
+  }
+
+  private static Set<String> configured(SlurmConf conf) {
+    return conf.partitions().stream().map(PartitionLine::name).collect(Collectors.toSet());
+  }
+
+  private static Stream<PartitionName> partitionsNeeded(Job job) {
+    return JobLifecycle.isFinished(job)
+        ? Stream.empty()
+        : Stream.concat(Stream.ofNullable(job.partition()), job.request().partitions().stream());
   }
 
   private static Stream<PartitionName> partitionsOf(Reservation reservation) {

@@ -369,11 +369,14 @@ public final class Takeover {
    * reboot nor a start by hand ends them.
    */
   private void requireHarmlessStart(IOException failure) throws IOException, InterruptedException {
+    if (move.site().start().isEmpty() || move.slurmctld().answering().isPresent()) {
+      return;
+    }
     Optional<String> loss = lossAtStart();
-    if (loss.isEmpty() && move.site().start().isPresent()) {
+    if (loss.isEmpty()) {
       loss = HandMadePartitions.ofSaved(move.site()).lossAtStart(move); // jobs that came since
     }
-    if (loss.isEmpty() || move.slurmctld().answering().isPresent()) {
+    if (loss.isEmpty()) {
       return;
     }
     try {

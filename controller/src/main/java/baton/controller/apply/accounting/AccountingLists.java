@@ -67,8 +67,7 @@ public final class AccountingLists {
     if (!command.associations().isEmpty()) {
       find(change);
       change.attempt("ranking by usage", change, all -> "associations", UsageCount::rank);
-    }
-    if (!command.removedAssociations().isEmpty()
+    } else if (!command.removedAssociations().isEmpty()
         && change.follows(AccountingRule.JOBS_FALL_BACK_TO_OTHER_ASSOCIATIONS)) {
       find(change);
     }

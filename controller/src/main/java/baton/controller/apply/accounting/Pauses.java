@@ -50,7 +50,7 @@ public final class Pauses {
         && !BackedUpRuns.isKnownBetter(change.facts(), job);
   }
 
-  private static void tell(Change change, Job job, JobState state, Instant when) {
+  static void tell(Change change, Job job, JobState state, Instant when) {
     Job told = job.toBuilder().state(state).suspendTime(when).build();
     DbdQueue.tell(change, MessageType.DBD_JOB_SUSPEND, JobRecords.suspend(change.state(), told));
   }

@@ -246,9 +246,7 @@ public final class Records {
   private void ended(Job from, Job job, JobState outcome) {
     boolean isClosed = change.follows(AccountingRule.PAUSES_END_WITH_THEIR_JOBS); // by Pauses
     if (from != null && isStopped(from) && !isClosed) {
-      Job ending = job.toBuilder().state(JobState.CANCELLED).suspendTime(change.now()).build();
-      DbdQueue.tell(
-          change, MessageType.DBD_JOB_SUSPEND, JobRecords.suspend(change.state(), ending));
+      Pauses.tell(change, job, JobState.CANCELLED, change.now());
     }
     DbdQueue.tell(
         change, MessageType.DBD_JOB_COMPLETE, JobRecords.complete(change.state(), job, outcome));

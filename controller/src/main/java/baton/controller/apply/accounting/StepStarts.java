@@ -46,11 +46,11 @@ final class StepStarts {
 
   /** True if a node of the job still boots: the steps begin later, with the job's new start. */
   static boolean awaitBoot(Change change, Job job) {
-    return job.allocation().stream()
+    return JobLifecycle.isConfiguring(job)
+        && job.allocation().stream()
             .flatMap(held -> held.nodes().stream())
             .map(share -> change.node(share.node()))
-            .anyMatch(node -> node != null && NodeLifecycle.has(node, NodeFlag.POWERING_UP))
-        && JobLifecycle.isConfiguring(job);
+            .anyMatch(node -> node != null && NodeLifecycle.has(node, NodeFlag.POWERING_UP));
   }
 
   /**

@@ -86,7 +86,7 @@ public final class Priorities {
     for (Job job : change.jobs().values()) {
       boolean counts =
           JobLifecycle.isPending(job) || (factors.countsRunning() && JobLifecycle.isRunning(job));
-      if (counts && job.priority() != 0 && !job.prioritySetByAdmin()) {
+      if (counts && Multifactor.weighs(job)) {
         counted.add(job);
       }
     }
@@ -95,9 +95,9 @@ public final class Priorities {
         counted,
         Job::id,
         job -> {
-          long priority = of(change, factors, job);
-          boolean sinks = priority < job.priority() && factors.neverSinks();
-          if (priority != job.priority() && !sinks) {
+          long priority =
+              factors.recalculated(job, change.partition(job.partition()), change.now());
+          if (priority != job.priority()) {
             change.put(job.toBuilder().priority(priority));
           }
         });
@@ -105,15 +105,11 @@ public final class Priorities {
 
   /** What the job's priority is now; as it stands where it is held, set by hand, or basic. */
   public static long now(Change change, Job job) {
-    boolean fixed = job.priority() == 0 || job.prioritySetByAdmin();
-    if (fixed || !Multifactor.isConfigured(change.config())) {
+    if (!Multifactor.weighs(job) || !Multifactor.isConfigured(change.config())) {
       return job.priority();
     }
-    return of(change, Multifactor.of(change.state()), job);
-  }
-
-  private static long of(Change change, Multifactor factors, Job job) {
-    return factors.priority(job, change.partition(job.partition()), change.now());
+    return Multifactor.of(change.state())
+        .priority(job, change.partition(job.partition()), change.now());
   }
 
   /**

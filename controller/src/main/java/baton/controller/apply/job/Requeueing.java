@@ -22,9 +22,6 @@ import baton.protocol.error.SlurmError;
 /** Putting a batch job back into the queue. */
 public final class Requeueing {
 
-  /** The bits of a state that are not flags. */
-  private static final long BASE_STATE = 0xff;
-
   private Requeueing() {}
 
   public static Reply requeue(Change change, RequeueJob command) {
@@ -142,7 +139,7 @@ public final class Requeueing {
     if (!caller.may(Right.MANAGE_JOB, job)) {
       return SlurmError.ESLURM_ACCESS_DENIED;
     }
-    boolean onlyRunning = (command.flags() & BASE_STATE) == JobState.RUNNING.value();
+    boolean onlyRunning = (command.flags() & JobFlag.BASE_STATE) == JobState.RUNNING.value();
     if (onlyRunning && !JobLifecycle.isRunning(job) && !JobLifecycle.isSuspended(job)) {
       return SlurmError.SLURM_SUCCESS;
     }

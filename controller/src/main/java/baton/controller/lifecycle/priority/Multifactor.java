@@ -139,9 +139,15 @@ public final class Multifactor {
     return (config.flags() & CALCULATE_RUNNING) != 0;
   }
 
-  /** Whether a priority, once given, never sinks. */
-  public boolean neverSinks() {
-    return (config.flags() & INCREASE_ONLY) != 0;
+  /** False if the job is held, or its priority was set by hand. */
+  public static boolean weighs(Job job) {
+    return job.priority() != 0 && !job.prioritySetByAdmin();
+  }
+
+  /** The priority that a job gets from a periodic calculation; under INCR_ONLY it never sinks. */
+  public long recalculated(Job job, Partition partition, Instant now) {
+    long priority = priority(job, partition, now);
+    return (config.flags() & INCREASE_ONLY) != 0 ? Math.max(priority, job.priority()) : priority;
   }
 
   /** Whether age counts from the submission, and not from when a job could have run. */

@@ -2,6 +2,9 @@ package baton.controller.model.flag;
 
 /** Bits beside a job's base state, numbered as on the wire (slurm.h, all releases). */
 public final class JobFlag {
+  /** The bits that are no flags: they hold the base state. */
+  public static final long BASE_STATE = 0xff;
+
   public static final long LAUNCH_FAILED = 1L << 8;
 
   /** With LAUNCH_FAILED: it was the user's environment that could not be had. */
