@@ -178,6 +178,11 @@ public final class UsageCount {
     for (QosId id : command.qos()) {
       usages = usages.without(id);
     }
+    for (QosUsage set : command.rawUsage()) {
+      Usage used =
+          usages.of(set.qos()).toBuilder().billedSeconds(set.usage().billedSeconds()).build();
+      usages = usages.with(set.toBuilder().usage(used).build());
+    }
     change.put(usages);
     rank(change);
     return Reply.ACCEPTED;

@@ -8,6 +8,7 @@ import baton.controller.lifecycle.Settings;
 import baton.controller.lifecycle.StandIn;
 import baton.controller.lifecycle.access.Access;
 import baton.controller.lifecycle.access.Right;
+import baton.controller.lifecycle.accounting.JobQos;
 import baton.controller.lifecycle.fit.ArbitraryLayout;
 import baton.controller.lifecycle.fit.BatchFeatures;
 import baton.controller.lifecycle.fit.Constraints;
@@ -139,16 +140,16 @@ public final class SubmissionCheck {
     boolean together = change.follows(JobRule.PARTITIONS_ADMIT_ALIKE);
     // With several partitions one that does not let the job in keeps it waiting there only.
     boolean tolerant = names.size() > 1 && !enforced;
-    PartitionAdmission admission = new PartitionAdmission(change.state());
-    PartitionAdmission.Applicant job =
-        new PartitionAdmission.Applicant(
-            request, request.timeLimitMinutes(), whose, caller.may(Right.USE_ROOT_ONLY_PARTITIONS));
+    List<QosId> choices = enforced ? JobQos.choices(change.state(), request) : List.of();
     SlurmError last = null;
     boolean any = false;
     for (PartitionName name : names) {
-      Partition partition =
-          JobsPartition.of(change.state(), request, whose.qos(), change.partition(name));
-      SlurmError refusal = admission.refusal(job, partition, enforced);
+      SlurmError refusal = refusal(change, caller, request, whose, name);
+      for (int i = 0; refusal == null && i < choices.size(); i++) {
+        refusal =
+            refusal(
+                change, caller, request, new CountedFor(whose.association(), choices.get(i)), name);
+      }
       if (!together && PartitionAdmission.isForOthers(refusal)) {
         refusal = null;
       }
@@ -165,6 +166,17 @@ public final class SubmissionCheck {
       return last;
     }
     return times(change, request, whose.qos(), names);
+  }
+
+  private static SlurmError refusal(
+      Change change, Access caller, JobRequest request, CountedFor whose, PartitionName name) {
+    PartitionAdmission.Applicant job =
+        new PartitionAdmission.Applicant(
+            request, request.timeLimitMinutes(), whose, caller.may(Right.USE_ROOT_ONLY_PARTITIONS));
+    Partition partition =
+        JobsPartition.of(change.state(), request, whose.qos(), change.partition(name));
+    return new PartitionAdmission(change.state())
+        .refusal(job, partition, change.config().enforcePartLimits() != 0);
   }
 
   /** True if the owner may not come in at all, whatever the job asks for. */

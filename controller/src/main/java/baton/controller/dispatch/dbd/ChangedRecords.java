@@ -2,7 +2,9 @@ package baton.controller.dispatch.dbd;
 
 import baton.controller.model.Accounting;
 import baton.controller.model.Association;
+import baton.controller.model.Wckey;
 import baton.controller.model.accounting.AssociationId;
+import baton.controller.model.accounting.WckeyId;
 import baton.protocol.message.AccountingUpdate;
 import baton.protocol.message.AssociationRecord;
 import baton.protocol.message.UserRecord;
@@ -43,7 +45,7 @@ record ChangedRecords(
       // a new name is that of the user's associations and wckeys too
       case 1, 3, 4, 6, 8 -> renames(told) ? ALL : ofUsers(names(told));
       case 2, 5, 7 -> ofAssociations(each(told.associations()), known);
-      case 12, 13, 14 -> ofWckeys(each(told.wckeys()));
+      case 12, 13, 14 -> ofWckeys(each(told.wckeys()), known);
       // QOS, licences and TRES; usage is not read
       case 9, 11, 17, 18, 19, 20, 21, 22 -> NONE;
       // a QOS that is removed leaves associations, too
@@ -99,9 +101,19 @@ record ChangedRecords(
     return new ChangedRecords(false, ids, users, Set.of());
   }
 
-  private static ChangedRecords ofWckeys(List<WckeyRecord> told) {
+  /** slurmdbd names a user's new default, and not the one that is his default no more. */
+  private static ChangedRecords ofWckeys(List<WckeyRecord> told, Accounting known) {
     Set<String> ids = new HashSet<>();
-    told.forEach(one -> ids.add(Long.toString(one.id())));
+    Set<String> users = new HashSet<>();
+    for (WckeyRecord one : told) {
+      ids.add(Long.toString(one.id()));
+      users.add(known.wckeys().get(WckeyId.of(one.id())).map(Wckey::user).orElse(one.user()));
+    }
+    for (Wckey one : known.wckeys().values()) {
+      if (one.isDefault() && users.contains(one.user())) {
+        ids.add(Long.toString(one.id().value()));
+      }
+    }
     return new ChangedRecords(false, Set.of(), Set.of(), ids);
   }
 

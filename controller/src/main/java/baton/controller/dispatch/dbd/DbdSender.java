@@ -276,17 +276,23 @@ final class DbdSender {
 
     /**
      * Whether slurmdbd can write: the start of a job that came later, which it will be told again
-     * in its turn. While there is none, little is held up.
+     * in its turn. While there is none, little is held up. That one may be refused for good too, so
+     * each try looks further on.
      */
     private boolean takesAnother(DbdMessage refused) throws IOException {
       JobId job = startedJob(refused);
+      DbdMessage probe = null;
+      int skip = refusals - TRIES;
       for (DbdMessage other : log.state().dbdMessages().from(refused.id().next()).values()) {
         JobId started = startedJob(other);
         if (started != null && !started.equals(job)) {
-          return code(other, session.call(packed(other))) == 0;
+          probe = other;
+          if (skip-- == 0) {
+            break;
+          }
         }
       }
-      return false;
+      return probe != null && code(probe, session.call(packed(probe))) == 0;
     }
 
     private long read(DbdMessage message, Bytes answer) throws IOException {

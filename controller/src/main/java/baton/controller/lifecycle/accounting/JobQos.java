@@ -5,6 +5,7 @@ import baton.controller.model.Accounting;
 import baton.controller.model.ClusterState;
 import baton.controller.model.Format;
 import baton.controller.model.Job;
+import baton.controller.model.JobRequest;
 import baton.controller.model.Qos;
 import baton.controller.model.accounting.QosId;
 import baton.protocol.type.Behaviour;
@@ -63,16 +64,23 @@ public final class JobQos {
    * job itself where it has one.
    */
   public static List<Job> each(ClusterState state, Job job) {
-    if (!isList(job.request().qos())
-        || !state.facts().format().atLeast(Format.V5)
-        || !Behaviour.JOBS_MAY_CHOOSE_QOS.in(StandIn.of(state.config()))) {
-      return List.of(job);
-    }
-    List<Job> each =
-        listed(state.accounting(), job.request().qos()).stream()
-            .map(qos -> job.toBuilder().qosId(qos.id()).build())
-            .toList();
-    return each.isEmpty() ? List.of(job) : each;
+    List<QosId> choices = choices(state, job.request());
+    return choices.isEmpty()
+        ? List.of(job)
+        : choices.stream().map(qos -> job.toBuilder().qosId(qos).build()).toList();
+  }
+
+  /**
+   * The QOS that a job may choose from, the highest priority first; none unless it names several.
+   */
+  public static List<QosId> choices(ClusterState state, JobRequest request) {
+    boolean chooses =
+        isList(request.qos())
+            && state.facts().format().atLeast(Format.V5)
+            && Behaviour.JOBS_MAY_CHOOSE_QOS.in(StandIn.of(state.config()));
+    return chooses
+        ? listed(state.accounting(), request.qos()).stream().map(Qos::id).toList()
+        : List.of();
   }
 
   /** With which of its QOS a job starts that is as {@link #each} has made it; none for the one. */

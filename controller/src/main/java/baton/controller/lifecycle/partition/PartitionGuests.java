@@ -30,10 +30,15 @@ final class PartitionGuests {
     if (qosText(state, partition, whose) != null) {
       return JobReason.QOS_NOT_ALLOWED;
     }
-    return AccountingSettings.enforcesAssociations(state.config())
-            && !isForAccount(state, partition, whose)
+    return accountListsBind(state) && !isForAccount(state, partition, whose)
         ? notForAccount(state)
         : null;
+  }
+
+  private static boolean accountListsBind(ClusterState state) {
+    return AccountingSettings.enforcesAssociations(state.config())
+        || (state.facts().format().atLeast(Format.V5)
+            && !Behaviour.ACCOUNT_LISTS_NEED_ENFORCEMENT.in(StandIn.of(state.config())));
   }
 
   private static JobReason notForAccount(ClusterState state) {
@@ -95,7 +100,9 @@ final class PartitionGuests {
             || !state.facts().format().atLeast(Format.V5);
     Association one = accounting.associations().get(whose.association()).orElse(null);
     if (one == null) {
-      return true;
+      // where associations are enforced, such a job waits for another reason
+      return partition.allowAccounts() == null
+          || AccountingSettings.enforcesAssociations(state.config());
     }
     String allowed = partition.allowAccounts();
     String denied = partition.denyAccounts();

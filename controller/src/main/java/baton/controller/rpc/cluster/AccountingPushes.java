@@ -3,6 +3,8 @@ package baton.controller.rpc.cluster;
 import baton.controller.command.ForgetUsage;
 import baton.controller.lifecycle.access.Right;
 import baton.controller.model.Format;
+import baton.controller.model.QosUsage;
+import baton.controller.model.Usage;
 import baton.controller.model.accounting.AssociationId;
 import baton.controller.model.accounting.QosId;
 import baton.controller.rpc.handler.HandlerTable;
@@ -14,6 +16,7 @@ import baton.protocol.message.AccountingUpdateRequest;
 import baton.protocol.message.MessageType;
 import baton.protocol.message.PersistInitRequest;
 import baton.protocol.message.PersistReturnCode;
+import baton.protocol.message.QosWithUsage;
 import baton.protocol.message.ReturnCode;
 import baton.protocol.net.frame.Message;
 import baton.protocol.net.server.Answer;
@@ -76,6 +79,7 @@ public final class AccountingPushes {
     }
     List<AssociationId> associations = new ArrayList<>();
     List<QosId> qos = new ArrayList<>();
+    List<QosUsage> rawUsage = new ArrayList<>();
     boolean isKept = false;
     for (AccountingUpdate one : told.updates()) {
       switch (one.type()) {
@@ -83,14 +87,26 @@ public final class AccountingPushes {
             each(one.associations()).forEach(used -> associations.add(AssociationId.of(used.id())));
         case QOS_USED_NOTHING -> {
           each(one.qos()).forEach(used -> qos.add(QosId.of(used.id())));
-          each(one.qosUsage()).forEach(used -> qos.add(QosId.of(used.record().id())));
+          for (QosWithUsage used : each(one.qosUsage())) {
+            QosId id = QosId.of(used.record().id());
+            double value = rawUsage(used);
+            if (value > 0) {
+              rawUsage.add(
+                  QosUsage.builder()
+                      .qos(id)
+                      .usage(Usage.builder().billedSeconds(value).build())
+                      .build());
+            } else {
+              qos.add(id);
+            }
+          }
         }
         default -> isKept = true;
       }
     }
     CompletionStage<Void> done =
         isKept ? listsChanged.apply(told.updates()) : CompletableFuture.completedStage(null);
-    if (associations.isEmpty() && qos.isEmpty()) {
+    if (associations.isEmpty() && qos.isEmpty() && rawUsage.isEmpty()) {
       return done;
     }
     if (!context.snapshots().current().facts().format().atLeast(Format.V5)) {
@@ -98,8 +114,23 @@ public final class AccountingPushes {
       return done;
     }
     ForgetUsage command =
-        ForgetUsage.builder().time(context.now()).associations(associations).qos(qos).build();
+        ForgetUsage.builder()
+            .time(context.now())
+            .associations(associations)
+            .qos(qos)
+            .rawUsage(rawUsage)
+            .build();
     return done.thenCompose(kept -> context.commands().submit(command)).thenAccept(reply -> {});
+  }
+
+  /** The value that sacctmgr was given; 0 for what is no finite number. */
+  private static double rawUsage(QosWithUsage told) {
+    try {
+      double value = told.usageRaw() == null ? 0 : Double.parseDouble(told.usageRaw());
+      return Double.isFinite(value) ? value : 0;
+    } catch (NumberFormatException e) {
+      return 0;
+    }
   }
 
   private static <T> List<T> each(List<T> told) {

@@ -18,9 +18,12 @@ import baton.controller.model.AssociationUsage;
 import baton.controller.model.Job;
 import baton.controller.model.PartitionName;
 import baton.controller.model.PriorityConfig;
+import baton.controller.model.Qos;
+import baton.controller.model.QosUsage;
 import baton.controller.model.TresKind;
 import baton.controller.model.Usage;
 import baton.controller.model.accounting.AssociationId;
+import baton.controller.model.accounting.QosId;
 import baton.controller.model.flag.JobFlag;
 import baton.protocol.error.SlurmError;
 import baton.protocol.type.JobId;
@@ -300,5 +303,21 @@ class UsageCountTest {
                 .changes(changes)
                 .build())
         .reply();
+  }
+
+  /** sacctmgr modify qos normal set RawUsage=5000. */
+  @Test
+  void aQosWhoseRawUsageIsSetKeepsItsWallTime() {
+    QosId qos = QosId.of(1);
+    Qos normal = Qos.builder().id(qos).name("normal").usageFactor(1).build();
+    cluster.apply(AccountingChanged.builder().time(cluster.now()).qos(List.of(normal)).build());
+    tick(0);
+    running();
+    tick(PERIOD);
+    QosUsage set =
+        QosUsage.builder().qos(qos).usage(Usage.builder().billedSeconds(5000).build()).build();
+    cluster.apply(ForgetUsage.builder().time(cluster.now()).rawUsage(List.of(set)).build());
+    assertEquals(5000, cluster.state().usages().of(qos).billedSeconds());
+    assertEquals(PERIOD, cluster.state().usages().of(qos).wallSeconds());
   }
 }

@@ -181,6 +181,17 @@ class DbdAgentTest {
     assertTrue(started().contains(second));
   }
 
+  @Test
+  void severalRefusedJobsInARowHoldUpNobody() {
+    slurmdbd.refusedJobs.addAll(List.of(submit(), submit(), submit()));
+    submit();
+    for (int i = 0; i < 30; i++) {
+      work();
+    }
+    assertEquals(3, log.state().facts().dbdMessagesRefused());
+    assertTrue(log.state().dbdMessages().isEmpty());
+  }
+
   /** slurmctld keeps all until a database that is read-only for a while takes it. */
   @Test
   void whatADatabaseCannotWriteWaitsForIt() {

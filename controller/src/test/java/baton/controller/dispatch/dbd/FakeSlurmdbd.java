@@ -18,17 +18,24 @@ import baton.protocol.message.UserRecord;
 import baton.protocol.net.frame.Message;
 import baton.protocol.net.frame.PersistentMessage;
 import baton.protocol.type.Bytes;
+import baton.protocol.type.JobId;
 import baton.protocol.type.Release;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 
 /** Answers as slurmdbd does, and notes what it was told. What goes wrong is set by the test. */
 public final class FakeSlurmdbd implements Slurmdbd {
   public final List<Message> told = new ArrayList<>();
   final Map<MessageType, Long> refused = new HashMap<>();
+
+  /** Jobs whose start it refuses. */
+  final Set<JobId> refusedJobs = new HashSet<>();
+
   final List<AssociationRecord> associations = new ArrayList<>();
   final List<UserRecord> users = new ArrayList<>();
   DbdJobList jobs = DbdJobList.builder().jobs(List.of()).build();
@@ -88,12 +95,16 @@ public final class FakeSlurmdbd implements Slurmdbd {
       for (Bytes message : all.messages()) {
         Message read = read(message);
         answers.add(PersistentMessage.encode(one(read), release()));
-        if (refused.containsKey(read.type())) {
+        if (refused.containsKey(read.type()) || isOfRefusedJob(read)) {
           break;
         }
       }
       return new Message(
           MessageType.DBD_GOT_MULT_MSG, DbdMessages.builder().messages(answers).build());
+    }
+
+    private boolean isOfRefusedJob(Message message) {
+      return message.body() instanceof DbdJobStart start && refusedJobs.contains(start.jobId());
     }
 
     private Message one(Message message) throws IOException {
@@ -107,6 +118,9 @@ public final class FakeSlurmdbd implements Slurmdbd {
       }
       if (refused.containsKey(message.type())) {
         return returnCode(refused.get(message.type()));
+      }
+      if (isOfRefusedJob(message)) {
+        return returnCode(1);
       }
       return switch (message.type()) {
         case DBD_GET_TRES ->

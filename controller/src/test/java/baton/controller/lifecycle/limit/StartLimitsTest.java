@@ -109,6 +109,16 @@ class StartLimitsTest {
         .sum();
   }
 
+  @Test
+  void enforcePartLimitsChecksEachQosOfAList() {
+    limited.qos(one -> one.priority(10)).partition(main -> main.denyQos("normal"));
+    cluster.configure(config -> config.release(Release.V24_11.label()).enforcePartLimits(2));
+    cluster.accepted(Fixture.batch().qos("ofmain"));
+    assertEquals(
+        Reply.rejected(SlurmError.ESLURM_INVALID_QOS),
+        cluster.submit(Fixture.batch().qos("ofmain,normal").build()));
+  }
+
   /** sbatch --qos=ofmain,normal, as slurmctld 24.11 takes it. */
   @Test
   void aJobStartsWithTheFirstQosThatLetsIt() {

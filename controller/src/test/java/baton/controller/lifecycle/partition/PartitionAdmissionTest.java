@@ -20,6 +20,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** What a partition does not take waits, and for the same reason, however it is asked for. */
 final class PartitionAdmissionTest {
@@ -79,5 +81,17 @@ final class PartitionAdmissionTest {
     limited.partition(partition -> partition.allowGroups("staff").allowUids(Longs.of(7)));
     SubmitJob found = StartNow.with(cluster.state(), allocation(cluster));
     check(cluster, JobReason.PARTITION_CONFIG, cluster.apply(found).reply());
+  }
+
+  @ParameterizedTest
+  @CsvSource({"22.05, PENDING", "24.11, RUNNING"})
+  void accountListsNeedEnforcementInLaterReleases(String release, JobState expected) {
+    LimitedCluster limited = new LimitedCluster();
+    Fixture cluster = limited.cluster;
+    limited.partition(partition -> partition.allowAccounts("others"));
+    cluster.configure(config -> config.release(release).accountingStorageEnforce(0));
+    JobId id = cluster.accepted(request());
+    cluster.schedule();
+    assertEquals(expected, cluster.job(id).state());
   }
 }

@@ -124,4 +124,16 @@ final class AccountingPushesTest {
     assertEquals(1, read);
     assertEquals(4, forgotten.size());
   }
+
+  @Test
+  void aValueForRawUsageResetsNothing() throws Exception {
+    QosWithUsage set =
+        QosWithUsage.builder()
+            .record(QosRecord.builder().id(2).build())
+            .usageRaw("5000.000000")
+            .build();
+    push(Release.V24_11, AccountingUpdate.builder().type(21).qosUsage(List.of(set)).build());
+    assertEquals(List.of(), forgotten.get(0).qos());
+    assertEquals(5000, forgotten.get(0).rawUsage().get(0).usage().billedSeconds());
+  }
 }

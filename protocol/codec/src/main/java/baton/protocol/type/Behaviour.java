@@ -151,6 +151,8 @@ public enum Behaviour {
   YIELDING_JOBS_WANT_PREEMPTION(V24_11),
   /** AllowAccounts and DenyAccounts mean accounts below those that they name (partition_mgr.c). */
   ACCOUNT_LISTS_MEAN_ALL_BELOW(V23_02),
+  /** AllowAccounts and DenyAccounts bind only where associations are enforced (partition_mgr.c). */
+  ACCOUNT_LISTS_NEED_ENFORCEMENT(V23_02),
   /** Whose account a partition is not for reads the reason alone, and not which ones it is for. */
   ACCOUNTS_ARE_NOT_NAMED(V23_02),
   /** Who is not in the groups of a partition may queue there, and waits. */
