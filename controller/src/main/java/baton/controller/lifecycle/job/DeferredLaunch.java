@@ -3,7 +3,6 @@ package baton.controller.lifecycle.job;
 import baton.controller.model.ClusterConfig;
 import baton.controller.model.Job;
 import baton.controller.model.JobReason;
-import baton.controller.model.LaunchState;
 
 /** PrologFlags=DeferBatch: a script is sent when the prologs on all nodes of its job have ended. */
 public final class DeferredLaunch {
@@ -20,17 +19,9 @@ public final class DeferredLaunch {
     return isOn(config) && !job.prologNodes().isEmpty();
   }
 
-  /**
-   * Whether it waits since a takeover: slurmctld may have dropped the order for its prolog. Not for
-   * a later run: after a crash slurmctld may have saved the wait of a script that it has sent, and
-   * what a node says of that is taken for the run before.
-   */
+  /** Whether it waits since a takeover: slurmctld may have dropped the order for its prolog. */
   public static boolean waitsSinceTakeover(ClusterConfig config, Job job) {
-    // only an import gives a time of its answer to a launch that is still owed
-    return waits(config, job)
-        && job.launchState() == LaunchState.OWED
-        && job.launchAnswerTime() != null
-        && job.restartCount() == 0;
+    return waits(config, job) && LaunchLifecycle.isOwedSinceImport(job);
   }
 
   /** Whether slurmctld has not sent a job's script, as it last knew of prologs that run. */

@@ -33,9 +33,18 @@ public final class LaunchLifecycle {
 
   /**
    * True while a node that speaks of the job's script means that of an earlier run, which it has
-   * not done with: this run's was not sent anywhere yet.
+   * not done with: this run's was not sent anywhere yet. That is not certain of an imported run: a
+   * slurmctld that crashed may have saved the wait of a script that it has sent.
    */
   public static boolean isAnEarlierRuns(Job job) {
-    return job.launchState() == LaunchState.OWED && job.restartCount() > 0;
+    return job.launchState() == LaunchState.OWED
+        && job.restartCount() > 0
+        && !isOwedSinceImport(job);
+  }
+
+  /** True if slurmctld started the run, and seems not to have sent its script. */
+  static boolean isOwedSinceImport(Job job) {
+    // only an import gives a time of its answer to a launch that is still owed
+    return job.launchState() == LaunchState.OWED && job.launchAnswerTime() != null;
   }
 }

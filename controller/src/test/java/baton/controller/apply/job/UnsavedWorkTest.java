@@ -369,10 +369,16 @@ final class UnsavedWorkTest {
   }
 
   /** PrologFlags=DeferBatch: slurmctld had dropped the order for the prolog. */
-  @Test
-  void aScriptThatWasHeldBackInVainIsQueuedAgain() {
+  @ParameterizedTest
+  @ValueSource(ints = {0, 1})
+  void aScriptThatWasHeldBackInVainIsQueuedAgain(int restarts) {
     cluster.configure(config -> config.prologFlags(0x21));
-    take(heldBack().timeLimitMinutes(1).endTime(cluster.now().plusSeconds(60)), false);
+    take(
+        heldBack()
+            .restartCount(restarts)
+            .timeLimitMinutes(1)
+            .endTime(cluster.now().plusSeconds(60)),
+        false);
     cluster.pass(61);
     cluster.apply(TimePassed.builder().time(cluster.now()).build());
     assertEquals(JobState.PENDING, cluster.job(ID).state());
@@ -395,10 +401,10 @@ final class UnsavedWorkTest {
     Job.Builder old = heldBack().launchTime(cluster.now().minusSeconds(600)).restartCount(1);
     take(
         old.hasStepManager(true).timeLimitMinutes(1).endTime(cluster.now().plusSeconds(60)), false);
-    assertEquals(JobState.RUNNING, cluster.job(ID).state());
-    cluster.pass(61);
-    cluster.apply(TimePassed.builder().time(cluster.now()).build());
-    assertEquals(JobState.TIMEOUT, cluster.job(ID).state());
+    register((int) ID.value());
+    assertEquals(LaunchState.ACCEPTED, cluster.job(ID).launchState());
+    cluster.end(ID, 0);
+    assertEquals(JobState.COMPLETE, cluster.job(ID).state());
   }
 
   @ParameterizedTest
