@@ -88,6 +88,12 @@ public record RunningController(
       Optional<SendFailure> silence,
       boolean standsBy) {
 
+    /** Whether it holds the port, and hangs or has no leader. */
+    public boolean isStuck() {
+      return standsBy
+          || silence.filter(one -> one.reason() == SendFailure.Reason.TIMEOUT).isPresent();
+    }
+
     /** What it is; empty if nothing is there. */
     Optional<SeenController> seen(SlurmConf conf) {
       if (configuration.isPresent()) {

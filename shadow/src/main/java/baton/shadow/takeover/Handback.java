@@ -11,6 +11,7 @@ import baton.importer.WrittenScripts;
 import baton.importer.read.DamagedState;
 import baton.importer.read.StateSource;
 import baton.importer.state.Fault;
+import baton.shadow.running.RunningController;
 import baton.shadow.takeover.danger.Danger;
 import baton.shadow.takeover.danger.DisplacedScripts;
 import java.io.IOException;
@@ -80,6 +81,9 @@ public final class Handback {
     requireKept(made);
     StrandedJobs.requireNone(before, move.site().conf());
     requireKnown(before);
+    if (owner == Ownership.ACTIVE) {
+      requireFreeablePort();
+    }
     move.say("the controllers have %d jobs", before.jobs().size());
     if (dryRun) {
       exportAhead(before);
@@ -134,6 +138,23 @@ public final class Handback {
     Optional<String> loss = made.lossAtStart(move);
     if (loss.isPresent()) {
       throw new Refused(loss.get());
+    }
+  }
+
+  /** A controller that hangs or is cut off from the others would not hear of the handback. */
+  private void requireFreeablePort() throws Refused {
+    String primary = move.site().conf().controllers().get(0).name() + ":";
+    for (RunningController.Answer one : move.slurmctld().look().answers()) {
+      if (!one.isStuck()) {
+        continue;
+      }
+      String stuck = "the controller at " + one.place() + " hangs or is cut off from the others";
+      if (one.place().startsWith(primary)) {
+        throw new Refused(
+            stuck
+                + ", and would keep its port from slurmctld: stop it (systemctl stop baton), and run this again with --controller naming another one");
+      }
+      move.say("%s: stop it, or clients may wait a minute for slurmctld", stuck);
     }
   }
 

@@ -79,6 +79,20 @@ final class HandbackTest {
   }
 
   @Test
+  void aControllerThatWouldKeepThePortIsNamedBeforeTheServiceEnds() throws Exception {
+    new Takeover(site.move()).run(false);
+    String primary = site.move().site().conf().controllers().get(0).name() + ":6817";
+    site.hanging = List.of(primary);
+    String refusal = assertThrows(Refused.class, this::handBack).getMessage();
+    assertTrue(refusal.startsWith("the controller at " + primary + " hangs"), refusal);
+    assertEquals(Ownership.ACTIVE, site.ownership());
+    site.hanging = List.of("other:6817");
+    handBack();
+    assertTrue(site.isRunning());
+    assertTrue(site.said().contains("the controller at other:6817 hangs"), site::said);
+  }
+
+  @Test
   void controllersGoOnWhenSlurmctldDoesNotStart() throws Exception {
     new Takeover(site.move()).run(false);
     int jobs = site.controllers.state().jobs().size();

@@ -25,6 +25,7 @@ import baton.protocol.message.ClusterConfiguration;
 import baton.protocol.message.NodeInfo;
 import baton.protocol.message.NodeInfoResponse;
 import baton.protocol.message.SchedulingStatistics;
+import baton.protocol.net.client.SendFailure;
 import baton.protocol.type.Release;
 import baton.shadow.running.RunningController;
 import baton.shadow.running.RunningController.Answer;
@@ -76,6 +77,9 @@ final class PlayedSite implements AutoCloseable {
 
   /** Whether a second slurmctld waits for the end of the first. */
   boolean hasBackup;
+
+  /** Where a controller listens and does not answer. */
+  List<String> hanging = List.of();
 
   /** What slurmctld shows of its nodes. */
   List<NodeInfo> nodes = List.of();
@@ -235,6 +239,17 @@ final class PlayedSite implements AutoCloseable {
     }
     if (hasBackup) {
       answers.add(answer(Optional.empty(), true));
+    }
+    for (String place : hanging) {
+      SendFailure silence = new SendFailure(SendFailure.Reason.TIMEOUT, "no reply");
+      answers.add(
+          new Answer(
+              place,
+              new InetSocketAddress(0),
+              RELEASE,
+              Optional.empty(),
+              Optional.of(silence),
+              false));
     }
     Instant now = Instant.now();
     NodeInfoResponse shown =
