@@ -1,6 +1,5 @@
 package baton.importer;
 
-import baton.controller.dispatch.credential.IdentityText;
 import baton.controller.fault.Failure;
 import baton.controller.journal.JobText;
 import baton.controller.lifecycle.AccountingSettings;
@@ -21,7 +20,6 @@ import baton.importer.state.Fault;
 import baton.importer.state.JobFiles;
 import baton.importer.state.StateFormats;
 import baton.importer.write.StateWriter;
-import baton.protocol.message.Identity;
 import baton.protocol.message.QosRecord;
 import baton.protocol.state.JobStateHeader;
 import baton.protocol.state.NodeStateHeader;
@@ -93,7 +91,7 @@ public final class StateExporter {
     this.release = release;
     this.target = target;
     this.aside = aside;
-    this.export = new StateExport(state, release, background(), StateExporter::identity);
+    this.export = new StateExport(state, release, background());
     this.files = new ExportedFile(kept, release, target, aside);
     this.accounting = new ExportedAccounting(state, files);
   }
@@ -170,10 +168,6 @@ public final class StateExporter {
         kept.read(StateFormats.TRES).records(),
         qos,
         cluster);
-  }
-
-  private static Optional<Identity> identity(JobRequest request) {
-    return IdentityText.parse(request.identity(), request.userId(), request.groupId());
   }
 
   private void write() throws IOException {

@@ -121,6 +121,7 @@ public final class Controller implements AutoCloseable {
   private NodeTargets targets;
   private final MemoryWatch memory = new MemoryWatch(time);
   private Agents agents;
+  private PromptIdentities owners;
   private DbdAgent slurmdbd;
   private AgentRunner slurmdbdRunner;
   private ExecutorService background;
@@ -188,6 +189,7 @@ public final class Controller implements AutoCloseable {
     log = new ReplicatorLog(replicator, time);
     ExecutorService userLookUps = LookUps.threads();
     toClose.push(userLookUps::shutdownNow);
+    owners = new PromptIdentities(names, time, userLookUps);
     ExecutorService hostLookUps = LookUps.threads();
     toClose.push(hostLookUps::shutdownNow);
     KeptAnswers<String, InetAddress> addresses =
@@ -224,15 +226,7 @@ public final class Controller implements AutoCloseable {
     clientChannel =
         new SlurmClientChannel(client, addresses, () -> configuration.conf().messageTimeout());
     agents =
-        new Agents(
-            configuration,
-            log,
-            channel,
-            clientChannel,
-            targets,
-            new PromptIdentities(names, time, userLookUps),
-            time,
-            quarantine);
+        new Agents(configuration, log, channel, clientChannel, targets, owners, time, quarantine);
     toClose.push(agents);
     agents.run(formats);
     agents.run(memory);
@@ -253,7 +247,7 @@ public final class Controller implements AutoCloseable {
     replicator.follow(jobs);
     StepCredentials credentials =
         new StepCredentials(
-            names,
+            owners,
             signer(munge, () -> configuration.conf().slurmdUser().uid().value()),
             userLookUps);
     serve(loops, munge, authenticator, client, names, userLookUps, credentials);
@@ -266,8 +260,9 @@ public final class Controller implements AutoCloseable {
     return counted;
   }
 
-  /** With a reconfiguration, users who are new on this host are let in. */
+  /** With a reconfiguration, users who are new on this host are let in, and new groups count. */
   private void usersChanged() {
+    owners.askAgain();
     slurmdbd.usersChanged();
     slurmdbdRunner.wakeUp();
   }

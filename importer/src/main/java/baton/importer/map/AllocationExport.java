@@ -47,10 +47,14 @@ final class AllocationExport {
     this.gres = new SavedGres(state.config());
   }
 
-  /** True if a saved record tells of the same run of a job. */
+  /**
+   * True if a saved record tells of the same run of a job. That of a waiting job has its expected
+   * start, which may have come true.
+   */
   static boolean isSameRun(Job now, SavedJob was) {
     Instant start = Form.TIME.read(was.startTime());
     return start != null
+        && (JobLifecycle.isPending(now) || !JobFacts.isPending(was))
         && start.equals(now.startTime())
         && was.restartCount() == now.restartCount();
   }

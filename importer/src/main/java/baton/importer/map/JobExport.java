@@ -17,7 +17,6 @@ import baton.controller.model.ClusterState;
 import baton.controller.model.EffectKind;
 import baton.controller.model.Job;
 import baton.controller.model.JobReason;
-import baton.controller.model.JobRequest;
 import baton.controller.model.JobState;
 import baton.controller.model.LaunchState;
 import baton.controller.model.PartitionName;
@@ -30,7 +29,6 @@ import baton.controller.model.flag.RequestFlag;
 import baton.controller.model.flag.TaskDistribution;
 import baton.controller.query.JobHoldings;
 import baton.protocol.error.SlurmError;
-import baton.protocol.message.Identity;
 import baton.protocol.state.SavedArray;
 import baton.protocol.state.SavedJob;
 import baton.protocol.state.SavedJobDetails;
@@ -42,9 +40,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Optional;
 import java.util.function.Consumer;
-import java.util.function.Function;
 
 /**
  * Makes of a job, and of what slurmctld had saved of it, what slurmctld is to load. A part of it
@@ -85,7 +81,6 @@ final class JobExport {
   /**
    * @param release of the slurmctld that is to load
    * @param qosIds numbers of QOS by their names
-   * @param identities users as nodes need them, where the job's record tells
    * @param failures is told what jobs go without
    */
   JobExport(
@@ -94,14 +89,13 @@ final class JobExport {
       TresNumbers tres,
       int clusterNumber,
       Map<String, Long> qosIds,
-      Function<JobRequest, Optional<Identity>> identities,
       Failures failures) {
     this.state = state;
     this.release = release;
     this.tres = tres;
     this.clusterNumber = clusterNumber;
     this.qosIds = qosIds;
-    this.unseen = new UnseenJob(state, release, qosIds, identities);
+    this.unseen = new UnseenJob(state, release, qosIds);
     this.failures = failures;
     this.arrays = new ArrayExport(state.jobs().values(), failures);
     this.steps = new StepExport(state, release, tres, failures);
@@ -308,6 +302,9 @@ final class JobExport {
     boolean sameRun = AllocationExport.isSameRun(now, was);
     List<SavedStep> before = sameRun && was.steps() != null ? was.steps() : List.of();
     List<SavedStep> after = steps.of(now, before);
+    if (now.suspendTime() != null && Form.TIME.write(now.suspendTime()) != was.suspendTime()) {
+      after = after.stream().map(step -> StepExport.paused(now, step)).toList();
+    }
     if (!after.equals(before) || !sameRun || !saved.resources().equals(was.resources())) {
       saved
           .steps(after)

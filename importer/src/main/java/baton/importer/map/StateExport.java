@@ -25,7 +25,6 @@ import baton.controller.query.JobAnswers;
 import baton.importer.map.accounting.CountedTres;
 import baton.importer.state.Fault;
 import baton.importer.state.StateFormats;
-import baton.protocol.message.Identity;
 import baton.protocol.message.QosRecord;
 import baton.protocol.state.SavedJob;
 import baton.protocol.state.SavedNode;
@@ -45,7 +44,6 @@ import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
@@ -88,13 +86,8 @@ public final class StateExport {
    * Begins.
    *
    * @param release of the slurmctld that is to load
-   * @param identities users as nodes need them, where a job's record tells
    */
-  public StateExport(
-      ClusterState now,
-      Release release,
-      Background background,
-      Function<JobRequest, Optional<Identity>> identities) {
+  public StateExport(ClusterState now, Release release, Background background) {
     this.state = NodeTable.counted(now, release, background.nodes());
     this.release = release;
     this.translation = new Translation(state, background.release(), release);
@@ -112,7 +105,6 @@ public final class StateExport {
             background.qos().stream()
                 .filter(qos -> qos.name() != null)
                 .collect(Collectors.toMap(QosRecord::name, QosRecord::id, (a, b) -> a)),
-            identities,
             failures);
     state.reservations().values().stream()
         .filter(one -> Reservations.has(one, ReservationFlag.MAINTENANCE))

@@ -159,6 +159,17 @@ final class StepExport {
     return steps;
   }
 
+  /** slurmctld counts a step's time from the job's last suspension or resumption, and adds this. */
+  static SavedStep paused(Job job, SavedStep step) {
+    boolean isWholeRun =
+        step.stepId() == StepId.BATCH.value() || step.stepId() == StepId.EXTERN.value();
+    long before =
+        isWholeRun
+            ? job.beforeSuspendSeconds()
+            : Form.TIME.write(job.suspendTime()) - step.startTime() - step.totalSuspendTime();
+    return step.toBuilder().preSuspendTime(Math.max(0, before)).build();
+  }
+
   private static boolean hasExternEnded(Job job) {
     return job.externExited() != null
         && job.externExited().cardinality() >= job.externExited().size();

@@ -6,7 +6,6 @@ import baton.controller.model.ClusterState;
 import baton.controller.model.Job;
 import baton.controller.model.JobRequest;
 import baton.controller.query.CronEntries;
-import baton.protocol.message.Identity;
 import baton.protocol.message.MultiCoreData;
 import baton.protocol.state.SavedJob;
 import baton.protocol.state.SavedJobDetails;
@@ -17,8 +16,6 @@ import baton.protocol.type.NoVal;
 import baton.protocol.type.Release;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
-import java.util.function.Function;
 
 /**
  * What the record of a job that slurmctld never saw begins as, and what only such a record needs.
@@ -35,17 +32,11 @@ final class UnseenJob {
   private final ClusterState state;
   private final Release release;
   private final Map<String, Long> qosIds;
-  private final Function<JobRequest, Optional<Identity>> identities;
 
-  UnseenJob(
-      ClusterState state,
-      Release release,
-      Map<String, Long> qosIds,
-      Function<JobRequest, Optional<Identity>> identities) {
+  UnseenJob(ClusterState state, Release release, Map<String, Long> qosIds) {
     this.state = state;
     this.release = release;
     this.qosIds = qosIds;
-    this.identities = identities;
   }
 
   /**
@@ -88,7 +79,6 @@ final class UnseenJob {
       details.cronEntry(CronEntries.of(request.cron().get(0), request.cronSpecification()));
     }
     SavedJob.Builder complete = saved.toBuilder().details(details.build());
-    identities.apply(request).ifPresent(user -> complete.hasIdentity(1).identity(user));
     boolean noSay = request.waitAllNodes() == NoVal.NO_VAL16;
     return complete.waitAllNodes(noSay ? 0 : request.waitAllNodes()).build();
   }

@@ -43,7 +43,6 @@ import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
@@ -137,8 +136,7 @@ class AnyJobTest {
         state,
         release,
         new StateExport.Background(
-            release, List.of(), List.of(), List.of(normal), OptionalInt.empty()),
-        request -> Optional.empty());
+            release, List.of(), List.of(), List.of(normal), OptionalInt.empty()));
   }
 
   @ParameterizedTest

@@ -39,7 +39,6 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.Set;
 import java.util.stream.Collectors;
@@ -107,8 +106,7 @@ class DynamicNodesTest {
     return new StateExport(
         state,
         release,
-        new StateExport.Background(release, nodes, List.of(), List.of(), OptionalInt.empty()),
-        request -> Optional.empty());
+        new StateExport.Background(release, nodes, List.of(), List.of(), OptionalInt.empty()));
   }
 
   private static List<HeldGres> gpus(int... devices) {

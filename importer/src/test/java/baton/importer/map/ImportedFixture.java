@@ -35,7 +35,6 @@ import java.nio.file.Path;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.OptionalLong;
 
@@ -143,8 +142,7 @@ record ImportedFixture(
             nodes.records(),
             List.of(),
             List.of(),
-            OptionalInt.empty()),
-        request -> Optional.empty());
+            OptionalInt.empty()));
   }
 
   /** The job of that name. */

@@ -1,6 +1,7 @@
 package baton.importer.map;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
 
@@ -477,6 +478,14 @@ class StateExportTest {
         savedAlone(fixture, waits).bitFlags() & RequestFlag.STEPS_MADE_ON_NODE);
     Job runs = started(waits, fixture.state().facts().now(), NodeName.of("n3"));
     assertEquals(0, savedAlone(fixture, runs).bitFlags() & RequestFlag.STEPS_MADE_ON_NODE);
+    StateExport export = fixture.export(with(fixture.state(), runs));
+    SavedJob expected =
+        fixture.saved(later).toBuilder().startTime(runs.startTime().getEpochSecond()).build();
+    export.note(expected);
+    assertEquals(
+        0,
+        export.of(expected).get(0).bitFlags() & RequestFlag.STEPS_MADE_ON_NODE,
+        "it has started when slurmctld expected it to");
   }
 
   /** slurmctld ends jobs whose devices are of another number than those of their node. */
@@ -570,5 +579,24 @@ class StateExportTest {
         .details(job.details().toBuilder().qosRequested(null).build())
         .steps(steps)
         .build();
+  }
+
+  @Test
+  void stepsKeepTheirRunTimeOverASuspension() {
+    ImportedFixture fixture = ImportedFixture.of("24.11");
+    Job runs = fixture.job("two");
+    Job suspended =
+        runs.toBuilder()
+            .state(JobState.SUSPENDED)
+            .suspendTime(runs.startTime().plusSeconds(100))
+            .beforeSuspendSeconds(100)
+            .build();
+    List<SavedStep> steps = savedAlone(fixture, suspended).steps();
+    assertFalse(steps.isEmpty());
+    for (SavedStep step : steps) {
+      long late = step.startTime() - runs.startTime().getEpochSecond();
+      boolean isWholeRun = step.stepId() == StepId.BATCH.value();
+      assertEquals(isWholeRun ? 100 : 100 - late, step.preSuspendTime());
+    }
   }
 }

@@ -1,5 +1,6 @@
 package baton.controller.dispatch.credential;
 
+import baton.controller.model.JobRequest;
 import baton.protocol.message.Identity;
 import baton.protocol.type.Gid;
 import baton.protocol.type.Longs;
@@ -29,6 +30,11 @@ public final class IdentityText {
         word(identity.shell()),
         word(identity.gecos()),
         groups);
+  }
+
+  /** The owner of a job as he was when it was accepted; empty for a job that was taken over. */
+  static Optional<Identity> recorded(JobRequest request) {
+    return parse(request.identity(), request.userId(), request.groupId());
   }
 
   /** Reads what {@link #of} wrote; empty for anything else. */

@@ -108,6 +108,14 @@ public final class NameService implements IdentitySource {
     return identity;
   }
 
+  @Override
+  public void askAgain() {
+    long old = time.monotonicNanos() - KEPT_FOR.toNanos();
+    synchronized (kept) {
+      kept.replaceAll((key, one) -> new Kept(one.identity(), old));
+    }
+  }
+
   /** False for what stands in for a user whom the name service does not know. */
   static boolean isFound(Identity identity) {
     return identity.userName() != null;

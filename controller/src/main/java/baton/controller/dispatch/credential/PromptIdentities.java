@@ -3,16 +3,19 @@ package baton.controller.dispatch.credential;
 import baton.controller.clock.TimeSource;
 import baton.controller.conf.NameServiceFailure;
 import baton.controller.dispatch.names.KeptAnswers;
+import baton.controller.model.JobRequest;
 import baton.protocol.message.Identity;
 import baton.protocol.type.Gid;
 import baton.protocol.type.Uid;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 
 /**
- * Users for who must not wait: a job that was taken over has no entry of its user in its record,
- * and all other jobs are launched and ended by the same thread.
+ * Users for who must not wait: all jobs are launched and ended by one thread, and a name service
+ * that hangs must hold up no step.
  */
 public final class PromptIdentities implements IdentitySource {
+  private final IdentitySource users;
   private final KeptAnswers<Owner, Identity> known;
 
   /** Whose job it is. */
@@ -22,6 +25,7 @@ public final class PromptIdentities implements IdentitySource {
    * @param executor where users are looked up, which may take long; it may refuse
    */
   public PromptIdentities(IdentitySource users, TimeSource time, Executor executor) {
+    this.users = users;
     this.known =
         new KeptAnswers<>(
             owner -> users.identity(owner.user(), owner.group()),
@@ -41,5 +45,22 @@ public final class PromptIdentities implements IdentitySource {
             () ->
                 new NameServiceFailure(
                     "the name service has not said yet who user " + user + " is"));
+  }
+
+  @Override
+  public CompletionStage<Identity> later(JobRequest request, Executor background) {
+    Identity recorded = IdentityText.recorded(request).orElse(null);
+    if (recorded == null) {
+      return users.later(request, background); // nothing could stand in for the answer
+    }
+    return known
+        .current(new Owner(request.userId(), request.groupId()))
+        .thenApply(now -> now.filter(NameService::isFound).orElse(recorded));
+  }
+
+  @Override
+  public void askAgain() {
+    users.askAgain();
+    known.askAgain();
   }
 }

@@ -21,7 +21,6 @@ import io.netty.buffer.Unpooled;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
@@ -109,11 +108,7 @@ public final class StepCredentials {
   }
 
   private CompletionStage<Identity> identity(Job job) {
-    return IdentityText.parse(
-            job.request().identity(), job.request().userId(), job.request().groupId())
-        .<CompletionStage<Identity>>map(CompletableFuture::completedStage)
-        .orElseGet(
-            () -> CompletableFuture.supplyAsync(() -> identities.of(job.request()), background));
+    return identities.later(job.request(), background);
   }
 
   static Bytes bytes(Consumer<WireWriter> layout) {

@@ -92,14 +92,31 @@ public final class KeptAnswers<K, V> {
     if (isDue(key)) {
       CompletableFuture<Void> lookUp = begin(key);
       if (!lookUp.isDone() && last(key).isEmpty()) {
-        return lookUp
-            .copy()
-            .completeOnTimeout(null, FIRST_ANSWER_WITHIN_MILLIS, TimeUnit.MILLISECONDS)
-            // what follows must not keep the thread that all time-outs share
-            .thenApplyAsync(ended -> last(key));
+        return after(lookUp, FIRST_ANSWER_WITHIN_MILLIS, key);
       }
     }
     return CompletableFuture.completedFuture(last(key));
+  }
+
+  /** As {@link #soon}, but an old answer counts only if a new one does not come in a moment. */
+  public CompletableFuture<Optional<V>> current(K key) {
+    return isDue(key)
+        ? after(begin(key), ANSWERS_WITHIN_MILLIS, key)
+        : CompletableFuture.completedFuture(last(key));
+  }
+
+  /** Every answer is old from now on. */
+  public void askAgain() {
+    long now = time.monotonicNanos();
+    known.replaceAll((key, one) -> new Known<>(one.answer(), now));
+  }
+
+  private CompletableFuture<Optional<V>> after(CompletableFuture<Void> lookUp, long millis, K key) {
+    return lookUp
+        .copy()
+        .completeOnTimeout(null, millis, TimeUnit.MILLISECONDS)
+        // what follows must not keep the thread that all time-outs share
+        .thenApplyAsync(ended -> last(key));
   }
 
   private boolean isDue(K key) {

@@ -1,0 +1,57 @@
+package baton.controller.dispatch.credential;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import baton.controller.apply.Fixture;
+import baton.controller.clock.TimeSource;
+import baton.controller.conf.NameServiceFailure;
+import baton.controller.model.JobRequest;
+import baton.protocol.message.Identity;
+import baton.protocol.type.Longs;
+import java.util.function.Supplier;
+import org.junit.jupiter.api.Test;
+
+/** With which groups a job and its steps start. */
+final class JobOwnerTest {
+  private final JobRequest request =
+      Fixture.batch().identity("bob|/home/bob|/bin/sh||2002,3002").build();
+  private Supplier<Identity> nameService;
+  private final PromptIdentities owners =
+      new PromptIdentities((user, group) -> nameService.get(), TimeSource.system(), Runnable::run);
+
+  private void bobIsIn(long group) {
+    nameService = () -> Identity.builder().userName("bob").groupIds(Longs.of(2002, group)).build();
+  }
+
+  private void assertStartsIn(long group) {
+    assertEquals(
+        Longs.of(2002, group),
+        owners.later(request, Runnable::run).toCompletableFuture().join().groupIds(),
+        "a step");
+    assertEquals(Longs.of(2002, group), owners.of(request).groupIds(), "a script");
+  }
+
+  @Test
+  void groupsThatChangedWhileTheJobWaitedCount() {
+    bobIsIn(3003);
+    assertStartsIn(3003);
+    bobIsIn(3004);
+    owners.askAgain();
+    assertStartsIn(3004);
+  }
+
+  @Test
+  void theRecordStandsInWhileTheNameServiceFails() {
+    nameService =
+        () -> {
+          throw new NameServiceFailure("down");
+        };
+    assertStartsIn(3002);
+  }
+
+  @Test
+  void soItDoesWhereTheNameServiceDeniesTheUser() {
+    nameService = () -> Identity.DEFAULT;
+    assertStartsIn(3002);
+  }
+}
