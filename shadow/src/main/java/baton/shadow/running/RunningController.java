@@ -88,10 +88,12 @@ public record RunningController(
       Optional<SendFailure> silence,
       boolean standsBy) {
 
-    /** Whether it holds the port, and hangs or has no leader. */
+    /**
+     * Whether it holds the port, and hangs or answers with an error, as one without a leader does.
+     */
     public boolean isStuck() {
-      return standsBy
-          || silence.filter(one -> one.reason() == SendFailure.Reason.TIMEOUT).isPresent();
+      SendFailure.Reason reason = silence.map(SendFailure::reason).orElse(null);
+      return reason == SendFailure.Reason.TIMEOUT || reason == SendFailure.Reason.MALFORMED;
     }
 
     /** What it is; empty if nothing is there. */

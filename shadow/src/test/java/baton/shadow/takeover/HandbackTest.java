@@ -18,6 +18,7 @@ import baton.controller.model.Ownership;
 import baton.controller.model.PartitionName;
 import baton.controller.model.flag.NodeFlag;
 import baton.controller.snapshot.BlobStore;
+import baton.protocol.net.client.SendFailure;
 import baton.protocol.type.BitString;
 import baton.protocol.type.Uid;
 import java.io.IOException;
@@ -38,6 +39,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Who runs the cluster after {@code baton handback}, whatever was in its way. */
@@ -78,8 +80,12 @@ final class HandbackTest {
     assertTrue(site.said().endsWith("slurmctld runs the cluster already"), site::said);
   }
 
-  @Test
-  void aControllerThatWouldKeepThePortIsNamedBeforeTheServiceEnds() throws Exception {
+  /** One that is cut off answers with an error code in the place of its configuration. */
+  @ParameterizedTest
+  @EnumSource(names = {"TIMEOUT", "MALFORMED"})
+  void aControllerThatWouldKeepThePortIsNamedBeforeTheServiceEnds(SendFailure.Reason reason)
+      throws Exception {
+    site.hangsWith = reason;
     new Takeover(site.move()).run(false);
     String primary = site.move().site().conf().controllers().get(0).name() + ":6817";
     site.hanging = List.of(primary);

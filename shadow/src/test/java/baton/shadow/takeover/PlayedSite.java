@@ -81,6 +81,9 @@ final class PlayedSite implements AutoCloseable {
   /** Where a controller listens and does not answer. */
   List<String> hanging = List.of();
 
+  /** What comes of a question to it. */
+  SendFailure.Reason hangsWith = SendFailure.Reason.TIMEOUT;
+
   /** What slurmctld shows of its nodes. */
   List<NodeInfo> nodes = List.of();
 
@@ -241,7 +244,7 @@ final class PlayedSite implements AutoCloseable {
       answers.add(answer(Optional.empty(), true));
     }
     for (String place : hanging) {
-      SendFailure silence = new SendFailure(SendFailure.Reason.TIMEOUT, "no reply");
+      SendFailure silence = new SendFailure(hangsWith, "no configuration");
       answers.add(
           new Answer(
               place,
