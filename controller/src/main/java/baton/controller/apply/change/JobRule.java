@@ -173,7 +173,10 @@ public enum JobRule implements Rule {
   ONLY_TASKS_ARE_SPREAD(Format.V5),
 
   /** MaxMemPerCPU of the first of a job's partitions adds no CPUs to it in the others. */
-  MEMORY_IS_SHAPED_WHERE_IT_RUNS(Format.V5);
+  MEMORY_IS_SHAPED_WHERE_IT_RUNS(Format.V5),
+
+  /** A launch that slurmctld owed may have been sent; one that Baton owes was not. */
+  IMPORTED_LAUNCHES_MAY_BE_SENT(Format.V5);
 
   private final Format since;
 

@@ -50,7 +50,9 @@ public final class Completion {
       return Reply.ACCEPTED;
     }
     boolean waits = JobLifecycle.isPending(job) && !JobLifecycle.isCompleting(job);
-    if (!waits && !LaunchLifecycle.isAnEarlierRuns(job)) {
+    if (!waits
+        && !LaunchLifecycle.isAnEarlierRuns(
+            job, change.follows(JobRule.IMPORTED_LAUNCHES_MAY_BE_SENT))) {
       StepEnds.batchEnded(change, job, command.waitStatus(), command.usage());
       job = change.job(job.id());
     }
@@ -62,7 +64,8 @@ public final class Completion {
       }
       requeue = command.waitStatus() != 0 && job.request().requeue();
     }
-    if (LaunchLifecycle.isAnEarlierRuns(job)) {
+    if (LaunchLifecycle.isAnEarlierRuns(
+        job, change.follows(JobRule.IMPORTED_LAUNCHES_MAY_BE_SENT))) {
       // The node's fault counts, but this run has not begun and goes on.
       return Reply.ACCEPTED;
     }

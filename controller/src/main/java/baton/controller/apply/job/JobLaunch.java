@@ -164,6 +164,7 @@ public final class JobLaunch {
             .reason(prolog && !isNotHeld(change) ? JobReason.PROLOG : JobReason.NONE)
             .prologNodes(prolog ? nodes : List.of())
             .launchState(batch ? LaunchState.OWED : LaunchState.NONE)
+            .launchAnswerTime(batch ? unanswered(change, job) : job.launchAnswerTime())
             .launchTime(launchTime(change))
             .launchDoubtTime(null)
             .nothingLate(false));
@@ -208,6 +209,11 @@ public final class JobLaunch {
     }
   }
 
+  /** An import has given the job a time of an answer, which is not that of Baton's own launch. */
+  private static Instant unanswered(Change change, Job job) {
+    return change.follows(JobRule.IMPORTED_LAUNCHES_MAY_BE_SENT) ? null : job.launchAnswerTime();
+  }
+
   private static boolean isHeldBack(Job leader) {
     return leader.request().batch()
         && leader.launchState() == LaunchState.NONE
@@ -217,7 +223,11 @@ public final class JobLaunch {
   private static void launchHeldBack(Change change, JobId id) {
     Job leader = change.job(id);
     if (isHeldBack(leader)) {
-      change.put(leader.toBuilder().launchState(LaunchState.OWED).launchTime(launchTime(change)));
+      change.put(
+          leader.toBuilder()
+              .launchState(LaunchState.OWED)
+              .launchTime(launchTime(change))
+              .launchAnswerTime(unanswered(change, leader)));
       change.owe(owed(leader, EffectKind.LAUNCH_BATCH, List.of(leader.batchHost())));
     }
   }

@@ -130,7 +130,8 @@ final class ReportedWork {
   private static void runs(Change change, Job job, RunningStep step, Instant seen) {
     if (step.stepId() == BATCH_STEP
         && LaunchLifecycle.isUnanswered(job)
-        && !LaunchLifecycle.isAnEarlierRuns(job)
+        && !LaunchLifecycle.isAnEarlierRuns(
+            job, change.follows(JobRule.IMPORTED_LAUNCHES_MAY_BE_SENT))
         && job.launchTime() != null
         && !job.launchTime().isAfter(seen)) {
       change.put(job.toBuilder().launchState(LaunchState.ACCEPTED).launchAnswerTime(change.now()));

@@ -35,11 +35,13 @@ public final class LaunchLifecycle {
    * True while a node that speaks of the job's script means that of an earlier run, which it has
    * not done with: this run's was not sent anywhere yet. That is not certain of an imported run: a
    * slurmctld that crashed may have saved the wait of a script that it has sent.
+   *
+   * @param importsMayBeSent false for commands of formats that did not know this
    */
-  public static boolean isAnEarlierRuns(Job job) {
+  public static boolean isAnEarlierRuns(Job job, boolean importsMayBeSent) {
     return job.launchState() == LaunchState.OWED
         && job.restartCount() > 0
-        && !isOwedSinceImport(job);
+        && !(importsMayBeSent && isOwedSinceImport(job));
   }
 
   /** True if slurmctld started the run, and seems not to have sent its script. */

@@ -431,6 +431,28 @@ final class UnsavedWorkTest {
     assertEquals(JobReason.NONE, two.job(id).reason());
   }
 
+  @Test
+  void theEndOfAnEarlierRunDoesNotEndOneThatBatonHasYetToLaunch() {
+    take(
+        running(false)
+            .launchState(LaunchState.NONE)
+            .stateFlags(JobFlag.CONFIGURING)
+            .restartCount(1),
+        false);
+    register();
+    cluster.pass(60);
+    cluster.apply(TimePassed.builder().time(cluster.now()).build());
+    assertEquals(LaunchState.OWED, cluster.job(ID).launchState());
+    cluster.apply(
+        BatchScriptCompleted.builder()
+            .time(cluster.now())
+            .caller(Fixture.ROOT)
+            .jobId(ID)
+            .node(N1)
+            .build());
+    assertEquals(JobState.RUNNING, cluster.job(ID).state());
+  }
+
   private Job.Builder heldBack() {
     return running(false)
         .launchState(LaunchState.OWED)
