@@ -94,7 +94,7 @@ public final class NameService implements IdentitySource {
     try {
       // a name service that is down may say that there is no such user
       identity =
-          lookUp(user, group, builder)
+          lookUp(user, builder)
               .orElseGet(() -> known == null ? unknown(user, builder) : known.identity());
     } catch (NameServiceFailure silent) {
       if (known == null) {
@@ -139,10 +139,12 @@ public final class NameService implements IdentitySource {
   public Optional<Gid> groupOf(Uid user) {
     try (Memory entry = new Memory(STRUCT_BYTES);
         Memory text = new Memory(TEXT_BYTES)) {
-      return find(user, entry, text)
-          ? Optional.of(Gid.of(Integer.toUnsignedLong(entry.getInt(GROUP_OFFSET))))
-          : Optional.empty();
+      return find(user, entry, text) ? Optional.of(loginGroup(entry)) : Optional.empty();
     }
+  }
+
+  private static Gid loginGroup(Memory entry) {
+    return Gid.of(Integer.toUnsignedLong(entry.getInt(GROUP_OFFSET)));
   }
 
   /** A group's name; empty for a group that the name service does not know. */
@@ -172,7 +174,7 @@ public final class NameService implements IdentitySource {
     return error == 0 && found;
   }
 
-  private Optional<Identity> lookUp(Uid user, Gid group, Identity.Builder builder) {
+  private Optional<Identity> lookUp(Uid user, Identity.Builder builder) {
     try (Memory entry = new Memory(STRUCT_BYTES);
         Memory text = new Memory(TEXT_BYTES)) {
       if (!find(user, entry, text)) {
@@ -185,7 +187,8 @@ public final class NameService implements IdentitySource {
               .gecos(entry.getPointer(GECOS_OFFSET).getString(0))
               .homeDirectory(entry.getPointer(HOME_OFFSET).getString(0))
               .shell(entry.getPointer(SHELL_OFFSET).getString(0))
-              .groupIds(groups(name, group))
+              // from his login group: after newgrp the job has another one, and he keeps both
+              .groupIds(groups(name, loginGroup(entry)))
               .build());
     }
   }

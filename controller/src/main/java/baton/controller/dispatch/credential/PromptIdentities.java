@@ -29,7 +29,8 @@ public final class PromptIdentities implements IdentitySource {
     this.known =
         new KeptAnswers<>(
             owner -> users.identity(owner.user(), owner.group()),
-            NameService::isFound,
+            // an outage may show a user with his login group alone
+            found -> NameService.isFound(found) && found.groupIds().size() > 1,
             time,
             executor);
   }
@@ -47,6 +48,19 @@ public final class PromptIdentities implements IdentitySource {
                     "the name service has not said yet who user " + user + " is"));
   }
 
+  /** An answer that is overdue may be older than the job's record. */
+  @Override
+  public Identity of(JobRequest request) {
+    Identity recorded = IdentityText.recorded(request).orElse(null);
+    if (recorded == null) {
+      return identity(request.userId(), request.groupId());
+    }
+    return known
+        .fresh(new Owner(request.userId(), request.groupId()))
+        .filter(NameService::isFound)
+        .orElse(recorded);
+  }
+
   @Override
   public CompletionStage<Identity> later(JobRequest request, Executor background) {
     Identity recorded = IdentityText.recorded(request).orElse(null);
@@ -54,7 +68,7 @@ public final class PromptIdentities implements IdentitySource {
       return users.later(request, background); // nothing could stand in for the answer
     }
     return known
-        .current(new Owner(request.userId(), request.groupId()))
+        .freshSoon(new Owner(request.userId(), request.groupId()))
         .thenApply(now -> now.filter(NameService::isFound).orElse(recorded));
   }
 

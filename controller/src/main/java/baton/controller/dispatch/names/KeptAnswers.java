@@ -98,10 +98,18 @@ public final class KeptAnswers<K, V> {
     return CompletableFuture.completedFuture(last(key));
   }
 
-  /** As {@link #soon}, but an old answer counts only if a new one does not come in a moment. */
-  public CompletableFuture<Optional<V>> current(K key) {
+  /**
+   * As {@link #of}, for who has something better than an old answer: nothing if no new one comes.
+   */
+  public Optional<V> fresh(K key) {
+    return of(key).filter(answer -> !isDue(key));
+  }
+
+  /** As {@link #fresh}, for threads that must not wait. */
+  public CompletableFuture<Optional<V>> freshSoon(K key) {
     return isDue(key)
         ? after(begin(key), ANSWERS_WITHIN_MILLIS, key)
+            .thenApply(last -> last.filter(answer -> !isDue(key)))
         : CompletableFuture.completedFuture(last(key));
   }
 

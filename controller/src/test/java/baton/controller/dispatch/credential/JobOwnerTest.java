@@ -8,6 +8,7 @@ import baton.controller.conf.NameServiceFailure;
 import baton.controller.model.JobRequest;
 import baton.protocol.message.Identity;
 import baton.protocol.type.Longs;
+import java.util.concurrent.Executor;
 import java.util.function.Supplier;
 import org.junit.jupiter.api.Test;
 
@@ -16,8 +17,10 @@ final class JobOwnerTest {
   private final JobRequest request =
       Fixture.batch().identity("bob|/home/bob|/bin/sh||2002,3002").build();
   private Supplier<Identity> nameService;
+  private Executor lookUps = Runnable::run;
   private final PromptIdentities owners =
-      new PromptIdentities((user, group) -> nameService.get(), TimeSource.system(), Runnable::run);
+      new PromptIdentities(
+          (user, group) -> nameService.get(), TimeSource.system(), work -> lookUps.execute(work));
 
   private void bobIsIn(long group) {
     nameService = () -> Identity.builder().userName("bob").groupIds(Longs.of(2002, group)).build();
@@ -52,6 +55,15 @@ final class JobOwnerTest {
   @Test
   void soItDoesWhereTheNameServiceDeniesTheUser() {
     nameService = () -> Identity.DEFAULT;
+    assertStartsIn(3002);
+  }
+
+  @Test
+  void theRecordGoesBeforeAnOldAnswerWhileTheNameServiceHangs() {
+    bobIsIn(3001);
+    assertStartsIn(3001);
+    owners.askAgain();
+    lookUps = never -> {};
     assertStartsIn(3002);
   }
 }

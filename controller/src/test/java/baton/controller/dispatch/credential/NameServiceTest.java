@@ -32,4 +32,14 @@ final class NameServiceTest {
     assertThrows(
         NameServiceFailure.class, () -> NameService.isThere(CONNECTION_REFUSED, false, "user 1"));
   }
+
+  /** newgrp project; sbatch. */
+  @Test
+  void aUserKeepsHisLoginGroupUnderAnotherOne() {
+    NameService names = new NameService(new HandTime());
+    assertEquals(
+        names.identity(Uid.ROOT, Gid.of(0)).groupIds(),
+        names.identity(Uid.ROOT, Gid.of(3001)).groupIds());
+    assertEquals(Gid.of(3001), names.identity(Uid.ROOT, Gid.of(3001)).groupId());
+  }
 }
