@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 import baton.controller.dispatch.HandTime;
 import baton.protocol.message.Identity;
 import baton.protocol.type.Gid;
+import baton.protocol.type.Longs;
 import baton.protocol.type.Uid;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
@@ -19,8 +20,10 @@ final class PromptIdentitiesTest {
   /** What the name service says; null for "no such user". */
   private String name;
 
+  private Longs groups = Longs.of(2001, 3001);
+
   private Identity lookUp(Uid user, Gid group) {
-    return Identity.builder().userId(user).groupId(group).userName(name).build();
+    return Identity.builder().userId(user).groupId(group).userName(name).groupIds(groups).build();
   }
 
   private String known() {
@@ -37,5 +40,16 @@ final class PromptIdentitiesTest {
     name = "renamed";
     time.pass(Duration.ofMinutes(1));
     assertEquals("alice", known());
+  }
+
+  /** That is how he looks while only the groups cannot be looked up. */
+  @Test
+  void soIsAUserWithHisLoginGroupAlone() {
+    groups = Longs.of(2001);
+    name = "alice";
+    assertEquals("alice", known());
+    name = "renamed";
+    time.pass(Duration.ofSeconds(5));
+    assertEquals("renamed", known());
   }
 }
