@@ -92,8 +92,10 @@ public record RunningController(
      * Whether it holds the port, and hangs or answers with an error, as one without a leader does.
      */
     public boolean isStuck() {
-      SendFailure.Reason reason = silence.map(SendFailure::reason).orElse(null);
-      return reason == SendFailure.Reason.TIMEOUT || reason == SendFailure.Reason.MALFORMED;
+      return silence
+          .map(SendFailure::reason)
+          .filter(SendFailure.Reason::mayHaveArrived)
+          .isPresent();
     }
 
     /** What it is; empty if nothing is there. */

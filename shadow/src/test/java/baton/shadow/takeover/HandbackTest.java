@@ -82,7 +82,7 @@ final class HandbackTest {
 
   /** One that is cut off answers with an error code in the place of its configuration. */
   @ParameterizedTest
-  @EnumSource(names = {"TIMEOUT", "MALFORMED"})
+  @EnumSource(names = {"TIMEOUT", "MALFORMED", "CLOSED"})
   void aControllerThatWouldKeepThePortIsNamedBeforeTheServiceEnds(SendFailure.Reason reason)
       throws Exception {
     site.hangsWith = reason;
