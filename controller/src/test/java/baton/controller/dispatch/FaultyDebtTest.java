@@ -5,10 +5,12 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import baton.controller.clock.Doorbell;
 import baton.controller.command.Command;
+import baton.controller.command.Configure;
 import baton.controller.command.LaunchesSending;
 import baton.controller.command.ScriptEnded;
 import baton.controller.command.SignalJob;
 import baton.controller.command.SubmitJob;
+import baton.controller.conf.NameServiceFailure;
 import baton.controller.dispatch.names.KeptAnswers;
 import baton.controller.dispatch.node.NodeTargets;
 import baton.controller.model.EffectId;
@@ -39,6 +41,7 @@ final class FaultyDebtTest extends DispatcherScene {
   private static final String ODD_MAIL = "nobody";
   private static final int ODD_PORT = 666;
   private boolean fails = true;
+  private RuntimeException lookUpFailure = new IllegalStateException("planted");
 
   private void toClient(
       String host,
@@ -69,7 +72,7 @@ final class FaultyDebtTest extends DispatcherScene {
             new NodeTargets(new KeptAnswers<>(InetAddress::getByName, time, Runnable::run)),
             (user, group) -> {
               if (fails && user.equals(ODD)) {
-                throw new IllegalStateException("planted");
+                throw lookUpFailure;
               }
               return Identity.builder().userId(user).groupId(group).groupIds(Longs.of(1)).build();
             },
@@ -128,6 +131,25 @@ final class FaultyDebtTest extends DispatcherScene {
     fails = false;
     pass(10);
     assertEquals(List.of(other, odd), launched());
+  }
+
+  /** slurmd fails a script whose prolog does not come within twice MessageTimeout. */
+  @Test
+  void aPrologThatWaitsForTheNameServiceDoesNotFallBehindItsScript() {
+    lookUpFailure = new NameServiceFailure("down");
+    log.apply(
+        Configure.builder()
+            .time(time.now())
+            .config(log.state().config().toBuilder().prologFlags(0x1).build())
+            .build());
+    JobId odd = start(ODD, 0);
+    work();
+    pass(33);
+    assertEquals(List.of(), channel.all(MessageType.REQUEST_LAUNCH_PROLOG));
+    fails = false;
+    pass(10);
+    assertEquals(List.of(odd), launched());
+    assertEquals(1, channel.all(MessageType.REQUEST_LAUNCH_PROLOG).size());
   }
 
   @Test

@@ -53,12 +53,25 @@ public final class PromptIdentities implements IdentitySource {
   public Identity of(JobRequest request) {
     Identity recorded = IdentityText.recorded(request).orElse(null);
     if (recorded == null) {
-      return identity(request.userId(), request.groupId());
+      return withoutRecord(request);
     }
     return known
         .fresh(new Owner(request.userId(), request.groupId()))
         .filter(NameService::isFound)
         .orElse(recorded);
+  }
+
+  /**
+   * An owner who had a name at the takeover may be hidden by an outage. A launch without his name
+   * and groups could fail on its node, which ends a job that may not be requeued.
+   */
+  private Identity withoutRecord(JobRequest request) {
+    Identity now = identity(request.userId(), request.groupId());
+    if (request.userName() != null && !NameService.isFound(now)) {
+      throw new NameServiceFailure(
+          "the name service does not know user " + request.userName() + " now");
+    }
+    return now;
   }
 
   @Override

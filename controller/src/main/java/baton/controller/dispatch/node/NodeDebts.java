@@ -3,6 +3,7 @@ package baton.controller.dispatch.node;
 import baton.controller.clock.TimeSource;
 import baton.controller.command.EffectAnswered;
 import baton.controller.command.KillRepeated;
+import baton.controller.conf.NameServiceFailure;
 import baton.controller.dispatch.credential.IdentitySource;
 import baton.controller.dispatch.debt.DebtGuard;
 import baton.controller.journal.ClusterLog;
@@ -182,6 +183,11 @@ public final class NodeDebts {
       due.forEach(node -> debt.shares.get(node).dueNanos = now + AGAIN_NANOS);
       return;
     }
+    if (effect.kind() == EffectKind.LAUNCH_PROLOG && !due.isEmpty() && !isOwnerKnown(job)) {
+      // as often as the script is tried: slurmd fails one that comes long before its prolog
+      due.forEach(node -> debt.shares.get(node).backOff(now));
+      return;
+    }
     List<NodeTarget> reachable = new ArrayList<>();
     boolean heard = true;
     for (NodeName node : due) {
@@ -204,6 +210,16 @@ public final class NodeDebts {
           reachable,
           message,
           (node, outcome) -> submitter.post(() -> told(debt, node, message, outcome)));
+    }
+  }
+
+  private boolean isOwnerKnown(Job job) {
+    try {
+      identities.of(job.request());
+      return true;
+    } catch (NameServiceFailure silent) {
+      LOG.warn("job {}: its prolog waits: {}", job.id(), silent.getMessage());
+      return false;
     }
   }
 

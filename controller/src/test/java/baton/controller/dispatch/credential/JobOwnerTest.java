@@ -1,6 +1,7 @@
 package baton.controller.dispatch.credential;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import baton.controller.apply.Fixture;
 import baton.controller.clock.TimeSource;
@@ -65,5 +66,16 @@ final class JobOwnerTest {
     owners.askAgain();
     lookUps = never -> {};
     assertStartsIn(3002);
+  }
+
+  @Test
+  void aJobThatWasTakenOverIsNotLaunchedForAnOwnerWhoHasVanished() {
+    JobRequest taken = request.toBuilder().identity(null).userName("bob").build();
+    nameService = () -> Identity.DEFAULT;
+    assertThrows(NameServiceFailure.class, () -> owners.of(taken));
+    assertEquals(taken.userId(), owners.orNumbers(taken).userId(), "it can still be ended");
+    bobIsIn(3003);
+    owners.askAgain();
+    assertEquals(Longs.of(2002, 3003), owners.of(taken).groupIds());
   }
 }
