@@ -13,6 +13,7 @@ import baton.controller.command.SubmitJob;
 import baton.controller.conf.NameServiceFailure;
 import baton.controller.dispatch.names.KeptAnswers;
 import baton.controller.dispatch.node.NodeTargets;
+import baton.controller.model.ClusterConfig;
 import baton.controller.model.EffectId;
 import baton.controller.model.JobRequest;
 import baton.controller.model.JobState;
@@ -136,12 +137,7 @@ final class FaultyDebtTest extends DispatcherScene {
   /** slurmd fails a script whose prolog does not come within twice MessageTimeout. */
   @Test
   void aPrologThatWaitsForTheNameServiceDoesNotFallBehindItsScript() {
-    lookUpFailure = new NameServiceFailure("down");
-    log.apply(
-        Configure.builder()
-            .time(time.now())
-            .config(log.state().config().toBuilder().prologFlags(0x1).build())
-            .build());
+    nameServiceIsDown(0x1);
     JobId odd = start(ODD, 0);
     work();
     pass(33);
@@ -150,6 +146,24 @@ final class FaultyDebtTest extends DispatcherScene {
     pass(10);
     assertEquals(List.of(odd), launched());
     assertEquals(1, channel.all(MessageType.REQUEST_LAUNCH_PROLOG).size());
+  }
+
+  /** With DeferBatch no script gives up, and the prolog's credential would expire. */
+  @Test
+  void aPrologDoesNotWaitUntilItsCredentialHasExpired() {
+    nameServiceIsDown(0x21);
+    start(ODD, 0);
+    work();
+    pass(70);
+    assertEquals(List.of(), channel.all(MessageType.REQUEST_LAUNCH_PROLOG));
+    pass(25);
+    assertEquals(1, channel.all(MessageType.REQUEST_LAUNCH_PROLOG).size());
+  }
+
+  private void nameServiceIsDown(int prologFlags) {
+    lookUpFailure = new NameServiceFailure("down");
+    ClusterConfig config = log.state().config().toBuilder().prologFlags(prologFlags).build();
+    log.apply(Configure.builder().time(time.now()).config(config).build());
   }
 
   @Test

@@ -47,8 +47,13 @@ public interface IdentitySource {
    * Enough of the owner to end his job: the numbers, if he is not recorded and cannot be looked up.
    */
   default Identity orNumbers(JobRequest request) {
+    return IdentityText.recorded(request).orElseGet(() -> bestKnown(request));
+  }
+
+  /** As {@link #of}, but the numbers alone where that fails; his nodes may know him. */
+  default Identity bestKnown(JobRequest request) {
     try {
-      return IdentityText.recorded(request).orElseGet(() -> of(request));
+      return of(request);
     } catch (NameServiceFailure silent) {
       return Identity.builder().userId(request.userId()).groupId(request.groupId()).build();
     }

@@ -46,6 +46,12 @@ public final class NodeDebts {
   private static final int MAX_UNDER_WAY = 512;
   private static final long AGAIN_NANOS = Duration.ofMillis(500).toNanos();
 
+  /**
+   * How long a prolog waits for the name service: longer than a script, whose job is queued again,
+   * and less than the two minutes after which slurmd refuses its credential and is drained.
+   */
+  private static final Duration OWNER_WITHIN = Duration.ofSeconds(80);
+
   private final ClusterLog log;
   private final Submitter submitter;
   private final NodeChannel channel;
@@ -183,7 +189,7 @@ public final class NodeDebts {
       due.forEach(node -> debt.shares.get(node).dueNanos = now + AGAIN_NANOS);
       return;
     }
-    if (effect.kind() == EffectKind.LAUNCH_PROLOG && !due.isEmpty() && !isOwnerKnown(job)) {
+    if (effect.kind() == EffectKind.LAUNCH_PROLOG && !due.isEmpty() && awaitsOwner(job)) {
       // as often as the script is tried: slurmd fails one that comes long before its prolog
       due.forEach(node -> debt.shares.get(node).backOff(now));
       return;
@@ -213,13 +219,16 @@ public final class NodeDebts {
     }
   }
 
-  private boolean isOwnerKnown(Job job) {
+  private boolean awaitsOwner(Job job) {
+    if (job.launchTime() == null || job.launchTime().plus(OWNER_WITHIN).isBefore(log.now())) {
+      return false;
+    }
     try {
       identities.of(job.request());
-      return true;
+      return false;
     } catch (NameServiceFailure silent) {
       LOG.warn("job {}: its prolog waits: {}", job.id(), silent.getMessage());
-      return false;
+      return true;
     }
   }
 

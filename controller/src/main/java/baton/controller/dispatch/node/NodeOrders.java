@@ -102,7 +102,7 @@ final class NodeOrders {
           throw new IllegalStateException(effect.kind() + " is not paid here");
       case LAUNCH_PROLOG ->
           withAddresses(
-              NodeMessages.prologLaunch(state, job, identities.of(job.request()), release),
+              NodeMessages.prologLaunch(state, job, identities.bestKnown(job.request()), release),
               targets.ofJob(state, job, release).getNow(List.of()));
       case TERMINATE_JOB, KILL_TIME_LIMIT, KILL_PREEMPTED -> {
         // the notice is given once; after that it is the end of the job that is owed
