@@ -7,6 +7,7 @@ import baton.controller.model.JobRequest;
 import baton.protocol.message.Identity;
 import baton.protocol.type.Gid;
 import baton.protocol.type.Uid;
+import java.time.Duration;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 
@@ -15,6 +16,9 @@ import java.util.concurrent.Executor;
  * that hangs must hold up no step.
  */
 public final class PromptIdentities implements IdentitySource {
+  /** srun gives up after MessageTimeout, and its step would hold the job's CPUs for good. */
+  private static final Duration STEP_WAITS = Duration.ofSeconds(4);
+
   private final IdentitySource users;
   private final KeptAnswers<Owner, Identity> known;
 
@@ -78,7 +82,12 @@ public final class PromptIdentities implements IdentitySource {
   public CompletionStage<Identity> later(JobRequest request, Executor background) {
     Identity recorded = IdentityText.recorded(request).orElse(null);
     if (recorded == null) {
-      return users.later(request, background); // nothing could stand in for the answer
+      // a node looks up whom a credential does not describe
+      Identity numbers =
+          Identity.builder().userId(request.userId()).groupId(request.groupId()).build();
+      return known
+          .within(new Owner(request.userId(), request.groupId()), STEP_WAITS)
+          .thenApply(now -> now.orElse(numbers));
     }
     return known
         .freshSoon(new Owner(request.userId(), request.groupId()))

@@ -113,6 +113,18 @@ public final class KeptAnswers<K, V> {
         : CompletableFuture.completedFuture(last(key));
   }
 
+  /**
+   * As {@link #soon}, with a time of its own for the first answer; an old one waits a moment for a
+   * new one.
+   */
+  public CompletableFuture<Optional<V>> within(K key, Duration firstAnswer) {
+    if (!isDue(key)) {
+      return CompletableFuture.completedFuture(last(key));
+    }
+    long millis = last(key).isEmpty() ? firstAnswer.toMillis() : ANSWERS_WITHIN_MILLIS;
+    return after(begin(key), millis, key);
+  }
+
   /** Every answer is old from now on. */
   public void askAgain() {
     long now = time.monotonicNanos();

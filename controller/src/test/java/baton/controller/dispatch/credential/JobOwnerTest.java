@@ -1,6 +1,7 @@
 package baton.controller.dispatch.credential;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import baton.controller.apply.Fixture;
@@ -10,6 +11,7 @@ import baton.controller.model.JobRequest;
 import baton.protocol.message.Identity;
 import baton.protocol.type.Longs;
 import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import org.junit.jupiter.api.Test;
 
@@ -77,5 +79,14 @@ final class JobOwnerTest {
     bobIsIn(3003);
     owners.askAgain();
     assertEquals(Longs.of(2002, 3003), owners.of(taken).groupIds());
+  }
+
+  @Test
+  void aStepOfAJobThatWasTakenOverDoesNotWaitForEver() throws Exception {
+    JobRequest taken = request.toBuilder().identity(null).build();
+    lookUps = never -> {};
+    Identity numbers = owners.later(taken, lookUps).toCompletableFuture().get(1, TimeUnit.MINUTES);
+    assertEquals(taken.userId(), numbers.userId());
+    assertNull(numbers.userName());
   }
 }
