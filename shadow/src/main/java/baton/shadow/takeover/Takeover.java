@@ -376,7 +376,8 @@ public final class Takeover {
     if (loss.isEmpty()) {
       loss = HandMadePartitions.ofSaved(move.site()).lossAtStart(move); // jobs that came since
     }
-    if (loss.isEmpty()) {
+    // the scan takes a while, and whoever watches over slurmctld may have started it meanwhile
+    if (loss.isEmpty() || move.slurmctld().answering().isPresent()) {
       return;
     }
     try {
