@@ -7,7 +7,7 @@ import baton.controller.clock.TimeSource;
 import baton.controller.dispatch.client.ClientChannel;
 import baton.controller.dispatch.client.ClientDebts;
 import baton.controller.dispatch.client.GuardedClientChannel;
-import baton.controller.dispatch.credential.IdentitySource;
+import baton.controller.dispatch.credential.JobOwners;
 import baton.controller.dispatch.debt.DebtGuard;
 import baton.controller.dispatch.node.GuardedNodeChannel;
 import baton.controller.dispatch.node.Launches;
@@ -86,7 +86,7 @@ public final class Dispatcher implements Agent, StateFollower<ClusterState, Delt
       NodeChannel channel,
       ClientChannel clientChannel,
       NodeTargets targets,
-      IdentitySource identities,
+      JobOwners owners,
       ScriptRunner runner,
       TimeSource time,
       Doorbell doorbell,
@@ -100,8 +100,8 @@ public final class Dispatcher implements Agent, StateFollower<ClusterState, Delt
     Fence fence = new Fence(() -> !deposed && log.isLeader() && log.mayAct(doorbell::ring));
     NodeChannel nodes = fence.before(new GuardedNodeChannel(channel, quarantine));
     this.launches =
-        new Launches(log, submitter, nodes, targets, identities, time, askNode, guard, quarantine);
-    this.debts = new NodeDebts(log, submitter, nodes, targets, identities, time, askNode, guard);
+        new Launches(log, submitter, nodes, targets, owners, time, askNode, guard, quarantine);
+    this.debts = new NodeDebts(log, submitter, nodes, targets, owners, time, askNode, guard);
     ClientChannel toClients = fence.before(new GuardedClientChannel(clientChannel, quarantine));
     this.clients = new ClientDebts(log, submitter, toClients, time, guard, quarantine);
     this.scripts = new ScriptDebts(log, submitter, runner, time, guard, quarantine);

@@ -8,7 +8,7 @@ import baton.controller.conf.SystemGroups;
 import baton.controller.dispatch.Dispatcher;
 import baton.controller.dispatch.client.ClientChannel;
 import baton.controller.dispatch.client.ClientWatch;
-import baton.controller.dispatch.credential.IdentitySource;
+import baton.controller.dispatch.credential.JobOwners;
 import baton.controller.dispatch.node.NodeChannel;
 import baton.controller.dispatch.node.NodeTargets;
 import baton.controller.dispatch.node.NodeWatch;
@@ -51,7 +51,7 @@ final class Agents implements AutoCloseable {
       NodeChannel nodes,
       ClientChannel clients,
       NodeTargets targets,
-      IdentitySource identities,
+      JobOwners owners,
       TimeSource time,
       Quarantine quarantine) {
     this.quarantine = quarantine;
@@ -72,7 +72,7 @@ final class Agents implements AutoCloseable {
             nodes,
             clients,
             targets,
-            identities,
+            owners,
             new ProcessScripts(scripts, configuration.conf().file(), PrivateData::start),
             time,
             dispatchBell,

@@ -247,9 +247,7 @@ public final class Controller implements AutoCloseable {
     replicator.follow(jobs);
     StepCredentials credentials =
         new StepCredentials(
-            owners,
-            signer(munge, () -> configuration.conf().slurmdUser().uid().value()),
-            userLookUps);
+            owners, signer(munge, () -> configuration.conf().slurmdUser().uid().value()));
     serve(loops, munge, authenticator, client, names, userLookUps, credentials);
     toClose.push(RivalWatch.start(rivals, log::isLeader, this::stepAside));
   }

@@ -79,8 +79,12 @@ public abstract class DispatcherScene {
             channel,
             clients,
             new NodeTargets(new KeptAnswers<>(InetAddress::getByName, time, Runnable::run)),
-            (user, group) ->
-                Identity.builder().userId(user).groupId(group).groupIds(Longs.of(2001)).build(),
+            job ->
+                Identity.builder()
+                    .userId(job.userId())
+                    .groupId(job.groupId())
+                    .groupIds(Longs.of(2001))
+                    .build(),
             (command, environment, limit, told) -> {
               scripts.add(command);
               told.accept(true);

@@ -71,11 +71,15 @@ final class FaultyDebtTest extends DispatcherScene {
             channel,
             this::toClient,
             new NodeTargets(new KeptAnswers<>(InetAddress::getByName, time, Runnable::run)),
-            (user, group) -> {
-              if (fails && user.equals(ODD)) {
+            job -> {
+              if (fails && job.userId().equals(ODD)) {
                 throw lookUpFailure;
               }
-              return Identity.builder().userId(user).groupId(group).groupIds(Longs.of(1)).build();
+              return Identity.builder()
+                  .userId(job.userId())
+                  .groupId(job.groupId())
+                  .groupIds(Longs.of(1))
+                  .build();
             },
             (command, environment, limit, told) -> {
               if (fails && command.contains(ODD_MAIL)) {

@@ -59,8 +59,12 @@ public final class LeaderLoops {
             new Nodes(),
             clients,
             targets,
-            (user, group) ->
-                Identity.builder().userId(user).groupId(group).groupIds(Longs.of(2001)).build(),
+            job ->
+                Identity.builder()
+                    .userId(job.userId())
+                    .groupId(job.groupId())
+                    .groupIds(Longs.of(2001))
+                    .build(),
             (command, environment, limit, told) -> () -> {},
             time,
             bell,

@@ -9,6 +9,7 @@ import baton.controller.command.Command;
 import baton.controller.command.Configure;
 import baton.controller.command.NodeRegistered;
 import baton.controller.dispatch.credential.AddressCredentials;
+import baton.controller.dispatch.credential.PromptIdentities;
 import baton.controller.dispatch.credential.StepCredentials;
 import baton.controller.dispatch.names.KeptAnswers;
 import baton.controller.dispatch.node.NodeTargets;
@@ -132,9 +133,11 @@ final class AskedController implements ClusterLog {
     statistics.register(builder);
     StepCredentials credentials =
         new StepCredentials(
-            (user, group) -> baton.protocol.message.Identity.DEFAULT,
-            bytes -> CompletableFuture.completedStage(Optional.of("signed")),
-            Runnable::run);
+            new PromptIdentities(
+                (user, group) -> baton.protocol.message.Identity.DEFAULT,
+                TimeSource.system(),
+                Runnable::run),
+            bytes -> CompletableFuture.completedStage(Optional.of("signed")));
     // what would be signed is told as it is
     AddressCredentials plain =
         new AddressCredentials(

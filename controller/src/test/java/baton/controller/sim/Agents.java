@@ -61,12 +61,12 @@ final class Agents {
             world.nodeChannel(life),
             world.clientChannel(life),
             targets,
-            (user, group) -> {
+            job -> {
               world.moments().lookedUp(life);
               return Identity.builder()
-                  .userId(user)
-                  .groupId(group)
-                  .groupIds(Longs.of(group.value()))
+                  .userId(job.userId())
+                  .groupId(job.groupId())
+                  .groupIds(Longs.of(job.groupId().value()))
                   .build();
             },
             (command, environment, limit, told) -> {

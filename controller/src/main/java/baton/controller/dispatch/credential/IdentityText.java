@@ -2,9 +2,7 @@ package baton.controller.dispatch.credential;
 
 import baton.controller.model.JobRequest;
 import baton.protocol.message.Identity;
-import baton.protocol.type.Gid;
 import baton.protocol.type.Longs;
-import baton.protocol.type.Uid;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -34,11 +32,7 @@ public final class IdentityText {
 
   /** The owner of a job as he was when it was accepted; empty for a job that was taken over. */
   static Optional<Identity> recorded(JobRequest request) {
-    return parse(request.identity(), request.userId(), request.groupId());
-  }
-
-  /** Reads what {@link #of} wrote; empty for anything else. */
-  public static Optional<Identity> parse(String text, Uid user, Gid group) {
+    String text = request.identity();
     String[] parts = text == null ? new String[0] : text.split("\\|", -1);
     if (parts.length != PARTS || parts[0].isEmpty()) {
       return Optional.empty();
@@ -53,15 +47,18 @@ public final class IdentityText {
       groups.add(Long.parseLong(number));
     }
     return Optional.of(
-        Identity.builder()
-            .userId(user)
-            .groupId(group)
+        numbers(request).toBuilder()
             .userName(parts[0])
             .homeDirectory(parts[1])
             .shell(parts[2])
             .gecos(parts[3])
             .groupIds(Longs.copyOf(groups))
             .build());
+  }
+
+  /** The owner's user id and group id, and nothing else. */
+  static Identity numbers(JobRequest request) {
+    return Identity.builder().userId(request.userId()).groupId(request.groupId()).build();
   }
 
   private static String word(String text) {

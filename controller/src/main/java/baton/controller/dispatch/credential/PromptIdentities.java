@@ -15,7 +15,7 @@ import java.util.concurrent.Executor;
  * Users for who must not wait: all jobs are launched and ended by one thread, and a name service
  * that hangs must hold up no step.
  */
-public final class PromptIdentities implements IdentitySource {
+public final class PromptIdentities implements JobOwners {
   /** srun gives up after MessageTimeout, and its step would hold the job's CPUs for good. */
   private static final Duration STEP_WAITS = Duration.ofSeconds(4);
 
@@ -42,8 +42,7 @@ public final class PromptIdentities implements IdentitySource {
   /**
    * @throws NameServiceFailure if nothing is known of the user, or not yet
    */
-  @Override
-  public Identity identity(Uid user, Gid group) {
+  Identity identity(Uid user, Gid group) {
     return known
         .of(new Owner(user, group))
         .orElseThrow(
@@ -52,7 +51,10 @@ public final class PromptIdentities implements IdentitySource {
                     "the name service has not said yet who user " + user + " is"));
   }
 
-  /** An answer that is overdue may be older than the job's record. */
+  /**
+   * The job's record stands in where the name service does not know him, as it may be down, and
+   * goes before an overdue answer, which may be older.
+   */
   @Override
   public Identity of(JobRequest request) {
     Identity recorded = IdentityText.recorded(request).orElse(null);
@@ -78,23 +80,21 @@ public final class PromptIdentities implements IdentitySource {
     return now;
   }
 
-  @Override
-  public CompletionStage<Identity> later(JobRequest request, Executor background) {
+  /** The owner for a step's credential. Never blocks and never fails. */
+  CompletionStage<Identity> forStep(JobRequest request) {
     Identity recorded = IdentityText.recorded(request).orElse(null);
     if (recorded == null) {
       // a node looks up whom a credential does not describe
-      Identity numbers =
-          Identity.builder().userId(request.userId()).groupId(request.groupId()).build();
       return known
           .within(new Owner(request.userId(), request.groupId()), STEP_WAITS)
-          .thenApply(now -> now.orElse(numbers));
+          .thenApply(now -> now.orElseGet(() -> IdentityText.numbers(request)));
     }
     return known
         .freshSoon(new Owner(request.userId(), request.groupId()))
         .thenApply(now -> now.filter(NameService::isFound).orElse(recorded));
   }
 
-  @Override
+  /** Answers that are kept are old from now on; they count until there are new ones. */
   public void askAgain() {
     users.askAgain();
     known.askAgain();

@@ -22,28 +22,22 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 
 /**
  * The credentials that users carry to nodes themselves: srun's for its step, sbcast's for its
- * files. Any thread; nothing here blocks but the executor's thread.
+ * files. Any thread; nothing here blocks.
  */
 public final class StepCredentials {
   /** An unsigned string of the layout's end: four bytes of length, all 0. */
   private static final int EMPTY_STRING_BYTES = 4;
 
-  private final IdentitySource identities;
+  private final PromptIdentities identities;
   private final CredentialSigner signer;
-  private final Executor background;
 
-  /**
-   * @param background where users are looked up whom the job's record does not describe
-   */
-  public StepCredentials(IdentitySource identities, CredentialSigner signer, Executor background) {
+  public StepCredentials(PromptIdentities identities, CredentialSigner signer) {
     this.identities = identities;
     this.signer = signer;
-    this.background = background;
   }
 
   /**
@@ -108,7 +102,7 @@ public final class StepCredentials {
   }
 
   private CompletionStage<Identity> identity(Job job) {
-    return identities.later(job.request(), background);
+    return identities.forStep(job.request());
   }
 
   static Bytes bytes(Consumer<WireWriter> layout) {

@@ -1,6 +1,6 @@
 package baton.controller.dispatch.node;
 
-import baton.controller.dispatch.credential.IdentitySource;
+import baton.controller.dispatch.credential.JobOwners;
 import baton.controller.journal.ClusterLog;
 import baton.controller.model.BlobId;
 import baton.controller.model.ClusterState;
@@ -12,18 +12,18 @@ import java.io.IOException;
 /** Makes the messages that launch batch scripts, which needs files and the host's users. */
 final class LaunchMessages {
   private final ClusterLog log;
-  private final IdentitySource identities;
+  private final JobOwners owners;
 
-  LaunchMessages(ClusterLog log, IdentitySource identities) {
+  LaunchMessages(ClusterLog log, JobOwners owners) {
     this.log = log;
-    this.identities = identities;
+    this.owners = owners;
   }
 
   Message of(ClusterState state, Job job, Release release) throws IOException {
     return NodeMessages.batchLaunch(
         state,
         job,
-        identities.of(job.request()),
+        owners.of(job.request()),
         release,
         blob(job.request().script()),
         blob(job.request().environment()));

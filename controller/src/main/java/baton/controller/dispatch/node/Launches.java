@@ -1,7 +1,7 @@
 package baton.controller.dispatch.node;
 
 import baton.controller.clock.TimeSource;
-import baton.controller.dispatch.credential.IdentitySource;
+import baton.controller.dispatch.credential.JobOwners;
 import baton.controller.dispatch.debt.DebtGuard;
 import baton.controller.fault.Quarantine;
 import baton.controller.journal.ClusterLog;
@@ -79,7 +79,7 @@ public final class Launches {
       Submitter submitter,
       NodeChannel channel,
       NodeTargets targets,
-      IdentitySource identities,
+      JobOwners owners,
       TimeSource time,
       Consumer<NodeName> askNode,
       DebtGuard guard,
@@ -88,7 +88,7 @@ public final class Launches {
     this.submitter = submitter;
     this.channel = channel;
     this.targets = targets;
-    this.messages = new LaunchMessages(log, identities);
+    this.messages = new LaunchMessages(log, owners);
     this.time = time;
     this.askNode = askNode;
     this.marks = new Marks(log, submitter, guard, this::isKnown, this::at, this::marked);

@@ -4,7 +4,7 @@ import baton.controller.clock.TimeSource;
 import baton.controller.command.EffectAnswered;
 import baton.controller.command.KillRepeated;
 import baton.controller.conf.NameServiceFailure;
-import baton.controller.dispatch.credential.IdentitySource;
+import baton.controller.dispatch.credential.JobOwners;
 import baton.controller.dispatch.debt.DebtGuard;
 import baton.controller.journal.ClusterLog;
 import baton.controller.journal.Submitter;
@@ -56,7 +56,7 @@ public final class NodeDebts {
   private final Submitter submitter;
   private final NodeChannel channel;
   private final NodeTargets targets;
-  private final IdentitySource identities;
+  private final JobOwners owners;
   private final TimeSource time;
   private final Consumer<NodeName> askNode;
   private final DebtGuard guard;
@@ -71,7 +71,7 @@ public final class NodeDebts {
       Submitter submitter,
       NodeChannel channel,
       NodeTargets targets,
-      IdentitySource identities,
+      JobOwners owners,
       TimeSource time,
       Consumer<NodeName> askNode,
       DebtGuard guard) {
@@ -79,7 +79,7 @@ public final class NodeDebts {
     this.submitter = submitter;
     this.channel = channel;
     this.targets = targets;
-    this.identities = identities;
+    this.owners = owners;
     this.time = time;
     this.askNode = askNode;
     this.guard = guard;
@@ -210,7 +210,7 @@ public final class NodeDebts {
     if (!reachable.isEmpty()) {
       Message message =
           NodeOrders.message(
-              state, effect, job, identities, targets, NodeTargets.lowest(reachable), heard);
+              state, effect, job, owners, targets, NodeTargets.lowest(reachable), heard);
       underWay += reachable.size();
       channel.sendToAll(
           reachable,
@@ -224,7 +224,7 @@ public final class NodeDebts {
       return false;
     }
     try {
-      identities.of(job.request());
+      owners.of(job.request());
       return false;
     } catch (NameServiceFailure silent) {
       LOG.warn("job {}: its prolog waits: {}", job.id(), silent.getMessage());

@@ -1,6 +1,6 @@
 package baton.controller.dispatch.node;
 
-import baton.controller.dispatch.credential.IdentitySource;
+import baton.controller.dispatch.credential.JobOwners;
 import baton.controller.lifecycle.job.JobLifecycle;
 import baton.controller.model.ClusterConfig;
 import baton.controller.model.ClusterState;
@@ -93,7 +93,7 @@ final class NodeOrders {
       ClusterState state,
       Effect effect,
       Job job,
-      IdentitySource identities,
+      JobOwners owners,
       NodeTargets targets,
       Release release,
       boolean heard) {
@@ -102,13 +102,12 @@ final class NodeOrders {
           throw new IllegalStateException(effect.kind() + " is not paid here");
       case LAUNCH_PROLOG ->
           withAddresses(
-              NodeMessages.prologLaunch(state, job, identities.bestKnown(job.request()), release),
+              NodeMessages.prologLaunch(state, job, owners.bestKnown(job.request()), release),
               targets.ofJob(state, job, release).getNow(List.of()));
       case TERMINATE_JOB, KILL_TIME_LIMIT, KILL_PREEMPTED -> {
         // the notice is given once; after that it is the end of the job that is owed
         EffectKind kind = heard ? EffectKind.TERMINATE_JOB : effect.kind();
-        yield NodeMessages.kill(
-            state, effect, job, identities.orNumbers(job.request()), release, kind);
+        yield NodeMessages.kill(state, effect, job, owners.forKill(job.request()), release, kind);
       }
       case ABORT_JOB -> NodeMessages.abort(state, effect, job);
       case SIGNAL_JOB -> NodeMessages.signal(effect, state.config().maxStepCount());

@@ -32,7 +32,7 @@ final class JobOwnerTest {
   private void assertStartsIn(long group) {
     assertEquals(
         Longs.of(2002, group),
-        owners.later(request, Runnable::run).toCompletableFuture().join().groupIds(),
+        owners.forStep(request).toCompletableFuture().join().groupIds(),
         "a step");
     assertEquals(Longs.of(2002, group), owners.of(request).groupIds(), "a script");
   }
@@ -75,7 +75,7 @@ final class JobOwnerTest {
     JobRequest taken = request.toBuilder().identity(null).userName("bob").build();
     nameService = () -> Identity.DEFAULT;
     assertThrows(NameServiceFailure.class, () -> owners.of(taken));
-    assertEquals(taken.userId(), owners.orNumbers(taken).userId(), "it can still be ended");
+    assertEquals(taken.userId(), owners.forKill(taken).userId(), "it can still be ended");
     bobIsIn(3003);
     owners.askAgain();
     assertEquals(Longs.of(2002, 3003), owners.of(taken).groupIds());
@@ -85,7 +85,7 @@ final class JobOwnerTest {
   void aStepOfAJobThatWasTakenOverDoesNotWaitForEver() throws Exception {
     JobRequest taken = request.toBuilder().identity(null).build();
     lookUps = never -> {};
-    Identity numbers = owners.later(taken, lookUps).toCompletableFuture().get(1, TimeUnit.MINUTES);
+    Identity numbers = owners.forStep(taken).toCompletableFuture().get(1, TimeUnit.MINUTES);
     assertEquals(taken.userId(), numbers.userId());
     assertNull(numbers.userName());
   }

@@ -109,13 +109,7 @@ class NodeAliasesTest {
     PrologLaunch prolog =
         (PrologLaunch)
             NodeOrders.message(
-                    cluster.state(),
-                    owed,
-                    job,
-                    (user, group) -> ALICE,
-                    targets,
-                    Release.V23_11,
-                    false)
+                    cluster.state(), owed, job, request -> ALICE, targets, Release.V23_11, false)
                 .body();
     return prolog.credential().body().nodeAddresses();
   }
