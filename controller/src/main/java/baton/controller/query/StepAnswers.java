@@ -173,10 +173,20 @@ public final class StepAnswers {
         .state(JobState.RUNNING)
         .name(name)
         .startTime(job.startTime())
+        .suspendedSeconds(suspendedSeconds(job))
         .shares(shares)
         .taskCount(shares.size())
         .protocolVersion(job.request().submitProtocolVersion())
         .build();
+  }
+
+  /** For how long a job was suspended, without a suspension that still lasts. */
+  private static long suspendedSeconds(Job job) {
+    if (job.suspendTime() == null || job.startTime() == null) {
+      return 0;
+    }
+    long passed = job.suspendTime().getEpochSecond() - job.startTime().getEpochSecond();
+    return Math.max(0, passed - job.beforeSuspendSeconds());
   }
 
   private static JobStepInfo info(ClusterState state, Asker asker, Job job, Step step) {

@@ -341,6 +341,24 @@ class AnswersTest {
   }
 
   @Test
+  void aSuspensionDoesNotCountAsRunTimeOfTheScript() {
+    // it ran for 2 s, was resumed 5 s after its start, and is asked for after 10 s
+    Job job =
+        add(
+            running().toBuilder()
+                .startTime(START)
+                .beforeSuspendSeconds(2)
+                .suspendTime(START.plusSeconds(5)));
+    assertEquals(
+        7,
+        StepAnswers.of(state(), asker(Release.V24_11, 0), job.id(), NoVal.NO_VAL, new Failures())
+            .orElseThrow()
+            .steps()
+            .get(0)
+            .runTime());
+  }
+
+  @Test
   void theScriptRunsInTheContainerOfItsJob() {
     Job job = running();
     add(job.toBuilder().request(job.request().toBuilder().container("/bundle").build()));
