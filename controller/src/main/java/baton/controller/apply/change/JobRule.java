@@ -176,7 +176,10 @@ public enum JobRule implements Rule {
   MEMORY_IS_SHAPED_WHERE_IT_RUNS(Format.V5),
 
   /** A launch that slurmctld owed may have been sent; one that Baton owes was not. */
-  IMPORTED_LAUNCHES_MAY_BE_SENT(Format.V5);
+  IMPORTED_LAUNCHES_MAY_BE_SENT(Format.V5),
+
+  /** EnforcePartLimits holds for time and nodes also while a partition is down. */
+  DOWN_PARTITIONS_ENFORCE_LIMITS(Format.V5);
 
   private final Format since;
 

@@ -165,7 +165,7 @@ public final class SubmissionCheck {
     if (enforced && !any) {
       return last;
     }
-    return times(change, request, whose.qos(), names);
+    return widestLimits(change, request, whose.qos(), names);
   }
 
   private static SlurmError refusal(
@@ -209,14 +209,30 @@ public final class SubmissionCheck {
     return refused ? last : null;
   }
 
-  private static SlurmError times(
+  /** Checks a job against the most that any of its partitions allows. */
+  private static SlurmError widestLimits(
       Change change, JobRequest request, QosId qos, List<PartitionName> names) {
     long most = 0;
+    long mostNodes = 1;
     for (PartitionName name : names) {
       Partition partition = JobsPartition.of(change.state(), request, qos, change.partition(name));
       most = Math.max(most, partition.maxTimeMinutes());
+      mostNodes = Math.max(mostNodes, partition.maxNodes());
+    }
+    // a partition that is down has checked neither
+    boolean enforced =
+        change.config().enforcePartLimits() != 0
+            && change.follows(JobRule.DOWN_PARTITIONS_ENFORCE_LIMITS);
+    if (enforced && request.minNodes() > mostNodes) {
+      return SlurmError.ESLURM_INVALID_NODE_COUNT;
     }
     boolean unlimited = request.timeLimitMinutes() == NoVal.NO_VAL;
+    if (enforced
+        && !unlimited
+        && request.timeMinMinutes() == 0
+        && request.timeLimitMinutes() > most) {
+      return SlurmError.ESLURM_INVALID_TIME_LIMIT;
+    }
     if (unlimited && change.partition(names.get(0)).defaultTimeMinutes() == 0) {
       return SlurmError.ESLURM_INVALID_TIME_LIMIT;
     }

@@ -115,4 +115,19 @@ final class EnforcedLimitsTest {
     cluster.schedule();
     assertEquals(JobReason.RESERVATION, cluster.job(waiting).reason());
   }
+
+  @Test
+  void aPartitionThatIsDownStillEnforcesTimeAndNodes() {
+    Partition main = cluster.state().config().partitions().get(0);
+    Partition down = main.toBuilder().stateUp(1).maxTimeMinutes(60).maxNodes(1).build();
+    cluster.configure(config -> config.partitions(List.of(down)).enforcePartLimits(ALL));
+    assertEquals(
+        SlurmError.ESLURM_INVALID_TIME_LIMIT,
+        refusal(Fixture.batch().timeLimitMinutes(61), "main"));
+    assertEquals(
+        SlurmError.ESLURM_INVALID_NODE_COUNT, refusal(Fixture.batch().minNodes(2), "main"));
+    assertNull(refusal(Fixture.batch().timeLimitMinutes(60), "main"));
+    cluster.configure(config -> config.enforcePartLimits(0));
+    assertNull(refusal(Fixture.batch().timeLimitMinutes(61), "main"));
+  }
 }
