@@ -1,5 +1,6 @@
 package baton.controller.apply;
 
+import baton.controller.apply.accounting.DerivedTimeLimits;
 import baton.controller.apply.accounting.UsageCount;
 import baton.controller.apply.change.Change;
 import baton.controller.apply.change.JobRule;
@@ -25,6 +26,7 @@ import baton.controller.model.Node;
 import baton.controller.model.NodeDefinition;
 import baton.controller.model.NodeName;
 import baton.controller.model.NodeState;
+import baton.controller.model.Partition;
 import baton.controller.model.flag.NodeFlag;
 import baton.protocol.type.JobId;
 import baton.protocol.type.NoVal;
@@ -55,7 +57,9 @@ final class Configuration {
     Configure command = asked.toBuilder().config(config).build();
     change.put(config);
     nodes(change, command);
+    List<Partition> partitions = List.copyOf(change.partitions().values());
     ConfiguredPartitions.configure(change, command, before);
+    DerivedTimeLimits.partitionsChanged(change, partitions);
     if (command.start()) {
       Clients.listenAnew(change);
     } else {

@@ -1,5 +1,6 @@
 package baton.controller.apply;
 
+import baton.controller.apply.accounting.DerivedTimeLimits;
 import baton.controller.apply.change.AccountingRule;
 import baton.controller.apply.change.Change;
 import baton.controller.apply.change.ClusterRule;
@@ -73,6 +74,7 @@ final class Partitions {
       noOtherDefault(change, wanted.name());
     }
     change.put(next.build());
+    DerivedTimeLimits.partitionsChanged(change, known == null ? List.of() : List.of(known));
     ReservationTimes.reconfigured(change);
     return Reply.ACCEPTED;
   }

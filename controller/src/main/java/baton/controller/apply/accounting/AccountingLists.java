@@ -6,17 +6,13 @@ import baton.controller.apply.change.Reply;
 import baton.controller.apply.change.ReservationRule;
 import baton.controller.command.AccountingChanged;
 import baton.controller.lifecycle.job.JobLifecycle;
-import baton.controller.lifecycle.limit.WallLimits;
 import baton.controller.lifecycle.reservation.AllowedNames;
 import baton.controller.model.Accounting;
 import baton.controller.model.Association;
 import baton.controller.model.Job;
-import baton.controller.model.JobRequest;
-import baton.controller.model.Partition;
 import baton.controller.model.RemoteLicense;
 import baton.controller.model.Reservation;
 import baton.controller.model.accounting.AssociationId;
-import baton.protocol.type.NoVal;
 import java.util.List;
 import java.util.function.BiFunction;
 
@@ -72,7 +68,7 @@ public final class AccountingLists {
       find(change);
     }
     if (!command.associations().isEmpty() || !command.qos().isEmpty()) {
-      adjustTimeLimits(change);
+      DerivedTimeLimits.adjust(change);
     }
     if (command.licensesTold()) {
       change.put(
@@ -148,40 +144,6 @@ public final class AccountingLists {
     long held = change.state().index().licenses().get(one.name()).orElse(0L);
     long deficit = Math.max(0, one.lastConsumed() - one.elsewhere() - held);
     return one.toBuilder().deficit(deficit).build();
-  }
-
-  /** Waiting jobs that asked for no time get what is left to them now. */
-  private static void adjustTimeLimits(Change change) {
-    change.each(
-        "adjusting the time limit of job",
-        List.copyOf(change.jobs().values()),
-        Job::id,
-        job -> {
-          if (JobLifecycle.isPending(job) && (job.timeLimitFollows() || isOpen(change, job))) {
-            adjustTimeLimit(change, job);
-          }
-        });
-  }
-
-  /** A job that may run as long as its partition lets it, which no limit kept it from until now. */
-  private static boolean isOpen(Change change, Job job) {
-    Partition partition = change.partition(job.partition());
-    return change.follows(AccountingRule.OPEN_JOBS_FOLLOW_LIMITS)
-        && job.timeLimitMinutes() == NoVal.NO_VAL
-        && partition != null
-        && partition.defaultTimeMinutes() == NoVal.NO_VAL;
-  }
-
-  private static void adjustTimeLimit(Change change, Job job) {
-    long minutes =
-        change.follows(AccountingRule.OPEN_JOBS_FOLLOW_LIMITS)
-            ? WallLimits.left(change.state(), job, change.now())
-            : WallLimits.tightest(
-                change.state(), job.request(), job.partition(), job.associationId(), job.qosId());
-    if (minutes != job.timeLimitMinutes()) {
-      JobRequest request = job.request().toBuilder().timeLimitMinutes(minutes).build();
-      change.put(job.toBuilder().request(request).timeLimitMinutes(minutes).timeLimitFollows(true));
-    }
   }
 
   /** Jobs whose association was gone count for the new one that their user has there. */

@@ -116,7 +116,10 @@ public enum AccountingRule implements Rule {
   THROTTLED_TASKS_ARE_NOT_ELIGIBLE(Format.V5),
 
   /** A waiting job whose partition's association is removed counts for its user's general one. */
-  JOBS_FALL_BACK_TO_OTHER_ASSOCIATIONS(Format.V5);
+  JOBS_FALL_BACK_TO_OTHER_ASSOCIATIONS(Format.V5),
+
+  /** A time limit that came from limits follows a move, a requeue and a partition's new QOS. */
+  DERIVED_LIMITS_STAY_CURRENT(Format.V5);
 
   private final Format since;
 

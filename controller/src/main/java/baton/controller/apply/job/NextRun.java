@@ -1,5 +1,6 @@
 package baton.controller.apply.job;
 
+import baton.controller.apply.accounting.DerivedTimeLimits;
 import baton.controller.apply.change.AccountingRule;
 import baton.controller.apply.change.Change;
 import baton.controller.apply.change.JobRule;
@@ -12,7 +13,6 @@ import baton.controller.lifecycle.accounting.JobQos;
 import baton.controller.lifecycle.job.Cron;
 import baton.controller.lifecycle.job.JobLifecycle;
 import baton.controller.lifecycle.job.LateLaunch;
-import baton.controller.lifecycle.limit.WallLimits;
 import baton.controller.lifecycle.reservation.MagneticReservations;
 import baton.controller.model.ClusterConfig;
 import baton.controller.model.EffectKind;
@@ -112,7 +112,7 @@ public final class NextRun {
     }
     if (change.follows(AccountingRule.OPEN_JOBS_FOLLOW_LIMITS)) {
       // it would wait for good under a MaxWall
-      WallLimits.give(change.state(), next, now);
+      DerivedTimeLimits.requeued(change, next);
     }
     if (draft.priority() != 0) {
       boolean isFixed =

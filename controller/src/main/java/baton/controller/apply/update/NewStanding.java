@@ -1,5 +1,6 @@
 package baton.controller.apply.update;
 
+import baton.controller.apply.accounting.DerivedTimeLimits;
 import baton.controller.apply.accounting.Standing;
 import baton.controller.apply.change.AccountingRule;
 import baton.controller.apply.change.Change;
@@ -11,7 +12,6 @@ import baton.controller.lifecycle.access.Right;
 import baton.controller.lifecycle.accounting.JobQos;
 import baton.controller.lifecycle.job.JobLifecycle;
 import baton.controller.lifecycle.limit.SubmitLimits;
-import baton.controller.lifecycle.limit.WallLimits;
 import baton.controller.model.Job;
 import baton.controller.model.JobRequest;
 import baton.protocol.error.SlurmError;
@@ -111,7 +111,7 @@ final class NewStanding {
     if (change.follows(AccountingRule.OPEN_JOBS_FOLLOW_LIMITS)
         && JobLifecycle.isPending(now)
         && isMoved(job, now)) {
-      WallLimits.give(change.state(), next, change.now());
+      DerivedTimeLimits.moved(change, next);
     }
   }
 

@@ -7,7 +7,9 @@ import baton.controller.apply.Fixture;
 import baton.controller.apply.change.Reply;
 import baton.controller.command.EpilogCompleted;
 import baton.controller.command.JobChanges;
+import baton.controller.command.PartitionChanges;
 import baton.controller.command.RequeueJob;
+import baton.controller.command.UpdatePartition;
 import baton.controller.model.JobReason;
 import baton.controller.model.JobState;
 import baton.controller.model.NodeName;
@@ -157,6 +159,59 @@ class UnlimitedJobsTest {
     assertEquals(
         20,
         limitAfterRequeue(one -> one.maxTresMinutesPerJob(TWENTY).flags(QosFlag.DENY_ON_LIMIT)));
+  }
+
+  @Test
+  void aRequeueReplacesTheMaxWallThatTheyWereGiven() {
+    limited.qos(one -> one.maxWallMinutesPerJob(60));
+    assertEquals(30, limitAfterRequeue(one -> one.maxWallMinutesPerJob(30)));
+  }
+
+  @Test
+  void aMoveLowersTheMaxWallThatTheyWereGivenAndDoesNotRaiseIt() {
+    JobId job = givenAnHour();
+    assertEquals(Reply.ACCEPTED, cluster.update(job, JobChanges.builder().qos("ofmain")));
+    assertEquals(30, cluster.job(job).timeLimitMinutes());
+    assertNull(limited.reason(job));
+    assertEquals(Reply.ACCEPTED, cluster.update(job, JobChanges.builder().qos("normal")));
+    assertEquals(30, cluster.job(job).timeLimitMinutes());
+  }
+
+  @Test
+  void aMoveKeepsALimitThatWasSetByHand() {
+    JobId job = givenAnHour();
+    cluster.update(job, JobChanges.builder().qos("ofmain").timeLimitMinutes(45));
+    assertEquals(45, cluster.job(job).timeLimitMinutes());
+  }
+
+  @Test
+  void theyFollowAPartitionsNewQosInSlurmConf() {
+    JobId job = givenAnHour();
+    limited.partition(one -> one.qos("ofmain"));
+    assertEquals(30, cluster.job(job).timeLimitMinutes());
+  }
+
+  @Test
+  void theyFollowAPartitionsNewQosByScontrol() {
+    JobId job = givenAnHour();
+    cluster.apply(
+        UpdatePartition.builder()
+            .time(cluster.now())
+            .caller(Fixture.ROOT)
+            .changes(
+                PartitionChanges.builder().name(cluster.job(job).partition()).qos("ofmain").build())
+            .build());
+    assertEquals(30, cluster.job(job).timeLimitMinutes());
+  }
+
+  /** A job under a MaxWall of an hour, beside a QOS "ofmain" that allows half of that. */
+  private JobId givenAnHour() {
+    limited.qos(one -> one.maxWallMinutesPerJob(60));
+    limited.partitionQos(one -> one.maxWallMinutesPerJob(30));
+    limited.partition(one -> one.qos(null));
+    JobId job = cluster.accepted(Fixture.batch());
+    assertEquals(60, cluster.job(job).timeLimitMinutes());
+    return job;
   }
 
   private long limitAfterRequeue(UnaryOperator<Qos.Builder> limits) {
