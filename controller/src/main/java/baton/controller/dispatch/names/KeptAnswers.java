@@ -28,6 +28,9 @@ public final class KeptAnswers<K, V> {
   /** More than the nodes, login hosts or users of any cluster. */
   private static final int MOST = 200_000;
 
+  /** Half of the threads: the others stay free for those who wait. */
+  private static final int MOST_PREFETCHES = 8;
+
   /** Asks the name service, which may take for ever. */
   @FunctionalInterface
   public interface Question<K, V> {
@@ -123,6 +126,21 @@ public final class KeptAnswers<K, V> {
     }
     long millis = last(key).isEmpty() ? firstAnswer.toMillis() : ANSWERS_WITHIN_MILLIS;
     return after(begin(key), millis, key);
+  }
+
+  /**
+   * Begins a look-up that nobody waits for, if one is due.
+   *
+   * @return false if it was left for later, because many are under way
+   */
+  public boolean prefetch(K key) {
+    if (underWay.size() >= MOST_PREFETCHES) {
+      return false;
+    }
+    if (isDue(key)) {
+      CompletableFuture<Void> unused = begin(key);
+    }
+    return true;
   }
 
   /** Every answer is old from now on. */

@@ -50,6 +50,17 @@ public final class NodeTargets {
                     !NodeAliases.isNotInFiles(node)));
   }
 
+  /** Looks a node's address up in the background; false if that must be tried again later. */
+  boolean prefetch(Node node) {
+    String address = node.definition().address();
+    return address == null || addresses.prefetch(address);
+  }
+
+  /** Addresses are looked up anew before their next use; the known ones count if that fails. */
+  void askAgain() {
+    addresses.askAgain();
+  }
+
   /**
    * For a job's credentials: where its nodes are, in the order of its host list, if slurmstepd
    * could not find them itself. All or none, as slurmstepd takes one for each node and forgets what

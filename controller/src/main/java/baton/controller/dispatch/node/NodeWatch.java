@@ -68,12 +68,16 @@ public final class NodeWatch implements Agent {
   /** On a node where scripts start all the time, none is the last. */
   private static final int MOST_POSTPONED = 5;
 
+  /** A name service that is only slow has answered by then. */
+  private static final int LOOK_UPS_TO_WARNING = 3;
+
   /** What is known of one node beside the state. */
   private static final class Sight {
     private boolean underWay;
     private long askNanos;
     private long pingNanos;
     private int failures;
+    private int failedLookUps;
     private int pings;
     private int postponed;
   }
@@ -81,6 +85,7 @@ public final class NodeWatch implements Agent {
   private final ClusterLog log;
   private final NodeChannel channel;
   private final NodeTargets targets;
+  private final AddressPrefetch prefetch;
   private final TimeSource time;
   private final Supplier<HealthCheck> healthCheck;
   private final Doorbell doorbell;
@@ -91,6 +96,7 @@ public final class NodeWatch implements Agent {
   private final Map<NodeName, Long> later = new ConcurrentHashMap<>();
   private final List<NodeResponse> responded = new ArrayList<>();
   private final List<NodeSilence> silent = new ArrayList<>();
+  private final List<NodeName> unresolved = new ArrayList<>();
   private boolean leading;
 
   /** Whether the cluster was this replica's to run, and may be on its way back to slurmctld. */
@@ -114,6 +120,7 @@ public final class NodeWatch implements Agent {
     this.channel = new GuardedNodeChannel(channel, quarantine);
     this.quarantine = quarantine;
     this.targets = targets;
+    this.prefetch = new AddressPrefetch(targets);
     this.healthCheck = healthCheck;
     this.time = time;
     this.doorbell = doorbell;
@@ -148,6 +155,7 @@ public final class NodeWatch implements Agent {
       later.clear();
       mayHandBack = !leading;
       if (leading) {
+        targets.askAgain();
         lookForWork();
       }
     }
@@ -159,6 +167,7 @@ public final class NodeWatch implements Agent {
       }
       takeUpLater(now);
       askOnly();
+      prefetch.advance(log.state());
       return done;
     }
     done += tell();
@@ -251,6 +260,14 @@ public final class NodeWatch implements Agent {
         node -> look(state, node, wanted.contains(node.name()), now, register, ping));
     send(MessageType.REQUEST_NODE_REGISTRATION_STATUS, register);
     send(MessageType.REQUEST_PING, ping);
+    if (!unresolved.isEmpty()) {
+      LOG.warn(
+          "Cannot look up the address of node {} ({} such nodes). No job starts or ends there until"
+              + " it resolves. Check DNS or /etc/hosts on this host, or set NodeAddr",
+          unresolved.get(0),
+          unresolved.size());
+      unresolved.clear();
+    }
   }
 
   /** Puts a node among those that are asked now, if it is to be. */
@@ -385,15 +402,26 @@ public final class NodeWatch implements Agent {
       release = all.get((all.indexOf(release) + sight.failures) % all.size());
     }
     NodeTarget target = targets.target(state, node.name(), release).orElse(null);
-    if (target == null && !node.registration().isEmpty()) {
-      // nobody has asked it: a name service that is down must not end its jobs
-      LOG.debug("the address of {} cannot be looked up", node.name());
-      waitAnew(sight);
-    } else if (target == null) {
-      failed(node.name(), sight, log.now());
+    if (target == null) {
+      notFound(state, node, sight);
     } else {
+      sight.failedLookUps = 0;
       sight.underWay = true;
       to.add(target);
+    }
+  }
+
+  /**
+   * Nobody has asked the node, so this says nothing of its health or release: a name service that
+   * is down must not end jobs. Only a node that no controller has ever heard counts as silent.
+   */
+  private void notFound(ClusterState state, Node node, Sight sight) {
+    sight.askNanos = afterBackOff(sight.failedLookUps++);
+    if (sight.failedLookUps == LOOK_UPS_TO_WARNING) {
+      unresolved.add(node.name());
+    }
+    if (NodeLifecycle.protocolVersion(node).isEmpty() && state.holdingsOn(node.name()).isEmpty()) {
+      silent.add(NodeSilence.builder().node(node.name()).askedTime(log.now()).build());
     }
   }
 
@@ -437,14 +465,13 @@ public final class NodeWatch implements Agent {
     responded.add(response.build());
   }
 
-  private void waitAnew(Sight sight) {
-    long wait = ROUND_NANOS << Math.min(sight.failures, 5);
-    sight.failures++;
-    sight.askNanos = time.monotonicNanos() + Math.min(wait, LONGEST_BACK_OFF_NANOS);
+  private long afterBackOff(int failures) {
+    long wait = ROUND_NANOS << Math.min(failures, 5);
+    return time.monotonicNanos() + Math.min(wait, LONGEST_BACK_OFF_NANOS);
   }
 
   private void failed(NodeName name, Sight sight, Instant asked) {
-    waitAnew(sight);
+    sight.askNanos = afterBackOff(sight.failures++);
     silent.add(NodeSilence.builder().node(name).askedTime(asked).build());
   }
 

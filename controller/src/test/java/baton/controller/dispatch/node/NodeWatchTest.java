@@ -30,7 +30,9 @@ import baton.controller.scheduler.Scheduler;
 import baton.protocol.message.MessageType;
 import baton.protocol.net.client.SendFailure;
 import baton.protocol.type.JobId;
+import baton.protocol.type.Release;
 import java.net.InetAddress;
+import java.net.UnknownHostException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Set;
@@ -46,11 +48,12 @@ final class NodeWatchTest {
   private final HandTime time = new HandTime();
   private final LocalLog log = new LocalLog(time);
   private final RecordedChannel channel = new RecordedChannel();
+  private boolean dnsIsDown;
   private final NodeWatch watch =
       new NodeWatch(
           log,
           channel,
-          new NodeTargets(new KeptAnswers<>(InetAddress::getByName, time, Runnable::run)),
+          new NodeTargets(new KeptAnswers<>(this::resolve, time, Runnable::run)),
           () -> new HealthCheck(null, Duration.ZERO, Set.of()),
           time,
           new Doorbell(),
@@ -194,6 +197,51 @@ final class NodeWatchTest {
     assertEquals(0, channel.all(MessageType.REQUEST_PING).size());
     pass(20);
     assertEquals(1, channel.all(MessageType.REQUEST_PING).size());
+  }
+
+  /** It would be set down, and its jobs would run twice. */
+  @Test
+  void aNodeThatWasTakenOverIsNotSilentWhileItsNameDoesNotResolve() {
+    int version = Release.V23_02.protocolVersion();
+    log.show(
+        state ->
+            state.with(
+                state.nodes().require(N1).toBuilder().importedProtocolVersion(version).build()));
+    dnsIsDown = true;
+    pass(20);
+    assertEquals(0, log.state().nodes().require(N1).flags() & NodeFlag.NO_RESPOND);
+    dnsIsDown = false;
+    pass(40);
+    assertEquals(
+        Release.V23_02,
+        channel.last(MessageType.REQUEST_NODE_REGISTRATION_STATUS).node().release(),
+        "a failed look-up is no reason to try another release");
+  }
+
+  @Test
+  void aNodeThatWasNeverHeardAndDoesNotResolveIsSilent() {
+    dnsIsDown = true;
+    pass(3);
+    assertEquals(
+        NodeFlag.NO_RESPOND, log.state().nodes().require(N1).flags() & NodeFlag.NO_RESPOND);
+  }
+
+  @Test
+  void aNewLeaderHasTheAddressesFromBeforeAnOutage() {
+    log.lead(false);
+    pass(2);
+    dnsIsDown = true;
+    pass(600);
+    log.lead(true);
+    pass(2);
+    assertEquals(1, asked());
+  }
+
+  private InetAddress resolve(String host) throws UnknownHostException {
+    if (dnsIsDown) {
+      throw new UnknownHostException(host);
+    }
+    return InetAddress.getByName(host);
   }
 
   private int asked() {
