@@ -135,7 +135,8 @@ public record SavedCluster(ClusterState state, List<Fault> faults) {
     UserNames users =
         UserNames.of(
             state.jobs().values(),
-            before.map(last -> List.copyOf(last.jobs().values())).orElse(List.of()));
+            before.map(last -> List.copyOf(last.jobs().values())).orElse(List.of()),
+            UserNames.PATIENT);
     TreeMap<JobId, Job> jobs = new TreeMap<>();
     state.jobs().values().forEach(job -> jobs.put(job.id(), users.complete(job)));
     OrderedTable<ReservationName, Reservation> reservations = OrderedTable.empty();

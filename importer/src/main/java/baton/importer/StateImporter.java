@@ -37,6 +37,7 @@ import java.io.ByteArrayOutputStream;
 import java.io.FileNotFoundException;
 import java.io.IOException;
 import java.io.InputStream;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -316,7 +317,9 @@ public final class StateImporter {
 
   private SortedTable<JobId, Job> add(ClusterState state, ImportParts parts) throws IOException {
     TreeMap<JobId, Job> jobs = new TreeMap<>();
-    UserNames users = UserNames.of(state.jobs().values(), before.jobs().values());
+    // after an import ahead, only owners of the last seconds' jobs are new
+    Duration timeout = before.parts() == 0 ? UserNames.PATIENT : UserNames.IN_THE_PAUSE;
+    UserNames users = UserNames.of(state.jobs().values(), before.jobs().values(), timeout);
     for (Job taken : state.jobs().values()) {
       Job job = withContents(users.complete(taken), parts);
       jobs.put(job.id(), job);

@@ -4,6 +4,7 @@ import baton.controller.conf.SystemUsers;
 import baton.controller.lifecycle.job.JobLifecycle;
 import baton.controller.model.Job;
 import baton.protocol.type.Uid;
+import java.time.Duration;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;
@@ -14,6 +15,12 @@ import java.util.Set;
  * that never ran; reservations and mail go by names. Looked up on this host, many at once.
  */
 final class UserNames {
+  /** For a directory that is slow. */
+  static final Duration PATIENT = Duration.ofSeconds(10);
+
+  /** While no controller answers: clients give up after MessageTimeout. */
+  static final Duration IN_THE_PAUSE = Duration.ofSeconds(1);
+
   private final Map<Uid, String> known;
 
   private UserNames(Map<Uid, String> known) {
@@ -25,7 +32,7 @@ final class UserNames {
    *
    * @param before jobs that may tell some of them
    */
-  static UserNames of(Iterable<Job> jobs, Iterable<Job> before) {
+  static UserNames of(Iterable<Job> jobs, Iterable<Job> before, Duration timeout) {
     Set<Uid> unknown = new HashSet<>();
     for (Job job : jobs) {
       if (isNameless(job)) {
@@ -39,7 +46,7 @@ final class UserNames {
         names.put(job.request().userId(), name);
       }
     }
-    names.putAll(new SystemUsers().names(unknown));
+    names.putAll(new SystemUsers().names(unknown, timeout));
     return new UserNames(names);
   }
 

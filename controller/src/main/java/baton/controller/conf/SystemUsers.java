@@ -77,8 +77,12 @@ public final class SystemUsers implements UserLookup {
     return entry.length > UID_COLUMN && entry[UID_COLUMN].matches("[0-9]{1,10}");
   }
 
-  /** The names of these users; without those that the system does not know, or cannot tell. */
-  public Map<Uid, String> names(Collection<Uid> users) {
+  /**
+   * The names of these users; without those that the system does not know, or cannot tell.
+   *
+   * @param timeout for each thousand of them
+   */
+  public Map<Uid, String> names(Collection<Uid> users, Duration timeout) {
     Map<Uid, String> names = new HashMap<>();
     List<Uid> asked = List.copyOf(users);
     for (int from = 0; from < asked.size(); from += MOST_AT_ONCE) {
@@ -88,7 +92,7 @@ public final class SystemUsers implements UserLookup {
               .toList();
       List<String[]> entries;
       try {
-        entries = Getent.ask("passwd", keys, TIMEOUT);
+        entries = Getent.ask("passwd", keys, timeout);
       } catch (NameServiceFailure failure) {
         LOG.warn("The names of {} users are not known: {}", asked.size(), failure.getMessage());
         return names;
