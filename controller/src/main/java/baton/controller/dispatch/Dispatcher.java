@@ -235,7 +235,7 @@ public final class Dispatcher implements Agent, StateFollower<ClusterState, Delt
           } else if (effect.kind().isToClient()) {
             clients.see(state, effect, !old, now);
           } else if (ScriptDebts.pays(effect.kind())) {
-            scripts.see(effect.id());
+            scripts.see(effect);
           } else {
             debts.see(state, effect, old, now);
           }

@@ -23,7 +23,7 @@ import java.time.Duration;
 import java.time.ZoneId;
 import java.util.ArrayDeque;
 import java.util.Deque;
-import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.SynchronousQueue;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 
@@ -33,7 +33,6 @@ import java.util.concurrent.TimeUnit;
  */
 final class Agents implements AutoCloseable {
   private static final Duration REST = Duration.ofMillis(200);
-  private static final int MOST_SCRIPTS = 64;
   private static final long IDLE_SECONDS = 10;
 
   private final Quarantine quarantine;
@@ -111,22 +110,19 @@ final class Agents implements AutoCloseable {
     return runner;
   }
 
-  /** Programs run each on a thread of its own, which is there while one needs it. */
+  /** Programs run each on a thread of its own. The dispatcher bounds how many run at once. */
   private static ThreadPoolExecutor scriptThreads() {
-    ThreadPoolExecutor threads =
-        new ThreadPoolExecutor(
-            MOST_SCRIPTS,
-            MOST_SCRIPTS,
-            IDLE_SECONDS,
-            TimeUnit.SECONDS,
-            new LinkedBlockingQueue<>(),
-            work -> {
-              Thread thread = new Thread(work, "script");
-              thread.setDaemon(true);
-              return thread;
-            });
-    threads.allowCoreThreadTimeOut(true);
-    return threads;
+    return new ThreadPoolExecutor(
+        0,
+        Integer.MAX_VALUE,
+        IDLE_SECONDS,
+        TimeUnit.SECONDS,
+        new SynchronousQueue<>(),
+        work -> {
+          Thread thread = new Thread(work, "script");
+          thread.setDaemon(true);
+          return thread;
+        });
   }
 
   NodeWatch watch() {

@@ -68,7 +68,10 @@ public enum NodeRule implements Rule {
   RESUME_AFTER_IS_FOR_ONE_STATE(Format.V5),
 
   /** A dynamic node that is set to FUTURE stays dynamic. */
-  FUTURE_NODES_STAY_DYNAMIC(Format.V5);
+  FUTURE_NODES_STAY_DYNAMIC(Format.V5),
+
+  /** SuspendExcNodes may name a NodeSet or ALL, and its count includes nodes that run jobs. */
+  EXCLUSIONS_KNOW_SETS_AND_JOBS(Format.V5);
 
   private final Format since;
 

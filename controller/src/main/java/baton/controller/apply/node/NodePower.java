@@ -55,23 +55,31 @@ public final class NodePower {
   public static boolean isDue(ClusterState state, Instant now) {
     Optional<PowerSaving> saving = PowerSaving.of(state);
     return saving.isPresent()
-        && due(saving.get(), state.nodes().values(), state::holdingsOn, now).any();
+        && due(
+                saving.get(),
+                state.nodes().values(),
+                state::holdingsOn,
+                now,
+                NodeRule.EXCLUSIONS_KNOW_SETS_AND_JOBS.holdsIn(state))
+            .any();
   }
 
   private static Due due(
       PowerSaving saving,
       Collection<Node> nodes,
       Function<NodeName, List<Holding>> holdings,
-      Instant now) {
+      Instant now,
+      boolean knowsSetsAndJobs) {
     List<Node> idle = new ArrayList<>();
     List<Node> off = new ArrayList<>();
     List<Node> late = new ArrayList<>();
     List<Node> asked = new ArrayList<>();
     Set<NodeName> usable = new HashSet<>();
+    Set<NodeName> busy = new HashSet<>();
     for (Node node : nodes) {
       boolean free = holdings.apply(node.name()).isEmpty();
-      if (free && NodeLifecycle.isAvailable(node) && !NodeLifecycle.has(node, IN_MOTION)) {
-        usable.add(node.name());
+      if (NodeLifecycle.isAvailable(node) && !NodeLifecycle.has(node, IN_MOTION)) {
+        (free ? usable : busy).add(node.name());
       }
       if (NodeLifecycle.has(node, NodeFlag.POWERING_DOWN)) {
         add(node, saving.downTime(node.name()), now, off);
@@ -86,7 +94,8 @@ public final class NodePower {
       }
     }
     if (!idle.isEmpty()) {
-      Set<NodeName> excluded = saving.excluded(nodes, usable);
+      Set<NodeName> excluded =
+          saving.excluded(nodes, usable, knowsSetsAndJobs ? busy : Set.of(), knowsSetsAndJobs);
       idle.removeIf(
           node -> excluded.contains(node.name()) && !NodeLifecycle.has(node, NodeFlag.POWER_DOWN));
     }
@@ -132,7 +141,13 @@ public final class NodePower {
     if (saving.isEmpty()) {
       return;
     }
-    Due due = due(saving.get(), change.nodes().values(), change::holdingsOn, change.now());
+    Due due =
+        due(
+            saving.get(),
+            change.nodes().values(),
+            change::holdingsOn,
+            change.now(),
+            change.follows(NodeRule.EXCLUSIONS_KNOW_SETS_AND_JOBS));
     change.each("powering down node", due.off(), Node::name, node -> isOff(change, node));
     change.each("giving up node", due.late(), Node::name, node -> isLate(change, node));
     due.idle().forEach(node -> goDown(change, node));

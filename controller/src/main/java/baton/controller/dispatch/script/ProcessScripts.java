@@ -36,7 +36,7 @@ public final class ProcessScripts implements ScriptRunner {
   }
 
   /**
-   * @param threads each program occupies one while it runs; bounds how many run at once
+   * @param threads each program occupies one while it runs
    * @param slurmConf this host's slurm.conf
    */
   public ProcessScripts(Executor threads, Path slurmConf, Starter starter) {

@@ -1,13 +1,16 @@
 package baton.controller.lifecycle.node;
 
 import baton.controller.lifecycle.Settings;
+import baton.controller.lifecycle.StandIn;
 import baton.controller.model.ClusterConfig;
 import baton.controller.model.ClusterState;
 import baton.controller.model.Node;
+import baton.controller.model.NodeDefinition;
 import baton.controller.model.NodeName;
 import baton.controller.model.Partition;
 import baton.controller.model.PartitionName;
 import baton.controller.model.flag.NodeFlag;
+import baton.protocol.type.Behaviour;
 import baton.protocol.type.HostList;
 import baton.protocol.type.HostListException;
 import baton.protocol.type.NoVal;
@@ -23,6 +26,7 @@ import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.Set;
 import java.util.function.ToIntFunction;
+import java.util.stream.IntStream;
 
 /**
  * What slurm.conf says of nodes that are powered down while nobody uses them. Made for one command;
@@ -119,6 +123,26 @@ public final class PowerSaving {
     return longest(node, Partition::suspendTimeoutSeconds, "SuspendTimeout", POWER_DOWN_SECONDS);
   }
 
+  /** How long a power program may run; empty for no limit. */
+  public Optional<Duration> programLimit() {
+    if (!Behaviour.POWER_PROGRAMS_TIME_OUT.in(StandIn.of(config))
+        || Settings.value(config, "ResumeTimeout").equalsIgnoreCase("INFINITE")) {
+      return Optional.empty();
+    }
+    long ofCluster =
+        Math.max(
+            seconds("ResumeTimeout", POWER_UP_SECONDS),
+            seconds("SuspendTimeout", POWER_DOWN_SECONDS));
+    int ofPartitions =
+        partitions.stream()
+            .flatMapToInt(
+                one -> IntStream.of(one.resumeTimeoutSeconds(), one.suspendTimeoutSeconds()))
+            .filter(seconds -> seconds != NoVal.NO_VAL16)
+            .max()
+            .orElse(0);
+    return Optional.of(Duration.ofSeconds(Math.max(ofCluster, ofPartitions)));
+  }
+
   /** The longest that its partitions state, or else the cluster's. */
   private Duration longest(
       NodeName node, ToIntFunction<Partition> stated, String key, int otherwise) {
@@ -144,18 +168,24 @@ public final class PowerSaving {
    *
    * @param nodes all nodes, in the cluster's order
    * @param usable those that could take work at once, of which some lists mean only a few
+   * @param busy those that are up and run jobs
+   * @param knowsSets whether ALL and the name of a NodeSet stand for nodes
    */
-  public Set<NodeName> excluded(Collection<Node> nodes, Set<NodeName> usable) {
+  public Set<NodeName> excluded(
+      Collection<Node> nodes, Set<NodeName> usable, Set<NodeName> busy, boolean knowsSets) {
+    boolean busyCount = Behaviour.BUSY_NODES_COUNT_AS_KEPT_UP.in(StandIn.of(config));
     Set<NodeName> excluded = new HashSet<>();
     for (String part : parts(Settings.value(config, "SuspendExcNodes"))) {
       int colon = part.lastIndexOf(':');
       boolean some = colon > 0 && part.substring(colon + 1).matches("[0-9]{1,6}");
-      List<NodeName> named = named(some ? part.substring(0, colon) : part);
+      String list = some ? part.substring(0, colon) : part;
+      List<NodeName> named = knowsSets ? namedOrSet(list) : named(list);
       int count = some ? Integer.parseInt(part.substring(colon + 1)) : named.size();
       boolean all = count >= named.size();
+      long kept = all || !busyCount ? 0 : named.stream().filter(busy::contains).count();
       named.stream()
           .filter(name -> all || usable.contains(name))
-          .limit(count)
+          .limit(Math.max(0, count - kept))
           .forEach(excluded::add);
     }
     for (String name : parts(Settings.value(config, "SuspendExcParts"))) {
@@ -190,6 +220,12 @@ public final class PowerSaving {
       }
     }
     return parts;
+  }
+
+  private List<NodeName> namedOrSet(String list) {
+    return list.equalsIgnoreCase("ALL")
+        ? config.nodes().stream().map(NodeDefinition::name).toList()
+        : NodeSets.members(config, list).orElseGet(() -> named(list));
   }
 
   private static List<NodeName> named(String list) {

@@ -21,6 +21,7 @@ import baton.controller.model.Node;
 import baton.controller.model.NodeDefinition;
 import baton.controller.model.NodeName;
 import baton.controller.model.NodeRegistration;
+import baton.controller.model.NodeSet;
 import baton.controller.model.NodeState;
 import baton.controller.model.Parameter;
 import baton.controller.model.flag.JobFlag;
@@ -349,5 +350,30 @@ class NodePowerTest {
     powerDown();
     fixture.configure(config -> config.parameters(List.of()));
     assertEquals(0, node("n1").flags());
+  }
+
+  @Test
+  void aNodeSetOrAllMayStayUp() {
+    fixture.configure(
+        config -> config.nodeSets(List.of(NodeSet.builder().name("onprem").nodes("n1").build())));
+    set("SuspendExcNodes=ALL");
+    pass(IDLE_SECONDS + 1);
+    assertEquals(List.of(), programs());
+    set("SuspendExcNodes=onprem");
+    pass(1);
+    assertEquals(List.of("SuspendProgram n2"), programs());
+  }
+
+  @Test
+  void aBusyNodeCountsAmongThoseThatStayUpFrom2405() {
+    set("SuspendExcNodes=n[1-2]:1");
+    fixture.configure(config -> config.release("23.11"));
+    fixture.accepted(Fixture.batch().requiredNodes("n2"));
+    fixture.schedule();
+    pass(IDLE_SECONDS + 1);
+    assertEquals(List.of(), programs());
+    fixture.configure(config -> config.release("24.05"));
+    pass(1);
+    assertEquals(List.of("SuspendProgram n1"), programs());
   }
 }

@@ -11,7 +11,6 @@ import baton.controller.fault.Quarantine;
 import baton.controller.fault.RecordingFaultHandler;
 import baton.controller.journal.Submitter;
 import baton.controller.model.ClusterState;
-import baton.controller.model.EffectId;
 import baton.controller.model.NodeName;
 import baton.controller.model.Ownership;
 import baton.controller.model.Parameter;
@@ -37,7 +36,7 @@ final class ScriptDebtsTest {
   /** A job waits for its node to boot and for PrologSlurmctld. */
   private ScriptDebts running() {
     ScriptDebts debts = owed();
-    debts.work(cluster.state(), 0);
+    debts.work(cluster.state(), new HandTime().monotonicNanos());
     assertEquals(2, begun.size());
     return debts;
   }
@@ -72,8 +71,7 @@ final class ScriptDebtsTest {
             time,
             new DebtGuard(quarantine, cluster::state, id -> {}),
             quarantine);
-    List<EffectId> owed = List.copyOf(cluster.state().effects().keys());
-    owed.forEach(debts::see);
+    cluster.state().effects().values().forEach(debts::see);
     assertEquals(2, debts.owed());
     return debts;
   }

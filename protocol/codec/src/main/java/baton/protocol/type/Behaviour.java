@@ -448,6 +448,10 @@ public enum Behaviour {
   STEPS_ASK_FOR_GRES_OF_THEIR_JOB(V22_05, V22_05),
   /** A step that counts its devices as a whole gets nodes that have enough of them. */
   STEPS_LOOK_FOR_GRES(V23_02),
+  /** A program that powers nodes is killed after the longest ResumeTimeout or SuspendTimeout. */
+  POWER_PROGRAMS_TIME_OUT(V23_02),
+  /** In SuspendExcNodes=list:count, nodes that run jobs count among those that stay up. */
+  BUSY_NODES_COUNT_AS_KEPT_UP(V24_05),
   /** --cpus-per-gpu counts for steps, too. */
   GPUS_OF_STEPS_BRING_CPUS(V23_11);
 

@@ -1,0 +1,104 @@
+package baton.controller.dispatch.script;
+
+import baton.controller.lifecycle.StandIn;
+import baton.controller.lifecycle.fit.Constraints;
+import baton.controller.lifecycle.node.NodeLists;
+import baton.controller.lifecycle.partition.ShownSharing;
+import baton.controller.model.ClusterState;
+import baton.controller.model.Effect;
+import baton.controller.model.Job;
+import baton.controller.model.NodeAllocation;
+import baton.controller.model.NodeName;
+import baton.protocol.type.Behaviour;
+import baton.protocol.type.HostList;
+import baton.protocol.type.HostListException;
+import baton.protocol.type.JobId;
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/**
+ * One run of a power program for many debts. Each job that wakes nodes owes a run of its own, but
+ * an array of a thousand tasks must not start a thousand clients of a cloud's API.
+ *
+ * <p>Source of the behaviour: 22.05-26.05 src/slurmctld/power_save.c.
+ */
+final class PowerCall {
+  private static final String RESUME_FILE = "SLURM_RESUME_FILE=";
+
+  /** A debt names its job only in its resume file. */
+  private static final Pattern JOB = Pattern.compile("\"job_id\":([0-9]{1,10})");
+
+  private PowerCall() {}
+
+  /**
+   * Returns one debt with the nodes of all.
+   *
+   * @param owed at least one, all for the same program
+   */
+  static Effect merged(ClusterState state, List<Effect> owed) {
+    List<String> hosts = new ArrayList<>();
+    owed.forEach(one -> hosts.addAll(hosts(one)));
+    String all = HostList.of(hosts.stream().distinct().toList()).ranged();
+    List<String> environment = new ArrayList<>(owed.get(0).environment());
+    environment.replaceAll(
+        variable ->
+            variable.startsWith(RESUME_FILE) ? RESUME_FILE + file(state, owed, all) : variable);
+    return owed.get(0).toBuilder().arguments(List.of(all)).environment(environment).build();
+  }
+
+  private static String nodes(Effect owed) {
+    return owed.arguments().get(0);
+  }
+
+  private static List<String> hosts(Effect owed) {
+    try {
+      return HostList.parse(nodes(owed)).hosts();
+    } catch (HostListException notHosts) {
+      throw new IllegalStateException("a power program is owed for no list of nodes", notHosts);
+    }
+  }
+
+  /** It has the keys of all releases: 22.05 has other names for the nodes. */
+  private static String file(ClusterState state, List<Effect> owed, String all) {
+    ObjectNode file = JsonNodeFactory.instance.objectNode();
+    ArrayNode jobs = file.put("all_nodes", all).put("all_nodes_resume", all).putArray("jobs");
+    for (Effect one : owed) {
+      job(state, one).ifPresent(job -> describe(state, job, nodes(one), jobs.addObject()));
+    }
+    return file.toString();
+  }
+
+  private static Optional<Job> job(ClusterState state, Effect owed) {
+    return owed.environment().stream()
+        .map(JOB::matcher)
+        .filter(Matcher::find)
+        .findFirst()
+        .flatMap(found -> state.jobs().get(JobId.of(Long.parseLong(found.group(1)))))
+        .filter(job -> !job.allocation().isEmpty());
+  }
+
+  private static void describe(ClusterState state, Job job, String woken, ObjectNode entry) {
+    List<NodeName> held =
+        job.allocation().get(0).nodes().stream().map(NodeAllocation::node).toList();
+    ShownSharing sharing = ShownSharing.of(state, job);
+    boolean apart = Behaviour.EXCLUSIVE_IS_NOT_SHARING.in(StandIn.of(state.config()));
+    entry
+        .put("job_id", job.id().value())
+        .put("nodes", woken)
+        .put("nodes_alloc", NodeLists.text(state.order(), held))
+        .put("nodes_resume", woken)
+        .put("partition", job.partition().value())
+        .put("reservation", job.request().reservation())
+        .put("features", Constraints.inForce(job))
+        .put("extra", job.request().extra())
+        .put("priority", job.priority())
+        .put("exclusive", sharing.exclusiveWord())
+        .put("oversubscribe", apart ? sharing.oversubscribeWord() : sharing.sharedWord());
+  }
+}

@@ -1,0 +1,130 @@
+package baton.controller.dispatch.script;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNull;
+
+import baton.controller.apply.Fixture;
+import baton.controller.clock.Doorbell;
+import baton.controller.dispatch.HandTime;
+import baton.controller.dispatch.LocalLog;
+import baton.controller.dispatch.debt.DebtGuard;
+import baton.controller.fault.Quarantine;
+import baton.controller.fault.RecordingFaultHandler;
+import baton.controller.journal.Submitter;
+import baton.controller.model.Node;
+import baton.controller.model.Parameter;
+import baton.controller.model.flag.NodeFlag;
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+/** ResumeProgram, when many jobs wake nodes. */
+final class PowerProgramsTest {
+  private static final int NODES = 100;
+
+  private record Run(List<String> command, List<String> environment, Duration limit) {}
+
+  private final Fixture cluster = Fixture.withNodes(NODES);
+  private final List<Run> runs = new ArrayList<>();
+  private final HandTime time = new HandTime();
+  private final LocalLog log = new LocalLog(time);
+  private final Quarantine quarantine =
+      new Quarantine(new RecordingFaultHandler(), time::monotonicNanos);
+  private final ScriptDebts debts =
+      new ScriptDebts(
+          log,
+          new Submitter(log, new Doorbell()),
+          (command, environment, limit, told) -> {
+            runs.add(new Run(command, environment, limit));
+            return () -> {};
+          },
+          time,
+          new DebtGuard(quarantine, cluster::state, id -> {}),
+          quarantine);
+
+  @BeforeEach
+  void allNodesSleep() {
+    List<Parameter> settings =
+        Stream.of(
+                "SuspendProgram=/suspend",
+                "ResumeProgram=/resume",
+                "SuspendTime=60",
+                "ResumeTimeout=300")
+            .map(text -> text.split("=", 2))
+            .map(pair -> Parameter.builder().name(pair[0]).value(pair[1]).build())
+            .toList();
+    cluster.configure(config -> config.parameters(settings).release("24.11"));
+    for (Node node : List.copyOf(cluster.state().nodes().values())) {
+      cluster.show(state -> state.with(node.toBuilder().flags(NodeFlag.POWERED_DOWN).build()));
+    }
+  }
+
+  private void wake(int node) {
+    cluster.accepted(Fixture.batch().requiredNodes("n" + node).extra("a \"b\""));
+    cluster.schedule();
+  }
+
+  private void work() {
+    cluster.state().effects().values().forEach(debts::see);
+    debts.work(cluster.state(), time.monotonicNanos());
+  }
+
+  @Test
+  void oneRunWakesTheNodesOfAllJobsOfASecond() {
+    wake(1);
+    work();
+    for (int node = 2; node <= NODES; node++) {
+      wake(node);
+      work();
+    }
+    time.pass(Duration.ofSeconds(1));
+    work();
+    assertEquals(
+        List.of(List.of("/resume", "n1"), List.of("/resume", "n[2-100]")),
+        runs.stream().map(Run::command).toList());
+  }
+
+  @Test
+  void runsThatBlockHoldUpNoLaterOne() {
+    for (int node = 1; node <= NODES; node++) {
+      wake(node);
+      work();
+      time.pass(Duration.ofSeconds(1));
+    }
+    assertEquals(NODES, runs.size());
+  }
+
+  @Test
+  void itIsKilledAfterResumeTimeoutButNotIn2205() {
+    wake(1);
+    work();
+    assertEquals(Duration.ofMinutes(5), runs.get(0).limit());
+    cluster.configure(config -> config.release("22.05"));
+    time.pass(Duration.ofSeconds(1));
+    wake(2);
+    work();
+    assertNull(runs.get(1).limit());
+  }
+
+  @Test
+  void itsFileDescribesEachJob() throws IOException {
+    wake(1);
+    wake(2);
+    work();
+    JsonNode file = new ObjectMapper().readTree(runs.get(0).environment().get(1).split("=", 2)[1]);
+    assertEquals("n[1-2]", file.get("all_nodes_resume").asText());
+    JsonNode job = file.get("jobs").get(1);
+    assertEquals(2, job.get("job_id").asLong());
+    assertEquals("n2", job.get("nodes_resume").asText());
+    assertEquals("n2", job.get("nodes_alloc").asText());
+    assertEquals("main", job.get("partition").asText());
+    assertEquals("a \"b\"", job.get("extra").asText());
+    assertEquals("OK", job.get("oversubscribe").asText());
+  }
+}
