@@ -61,7 +61,7 @@ final class MissingScripts {
     this.open = new TreeMap<>();
     for (Job job : last.jobs().values()) {
       if (JobLifecycle.isRunning(job)
-          && isInDoubt(job)
+          && (isInDoubt(job) || UnseenScript.isMissed(last.config(), job))
           && job.batchHost() != null
           && !UnseenScript.mayHaveEnded(last.facts(), job)) {
         open.putIfAbsent(job.batchHost(), job.id());

@@ -84,7 +84,7 @@ final class UncertainLaunches {
         "no node has shown the script of %s since the takeover: if there is no output once the"
             + " prolog is over, scontrol requeue it",
         given.jobs().values().stream()
-            .filter(job -> UnseenScript.is(job) && !UnseenScript.mayHaveEnded(given.facts(), job))
+            .filter(job -> UnseenScript.is(job) && !isInDoubt(given, job))
             .map(job -> job.id().toString())
             .toList());
     say(
@@ -117,6 +117,7 @@ final class UncertainLaunches {
 
   private static boolean isInDoubt(ClusterState state, Job job) {
     return job.launchState() == LaunchState.SENDING
+        || UnseenScript.isMissed(state.config(), job)
         || UnseenScript.mayHaveEnded(state.facts(), job);
   }
 

@@ -353,9 +353,23 @@ final class HandbackTest {
                 .filter(JobLifecycle::isRunning)
                 .findFirst()
                 .map(job -> state.with(job.toBuilder().unseen(true).build()))
+                .map(next -> PlayedSite.withProlog(next, true))
                 .orElse(state);
     handBack();
     assertTrue(site.said().contains("no node has shown the script of job"), site::said);
+  }
+
+  /** Its launch was dropped when slurmctld ended. Given back as running, it would time out. */
+  @Test
+  void whereNoPrologCanHideAScriptTheHandbackWaitsUntilItIsShown() throws Exception {
+    new Takeover(site.move()).run(false);
+    site.view =
+        state ->
+            site.said().contains("waiting until it is known whether job")
+                ? state
+                : PlayedSite.withUnseenScript(state);
+    handBack();
+    assertTrue(site.said().contains("waiting until it is known whether job"), site::said);
   }
 
   /** slurm.conf has no such partition, and slurmctld would fail its jobs. */

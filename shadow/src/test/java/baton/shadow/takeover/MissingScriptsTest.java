@@ -24,7 +24,7 @@ final class MissingScriptsTest {
   void silentNodesRegisterOnceMore() throws Exception {
     try (PlayedSite site = new PlayedSite(directory)) {
       new Takeover(site.move()).run(false);
-      ClusterState last = PlayedSite.launching(site.controllers.state());
+      ClusterState last = PlayedSite.launching(site.move().controllers().state());
       Job sent =
           last.jobs().values().stream()
               .filter(job -> job.launchState() == LaunchState.SENDING)
@@ -45,7 +45,7 @@ final class MissingScriptsTest {
   void aNodeThatToldOfAFailedLaunchRegistersOnceMore() throws Exception {
     try (PlayedSite site = new PlayedSite(directory)) {
       new Takeover(site.move()).run(false);
-      ClusterState state = site.controllers.state();
+      ClusterState state = site.move().controllers().state();
       Job job =
           state.jobs().values().stream()
               .filter(one -> JobLifecycle.isRunning(one) && one.request().batch())
@@ -59,11 +59,23 @@ final class MissingScriptsTest {
   }
 
   @Test
+  void aNodeThatHasNotShownAScriptSinceTheTakeoverRegistersOnceMore() throws Exception {
+    try (PlayedSite site = new PlayedSite(directory)) {
+      new Takeover(site.move()).run(false);
+      List<NodeName> asked = new ArrayList<>();
+      new MissingScripts(
+              site.move(), PlayedSite.withUnseenScript(site.move().controllers().state()))
+          .find(Duration.ZERO, node -> asked.add(node.name()));
+      assertEquals(1, asked.size());
+    }
+  }
+
+  @Test
   void whatIsKnownToRunIsNotAskedFor() throws Exception {
     try (PlayedSite site = new PlayedSite(directory)) {
       new Takeover(site.move()).run(false);
       int before = site.steps.size();
-      new MissingScripts(site.move(), site.controllers.state())
+      new MissingScripts(site.move(), site.move().controllers().state())
           .find(Duration.ZERO, node -> asked(site));
       assertEquals(before, site.steps.size(), site::said);
     }

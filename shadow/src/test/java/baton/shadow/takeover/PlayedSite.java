@@ -5,6 +5,7 @@ import baton.controller.command.Command;
 import baton.controller.conf.SlurmConf;
 import baton.controller.fault.ProcessFaultHandler;
 import baton.controller.lifecycle.job.JobLifecycle;
+import baton.controller.lifecycle.job.UnseenScript;
 import baton.controller.main.ClusterAccess;
 import baton.controller.main.ControllerOptions;
 import baton.controller.main.LoadedConfiguration;
@@ -148,7 +149,7 @@ final class PlayedSite implements AutoCloseable {
   Move move() {
     Site site = new Site(conf, RELEASE, state, Optional.of(stop), Optional.of(start), false);
     return new Move(
-        new Seen(controllers, state -> view.apply(state), damaged),
+        new Seen(controllers, state -> view.apply(scriptsShown(state)), damaged),
         site,
         new Slurmctld(site, this::answers, this::answers, live -> statistics.get()),
         step -> {
@@ -291,5 +292,33 @@ final class PlayedSite implements AutoCloseable {
   @Override
   public void close() throws IOException {
     controllers.close();
+  }
+
+  /** As just after a takeover without prologs: a node has still to show a job's script. */
+  static ClusterState withUnseenScript(ClusterState state) {
+    Job job =
+        state.jobs().values().stream()
+            .filter(one -> JobLifecycle.isRunning(one) && one.request().batch())
+            .findFirst()
+            .orElseThrow();
+    return withProlog(state.with(job.toBuilder().unseen(true).build()), false);
+  }
+
+  static ClusterState withProlog(ClusterState state, boolean hasProlog) {
+    return state.toBuilder()
+        .config(state.config().toBuilder().hasProlog(hasProlog).prologFlags(0).build())
+        .build();
+  }
+
+  /** No slurmd registers here: this is what their first registrations would leave. */
+  static ClusterState scriptsShown(ClusterState state) {
+    ClusterState next = state;
+    for (Job job : state.jobs().values()) {
+      if (UnseenScript.isMissed(state.config(), job)
+          && !UnseenScript.mayHaveEnded(state.facts(), job)) {
+        next = next.with(job.toBuilder().unseen(false).build());
+      }
+    }
+    return next;
   }
 }

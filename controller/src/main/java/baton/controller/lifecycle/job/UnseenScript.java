@@ -36,6 +36,11 @@ public final class UnseenScript {
     return job.unseen() && job.batchHost() != null && JobLifecycle.isRunning(job);
   }
 
+  /** As {@link #is}, where no prolog can hide it: if its node does not show it soon, it is lost. */
+  public static boolean isMissed(ClusterConfig config, Job job) {
+    return is(job) && !config.hasProlog() && config.prologFlags() == 0;
+  }
+
   /** Whether slurmctld may have heard of its end, and died before it saved that. */
   public static boolean mayHaveEnded(ClusterFacts facts, Job job) {
     return is(job) && facts.unsavedAt() != null;
