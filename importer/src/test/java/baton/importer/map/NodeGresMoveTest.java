@@ -8,8 +8,13 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import baton.controller.lifecycle.gres.ChangedGres;
 import baton.controller.lifecycle.gres.GresInventory;
 import baton.controller.lifecycle.node.NodeLifecycle;
+import baton.controller.model.ClusterState;
+import baton.controller.model.GresGroup;
 import baton.controller.model.Node;
+import baton.controller.model.NodeGres;
 import baton.controller.model.NodeName;
+import baton.controller.model.NodeRegistration;
+import baton.controller.model.NodeState;
 import baton.controller.model.flag.NodeFlag;
 import baton.protocol.state.SavedNode;
 import java.util.List;
@@ -112,5 +117,30 @@ class NodeGresMoveTest {
       })
   void onlyTheChangedResourceIsSaidAnew(String configured, long count, String text, String now) {
     assertEquals(now, ChangedGres.of(configured, new ChangedGres.Kept("bw", count, false, text)));
+  }
+
+  /** slurmctld -R would start a job there at once, and without its GPUs. */
+  @ParameterizedTest
+  @CsvSource({"22.05, true", "24.11, false"})
+  void aNodeWhoseDevicesAreNotSavedGoesBackAsNotResponding(String release, boolean marked) {
+    ImportedFixture fixture = ImportedFixture.of(release);
+    ClusterState state = fixture.configured();
+    NodeGres gpus =
+        NodeGres.builder()
+            .name("gpu")
+            .count(2)
+            .deviceCount(2)
+            .groups(List.of(GresGroup.builder().type("tesla").count(2).build()))
+            .build();
+    Node heard =
+        state.nodes().require(NodeName.of("n1")).toBuilder()
+            .baseState(NodeState.IDLE)
+            .flags(0)
+            .registration(List.of(NodeRegistration.builder().node(NodeName.of("n1")).build()))
+            .gres(List.of(gpus))
+            .build();
+    SavedNode saved = fixture.export(state.with(heard)).nodes(fixture.nodes().records()).get(0);
+    assertEquals("n1", saved.nodeName());
+    assertEquals(marked, (saved.nodeState() & NodeFlag.NO_RESPOND) != 0);
   }
 }
