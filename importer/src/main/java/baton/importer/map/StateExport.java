@@ -4,7 +4,6 @@ import baton.controller.fault.Failure;
 import baton.controller.fault.Failures;
 import baton.controller.lifecycle.job.JobArrays;
 import baton.controller.lifecycle.node.HostListFunctions;
-import baton.controller.lifecycle.node.NodeLifecycle;
 import baton.controller.lifecycle.reservation.Reservations;
 import baton.controller.model.ClusterState;
 import baton.controller.model.Holding;
@@ -21,10 +20,8 @@ import baton.controller.model.Sluid;
 import baton.controller.model.collection.OrderedTable;
 import baton.controller.model.flag.NodeFlag;
 import baton.controller.model.flag.ReservationFlag;
-import baton.controller.model.resource.Gres;
 import baton.controller.query.Asker;
 import baton.controller.query.JobAnswers;
-import baton.controller.query.WireGres;
 import baton.importer.map.accounting.CountedTres;
 import baton.importer.state.Fault;
 import baton.importer.state.StateFormats;
@@ -80,6 +77,7 @@ public final class StateExport {
   private final CountedTres tres;
   private final JobExport jobs;
   private final JobImport mapper;
+  private final UnsavedDevices unsavedDevices;
   private final Set<JobId> saved = new HashSet<>();
   private final Set<NodeName> maintained = new HashSet<>();
   private final List<Fault> faults = new ArrayList<>();
@@ -93,6 +91,7 @@ public final class StateExport {
   public StateExport(ClusterState now, Release release, Background background) {
     this.state = NodeTable.counted(now, release, background.nodes());
     this.release = release;
+    this.unsavedDevices = new UnsavedDevices(state);
     this.translation = new Translation(state, background.release(), release);
     this.mapper =
         new JobImport(state.order(), new SavedGres(state.config()), state.facts().now(), Map.of());
@@ -185,33 +184,10 @@ public final class StateExport {
             now,
             Translation.sized(now.definition(), was),
             new NodeFacts.Use(held, completing.contains(now.name())));
-    if (mustRegisterFirst(now, saved)) {
+    if (unsavedDevices.mustRegisterFirst(now, saved)) {
       saved = saved.toBuilder().nodeState(saved.nodeState() | NodeFlag.NO_RESPOND).build();
     }
     return withoutPastMarks(saved, now.name());
-  }
-
-  /**
-   * Whether a node has free devices of which slurmctld learns the details only when it registers:
-   * 22.05 saves none. Started with -R, slurmctld would use the node at once, and start jobs there
-   * without the devices that they asked for. It leaves a node alone that does not respond.
-   */
-  private boolean mustRegisterFirst(Node now, SavedNode saved) {
-    if (now.registration().isEmpty() || !NodeLifecycle.isAvailable(now)) {
-      return false;
-    }
-    Gres held =
-        state.holdingsOn(now.name()).stream()
-            .map(holding -> holding.held().gres())
-            .reduce(Gres.NONE, Gres::plus);
-    return now.gres().stream()
-        .filter(gres -> !gres.groups().isEmpty())
-        .filter(gres -> held.devices(gres.name()).toBitSet().cardinality() < gres.deviceCount())
-        .map(gres -> WireGres.id(gres.name()))
-        .anyMatch(
-            id ->
-                saved.gresState().stream()
-                    .noneMatch(one -> one.pluginId() == id && one.topologyCount() > 0));
   }
 
   /**

@@ -15,7 +15,10 @@ import baton.controller.model.NodeGres;
 import baton.controller.model.NodeName;
 import baton.controller.model.NodeRegistration;
 import baton.controller.model.NodeState;
+import baton.controller.model.Reservation;
+import baton.controller.model.ReservationName;
 import baton.controller.model.flag.NodeFlag;
+import baton.controller.model.flag.ReservationFlag;
 import baton.protocol.state.SavedNode;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -119,12 +122,25 @@ class NodeGresMoveTest {
     assertEquals(now, ChangedGres.of(configured, new ChangedGres.Kept("bw", count, false, text)));
   }
 
-  /** slurmctld -R would start a job there at once, and without its GPUs. */
+  /**
+   * slurmctld -R would start a job there at once, and without its GPUs. But it would move a
+   * reservation that has chosen its nodes by itself off such a node.
+   */
   @ParameterizedTest
-  @CsvSource({"22.05, true", "24.11, false"})
-  void aNodeWhoseDevicesAreNotSavedGoesBackAsNotResponding(String release, boolean marked) {
+  @CsvSource({"22.05, , true", "24.11, , false", "22.05, true, true", "22.05, false, false"})
+  void aNodeWhoseDevicesAreNotSavedGoesBackAsNotResponding(
+      String release, Boolean reservedByName, boolean marked) {
     ImportedFixture fixture = ImportedFixture.of(release);
     ClusterState state = fixture.configured();
+    if (reservedByName != null) {
+      state =
+          state.with(
+              Reservation.builder()
+                  .name(ReservationName.of("r"))
+                  .nodes(List.of(NodeName.of("n1")))
+                  .flags(reservedByName ? ReservationFlag.NAMED_NODES : 0)
+                  .build());
+    }
     NodeGres gpus =
         NodeGres.builder()
             .name("gpu")
