@@ -181,6 +181,9 @@ public final class PowerSaving {
       String list = some ? part.substring(0, colon) : part;
       List<NodeName> named = knowsSets ? namedOrSet(list) : named(list);
       int count = some ? Integer.parseInt(part.substring(colon + 1)) : named.size();
+      if (count == 0 && knowsSets) {
+        count = named.size(); // as if it had none
+      }
       boolean all = count >= named.size();
       long kept = all || !busyCount ? 0 : named.stream().filter(busy::contains).count();
       named.stream()

@@ -359,6 +359,9 @@ class NodePowerTest {
     set("SuspendExcNodes=ALL");
     pass(IDLE_SECONDS + 1);
     assertEquals(List.of(), programs());
+    set("SuspendExcNodes=n[1-2]:0");
+    pass(1);
+    assertEquals(List.of(), programs());
     set("SuspendExcNodes=onprem");
     pass(1);
     assertEquals(List.of("SuspendProgram n2"), programs());
