@@ -57,6 +57,7 @@ public final class Handback {
   }
 
   private void steps(boolean dryRun) throws IOException, Refused, InterruptedException {
+    Slurmctld.requireAddress(move.slurmctld().look());
     ClusterState before = move.controllers().state();
     Ownership owner = before.facts().ownership();
     if (!owner.runs() && move.mark().reason().equals(Optional.of(ClusterMark.Reason.MOVING))) {

@@ -7,6 +7,7 @@ import baton.shadow.takeover.host.Heartbeat;
 import baton.shadow.takeover.host.SlurmctldLog;
 import baton.shadow.takeover.host.SlurmctldProcess;
 import java.io.IOException;
+import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
@@ -332,5 +333,20 @@ final class Slurmctld {
     List<String> all = new ArrayList<>(List.of("/bin/sh", "-c", "trap '' INT; exec \"$@\"", "sh"));
     all.addAll(command);
     return all;
+  }
+
+  /** Without the first host's address a controller that runs there would seem to be silent. */
+  static void requireAddress(RunningController seen) throws Refused {
+    Optional<InetSocketAddress> unresolved =
+        seen.answers().stream()
+            .findFirst()
+            .map(RunningController.Answer::address)
+            .filter(InetSocketAddress::isUnresolved);
+    if (unresolved.isPresent()) {
+      throw new Refused(
+          "this host cannot look up SlurmctldHost "
+              + unresolved.get().getHostString()
+              + ", so it cannot tell who runs the cluster: check DNS or /etc/hosts, and run this again");
+    }
   }
 }

@@ -94,6 +94,7 @@ public final class Takeover {
       return;
     }
     RunningController seen = move.slurmctld().look();
+    Slurmctld.requireAddress(seen);
     refuseBackups(seen);
     move.site().requireOwnHost(seen.live().map(answer -> answer.address().getAddress()));
     requireItsPlace(seen);

@@ -372,6 +372,20 @@ final class HandbackTest {
     assertTrue(site.said().contains("waiting until it is known whether job"), site::said);
   }
 
+  @Test
+  void nothingMovesWhileSlurmctldHostCannotBeLookedUp() throws Exception {
+    site.dnsIsDown = true;
+    assertThrows(Refused.class, () -> new Takeover(site.move()).run(false));
+    assertTrue(site.isRunning());
+    site.dnsIsDown = false;
+    new Takeover(site.move()).run(false);
+    site.dnsIsDown = true;
+    Refused refused = assertThrows(Refused.class, this::handBack);
+    assertTrue(
+        refused.getMessage().contains("cannot look up SlurmctldHost ctl"), refused::getMessage);
+    assertEquals(Ownership.ACTIVE, site.ownership());
+  }
+
   /** slurm.conf has no such partition, and slurmctld would fail its jobs. */
   @Test
   void partitionsMadeByHandAreKeptOrNothingHappens() throws Exception {

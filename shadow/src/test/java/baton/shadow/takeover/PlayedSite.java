@@ -65,6 +65,9 @@ final class PlayedSite implements AutoCloseable {
   /** How the controllers' state looks to the move. */
   UnaryOperator<ClusterState> view = state -> state;
 
+  /** Whether SlurmctldHost cannot be looked up. */
+  boolean dnsIsDown;
+
   /** What the controllers cannot read any more. */
   Set<BlobId> damaged = Set.of();
 
@@ -237,7 +240,16 @@ final class PlayedSite implements AutoCloseable {
 
   private RunningController answers() {
     List<Answer> answers = new ArrayList<>();
-    if (isRunning() || ownership() == Ownership.ACTIVE) {
+    if (dnsIsDown) {
+      answers.add(
+          new Answer(
+              "ctl:6817",
+              InetSocketAddress.createUnresolved("ctl", 6817),
+              RELEASE,
+              Optional.empty(),
+              Optional.of(new SendFailure(SendFailure.Reason.UNREACHABLE, "unresolved")),
+              false));
+    } else if (isRunning() || ownership() == Ownership.ACTIVE) {
       ClusterConfiguration told = ClusterConfiguration.builder().stateSaveLocation(told()).build();
       answers.add(answer(Optional.of(told), false));
     }

@@ -9,7 +9,7 @@ public final class ListenFailure extends IOException {
   private static final long serialVersionUID = 1;
 
   public ListenFailure(InetSocketAddress address, Throwable cause) {
-    super("cannot listen on " + text(address) + ": " + reason(cause), cause);
+    super("cannot listen on " + text(address) + ": " + reason(address, cause), cause);
   }
 
   /** An address as people write it: {@code ctl:6817}, or {@code *:6817} for all of a host's. */
@@ -18,7 +18,10 @@ public final class ListenFailure extends IOException {
     return (all ? "*" : address.getHostString()) + ":" + address.getPort();
   }
 
-  private static String reason(Throwable cause) {
+  private static String reason(InetSocketAddress address, Throwable cause) {
+    if (address.isUnresolved()) {
+      return "its name cannot be looked up";
+    }
     boolean taken =
         cause instanceof BindException && String.valueOf(cause.getMessage()).contains("in use");
     return taken
