@@ -42,6 +42,8 @@ public final class WallLimits {
       for (PartitionName other : request.partitions()) {
         minutes = Math.min(minutes, tightest(state, other, association, qos));
       }
+      // it waits as one that asked for so much, and is not ended before its --time-min
+      minutes = Math.max(minutes, request.timeMinMinutes());
     }
     return minutes;
   }

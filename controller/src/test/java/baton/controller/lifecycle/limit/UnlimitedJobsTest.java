@@ -204,6 +204,16 @@ class UnlimitedJobsTest {
     assertEquals(30, cluster.job(job).timeLimitMinutes());
   }
 
+  @Test
+  void theyAreNotGivenLessThanTheirLeastTime() {
+    limited.qos(one -> one.maxWallMinutesPerJob(30));
+    JobId job = cluster.accepted(Fixture.batch().timeMinMinutes(60));
+    assertEquals(JobReason.QOS_MAX_WALL_PER_JOB, limited.reason(job));
+    limited.qos(one -> one.maxWallMinutesPerJob(90));
+    assertEquals(90, cluster.job(job).timeLimitMinutes());
+    assertNull(limited.reason(job));
+  }
+
   /** A job under a MaxWall of an hour, beside a QOS "ofmain" that allows half of that. */
   private JobId givenAnHour() {
     limited.qos(one -> one.maxWallMinutesPerJob(60));
