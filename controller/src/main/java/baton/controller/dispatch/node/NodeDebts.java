@@ -183,6 +183,10 @@ public final class NodeDebts {
       due.forEach(node -> debt.shares.get(node).dueNanos = now + AGAIN_NANOS);
       return;
     }
+    if (NodeOrders.followsScript(state, effect, job)) {
+      due.forEach(node -> debt.shares.get(node).dueNanos = now + Absence.LOOK_NANOS);
+      return;
+    }
     due.removeIf(node -> isAborting(state, effect, debt, node, now));
     if (NodeOrders.isKill(effect) && job.nothingLate() && debt.mayComeLate(due)) {
       repeat(debt);

@@ -1,6 +1,7 @@
 package baton.controller.dispatch.node;
 
 import baton.controller.dispatch.credential.JobOwners;
+import baton.controller.lifecycle.job.DeferredLaunch;
 import baton.controller.lifecycle.job.JobLifecycle;
 import baton.controller.model.ClusterConfig;
 import baton.controller.model.ClusterState;
@@ -14,6 +15,7 @@ import baton.protocol.message.JobCredentialBody;
 import baton.protocol.message.MessageType;
 import baton.protocol.message.PrologLaunch;
 import baton.protocol.net.frame.Message;
+import baton.protocol.type.Behaviour;
 import baton.protocol.type.Release;
 import java.time.Duration;
 import java.util.EnumSet;
@@ -81,6 +83,20 @@ final class NodeOrders {
   static boolean isEarly(Effect effect, Job job) {
     return AFTER_LAUNCH.contains(effect.kind())
         && (job.launchState() == LaunchState.OWED || job.launchState() == LaunchState.SENDING);
+  }
+
+  /**
+   * Whether it is the prolog of a restarted job, and must not go long before its script, which
+   * waits for its node's word. slurmd skips the prolog while it remembers the earlier run. If it
+   * forgot that run before the script came, it would wait for a prolog, fail, and have the node
+   * drained.
+   */
+  static boolean followsScript(ClusterState state, Effect effect, Job job) {
+    return effect.kind() == EffectKind.LAUNCH_PROLOG
+        && job.restartCount() > 0
+        && job.launchState() == LaunchState.OWED
+        && !DeferredLaunch.isOn(state.config())
+        && Behaviour.SLURMD_FORGETS_RUNS_LATE.in(NodeTargets.release(state, job.batchHost()));
   }
 
   /**

@@ -452,6 +452,8 @@ public enum Behaviour {
   POWER_PROGRAMS_TIME_OUT(V23_02),
   /** In SuspendExcNodes=list:count, nodes that run jobs count among those that stay up. */
   BUSY_NODES_COUNT_AS_KEPT_UP(V24_05),
+  /** slurmd drops what it knows of a job's earlier run only every two seconds. */
+  SLURMD_FORGETS_RUNS_LATE(V22_05, V22_05),
   /** --cpus-per-gpu counts for steps, too. */
   GPUS_OF_STEPS_BRING_CPUS(V23_11);
 
