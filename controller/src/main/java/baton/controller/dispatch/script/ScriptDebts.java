@@ -7,7 +7,6 @@ import baton.controller.dispatch.debt.DebtGuard;
 import baton.controller.fault.Quarantine;
 import baton.controller.journal.ClusterLog;
 import baton.controller.journal.Submitter;
-import baton.controller.lifecycle.node.PowerSaving;
 import baton.controller.model.ClusterConfig;
 import baton.controller.model.ClusterState;
 import baton.controller.model.Effect;
@@ -19,7 +18,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.Iterator;
-import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -33,14 +31,6 @@ import java.util.Set;
 public final class ScriptDebts {
   private static final String TASK = "telling the end of the program for debt";
   private static final int MOST_AT_ONCE = 64;
-
-  /** They have places of their own: a node's ResumeTimeout runs while its program waits. */
-  private static final int MOST_POWER_PROGRAMS = 1000;
-
-  /** Debts for one run of a power program: their nodes must fit into one argument. */
-  private static final int MOST_MERGED = 1000;
-
-  private static final long POWER_ROUND_NANOS = Duration.ofSeconds(1).toNanos();
   private static final long AGAIN_NANOS = Duration.ofMillis(500).toNanos();
   private static final Duration MAIL_LIMIT = Duration.ofMinutes(2);
   private static final Duration TRIGGER_LIMIT = Duration.ofMinutes(5);
@@ -54,15 +44,9 @@ public final class ScriptDebts {
   private final Quarantine quarantine;
   private final Set<EffectId> waiting = new LinkedHashSet<>();
   private final Map<EffectId, ScriptRunner.Script> running = new HashMap<>();
-  private final Set<EffectId> powerWaiting = new LinkedHashSet<>();
-
-  /** The power programs that run, by the debts that each pays. */
-  private final Map<EffectId, ScriptRunner.Script> powerRunning = new HashMap<>();
-
   private final Map<EffectId, Boolean> ended = new HashMap<>();
+  private final PowerPrograms power;
   private long tellNanos;
-  private long powerNanos;
-  private int powerPrograms;
 
   public ScriptDebts(
       ClusterLog log,
@@ -78,7 +62,7 @@ public final class ScriptDebts {
     this.guard = guard;
     this.quarantine = quarantine;
     this.tellNanos = time.monotonicNanos();
-    this.powerNanos = tellNanos;
+    this.power = new PowerPrograms(submitter, runner, guard, this::ends, tellNanos);
   }
 
   public static boolean pays(EffectKind kind) {
@@ -95,35 +79,33 @@ public final class ScriptDebts {
    */
   public void clear(ClusterState state) {
     if (state.facts().ownership() == Ownership.HANDED_BACK) {
-      state.effects().values().stream()
-          .filter(effect -> effect.kind() == EffectKind.RUN_POWER_PROGRAM)
-          .forEach(this::see);
-      while (!powerWaiting.isEmpty()) {
-        startPowerPrograms(state);
-      }
+      state.effects().values().stream().filter(PowerPrograms::pays).forEach(this::see);
+      power.startAllAndLeave(state);
     } else {
-      powerRunning.values().forEach(ScriptRunner.Script::kill);
+      power.killAll();
     }
     running.values().forEach(ScriptRunner.Script::kill);
     running.clear();
     waiting.clear();
-    powerRunning.clear();
-    powerWaiting.clear();
     ended.clear();
   }
 
   public void see(Effect effect) {
     EffectId id = effect.id();
-    if (!running.containsKey(id) && !powerRunning.containsKey(id) && !ended.containsKey(id)) {
-      (effect.kind() == EffectKind.RUN_POWER_PROGRAM ? powerWaiting : waiting).add(id);
+    if (running.containsKey(id) || ended.containsKey(id)) {
+      return;
+    }
+    if (PowerPrograms.pays(effect)) {
+      power.see(id);
+    } else {
+      waiting.add(id);
     }
   }
 
   /** It is settled; a prolog that still runs is for a job that was cancelled. */
   public void forget(EffectId id) {
     waiting.remove(id);
-    powerWaiting.remove(id);
-    powerRunning.remove(id); // its program may pay other debts too
+    power.forget(id);
     ended.remove(id);
     ScriptRunner.Script script = running.remove(id);
     if (script != null) {
@@ -134,22 +116,17 @@ public final class ScriptDebts {
   public Set<EffectId> known() {
     List<EffectId> all = new ArrayList<>(waiting);
     all.addAll(running.keySet());
-    all.addAll(powerWaiting);
-    all.addAll(powerRunning.keySet());
+    all.addAll(power.known());
     all.addAll(ended.keySet());
     return Set.copyOf(all);
   }
 
   public int owed() {
-    return waiting.size()
-        + running.size()
-        + powerWaiting.size()
-        + powerRunning.size()
-        + ended.size();
+    return waiting.size() + running.size() + power.owed() + ended.size();
   }
 
   public int work(ClusterState state, long now) {
-    int done = 0;
+    int done = power.work(state, now);
     while (!waiting.isEmpty() && running.size() < MOST_AT_ONCE) {
       Iterator<EffectId> oldestFirst = waiting.iterator();
       EffectId id = oldestFirst.next();
@@ -160,63 +137,11 @@ public final class ScriptDebts {
         done++;
       }
     }
-    if (!powerWaiting.isEmpty() && powerPrograms < MOST_POWER_PROGRAMS && powerNanos - now <= 0) {
-      powerNanos = now + POWER_ROUND_NANOS;
-      startPowerPrograms(state);
-      done++;
-    }
     if (!ended.isEmpty() && tellNanos - now <= 0) {
       tellNanos = now + AGAIN_NANOS;
       ended.forEach(this::tell);
     }
     return done;
-  }
-
-  /** Runs each power program once, for the oldest debts that wait. */
-  private void startPowerPrograms(ClusterState state) {
-    Map<String, List<Effect>> byProgram = new LinkedHashMap<>();
-    for (EffectId id : powerWaiting.stream().limit(MOST_MERGED).toList()) {
-      powerWaiting.remove(id);
-      state
-          .effects()
-          .get(id)
-          .ifPresent(
-              one -> byProgram.computeIfAbsent(one.text(), any -> new ArrayList<>()).add(one));
-    }
-    for (List<Effect> owed : byProgram.values()) {
-      try {
-        startPowerProgram(state, owed);
-      } catch (RuntimeException | StackOverflowError cause) {
-        // the fault may be of one debt alone
-        owed.forEach(one -> guard.run(one.id(), () -> startPowerProgram(state, List.of(one))));
-      }
-    }
-  }
-
-  private void startPowerProgram(ClusterState state, List<Effect> owed) {
-    Effect call = PowerCall.merged(state, owed);
-    String path = value(state.config(), call.text(), "");
-    if (path.isEmpty()) {
-      owed.forEach(one -> ends(one.id(), true));
-      return;
-    }
-    ScriptRunner.Script program =
-        runner.run(
-            List.of(path, call.arguments().get(0)),
-            call.environment(),
-            PowerSaving.of(state).flatMap(PowerSaving::programLimit).orElse(null),
-            well -> submitter.post(() -> powerProgramEnded(owed, well)));
-    powerPrograms++;
-    owed.forEach(one -> powerRunning.put(one.id(), program));
-  }
-
-  private void powerProgramEnded(List<Effect> owed, boolean well) {
-    powerPrograms--;
-    for (Effect one : owed) {
-      if (powerRunning.remove(one.id()) != null) {
-        ends(one.id(), well);
-      }
-    }
   }
 
   /** One after the other, as long as all is well. */

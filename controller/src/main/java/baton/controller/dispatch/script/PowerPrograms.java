@@ -1,0 +1,157 @@
+package baton.controller.dispatch.script;
+
+import baton.controller.dispatch.debt.DebtGuard;
+import baton.controller.journal.Submitter;
+import baton.controller.lifecycle.Settings;
+import baton.controller.lifecycle.node.PowerSaving;
+import baton.controller.model.ClusterState;
+import baton.controller.model.Effect;
+import baton.controller.model.EffectId;
+import baton.controller.model.EffectKind;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.BiConsumer;
+
+/**
+ * Runs SuspendProgram, ResumeProgram and ResumeFailProgram, each at most once a second for all that
+ * is owed. They do not queue behind prologs and mail, because a node's ResumeTimeout runs while its
+ * program waits. For the dispatcher's thread alone.
+ */
+final class PowerPrograms {
+  private static final int MOST_AT_ONCE = 1000;
+
+  /** Debts for one run: their nodes must fit into one argument. */
+  private static final int MOST_MERGED = 1000;
+
+  private static final long ROUND_NANOS = Duration.ofSeconds(1).toNanos();
+
+  private final Submitter submitter;
+  private final ScriptRunner runner;
+  private final DebtGuard guard;
+  private final BiConsumer<EffectId, Boolean> ended;
+  private final Set<EffectId> waiting = new LinkedHashSet<>();
+
+  /** By the debts that each pays. */
+  private final Map<EffectId, ScriptRunner.Script> running = new HashMap<>();
+
+  private int processes;
+  private long roundNanos;
+
+  /**
+   * @param ended is told of each debt whose program has ended, and whether that went well
+   */
+  PowerPrograms(
+      Submitter submitter,
+      ScriptRunner runner,
+      DebtGuard guard,
+      BiConsumer<EffectId, Boolean> ended,
+      long now) {
+    this.submitter = submitter;
+    this.runner = runner;
+    this.guard = guard;
+    this.ended = ended;
+    this.roundNanos = now;
+  }
+
+  static boolean pays(Effect effect) {
+    return effect.kind() == EffectKind.RUN_POWER_PROGRAM;
+  }
+
+  void see(EffectId id) {
+    if (!running.containsKey(id)) {
+      waiting.add(id);
+    }
+  }
+
+  /** Its program runs on: it may pay other debts too. */
+  void forget(EffectId id) {
+    waiting.remove(id);
+    running.remove(id);
+  }
+
+  List<EffectId> known() {
+    List<EffectId> all = new ArrayList<>(waiting);
+    all.addAll(running.keySet());
+    return all;
+  }
+
+  int owed() {
+    return waiting.size() + running.size();
+  }
+
+  int work(ClusterState state, long now) {
+    if (waiting.isEmpty() || processes >= MOST_AT_ONCE || roundNanos - now > 0) {
+      return 0;
+    }
+    roundNanos = now + ROUND_NANOS;
+    startOldest(state);
+    return 1;
+  }
+
+  /** Starts what waits, and forgets all; the programs run to their end. */
+  void startAllAndLeave(ClusterState state) {
+    while (!waiting.isEmpty()) {
+      startOldest(state);
+    }
+    running.clear();
+  }
+
+  void killAll() {
+    running.values().forEach(ScriptRunner.Script::kill);
+    running.clear();
+    waiting.clear();
+  }
+
+  /** Runs each power program once, for the oldest debts that wait. */
+  private void startOldest(ClusterState state) {
+    Map<String, List<Effect>> byProgram = new LinkedHashMap<>();
+    for (EffectId id : waiting.stream().limit(MOST_MERGED).toList()) {
+      waiting.remove(id);
+      state
+          .effects()
+          .get(id)
+          .ifPresent(
+              one -> byProgram.computeIfAbsent(one.text(), any -> new ArrayList<>()).add(one));
+    }
+    for (List<Effect> owed : byProgram.values()) {
+      try {
+        start(state, owed);
+      } catch (RuntimeException | StackOverflowError cause) {
+        // the fault may be of one debt alone
+        owed.forEach(one -> guard.run(one.id(), () -> start(state, List.of(one))));
+      }
+    }
+  }
+
+  private void start(ClusterState state, List<Effect> owed) {
+    Effect call = PowerCall.merged(state, owed);
+    String path = Settings.value(state.config(), call.text());
+    if (path.isEmpty()) {
+      owed.forEach(one -> ended.accept(one.id(), true));
+      return;
+    }
+    ScriptRunner.Script program =
+        runner.run(
+            List.of(path, call.arguments().get(0)),
+            call.environment(),
+            PowerSaving.of(state).flatMap(PowerSaving::programLimit).orElse(null),
+            well -> submitter.post(() -> ends(owed, well)));
+    processes++;
+    owed.forEach(one -> running.put(one.id(), program));
+  }
+
+  private void ends(List<Effect> owed, boolean well) {
+    processes--;
+    for (Effect one : owed) {
+      if (running.remove(one.id()) != null) {
+        ended.accept(one.id(), well);
+      }
+    }
+  }
+}
