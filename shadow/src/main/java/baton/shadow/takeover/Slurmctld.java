@@ -7,7 +7,6 @@ import baton.shadow.takeover.host.Heartbeat;
 import baton.shadow.takeover.host.SlurmctldLog;
 import baton.shadow.takeover.host.SlurmctldProcess;
 import java.io.IOException;
-import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
@@ -337,16 +336,17 @@ final class Slurmctld {
 
   /** Without the first host's address a controller that runs there would seem to be silent. */
   static void requireAddress(RunningController seen) throws Refused {
-    Optional<InetSocketAddress> unresolved =
-        seen.answers().stream()
-            .findFirst()
-            .map(RunningController.Answer::address)
-            .filter(InetSocketAddress::isUnresolved);
-    if (unresolved.isPresent()) {
-      throw new Refused(
-          "this host cannot look up SlurmctldHost "
-              + unresolved.get().getHostString()
-              + ", so it cannot tell who runs the cluster: check DNS or /etc/hosts, and run this again");
+    requireAddresses(seen.answers().stream().limit(1).toList());
+  }
+
+  static void requireAddresses(List<RunningController.Answer> hosts) throws Refused {
+    for (RunningController.Answer host : hosts) {
+      if (host.address().isUnresolved()) {
+        throw new Refused(
+            "this host cannot look up SlurmctldHost "
+                + host.address().getHostString()
+                + ", so it cannot tell what runs there: check DNS or /etc/hosts, and run this again");
+      }
     }
   }
 }

@@ -161,6 +161,10 @@ public final class Takeover {
    * would keep it from taking the cluster when no controller answers it for a while.
    */
   private void refuseBackups(RunningController seen) throws Refused {
+    if (seen.live().isPresent()) {
+      // otherwise a refusal would leave the cluster to nobody
+      Slurmctld.requireAddresses(seen.answers());
+    }
     List<String> backups = seen.standbys().stream().filter(place -> !move.isPost(place)).toList();
     if (!backups.isEmpty()) {
       throw new Refused(

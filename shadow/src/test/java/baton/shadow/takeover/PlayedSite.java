@@ -68,6 +68,8 @@ final class PlayedSite implements AutoCloseable {
   /** Whether SlurmctldHost cannot be looked up. */
   boolean dnsIsDown;
 
+  boolean backupResolves = true;
+
   /** What the controllers cannot read any more. */
   Set<BlobId> damaged = Set.of();
 
@@ -238,23 +240,27 @@ final class PlayedSite implements AutoCloseable {
     return savesElsewhere ? "/elsewhere" : conf.values().text("StateSaveLocation", RELEASE);
   }
 
+  private static Answer unresolved(String host) {
+    SendFailure silence = new SendFailure(SendFailure.Reason.UNREACHABLE, "unresolved");
+    return new Answer(
+        host + ":6817",
+        InetSocketAddress.createUnresolved(host, 6817),
+        RELEASE,
+        Optional.empty(),
+        Optional.of(silence),
+        false);
+  }
+
   private RunningController answers() {
     List<Answer> answers = new ArrayList<>();
     if (dnsIsDown) {
-      answers.add(
-          new Answer(
-              "ctl:6817",
-              InetSocketAddress.createUnresolved("ctl", 6817),
-              RELEASE,
-              Optional.empty(),
-              Optional.of(new SendFailure(SendFailure.Reason.UNREACHABLE, "unresolved")),
-              false));
+      answers.add(unresolved("ctl"));
     } else if (isRunning() || ownership() == Ownership.ACTIVE) {
       ClusterConfiguration told = ClusterConfiguration.builder().stateSaveLocation(told()).build();
       answers.add(answer(Optional.of(told), false));
     }
     if (hasBackup) {
-      answers.add(answer(Optional.empty(), true));
+      answers.add(backupResolves ? answer(Optional.empty(), true) : unresolved("ctl2"));
     }
     for (String place : hanging) {
       SendFailure silence = new SendFailure(hangsWith, "no configuration");

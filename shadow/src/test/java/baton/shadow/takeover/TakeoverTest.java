@@ -395,4 +395,14 @@ final class TakeoverTest {
     takeOver();
     assertNull(site.controllers.state().facts().unsavedAt());
   }
+
+  /** It would take the cluster some day. */
+  @Test
+  void aBackupThatCannotBeLookedUpMayBeStandingBy() {
+    site.hasBackup = true;
+    site.backupResolves = false;
+    Refused refused = assertThrows(Refused.class, () -> new Takeover(site.move()).run(false));
+    assertTrue(refused.getMessage().contains("look up SlurmctldHost ctl2"), refused::getMessage);
+    assertTrue(site.isRunning());
+  }
 }
