@@ -110,9 +110,15 @@ final class NewStanding {
     Job now = next.build();
     if (change.follows(AccountingRule.OPEN_JOBS_FOLLOW_LIMITS)
         && JobLifecycle.isPending(now)
-        && isMoved(job, now)) {
+        && (isMoved(job, now) || needsLess(change, job, now))) {
       DerivedTimeLimits.moved(change, next);
     }
+  }
+
+  /** Its --time-min may have kept a derived limit above MaxWall. */
+  private static boolean needsLess(Change change, Job before, Job now) {
+    return change.follows(AccountingRule.DERIVED_LIMITS_STAY_CURRENT)
+        && now.request().timeMinMinutes() < before.request().timeMinMinutes();
   }
 
   /** True if other limits hold for a job now. */

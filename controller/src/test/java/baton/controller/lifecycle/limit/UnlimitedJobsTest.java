@@ -212,6 +212,9 @@ class UnlimitedJobsTest {
     limited.qos(one -> one.maxWallMinutesPerJob(90));
     assertEquals(90, cluster.job(job).timeLimitMinutes());
     assertNull(limited.reason(job));
+    limited.qos(one -> one.maxWallMinutesPerJob(30));
+    cluster.update(job, JobChanges.builder().timeMinMinutes(10));
+    assertEquals(30, cluster.job(job).timeLimitMinutes(), "less is needed now");
   }
 
   /** A job under a MaxWall of an hour, beside a QOS "ofmain" that allows half of that. */
