@@ -32,6 +32,7 @@ import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import java.util.Objects;
 import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -198,7 +199,8 @@ public final class DbdAgent implements Agent {
       attempt("telling of the cluster", this::tellCluster);
       return sender.sendNext(log.state());
     } catch (IOException lost) {
-      LOG.warn("slurmdbd: {}", lost.getMessage());
+      LOG.warn(
+          "slurmdbd: {}", Objects.requireNonNullElse(lost.getMessage(), "the connection is lost"));
       disconnect();
       endIfFull(state);
       return 0;

@@ -8,13 +8,16 @@ import baton.controller.model.ClusterState;
 import baton.controller.model.Job;
 import baton.protocol.message.DbdJobHeavy;
 import baton.protocol.message.DbdJobId;
+import baton.protocol.message.DbdJobStart;
 import baton.protocol.message.MessageType;
 import baton.protocol.net.frame.Message;
 import baton.protocol.net.frame.PersistentMessage;
 import baton.protocol.type.Bytes;
 import java.io.IOException;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 
 /** Scripts and environments, which slurmdbd asks for when it has none with that digest yet. */
 final class DbdScripts {
@@ -35,18 +38,36 @@ final class DbdScripts {
   }
 
   /**
+   * The answer to a start that slurmdbd may have had before. It would not ask a second time, and no
+   * job with that script would ever have it stored. To send it twice does no harm.
+   */
+  static DbdJobId askedAgain(DbdJobId answer, DbdJobStart start) {
+    long wanted =
+        (start.scriptHash() == null ? 0 : WANTS_SCRIPT)
+            | (start.environmentHash() == null ? 0 : WANTS_ENVIRONMENT);
+    return answer.toBuilder().flags(answer.flags() | wanted).build();
+  }
+
+  /**
    * Sends what the answers ask for; what cannot be read here is left out. slurmdbd asks once for
    * each digest.
    */
   void sendAsked(ClusterState state, List<DbdJobId> answers) throws IOException {
+    Set<BlobId> sent = new HashSet<>();
     for (DbdJobId answer : answers) {
       Job job = state.jobs().get(answer.jobId()).orElse(null);
-      if (job == null || (answer.flags() & (WANTS_SCRIPT | WANTS_ENVIRONMENT)) == 0) {
+      if (job == null) {
+        continue;
+      }
+      boolean script = (answer.flags() & WANTS_SCRIPT) != 0 && sent.add(job.request().script());
+      boolean environment =
+          (answer.flags() & WANTS_ENVIRONMENT) != 0 && sent.add(job.request().environment());
+      if (!script && !environment) {
         continue;
       }
       Bytes asked;
       try {
-        asked = packed(job, answer.flags());
+        asked = packed(job, script, environment);
       } catch (IOException | RuntimeException unreadable) {
         quarantine.failed("reading for slurmdbd the script of job", job.id(), null, unreadable);
         continue;
@@ -55,9 +76,9 @@ final class DbdScripts {
     }
   }
 
-  private Bytes packed(Job job, long flags) throws IOException {
+  private Bytes packed(Job job, boolean withScript, boolean withEnvironment) throws IOException {
     DbdJobHeavy.Builder content = DbdJobHeavy.builder();
-    if ((flags & WANTS_SCRIPT) != 0) {
+    if (withScript) {
       Optional<byte[]> script = content(job.request().script());
       script.ifPresent(
           bytes ->
@@ -65,7 +86,7 @@ final class DbdScripts {
                   .script(JobText.toScript(bytes))
                   .scriptHash(DIGEST + job.request().script().value()));
     }
-    if ((flags & WANTS_ENVIRONMENT) != 0) {
+    if (withEnvironment) {
       Optional<byte[]> environment = content(job.request().environment());
       environment.ifPresent(
           bytes ->

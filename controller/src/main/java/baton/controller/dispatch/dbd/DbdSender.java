@@ -19,13 +19,14 @@ import baton.protocol.message.PersistReturnCode;
 import baton.protocol.net.frame.Message;
 import baton.protocol.net.frame.PersistentMessage;
 import baton.protocol.type.Bytes;
-import baton.protocol.type.JobId;
 import baton.protocol.type.Release;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.Set;
+import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -63,6 +64,10 @@ final class DbdSender {
   private final DbdScripts scripts;
   private final TimeSource time;
   private final Quarantine quarantine;
+
+  /** Messages that an earlier session may have sent, and whose answers went with it. */
+  private final Set<DbdMessageId> inDoubt;
+
   private DbdMessageId refused;
   private int refusals;
   private long refusedNanos;
@@ -77,6 +82,8 @@ final class DbdSender {
     this.session = session;
     this.log = log;
     this.commits = commits;
+    this.inDoubt =
+        log.state().dbdMessages().keys().stream().limit(MOST_MESSAGES).collect(Collectors.toSet());
     this.suspensions = new DbdSuspensions(session);
     this.scripts = new DbdScripts(session, log, quarantine);
   }
@@ -103,10 +110,10 @@ final class DbdSender {
         answers.leaveOut(next.get(0), unsayable);
       }
     }
+    scripts.sendAsked(state, answers.ids); // also for a probe
     if (answers.last == null) {
       return 0;
     }
-    scripts.sendAsked(state, answers.ids);
     commit(answers);
     return answers.count;
   }
@@ -191,19 +198,14 @@ final class DbdSender {
     }
   }
 
-  /** The job that a message tells the start of; null if it tells something else, or nothing. */
-  private JobId startedJob(DbdMessage message) {
-    DbdJobStart start = start(message);
-    return start == null ? null : start.jobId();
+  private DbdJobStart start(DbdMessage message) {
+    boolean isStart = PackedMessages.type(message).orElse(null) == MessageType.DBD_JOB_START;
+    return isStart && body(message) instanceof DbdJobStart start ? start : null;
   }
 
-  private DbdJobStart start(DbdMessage message) {
-    if (PackedMessages.type(message).orElse(null) != MessageType.DBD_JOB_START) {
-      return null;
-    }
+  private Object body(DbdMessage message) {
     try {
-      Message told = PersistentMessage.decode(packed(message), session.release());
-      return told.body() instanceof DbdJobStart start ? start : null;
+      return PersistentMessage.decode(packed(message), session.release()).body();
     } catch (RuntimeException unsayable) {
       return null; // it is found in its turn
     }
@@ -274,33 +276,30 @@ final class DbdSender {
       }
     }
 
-    /**
-     * Whether slurmdbd can write: the start of a job that came later, which it will be told again
-     * in its turn. While there is none, little is held up. That one may be refused for good too, so
-     * each try looks further on.
-     */
+    /** Whether slurmdbd can write. Each try looks further on. */
     private boolean takesAnother(DbdMessage refused) throws IOException {
-      JobId job = startedJob(refused);
-      DbdMessage probe = null;
-      int skip = refusals - TRIES;
-      for (DbdMessage other : log.state().dbdMessages().from(refused.id().next()).values()) {
-        JobId started = startedJob(other);
-        if (started != null && !started.equals(job)) {
-          probe = other;
-          if (skip-- == 0) {
-            break;
-          }
+      List<DbdMessage> probe =
+          WriteProbe.choose(
+              refused,
+              log.state().dbdMessages().from(refused.id().next()).values(),
+              refusals - TRIES,
+              DbdSender.this::body);
+      for (DbdMessage message : probe) {
+        if (code(message, session.call(packed(message))) != 0) {
+          return false;
         }
       }
-      return probe != null && code(probe, session.call(packed(probe))) == 0;
+      return !probe.isEmpty();
     }
 
     private long read(DbdMessage message, Bytes answer) throws IOException {
       Message told = session.read(answer);
       if (told.body() instanceof DbdJobId id) {
-        ids.add(id);
+        DbdJobStart start = start(message);
+        boolean mayBeRepeated = start != null && inDoubt.contains(message.id());
+        ids.add(mayBeRepeated ? DbdScripts.askedAgain(id, start) : id);
         if (id.returnCode() == 0 && id.databaseIndex() != 0) {
-          records.add(record(id, start(message)));
+          records.add(record(id, start));
         }
         return id.returnCode();
       }

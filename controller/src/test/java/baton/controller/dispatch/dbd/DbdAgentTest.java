@@ -6,8 +6,11 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import baton.controller.apply.Fixture;
 import baton.controller.apply.change.Reply;
+import baton.controller.command.BatchScriptCompleted;
 import baton.controller.command.Configure;
 import baton.controller.command.DbdAnswered;
+import baton.controller.command.LaunchesSending;
+import baton.controller.command.NodeRegistered;
 import baton.controller.command.SignalJob;
 import baton.controller.command.SubmitJob;
 import baton.controller.conf.NameServiceFailure;
@@ -15,14 +18,21 @@ import baton.controller.dispatch.HandTime;
 import baton.controller.dispatch.LocalLog;
 import baton.controller.fault.Quarantine;
 import baton.controller.fault.RecordingFaultHandler;
+import baton.controller.journal.JobText;
 import baton.controller.lifecycle.AccountingSettings;
 import baton.controller.model.Association;
 import baton.controller.model.ClusterConfig;
 import baton.controller.model.CoordinatedAccount;
 import baton.controller.model.DbdMessage;
+import baton.controller.model.Effect;
+import baton.controller.model.EffectId;
+import baton.controller.model.NodeName;
+import baton.controller.model.NodeRegistration;
 import baton.controller.model.Parameter;
 import baton.controller.model.accounting.AssociationId;
 import baton.controller.model.accounting.DbdMessageId;
+import baton.controller.scheduler.Budget;
+import baton.controller.scheduler.Scheduler;
 import baton.protocol.message.AccountingUpdate;
 import baton.protocol.message.AssociationRecord;
 import baton.protocol.message.CoordinatorRecord;
@@ -211,6 +221,73 @@ class DbdAgentTest {
     assertEquals(List.of(JobId.of(1), JobId.of(2)), started());
     assertTrue(log.state().dbdMessages().isEmpty());
     assertEquals(0, log.state().facts().dbdMessagesRefused());
+  }
+
+  @Test
+  void stepsWaitWhileOnlyTheirTableIsFull() {
+    log.apply(
+        NodeRegistered.builder()
+            .time(time.now())
+            .registration(
+                NodeRegistration.builder()
+                    .node(NodeName.of("n1"))
+                    .cpus(4)
+                    .sockets(1)
+                    .coresPerSocket(4)
+                    .threadsPerCore(1)
+                    .realMemoryMiB(1000)
+                    .build())
+            .build());
+    startScript();
+    startScript();
+    slurmdbd.refused.put(MessageType.DBD_STEP_START, SLURM_ERROR);
+    for (int i = 0; i < 20; i++) {
+      work();
+    }
+    assertEquals(0, log.state().facts().dbdMessagesRefused());
+    slurmdbd.refused.clear();
+    slurmdbd.told.clear();
+    work();
+    assertEquals(2, timesTold(MessageType.DBD_STEP_START));
+  }
+
+  private void startScript() {
+    JobId job = submit();
+    log.apply(Scheduler.plan(log.state(), time.now(), Budget.unlimited()).toCommand(time.now()));
+    List<EffectId> launch = log.state().effectsOf(job).stream().map(Effect::id).toList();
+    log.apply(LaunchesSending.builder().time(time.now()).effects(launch).build());
+    log.apply(
+        BatchScriptCompleted.builder()
+            .time(time.now())
+            .jobId(job)
+            .node(NodeName.of("n1"))
+            .caller(Fixture.ROOT)
+            .build());
+  }
+
+  /** slurmdbd asks for a script only in its first answer. */
+  @Test
+  void aScriptIsStoredThoughTheAnswerThatAskedForItWasLost() {
+    ClusterConfig config = log.state().config();
+    Parameter stores = Parameter.builder().name("AccountingStoreFlags").value("job_script").build();
+    List<Parameter> parameters =
+        Stream.concat(config.parameters().stream(), Stream.of(stores)).toList();
+    log.apply(
+        Configure.builder()
+            .time(time.now())
+            .config(config.toBuilder().parameters(parameters).build())
+            .build());
+    log.put(Fixture.batch().build().script(), JobText.ofScript("#!/bin/sh\n"));
+    work();
+    submit();
+    submit();
+    slurmdbd.breaksAfter = MessageType.DBD_JOB_START;
+    work();
+    work();
+    assertEquals(1, timesTold(MessageType.DBD_JOB_HEAVY), "once for both");
+    submit();
+    work();
+    assertEquals(1, timesTold(MessageType.DBD_JOB_HEAVY), "later only if it asks");
   }
 
   @Test
