@@ -345,7 +345,7 @@ final class Slurmctld {
         throw new Refused(
             "this host cannot look up SlurmctldHost "
                 + host.address().getHostString()
-                + ", so it cannot tell what runs there: check DNS or /etc/hosts, and run this again");
+                + ", so it cannot tell what runs there: check DNS or /etc/hosts, or take a host that is gone out of slurm.conf, and run this again");
       }
     }
   }

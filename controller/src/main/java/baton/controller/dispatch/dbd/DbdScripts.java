@@ -13,6 +13,7 @@ import baton.protocol.message.MessageType;
 import baton.protocol.net.frame.Message;
 import baton.protocol.net.frame.PersistentMessage;
 import baton.protocol.type.Bytes;
+import baton.protocol.type.JobId;
 import java.io.IOException;
 import java.util.HashSet;
 import java.util.List;
@@ -23,9 +24,6 @@ import java.util.Set;
 final class DbdScripts {
   private static final long WANTS_ENVIRONMENT = 1L << 6;
   private static final long WANTS_SCRIPT = 1L << 35;
-
-  /** How slurmdbd names a digest: the number of its kind, SHA-256, and a colon. */
-  private static final String DIGEST = "3:";
 
   private final DbdSession session;
   private final ClusterLog log;
@@ -38,31 +36,39 @@ final class DbdScripts {
   }
 
   /**
-   * The answer to a start that slurmdbd may have had before. It would not ask a second time, and no
-   * job with that script would ever have it stored. To send it twice does no harm.
+   * What slurmdbd wants of a job. It keeps each under the digest that the start had, which is of
+   * another kind if slurmctld queued that start.
+   *
+   * @param scriptDigest null if the script is not wanted
+   * @param environmentDigest null if the environment is not wanted
    */
-  static DbdJobId askedAgain(DbdJobId answer, DbdJobStart start) {
-    long wanted =
-        (start.scriptHash() == null ? 0 : WANTS_SCRIPT)
-            | (start.environmentHash() == null ? 0 : WANTS_ENVIRONMENT);
-    return answer.toBuilder().flags(answer.flags() | wanted).build();
+  record Wanted(JobId job, String scriptDigest, String environmentDigest) {
+    /**
+     * @param mayBeRepeated whether slurmdbd may have had this start before. It asks only once, and
+     *     no job with that script would ever have it stored. To send it twice does no harm.
+     */
+    static Wanted of(DbdJobStart start, DbdJobId answer, boolean mayBeRepeated) {
+      boolean script = mayBeRepeated || (answer.flags() & WANTS_SCRIPT) != 0;
+      boolean environment = mayBeRepeated || (answer.flags() & WANTS_ENVIRONMENT) != 0;
+      return new Wanted(
+          start.jobId(),
+          script ? start.scriptHash() : null,
+          environment ? start.environmentHash() : null);
+    }
   }
 
-  /**
-   * Sends what the answers ask for; what cannot be read here is left out. slurmdbd asks once for
-   * each digest.
-   */
-  void sendAsked(ClusterState state, List<DbdJobId> answers) throws IOException {
-    Set<BlobId> sent = new HashSet<>();
-    for (DbdJobId answer : answers) {
-      Job job = state.jobs().get(answer.jobId()).orElse(null);
+  /** Sends each once; what cannot be read here is left out. */
+  void send(ClusterState state, List<Wanted> all) throws IOException {
+    Set<String> scripts = new HashSet<>();
+    Set<String> environments = new HashSet<>();
+    for (Wanted wanted : all) {
+      Job job = state.jobs().get(wanted.job()).orElse(null);
       if (job == null) {
         continue;
       }
-      boolean script = (answer.flags() & WANTS_SCRIPT) != 0 && sent.add(job.request().script());
-      boolean environment =
-          (answer.flags() & WANTS_ENVIRONMENT) != 0 && sent.add(job.request().environment());
-      if (!script && !environment) {
+      String script = unlessSent(wanted.scriptDigest(), scripts);
+      String environment = unlessSent(wanted.environmentDigest(), environments);
+      if (script == null && environment == null) {
         continue;
       }
       Bytes asked;
@@ -76,23 +82,23 @@ final class DbdScripts {
     }
   }
 
-  private Bytes packed(Job job, boolean withScript, boolean withEnvironment) throws IOException {
+  private static String unlessSent(String digest, Set<String> sent) {
+    return digest != null && sent.add(digest) ? digest : null;
+  }
+
+  private Bytes packed(Job job, String scriptDigest, String environmentDigest) throws IOException {
     DbdJobHeavy.Builder content = DbdJobHeavy.builder();
-    if (withScript) {
-      Optional<byte[]> script = content(job.request().script());
-      script.ifPresent(
-          bytes ->
-              content
-                  .script(JobText.toScript(bytes))
-                  .scriptHash(DIGEST + job.request().script().value()));
+    if (scriptDigest != null) {
+      content(job.request().script())
+          .ifPresent(bytes -> content.script(JobText.toScript(bytes)).scriptHash(scriptDigest));
     }
-    if (withEnvironment) {
-      Optional<byte[]> environment = content(job.request().environment());
-      environment.ifPresent(
-          bytes ->
-              content
-                  .environment(String.join("\n", JobText.toEnvironment(bytes)) + "\n")
-                  .environmentHash(DIGEST + job.request().environment().value()));
+    if (environmentDigest != null) {
+      content(job.request().environment())
+          .ifPresent(
+              bytes ->
+                  content
+                      .environment(String.join("\n", JobText.toEnvironment(bytes)) + "\n")
+                      .environmentHash(environmentDigest));
     }
     Message message = new Message(MessageType.DBD_JOB_HEAVY, content.build());
     return PersistentMessage.encode(message, session.release());

@@ -14,6 +14,7 @@ import baton.protocol.message.DbdJobId;
 import baton.protocol.message.DbdJobStart;
 import baton.protocol.message.DbdJobSuspend;
 import baton.protocol.message.DbdMessages;
+import baton.protocol.message.DbdStepStart;
 import baton.protocol.message.MessageType;
 import baton.protocol.message.PersistReturnCode;
 import baton.protocol.net.frame.Message;
@@ -23,6 +24,7 @@ import baton.protocol.type.Release;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Set;
@@ -65,7 +67,7 @@ final class DbdSender {
   private final TimeSource time;
   private final Quarantine quarantine;
 
-  /** Messages that an earlier session may have sent, and whose answers went with it. */
+  /** Messages that slurmdbd may have had, and whose answers were lost or not read. */
   private final Set<DbdMessageId> inDoubt;
 
   private DbdMessageId refused;
@@ -83,7 +85,9 @@ final class DbdSender {
     this.log = log;
     this.commits = commits;
     this.inDoubt =
-        log.state().dbdMessages().keys().stream().limit(MOST_MESSAGES).collect(Collectors.toSet());
+        log.state().dbdMessages().keys().stream()
+            .limit(MOST_MESSAGES)
+            .collect(Collectors.toCollection(HashSet::new));
     this.suspensions = new DbdSuspensions(session);
     this.scripts = new DbdScripts(session, log, quarantine);
   }
@@ -110,7 +114,7 @@ final class DbdSender {
         answers.leaveOut(next.get(0), unsayable);
       }
     }
-    scripts.sendAsked(state, answers.ids); // also for a probe
+    scripts.send(state, answers.wanted); // also for a probe
     if (answers.last == null) {
       return 0;
     }
@@ -193,6 +197,8 @@ final class DbdSender {
     }
     for (int i = 0; i < told.messages().size() && i < next.size(); i++) {
       if (!answers.take(next.get(i), told.messages().get(i))) {
+        // it goes on behind a start that it has refused
+        next.subList(i, next.size()).forEach(unread -> inDoubt.add(unread.id()));
         return;
       }
     }
@@ -230,13 +236,14 @@ final class DbdSender {
 
   /** What became of the messages of one call. */
   private final class Answers {
-    private final List<DbdJobId> ids = new ArrayList<>();
+    private final List<DbdScripts.Wanted> wanted = new ArrayList<>();
     private final List<JobRecordIndex> records = new ArrayList<>();
     private DbdMessageId last;
     private int count;
     private int refused;
 
     private void done(DbdMessage message) {
+      inDoubt.remove(message.id());
       last = message.id();
       count++;
     }
@@ -258,7 +265,12 @@ final class DbdSender {
         code = code(message, session.call(packed(message)));
         refusals = 0;
       }
-      if (code != 0) {
+      if (code != 0 && takesWithoutCommandLine(message)) {
+        LOG.warn(
+            "slurmdbd refuses {} with error {}: it is stored without its command line",
+            whole(message),
+            code);
+      } else if (code != 0) {
         refused++;
         LOG.error("slurmdbd refuses {} with error {}: it is left out", whole(message), code);
       }
@@ -274,6 +286,16 @@ final class DbdSender {
         quarantine.failed(TASK, "the answer to " + whole(message), null, unreadable);
         return 0;
       }
+    }
+
+    /** A step's command line may be more than the database has room for, or can hold. */
+    private boolean takesWithoutCommandLine(DbdMessage refused) throws IOException {
+      if (!(body(refused) instanceof DbdStepStart step) || step.submitLine() == null) {
+        return false;
+      }
+      Message shorter =
+          new Message(MessageType.DBD_STEP_START, step.toBuilder().submitLine(null).build());
+      return code(refused, session.call(PersistentMessage.encode(shorter, session.release()))) == 0;
     }
 
     /** Whether slurmdbd can write. Each try looks further on. */
@@ -296,8 +318,9 @@ final class DbdSender {
       Message told = session.read(answer);
       if (told.body() instanceof DbdJobId id) {
         DbdJobStart start = start(message);
-        boolean mayBeRepeated = start != null && inDoubt.contains(message.id());
-        ids.add(mayBeRepeated ? DbdScripts.askedAgain(id, start) : id);
+        if (start != null) {
+          wanted.add(DbdScripts.Wanted.of(start, id, inDoubt.contains(message.id())));
+        }
         if (id.returnCode() == 0 && id.databaseIndex() != 0) {
           records.add(record(id, start));
         }

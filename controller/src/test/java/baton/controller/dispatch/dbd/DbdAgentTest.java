@@ -36,13 +36,17 @@ import baton.controller.scheduler.Scheduler;
 import baton.protocol.message.AccountingUpdate;
 import baton.protocol.message.AssociationRecord;
 import baton.protocol.message.CoordinatorRecord;
+import baton.protocol.message.DbdJobHeavy;
 import baton.protocol.message.DbdJobStart;
+import baton.protocol.message.DbdStepStart;
 import baton.protocol.message.MessageType;
 import baton.protocol.message.UserDetail;
 import baton.protocol.message.UserRecord;
 import baton.protocol.net.frame.Message;
+import baton.protocol.net.frame.PersistentMessage;
 import baton.protocol.type.Bytes;
 import baton.protocol.type.JobId;
+import baton.protocol.type.Release;
 import baton.protocol.type.Uid;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -225,6 +229,53 @@ class DbdAgentTest {
 
   @Test
   void stepsWaitWhileOnlyTheirTableIsFull() {
+    registerNode();
+    startScript();
+    startScript();
+    slurmdbd.refused.put(MessageType.DBD_STEP_START, SLURM_ERROR);
+    for (int i = 0; i < 20; i++) {
+      work();
+    }
+    assertEquals(0, log.state().facts().dbdMessagesRefused());
+    slurmdbd.refused.clear();
+    slurmdbd.told.clear();
+    work();
+    assertEquals(2, timesTold(MessageType.DBD_STEP_START));
+  }
+
+  @Test
+  void aStepThatIsTooLargeIsStoredWithoutItsCommandLine() {
+    registerNode();
+    submit();
+    DbdStepStart step =
+        DbdStepStart.builder().name("large").submitLine(FakeSlurmdbd.NO_ROOM).build();
+    DbdMessage first = log.state().dbdMessages().values().iterator().next();
+    DbdMessage large = packed(first.id(), MessageType.DBD_STEP_START, step);
+    log.show(state -> state.dbdMessages().contains(first.id()) ? state.with(large) : state);
+    startScript();
+    for (int i = 0; i < 10; i++) {
+      work();
+    }
+    assertTrue(log.state().dbdMessages().isEmpty());
+    assertEquals(0, log.state().facts().dbdMessagesRefused());
+    assertTrue(
+        slurmdbd.told.stream()
+            .anyMatch(
+                told ->
+                    told.body() instanceof DbdStepStart one
+                        && "large".equals(one.name())
+                        && one.submitLine() == null));
+  }
+
+  private static DbdMessage packed(DbdMessageId id, MessageType type, Object body) {
+    return DbdMessage.builder()
+        .id(id)
+        .protocolVersion(Release.V22_05.protocolVersion())
+        .message(PersistentMessage.encode(new Message(type, body), Release.V22_05))
+        .build();
+  }
+
+  private void registerNode() {
     log.apply(
         NodeRegistered.builder()
             .time(time.now())
@@ -238,17 +289,6 @@ class DbdAgentTest {
                     .realMemoryMiB(1000)
                     .build())
             .build());
-    startScript();
-    startScript();
-    slurmdbd.refused.put(MessageType.DBD_STEP_START, SLURM_ERROR);
-    for (int i = 0; i < 20; i++) {
-      work();
-    }
-    assertEquals(0, log.state().facts().dbdMessagesRefused());
-    slurmdbd.refused.clear();
-    slurmdbd.told.clear();
-    work();
-    assertEquals(2, timesTold(MessageType.DBD_STEP_START));
   }
 
   private void startScript() {
@@ -268,6 +308,19 @@ class DbdAgentTest {
   /** slurmdbd asks for a script only in its first answer. */
   @Test
   void aScriptIsStoredThoughTheAnswerThatAskedForItWasLost() {
+    storeScripts();
+    submit();
+    submit();
+    slurmdbd.breaksAfter = MessageType.DBD_JOB_START;
+    work();
+    work();
+    assertEquals(1, timesTold(MessageType.DBD_JOB_HEAVY), "once for both");
+    submit();
+    work();
+    assertEquals(1, timesTold(MessageType.DBD_JOB_HEAVY), "later only if it asks");
+  }
+
+  private void storeScripts() {
     ClusterConfig config = log.state().config();
     Parameter stores = Parameter.builder().name("AccountingStoreFlags").value("job_script").build();
     List<Parameter> parameters =
@@ -279,15 +332,38 @@ class DbdAgentTest {
             .build());
     log.put(Fixture.batch().build().script(), JobText.ofScript("#!/bin/sh\n"));
     work();
+  }
+
+  @Test
+  void soIsOneWhoseAnswerCameBehindARefusal() {
+    storeScripts();
     submit();
+    slurmdbd.refusedJobs.add(submit());
     submit();
-    slurmdbd.breaksAfter = MessageType.DBD_JOB_START;
+    work();
+    slurmdbd.refusedJobs.clear();
+    work();
+    assertEquals(1, timesTold(MessageType.DBD_JOB_HEAVY));
+  }
+
+  /** As one that slurmctld had queued at a takeover. */
+  @Test
+  void aScriptIsStoredUnderTheDigestThatItsStartHad() {
+    storeScripts();
+    JobId job = submit();
+    work();
+    DbdJobStart start = DbdJobStart.builder().jobId(job).scriptHash("2:0e59").build();
+    DbdMessage queued = packed(DbdMessageId.of(99), MessageType.DBD_JOB_START, start);
+    log.show(state -> timesTold(MessageType.DBD_JOB_HEAVY) == 0 ? state.with(queued) : state);
+    slurmdbd.restarts++;
     work();
     work();
-    assertEquals(1, timesTold(MessageType.DBD_JOB_HEAVY), "once for both");
-    submit();
-    work();
-    assertEquals(1, timesTold(MessageType.DBD_JOB_HEAVY), "later only if it asks");
+    assertEquals(
+        List.of("2:0e59"),
+        slurmdbd.told.stream()
+            .filter(message -> message.type() == MessageType.DBD_JOB_HEAVY)
+            .map(message -> ((DbdJobHeavy) message.body()).scriptHash())
+            .toList());
   }
 
   @Test

@@ -8,6 +8,7 @@ import baton.protocol.message.DbdJobStart;
 import baton.protocol.message.DbdMessages;
 import baton.protocol.message.DbdQosList;
 import baton.protocol.message.DbdResourceList;
+import baton.protocol.message.DbdStepStart;
 import baton.protocol.message.DbdTresList;
 import baton.protocol.message.DbdUserList;
 import baton.protocol.message.DbdWckeyList;
@@ -30,6 +31,9 @@ import java.util.Set;
 
 /** Answers as slurmdbd does, and notes what it was told. What goes wrong is set by the test. */
 public final class FakeSlurmdbd implements Slurmdbd {
+  /** A step with this command line is refused. */
+  static final String NO_ROOM = "srun with a long line";
+
   public final List<Message> told = new ArrayList<>();
   final Map<MessageType, Long> refused = new HashMap<>();
 
@@ -119,7 +123,8 @@ public final class FakeSlurmdbd implements Slurmdbd {
       if (refused.containsKey(message.type())) {
         return returnCode(refused.get(message.type()));
       }
-      if (isOfRefusedJob(message)) {
+      if (isOfRefusedJob(message)
+          || (message.body() instanceof DbdStepStart step && NO_ROOM.equals(step.submitLine()))) {
         return returnCode(1);
       }
       return switch (message.type()) {
