@@ -99,6 +99,8 @@ public final class Handback {
     if (given && StateSwap.isUsed(move.site().state())) {
       move.say("slurmctld has run on with what was handed back");
       start(System.nanoTime());
+      new UncertainLaunches(move).tellLeft(before);
+      last = Optional.of(before);
     } else {
       StateSwap ahead = move.site().swap();
       try (FetchedBlobs blobs = new FetchedBlobs(move.controllers()::blob)) {

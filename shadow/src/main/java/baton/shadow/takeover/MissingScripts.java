@@ -11,15 +11,13 @@ import baton.controller.model.NodeName;
 import baton.protocol.message.MessageType;
 import baton.protocol.net.client.Replied;
 import baton.protocol.net.frame.Message;
-import baton.protocol.type.JobId;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
-import java.util.TreeMap;
+import java.util.TreeSet;
 
 /**
  * Batch jobs whose node had not said whether it has the script when the controllers ended their
@@ -45,7 +43,8 @@ final class MissingScripts {
   }
 
   private final Move move;
-  private final Map<NodeName, JobId> open;
+  private final Set<NodeName> open = new TreeSet<>();
+  private final List<String> jobs = new ArrayList<>();
 
   /** Those of them that slurmctld ends. */
   private final List<String> onlyOnce = new ArrayList<>();
@@ -58,13 +57,13 @@ final class MissingScripts {
   MissingScripts(Move move, ClusterState last) {
     this.move = move;
     this.state = last;
-    this.open = new TreeMap<>();
     for (Job job : last.jobs().values()) {
       if (JobLifecycle.isRunning(job)
           && (isInDoubt(job) || UnseenScript.isMissed(last.config(), job))
           && job.batchHost() != null
           && !UnseenScript.mayHaveEnded(last.facts(), job)) {
-        open.putIfAbsent(job.batchHost(), job.id());
+        open.add(job.batchHost());
+        jobs.add(job.id().toString());
         if (!job.request().requeue()) {
           onlyOnce.add(job.id().toString());
         }
@@ -99,13 +98,14 @@ final class MissingScripts {
       return;
     }
     move.say(
-        "%s has not confirmed the start of job %s. slurmctld runs the cluster; in %d s it is"
-            + " made to check whether the job has started",
-        nodes(), open.values().iterator().next(), mayStart.toSeconds());
+        "%s has not confirmed the start of %s. slurmctld runs the cluster; in %d s it is made to"
+            + " check that. If you interrupt this, or one ends as TIMEOUT first, look for its output,"
+            + " and requeue or submit again what has none",
+        nodes(), HandMadePartitions.list("job", jobs), mayStart.toSeconds());
     Thread.sleep(mayStart.toMillis());
     long end = System.nanoTime() + MOST.toNanos();
     while (true) {
-      for (NodeName name : new HashSet<>(open.keySet())) {
+      for (NodeName name : new HashSet<>(open)) {
         Node node = state.nodes().get(name).orElse(null);
         if (node == null || question.ask(node)) {
           open.remove(name);
@@ -129,11 +129,10 @@ final class MissingScripts {
   }
 
   private String nodes() {
-    Set<NodeName> names = open.keySet();
-    NodeName first = names.iterator().next();
-    return names.size() == 1
+    NodeName first = open.iterator().next();
+    return open.size() == 1
         ? "node " + first
-        : "node " + first + " and " + (names.size() - 1) + " more";
+        : "node " + first + " and " + (open.size() - 1) + " more";
   }
 
   private boolean ask(Node node) {

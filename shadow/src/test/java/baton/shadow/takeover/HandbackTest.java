@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import baton.controller.lifecycle.job.JobLifecycle;
 import baton.controller.model.Allocation;
 import baton.controller.model.BlobId;
+import baton.controller.model.ClusterState;
 import baton.controller.model.HeldGres;
 import baton.controller.model.Job;
 import baton.controller.model.JobRequest;
@@ -25,6 +26,8 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.FileTime;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -322,6 +325,26 @@ final class HandbackTest {
     assertTrue(said.indexOf(wait) < said.indexOf("they can be given to slurmctld"), said);
     assertFalse(said.contains("not known whether"), said);
     assertTrue(site.isRunning());
+  }
+
+  /** The first one was killed while slurmctld started. */
+  @Test
+  void aSecondHandbackStillLooksForLaunchesThatNeverArrived() throws Exception {
+    new Takeover(site.move()).run(false);
+    ClusterState given = PlayedSite.launching(site.move().controllers().state());
+    handBack();
+    Files.setLastModifiedTime(
+        site.state.resolve("job_state"), FileTime.from(Instant.now().plusSeconds(60)));
+    site.view =
+        state -> given.with(given.facts().toBuilder().ownership(Ownership.HANDED_BACK).build());
+    site.heard =
+        step -> {
+          if (step.contains("has not confirmed the start of job")) {
+            Thread.currentThread().interrupt(); // no node would answer
+          }
+        };
+    assertThrows(InterruptedException.class, this::handBack, site::said);
+    assertTrue(site.said().contains("slurmctld has run on"), site::said);
   }
 
   @Test
