@@ -69,6 +69,23 @@ final class LaunchTest extends DispatcherScene {
     assertEquals(launches().get(0).message(), launches().get(1).message());
   }
 
+  /** It would use up its time limit, and end as TIMEOUT without having run. */
+  @Test
+  void aJobWhoseNodeKeepsRefusingIsQueuedAgainWithinHalfAMinute() {
+    JobId id = startJob();
+    work();
+    int refused = 0;
+    for (int second = 0; second < 30; second++) {
+      while (refused < launches().size()) {
+        launches().get(refused++).fail(Reason.REFUSED);
+        work();
+      }
+      pass(1);
+    }
+    assertEquals(JobState.PENDING, job(id).state());
+    assertTrue(asked.contains(N1), "no further job is to go there");
+  }
+
   /** What the state says now counts, though the news of it is still on its way here. */
   @Test
   void whatWasCancelledMeanwhileIsNotSentAgain() {

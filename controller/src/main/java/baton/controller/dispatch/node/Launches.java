@@ -57,6 +57,12 @@ public final class Launches {
   /** How often in a row the message for a launch may fail to be made: for a minute. */
   private static final int MOST_UNMADE = 10;
 
+  /**
+   * Of a launch that does not get to its node: they take 25 seconds, in which a slurmd can restart.
+   * The job's time runs meanwhile, and the shortest limit is a minute.
+   */
+  private static final int MOST_RETRIES = 6;
+
   private final ClusterLog log;
   private final Submitter submitter;
   private final NodeChannel channel;
@@ -230,7 +236,7 @@ public final class Launches {
     Optional<NodeTarget> target = targets.target(state, launch.node);
     if (target.isEmpty()) {
       LOG.warn("job {}: the address of {} cannot be looked up", launch.jobId, launch.node);
-      backOff(launch, now);
+      notSent(launch, now);
       return;
     }
     Message message;
@@ -290,11 +296,21 @@ public final class Launches {
         return;
       }
       launch.stage = Launch.Stage.READY;
-      backOff(launch, now);
+      notSent(launch, now);
       return;
     }
     launch.stage = Launch.Stage.UNCERTAIN;
     wonder(log.state(), launch, true, now);
+  }
+
+  /** It certainly has not arrived: it is tried again, or the job goes back into the queue. */
+  private void notSent(Launch launch, long now) {
+    if (launch.failures < MOST_RETRIES) {
+      backOff(launch, now);
+    } else {
+      askNode.accept(launch.node); // if it is dead, no further job is to go there
+      giveUp(launch, "its launch does not arrive");
+    }
   }
 
   private void wonder(ClusterState state, Launch launch, boolean own, long now) {
