@@ -86,6 +86,23 @@ final class LaunchTest extends DispatcherScene {
     assertTrue(asked.contains(N1), "no further job is to go there");
   }
 
+  @Test
+  void soIsARestartedOneWhoseNodeSaysNothingOfItsLastRun() {
+    JobId id = runJob();
+    log.apply(RequeueJob.builder().time(time.now()).caller(ROOT).jobId(id).build());
+    work();
+    channel.last(MessageType.REQUEST_TERMINATE_JOB).answer(0);
+    work();
+    endEpilog(id);
+    pass(130);
+    plan();
+    pass(20);
+    assertEquals(JobState.RUNNING, job(id).state());
+    pass(10);
+    assertEquals(JobState.PENDING, job(id).state());
+    assertEquals(1, launches().size());
+  }
+
   /** What the state says now counts, though the news of it is still on its way here. */
   @Test
   void whatWasCancelledMeanwhileIsNotSentAgain() {

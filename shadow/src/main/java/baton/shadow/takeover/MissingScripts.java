@@ -101,7 +101,9 @@ final class MissingScripts {
         "%s has not confirmed the start of %s. slurmctld runs the cluster; in %d s it is made to"
             + " check that. If you interrupt this, or one ends as TIMEOUT first, look for its output,"
             + " and requeue or submit again what has none",
-        nodes(), HandMadePartitions.list("job", jobs), mayStart.toSeconds());
+        nodes(),
+        (jobs.size() == 1 ? "job " : "jobs ") + String.join(", ", jobs),
+        mayStart.toSeconds());
     Thread.sleep(mayStart.toMillis());
     long end = System.nanoTime() + MOST.toNanos();
     while (true) {

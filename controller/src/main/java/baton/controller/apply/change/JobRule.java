@@ -179,7 +179,10 @@ public enum JobRule implements Rule {
   IMPORTED_LAUNCHES_MAY_BE_SENT(Format.V5),
 
   /** EnforcePartLimits holds for time and nodes also while a partition is down. */
-  DOWN_PARTITIONS_ENFORCE_LIMITS(Format.V5);
+  DOWN_PARTITIONS_ENFORCE_LIMITS(Format.V5),
+
+  /** A job whose launch waits for a silent node is queued again; it ran into its time limit. */
+  UNMARKED_LAUNCHES_CAN_BE_GIVEN_UP(Format.V5);
 
   private final Format since;
 

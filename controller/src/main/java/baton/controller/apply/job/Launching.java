@@ -86,13 +86,25 @@ public final class Launching {
    * there, so that it can never start later, and only then is the job queued again.
    */
   public static Reply lost(Change change, LaunchLost command) {
-    Job job = inDoubt(change, change.effect(command.effectId()));
+    Effect effect = change.effect(command.effectId());
+    Job job = isUnmarked(change, effect) ? change.job(effect.jobId()) : inDoubt(change, effect);
     if (job == null || UnsavedWork.holdIfUnsent(change, job)) {
       return Reply.ACCEPTED;
     }
     Job again = NextRun.counted(change, job).build();
     Ending.end(change, again, JobState.PENDING, EffectKind.TERMINATE_JOB);
     return Reply.ACCEPTED;
+  }
+
+  /** A restarted job's launch is marked only once its node has said that the last run is gone. */
+  private static boolean isUnmarked(Change change, Effect effect) {
+    Job job = effect == null ? null : change.job(effect.jobId());
+    return change.follows(JobRule.UNMARKED_LAUNCHES_CAN_BE_GIVEN_UP)
+        && job != null
+        && effect.kind() == EffectKind.LAUNCH_BATCH
+        && job.launchState() == LaunchState.OWED
+        && job.restartCount() > 0
+        && JobLifecycle.isRunning(job);
   }
 
   public static Reply launchAnswered(Change change, BatchLaunchAnswered command) {

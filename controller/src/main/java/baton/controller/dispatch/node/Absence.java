@@ -28,6 +28,7 @@ final class Absence {
   private final Consumer<NodeName> askNode;
   private boolean asked;
   private NodeRegistration shown;
+  private long askedNanos;
   private long askNanos;
   private long restNanos = FIRST_ASK_NANOS;
 
@@ -61,6 +62,7 @@ final class Absence {
     NodeRegistration last = lastWord(state, node);
     if (!asked) {
       asked = true;
+      askedNanos = now;
       shown = last;
     } else if (!Objects.equals(last, shown) && last.runningSteps().stream().noneMatch(there)) {
       return true;
@@ -71,5 +73,12 @@ final class Absence {
     restNanos = Math.min(2 * restNanos, LAST_ASK_NANOS);
     askNode.accept(node);
     return false;
+  }
+
+  /** Whether the node has said nothing at all for so long since it was first asked. */
+  boolean isSilentFor(Duration time, ClusterState state, long now) {
+    return asked
+        && now - askedNanos >= time.toNanos()
+        && Objects.equals(lastWord(state, node), shown);
   }
 }

@@ -1,11 +1,13 @@
 package baton.controller.dispatch.node;
 
+import baton.controller.apply.change.JobRule;
 import baton.controller.model.ClusterState;
 import baton.controller.model.Effect;
 import baton.controller.model.EffectId;
 import baton.controller.model.NodeName;
 import baton.controller.model.machine.ControllerProcess;
 import baton.protocol.type.JobId;
+import java.time.Duration;
 import java.util.function.Consumer;
 
 /** One launch that is owed, as {@link Launches} knows it. For the dispatcher's thread alone. */
@@ -27,6 +29,9 @@ final class Launch {
     /** What became of it is on its way into the log. */
     TOLD
   }
+
+  /** As long as a launch that is refused is tried again. */
+  private static final Duration WORD_WITHIN = Duration.ofSeconds(25);
 
   final EffectId effectId;
   final JobId jobId;
@@ -77,5 +82,12 @@ final class Launch {
       earlier = Absence.ofScript(jobId, node, askNode);
     }
     return !earlier.isTold(state, now);
+  }
+
+  /** Whether it has waited in vain for its node's word, while the job's time runs. */
+  boolean isUnanswered(ClusterState state, long now) {
+    return earlier != null
+        && JobRule.UNMARKED_LAUNCHES_CAN_BE_GIVEN_UP.holdsIn(state)
+        && earlier.isSilentFor(WORD_WITHIN, state, now);
   }
 }

@@ -209,7 +209,11 @@ public final class Launches {
 
   private void act(ClusterState state, Launch launch, long now) {
     if (launch.stage == Launch.Stage.NEW) {
-      marks.add(launch);
+      if (launch.isUnanswered(state, now)) {
+        giveUp(launch, "no word of its last run");
+      } else {
+        marks.add(launch);
+      }
       return;
     }
     if (!state.effects().contains(launch.effectId)) {
