@@ -10,7 +10,9 @@ import baton.controller.fault.Quarantine;
 import baton.controller.fault.RecordingFaultHandler;
 import baton.controller.journal.Submitter;
 import baton.controller.model.ClusterState;
+import baton.controller.model.Effect;
 import baton.controller.model.EffectId;
+import baton.controller.model.EffectKind;
 import java.util.List;
 
 /** Programs that the leader runs, of which many may be owed at once. */
@@ -27,7 +29,7 @@ final class OwedPrograms {
                 HandTime time = new HandTime();
                 ScriptDebts debts = debts(state, time);
                 for (int i = 1; i <= size; i++) {
-                  debts.see(EffectId.of(i));
+                  debts.see(Effect.builder().id(EffectId.of(i)).kind(EffectKind.SEND_MAIL).build());
                 }
                 for (int i = 1; i <= size; i++) {
                   debts.forget(EffectId.of(i));
