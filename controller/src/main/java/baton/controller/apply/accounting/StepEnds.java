@@ -60,6 +60,9 @@ public final class StepEnds {
     if (command.firstNode() > command.lastNode() || command.lastNode() >= nodes) {
       return;
     }
+    if (isRepeated(change, exited, command)) {
+      return;
+    }
     exited.set((int) command.firstNode(), (int) command.lastNode() + 1);
     StepUsage usage = StepUsages.plus(job.externUsage(), command.usage());
     change.put(job.toBuilder().externExited(BitString.of(nodes, exited)).externUsage(usage));
@@ -70,6 +73,12 @@ public final class StepEnds {
           StepRecords.externComplete(
               change.state(), counted, command.waitStatus(), usage, change.now()));
     }
+  }
+
+  /** slurmstepd reports again if it gets no answer, as in a failover. */
+  public static boolean isRepeated(Change change, BitSet exited, StepCompleted command) {
+    return change.follows(StepRule.REPEATED_ENDS_COUNT_ONCE)
+        && exited.nextClearBit((int) command.firstNode()) > command.lastNode();
   }
 
   /** Nodes report by the ranks that they had before the job lost any. */

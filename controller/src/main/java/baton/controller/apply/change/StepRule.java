@@ -41,7 +41,10 @@ public enum StepRule implements Rule {
   ABORTS_MAY_SUCCEED(Format.V5),
 
   /** A job keeps --stepmgr where slurmctld would, for a handback; it was dropped. */
-  STEP_MANAGERS_ARE_KEPT(Format.V5);
+  STEP_MANAGERS_ARE_KEPT(Format.V5),
+
+  /** A node's report of a step's end counts once; a repeated one added its usage again. */
+  REPEATED_ENDS_COUNT_ONCE(Format.V5);
 
   private final Format since;
 

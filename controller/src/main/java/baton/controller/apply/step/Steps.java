@@ -62,6 +62,9 @@ public final class Steps {
       return Reply.rejected(SlurmError.EINVAL);
     }
     BitSet exited = exited(step);
+    if (StepEnds.isRepeated(change, exited, command)) {
+      return Reply.ACCEPTED;
+    }
     exited.set((int) command.firstNode(), (int) command.lastNode() + 1);
     boolean forgiven = StepSignals.mayBeKilled(change, step) && isBySignal(command.waitStatus());
     goOnOrEnd(

@@ -39,6 +39,7 @@ import java.util.Map;
 public final class StepRecords {
   private static final long EXTERN = baton.protocol.type.StepId.EXTERN.value();
   private static final long BATCH = baton.protocol.type.StepId.BATCH.value();
+  private static final long INTERACTIVE = baton.protocol.type.StepId.INTERACTIVE.value();
 
   private static final Uid NOBODY = Uid.of(NoVal.INFINITE);
 
@@ -65,9 +66,16 @@ public final class StepRecords {
         .taskDistribution(step.taskDistribution())
         .taskCount(step.taskCount())
         .timeLimit(step.timeLimitMinutes())
-        .allocatedTres(
-            TresNumbers.of(NodeResources.heldBy(step), OtherTres.of(state.accounting(), step)))
+        .allocatedTres(TresNumbers.of(held(state, step), OtherTres.of(state.accounting(), step)))
         .build();
+  }
+
+  /** The shell of salloc asks for no CPUs, and has those of the job on its node. */
+  private static Tres held(ClusterState state, Step step) {
+    boolean isShell = step.stepId() == INTERACTIVE && state.facts().format().atLeast(Format.V5);
+    return isShell
+        ? Tres.sum(step.shares(), share -> NodeResources.heldBy(share).counted())
+        : NodeResources.heldBy(step);
   }
 
   /** A step of srun has ended. slurmdbd records one without an exit code as cancelled. */

@@ -135,6 +135,27 @@ final class LostStepNodesTest {
     assertEquals(List.of(0L), recordedExitCodes(StepId.EXTERN.value()));
   }
 
+  /** Its first report was committed, and the answer was lost. */
+  @Test
+  void anEndThatIsReportedTwiceIsRecordedOnce() {
+    cluster.configure(config -> config.prologFlags(ALLOC_AND_CONTAIN));
+    JobId job = started(1);
+    ends(job, StepId.EXTERN.value(), 0);
+    ends(job, StepId.EXTERN.value(), 0);
+    assertEquals(List.of(0L), recordedExitCodes(StepId.EXTERN.value()));
+  }
+
+  @Test
+  void soIsThatOfOneOfAStepsNodes() {
+    JobId job = started(2);
+    srun(job, 2);
+    ends(job, 0, 0);
+    List<Step> once = List.copyOf(cluster.state().stepsOf(job));
+    cluster.pass(5);
+    ends(job, 0, 0);
+    assertEquals(once, List.copyOf(cluster.state().stepsOf(job)));
+  }
+
   @Test
   void aLaterStepEndsInTheRecordThatItBeganIn() {
     cluster.configure(config -> config.release("26.05"));
