@@ -23,6 +23,7 @@ import baton.controller.model.flag.ReservationFlag;
 import baton.controller.query.Asker;
 import baton.controller.query.JobAnswers;
 import baton.importer.map.accounting.CountedTres;
+import baton.importer.map.device.UnsavedDevices;
 import baton.importer.state.Fault;
 import baton.importer.state.StateFormats;
 import baton.protocol.message.QosRecord;

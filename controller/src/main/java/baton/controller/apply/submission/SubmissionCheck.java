@@ -29,7 +29,6 @@ import baton.protocol.error.SlurmError;
 import baton.protocol.type.Behaviour;
 import baton.protocol.type.NoVal;
 import baton.protocol.type.Release;
-import java.time.Instant;
 import java.util.BitSet;
 import java.util.HashSet;
 import java.util.List;
@@ -40,7 +39,6 @@ import java.util.Set;
  * Whether a request makes sense, and whether a partition lets it in: slurmctld's checks, in order.
  */
 public final class SubmissionCheck {
-  private static final int SECONDS_PER_MINUTE = 60;
 
   /** PrologFlags=X11. */
   private static final int PROLOG_X11 = 0x10;
@@ -165,7 +163,7 @@ public final class SubmissionCheck {
     if (enforced && !any) {
       return last;
     }
-    return widestLimits(change, request, whose.qos(), names);
+    return WidestLimits.refusal(change, request, whose.qos(), names);
   }
 
   private static SlurmError refusal(
@@ -207,66 +205,6 @@ public final class SubmissionCheck {
     }
     boolean refused = enforced == ALL_LIMITS ? out > 0 : out == names.size();
     return refused ? last : null;
-  }
-
-  /** Checks a job against the most that any of its partitions allows. */
-  private static SlurmError widestLimits(
-      Change change, JobRequest request, QosId qos, List<PartitionName> names) {
-    long most = 0;
-    long mostNodes = 1;
-    for (PartitionName name : names) {
-      Partition partition = JobsPartition.of(change.state(), request, qos, change.partition(name));
-      most = Math.max(most, partition.maxTimeMinutes());
-      mostNodes = Math.max(mostNodes, partition.maxNodes());
-    }
-    // a partition that is down has checked neither
-    boolean enforced =
-        change.config().enforcePartLimits() != 0
-            && change.follows(JobRule.DOWN_PARTITIONS_ENFORCE_LIMITS);
-    if (enforced && request.minNodes() > mostNodes) {
-      return SlurmError.ESLURM_INVALID_NODE_COUNT;
-    }
-    boolean unlimited = request.timeLimitMinutes() == NoVal.NO_VAL;
-    if (enforced
-        && !unlimited
-        && request.timeMinMinutes() == 0
-        && request.timeLimitMinutes() > most) {
-      return SlurmError.ESLURM_INVALID_TIME_LIMIT;
-    }
-    if (unlimited && change.partition(names.get(0)).defaultTimeMinutes() == 0) {
-      return SlurmError.ESLURM_INVALID_TIME_LIMIT;
-    }
-    if (request.timeMinMinutes() > most
-        || (!unlimited && request.timeMinMinutes() > request.timeLimitMinutes())) {
-      return SlurmError.ESLURM_INVALID_TIME_MIN_LIMIT;
-    }
-    return request.deadline() == null ? null : deadline(change, request);
-  }
-
-  /** The least time that a job asked for must fit before its deadline if it starts now. */
-  private static SlurmError deadline(Change change, JobRequest request) {
-    Instant now = change.now();
-    long least = request.timeMinMinutes();
-    if (request.deadline().isBefore(now)) {
-      return SlurmError.ESLURM_INVALID_TIME_LIMIT;
-    }
-    if (least != 0 && request.deadline().isBefore(now.plusSeconds(least * SECONDS_PER_MINUTE))) {
-      return SlurmError.ESLURM_INVALID_TIME_MIN_LIMIT;
-    }
-    long limit = request.timeLimitMinutes();
-    boolean judged = least == 0 && limit != NoVal.NO_VAL;
-    return judged
-            && Behaviour.TIME_LIMITS_MEET_DEADLINES.in(StandIn.of(change.config()))
-            && request
-                .deadline()
-                .isBefore(earliest(request, now).plusSeconds(limit * SECONDS_PER_MINUTE))
-        ? SlurmError.ESLURM_INVALID_TIME_LIMIT
-        : null;
-  }
-
-  private static Instant earliest(JobRequest request, Instant now) {
-    Instant begin = request.beginTime();
-    return begin == null || begin.isBefore(now) ? now : begin;
   }
 
   /** Checks that come once the partitions are known. */

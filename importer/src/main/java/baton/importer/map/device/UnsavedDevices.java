@@ -1,4 +1,4 @@
-package baton.importer.map;
+package baton.importer.map.device;
 
 import baton.controller.lifecycle.node.NodeLifecycle;
 import baton.controller.lifecycle.reservation.Reservations;
@@ -17,13 +17,13 @@ import java.util.Set;
  * saves none. Started with -R, slurmctld would use such a node at once, and start jobs there
  * without the devices that they asked for. It leaves a node alone that is saved as not responding.
  */
-final class UnsavedDevices {
+public final class UnsavedDevices {
   private final ClusterState state;
 
   /** A reservation that did not name its nodes gives up those that do not respond, for good. */
   private final Set<NodeName> replaceable = new HashSet<>();
 
-  UnsavedDevices(ClusterState state) {
+  public UnsavedDevices(ClusterState state) {
     this.state = state;
     state.reservations().values().stream()
         .filter(one -> !Reservations.has(one, ReservationFlag.NAMED_NODES))
@@ -32,7 +32,7 @@ final class UnsavedDevices {
   }
 
   /** Whether a node is to be saved as not responding. */
-  boolean mustRegisterFirst(Node now, SavedNode saved) {
+  public boolean mustRegisterFirst(Node now, SavedNode saved) {
     if (now.registration().isEmpty()
         || !NodeLifecycle.isAvailable(now)
         || replaceable.contains(now.name())) {

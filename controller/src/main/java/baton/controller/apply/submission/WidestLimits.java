@@ -1,0 +1,82 @@
+package baton.controller.apply.submission;
+
+import baton.controller.apply.change.Change;
+import baton.controller.apply.change.JobRule;
+import baton.controller.lifecycle.StandIn;
+import baton.controller.lifecycle.partition.JobsPartition;
+import baton.controller.model.JobRequest;
+import baton.controller.model.Partition;
+import baton.controller.model.PartitionName;
+import baton.controller.model.accounting.QosId;
+import baton.protocol.error.SlurmError;
+import baton.protocol.type.Behaviour;
+import baton.protocol.type.NoVal;
+import java.time.Instant;
+import java.util.List;
+
+/** Checks the time and nodes of a new job against the most that any of its partitions allows. */
+final class WidestLimits {
+  private static final int SECONDS_PER_MINUTE = 60;
+
+  private WidestLimits() {}
+
+  /** Returns why the job is refused; null if it is not. */
+  static SlurmError refusal(
+      Change change, JobRequest request, QosId qos, List<PartitionName> names) {
+    long most = 0;
+    long mostNodes = 1;
+    for (PartitionName name : names) {
+      Partition partition = JobsPartition.of(change.state(), request, qos, change.partition(name));
+      most = Math.max(most, partition.maxTimeMinutes());
+      mostNodes = Math.max(mostNodes, partition.maxNodes());
+    }
+    // a partition that is down has checked neither
+    boolean enforced =
+        change.config().enforcePartLimits() != 0
+            && change.follows(JobRule.DOWN_PARTITIONS_ENFORCE_LIMITS);
+    if (enforced && request.minNodes() > mostNodes) {
+      return SlurmError.ESLURM_INVALID_NODE_COUNT;
+    }
+    boolean unlimited = request.timeLimitMinutes() == NoVal.NO_VAL;
+    if (enforced
+        && !unlimited
+        && request.timeMinMinutes() == 0
+        && request.timeLimitMinutes() > most) {
+      return SlurmError.ESLURM_INVALID_TIME_LIMIT;
+    }
+    if (unlimited && change.partition(names.get(0)).defaultTimeMinutes() == 0) {
+      return SlurmError.ESLURM_INVALID_TIME_LIMIT;
+    }
+    if (request.timeMinMinutes() > most
+        || (!unlimited && request.timeMinMinutes() > request.timeLimitMinutes())) {
+      return SlurmError.ESLURM_INVALID_TIME_MIN_LIMIT;
+    }
+    return request.deadline() == null ? null : deadline(change, request);
+  }
+
+  /** The least time that a job asked for must fit before its deadline if it starts now. */
+  private static SlurmError deadline(Change change, JobRequest request) {
+    Instant now = change.now();
+    long least = request.timeMinMinutes();
+    if (request.deadline().isBefore(now)) {
+      return SlurmError.ESLURM_INVALID_TIME_LIMIT;
+    }
+    if (least != 0 && request.deadline().isBefore(now.plusSeconds(least * SECONDS_PER_MINUTE))) {
+      return SlurmError.ESLURM_INVALID_TIME_MIN_LIMIT;
+    }
+    long limit = request.timeLimitMinutes();
+    boolean judged = least == 0 && limit != NoVal.NO_VAL;
+    return judged
+            && Behaviour.TIME_LIMITS_MEET_DEADLINES.in(StandIn.of(change.config()))
+            && request
+                .deadline()
+                .isBefore(earliest(request, now).plusSeconds(limit * SECONDS_PER_MINUTE))
+        ? SlurmError.ESLURM_INVALID_TIME_LIMIT
+        : null;
+  }
+
+  private static Instant earliest(JobRequest request, Instant now) {
+    Instant begin = request.beginTime();
+    return begin == null || begin.isBefore(now) ? now : begin;
+  }
+}
