@@ -1,9 +1,11 @@
 package baton.controller.dispatch.dbd;
 
+import baton.controller.lifecycle.accounting.PackedMessages;
 import baton.controller.model.DbdMessage;
 import baton.protocol.message.DbdJobStart;
 import baton.protocol.message.DbdStepComplete;
 import baton.protocol.message.DbdStepStart;
+import baton.protocol.message.MessageType;
 import baton.protocol.type.JobId;
 import java.util.HashMap;
 import java.util.List;
@@ -35,7 +37,11 @@ final class WriteProbe {
     List<DbdMessage> probe = List.of();
     int found = 0;
     for (DbdMessage other : later) {
-      Object told = body.apply(other);
+      // the queue may be long, and most of it is of no use here
+      MessageType type = PackedMessages.type(other).orElse(null);
+      boolean isOfUse =
+          type == MessageType.DBD_JOB_START || (isOfStep && type == MessageType.DBD_STEP_START);
+      Object told = isOfUse ? body.apply(other) : null;
       if (told instanceof DbdJobStart start && isOfStep) {
         starts.put(start.jobId(), other);
       } else if (told instanceof DbdJobStart start && !start.jobId().equals(own)) {
