@@ -1,6 +1,7 @@
 package baton.controller.dispatch.node;
 
 import baton.controller.lifecycle.job.LateLaunch;
+import baton.controller.lifecycle.job.UnseenScript;
 import baton.controller.model.ClusterConfig;
 import baton.controller.model.ClusterState;
 import baton.controller.model.NodeName;
@@ -50,11 +51,8 @@ final class Doubt {
   /** What a script may need on its node before anybody can see it. */
   static Duration preparation(ClusterConfig config) {
     return Duration.ofSeconds(
-        config.batchStartTimeoutSeconds() + (hasProlog(config) ? PREPARATION_SECONDS : 0));
-  }
-
-  static boolean hasProlog(ClusterConfig config) {
-    return config.hasProlog() || config.prologFlags() != 0;
+        config.batchStartTimeoutSeconds()
+            + (UnseenScript.mayHideBehindProlog(config) ? PREPARATION_SECONDS : 0));
   }
 
   /** True when the script will not appear any more; until then, asks the node what it runs. */

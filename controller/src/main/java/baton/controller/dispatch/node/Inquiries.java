@@ -6,6 +6,7 @@ import baton.controller.dispatch.node.ScriptSearch.Finding;
 import baton.controller.fault.Quarantine;
 import baton.controller.journal.ClusterLog;
 import baton.controller.journal.Submitter;
+import baton.controller.lifecycle.job.UnseenScript;
 import baton.controller.model.ClusterConfig;
 import baton.controller.model.ClusterState;
 import baton.controller.model.Job;
@@ -110,7 +111,7 @@ final class Inquiries {
     Inquiry inquiry = launch.inquiry;
     ClusterConfig config = state.config();
     boolean nothingLate = state.jobs().require(launch.jobId).nothingLate();
-    if (nothingLate && !Doubt.hasProlog(config)) {
+    if (nothingLate && !UnseenScript.mayHideBehindProlog(config)) {
       if (inquiry.search == null) {
         Duration slow =
             inquiry.slow ? Duration.ofSeconds(config.batchStartTimeoutSeconds()) : Duration.ZERO;

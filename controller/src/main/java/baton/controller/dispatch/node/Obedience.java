@@ -1,6 +1,7 @@
 package baton.controller.dispatch.node;
 
 import baton.controller.lifecycle.job.LateLaunch;
+import baton.controller.lifecycle.job.UnseenScript;
 import baton.controller.model.ClusterState;
 import baton.controller.model.NodeName;
 import baton.protocol.type.JobId;
@@ -72,7 +73,7 @@ final class Obedience {
       promised = true;
       patienceNanos = now + PATIENCE_NANOS;
       boolean soon = !late && now - givenUpNanos < LateLaunch.latest(state.config()).toNanos();
-      if (!soon && Doubt.hasProlog(state.config())) {
+      if (!soon && UnseenScript.mayHideBehindProlog(state.config())) {
         // A launch that the node found when it went on may be in its prolog there, unseen, and the
         // next would lift its revocation. After a prompt answer the job's next run waits longer.
         waitUntil(patienceNanos);

@@ -38,7 +38,12 @@ public final class UnseenScript {
 
   /** As {@link #is}, where no prolog can hide it: if its node does not show it soon, it is lost. */
   public static boolean isMissed(ClusterConfig config, Job job) {
-    return is(job) && !config.hasProlog() && config.prologFlags() == 0;
+    return is(job) && !mayHideBehindProlog(config);
+  }
+
+  /** Whether a node may have a script and not show it, because a prolog runs first. */
+  public static boolean mayHideBehindProlog(ClusterConfig config) {
+    return config.hasProlog() || config.prologFlags() != 0;
   }
 
   /** Whether slurmctld may have heard of its end, and died before it saved that. */
