@@ -3,6 +3,7 @@ package baton.protocol.net;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import baton.protocol.auth.Audience;
@@ -39,6 +40,7 @@ import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.net.ConnectException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.Socket;
@@ -53,8 +55,11 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
@@ -502,6 +507,31 @@ class LoopbackTest {
     }
   }
 
+  /** A client tries again after a refusal, but not after a connection that is taken and reset. */
+  @Test
+  void drainingClosesThePortAtOnceWhileTheNetworkThreadsAreBusy() throws Exception {
+    InetSocketAddress peer = serve(request -> now(Answer.success()));
+    AtomicBoolean busy = new AtomicBoolean(true);
+    loops.group().forEach(thread -> keepBusy(thread, busy));
+    try {
+      server.drain(PATIENCE);
+      assertThrows(
+          ConnectException.class, () -> new Socket(peer.getAddress(), peer.getPort()).close());
+    } finally {
+      busy.set(false);
+    }
+  }
+
+  private static void keepBusy(Executor thread, AtomicBoolean busy) {
+    if (busy.get()) {
+      thread.execute(
+          () -> {
+            LockSupport.parkNanos(Duration.ofMillis(1).toNanos());
+            keepBusy(thread, busy);
+          });
+    }
+  }
+
   @Test
   void drainingAnswersWhatArrivedAndTakesNoMore() throws Exception {
     CompletableFuture<Answer> later = new CompletableFuture<>();
@@ -516,8 +546,7 @@ class LoopbackTest {
         client.send(peer, Release.V24_11, Message.empty(MessageType.REQUEST_PING), options());
     until(() -> arrived.get() == 1);
     CompletionStage<Void> drained = server.drain(PATIENCE);
-    // the kernel may still take and then reset a connection until the selector lets the port go
-    until(() -> refused(peer));
+    assertTrue(refused(peer));
     later.complete(Answer.success());
     assertInstanceOf(Replied.class, await(first));
     await(drained);

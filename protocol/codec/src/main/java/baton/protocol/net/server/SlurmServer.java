@@ -19,6 +19,8 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.channels.ServerSocketChannel;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -183,6 +185,7 @@ public final class SlurmServer implements AutoCloseable {
    * @return done when no connection is left
    */
   public CompletionStage<Void> drain(Duration patience) {
+    leaveSelector();
     listener.eventLoop().submit(this::emptyBacklogAndClose).awaitUninterruptibly();
     draining = true;
     noteIfDrained();
@@ -190,21 +193,37 @@ public final class SlurmServer implements AutoCloseable {
     return drained;
   }
 
-  /** The kernel resets what waits there at the close, and a client does not try that again. */
+  /**
+   * The JDK keeps a closed socket open until its selector next runs, and the kernel would take
+   * connections for it meanwhile.
+   */
+  private void leaveSelector() {
+    listener.deregister().awaitUninterruptibly();
+    while (socket.isRegistered()) {
+      listener.eventLoop().schedule(() -> {}, 1, TimeUnit.MILLISECONDS).awaitUninterruptibly();
+    }
+  }
+
+  /**
+   * The kernel resets what waits in the backlog at the close, and a client does not try that again.
+   * So nothing happens between the last accept and the close.
+   */
   private void emptyBacklogAndClose() {
-    try {
-      for (int i = 0; i < BACKLOG; i++) {
-        var waiting = socket.accept();
-        if (waiting == null) {
+    List<java.nio.channels.SocketChannel> waiting = new ArrayList<>();
+    try (ServerSocketChannel closing = socket) {
+      while (waiting.size() < BACKLOG) {
+        var connection = closing.accept();
+        if (connection == null) {
           break;
         }
-        listener.pipeline().fireChannelRead(new NioSocketChannel(listener, waiting));
+        waiting.add(connection);
       }
     } catch (IOException noMore) {
       // closed already, or out of descriptors: the rest is reset
-    } finally {
-      listener.close();
     }
+    waiting.forEach(
+        one -> listener.pipeline().fireChannelRead(new NioSocketChannel(listener, one)));
+    listener.close();
   }
 
   private void cutOff() {
