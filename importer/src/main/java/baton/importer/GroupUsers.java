@@ -40,7 +40,10 @@ final class GroupUsers {
     return Map.copyOf(found);
   }
 
-  /** Those in slurm.conf's own groups were looked up with it; scontrol may have named others. */
+  /**
+   * Those in slurm.conf's own groups were looked up with it; scontrol may have named others. The
+   * leader looks up the ids of those.
+   */
   List<Partition> ofPartitions(ClusterState state) {
     Map<PartitionName, Partition> configured = new HashMap<>();
     state.config().partitions().forEach(one -> configured.put(one.name(), one));
@@ -51,7 +54,10 @@ final class GroupUsers {
               String groups = known == null ? null : known.allowGroups();
               return Objects.equals(one.allowGroups(), groups)
                   ? one
-                  : one.toBuilder().allowUids(allowed(one.allowGroups(), state.config())).build();
+                  : one.toBuilder()
+                      .allowUids(allowed(one.allowGroups(), state.config()))
+                      .allowGids(Longs.EMPTY)
+                      .build();
             })
         .toList();
   }

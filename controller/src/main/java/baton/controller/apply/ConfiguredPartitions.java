@@ -97,6 +97,7 @@ final class ConfiguredPartitions {
         .nodeSets(null)
         .members(List.of())
         .allowUids(Longs.EMPTY)
+        .allowGids(Longs.EMPTY)
         .build();
   }
 
@@ -107,7 +108,7 @@ final class ConfiguredPartitions {
       next.nodes(now.nodes()).nodeSets(now.nodeSets()).members(now.members());
     }
     if (Objects.equals(known.allowGroups(), now.allowGroups())) {
-      next.allowUids(now.allowUids());
+      next.allowUids(now.allowUids()).allowGids(now.allowGids());
     }
     return next.build();
   }

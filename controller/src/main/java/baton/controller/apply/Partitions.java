@@ -226,7 +226,7 @@ final class Partitions {
     set(wanted.billingWeights(), next::billingWeights);
     if (wanted.allowGroups() != null) {
       set(wanted.allowGroups(), next::allowGroups);
-      next.allowUids(wanted.allowUids());
+      next.allowUids(wanted.allowUids()).allowGids(wanted.allowGids());
     }
     return null;
   }

@@ -52,6 +52,8 @@ public final class ClusterConfigs {
   /** By AllowGroups: many partitions may name the same large group. */
   private final Map<String, Longs> members = new HashMap<>();
 
+  private final Map<String, Longs> groupIds = new HashMap<>();
+
   private ClusterConfigs(SlurmConf conf, GroupLookup groups) {
     this.conf = conf;
     this.release = conf.release();
@@ -67,6 +69,15 @@ public final class ClusterConfigs {
      * @throws NameServiceFailure if nobody can tell
      */
     List<Long> members(List<String> groups);
+
+    /**
+     * The ids of the groups; none from a source that knows only members. May block.
+     *
+     * @throws NameServiceFailure if nobody can tell
+     */
+    default List<Long> ids(List<String> groups) {
+      return List.of();
+    }
   }
 
   public static ClusterConfig of(SlurmConf conf, GroupLookup groups) {
@@ -294,6 +305,7 @@ public final class ClusterConfigs {
     }
     try {
       List<Long> found = groups.members(Words.of(allowGroups));
+      groupIds.put(allowGroups, Longs.copyOf(groups.ids(Words.of(allowGroups))));
       return GroupMembers.ofPartition(found, conf.slurmUser().uid());
     } catch (NameServiceFailure failure) {
       isSilent = true;
@@ -317,6 +329,7 @@ public final class ClusterConfigs {
             line.allowGroups() == null
                 ? Longs.EMPTY
                 : members.computeIfAbsent(line.allowGroups(), this::lookUp))
+        .allowGids(groupIds.getOrDefault(line.allowGroups(), Longs.EMPTY))
         .allowQos(line.allowQos())
         .denyAccounts(line.denyAccounts())
         .denyQos(line.denyQos())

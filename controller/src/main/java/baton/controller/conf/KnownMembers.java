@@ -46,7 +46,9 @@ public final class KnownMembers {
     return state.partitions().values().stream()
         .filter(one -> Objects.equals(one.allowGroups(), partition.allowGroups()))
         .findFirst()
-        .map(one -> partition.toBuilder().allowUids(one.allowUids()).build())
+        .map(
+            one ->
+                partition.toBuilder().allowUids(one.allowUids()).allowGids(one.allowGids()).build())
         .orElse(partition);
   }
 
@@ -71,7 +73,7 @@ public final class KnownMembers {
     return config.toBuilder()
         .partitions(
             config.partitions().stream()
-                .map(one -> one.toBuilder().allowUids(Longs.EMPTY).build())
+                .map(one -> one.toBuilder().allowUids(Longs.EMPTY).allowGids(Longs.EMPTY).build())
                 .toList())
         .build();
   }

@@ -22,16 +22,9 @@ public final class SystemGroups implements ClusterConfigs.GroupLookup {
   public List<Long> members(List<String> groups) {
     Set<String> names = new HashSet<>();
     Set<String> ids = new HashSet<>();
-    for (String group : groups) {
-      if (!Getent.isName(group)) {
-        continue;
-      }
-      for (String[] entry : Getent.ask("group", List.of(group), TIMEOUT)) {
-        if (entry.length > GROUP_MEMBERS) {
-          ids.add(entry[ID]);
-          names.addAll(Arrays.asList(entry[GROUP_MEMBERS].split(",", -1)));
-        }
-      }
+    for (String[] entry : entries(groups)) {
+      ids.add(entry[ID]);
+      names.addAll(Arrays.asList(entry[GROUP_MEMBERS].split(",", -1)));
     }
     Set<Long> members = new TreeSet<>();
     for (String[] entry : Getent.ask("passwd", List.of(), TIMEOUT)) {
@@ -45,6 +38,24 @@ public final class SystemGroups implements ClusterConfigs.GroupLookup {
     names.remove("");
     members.addAll(new SystemUsers().uids(names).values());
     return List.copyOf(members);
+  }
+
+  @Override
+  public List<Long> ids(List<String> groups) {
+    return entries(groups).stream()
+        .map(entry -> entry[ID])
+        .filter(id -> id.matches("[0-9]{1,10}"))
+        .map(Long::valueOf)
+        .sorted()
+        .toList();
+  }
+
+  private static List<String[]> entries(List<String> groups) {
+    return groups.stream()
+        .filter(Getent::isName)
+        .flatMap(group -> Getent.ask("group", List.of(group), TIMEOUT).stream())
+        .filter(entry -> entry.length > GROUP_MEMBERS)
+        .toList();
   }
 
   /** When this host's own list of groups was last changed, in epoch milliseconds. */

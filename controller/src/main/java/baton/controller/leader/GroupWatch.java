@@ -100,6 +100,9 @@ public final class GroupWatch implements Agent {
     GroupUpdates wanted = updates.get();
     isOpen |= log.state().partitions().values().stream().anyMatch(KnownMembers::areUnknown);
     isOpen |= log.state().reservations().values().stream().anyMatch(KnownMembers::areUnknown);
+    isOpen |=
+        hasGroupIds(log.state())
+            && log.state().partitions().values().stream().anyMatch(GroupWatch::lacksGroupIds);
     boolean isSoon = isOpen && (wanted.every().isZero() || wanted.every().compareTo(AGAIN) > 0);
     Duration pause = isSoon ? AGAIN : wanted.every();
     long now = time.monotonicNanos();
@@ -115,11 +118,21 @@ public final class GroupWatch implements Agent {
     return look();
   }
 
+  private static boolean hasGroupIds(ClusterState state) {
+    return state.facts().format().atLeast(Format.V5);
+  }
+
+  /** As after an upgrade, or a takeover of groups that scontrol has set. */
+  private static boolean lacksGroupIds(Partition partition) {
+    return partition.allowGroups() != null && partition.allowGids().isEmpty();
+  }
+
   private int look() {
     ClusterState seen = log.state();
     Map<String, Optional<List<Long>>> known = new HashMap<>();
     Function<String, Optional<List<Long>>> members =
         groups -> known.computeIfAbsent(groups, this::members);
+    Map<String, List<Long>> ids = new HashMap<>();
     int[] count = new int[1];
     boolean all =
         quarantine.each(
@@ -129,7 +142,8 @@ public final class GroupWatch implements Agent {
             partition -> {
               if (partition.allowGroups() != null) {
                 Optional<List<Long>> found = members.apply(partition.allowGroups());
-                count[0] += submit(found.flatMap(users -> changed(partition, users)));
+                List<Long> groups = ids.computeIfAbsent(partition.allowGroups(), this::groupIds);
+                count[0] += submit(changed(partition, found, groups));
               }
             });
     all &=
@@ -167,6 +181,15 @@ public final class GroupWatch implements Agent {
     }
   }
 
+  /** None where the name service does not answer: those that were known stay. */
+  private List<Long> groupIds(String groups) {
+    try {
+      return hasGroupIds(log.state()) ? lookup.ids(List.of(groups.split(",", -1))) : List.of();
+    } catch (NameServiceFailure silent) {
+      return List.of(); // the look-up of their members has told the log
+    }
+  }
+
   private int submit(Optional<? extends Command> command) {
     command.ifPresent(log::submit);
     return command.isPresent() ? 1 : 0;
@@ -178,14 +201,20 @@ public final class GroupWatch implements Agent {
   }
 
   /** Looking up took a while: what is for other groups by now is left as it is. */
-  private Optional<UpdatePartition> changed(Partition seen, List<Long> found) {
+  private Optional<UpdatePartition> changed(
+      Partition seen, Optional<List<Long>> found, List<Long> ids) {
     ClusterState state = log.state();
-    Longs users = GroupMembers.ofPartition(found, state.config().slurmUserUid());
+    Partition known = state.partitions().get(seen.name()).orElse(seen);
+    Longs groups = ids.isEmpty() ? known.allowGids() : Longs.copyOf(ids);
+    Longs users =
+        found
+            .map(members -> GroupMembers.ofPartition(members, state.config().slurmUserUid()))
+            .orElse(known.allowUids());
     return state
         .partitions()
         .get(seen.name())
         .filter(now -> seen.allowGroups().equals(now.allowGroups()))
-        .filter(now -> !users.equals(now.allowUids()))
+        .filter(now -> !users.equals(now.allowUids()) || !groups.equals(now.allowGids()))
         .map(
             now ->
                 UpdatePartition.builder()
@@ -196,6 +225,7 @@ public final class GroupWatch implements Agent {
                             .name(now.name())
                             .allowGroups(now.allowGroups())
                             .allowUids(users)
+                            .allowGids(groups)
                             .groupsBefore(before(state, now.allowGroups()))
                             .build())
                     .build());

@@ -43,6 +43,11 @@ public final class KeptIdentities implements Identities {
   }
 
   @Override
+  public CompletionStage<List<Long>> groupIds(List<String> groups) {
+    return lookUps.ask(() -> new SystemGroups().ids(groups));
+  }
+
+  @Override
   public CompletionStage<List<String>> strangers(List<String> users) {
     return lookUps.ask(
         () -> {

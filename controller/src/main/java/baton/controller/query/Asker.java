@@ -1,5 +1,6 @@
 package baton.controller.query;
 
+import baton.protocol.type.Gid;
 import baton.protocol.type.Release;
 import baton.protocol.type.Uid;
 import java.time.Instant;
@@ -8,12 +9,14 @@ import java.time.Instant;
  * Who asks, and how.
  *
  * @param uid the user
+ * @param gid the group that he works under
  * @param operator true for an operator, SlurmUser or root, who sees everything
  * @param release what the asker speaks
  * @param showFlags the SHOW_* bits of the question
  * @param now what time it is
  */
-public record Asker(Uid uid, boolean operator, Release release, int showFlags, Instant now) {
+public record Asker(
+    Uid uid, Gid gid, boolean operator, Release release, int showFlags, Instant now) {
   private static final int SHOW_ALL = 0x1;
   private static final int SHOW_DETAIL = 0x2;
   private static final int SHOW_FUTURE = 0x80;

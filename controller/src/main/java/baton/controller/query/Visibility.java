@@ -1,5 +1,6 @@
 package baton.controller.query;
 
+import baton.controller.lifecycle.partition.PartitionLimits;
 import baton.controller.model.ClusterState;
 import baton.controller.model.Job;
 import baton.controller.model.NodeName;
@@ -44,9 +45,7 @@ final class Visibility {
   }
 
   private boolean isHidden(Partition partition) {
-    boolean forHim =
-        partition.allowGroups() == null
-            || partition.allowUids().stream().anyMatch(uid -> uid == asker.uid().value());
+    boolean forHim = PartitionLimits.isFor(partition, asker.uid(), asker.gid());
     return (partition.flags() & HIDDEN_PARTITION) != 0 || !forHim;
   }
 

@@ -13,6 +13,7 @@ import baton.controller.query.Asker;
 import baton.controller.query.JobView;
 import baton.protocol.error.SlurmError;
 import baton.protocol.type.BitString;
+import baton.protocol.type.Gid;
 import baton.protocol.type.JobId;
 import baton.protocol.type.Release;
 import baton.protocol.type.Uid;
@@ -124,7 +125,7 @@ final class NodeCountsTest {
   @Test
   void itIsShown() {
     JobId id = cluster.accepted(job("2,4", 2, 4));
-    Asker asker = new Asker(Uid.ROOT, true, Release.NEWEST, 0, cluster.now());
+    Asker asker = new Asker(Uid.ROOT, Gid.of(0), true, Release.NEWEST, 0, cluster.now());
     assertEquals(
         BitString.ofIndices(5, 2, 4),
         JobView.of(cluster.state(), cluster.job(id), asker).jobSizes());

@@ -16,6 +16,7 @@ import baton.controller.model.Partition;
 import baton.controller.model.PartitionName;
 import baton.controller.model.PriorityConfig;
 import baton.protocol.type.JobId;
+import baton.protocol.type.Longs;
 import java.util.Arrays;
 import java.util.List;
 import java.util.stream.Stream;
@@ -205,5 +206,15 @@ final class PartitionQueueTest {
     return Partition.builder()
         .name(PartitionName.of(name))
         .members(Arrays.stream(nodes.split(",")).map(NodeName::of).toList());
+  }
+
+  @Test
+  void aMemberByHisPrimaryGroupIsLetInThoughTheNameServiceDoesNotListHim() {
+    Partition physics =
+        partition("physics", "n3").allowGroups("phys").allowGids(Longs.of(2001)).build();
+    cluster.configure(config -> config.partitions(List.of(physics)));
+    JobId id = cluster.accepted(asking(5, "physics"));
+    cluster.schedule();
+    assertRuns("physics", "n3", id);
   }
 }

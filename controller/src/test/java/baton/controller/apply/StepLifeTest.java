@@ -33,6 +33,7 @@ import baton.controller.query.JobView;
 import baton.protocol.error.SlurmError;
 import baton.protocol.message.JobResources;
 import baton.protocol.type.BitString;
+import baton.protocol.type.Gid;
 import baton.protocol.type.Ints;
 import baton.protocol.type.JobId;
 import baton.protocol.type.Longs;
@@ -173,7 +174,7 @@ class StepLifeTest {
   }
 
   private JobResources resources() {
-    Asker asker = new Asker(Uid.ROOT, true, Release.V22_05, SHOW_DETAIL, cluster.now());
+    Asker asker = new Asker(Uid.ROOT, Gid.of(0), true, Release.V22_05, SHOW_DETAIL, cluster.now());
     return JobView.of(cluster.state(), cluster.job(job), asker).jobResources();
   }
 

@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import baton.controller.model.ClusterConfig;
 import baton.controller.model.ClusterState;
 import baton.controller.model.NodeDefinition;
+import baton.protocol.type.Longs;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -143,5 +144,13 @@ class ClusterConfigsTest {
         problems.stream().anyMatch(one -> one.startsWith("gres.conf:1: warning: ")),
         problems::toString);
     assertTrue(outcome instanceof ConfOutcome.Loaded, "it is refused");
+  }
+
+  @Test
+  void aPartitionKnowsTheIdsOfItsGroups() {
+    String line = "PartitionName=p Nodes=n1 AllowGroups=root,no-such-group\n";
+    ClusterConfig config =
+        ClusterConfigs.of(SampleConf.loaded(directory, WITH_GPUS + line), new SystemGroups());
+    assertEquals(Longs.of(0), config.partitions().get(1).allowGids());
   }
 }

@@ -18,6 +18,7 @@ import baton.controller.model.accounting.WckeyId;
 import baton.controller.query.AccountingAnswers;
 import baton.controller.query.Asker;
 import baton.protocol.message.AssociationManagerRequest;
+import baton.protocol.type.Gid;
 import baton.protocol.type.JobId;
 import baton.protocol.type.Release;
 import baton.protocol.type.Uid;
@@ -96,7 +97,7 @@ final class AmongManyUsers {
             .flags(ALL_RECORDS)
             .users(users.stream().map(AccountingUser::name).toList())
             .build();
-    Asker asker = new Asker(Uid.ROOT, true, Release.NEWEST, 0, cluster.now());
+    Asker asker = new Asker(Uid.ROOT, Gid.of(0), true, Release.NEWEST, 0, cluster.now());
     return () ->
         assertEquals(
             size,

@@ -13,6 +13,7 @@ import baton.controller.model.NodeState;
 import baton.controller.model.Partition;
 import baton.controller.query.Asker;
 import baton.controller.query.NodeAnswers;
+import baton.protocol.type.Gid;
 import baton.protocol.type.Release;
 import baton.protocol.type.Uid;
 import java.util.List;
@@ -34,7 +35,7 @@ final class OfAllNodes {
                         List.of(main.toBuilder().billingWeights("CPU=2.0").build()));
                   });
               ClusterState state = cluster.state();
-              Asker root = new Asker(Uid.ROOT, true, Release.NEWEST, 0, cluster.now());
+              Asker root = new Asker(Uid.ROOT, Gid.of(0), true, Release.NEWEST, 0, cluster.now());
               return () -> NodeAnswers.all(state, root, new Failures());
             }),
         Event.ofAll(

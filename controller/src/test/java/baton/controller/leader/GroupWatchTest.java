@@ -8,6 +8,7 @@ import baton.controller.command.PartitionChanges;
 import baton.controller.command.ReservationChanges;
 import baton.controller.command.UpdatePartition;
 import baton.controller.command.UpdateReservation;
+import baton.controller.conf.ClusterConfigs.GroupLookup;
 import baton.controller.conf.GroupUpdates;
 import baton.controller.conf.NameServiceFailure;
 import baton.controller.dispatch.HandTime;
@@ -41,6 +42,7 @@ final class GroupWatchTest {
   private final Map<String, List<Long>> groups = new HashMap<>();
   private GroupUpdates updates = new GroupUpdates(Duration.ofMinutes(10), true);
   private long groupsChanged;
+  private List<Long> groupIds = List.of(500L);
   private int lookUps;
   private boolean isSilent;
   private String odd = "";
@@ -65,12 +67,25 @@ final class GroupWatchTest {
                         .name(CHEMISTS)
                         .allowGroups("chem,phys")
                         .allowUids(Longs.of(0, 7, SLURM))
+                        .allowGids(Longs.of(500))
                         .build()))
             .build();
     log.apply(Configure.builder().time(time.now()).config(config).start(true).build());
     groups.put("chem", List.of(7L));
     watch =
-        new GroupWatch(log, this::members, () -> updates, () -> groupsChanged, time, quarantine);
+        new GroupWatch(log, new Directory(), () -> updates, () -> groupsChanged, time, quarantine);
+  }
+
+  private final class Directory implements GroupLookup {
+    @Override
+    public List<Long> members(List<String> names) {
+      return GroupWatchTest.this.members(names);
+    }
+
+    @Override
+    public List<Long> ids(List<String> names) {
+      return groupIds;
+    }
   }
 
   private List<Long> members(List<String> names) {
@@ -249,5 +264,15 @@ final class GroupWatchTest {
     updates = new GroupUpdates(Duration.ZERO, true);
     later(Duration.ofDays(1));
     assertEquals(0, lookUps);
+  }
+
+  @Test
+  void theIdsOfGroupsAreFollowedAndOutliveAnOutage() {
+    groupIds = List.of(500L, 600L);
+    later(Duration.ofMinutes(10));
+    assertEquals(Longs.of(500, 600), log.state().partitions().require(CHEMISTS).allowGids());
+    groupIds = List.of();
+    later(Duration.ofMinutes(10));
+    assertEquals(Longs.of(500, 600), log.state().partitions().require(CHEMISTS).allowGids());
   }
 }

@@ -120,7 +120,7 @@ class AnswersTest {
   }
 
   private static Asker asker(Release release, int flags) {
-    return new Asker(ALICE, false, release, flags, START.plusSeconds(10));
+    return new Asker(ALICE, Gid.of(100), false, release, flags, START.plusSeconds(10));
   }
 
   private static JobRequest.Builder request() {

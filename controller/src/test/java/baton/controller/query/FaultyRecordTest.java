@@ -20,6 +20,7 @@ import baton.controller.model.ReservationName;
 import baton.protocol.message.NodeInfo;
 import baton.protocol.message.PartitionInfo;
 import baton.protocol.message.ReservationInfo;
+import baton.protocol.type.Gid;
 import baton.protocol.type.JobId;
 import baton.protocol.type.Release;
 import baton.protocol.type.Uid;
@@ -31,7 +32,7 @@ import org.junit.jupiter.api.Test;
 /** A record that nobody expects is shown with little, or not; everybody else is shown. */
 final class FaultyRecordTest {
   private static final Instant NOW = Instant.ofEpochSecond(1_700_000_000);
-  private static final Asker ROOT = new Asker(Uid.ROOT, true, Release.V24_11, 0, NOW);
+  private static final Asker ROOT = new Asker(Uid.ROOT, Gid.of(0), true, Release.V24_11, 0, NOW);
 
   private final HandTime time = new HandTime();
   private final LocalLog log = new LocalLog(time);
@@ -91,7 +92,7 @@ final class FaultyRecordTest {
   void aPartition() {
     Partition odd = Partition.builder().name(PartitionName.of("odd")).nodeSets("ALL").build();
     // without a release nobody can say how ALL is shown
-    Asker asker = new Asker(Uid.ROOT, true, null, 0, NOW);
+    Asker asker = new Asker(Uid.ROOT, Gid.of(0), true, null, 0, NOW);
     List<String> shown =
         PartitionAnswers.all(state.with(odd), asker, failures).partitions().stream()
             .map(PartitionInfo::name)

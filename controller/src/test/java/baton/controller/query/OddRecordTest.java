@@ -18,6 +18,7 @@ import baton.controller.model.flag.PrivateDataFlag;
 import baton.protocol.message.AssociationShares;
 import baton.protocol.message.JobStepInfo;
 import baton.protocol.message.SharesRequest;
+import baton.protocol.type.Gid;
 import baton.protocol.type.JobId;
 import baton.protocol.type.NoVal;
 import baton.protocol.type.Release;
@@ -83,7 +84,7 @@ final class OddRecordTest {
   }
 
   private Asker asker() {
-    return new Asker(ALICE, false, Release.V24_11, 0, state.facts().now());
+    return new Asker(ALICE, Gid.of(100), false, Release.V24_11, 0, state.facts().now());
   }
 
   private static Association association(long id, Uid user, String name) {

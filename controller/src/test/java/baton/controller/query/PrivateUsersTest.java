@@ -8,6 +8,7 @@ import baton.controller.fault.Failures;
 import baton.controller.model.AccountingUser;
 import baton.controller.model.flag.PrivateDataFlag;
 import baton.protocol.message.AssociationManagerRequest;
+import baton.protocol.type.Gid;
 import baton.protocol.type.Release;
 import baton.protocol.type.Uid;
 import java.util.List;
@@ -28,7 +29,7 @@ class PrivateUsersTest {
             .build());
     return AccountingAnswers.of(
             cluster.state(),
-            new Asker(Uid.of(uid), operator, Release.V22_05, 0, cluster.now()),
+            new Asker(Uid.of(uid), Gid.of(100), operator, Release.V22_05, 0, cluster.now()),
             AssociationManagerRequest.builder().flags(USERS).build(),
             new Failures())
         .users()

@@ -16,6 +16,7 @@ import baton.controller.model.PartitionName;
 import baton.controller.model.accounting.AssociationId;
 import baton.protocol.message.JobInfo;
 import baton.protocol.message.NodeInfo;
+import baton.protocol.type.Gid;
 import baton.protocol.type.JobId;
 import baton.protocol.type.Longs;
 import baton.protocol.type.Release;
@@ -30,7 +31,7 @@ final class ShownAfterTakeoverTest {
   private final Fixture cluster = Fixture.withNodes(2);
 
   private Asker root() {
-    return new Asker(Uid.ROOT, true, Release.V24_11, 0, cluster.now());
+    return new Asker(Uid.ROOT, Gid.of(0), true, Release.V24_11, 0, cluster.now());
   }
 
   private NodeInfo node(int place) {

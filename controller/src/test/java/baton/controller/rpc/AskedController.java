@@ -331,6 +331,11 @@ final class AskedController implements ClusterLog {
     public CompletionStage<List<Long>> members(List<String> groups) {
       return CompletableFuture.completedStage(List.of());
     }
+
+    @Override
+    public CompletionStage<List<Long>> groupIds(List<String> groups) {
+      return CompletableFuture.completedStage(List.of());
+    }
   }
 
   /** A configuration that says nothing. */

@@ -66,7 +66,7 @@ final class HugeRequestTest {
   @Test
   void aJobThatIsNamedAgainAndAgainIsNotShownAsOften() {
     submitArray();
-    Asker asker = new Asker(Uid.ROOT, true, Release.NEWEST, 0, controller.now());
+    Asker asker = new Asker(Uid.ROOT, Gid.of(0), true, Release.NEWEST, 0, controller.now());
     JobStateQuery query = JobStateQuery.builder().jobId(ARRAY).arrayTaskId(NoVal.NO_VAL).build();
     ClusterState state = controller.state();
     assertEquals(

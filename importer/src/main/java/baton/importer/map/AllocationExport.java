@@ -17,6 +17,7 @@ import baton.protocol.message.JobInfo;
 import baton.protocol.message.JobResources;
 import baton.protocol.state.SavedJob;
 import baton.protocol.state.SavedJobDetails;
+import baton.protocol.type.Gid;
 import baton.protocol.type.NoVal;
 import baton.protocol.type.Release;
 import baton.protocol.type.Uid;
@@ -42,7 +43,7 @@ final class AllocationExport {
 
   AllocationExport(ClusterState state, Release release, TresNumbers tres) {
     this.state = state;
-    this.asker = new Asker(Uid.of(0), true, release, SHOW_ALL, state.facts().now());
+    this.asker = new Asker(Uid.of(0), Gid.of(0), true, release, SHOW_ALL, state.facts().now());
     this.tres = tres;
     this.gres = new SavedGres(state.config());
   }

@@ -33,6 +33,7 @@ import baton.protocol.state.SavedPartition;
 import baton.protocol.state.SavedReservation;
 import baton.protocol.state.SavedTres;
 import baton.protocol.type.Behaviour;
+import baton.protocol.type.Gid;
 import baton.protocol.type.JobId;
 import baton.protocol.type.Release;
 import baton.protocol.type.Uid;
@@ -360,7 +361,7 @@ public final class StateExport {
 
   /** The jobs that slurmctld never saw, in the order in which they are listed. */
   public Iterable<Job> others() {
-    Asker all = new Asker(Uid.of(0), true, release, SHOW_ALL, state.facts().now());
+    Asker all = new Asker(Uid.of(0), Gid.of(0), true, release, SHOW_ALL, state.facts().now());
     Failures unlisted = new Failures();
     List<Job> listed = new ArrayList<>(JobAnswers.all(state, all, unlisted));
     unlisted.all().forEach(one -> listed.add((Job) one.record()));

@@ -172,6 +172,11 @@ public final class OwnAnswers {
     public CompletionStage<List<Long>> members(List<String> groups) {
       return host.members(groups);
     }
+
+    @Override
+    public CompletionStage<List<Long>> groupIds(List<String> groups) {
+      return host.groupIds(groups);
+    }
   }
 
   /** A clock that stands. */

@@ -7,9 +7,11 @@ import baton.controller.model.NodeName;
 import baton.controller.model.Partition;
 import baton.controller.model.resource.Tres;
 import baton.protocol.error.SlurmError;
+import baton.protocol.type.Gid;
 import baton.protocol.type.HostList;
 import baton.protocol.type.HostListException;
 import baton.protocol.type.NoVal;
+import baton.protocol.type.Uid;
 
 /**
  * What a partition lets a job ask for, checked in slurmctld's order: when it is submitted, and each
@@ -101,9 +103,18 @@ public final class PartitionLimits {
   /** True if the owner is in none of the groups that the partition is for. */
   public static boolean isStranger(JobRequest request, Partition partition) {
     return partition != null
-        && partition.allowGroups() != null
         && request.userId().value() != 0
-        && partition.allowUids().stream().noneMatch(uid -> uid == request.userId().value());
+        && !isFor(partition, request.userId(), request.groupId());
+  }
+
+  /**
+   * True if AllowGroups lets a user in. A name service that does not list all its users hides those
+   * who are members by their primary group, so the group that he works under counts too.
+   */
+  public static boolean isFor(Partition partition, Uid user, Gid group) {
+    return partition.allowGroups() == null
+        || partition.allowUids().stream().anyMatch(uid -> uid == user.value())
+        || partition.allowGids().stream().anyMatch(gid -> gid == group.value());
   }
 
   /** What slurmctld says from 23.02 of a job whose owner is in none of the groups; else null. */

@@ -52,26 +52,37 @@ public final class PartitionWrites {
     if (asked.name() == null || asked.name().isEmpty()) {
       return Replies.refusedNow(SlurmError.ESLURM_INVALID_PARTITION_NAME);
     }
-    CompletionStage<Longs> members =
-        asked.allowGroups() == null || isAll(asked.allowGroups())
-            ? CompletableFuture.completedStage(Longs.EMPTY)
-            : context
-                .identities()
-                .members(List.of(asked.allowGroups().split(",", -1)))
-                .thenApply(found -> GroupMembers.ofPartition(found, state.config().slurmUserUid()));
-    return members
+    return withGroups(asked, state)
         .thenCompose(
-            users -> {
+            changes -> {
               UpdatePartition command =
                   UpdatePartition.builder()
                       .time(context.now())
                       .caller(Asking.caller(request, state))
                       .create(create)
-                      .changes(changes(asked).allowUids(users).build())
+                      .changes(changes.build())
                       .build();
               return context.commands().submit(command);
             })
         .thenApply(Replies::done);
+  }
+
+  /** What is asked for, with whom its AllowGroups lets in on this host. */
+  private CompletionStage<PartitionChanges.Builder> withGroups(
+      UpdatePartitionRequest asked, ClusterState state) {
+    if (asked.allowGroups() == null || isAll(asked.allowGroups())) {
+      return CompletableFuture.completedStage(changes(asked));
+    }
+    List<String> groups = List.of(asked.allowGroups().split(",", -1));
+    return context
+        .identities()
+        .members(groups)
+        .thenCombine(
+            context.identities().groupIds(groups),
+            (members, ids) ->
+                changes(asked)
+                    .allowUids(GroupMembers.ofPartition(members, state.config().slurmUserUid()))
+                    .allowGids(Longs.copyOf(ids)));
   }
 
   private CompletionStage<Answer> delete(Request request) {

@@ -31,4 +31,7 @@ public interface Identities {
 
   /** The ids of the users in any of these groups. Never blocks; any thread. */
   CompletionStage<List<Long>> members(List<String> groups);
+
+  /** The ids of these groups. Never blocks; any thread. */
+  CompletionStage<List<Long>> groupIds(List<String> groups);
 }

@@ -52,6 +52,7 @@ public record RpcContext(
   public Asker asker(Request request, ClusterState state, int showFlags) {
     return new Asker(
         request.caller().uid(),
+        request.caller().gid(),
         Access.of(state, request.caller().uid()).may(Right.SEE_ALL),
         request.release(),
         showFlags,

@@ -167,7 +167,7 @@ public final class HetJobRequests {
               .environment(runs ? JobDescriptions.environment(asked.get(i)) : null)
               .build());
     }
-    return McsLabels.of(context, asked.get(0).userId())
+    return McsLabels.of(context, asked.get(0).userId(), asked.get(0).groupId())
         .thenCompose(labels -> submit(request, components, labels, batch));
   }
 

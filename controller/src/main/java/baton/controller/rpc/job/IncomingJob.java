@@ -26,7 +26,9 @@ final class IncomingJob {
         .of(asked.userId(), asked.groupId())
         .thenCombine(
             hosts.of(request), (identity, host) -> described(request, asked, identity, host))
-        .thenCombine(McsLabels.of(context, asked.userId()), (job, labels) -> labels.labelled(job));
+        .thenCombine(
+            McsLabels.of(context, asked.userId(), asked.groupId()),
+            (job, labels) -> labels.labelled(job));
   }
 
   private JobRequest described(

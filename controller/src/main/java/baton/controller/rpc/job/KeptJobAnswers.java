@@ -17,6 +17,7 @@ import baton.protocol.buffer.WireWriter;
 import baton.protocol.message.JobInfo;
 import baton.protocol.net.frame.EncodedBody;
 import baton.protocol.type.Bytes;
+import baton.protocol.type.Gid;
 import baton.protocol.type.JobId;
 import baton.protocol.type.Release;
 import baton.protocol.type.Uid;
@@ -79,15 +80,19 @@ final class KeptJobAnswers {
    *
    * @param user set where it depends on the user what he is shown
    */
-  private record Audience(Release release, int showFlags, boolean operator, Optional<Uid> user) {
+  private record Audience(Release release, int showFlags, boolean operator, Optional<User> user) {
     static Audience of(ClusterState state, Asker asker) {
       return new Audience(
           asker.release(),
           asker.showFlags(),
           asker.operator(),
-          JobAnswers.arePersonal(state, asker) ? Optional.of(asker.uid()) : Optional.empty());
+          JobAnswers.arePersonal(state, asker)
+              ? Optional.of(new User(asker.uid(), asker.gid()))
+              : Optional.empty());
     }
   }
+
+  private record User(Uid uid, Gid gid) {}
 
   /**
    * An answer about all jobs.

@@ -5,7 +5,9 @@ import baton.controller.model.Accounting;
 import baton.controller.model.ClusterConfig;
 import baton.controller.model.ClusterState;
 import baton.controller.model.JobRequest;
+import baton.controller.rpc.handler.Identities;
 import baton.controller.rpc.handler.RpcContext;
+import baton.protocol.type.Gid;
 import baton.protocol.type.NoVal;
 import baton.protocol.type.Uid;
 import java.util.ArrayList;
@@ -35,7 +37,7 @@ final class McsLabels {
   }
 
   /** Those of a job's owner. */
-  static CompletionStage<McsLabels> of(RpcContext context, Uid owner) {
+  static CompletionStage<McsLabels> of(RpcContext context, Uid owner, Gid ownGroup) {
     ClusterState state = context.snapshots().current();
     ClusterConfig config = state.config();
     CompletionStage<List<String>> own = CompletableFuture.completedStage(List.of());
@@ -43,10 +45,19 @@ final class McsLabels {
         "mcs/group".equals(config.mcsPlugin()) ? groups(config) : List.<String>of()) {
       own =
           own.thenCombine(
-              context.identities().members(List.of(group)),
-              (found, members) -> members.contains(owner.value()) ? with(found, group) : found);
+              isMember(context.identities(), owner, ownGroup, group),
+              (found, isMember) -> isMember ? with(found, group) : found);
     }
     return own.thenApply(found -> new McsLabels(config, state.accounting(), found));
+  }
+
+  /** A name service need not list the users whose primary group it is. */
+  private static CompletionStage<Boolean> isMember(
+      Identities host, Uid user, Gid ownGroup, String group) {
+    return host.members(List.of(group))
+        .thenCombine(
+            host.groupIds(List.of(group)),
+            (members, ids) -> members.contains(user.value()) || ids.contains(ownGroup.value()));
   }
 
   /** MCSParameters names them after its options: {@code enforced,select:one|other}. */

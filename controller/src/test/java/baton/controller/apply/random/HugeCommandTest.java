@@ -58,6 +58,7 @@ import baton.controller.query.StepAnswers;
 import baton.controller.scheduler.Budget;
 import baton.controller.scheduler.Plan;
 import baton.controller.scheduler.Scheduler;
+import baton.protocol.type.Gid;
 import baton.protocol.type.JobId;
 import baton.protocol.type.NoVal;
 import baton.protocol.type.Release;
@@ -263,7 +264,7 @@ class HugeCommandTest {
   }
 
   private void answer(ClusterState state) {
-    Asker asker = new Asker(Uid.ROOT, true, Release.NEWEST, 0x3, now);
+    Asker asker = new Asker(Uid.ROOT, Gid.of(0), true, Release.NEWEST, 0x3, now);
     Failures failures = new Failures();
     for (Job job : state.jobs().values()) {
       JobView.of(state, job, asker);

@@ -19,7 +19,9 @@ import baton.controller.model.collection.SortedTable;
 import baton.controller.query.Asker;
 import baton.protocol.net.frame.EncodedBody;
 import baton.protocol.type.Bytes;
+import baton.protocol.type.Gid;
 import baton.protocol.type.JobId;
+import baton.protocol.type.Longs;
 import baton.protocol.type.Release;
 import baton.protocol.type.Uid;
 import java.time.Instant;
@@ -80,7 +82,7 @@ final class KeptJobAnswersTest {
   }
 
   private static Asker asker(Uid user, boolean operator, Instant now) {
-    return new Asker(user, operator, Release.V22_05, 0, now);
+    return new Asker(user, Gid.of(100), operator, Release.V22_05, 0, now);
   }
 
   private EncodedBody ask(ClusterState state, Uid user) {
@@ -214,7 +216,7 @@ final class KeptJobAnswersTest {
     int length = bytes(answers, state, NOW).length();
     KeptJobAnswers three = new KeptJobAnswers(() -> null, PLENTY, 3L * length, quarantine);
     Asker asker = asker(ALICE, false, NOW);
-    Asker newer = new Asker(ALICE, false, Release.V22_05, 1, NOW);
+    Asker newer = new Asker(ALICE, Gid.of(100), false, Release.V22_05, 1, NOW);
     List<Long> both = List.of(5L, 6L);
     EncodedBody first = three.named(state, asker, both);
     EncodedBody other = three.named(state, newer, both);
@@ -231,11 +233,20 @@ final class KeptJobAnswersTest {
     ClusterState state = with(job().build());
     int length = bytes(answers, state, NOW).length();
     KeptJobAnswers one = new KeptJobAnswers(() -> null, PLENTY, 2L * length - 1, quarantine);
-    Asker newer = new Asker(ALICE, false, Release.V22_05, 1, NOW);
+    Asker newer = new Asker(ALICE, Gid.of(100), false, Release.V22_05, 1, NOW);
     Bytes old = one.named(state, newer, List.of(5L)).parts().get(1);
     assertNotSame(bytes(one, state, NOW), bytes(one, state, NOW), "it may be asked for again");
     Bytes kept = bytes(one, state, NOW);
     assertSame(kept, bytes(one, state, NOW));
     assertNotSame(old, one.named(state, newer, List.of(5L)).parts().get(1));
+  }
+
+  @Test
+  void theGroupThatSomebodyWorksUnderShowsHimItsPartition() {
+    Partition physics = main().allowGroups("phys").allowGids(Longs.of(100)).build();
+    ClusterState state =
+        state(ClusterConfig.builder().build(), physics).toBuilder().jobs(of(job().build())).build();
+    Asker outside = new Asker(ALICE, Gid.of(101), false, Release.V22_05, 0, NOW);
+    assertTrue(ask(state, ALICE).bytes() > answers.all(state, outside).bytes());
   }
 }

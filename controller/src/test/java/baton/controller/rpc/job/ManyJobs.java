@@ -17,6 +17,7 @@ import baton.controller.model.JobState;
 import baton.controller.model.machine.ControllerProcess;
 import baton.controller.query.Asker;
 import baton.controller.replication.proposal.CommitOutcome;
+import baton.protocol.type.Gid;
 import baton.protocol.type.Release;
 import baton.protocol.type.Uid;
 import java.lang.management.ManagementFactory;
@@ -103,7 +104,7 @@ final class ManyJobs {
 
   private void ask() {
     for (Release release : List.of(Release.V22_05, Release.V24_11)) {
-      Asker asker = new Asker(Uid.of(2001), false, release, 0, time.now());
+      Asker asker = new Asker(Uid.of(2001), Gid.of(100), false, release, 0, time.now());
       leader.answers.all(log.state(), asker);
       follower.answers.all(log.state(), asker);
     }
