@@ -25,16 +25,19 @@ final class WidestLimits {
       Change change, JobRequest request, QosId qos, List<PartitionName> names) {
     long most = 0;
     long mostNodes = 1;
+    long leastNodes = Long.MAX_VALUE;
     for (PartitionName name : names) {
       Partition partition = JobsPartition.of(change.state(), request, qos, change.partition(name));
       most = Math.max(most, partition.maxTimeMinutes());
       mostNodes = Math.max(mostNodes, partition.maxNodes());
+      leastNodes = Math.min(leastNodes, partition.minNodes());
     }
-    // a partition that is down has checked neither
+    // a partition that is down has checked none of these
     boolean enforced =
         change.config().enforcePartLimits() != 0
             && change.follows(JobRule.DOWN_PARTITIONS_ENFORCE_LIMITS);
-    if (enforced && request.minNodes() > mostNodes) {
+    boolean tooFew = request.maxNodes() != 0 && request.maxNodes() < leastNodes;
+    if (enforced && (tooFew || request.minNodes() > mostNodes)) {
       return SlurmError.ESLURM_INVALID_NODE_COUNT;
     }
     boolean unlimited = request.timeLimitMinutes() == NoVal.NO_VAL;

@@ -130,4 +130,15 @@ final class EnforcedLimitsTest {
     cluster.configure(config -> config.enforcePartLimits(0));
     assertNull(refusal(Fixture.batch().timeLimitMinutes(61), "main"));
   }
+
+  @Test
+  void aPartitionThatIsDownStillEnforcesItsLeastNodes() {
+    Partition main = cluster.state().config().partitions().get(0);
+    Partition down = main.toBuilder().stateUp(1).minNodes(2).build();
+    cluster.configure(config -> config.partitions(List.of(down)).enforcePartLimits(ALL));
+    assertEquals(
+        SlurmError.ESLURM_INVALID_NODE_COUNT,
+        refusal(Fixture.batch().minNodes(1).maxNodes(1), "main"));
+    assertNull(refusal(Fixture.batch().minNodes(2).maxNodes(2), "main"));
+  }
 }
