@@ -6,6 +6,7 @@ import baton.controller.apply.change.JobRule;
 import baton.controller.lifecycle.AccountingSettings;
 import baton.controller.lifecycle.StandIn;
 import baton.controller.lifecycle.accounting.JobQos;
+import baton.controller.lifecycle.limit.QosOrder;
 import baton.controller.model.Accounting;
 import baton.controller.model.Association;
 import baton.controller.model.JobRequest;
@@ -171,7 +172,8 @@ public record Standing(
       return true;
     }
     return (qos.flags() & QosFlag.RELATIVE) != 0
-        && change.partitions().values().stream().anyMatch(one -> qos.name().equals(one.qos()));
+        && change.partitions().values().stream()
+            .anyMatch(one -> QosOrder.isOf(change.state(), one, qos));
   }
 
   private static Standing refused(SlurmError refusal, JobRequest request) {

@@ -7,6 +7,7 @@ import baton.controller.model.Reservation;
 import java.util.Arrays;
 import java.util.HashSet;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
@@ -36,7 +37,8 @@ final class ReservedAssociations {
   }
 
   private static String asSlurmctld(ClusterState state, Reservation reservation) {
-    Set<String> accounts = names(reservation.accounts());
+    Set<String> accounts = new TreeSet<>(String.CASE_INSENSITIVE_ORDER);
+    accounts.addAll(names(reservation.accounts()));
     Set<String> users = names(reservation.users());
     // root and SlurmUser are let in beside a group's members, and are not charged
     reservation.memberIds().stream()
@@ -46,7 +48,8 @@ final class ReservedAssociations {
         one ->
             one.user() != null
                 && (users.contains(one.user()) || users.contains(one.userId().toString()));
-    Predicate<Association> inAccount = one -> accounts.contains(one.account());
+    Predicate<Association> inAccount =
+        one -> one.account() != null && accounts.contains(one.account());
     Predicate<Association> isAccount = inAccount.and(one -> one.user() == null);
     boolean usersOut = isExcept(reservation.users());
     boolean accountsOut = isExcept(reservation.accounts());

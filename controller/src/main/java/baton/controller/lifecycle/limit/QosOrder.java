@@ -2,6 +2,7 @@ package baton.controller.lifecycle.limit;
 
 import baton.controller.model.Accounting;
 import baton.controller.model.ClusterState;
+import baton.controller.model.Format;
 import baton.controller.model.Partition;
 import baton.controller.model.PartitionName;
 import baton.controller.model.Qos;
@@ -35,5 +36,12 @@ public final class QosOrder {
   /** True for a limit that is one. */
   static boolean isSet(long limit) {
     return limit != NoVal.INFINITE && limit != NoVal.NO_VAL;
+  }
+
+  /** True if a partition's QOS= names this one. */
+  public static boolean isOf(ClusterState state, Partition partition, Qos qos) {
+    return state.facts().format().atLeast(Format.V5)
+        ? qos.name().equalsIgnoreCase(partition.qos())
+        : qos.name().equals(partition.qos());
   }
 }

@@ -27,7 +27,7 @@ final class RelativeLimits {
 
   static Qos of(ClusterState state, PartitionName name, Qos qos) {
     Partition partition = state.partitions().get(name).orElse(null);
-    boolean ofPartition = partition != null && qos.name().equals(partition.qos());
+    boolean ofPartition = partition != null && QosOrder.isOf(state, partition, qos);
     Tres all =
         ofPartition ? ConfiguredTres.ofPartition(state, name) : ConfiguredTres.ofCluster(state);
     return new RelativeLimits(all, OtherTres.all(state)).inNumbers(qos);

@@ -19,6 +19,8 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collection;
 import java.util.List;
+import java.util.Locale;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Predicate;
 
@@ -104,14 +106,42 @@ public final class ReservationAccess {
         accounts.add(one.account());
       }
     }
-    return !accounts.isEmpty() && Reservations.admits(reservation, user, userName, accounts);
+    return !accounts.isEmpty()
+        && Reservations.admits(
+            asCompared(state, reservation), user, userName, asCompared(state, accounts));
   }
 
   /** True if the owner of a job may use it. */
   public static boolean isOpenTo(ClusterState state, Reservation reservation, JobRequest request) {
     return isOfRoot(state, request)
         ? !Reservations.has(reservation, ReservationFlag.FLOATING)
-        : Reservations.isOpenTo(reservation, request, accounts(state, reservation, request));
+        : Reservations.isOpenTo(
+            asCompared(state, reservation),
+            request,
+            asCompared(state, accounts(state, reservation, request)));
+  }
+
+  /** Where associations are enforced, names stand for slurmdbd's accounts, in any case. */
+  private static boolean ignoresCase(ClusterState state) {
+    return state.facts().format().atLeast(Format.V5)
+        && AccountingSettings.enforcesAssociations(state.config());
+  }
+
+  private static Reservation asCompared(ClusterState state, Reservation reservation) {
+    String accounts = lowerCase(reservation.accounts());
+    return Objects.equals(accounts, reservation.accounts()) || !ignoresCase(state)
+        ? reservation
+        : reservation.toBuilder().accounts(accounts).build();
+  }
+
+  private static List<String> asCompared(ClusterState state, List<String> accounts) {
+    return ignoresCase(state)
+        ? accounts.stream().map(ReservationAccess::lowerCase).toList()
+        : accounts;
+  }
+
+  private static String lowerCase(String names) {
+    return names == null ? null : names.toLowerCase(Locale.ROOT);
   }
 
   /**

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import baton.controller.apply.Fixture;
 import baton.controller.lifecycle.limit.LimitedCluster;
 import baton.controller.lifecycle.reservation.ReservationAccess;
+import baton.controller.model.JobRequest;
 import baton.controller.model.Reservation;
 import baton.protocol.type.Uid;
 import java.util.List;
@@ -21,6 +22,8 @@ class ReservationUsersTest {
     "22.05, , lab, true",
     "24.11, , root, true",
     "26.05, , lab, true",
+    "26.05, , LAB, true",
+    "24.11, , -Lab, false",
     "26.05, , other, false",
     "24.11, , -lab, false",
     "24.11, -alice, lab, false",
@@ -35,5 +38,13 @@ class ReservationUsersTest {
         List.of(
             ReservationAccess.isFor(cluster.state(), reservation, Uid.of(2001), "alice"),
             ReservationAccess.isFor(cluster.state(), reservation, Uid.of(2002), "bob")));
+  }
+
+  @ParameterizedTest(name = "accounts {0}: {1}")
+  @CsvSource({"LAB, true", "-LAB, false", "Root, true"})
+  void accountsAreNamedInAnyCase(String accounts, boolean open) {
+    JobRequest job = Fixture.batch().account("lab").build();
+    Reservation reservation = Reservation.builder().accounts(accounts).build();
+    assertEquals(open, ReservationAccess.isOpenTo(cluster.state(), reservation, job));
   }
 }
