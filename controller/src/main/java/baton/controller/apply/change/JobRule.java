@@ -113,7 +113,7 @@ public enum JobRule implements Rule {
   /** Under CR_ONE_TASK_PER_CORE a job fits if the CPUs of its GPUs fit a node's threads. */
   CPUS_OF_GPUS_MAY_BE_THREADS(Format.V5),
 
-  /** A job for whole nodes does not fit nodes with more than MaxCPUsPerNode; it was let in. */
+  /** A job does not fit where it needs more of a node than MaxCPUsPerNode; it was let in. */
   WHOLE_NODES_KEEP_TO_THE_PARTITION(Format.V5),
 
   /**

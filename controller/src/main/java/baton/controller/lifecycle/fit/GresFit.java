@@ -57,10 +57,11 @@ final class GresFit {
     }
     BitString kept = system.keptFrom(request, node.definition());
     NodeCapacity open = idle.withCores(idle.free().cores().andNot(kept));
-    int cpus = system.left(request, node.definition(), open.cpus(request));
     if (partition.maxShare() == 0 || request.shareMode() == 0 || SelectPlugin.isLinear(config)) {
-      return cpus;
+      return system.left(request, node.definition(), open.cpus(request));
     }
+    open = open.limitedTo(partition.maxCpusPerNode());
+    int cpus = system.left(request, node.definition(), open.cpus(request));
     boolean tooFew =
         WholeCores.areForTasksAlone(config, request)
             && open.forTasks(request).freeCpus(request) < request.minCpusPerNode();

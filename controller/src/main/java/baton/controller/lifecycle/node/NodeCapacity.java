@@ -144,6 +144,11 @@ public record NodeCapacity(
         limitOfPartition);
   }
 
+  /** The same for a partition with this MaxCPUsPerNode. */
+  public NodeCapacity limitedTo(long cpus) {
+    return new NodeCapacity(defined, free, memoryCounts, untouchedMemory, heldByPartition, cpus);
+  }
+
   /** All CPUs of the free cores that the request could use. */
   public int freeCpus(JobRequest request) {
     return free.cores().cardinality() * usedOfCore(request, defined);

@@ -41,6 +41,9 @@ final class EnforcedLimitsTest {
   private SlurmError refusal(JobRequest.Builder request, String... partitions) {
     List<PartitionName> names = List.of(partitions).stream().map(PartitionName::of).toList();
     Reply reply = cluster.submit(request.partitions(names).build());
+    if (reply instanceof Reply.JobFailed failed) {
+      return failed.error();
+    }
     return reply instanceof Reply.Rejected refused ? refused.error() : null;
   }
 
@@ -140,5 +143,18 @@ final class EnforcedLimitsTest {
         SlurmError.ESLURM_INVALID_NODE_COUNT,
         refusal(Fixture.batch().minNodes(1).maxNodes(1), "main"));
     assertNull(refusal(Fixture.batch().minNodes(2).maxNodes(2), "main"));
+  }
+
+  @Test
+  void aJobThatNeedsMoreOfANodeThanMaxCpusPerNodeIsRefused() {
+    Partition main = cluster.state().config().partitions().get(0);
+    cluster.configure(
+        config -> config.partitions(List.of(main.toBuilder().maxCpusPerNode(2).build())));
+    SlurmError never = SlurmError.ESLURM_REQUESTED_NODE_CONFIG_UNAVAILABLE;
+    assertEquals(
+        never, refusal(Fixture.batch().cpusPerTask(3).minCpusPerNode(3).minCpus(3), "main"));
+    assertEquals(never, refusal(Fixture.batch().taskCount(3).minCpus(3).maxNodes(1), "main"));
+    assertEquals(never, refusal(Fixture.batch().tasksPerNode(3).minCpus(3), "main"));
+    assertNull(refusal(Fixture.batch().cpusPerTask(2).minCpusPerNode(2).minCpus(2), "main"));
   }
 }
