@@ -37,6 +37,7 @@ import baton.controller.replication.group.GroupView;
 import baton.controller.replication.identity.MemberName;
 import baton.controller.replication.membership.ClockWatch;
 import baton.controller.replication.membership.ControllerGroup;
+import baton.controller.report.DbdQueueLog;
 import baton.controller.report.JobLog;
 import baton.controller.report.OwnershipFile;
 import baton.controller.report.StatusLine;
@@ -243,8 +244,10 @@ public final class Controller implements AutoCloseable {
     replicator.follow(agents.dispatcher());
     replicator.group().beforeTransfer(this::settleLaunches);
     replicator.follow(agents.scheduler());
-    JobLog jobs = new JobLog(log::leads, JobLog.writer(), time);
-    replicator.follow(jobs);
+    Executor lines = JobLog.writer();
+    replicator.follow(new JobLog(log::leads, lines, time));
+    replicator.follow(
+        new DbdQueueLog(log::leads, line -> lines.execute(() -> LOG.warn(line)), time));
     StepCredentials credentials =
         new StepCredentials(
             owners, signer(munge, () -> configuration.conf().slurmdUser().uid().value()));

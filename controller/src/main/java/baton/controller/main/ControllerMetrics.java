@@ -158,6 +158,9 @@ final class ControllerMetrics {
     }
     gauge("baton.nodes", replicator, log -> log.state().nodes().size());
     gauge("baton.effects.owed", replicator, log -> log.state().effects().size());
+    gauge("baton.slurmdbd.queue", replicator, log -> log.state().dbdMessages().size());
+    counter("baton.slurmdbd.dropped", ClusterFacts::dbdMessagesDropped);
+    counter("baton.slurmdbd.refused", ClusterFacts::dbdMessagesRefused);
     counter("baton.commands.applied", ClusterFacts::commandsApplied);
     FunctionCounter.builder("baton.commands.failed", replicator, Replicator::failures)
         .register(registry);

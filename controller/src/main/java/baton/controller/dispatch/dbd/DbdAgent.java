@@ -161,7 +161,7 @@ public final class DbdAgent implements Agent {
     ids.lookAnew();
   }
 
-  /** Whether there is a session, for figures. */
+  /** Whether there is a session. */
   public boolean isConnected() {
     return connected;
   }
