@@ -1,11 +1,13 @@
 package baton.shadow.compare;
 
 import baton.protocol.type.Release;
+import java.util.Arrays;
 import java.util.Locale;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.regex.Pattern;
 import java.util.regex.PatternSyntaxException;
+import java.util.stream.IntStream;
 
 /**
  * What a kind of difference means. Written as a line of seven parts with bars between them, each of
@@ -19,11 +21,13 @@ import java.util.regex.PatternSyntaxException;
  * @param where a field of slurmctld's record, {@code =}, and an expression that its whole value
  *     matches
  * @param ours an expression that Baton's whole value matches; or {@code bits} and a hexadecimal
- *     number, where both values are numbers that differ in no other bits
+ *     number, where both values are numbers that differ in no other bits; or {@code within} and a
+ *     number, where both values are lists of numbers that differ by no more than that
  * @param theirs an expression that slurmctld's whole value matches; null if the rule names none
  * @param twin written as {@code as FIELD} in its place: another field of slurmctld's record that
  *     has the same value; null for none
  * @param bits 0 if the rule names none
+ * @param margin 0 if the rule names none
  * @param reason for a person
  */
 record Rule(
@@ -35,12 +39,16 @@ record Rule(
     Pattern theirs,
     String twin,
     long bits,
+    double margin,
     String reason) {
   private static final int PARTS = 7;
   private static final String BITS = "bits 0x";
+  private static final String WITHIN = "within ";
   private static final String TWIN = "as ";
   private static final int HEXADECIMAL = 16;
   private static final Pattern NUMBER = Pattern.compile("-?[0-9]{1,18}");
+  private static final Pattern NUMBERS =
+      Pattern.compile("\\[[0-9]++\\.[0-9]++(?:, [0-9]++\\.[0-9]++)*+]");
 
   /** What another field of the record must be. */
   record Where(String field, Pattern value) {
@@ -68,16 +76,19 @@ record Rule(
       throw new IllegalArgumentException("explains nothing");
     }
     boolean isAboutBits = parts[4].startsWith(BITS);
+    boolean hasMargin = parts[4].startsWith(WITHIN);
+    Pattern both = isAboutBits ? NUMBER : hasMargin ? NUMBERS : null;
     String twin = parts[5].startsWith(TWIN) ? parts[5].substring(TWIN.length()) : null;
     return new Rule(
         verdict,
         releases(parts[1]),
         Pattern.compile(Pattern.quote(parts[2]).replace("*", "\\E.*\\Q")),
         where(parts[3]),
-        isAboutBits ? NUMBER : expression(parts[4]),
-        isAboutBits ? NUMBER : expression(twin == null ? parts[5] : ""),
+        both != null ? both : expression(parts[4]),
+        both != null ? both : expression(twin == null ? parts[5] : ""),
         twin,
         isAboutBits ? Long.parseUnsignedLong(parts[4].substring(BITS.length()), HEXADECIMAL) : 0,
+        hasMargin ? Double.parseDouble(parts[4].substring(WITHIN.length())) : 0,
         parts[6]);
   }
 
@@ -123,7 +134,19 @@ record Rule(
         && (twin == null
             || new Where(twin, Pattern.compile(difference.theirs(), Pattern.LITERAL))
                 .matches(difference.holder()))
-        && (bits == 0 || differInBitsAlone(difference));
+        && (bits == 0 || differInBitsAlone(difference))
+        && (margin == 0 || areClose(numbers(difference.ours()), numbers(difference.theirs())));
+  }
+
+  private boolean areClose(double[] one, double[] other) {
+    return one.length == other.length
+        && IntStream.range(0, one.length).allMatch(i -> Math.abs(one[i] - other[i]) <= margin);
+  }
+
+  private static double[] numbers(String list) {
+    return Arrays.stream(list.substring(1, list.length() - 1).split(", ", -1))
+        .mapToDouble(Double::parseDouble)
+        .toArray();
   }
 
   private boolean differInBitsAlone(Difference difference) {

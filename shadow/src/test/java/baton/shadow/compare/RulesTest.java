@@ -81,4 +81,13 @@ class RulesTest {
     assertTrue(matches(rule, difference("maxNodes", "0", "1")));
     assertFalse(matches(rule, difference("maxNodes", "0", "2")));
   }
+
+  @Test
+  void listsOfNumbersMayDifferWithinAMargin() {
+    String rule = "expected | all | JobInfo.used | | within 0.01 | | r";
+    assertTrue(matches(rule, difference("used", "[1.000, 96.327]", "[1.000, 96.328]")));
+    assertFalse(matches(rule, difference("used", "[1.000, 96.327]", "[1.020, 96.327]")));
+    assertFalse(matches(rule, difference("used", "[1.000]", "[1.000, 0.000]")));
+    assertFalse(matches(rule, difference("used", "null", "[1.000]")));
+  }
 }
