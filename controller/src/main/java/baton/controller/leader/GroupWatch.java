@@ -25,9 +25,11 @@ import baton.protocol.type.Longs;
 import baton.protocol.type.Uid;
 import java.time.Duration;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
@@ -60,6 +62,10 @@ public final class GroupWatch implements Agent {
   private final TimeSource time;
   private final Quarantine quarantine;
   private final Map<String, Long> emptySince = new HashMap<>();
+
+  /** Lists of which the name service knew no group at the last look. */
+  private final Set<String> withoutIds = new HashSet<>();
+
   private long lookedNanos;
   private long seenChange;
 
@@ -102,7 +108,7 @@ public final class GroupWatch implements Agent {
     isOpen |= log.state().reservations().values().stream().anyMatch(KnownMembers::areUnknown);
     isOpen |=
         hasGroupIds(log.state())
-            && log.state().partitions().values().stream().anyMatch(GroupWatch::lacksGroupIds);
+            && log.state().partitions().values().stream().anyMatch(this::lacksGroupIds);
     boolean isSoon = isOpen && (wanted.every().isZero() || wanted.every().compareTo(AGAIN) > 0);
     Duration pause = isSoon ? AGAIN : wanted.every();
     long now = time.monotonicNanos();
@@ -123,8 +129,10 @@ public final class GroupWatch implements Agent {
   }
 
   /** As after an upgrade, or a takeover of groups that scontrol has set. */
-  private static boolean lacksGroupIds(Partition partition) {
-    return partition.allowGroups() != null && partition.allowGids().isEmpty();
+  private boolean lacksGroupIds(Partition partition) {
+    return partition.allowGroups() != null
+        && partition.allowGids().isEmpty()
+        && !withoutIds.contains(partition.allowGroups());
   }
 
   private int look() {
@@ -133,6 +141,7 @@ public final class GroupWatch implements Agent {
     Function<String, Optional<List<Long>>> members =
         groups -> known.computeIfAbsent(groups, this::members);
     Map<String, List<Long>> ids = new HashMap<>();
+    withoutIds.clear();
     int[] count = new int[1];
     boolean all =
         quarantine.each(
@@ -183,8 +192,15 @@ public final class GroupWatch implements Agent {
 
   /** None where the name service does not answer: those that were known stay. */
   private List<Long> groupIds(String groups) {
+    if (!hasGroupIds(log.state())) {
+      return List.of();
+    }
     try {
-      return hasGroupIds(log.state()) ? lookup.ids(List.of(groups.split(",", -1))) : List.of();
+      List<Long> found = lookup.ids(List.of(groups.split(",", -1)));
+      if (found.isEmpty()) {
+        withoutIds.add(groups);
+      }
+      return found;
     } catch (NameServiceFailure silent) {
       return List.of(); // the look-up of their members has told the log
     }

@@ -2,6 +2,7 @@ package baton.controller.leader;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import baton.controller.apply.Fixture;
 import baton.controller.command.Caller;
 import baton.controller.command.Configure;
 import baton.controller.command.PartitionChanges;
@@ -274,5 +275,17 @@ final class GroupWatchTest {
     groupIds = List.of();
     later(Duration.ofMinutes(10));
     assertEquals(Longs.of(500, 600), log.state().partitions().require(CHEMISTS).allowGids());
+  }
+
+  @Test
+  void groupsWithoutIdsAreAskedForOnceAndThenAsAllOthers() {
+    PartitionChanges other =
+        PartitionChanges.builder().name(CHEMISTS).allowGroups("chem").allowUids(allowed()).build();
+    log.apply(
+        UpdatePartition.builder().time(time.now()).caller(Fixture.ROOT).changes(other).build());
+    groupIds = List.of();
+    later(Duration.ofMinutes(1));
+    later(Duration.ofMinutes(1));
+    assertEquals(1, lookUps);
   }
 }
