@@ -19,6 +19,8 @@ import baton.protocol.type.JobId;
 import baton.protocol.type.NoVal;
 import java.util.List;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * A node registers that has been rebooted since it was last heard of, and nobody asked for that.
@@ -189,5 +191,30 @@ class RebootTest {
     assertEquals(NodeState.DOWN, node(cluster).baseState());
     assertEquals(0, node(cluster).flags());
     assertEquals(0, owed(cluster));
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void aRebootThatHasNotArrivedIsWithdrawnWhenTheNodeIsBroughtBack(boolean resume) {
+    Fixture cluster = cluster("24.11");
+    List<NodeName> nodes = List.of(N1);
+    cluster.apply(
+        RebootNodes.builder().time(cluster.now()).caller(Fixture.ROOT).nodes(nodes).build());
+    assertEquals(1, rebootsOwed(cluster));
+    cluster.apply(
+        UpdateNodes.builder()
+            .time(cluster.now())
+            .caller(Fixture.ROOT)
+            .nodes(nodes)
+            .state(resume ? NodeFlag.RESUME : NodeState.IDLE.value())
+            .build());
+    assertEquals(NodeState.IDLE, node(cluster).baseState());
+    assertEquals(0, rebootsOwed(cluster));
+  }
+
+  private static long rebootsOwed(Fixture cluster) {
+    return cluster.state().effects().values().stream()
+        .filter(owed -> owed.kind() == EffectKind.REBOOT)
+        .count();
   }
 }

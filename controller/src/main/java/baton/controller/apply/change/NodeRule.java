@@ -71,7 +71,10 @@ public enum NodeRule implements Rule {
   FUTURE_NODES_STAY_DYNAMIC(Format.V5),
 
   /** SuspendExcNodes may name a NodeSet or ALL, and its count includes nodes that run jobs. */
-  EXCLUSIONS_KNOW_SETS_AND_JOBS(Format.V5);
+  EXCLUSIONS_KNOW_SETS_AND_JOBS(Format.V5),
+
+  /** A node that is brought back into service is not sent a reboot that had not reached it. */
+  RESUMED_NODES_OWE_NO_REBOOT(Format.V5);
 
   private final Format since;
 

@@ -205,6 +205,14 @@ public final class Reboots {
     }
   }
 
+  /** An order that has not reached a node would end the jobs that it gets from now on. */
+  static void withdraw(Change change, Node node) {
+    if (change.follows(NodeRule.RESUMED_NODES_OWE_NO_REBOOT)
+        && NodeLifecycle.has(node, NodeFlag.REBOOT_ISSUED)) {
+      forget(change, node.name());
+    }
+  }
+
   /** Whoever is told later would reboot once more. */
   private static void forget(Change change, NodeName name) {
     for (Effect effect : List.copyOf(change.effectsOf(JobId.of(0)))) {

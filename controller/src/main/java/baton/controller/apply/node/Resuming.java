@@ -48,6 +48,7 @@ public final class Resuming {
   }
 
   private static void resumed(Change change, Node node) {
+    Reboots.withdraw(change, node);
     Node.Builder next = node.toBuilder().flags(node.flags() & ~(DRAIN_OR_FAIL | REBOOTING));
     if (isOut(node) || NodeLifecycle.has(node, NodeFlag.DRAIN)) {
       next = asked(change, next);
@@ -69,6 +70,7 @@ public final class Resuming {
     if (!NodeLifecycle.isDown(node) && node.baseState() != NodeState.IDLE) {
       return SlurmError.ESLURM_INVALID_NODE_STATE;
     }
+    Reboots.withdraw(change, node);
     Node.Builder next = node.toBuilder().flags(unlessOff(change, node.flags() & ~DRAIN_OR_FAIL));
     NodeTransitions.bring(change, NodeReasons.up(change, next), NodeState.IDLE);
     return null;
