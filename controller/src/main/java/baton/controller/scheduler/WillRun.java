@@ -2,27 +2,32 @@ package baton.controller.scheduler;
 
 import baton.controller.command.JobStart;
 import baton.controller.lifecycle.reservation.MagneticReservations;
+import baton.controller.lifecycle.reservation.Reservations;
 import baton.controller.model.ClusterState;
 import baton.controller.model.Job;
 import baton.controller.model.JobRequest;
 import baton.controller.model.JobState;
 import baton.controller.model.Partition;
+import baton.controller.model.Reservation;
 import baton.controller.model.collection.SortedTable;
 import baton.protocol.type.JobId;
 import java.time.Instant;
+import java.util.Collection;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.IntFunction;
 
 /**
  * When and where a job would start if no other job waited: the running jobs end one after the other
  * at their limits until it does. A pure function; any thread may call it.
  */
 public final class WillRun {
-  /** Ends of running jobs that are tried; later ones are as good as unknown. */
-  private static final int MAX_ENDS = 64;
+  /** Of more moments than this, so many are tried at even distances, and then bisected. */
+  private static final int MOST_TRIED = 64;
 
   private WillRun() {}
 
@@ -68,30 +73,48 @@ public final class WillRun {
     }
     Instant asked = wanted.request().beginTime();
     Instant begin = asked != null && asked.isAfter(now) ? asked : now;
-    for (Instant time : times(holding, begin)) {
-      holding.values().removeIf(job -> !holdsAt(job, time));
-      holding.put(wanted.id(), wanted);
-      Optional<JobStart> start = start(snapshot, holding, wanted.id(), time);
-      holding.remove(wanted.id());
-      if (start.isPresent()) {
-        return Optional.of(new Expectation(start.get(), time));
-      }
-    }
-    return Optional.empty();
+    List<Instant> times = times(snapshot, holding.values(), begin);
+    return first(times.size(), index -> start(snapshot, holding, wanted, times.get(index)));
   }
 
-  private static Iterable<Instant> times(Map<JobId, Job> holding, Instant begin) {
-    TreeSet<Instant> ends = new TreeSet<>();
-    for (Job job : holding.values()) {
-      if (job.endTime() != null && job.endTime().isAfter(begin)) {
-        ends.add(job.endTime());
+  /**
+   * The first moment that suits. Room mostly grows with time, but a reservation can take it away
+   * again: so no single bisection.
+   */
+  private static Optional<Expectation> first(
+      int moments, IntFunction<Optional<Expectation>> attempt) {
+    int stride = (moments + MOST_TRIED - 1) / MOST_TRIED;
+    int tooEarly = -1;
+    int suits = 0;
+    Optional<Expectation> found = attempt.apply(suits);
+    while (found.isEmpty() && suits < moments - 1) {
+      tooEarly = suits;
+      suits = Math.min(suits + stride, moments - 1);
+      found = attempt.apply(suits);
+    }
+    while (found.isPresent() && suits - tooEarly > 1) {
+      int middle = (tooEarly + suits) / 2;
+      Optional<Expectation> sooner = attempt.apply(middle);
+      if (sooner.isPresent()) {
+        found = sooner;
+        suits = middle;
+      } else {
+        tooEarly = middle;
       }
     }
-    while (ends.size() > MAX_ENDS) {
-      ends.pollLast();
+    return found;
+  }
+
+  /** The beginning, and the later moments at which a job or a reservation leaves or gives room. */
+  private static List<Instant> times(ClusterState state, Collection<Job> holding, Instant begin) {
+    TreeSet<Instant> times = new TreeSet<>(List.of(begin));
+    holding.stream().map(Job::endTime).filter(Objects::nonNull).forEach(times::add);
+    for (Reservation reservation : state.reservations().values()) {
+      Reservations.Span span = Reservations.span(reservation, begin);
+      times.add(span.start());
+      times.add(span.end());
     }
-    ends.add(begin);
-    return ends;
+    return List.copyOf(times.tailSet(begin, true));
   }
 
   private static boolean holdsAt(Job job, Instant time) {
@@ -99,8 +122,11 @@ public final class WillRun {
     return holds && (job.endTime() == null || job.endTime().isAfter(time));
   }
 
-  private static Optional<JobStart> start(
-      ClusterState state, Map<JobId, Job> jobs, JobId id, Instant time) {
+  private static Optional<Expectation> start(
+      ClusterState state, Map<JobId, Job> holding, Job wanted, Instant time) {
+    Map<JobId, Job> jobs = new TreeMap<>(holding);
+    jobs.values().removeIf(job -> !holdsAt(job, time));
+    jobs.put(wanted.id(), wanted);
     // slurmctld does not look for it in reservations that it has not named
     ClusterState then =
         MagneticReservations.without(state).toBuilder()
@@ -108,7 +134,8 @@ public final class WillRun {
             .effects(SortedTable.empty())
             .build();
     return Scheduler.plan(then, time, Budget.unlimited()).starts().stream()
-        .filter(start -> start.jobId().equals(id))
-        .findFirst();
+        .filter(start -> start.jobId().equals(wanted.id()))
+        .findFirst()
+        .map(start -> new Expectation(start, time));
   }
 }

@@ -1,0 +1,60 @@
+package baton.controller.scheduler;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import baton.controller.apply.Fixture;
+import baton.controller.command.ReservationChanges;
+import baton.controller.command.UpdateReservation;
+import baton.controller.model.Job;
+import baton.controller.model.JobRequest;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Optional;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** The start that {@code --test-only} names, however far away it is. */
+final class ExpectedStartTest {
+  private static final int NODES = 150;
+
+  private final Fixture cluster = Fixture.withNodes(NODES);
+
+  private Optional<Long> minutesUntil(JobRequest.Builder request) {
+    Job job = cluster.job(cluster.accepted(request));
+    Instant now = cluster.now();
+    return WillRun.of(cluster.state(), job, now)
+        .map(start -> Duration.between(now, start.time()).toMinutes());
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {1, 65, 100, 101, NODES})
+  void aJobStartsWhenEnoughOfManyOthersHaveEnded(int nodes) {
+    for (int minutes = 1; minutes <= NODES; minutes++) {
+      cluster.accepted(Fixture.batch().minCpus(4).minCpusPerNode(4).timeLimitMinutes(minutes));
+    }
+    cluster.schedule();
+    assertEquals(
+        Optional.of((long) nodes), minutesUntil(Fixture.batch().minNodes(nodes).minCpus(nodes)));
+  }
+
+  @Test
+  void aJobThatWouldRunIntoAMaintenanceStartsAfterIt() {
+    ReservationChanges all =
+        ReservationChanges.builder()
+            .name("upkeep")
+            .users("root")
+            .nodes("ALL")
+            .start(cluster.now().plusSeconds(600))
+            .durationMinutes(60)
+            .build();
+    cluster.apply(
+        UpdateReservation.builder()
+            .time(cluster.now())
+            .caller(Fixture.ROOT)
+            .create(true)
+            .changes(all)
+            .build());
+    assertEquals(Optional.of(70L), minutesUntil(Fixture.batch().timeLimitMinutes(30)));
+  }
+}
