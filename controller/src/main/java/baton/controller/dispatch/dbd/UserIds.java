@@ -79,7 +79,8 @@ final class UserIds {
     if (asked.isEmpty()) {
       return;
     }
-    lookedNanos = time.monotonicNanos();
+    // a new user must not put off the next look for those who have no id
+    lookedNanos = again || before == 0 ? time.monotonicNanos() : lookedNanos;
     try {
       ids.putAll(users.uids(asked));
       asked.stream().filter(name -> !ids.containsKey(name)).forEach(missing::add);

@@ -99,4 +99,14 @@ final class UserIdsTest {
     time.pass(Duration.ofSeconds(61));
     assertTrue(ids.isDue());
   }
+
+  @Test
+  void newUsersDoNotPutOffTheLookForThoseWithoutAnId() {
+    lookUp();
+    time.pass(Duration.ofSeconds(50));
+    logins.put("dave", 2004L);
+    ids.lookUp(ALICE_IS_KNOWN, List.of("dave"), false);
+    time.pass(Duration.ofSeconds(20));
+    assertTrue(ids.isDue());
+  }
 }
