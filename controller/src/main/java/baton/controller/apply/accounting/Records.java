@@ -248,8 +248,9 @@ public final class Records {
     if (from != null && isStopped(from) && !isClosed) {
       Pauses.tell(change, job, JobState.CANCELLED, change.now());
     }
+    Job run = LastSize.of(change, job);
     DbdQueue.tell(
-        change, MessageType.DBD_JOB_COMPLETE, JobRecords.complete(change.state(), job, outcome));
+        change, MessageType.DBD_JOB_COMPLETE, JobRecords.complete(change.state(), run, outcome));
     told.add(job.id());
   }
 

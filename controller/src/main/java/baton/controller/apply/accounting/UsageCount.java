@@ -89,7 +89,7 @@ public final class UsageCount {
         one -> {
           Job run = one.from();
           if (run != null && holds(run) && (one.ends() || one.requeues())) {
-            count(change, run, change.now());
+            count(change, LastSize.of(change, run), change.now());
           }
         });
   }

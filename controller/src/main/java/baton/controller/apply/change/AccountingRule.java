@@ -119,7 +119,10 @@ public enum AccountingRule implements Rule {
   JOBS_FALL_BACK_TO_OTHER_ASSOCIATIONS(Format.V5),
 
   /** A time limit that came from limits follows a move, a requeue and a partition's new QOS. */
-  DERIVED_LIMITS_STAY_CURRENT(Format.V5);
+  DERIVED_LIMITS_STAY_CURRENT(Format.V5),
+
+  /** A job that loses all its nodes at once is booked with all of them; it was with the last. */
+  JOBS_END_WITH_THE_SIZE_THEY_HAD(Format.V5);
 
   private final Format since;
 

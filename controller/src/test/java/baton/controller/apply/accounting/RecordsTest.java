@@ -24,6 +24,7 @@ import baton.controller.command.SignalJob;
 import baton.controller.command.SuspendJob;
 import baton.controller.command.TellDbdAnew;
 import baton.controller.command.TimePassed;
+import baton.controller.command.UpdateNodes;
 import baton.controller.command.UpdateReservation;
 import baton.controller.lifecycle.accounting.ClusterRecords;
 import baton.controller.lifecycle.accounting.JobRecords;
@@ -360,6 +361,31 @@ class RecordsTest {
             MessageType.DBD_JOB_START,
             MessageType.DBD_JOB_SUSPEND),
         types());
+  }
+
+  @Test
+  void aJobThatLosesAllItsNodesAtOnceIsBookedWithAllOfThem() {
+    JobId id = cluster.accepted(Fixture.batch().minNodes(2).minCpus(2).killOnNodeFail(false));
+    cluster.schedule();
+    cluster.sendLaunch(id);
+    long started = cluster.now().getEpochSecond();
+    cluster.pass(5);
+    told();
+    cluster.apply(
+        UpdateNodes.builder()
+            .time(cluster.now())
+            .caller(Fixture.ROOT)
+            .nodes(List.of(NodeName.of("n2"), NodeName.of("n1")))
+            .state(DOWN)
+            .reason("rack")
+            .build());
+    List<String> ends =
+        told().stream()
+            .filter(one -> one.body() instanceof DbdJobComplete)
+            .map(one -> (DbdJobComplete) one.body())
+            .map(end -> end.nodeList() + " since " + end.startTime())
+            .toList();
+    assertEquals(List.of("n[1-2] since " + started), ends);
   }
 
   @Test
