@@ -4,13 +4,14 @@
 # somebody runs sacctmgr; the first four minutes have some of each. It uses the caller's cluster, name, dir, release, run, ask and submit.
 # shellcheck disable=SC2154,SC2016,SC2034  # the caller's, what jobs' shells expand, what the caller uses
 
+# Its jobs take seconds where a site's take hours, so slurmctld's scheduler intervals are shortened too.
 site_settings=(
   --gres 'Name=gpu File=gpu[0-1]'
   --set GresTypes=gpu --set Licenses=matlab:4,fluent:2 --set PriorityType=priority/multifactor
   --set PriorityWeightAge=1000 --set PriorityWeightFairshare=5000 --set PriorityWeightQOS=3000 --set PriorityWeightJobSize=500
   --set PriorityDecayHalfLife=1-0 --set PriorityCalcPeriod=1 --set AccountingStorageType=accounting_storage/slurmdbd
   --set AccountingStorageHost=login --set AccountingStorageEnforce=associations,limits,qos --set AccountingStorageTRES=gres/gpu
-  --set JobAcctGatherType=jobacct_gather/linux --set SchedulerParameters=bf_interval=5,bf_continue
+  --set JobAcctGatherType=jobacct_gather/linux --set SchedulerParameters=bf_interval=1,bf_resolution=1,bf_continue,batch_sched_delay=0,sched_min_interval=0
   --set 'NodeName=n1 Port=6821 CPUs=4 RealMemory=4000 Feature=fast'
   --set 'NodeName=n2 Port=6822 CPUs=4 RealMemory=4000 Feature=slow'
   --set 'NodeName=n[3-4] Port=[6823-6824] CPUs=4 RealMemory=4000 Gres=gpu:2 Feature=fast Weight=10'
@@ -72,7 +73,9 @@ site_user() {
 site_changes() {
   local job
   ask bob sbatch -o /dev/null -A nowhere --wrap hostname
-  ask bob sbatch -o /dev/null -p long -A chemistry --wrap hostname
+  ask bob sbatch -o /dev/null -J barred -p long -A chemistry --wrap hostname
+  # It is accepted and can never run. Left in the queue, hundreds of these get nodes reserved by slurmctld's backfill.
+  run bob scancel -n barred || true
   ask alice sbatch -o /dev/null -H -J relayed -A chemistry --qos=low --wrap hostname
   job=$(run alice squeue -h -n relayed -t PD -o %A | tail -n 1) || true
   [ -z "$job" ] || ask alice scancel "$job"
