@@ -90,4 +90,15 @@ class RulesTest {
     assertFalse(matches(rule, difference("used", "[1.000]", "[1.000, 0.000]")));
     assertFalse(matches(rule, difference("used", "null", "[1.000]")));
   }
+
+  @Test
+  void whatSlurmctldTriedForACancelledJobIsExplainedButNotWhatARunningOneHad() {
+    for (String tres : new String[] {"cpu=1,mem=100M,billing=1", "cpu=1,mem=100M,node=1"}) {
+      JobInfo job = JobInfo.builder().jobState(4).tresAllocated(tres).build();
+      Difference difference =
+          new Difference("JobInfo", "7", "tresAllocated", "null", tres, false, job);
+      assertEquals(
+          !tres.contains("node"), Rules.own().about(difference, Release.V24_11).isPresent());
+    }
+  }
 }
