@@ -122,7 +122,7 @@ public final class Replay {
     used.clear();
     last = now;
     lastSaved = saved;
-    settle(jobs.keySet());
+    settle(jobs);
     if (present.size() - jobs.size() > MOST_LATE) {
       beginAnew();
     }
@@ -222,8 +222,9 @@ public final class Replay {
     for (Map.Entry<JobId, Job> one : real.entrySet()) {
       JobId id = one.getKey();
       Job job = one.getValue();
-      Job own = world.jobs().get(id).orElse(null);
       Track track = track(id);
+      // a requeue ends the run on both sides
+      Job own = track.isRequeued(job) ? null : world.jobs().get(id).orElse(null);
       if (own != null && holds(own)) {
         jobs.put(id, own);
         endLater(id, own, last);
@@ -267,7 +268,7 @@ public final class Replay {
     if (isReleased && !when.isAfter(last)) {
       when = now;
     }
-    if (track.started() != null && track.started().isBefore(when)) {
+    if (track.hasStarted(job) && track.started().isBefore(when)) {
       when = track.started();
     }
     return when.isBefore(last) ? last : when.isAfter(now) ? now : when;
@@ -398,20 +399,24 @@ public final class Replay {
     }
   }
 
-  /** slurmctld may have started jobs since that run here; others are gone on both sides. */
-  private void settle(Set<JobId> real) {
-    for (Job job : world.jobs().values()) {
-      if (holds(job)) {
-        compare(job, track(job.id()));
-      }
-    }
+  /**
+   * Counts the jobs that slurmctld has started since they started here, whether or not they have
+   * ended here, and forgets those that are gone on both sides.
+   */
+  private void settle(Map<JobId, Job> real) {
+    real.forEach((id, job) -> compare(job, track(id)));
+    Map<Decisions.Member, Totals> unmatched = new HashMap<>();
     for (JobId id : present) {
-      if (!real.contains(id) && !world.jobs().contains(id)) {
+      if (!real.containsKey(id) && !world.jobs().contains(id)) {
+        track(id).addIfUnmatched(last, unmatched);
         tracks.remove(id);
         tasks.forget(id);
       }
     }
-    present = new HashSet<>(real);
+    if (!unmatched.isEmpty()) {
+      decisions = decisions.and(Duration.ZERO, 0, unmatched);
+    }
+    present = new HashSet<>(real.keySet());
     present.addAll(world.jobs().keys());
   }
 

@@ -18,6 +18,9 @@ final class Track {
   private Instant ended;
   private String nodes;
 
+  /** The job's restart count in the run that these times are of. */
+  private int learntRun;
+
   /** Its runs when it came into the replay; below 0 before. */
   private int runs = -1;
 
@@ -36,6 +39,7 @@ final class Track {
     boolean ran = !job.allocation().isEmpty() && job.startTime() != null;
     if (ran && !job.startTime().equals(started)) {
       started = job.startTime();
+      learntRun = job.restartCount();
       ended = null;
       nodes = nodes(job);
       eligible = eligible(job);
@@ -56,6 +60,11 @@ final class Track {
         .map(NodeAllocation::node)
         .map(NodeName::value)
         .collect(Collectors.joining(","));
+  }
+
+  /** Whether slurmctld is known to have started this run of it. */
+  boolean hasStarted(Job job) {
+    return started != null && learntRun == job.restartCount();
   }
 
   /** When slurmctld started it; null as long as it has not. */
@@ -83,9 +92,18 @@ final class Track {
     return isKnown() && wouldStart != null && job.restartCount() <= runs;
   }
 
+  /** Whether slurmctld has requeued it since it came into the replay. */
+  boolean isRequeued(Job job) {
+    return isKnown() && job.restartCount() > runs;
+  }
+
   /** It comes into the replay. */
   void comes(Job job, Instant when) {
     runs = job.restartCount();
+    if (started != null && learntRun < runs) {
+      started = null;
+      ended = null;
+    }
     could = when;
     member = Decisions.Member.of(job);
     eligible = started == null ? eligible(job) : eligible;
@@ -131,7 +149,7 @@ final class Track {
 
   /** Both starts, once there are both; null before, and after it was told. */
   Decisions.Decision decision(Job job) {
-    if (counted || started == null || wouldStart == null) {
+    if (counted || started == null || wouldStart == null || learntRun != runs) {
       return null;
     }
     counted = true;
@@ -149,7 +167,7 @@ final class Track {
   /** Adds its waits until then, if only one side has started it. */
   void addIfUnmatched(Instant now, Map<Decisions.Member, Totals> totals) {
     boolean ran = started != null && !started.isAfter(now);
-    if (counted || member == null || ran == (wouldStart != null)) {
+    if (counted || member == null || ran == (wouldStart != null) || learntRun > runs) {
       return;
     }
     Instant theirs = ran ? started : ended != null && ended.isBefore(now) ? ended : now;

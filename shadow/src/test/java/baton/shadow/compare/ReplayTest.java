@@ -281,4 +281,51 @@ class ReplayTest {
     assertEquals(1, replay.decisions().all().started());
     assertEquals(300, replay.decisions().all().wouldHaveWaitedSeconds());
   }
+
+  /** Job 2 runs from 10 to 15 here, as long as job 1 ran, and is gone when slurmctld starts it. */
+  @Test
+  void aJobThatHasEndedHereBeforeSlurmctldStartsItCounts() {
+    observe(0);
+    cluster.waits(1, 2, 1);
+    cluster.runs(1, 1);
+    cluster.ends(1, 6);
+    cluster.waits(2, 2, 10);
+    observe(10);
+    observe(50);
+    cluster.runs(2, 110);
+    observe(111);
+    assertEquals(2, replay.decisions().all().started());
+    assertEquals(100, replay.decisions().all().waitedSeconds());
+  }
+
+  @Test
+  void aJobThatOnlyBatonStartedStillCountsWhenSlurmctldHasForgottenIt() {
+    observe(0);
+    cluster.waits(1, 2, 10);
+    observe(10);
+    cluster.ends(1, 70);
+    observe(71);
+    Totals before = replay.decisions().all();
+    cluster.jobs.clear();
+    observe(400);
+    assertEquals(1, replay.decisions().all().jobs());
+    assertEquals(before.meanWait(), replay.decisions().all().meanWait());
+  }
+
+  @Test
+  void eachRunOfARequeuedJobIsComparedWithItself() {
+    observe(0);
+    cluster.waits(1, 2, 1);
+    cluster.runs(1, 1);
+    observe(5);
+    cluster.waits(1, 2, 100);
+    cluster.jobs.computeIfPresent(
+        JobId.of(1), (id, job) -> job.toBuilder().restartCount(1).build());
+    observe(100);
+    cluster.runs(1, 103);
+    observe(105);
+    assertEquals(2, replay.decisions().all().started());
+    assertEquals(3, replay.decisions().all().waitedSeconds());
+    assertEquals(0, replay.decisions().all().wouldHaveWaitedSeconds());
+  }
 }
