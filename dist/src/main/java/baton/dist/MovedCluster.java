@@ -16,6 +16,7 @@ import baton.importer.read.StateSource;
 import baton.protocol.type.Release;
 import baton.shadow.running.RunningController;
 import baton.shadow.takeover.Interruption;
+import baton.shadow.takeover.Interruption.Runner;
 import baton.shadow.takeover.Move;
 import baton.shadow.takeover.Refused;
 import baton.shadow.takeover.Rehearsal;
@@ -91,15 +92,13 @@ final class MovedCluster {
   /** Moves it to the controllers; returns the exit code. */
   int takeOver(Direction direction) throws InterruptedException {
     return isLed()
-        ? on(this::running, withCommands(direction, "slurmctld", "baton"))
+        ? on(this::running, withCommands(direction, Runner.CONTROLLERS))
         : ExitCode.FAILED;
   }
 
   /** Moves it back; returns the exit code. */
   int handBack(Direction direction) throws InterruptedException {
-    return isLed()
-        ? on(this::started, withCommands(direction, "baton", "slurmctld"))
-        : ExitCode.FAILED;
+    return isLed() ? on(this::started, withCommands(direction, Runner.SLURMCTLD)) : ExitCode.FAILED;
   }
 
   /** Says what is missing where too few controllers run, before anything else is looked for. */
@@ -118,25 +117,42 @@ final class MovedCluster {
   }
 
   /**
-   * @param from the unit that ran the cluster before
-   * @param to the one that runs it afterwards
+   * @param to who runs the cluster afterwards
    */
-  private Work withCommands(Direction direction, String from, String to) {
+  private Work withCommands(Direction direction, Runner to) {
     boolean ownUnits = stop == null && start == null;
     String stopping = stop == null ? "systemctl stop slurmctld" : stop;
     String starting = start == null ? "systemctl start slurmctld" : start;
-    return (conf, release, directory) -> {
-      int code =
-          move(
-              new Site(
-                  conf, release, directory, Optional.of(stopping), Optional.of(starting), ownUnits),
-              direction);
-      if (!dryRun && Files.isDirectory(SYSTEMD)) {
-        boolean mayChange = ownUnits && new UnixSystem().getUid() == 0;
-        new BootUnits("systemctl").move(from, to, mayChange).forEach(this::tell);
-      }
-      return code;
-    };
+    Direction withUnits =
+        (move, onlyLooks) -> {
+          if (!onlyLooks && Files.isDirectory(SYSTEMD)) {
+            move.interruption().owes(to, () -> switchUnits(to, ownUnits));
+          }
+          try {
+            direction.go(move, onlyLooks);
+            move.interruption().arrives(to); // it may have been there already
+          } finally {
+            move.interruption().settle();
+          }
+        };
+    return (conf, release, directory) ->
+        move(
+            new Site(
+                conf, release, directory, Optional.of(stopping), Optional.of(starting), ownUnits),
+            withUnits);
+  }
+
+  private void switchUnits(Runner to, boolean ownUnits) {
+    boolean mayChange = ownUnits && new UnixSystem().getUid() == 0;
+    BootUnits units = new BootUnits("systemctl");
+    try {
+      (to == Runner.SLURMCTLD
+              ? units.move("baton", "slurmctld", mayChange)
+              : units.move("slurmctld", "baton", mayChange))
+          .forEach(this::tell);
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+    }
   }
 
   /**

@@ -12,6 +12,7 @@ import baton.importer.read.DamagedState;
 import baton.importer.read.StateSource;
 import baton.importer.state.Fault;
 import baton.shadow.running.RunningController;
+import baton.shadow.takeover.Interruption.Runner;
 import baton.shadow.takeover.danger.Danger;
 import baton.shadow.takeover.danger.DisplacedScripts;
 import java.io.IOException;
@@ -120,6 +121,7 @@ public final class Handback {
           made);
     }
     if (last.isPresent() && move.site().start().isPresent()) {
+      move.interruption().settle(); // the wait can take minutes, and the host may go down meanwhile
       new MissingScripts(move, last.get()).find();
     }
   }
@@ -301,7 +303,7 @@ public final class Handback {
       move.slurmctld().start();
     }
     move.interruption().check(); // whoever interrupted it was told that the cluster goes back
-    move.interruption().arrives("slurmctld runs");
+    move.interruption().arrives(Runner.SLURMCTLD);
     move.say("slurmctld answers: %d ms after the controllers ended", Move.millisSince(began));
   }
 
@@ -340,7 +342,7 @@ public final class Handback {
               + "\nMend that, and run baton handback again.",
           second);
     }
-    move.interruption().arrives("the controllers run");
+    move.interruption().arrives(Runner.CONTROLLERS);
     return new IOException(
         "the cluster stayed with the controllers, which serve again: " + failure.getMessage(),
         failure);

@@ -12,6 +12,25 @@ public final class Interruption {
   private boolean nobodyRuns;
   private boolean asked;
   private boolean goesBack;
+  private Runner runner = Runner.NOBODY;
+
+  /** Who is to run the cluster after the move, and what is due then; null once it is done. */
+  private Duty duty;
+
+  /** Who runs a cluster. */
+  public enum Runner {
+    SLURMCTLD("slurmctld runs"),
+    CONTROLLERS("the controllers run"),
+    NOBODY("nobody runs");
+
+    private final String runs;
+
+    Runner(String runs) {
+      this.runs = runs;
+    }
+  }
+
+  private record Duty(Runner after, Runnable work) {}
 
   /**
    * What a signal leads to.
@@ -29,12 +48,28 @@ public final class Interruption {
   synchronized void leaves(String before) {
     stands = "the cluster goes back to " + before;
     nobodyRuns = true;
+    runner = Runner.NOBODY;
   }
 
-  /** Somebody runs it from now on. */
-  synchronized void arrives(String now) {
-    stands = now + " the cluster";
+  /** The move has ended with this runner. */
+  public synchronized void arrives(Runner now) {
+    stands = now.runs + " the cluster";
+    runner = now;
     nobodyRuns = false;
+  }
+
+  /** Names work that must follow the move, even if the command fails or is interrupted later. */
+  public synchronized void owes(Runner after, Runnable work) {
+    duty = new Duty(after, work);
+  }
+
+  /** Does that work, once, if the cluster has moved. */
+  public synchronized void settle() {
+    if (duty != null && duty.after() == runner) {
+      Runnable work = duty.work();
+      duty = null;
+      work.run();
+    }
   }
 
   /**
@@ -52,6 +87,7 @@ public final class Interruption {
   /** A signal came that asks for the end of this process. */
   public synchronized Reply signal() {
     if (!nobodyRuns) {
+      settle();
       return new Reply("interrupted: " + stands, true);
     }
     if (asked) {

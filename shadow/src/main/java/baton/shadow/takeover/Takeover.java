@@ -19,6 +19,7 @@ import baton.protocol.message.ClusterConfiguration;
 import baton.protocol.message.PartitionInfo;
 import baton.shadow.running.LaunchBurst;
 import baton.shadow.running.RunningController;
+import baton.shadow.takeover.Interruption.Runner;
 import baton.shadow.takeover.host.SlurmctldLog;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -339,7 +340,7 @@ public final class Takeover {
     requireHarmlessStart(failure);
     unmark(failure);
     if (!ran && move.slurmctld().answering().isEmpty()) {
-      move.interruption().arrives("nobody runs");
+      move.interruption().arrives(Runner.NOBODY);
       throw new IOException(
           "NOBODY RUNS THE CLUSTER, as before this command: "
               + failure.getMessage()
@@ -390,7 +391,7 @@ public final class Takeover {
     } catch (IOException second) {
       failure.addSuppressed(second);
     }
-    move.interruption().arrives("nobody runs");
+    move.interruption().arrives(Runner.NOBODY);
     throw new IOException(
         "NOBODY RUNS THE CLUSTER, and its jobs run on: %s. %s.\nThen run baton handback; or run this again."
             .formatted(failure.getMessage(), loss.get()),
@@ -404,7 +405,7 @@ public final class Takeover {
   }
 
   private IOException stayed(IOException failure) {
-    move.interruption().arrives("slurmctld runs");
+    move.interruption().arrives(Runner.SLURMCTLD);
     return new IOException(
         "the cluster stayed with slurmctld, "
             + move.slurmctld().again()
@@ -439,7 +440,7 @@ public final class Takeover {
                 move.interruption().check();
                 move.mark(ClusterMark.Reason.ELSEWHERE);
               });
-      move.interruption().arrives("the controllers run");
+      move.interruption().arrives(Runner.CONTROLLERS);
       move.say(
           "the cluster is the controllers', with %d jobs: %d ms",
           made.jobs(), Move.millisSince(began));
@@ -461,7 +462,7 @@ public final class Takeover {
   private void abort(IOException failure) throws IOException, InterruptedException {
     try {
       if (move.change(Ownership.STANDBY).isPresent()) {
-        move.interruption().arrives("the controllers run");
+        move.interruption().arrives(Runner.CONTROLLERS);
         move.say("the cluster is the controllers'");
         return;
       }

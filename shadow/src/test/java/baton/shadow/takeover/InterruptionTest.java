@@ -1,12 +1,15 @@
 package baton.shadow.takeover;
 
 import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
+import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import baton.shadow.takeover.Interruption.Reply;
+import baton.shadow.takeover.Interruption.Runner;
 import java.io.IOException;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 
 final class InterruptionTest {
@@ -24,5 +27,22 @@ final class InterruptionTest {
     Reply second = interruption.signal();
     assertTrue(second.ends());
     assertTrue(second.text().startsWith("NOBODY RUNS THE CLUSTER"), second.text());
+  }
+
+  /** The boot units must follow the cluster, or nobody runs it after a reboot. */
+  @Test
+  void whatFollowsAMoveIsDoneOnceBeforeASignalEndsTheCommand() {
+    AtomicInteger switched = new AtomicInteger();
+    Interruption interruption = new Interruption();
+    interruption.owes(Runner.SLURMCTLD, switched::incrementAndGet);
+    interruption.leaves("the controllers");
+    interruption.arrives(Runner.CONTROLLERS);
+    interruption.settle();
+    assertEquals(0, switched.get(), "the move was undone");
+    interruption.arrives(Runner.SLURMCTLD);
+    assertTrue(interruption.signal().ends());
+    assertEquals(1, switched.get());
+    interruption.settle();
+    assertEquals(1, switched.get());
   }
 }
