@@ -6,6 +6,7 @@ import baton.controller.conf.SlurmConf;
 import baton.controller.dispatch.credential.NameService;
 import baton.controller.http.HttpEndpoint;
 import baton.controller.lifecycle.AccountingSettings;
+import baton.controller.lifecycle.SelectPlugin;
 import baton.controller.main.KeptIdentities;
 import baton.controller.main.LoadedConfiguration;
 import baton.controller.main.PrivateData;
@@ -18,6 +19,7 @@ import baton.protocol.auth.MungePool;
 import baton.protocol.net.EventLoops;
 import baton.protocol.net.client.SlurmClient;
 import baton.protocol.net.server.ListenFailure;
+import baton.protocol.net.server.SlurmServer;
 import baton.protocol.type.Release;
 import baton.shadow.compare.Comparison;
 import baton.shadow.compare.Decisions;
@@ -33,6 +35,7 @@ import baton.shadow.follow.Sightings;
 import baton.shadow.follow.Sightings.Asked;
 import baton.shadow.preflight.SettingsCheck;
 import baton.shadow.record.Chronicle;
+import baton.shadow.relay.Redirector;
 import baton.shadow.relay.Relay;
 import baton.shadow.takeover.Site;
 import java.io.IOException;
@@ -83,7 +86,9 @@ public final class Shadow implements AutoCloseable {
   private Findings answers;
   private Docket docket;
   private ClientAnswers clients;
-  private Relay relay;
+  private MungeAuthenticator authenticator;
+  private EventLoops loops;
+  private volatile Relay relay;
   private Report before;
   private volatile Report latest;
   private volatile List<InetSocketAddress> controllers = List.of();
@@ -158,13 +163,23 @@ public final class Shadow implements AutoCloseable {
     if (address.getPort() >= first && address.getPort() < end) {
       throw new IOException("--relay: port " + address.getPort() + " is slurmctld's own");
     }
+    SlurmServer redirector = Redirector.start(loops, authenticator, this::redirection);
+    toClose.push(redirector);
     relay =
         Relay.start(
             address,
             () -> controllers,
+            redirector.address(),
             () -> configuration.conf().messageTimeout(),
             clients::heard);
     toClose.push(relay);
+  }
+
+  private Redirector.Target redirection() {
+    return new Redirector.Target(
+        configuration.conf().clusterName(),
+        Optional.ofNullable(relay).flatMap(Relay::lastReached).orElse(controllers.get(0)),
+        SelectPlugin.idOf(configuration.config()));
   }
 
   private boolean isOfThisCluster(Report report) {
@@ -256,9 +271,9 @@ public final class Shadow implements AutoCloseable {
     MungePool munge =
         new MungePool(
             MungePool.Settings.of(AuthInfo.parse(info == null ? "" : info, System.getenv())));
-    MungeAuthenticator authenticator = new MungeAuthenticator(munge, DigestPolicy.STRICT);
+    authenticator = new MungeAuthenticator(munge, DigestPolicy.STRICT);
     toClose.push(authenticator);
-    EventLoops loops = new EventLoops(1);
+    loops = new EventLoops(1);
     toClose.push(loops);
     SlurmClient client =
         new SlurmClient(

@@ -3,6 +3,7 @@ package baton.shadow.relay;
 import baton.protocol.net.server.ListenFailure;
 import io.netty.bootstrap.Bootstrap;
 import io.netty.bootstrap.ServerBootstrap;
+import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelInboundHandlerAdapter;
@@ -11,6 +12,7 @@ import io.netty.channel.ChannelOption;
 import io.netty.channel.EventLoopGroup;
 import io.netty.channel.MultiThreadIoEventLoopGroup;
 import io.netty.channel.nio.NioIoHandler;
+import io.netty.channel.socket.SocketChannel;
 import io.netty.channel.socket.nio.NioServerSocketChannel;
 import io.netty.channel.socket.nio.NioSocketChannel;
 import io.netty.util.concurrent.DefaultThreadFactory;
@@ -18,6 +20,7 @@ import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
@@ -26,7 +29,8 @@ import java.util.function.Supplier;
 /**
  * Stands where clients look for slurmctld, and connects each with it. Bytes go through unchanged,
  * and so do half-closed connections. While slurmctld restarts, clients are held, as they would try
- * again for a while by themselves. Has threads of its own, which do nothing else.
+ * again for a while by themselves. Allocation requests of other hosts go to the {@link Redirector}.
+ * Has threads of its own, which do nothing else.
  */
 // what fails on a channel closes it, and its pipe sees that
 @SuppressWarnings("FutureReturnValueIgnored")
@@ -40,18 +44,22 @@ public final class Relay implements AutoCloseable {
       new MultiThreadIoEventLoopGroup(
           1, new DefaultThreadFactory("relay", true), NioIoHandler.newFactory());
   private final Supplier<List<InetSocketAddress>> controllers;
+  private final InetSocketAddress redirector;
   private final Supplier<Duration> patience;
   private final Consumer<Overheard> heard;
   private final AtomicLong budget = new AtomicLong(MOST_RECORDED_BYTES);
   private final AtomicLong connections = new AtomicLong();
   private final AtomicLong notRecorded = new AtomicLong();
+  private volatile InetSocketAddress lastReached;
   private Channel server;
 
   private Relay(
       Supplier<List<InetSocketAddress>> controllers,
+      InetSocketAddress redirector,
       Supplier<Duration> patience,
       Consumer<Overheard> heard) {
     this.controllers = controllers;
+    this.redirector = redirector;
     this.patience = patience;
     this.heard = heard;
   }
@@ -60,6 +68,7 @@ public final class Relay implements AutoCloseable {
    * Binds the address and passes on from then on.
    *
    * @param controllers slurmctld and its backups, the first first, resolved; asked for each client
+   * @param redirector where the {@link Redirector} listens
    * @param patience how long a client is held while none of them can be reached
    * @param heard told what was said once a connection has ended, on the relay's thread, which it
    *     must not hold up
@@ -68,10 +77,11 @@ public final class Relay implements AutoCloseable {
   public static Relay start(
       InetSocketAddress address,
       Supplier<List<InetSocketAddress>> controllers,
+      InetSocketAddress redirector,
       Supplier<Duration> patience,
       Consumer<Overheard> heard)
       throws IOException {
-    Relay relay = new Relay(controllers, patience, heard);
+    Relay relay = new Relay(controllers, redirector, patience, heard);
     ChannelFuture bound =
         new ServerBootstrap()
             .group(relay.loops)
@@ -82,11 +92,10 @@ public final class Relay implements AutoCloseable {
             .childOption(ChannelOption.ALLOW_HALF_CLOSURE, true)
             .childOption(ChannelOption.AUTO_READ, false)
             .childHandler(
-                new ChannelInitializer<Channel>() {
+                new ChannelInitializer<SocketChannel>() {
                   @Override
-                  protected void initChannel(Channel client) {
-                    relay.connections.incrementAndGet();
-                    relay.connect(client, 0, System.nanoTime() + relay.patience.get().toNanos());
+                  protected void initChannel(SocketChannel client) {
+                    relay.accept(client);
                   }
                 })
             .bind(address)
@@ -99,15 +108,36 @@ public final class Relay implements AutoCloseable {
     return relay;
   }
 
-  private void connect(Channel client, int attempt, long heldUntil) {
-    List<InetSocketAddress> addresses = controllers.get();
+  /**
+   * A client that has no upstream connection yet.
+   *
+   * @param first what was read from it already
+   * @param heldUntil by System.nanoTime
+   */
+  private record Waiting(Channel client, byte[] first, boolean isRedirected, long heldUntil) {}
+
+  private void accept(SocketChannel client) {
+    connections.incrementAndGet();
+    Duration held = patience.get();
+    long until = System.nanoTime() + held.toNanos();
+    if (client.remoteAddress().getAddress().equals(client.localAddress().getAddress())) {
+      connect(new Waiting(client, new byte[0], false, until), 0);
+    } else {
+      Consumer<byte[]> route =
+          first -> connect(new Waiting(client, first, Preamble.isAllocation(first), until), 0);
+      client.pipeline().addLast(new Preamble(held, route));
+    }
+  }
+
+  private void connect(Waiting waiting, int attempt) {
+    Channel client = waiting.client();
+    List<InetSocketAddress> addresses =
+        waiting.isRedirected() ? List.of(redirector) : controllers.get();
     if (attempt >= addresses.size()) {
-      if (!client.isActive() || System.nanoTime() - heldUntil >= 0) {
+      if (!client.isActive() || System.nanoTime() - waiting.heldUntil() >= 0) {
         client.close();
       } else {
-        client
-            .eventLoop()
-            .schedule(() -> connect(client, 0, heldUntil), AGAIN_MILLIS, TimeUnit.MILLISECONDS);
+        client.eventLoop().schedule(() -> connect(waiting, 0), AGAIN_MILLIS, TimeUnit.MILLISECONDS);
       }
       return;
     }
@@ -123,14 +153,18 @@ public final class Relay implements AutoCloseable {
         .addListener(
             (ChannelFuture connected) -> {
               if (connected.isSuccess()) {
-                join(client, connected.channel());
+                if (!waiting.isRedirected()) {
+                  lastReached = addresses.get(attempt);
+                }
+                join(waiting, connected.channel());
               } else {
-                connect(client, attempt + 1, heldUntil);
+                connect(waiting, attempt + 1);
               }
             });
   }
 
-  private void join(Channel client, Channel controller) {
+  private void join(Waiting waiting, Channel controller) {
+    Channel client = waiting.client();
     if (!client.isActive()) {
       controller.close();
       return;
@@ -139,13 +173,24 @@ public final class Relay implements AutoCloseable {
     Runnable closed =
         () -> {
           if (!client.isActive() && !controller.isActive()) {
-            recording.end().ifPresent(heard);
+            recording
+                .end()
+                .ifPresent(waiting.isRedirected() ? one -> one.forgotten().run() : heard);
           }
         };
     client.pipeline().addLast(new Pipe(controller, bytes -> recording.add(bytes, true), closed));
     controller.pipeline().addLast(new Pipe(client, bytes -> recording.add(bytes, false), closed));
-    client.read();
+    if (waiting.first().length == 0) {
+      client.read();
+    } else {
+      client.pipeline().fireChannelRead(Unpooled.wrappedBuffer(waiting.first()));
+    }
     controller.read();
+  }
+
+  /** The slurmctld that took the last connection, which may be a backup. */
+  public Optional<InetSocketAddress> lastReached() {
+    return Optional.ofNullable(lastReached);
   }
 
   /** Where it listens. */

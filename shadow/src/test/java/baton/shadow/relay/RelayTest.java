@@ -5,6 +5,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
+import baton.protocol.message.MessageType;
+import baton.protocol.type.Release;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.InetAddress;
@@ -12,6 +14,7 @@ import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
 import java.net.SocketTimeoutException;
+import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.List;
 import java.util.Random;
@@ -33,6 +36,7 @@ class RelayTest {
 
   private final BlockingQueue<Overheard> heard = new LinkedBlockingQueue<>();
   private ServerSocket controller;
+  private ServerSocket redirector;
   private volatile List<InetSocketAddress> controllers;
   private volatile Duration patience = Duration.ofMinutes(1);
   private Relay relay;
@@ -40,12 +44,14 @@ class RelayTest {
   @BeforeEach
   void start() throws IOException {
     controller = new ServerSocket(0, 10, InetAddress.getLoopbackAddress());
+    redirector = new ServerSocket(0, 10, InetAddress.getLoopbackAddress());
     InetSocketAddress gone = new InetSocketAddress(InetAddress.getLoopbackAddress(), UNUSED_PORT);
     controllers = List.of(gone, (InetSocketAddress) controller.getLocalSocketAddress());
     relay =
         Relay.start(
             new InetSocketAddress(InetAddress.getLoopbackAddress(), 0),
             () -> controllers,
+            (InetSocketAddress) redirector.getLocalSocketAddress(),
             () -> patience,
             heard::add);
   }
@@ -53,6 +59,7 @@ class RelayTest {
   @AfterEach
   void stop() throws IOException {
     relay.close();
+    redirector.close();
     controller.close();
   }
 
@@ -175,6 +182,44 @@ class RelayTest {
     controller.close();
     try (Socket client = client()) {
       assertEquals(-1, client.getInputStream().read());
+    }
+  }
+
+  private Socket clientOfAnotherHost() throws IOException {
+    InetAddress other = InetAddress.getByAddress(new byte[] {127, 0, 0, 2});
+    return new Socket(relay.address().getAddress(), relay.address().getPort(), other, 0);
+  }
+
+  private static void assertReaches(ServerSocket server, Socket client, MessageType type)
+      throws IOException {
+    byte[] request = bytes(1, 300);
+    ByteBuffer.wrap(request).putShort(8, (short) type.number(Release.NEWEST));
+    try (client) {
+      client.setTcpNoDelay(true);
+      client.getOutputStream().write(request, 0, 3);
+      client.getOutputStream().write(request, 3, request.length - 3);
+      try (Socket accepted = server.accept()) {
+        assertArrayEquals(request, accepted.getInputStream().readNBytes(request.length));
+        accepted.getOutputStream().write(7);
+      }
+      assertArrayEquals(new byte[] {7}, client.getInputStream().readAllBytes());
+    }
+  }
+
+  /** slurmctld would call the relay's host back, and kill the job when nobody answers there. */
+  @Test
+  void allocationsOfOtherHostsAreNotPassedOn() throws IOException {
+    assertReaches(redirector, clientOfAnotherHost(), MessageType.REQUEST_RESOURCE_ALLOCATION);
+    assertReaches(redirector, clientOfAnotherHost(), MessageType.REQUEST_HET_JOB_ALLOCATION);
+    assertReaches(controller, clientOfAnotherHost(), MessageType.REQUEST_SUBMIT_BATCH_JOB);
+    assertReaches(controller, client(), MessageType.REQUEST_RESOURCE_ALLOCATION);
+  }
+
+  @Test
+  void aClientOfAnotherHostThatSendsNothingIsDisconnected() throws IOException {
+    patience = Duration.ofMillis(50);
+    try (Socket silent = clientOfAnotherHost()) {
+      assertEquals(-1, silent.getInputStream().read());
     }
   }
 }
