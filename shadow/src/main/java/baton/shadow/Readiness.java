@@ -1,5 +1,6 @@
 package baton.shadow;
 
+import baton.shadow.compare.Decisions;
 import baton.shadow.compare.Finding;
 import baton.shadow.compare.Meaning;
 import baton.shadow.compare.Totals;
@@ -22,6 +23,7 @@ import java.util.stream.Collectors;
  */
 public record Readiness(@JsonProperty Stage stage, @JsonProperty String sentence) {
   private static final long ENOUGH_STARTS = 100;
+  private static final long ENOUGH_OF_A_PARTITION = 30;
   private static final Duration ENOUGH_TIME = Duration.ofDays(1);
 
   /** What there is to do. */
@@ -60,8 +62,8 @@ public record Readiness(@JsonProperty Stage stage, @JsonProperty String sentence
             + (inJson == 0
                 ? ""
                 : ", unless a script reads " + counted(inJson, "field") + " of JSON listed below")
-            + (report.answers().answers() == 0
-                ? "; submissions were not compared, since no client used the relay"
+            + (report.answers().submissions() == 0
+                ? "; submissions were not compared, since none came through the relay"
                 : "")
             + ".");
   }
@@ -83,13 +85,9 @@ public record Readiness(@JsonProperty Stage stage, @JsonProperty String sentence
             all.add(new Obstacle(meaning.text(), meaning.matters() ? fields.size() : 0)));
     Totals jobs = report.decisions().all();
     if (jobs.jobs() >= ENOUGH_STARTS && jobs.waitsAreLonger()) {
-      all.add(
-          new Obstacle(
-              "jobs would wait "
-                  + ReportLayout.time(jobs.meanWouldHaveWaited())
-                  + " instead of "
-                  + ReportLayout.time(jobs.meanWait()),
-              1));
+      all.add(longerWaits("jobs", jobs));
+    } else {
+      all.addAll(slowerPartitions(report));
     }
     all.add(
         new Obstacle(
@@ -97,6 +95,26 @@ public record Readiness(@JsonProperty Stage stage, @JsonProperty String sentence
             report.ignoredSettings().stream().filter(one -> !one.accepted()).count()));
     all.removeIf(one -> one.count() == 0);
     return all;
+  }
+
+  /** Many short waits elsewhere can hide them in the mean of all jobs. */
+  private static List<Obstacle> slowerPartitions(Report report) {
+    return report.decisions().groups().stream()
+        .filter(group -> group.kind() == Decisions.Kind.PARTITION)
+        .filter(group -> group.totals().jobs() >= ENOUGH_OF_A_PARTITION)
+        .filter(group -> group.totals().waitsAreMuchLonger())
+        .map(group -> longerWaits("jobs of partition " + group.name(), group.totals()))
+        .toList();
+  }
+
+  private static Obstacle longerWaits(String who, Totals jobs) {
+    return new Obstacle(
+        "%s would wait %s instead of %s"
+            .formatted(
+                who,
+                ReportLayout.time(jobs.meanWouldHaveWaited()),
+                ReportLayout.time(jobs.meanWait())),
+        1);
   }
 
   private static List<String> lacks(Report report) {

@@ -30,6 +30,7 @@ final class ReportPageTest {
 
   private Duration observed = Duration.ofDays(2);
   private Totals jobs = waits(500, 100, 100);
+  private List<Decisions.Group> groups = List.of();
   private List<String> problems = List.of();
   private List<IgnoredSetting> settings = List.of();
   @TempDir private Path data;
@@ -42,9 +43,9 @@ final class ReportPageTest {
         SINCE.plus(Duration.ofDays(9)),
         new Report.Load(0, 0, 0),
         new Report.Memory(300, 2048),
-        new Comparison(50, 400, 0, List.of(findings)),
-        new Comparison(9, 9, 0, List.of()),
-        new Decisions(jobs, 0, 0, 0, 0, observed.toSeconds(), List.of(), List.of()),
+        new Comparison(50, 1, 400, 0, List.of(findings)),
+        new Comparison(9, 1, 9, 0, List.of()),
+        new Decisions(jobs, 0, 0, 0, 0, observed.toSeconds(), groups, List.of()),
         0,
         problems,
         settings);
@@ -178,5 +179,16 @@ final class ReportPageTest {
     AcceptedDifferences accepted = new AcceptedDifferences(data);
     assertTrue(accepted.add("JobInfo.nice", report));
     assertEquals(0, accepted.in(report).unexplained());
+  }
+
+  @Test
+  void onePartitionThatWaitsMuchLongerSpeaksAgainstTheMove() {
+    groups = List.of(new Decisions.Group(Decisions.Kind.PARTITION, "gpu", waits(40, 600, 700)));
+    assertEquals(Stage.READY, report().readiness().stage());
+    groups = List.of(new Decisions.Group(Decisions.Kind.PARTITION, "gpu", waits(40, 60, 600)));
+    assertEquals(
+        "Not ready, because of 1 thing that would matter: jobs of partition gpu would wait"
+            + " 10 min 0 s instead of 1 min 0 s.",
+        report().readiness().sentence());
   }
 }

@@ -39,7 +39,7 @@ final class ReportTest {
             "secret-theirs",
             NOW,
             NOW);
-    Comparison comparison = new Comparison(5, 40, 0, List.of(finding));
+    Comparison comparison = new Comparison(5, 1, 40, 0, List.of(finding));
     Decisions decisions =
         new Decisions(
             ONE,

@@ -32,8 +32,8 @@ final class ShadowPagesTest {
         Instant.EPOCH,
         new Report.Load(questions, 1, 2500),
         new Report.Memory(300, 2048),
-        new Comparison(5, 40, 0, List.of()),
-        new Comparison(7, 70, 0, List.of()),
+        new Comparison(5, 1, 40, 0, List.of()),
+        new Comparison(7, 1, 70, 0, List.of()),
         new Decisions(
             new Totals(2, 11, 12, 0, 0, 0, 0, 0, 0, 0, 0), 0, 0, 0, 0, 0, List.of(), List.of()),
         4,

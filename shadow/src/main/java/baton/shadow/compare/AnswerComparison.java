@@ -111,7 +111,7 @@ final class AnswerComparison {
           .map(error -> " " + error.name())
           .collect(Collectors.joining(" or", Difference.ERROR + number, ""));
     }
-    return isAnswer || code != null ? "success" : RecordFields.text(value);
+    return isAnswer || code != null ? Difference.SUCCESS : RecordFields.text(value);
   }
 
   private void differ(Place place, String ours, String theirs, List<?> all) {

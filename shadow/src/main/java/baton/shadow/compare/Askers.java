@@ -34,7 +34,7 @@ final class Askers {
 
   private static final int LONGEST_ID = 9;
   private static final String USER = "USER=";
-  private static final Set<MessageType> SUBMISSIONS =
+  static final Set<MessageType> SUBMISSIONS =
       EnumSet.of(
           MessageType.REQUEST_HET_JOB_ALLOCATION,
           MessageType.REQUEST_JOB_WILL_RUN,

@@ -9,14 +9,16 @@ import java.util.Set;
  * What one comparison came to since it began.
  *
  * @param answers how many answers were compared
+ * @param submissions how many of them answered a submission
  * @param records how many records stood in them, such as jobs and nodes
  * @param moving how many of these changed while they were asked about, so that a difference in them
  *     counts for nothing
  * @param findings the kinds of differences, unexplained ones first
  */
-public record Comparison(long answers, long records, long moving, List<Finding> findings) {
+public record Comparison(
+    long answers, long submissions, long records, long moving, List<Finding> findings) {
   /** Before anything was compared. */
-  public static final Comparison NONE = new Comparison(0, 0, 0, List.of());
+  public static final Comparison NONE = new Comparison(0, 0, 0, 0, List.of());
 
   public Comparison {
     findings = List.copyOf(findings);
@@ -52,7 +54,7 @@ public record Comparison(long answers, long records, long moving, List<Finding> 
   }
 
   private Comparison with(List<Finding> others) {
-    return new Comparison(answers, records, moving, others);
+    return new Comparison(answers, submissions, records, moving, others);
   }
 
   /** The same without what tells of a single record. */

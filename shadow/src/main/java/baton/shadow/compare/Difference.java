@@ -25,6 +25,9 @@ record Difference(
   /** Begins the text of an answer that is a refusal. */
   static final String ERROR = "error ";
 
+  /** The text of an answer that is none. */
+  static final String SUCCESS = "success";
+
   /** What rules are about. */
   String path() {
     return record + "." + field;

@@ -20,6 +20,7 @@ public final class Findings {
   private final Map<Kind, Sum> sums = new LinkedHashMap<>();
   private final Passing passing = new Passing();
   private long answers;
+  private long submissions;
   private long records;
   private long moving;
 
@@ -27,6 +28,7 @@ public final class Findings {
   public Findings(Rules rules, Comparison before) {
     this.rules = rules;
     this.answers = before.answers();
+    this.submissions = before.submissions();
     this.records = before.records();
     this.moving = before.moving();
     for (Finding finding : before.findings()) {
@@ -87,6 +89,7 @@ public final class Findings {
   /** Judges what a comparison found, and adds it. */
   synchronized void add(Exchange exchange, AnswerComparison.Result found) {
     answers++;
+    submissions += Askers.SUBMISSIONS.contains(exchange.type()) ? 1 : 0;
     records += found.records();
     moving += found.moving();
     for (Difference one : found.differences()) {
@@ -151,6 +154,6 @@ public final class Findings {
             .reversed()
             .thenComparing(Comparator.comparing(Finding::records).reversed())
             .thenComparing(Finding::field));
-    return new Comparison(answers, records, moving, findings);
+    return new Comparison(answers, submissions, records, moving, findings);
   }
 }

@@ -81,8 +81,27 @@ public final class Judge {
     }
     Object theirs = exchange.answer() == null ? exchange.answerType() : exchange.answer();
     Motion motion = Motion.between(states, exchange.asked(), exchange.at());
-    return AnswerComparison.of(
-        exchange.type().name(), theirs, ours, motion::moves, motion.concerns(exchange.question()));
+    String name = exchange.type().name();
+    return refusal(name, theirs, ours)
+        .orElseGet(
+            () ->
+                AnswerComparison.of(
+                    name, theirs, ours, motion::moves, motion.concerns(exchange.question())));
+  }
+
+  /**
+   * A request that slurmctld accepts changes its job, so the job is always in motion. Baton's
+   * refusal counts all the same if it refuses in every state, and in one for a lasting reason.
+   */
+  private static Optional<AnswerComparison.Result> refusal(
+      String name, Object theirs, List<Object> ours) {
+    if (ours.stream().anyMatch(one -> code(one) == 0)) {
+      return Optional.empty();
+    }
+    return ours.stream()
+        .map(one -> AnswerComparison.of(name, theirs, List.of(one), any -> false, false))
+        .filter(found -> found.differences().stream().anyMatch(Passing::isLastingRefusal))
+        .findFirst();
   }
 
   /** The body, or what stands for it; a fault of Baton's is a difference like others. */
@@ -99,10 +118,13 @@ public final class Judge {
 
   /** The asker has the latest answer already. */
   private static boolean isUnchanged(Object answer) {
-    long code =
-        answer instanceof ReturnCode plain
-            ? plain.returnCode()
-            : answer instanceof ReturnCodeMessage told ? told.returnCode() : 0;
-    return code == SlurmError.SLURM_NO_CHANGE_IN_DATA.wireNumber();
+    return code(answer) == SlurmError.SLURM_NO_CHANGE_IN_DATA.wireNumber();
+  }
+
+  /** The error's number; 0 for an answer that is no refusal. */
+  private static long code(Object answer) {
+    return answer instanceof ReturnCode plain
+        ? plain.returnCode()
+        : answer instanceof ReturnCodeMessage told ? told.returnCode() : 0;
   }
 }

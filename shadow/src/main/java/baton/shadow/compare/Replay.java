@@ -40,8 +40,8 @@ import java.util.TreeSet;
  * own second.
  *
  * <p>How long a job runs is known once it has really ended. So states are played some time after
- * they were learnt. Jobs that end later still run as long as others of their user do, measured by
- * their time limits ({@link Lengths}). For one thread.
+ * they were learnt. A job that starts here before slurmctld is known to have started it runs as
+ * long as others of its user do, measured by their time limits ({@link Lengths}). For one thread.
  */
 public final class Replay {
   /** Jobs that still wait here after slurmctld has forgotten them must not fill the memory. */
@@ -208,7 +208,7 @@ public final class Replay {
             track(id).wasThere(job, now);
             if (holds(job)) {
               jobs.put(id, job);
-              endLater(id, job, now);
+              endLater(id, now);
             }
           }
         });
@@ -227,7 +227,7 @@ public final class Replay {
       Job own = track.isRequeued(job) ? null : world.jobs().get(id).orElse(null);
       if (own != null && holds(own)) {
         jobs.put(id, own);
-        endLater(id, own, last);
+        endLater(id, last);
       } else if (!track.isDone(job) && !isCancelled(job)) {
         Job next = waiting(job);
         boolean isReleased = own != null && isHeld(own) && !isHeld(next);
@@ -248,7 +248,7 @@ public final class Replay {
       if (!real.containsKey(own.id()) && track(own.id()).isLate(holds(own))) {
         jobs.put(own.id(), holds(own) ? own : priorities.of(own));
         if (holds(own)) {
-          endLater(own.id(), own, last);
+          endLater(own.id(), last);
         }
       }
     }
@@ -306,8 +306,8 @@ public final class Replay {
   }
 
   /** It ends when it is known to, but not before that moment. */
-  private void endLater(JobId id, Job job, Instant earliest) {
-    Instant end = track(id).wouldEnd(lengths.expected(job));
+  private void endLater(JobId id, Instant earliest) {
+    Instant end = track(id).wouldEnd();
     if (end != null) {
       Instant when = end.isBefore(earliest) ? earliest : end;
       ends.computeIfAbsent(when, any -> new ArrayList<>()).add(id);
@@ -385,9 +385,9 @@ public final class Replay {
       Job job = world.jobs().get(start.jobId()).filter(Replay::holds).orElse(null);
       if (job != null) {
         Track track = track(job.id());
-        track.starts(job, now);
+        track.starts(job, now, lengths.expected(job));
         compare(job, track);
-        endLater(job.id(), job, now);
+        endLater(job.id(), now);
       }
     }
   }

@@ -191,6 +191,9 @@ public final class SameState {
       starts.add(start.jobId());
     }
     startable.keySet().retainAll(starts);
+    if (before != null && isRestarted(real)) {
+      startable.clear(); // it may have been down since the last state
+    }
     Duration patience = Cycle.of(real.config()).multipliedBy(CYCLES).plus(PATIENCE);
     for (JobId id : starts) {
       Instant since = startable.computeIfAbsent(id, any -> now);
@@ -199,6 +202,11 @@ public final class SameState {
         differences.add(difference(job, "wait." + job.reason(), "starts", WAITS + job.reason()));
       }
     }
+  }
+
+  @SuppressWarnings("ReferenceEquality") // the same settings are read anew after each start
+  private boolean isRestarted(ClusterState real) {
+    return real.config() != before.config();
   }
 
   private static Difference difference(Job job, String field, String ours, String theirs) {

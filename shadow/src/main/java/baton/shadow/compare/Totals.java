@@ -37,6 +37,8 @@ public record Totals(
 
   private static final int NOTICED_SECONDS = 5;
   private static final double NOTICED_SHARE = 0.1;
+  private static final int MUCH_SECONDS = 60;
+  private static final double MUCH_SHARE = 0.5;
 
   static Totals ofStart(long waited, long wouldHaveWaited, long sameOrder, long otherOrder) {
     double difference = wouldHaveWaited - waited;
@@ -107,6 +109,12 @@ public record Totals(
   public boolean waitsAreLonger() {
     return meanWouldHaveWaited() - meanWait()
         > Math.max(NOTICED_SECONDS, meanWait() * NOTICED_SHARE) + uncertainSeconds();
+  }
+
+  /** The same for a part of all jobs, whose mean varies more: by half and by a minute. */
+  public boolean waitsAreMuchLonger() {
+    return meanWouldHaveWaited() - meanWait()
+        > Math.max(MUCH_SECONDS, meanWait() * MUCH_SHARE) + uncertainSeconds();
   }
 
   static double percent(long part, long whole) {

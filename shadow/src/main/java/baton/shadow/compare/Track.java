@@ -27,6 +27,10 @@ final class Track {
   private Instant could;
   private Instant wouldStart;
   private String wouldNodes;
+
+  /** How long it runs in the replay, if that had to be guessed; null otherwise. */
+  private Duration guessed;
+
   private boolean counted;
   private Decisions.Member member;
 
@@ -108,6 +112,7 @@ final class Track {
     member = Decisions.Member.of(job);
     eligible = started == null ? eligible(job) : eligible;
     wouldStart = null;
+    guessed = null;
     counted = false;
   }
 
@@ -118,28 +123,29 @@ final class Track {
     counted = true;
   }
 
-  /** It starts in the replay. */
-  void starts(Job job, Instant when) {
+  /**
+   * It starts in the replay. If slurmctld is known to have started it, its end will be known in
+   * time. If not, the guess holds whatever is learnt later: only short jobs would be corrected in
+   * time, and the replay would have less work than the cluster.
+   *
+   * @param expected how long others run; may be null
+   */
+  void starts(Job job, Instant when, Duration expected) {
+    guessed = started == null ? expected : null;
     wouldStart = when;
     wouldNodes = nodes(job);
     member = Decisions.Member.of(job);
   }
 
-  /**
-   * When it ends in the replay: it runs for as long as it really ran, and as long as others do
-   * while that is not known. Null if nothing is.
-   *
-   * @param expected how long others run; may be null
-   */
-  Instant wouldEnd(Duration expected) {
-    if (ended == null) {
-      boolean isEarly = started == null || wouldStart.isBefore(started);
-      return isEarly && expected != null ? wouldStart.plus(expected) : null;
-    }
-    if (started == null) {
+  /** When it ends in the replay; null as long as that is not known. */
+  Instant wouldEnd() {
+    if (started == null && ended != null) {
       return ended.isAfter(wouldStart) ? ended : wouldStart; // cancelled while it waited
     }
-    return wouldStart.plus(Duration.between(started, ended));
+    if (guessed != null) {
+      return wouldStart.plus(guessed);
+    }
+    return ended == null ? null : wouldStart.plus(Duration.between(started, ended));
   }
 
   /** Whether it may still run, or have its turn, after slurmctld has forgotten it. */

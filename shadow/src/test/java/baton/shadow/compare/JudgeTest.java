@@ -13,9 +13,12 @@ import baton.controller.model.NodeName;
 import baton.controller.model.PartitionName;
 import baton.controller.model.collection.SortedTable;
 import baton.protocol.auth.Caller;
+import baton.protocol.error.SlurmError;
+import baton.protocol.message.JobDescription;
 import baton.protocol.message.JobStepInfoRequest;
 import baton.protocol.message.JobStepInfoResponse;
 import baton.protocol.message.MessageType;
+import baton.protocol.message.ReturnCode;
 import baton.protocol.type.BitString;
 import baton.protocol.type.Gid;
 import baton.protocol.type.JobId;
@@ -104,5 +107,33 @@ class JudgeTest {
         answer,
         at(asked),
         at(answered));
+  }
+
+  /** slurmctld accepted it, so the job has changed; and it is the only such request of the day. */
+  @Test
+  void aChangeThatOnlyBatonRefusesCountsTheFirstTime() throws Exception {
+    judgeAcceptedUpdate(JobDescription.builder().jobIdString("1").licenses("nosuch").build());
+    assertEquals(1, clients.sum().unexplained());
+  }
+
+  @Test
+  void aRefusalThatDependsOnTheMomentDoesNot() throws Exception {
+    judgeAcceptedUpdate(JobDescription.builder().jobIdString("2").build());
+    assertEquals(0, clients.sum().unexplained());
+  }
+
+  private void judgeAcceptedUpdate(JobDescription update) throws InterruptedException {
+    Job changed = state.jobs().require(JobId.of(1)).toBuilder().timeLimitMinutes(30).build();
+    Exchange accepted =
+        new Exchange(
+            Exchange.Origin.CLIENT,
+            Release.V22_05,
+            MessageType.REQUEST_UPDATE_JOB,
+            update,
+            MessageType.RESPONSE_SLURM_RC,
+            ReturnCode.builder().returnCode(SlurmError.SLURM_SUCCESS.wireNumber()).build(),
+            at(1.5),
+            at(1.6));
+    judge.judge(accepted, List.of(state, state.with(changed)));
   }
 }

@@ -328,4 +328,34 @@ class ReplayTest {
     assertEquals(3, replay.decisions().all().waitedSeconds());
     assertEquals(0, replay.decisions().all().wouldHaveWaitedSeconds());
   }
+
+  /** One second is no reason to guess: its real end is known before it is needed. */
+  @Test
+  void aJobThatStartsALittleEarlierRunsItsRealLength() {
+    observe(0);
+    cluster.waits(1, 2, 1);
+    cluster.runs(1, 1);
+    cluster.ends(1, 6);
+    cluster.waits(2, 2, 10);
+    cluster.runs(2, 11);
+    cluster.waits(3, 2, 12);
+    observe(20);
+    observe(500);
+    cluster.ends(2, 1011);
+    cluster.runs(3, 1011);
+    observe(1011);
+    assertEquals(998, replay.decisions().all().wouldHaveWaitedSeconds());
+  }
+
+  @Test
+  void slurmctldLetsNothingWaitWhileItIsDown() {
+    cluster.waits(1, 2, 0);
+    observe(1);
+    ClusterState real = cluster.state();
+    ClusterState restarted = real.toBuilder().config(real.config().toBuilder().build()).build();
+    decided.look(restarted, at(600), Budget.unlimited());
+    assertEquals(List.of(), decided.differences());
+    decided.look(restarted, at(1200), Budget.unlimited());
+    assertEquals(1, decided.differences().size());
+  }
 }
