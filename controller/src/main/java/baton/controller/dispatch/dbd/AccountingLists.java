@@ -83,10 +83,7 @@ final class AccountingLists {
     Accounting known = state.accounting();
     List<UserDetail> users =
         changed.all() || !changed.users().isEmpty() ? users(changed.users()) : List.of();
-    List<AssociationRecord> associations =
-        changed.all() || !changed.associations().isEmpty()
-            ? associations(cluster, changed.associations())
-            : List.of();
+    List<AssociationRecord> associations = associations(cluster, changed);
     List<WckeyRecord> wckeys =
         changed.all() || !changed.wckeys().isEmpty()
             ? wckeys(cluster, changed.wckeys())
@@ -149,6 +146,11 @@ final class AccountingLists {
     }
     for (String name : changed.users()) {
       kept = kept.withoutUser(name);
+    }
+    if (!changed.accounts().isEmpty()) {
+      for (Association one : known.associations().values()) {
+        kept = changed.accounts().contains(one.account()) ? kept.without(one.id()) : kept;
+      }
     }
     for (String id : changed.associations()) {
       kept = kept.without(AssociationId.of(Long.parseLong(id)));
@@ -215,12 +217,25 @@ final class AccountingLists {
         .toList();
   }
 
-  private List<AssociationRecord> associations(List<String> cluster, Set<String> ids)
+  private List<AssociationRecord> associations(List<String> cluster, ChangedRecords changed)
       throws IOException {
-    AssociationCondition.Builder asked = AssociationCondition.builder().clusters(cluster);
-    if (!ids.isEmpty()) {
-      asked.ids(List.copyOf(ids));
+    AssociationCondition all = AssociationCondition.builder().clusters(cluster).build();
+    if (changed.all()) {
+      return associations(all.toBuilder());
     }
+    // slurmdbd answers with what meets all conditions of a question
+    List<AssociationRecord> found = new ArrayList<>();
+    if (!changed.accounts().isEmpty()) {
+      found.addAll(associations(all.toBuilder().accounts(List.copyOf(changed.accounts()))));
+    }
+    if (!changed.associations().isEmpty()) {
+      found.addAll(associations(all.toBuilder().ids(List.copyOf(changed.associations()))));
+    }
+    return found;
+  }
+
+  private List<AssociationRecord> associations(AssociationCondition.Builder asked)
+      throws IOException {
     return ask(MessageType.DBD_GET_ASSOCS, condition(asked.build()), DbdAssociationList.class)
         .associations();
   }

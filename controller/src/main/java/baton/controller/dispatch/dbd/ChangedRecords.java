@@ -1,6 +1,7 @@
 package baton.controller.dispatch.dbd;
 
 import baton.controller.model.Accounting;
+import baton.controller.model.AccountingUser;
 import baton.controller.model.Association;
 import baton.controller.model.Wckey;
 import baton.controller.model.accounting.AssociationId;
@@ -9,27 +10,43 @@ import baton.protocol.message.AccountingUpdate;
 import baton.protocol.message.AssociationRecord;
 import baton.protocol.message.UserRecord;
 import baton.protocol.message.WckeyRecord;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.stream.Stream;
 
 /**
  * What slurmdbd said was changed there: these alone are read again, since reading all of thousands
  * of users takes long. QOS, TRES and licences are few, and are read each time.
  *
  * @param all true if anything may have changed
+ * @param accounts by name; all associations of each are read
  * @param associations by number, as slurmdbd asks for them
  * @param users by name
  * @param wckeys by number
  */
 record ChangedRecords(
-    boolean all, Set<String> associations, Set<String> users, Set<String> wckeys) {
-  static final ChangedRecords NONE = new ChangedRecords(false, Set.of(), Set.of(), Set.of());
-  static final ChangedRecords ALL = new ChangedRecords(true, Set.of(), Set.of(), Set.of());
+    boolean all,
+    Set<String> accounts,
+    Set<String> associations,
+    Set<String> users,
+    Set<String> wckeys) {
+  static final ChangedRecords NONE =
+      new ChangedRecords(false, Set.of(), Set.of(), Set.of(), Set.of());
+  static final ChangedRecords ALL =
+      new ChangedRecords(true, Set.of(), Set.of(), Set.of(), Set.of());
 
   /** More are read faster all together. */
   private static final int MOST = 500;
+
+  private static final int ASSOCIATION_MODIFIED = 5;
+  private static final String ROOT = "root";
 
   /** What these say of what is known; all if they say nothing. */
   static ChangedRecords of(List<AccountingUpdate> told, Accounting known) {
@@ -44,7 +61,7 @@ record ChangedRecords(
     return switch (told.type()) {
       // a new name is that of the user's associations and wckeys too
       case 1, 3, 4, 6, 8 -> renames(told) ? ALL : ofUsers(names(told));
-      case 2, 5, 7 -> ofAssociations(each(told.associations()), known);
+      case 2, ASSOCIATION_MODIFIED, 7 -> ofAssociations(told, known);
       case 12, 13, 14 -> ofWckeys(each(told.wckeys()), known);
       // QOS, licences and TRES; usage is not read
       case 9, 11, 17, 18, 19, 20, 21, 22 -> NONE;
@@ -74,31 +91,89 @@ record ChangedRecords(
   }
 
   static ChangedRecords ofUsers(Set<String> names) {
-    return new ChangedRecords(false, Set.of(), names, Set.of());
+    return new ChangedRecords(false, Set.of(), Set.of(), names, Set.of());
   }
 
   /**
    * With an association its user may have become a coordinator. Limits and coordinators of an
-   * account are those of all below it, which slurmdbd does not name.
+   * account are those of all below it, which slurmdbd does not always name.
    */
-  private static ChangedRecords ofAssociations(List<AssociationRecord> told, Accounting known) {
-    Set<String> ids = new HashSet<>();
-    Set<String> users = new HashSet<>();
-    for (AssociationRecord one : told) {
+  private static ChangedRecords ofAssociations(AccountingUpdate told, Accounting known) {
+    Set<String> accounts = new HashSet<>();
+    Map<AssociationId, Owner> ofUsers = new HashMap<>();
+    for (AssociationRecord one : each(told.associations())) {
+      AssociationId id = AssociationId.of(one.id());
       // of one that was modified or removed slurmdbd tells the number alone
-      String user =
-          known
-              .associations()
-              .get(AssociationId.of(one.id()))
-              .map(Association::user)
-              .orElse(one.user());
-      if (user == null || user.isEmpty()) {
+      Owner owner =
+          known.associations().get(id).map(Owner::of).orElse(new Owner(one.account(), one.user()));
+      if (owner.isUser()) {
+        ofUsers.put(id, owner);
+      } else if (owner.account() == null || owner.account().equals(ROOT)) {
         return ALL;
+      } else {
+        accounts.add(owner.account());
       }
-      ids.add(Long.toString(one.id()));
-      users.add(user);
     }
-    return new ChangedRecords(false, ids, users, Set.of());
+    Set<String> below = accounts.isEmpty() ? accounts : withSubaccounts(accounts, known);
+    Set<String> ids = new HashSet<>();
+    Set<String> users = accounts.isEmpty() ? new HashSet<>() : coordinators(known);
+    ofUsers.forEach(
+        (id, owner) -> {
+          if (told.type() != ASSOCIATION_MODIFIED || !below.contains(owner.account())) {
+            ids.add(Long.toString(id.value()));
+            users.add(owner.user());
+          }
+        });
+    return new ChangedRecords(false, below, ids, users, Set.of());
+  }
+
+  /** Whose an association is; that of an account has no user. */
+  private record Owner(String account, String user) {
+    static Owner of(Association association) {
+      return new Owner(association.account(), association.user());
+    }
+
+    boolean isUser() {
+      return user != null && !user.isEmpty();
+    }
+  }
+
+  private static Set<String> withSubaccounts(Set<String> accounts, Accounting known) {
+    Map<AssociationId, List<Association>> children = new HashMap<>();
+    Deque<Association> open = new ArrayDeque<>();
+    for (Association one : known.associations().values()) {
+      if (!Owner.of(one).isUser()) {
+        children.computeIfAbsent(one.parentId(), any -> new ArrayList<>()).add(one);
+        if (accounts.contains(one.account())) {
+          open.add(one);
+        }
+      }
+    }
+    Set<String> all = new HashSet<>(accounts);
+    while (!open.isEmpty()) {
+      for (Association child : children.getOrDefault(open.remove().id(), List.of())) {
+        if (all.add(child.account())) {
+          open.add(child);
+        }
+      }
+    }
+    return all;
+  }
+
+  /** The users who coordinate any account. */
+  static Set<String> coordinators(Accounting known) {
+    Set<String> names = new HashSet<>();
+    for (AccountingUser one : known.users().values()) {
+      if (!one.coordinates().isEmpty()) {
+        names.add(one.name());
+      }
+    }
+    return names;
+  }
+
+  /** Whether an account may have come, gone or moved. */
+  boolean hasAccounts() {
+    return all || !accounts.isEmpty();
   }
 
   /** slurmdbd names a user's new default, and not the one that is his default no more. */
@@ -114,18 +189,20 @@ record ChangedRecords(
         ids.add(Long.toString(one.id().value()));
       }
     }
-    return new ChangedRecords(false, Set.of(), Set.of(), ids);
+    return new ChangedRecords(false, Set.of(), Set.of(), Set.of(), ids);
   }
 
   ChangedRecords plus(ChangedRecords other) {
     ChangedRecords both =
         new ChangedRecords(
             all || other.all,
+            union(accounts, other.accounts),
             union(associations, other.associations),
             union(users, other.users),
             union(wckeys, other.wckeys));
     boolean many =
-        both.associations.size() > MOST || both.users.size() > MOST || both.wckeys.size() > MOST;
+        Stream.of(both.accounts, both.associations, both.users, both.wckeys)
+            .anyMatch(some -> some.size() > MOST);
     return both.all || many ? ALL : both;
   }
 

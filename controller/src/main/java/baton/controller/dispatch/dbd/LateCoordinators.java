@@ -2,7 +2,6 @@ package baton.controller.dispatch.dbd;
 
 import baton.controller.clock.TimeSource;
 import baton.controller.model.Accounting;
-import baton.controller.model.AccountingUser;
 import baton.protocol.message.AccountingUpdate;
 import java.time.Duration;
 import java.util.List;
@@ -49,7 +48,7 @@ final class LateCoordinators {
       if (one.type() == COORDINATOR_ADDED || one.type() == COORDINATOR_REMOVED) {
         named.addAll(ChangedRecords.names(one));
         begin();
-      } else if (ChangedRecords.of(List.of(one), known).all()) {
+      } else if (ChangedRecords.of(List.of(one), known).hasAccounts()) {
         // an account that comes, goes or moves has the coordinators of those above it
         accountsChanged = true;
         begin();
@@ -69,11 +68,7 @@ final class LateCoordinators {
       return Set.of();
     }
     if (accountsChanged) {
-      for (AccountingUser one : known.users().values()) {
-        if (!one.coordinates().isEmpty()) {
-          named.add(one.name());
-        }
-      }
+      named.addAll(ChangedRecords.coordinators(known));
       accountsChanged = false;
     }
     Set<String> due = new TreeSet<>(named);

@@ -428,6 +428,28 @@ class DbdAgentTest {
     assertTrue(association(8).isPresent(), "what is below an account is not named");
   }
 
+  /** sacctmgr modify account science set MaxJobs=3 */
+  @Test
+  void readsAChangedAccountWithAllBelowItAndNoOther() {
+    AssociationRecord science =
+        AssociationRecord.builder().id(2).parentId(1).account("science").build();
+    AssociationRecord physics = science.toBuilder().id(3).parentId(2).account("physics").build();
+    AssociationRecord alice = physics.toBuilder().id(7).parentId(3).user("alice").build();
+    AssociationRecord carol = alice.toBuilder().id(9).user("carol").build();
+    AssociationRecord bob = science.toBuilder().id(8).account("arts").user("bob").build();
+    slurmdbd.associations.addAll(List.of(science, physics, alice, carol, bob));
+    settle();
+    slurmdbd.associations.removeAll(List.of(alice, carol, bob));
+    slurmdbd.associations.add(alice.toBuilder().maxJobs(3).build());
+    push(
+        AccountingUpdate.builder()
+            .type(5)
+            .associations(List.of(AssociationRecord.builder().id(2).build())));
+    assertEquals(3, association(7).map(Association::maxJobs).orElseThrow());
+    assertTrue(association(9).isEmpty(), "it is gone from an account that was read");
+    assertTrue(association(8).isPresent(), "it was not asked for");
+  }
+
   @Test
   void aRenamedUserKeepsHisAssociations() {
     AssociationRecord misspelt =
@@ -465,9 +487,8 @@ class DbdAgentTest {
   @Test
   void aNewAccountGetsTheCoordinatorsAboveItAndThenReadingEnds() {
     slurmdbd.associations.add(AssociationRecord.builder().id(1).account("root").build());
-    settle();
     slurmdbd.users.add(coordinator("lab"));
-    work();
+    settle();
     AssociationRecord below = AssociationRecord.builder().id(9).account("bench").build();
     push(AccountingUpdate.builder().type(2).associations(List.of(below)));
     slurmdbd.users.set(0, coordinator("lab", "bench"));

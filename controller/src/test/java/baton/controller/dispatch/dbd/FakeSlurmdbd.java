@@ -155,7 +155,9 @@ public final class FakeSlurmdbd implements Slurmdbd {
 
     private List<AssociationRecord> asked(OptionalAssociationCondition which) {
       List<String> ids = which.condition().ids();
+      List<String> accounts = which.condition().accounts();
       return visible.stream()
+          .filter(one -> accounts == null || accounts.isEmpty() || accounts.contains(one.account()))
           .filter(one -> ids == null || ids.isEmpty() || ids.contains(Long.toString(one.id())))
           .toList();
     }
