@@ -2,11 +2,13 @@ package baton.controller.apply.accounting;
 
 import baton.controller.apply.change.AccountingRule;
 import baton.controller.apply.change.Change;
+import baton.controller.lifecycle.StandIn;
 import baton.controller.lifecycle.job.JobLifecycle;
 import baton.controller.lifecycle.limit.WallLimits;
 import baton.controller.model.Job;
 import baton.controller.model.JobRequest;
 import baton.controller.model.Partition;
+import baton.protocol.type.Behaviour;
 import baton.protocol.type.NoVal;
 import java.util.List;
 import java.util.Objects;
@@ -35,12 +37,13 @@ public final class DerivedTimeLimits {
     return now != null && !Objects.equals(now.qos(), was.qos());
   }
 
-  /** Lowers the limit of a job that has moved to what holds there. slurmctld does not raise it. */
+  /** Gives a job that has moved the limit that holds there. Older releases never raise it. */
   public static void moved(Change change, Job.Builder next) {
     Job job = next.build();
     if (change.follows(AccountingRule.DERIVED_LIMITS_STAY_CURRENT) && job.timeLimitFollows()) {
       long minutes = WallLimits.left(change.state(), job, change.now());
-      if (minutes < job.timeLimitMinutes()) {
+      if (minutes < job.timeLimitMinutes()
+          || Behaviour.MOVED_JOBS_HAVE_NEW_TIME_LIMITS.in(StandIn.of(change.config()))) {
         set(next, minutes);
       }
     }

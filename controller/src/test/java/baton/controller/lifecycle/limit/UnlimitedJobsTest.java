@@ -21,6 +21,8 @@ import baton.protocol.type.JobId;
 import baton.protocol.type.NoVal;
 import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Limits on the minutes of resources, for jobs that have no time limit. */
 class UnlimitedJobsTest {
@@ -118,6 +120,19 @@ class UnlimitedJobsTest {
     assertEquals(Reply.ACCEPTED, cluster.update(job, JobChanges.builder().qos("ofmain")));
     assertEquals(20, cluster.job(job).timeLimitMinutes());
     assertNull(limited.reason(job));
+  }
+
+  @ParameterizedTest
+  @CsvSource({"24.11, 1", "26.05, 600"})
+  void oneThatIsMovedToALongerQosGetsItsTimeInNewerReleases(String release, long minutes) {
+    limited.configure(config -> config.release(release));
+    limited.qos(one -> one.maxWallMinutesPerJob(1));
+    limited.partitionQos(one -> one.maxWallMinutesPerJob(600));
+    limited.partition(one -> one.qos(null));
+    JobId job = cluster.accepted(Fixture.batch());
+    assertEquals(1, cluster.job(job).timeLimitMinutes());
+    assertEquals(Reply.ACCEPTED, cluster.update(job, JobChanges.builder().qos("ofmain")));
+    assertEquals(minutes, cluster.job(job).timeLimitMinutes());
   }
 
   @Test
