@@ -194,6 +194,23 @@ class HetJobTest {
     assertEquals(JobReason.HELD_BY_ADMIN, cluster.job(second).reason());
   }
 
+  @Test
+  void requeueholdHoldsAllComponentsAsTheOwners() {
+    JobId leader = submitted(1, 1);
+    cluster.schedule();
+    cluster.apply(
+        RequeueJob.builder()
+            .time(cluster.now())
+            .caller(Fixture.ALICE)
+            .jobId(leader)
+            .flags(JobFlag.REQUEUE_HOLD)
+            .build());
+    cleanUp();
+    Job second = cluster.job(JobId.of(leader.value() + 1));
+    assertEquals(0, second.priority());
+    assertEquals(JobReason.HELD_BY_USER, second.reason());
+  }
+
   private void held(JobId id, JobReason reason) {
     Job held = cluster.job(id).toBuilder().priority(0).reason(reason).build();
     cluster.show(state -> state.with(held));

@@ -142,6 +142,9 @@ public enum JobRule implements Rule {
   /** Signals, requeues and cancellations of a heterogeneous job reach components in any state. */
   COMPONENTS_FOLLOW_IN_ANY_STATE(Format.V5),
 
+  /** A heterogeneous job that is requeued and held has all its components held alike. */
+  COMPONENTS_ARE_HELD_WITH_THEIR_LEADER(Format.V5),
+
   /** scontrol top takes a task that has no record of its own for its array; it was refused. */
   WAITING_TASKS_GO_TO_THE_TOP(Format.V5),
 

@@ -125,6 +125,14 @@ public final class HetJobs {
         component -> follow(change, leader, component));
   }
 
+  /** A component that was held before keeps its own hold. A suspension is none. */
+  private static boolean takesHold(Change change, Job leader, Job component) {
+    return change.follows(JobRule.COMPONENTS_ARE_HELD_WITH_THEIR_LEADER)
+        && JobLifecycle.isPending(leader)
+        && leader.reason() == JobReason.HELD_BY_USER
+        && component.reason() != JobReason.HELD_BY_ADMIN;
+  }
+
   private static void follow(Change change, Job leader, Job component) {
     boolean inAnyState = change.follows(JobRule.COMPONENTS_FOLLOW_IN_ANY_STATE);
     if (JobLifecycle.isFinished(component)) {
@@ -143,6 +151,9 @@ public final class HetJobs {
             .exitCode(leader.exitCode())
             .reason(staysHeld ? component.reason() : leader.reason())
             .requesterUid(leader.requesterUid());
+    if (takesHold(change, leader, component)) {
+      next.priority(0).reason(leader.reason()).stateDescription(leader.stateDescription());
+    }
     if (JobLifecycle.isPending(component)) {
       if (JobLifecycle.isFinished(leader)) {
         Transitions.bring(change, next, leader.state());
