@@ -162,6 +162,7 @@ final class Follower {
       configuration.reload();
       loadedAt = now;
       sightings.configuredSince(since);
+      planning.restartedAt(since);
       saved.forget();
       LOG.info("slurmctld has a new configuration: slurm.conf was read again");
     } catch (StartRefused e) {

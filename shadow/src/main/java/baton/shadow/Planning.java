@@ -67,6 +67,11 @@ final class Planning {
     replay.learn(state.jobs().values());
   }
 
+  /** slurmctld has started then, or read its configuration again. */
+  void restartedAt(Instant when) {
+    decided.restartedAt(when);
+  }
+
   /** Takes the next state, of which it is certain that it was so. */
   void observe(ClusterState state, Instant at) {
     record(state, at);

@@ -178,7 +178,7 @@ public final class Shadow implements AutoCloseable {
   private Redirector.Target redirection() {
     return new Redirector.Target(
         configuration.conf().clusterName(),
-        Optional.ofNullable(relay).flatMap(Relay::lastReached).orElse(controllers.get(0)),
+        questions.inControl(),
         SelectPlugin.idOf(configuration.config()));
   }
 
@@ -301,6 +301,9 @@ public final class Shadow implements AutoCloseable {
     try {
       if (Site.isTakenOver(saveLocation)) {
         LOG.info("Baton's controllers run the cluster now: the comparison has ended");
+        if (relay != null) {
+          LOG.warn("The relay closes. Give its clients the cluster's own slurm.conf.");
+        }
         ended = true;
         stop.run();
         return;

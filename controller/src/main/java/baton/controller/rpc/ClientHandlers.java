@@ -31,14 +31,19 @@ import baton.controller.rpc.job.WillRunReads;
  */
 public final class ClientHandlers {
   private final RpcContext context;
+  private final SubmitHosts hosts;
 
   public ClientHandlers(RpcContext context) {
+    this(context, SubmitHosts.byDns(context.time()));
+  }
+
+  public ClientHandlers(RpcContext context, SubmitHosts hosts) {
     this.context = context;
+    this.hosts = hosts;
   }
 
   /** Adds them to the table. */
   public void register(HandlerTable.Builder table) {
-    SubmitHosts hosts = new SubmitHosts(context.time());
     new JobReads(context).register(table);
     new PriorityReads(context).register(table);
     new NodeReads(context).register(table);

@@ -14,6 +14,7 @@ import baton.protocol.type.NoVal;
 import baton.protocol.type.Uid;
 import java.util.EnumSet;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
@@ -34,6 +35,7 @@ final class Askers {
 
   private static final int LONGEST_ID = 9;
   private static final String USER = "USER=";
+  private static final String LOCALHOST = "localhost";
   static final Set<MessageType> SUBMISSIONS =
       EnumSet.of(
           MessageType.REQUEST_HET_JOB_ALLOCATION,
@@ -65,12 +67,28 @@ final class Askers {
     return new Caller(user, group, Optional.empty());
   }
 
+  /**
+   * The host that a job was submitted from, which AllocNodes goes by: as slurmctld named it if it
+   * took the job, else as the client names itself.
+   */
+  static String host(Exchange exchange, List<ClusterState> states) {
+    if (!(firstJob(exchange) instanceof JobDescription job)) {
+      return LOCALHOST;
+    }
+    return new Askers(exchange, states)
+        .saved(jobOf(exchange.answer()))
+        .map(one -> one.request().submitHost())
+        .orElse(Objects.requireNonNullElse(job.allocNode(), LOCALHOST));
+  }
+
+  private static Object firstJob(Exchange exchange) {
+    return exchange.question() instanceof JobDescriptionList list && !list.jobs().isEmpty()
+        ? list.jobs().get(0)
+        : exchange.question();
+  }
+
   private Optional<Caller> submitter() {
-    Object question =
-        exchange.question() instanceof JobDescriptionList list && !list.jobs().isEmpty()
-            ? list.jobs().get(0)
-            : exchange.question();
-    if (!(question instanceof JobDescription job)) {
+    if (!(firstJob(exchange) instanceof JobDescription job)) {
       return Optional.empty();
     }
     if (job.userId().value() != NoVal.NO_VAL && job.userId().value() != NOBODY) {
@@ -132,12 +150,13 @@ final class Askers {
   }
 
   private Optional<Caller> ownerOf(JobId id) {
+    return saved(id).map(Askers::ownerOf);
+  }
+
+  private Optional<Job> saved(JobId id) {
     return id == null
         ? Optional.empty()
-        : states.stream()
-            .flatMap(state -> state.jobs().get(id).stream())
-            .findFirst()
-            .map(Askers::ownerOf);
+        : states.stream().flatMap(state -> state.jobs().get(id).stream()).findFirst();
   }
 
   private static Caller ownerOf(Job job) {

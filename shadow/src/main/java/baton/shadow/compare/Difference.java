@@ -1,5 +1,9 @@
 package baton.shadow.compare;
 
+import java.util.OptionalLong;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
 /**
  * Something that Baton would have answered otherwise.
  *
@@ -27,6 +31,36 @@ record Difference(
 
   /** The text of an answer that is none. */
   static final String SUCCESS = "success";
+
+  /** Follows the question in the name of a request that only Baton refuses, or otherwise. */
+  static final String REFUSED = ".refused-";
+
+  /** The same for a request that only slurmctld refuses. */
+  static final String ACCEPTED = ".accepted-";
+
+  private static final Pattern ERROR_NUMBER = Pattern.compile(ERROR + "([0-9]{1,10})");
+
+  /** The number of the error that an answer's text names; empty if it names none. */
+  static OptionalLong error(String answer) {
+    Matcher error = ERROR_NUMBER.matcher(answer);
+    return error.lookingAt()
+        ? OptionalLong.of(Long.parseLong(error.group(1)))
+        : OptionalLong.empty();
+  }
+
+  /**
+   * Its name in the report. Each error has its own, or an administrator who accepts one refusal
+   * would accept all.
+   */
+  String name() {
+    if (!key.isEmpty()) {
+      return path(); // a job's comment may read like an error
+    }
+    if (error(ours).isPresent()) {
+      return record + REFUSED + error(ours).getAsLong();
+    }
+    return error(theirs).isPresent() ? record + ACCEPTED + error(theirs).getAsLong() : path();
+  }
 
   /** What rules are about. */
   String path() {

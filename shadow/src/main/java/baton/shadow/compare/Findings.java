@@ -120,7 +120,7 @@ public final class Findings {
     Optional<Rule> rule = rules.about(difference, release);
     Verdict verdict = rule.map(Rule::verdict).orElse(Verdict.UNEXPLAINED);
     String reason = rule.map(Rule::reason).orElse("");
-    Kind kind = new Kind(verdict, release.label(), difference.path(), reason);
+    Kind kind = new Kind(verdict, release.label(), difference.name(), reason);
     if (sums.size() >= MOST_KINDS && !sums.containsKey(kind)) {
       kind = new Kind(verdict, release.label(), "(others)", reason);
     }

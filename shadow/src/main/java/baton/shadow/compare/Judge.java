@@ -11,6 +11,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -25,6 +26,13 @@ public final class Judge {
 
   /** time() tells the second as of the kernel's last tick, which is that long ago at most. */
   private static final Duration CLOCK_TICK = Duration.ofMillis(10);
+
+  /** The asker has the latest answer already, or has reached a backup that stands by. */
+  private static final Set<Long> SAY_NOTHING =
+      Set.of(
+          SlurmError.SLURM_NO_CHANGE_IN_DATA.wireNumber(),
+          SlurmError.ESLURM_IN_STANDBY_MODE.wireNumber(),
+          SlurmError.ESLURM_IN_STANDBY_USE_BACKUP.wireNumber());
 
   private final OwnAnswers answers;
   private final Findings state;
@@ -46,7 +54,7 @@ public final class Judge {
    * @param states what was saved around the moment of the exchange, the latest last; at least one
    */
   public void judge(Exchange exchange, List<ClusterState> states) throws InterruptedException {
-    if (isUnchanged(exchange.answer())) {
+    if (SAY_NOTHING.contains(code(exchange.answer()))) {
       return;
     }
     Findings findings = exchange.origin() == Exchange.Origin.CLIENT ? clients : state;
@@ -71,13 +79,14 @@ public final class Judge {
   private AnswerComparison.Result compare(
       Exchange exchange, List<ClusterState> states, Caller asker) throws InterruptedException {
     List<Object> ours = new ArrayList<>();
+    String host = Askers.host(exchange, states);
     Instant earliest = exchange.asked().minus(CLOCK_TICK);
     if (earliest.getEpochSecond() != exchange.at().getEpochSecond()) {
       // slurmctld read its clock somewhere between
-      ours.add(answer(states.get(0), exchange.at(earliest), asker));
+      ours.add(answer(states.get(0), exchange.at(earliest), asker, host));
     }
     for (ClusterState one : states) {
-      ours.add(answer(one, exchange, asker));
+      ours.add(answer(one, exchange, asker, host));
     }
     Object theirs = exchange.answer() == null ? exchange.answerType() : exchange.answer();
     Motion motion = Motion.between(states, exchange.asked(), exchange.at());
@@ -105,20 +114,15 @@ public final class Judge {
   }
 
   /** The body, or what stands for it; a fault of Baton's is a difference like others. */
-  private Object answer(ClusterState state, Exchange exchange, Caller asker)
+  private Object answer(ClusterState state, Exchange exchange, Caller asker, String host)
       throws InterruptedException {
     try {
-      Optional<OverheardMessage> answer = answers.answer(state, exchange, asker);
+      Optional<OverheardMessage> answer = answers.answer(state, exchange, asker, host);
       return answer.map(told -> told.body() == null ? told.type() : told.body()).orElse(null);
     } catch (RuntimeException fault) {
       LOG.warn("Baton would not have answered {}", exchange.type(), fault);
       return "a fault: " + fault;
     }
-  }
-
-  /** The asker has the latest answer already. */
-  private static boolean isUnchanged(Object answer) {
-    return code(answer) == SlurmError.SLURM_NO_CHANGE_IN_DATA.wireNumber();
   }
 
   /** The error's number; 0 for an answer that is no refusal. */

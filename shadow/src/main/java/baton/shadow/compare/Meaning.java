@@ -80,7 +80,8 @@ public enum Meaning {
           ? EARLY_START
           : field.startsWith(PLACED) ? ELSEWHERE : NO_START;
     }
-    if (field.startsWith(ANSWER) && (whole || field.endsWith("Code"))) {
+    boolean isError = field.contains(Difference.REFUSED) || field.contains(Difference.ACCEPTED);
+    if (isError || (field.startsWith(ANSWER) && (whole || field.endsWith("Code")))) {
       return ours.startsWith(Difference.ERROR) ? REFUSED : OTHER_RESULT;
     }
     if (whole) {

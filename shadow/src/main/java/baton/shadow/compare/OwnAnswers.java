@@ -19,6 +19,7 @@ import baton.controller.rpc.handler.HandlerTable;
 import baton.controller.rpc.handler.Identities;
 import baton.controller.rpc.handler.RpcContext;
 import baton.controller.rpc.handler.SharedConfiguration;
+import baton.controller.rpc.job.SubmitHosts;
 import baton.controller.scheduler.SchedulingFigures;
 import baton.protocol.auth.Caller;
 import baton.protocol.error.SlurmError;
@@ -76,7 +77,7 @@ public final class OwnAnswers {
     this.configuration = configuration;
     this.identities = new WithoutAnybody(identities);
     Set<MessageType> types = EnumSet.noneOf(MessageType.class);
-    types.addAll(table(ClusterState.empty(), Instant.EPOCH).standings().keySet());
+    types.addAll(table(ClusterState.empty(), Instant.EPOCH, "").standings().keySet());
     types.removeAll(NOT_ASKED);
     this.answered = types;
   }
@@ -90,9 +91,11 @@ public final class OwnAnswers {
    * Answers as Baton would if this were the cluster's state. Blocks while users are looked up.
    *
    * @param asker who asks
+   * @param host the name of the asker's host
    * @return the answer as the asker would read it; empty if the connection is closed without one
    */
-  Optional<OverheardMessage> answer(ClusterState state, Exchange exchange, Caller asker)
+  Optional<OverheardMessage> answer(
+      ClusterState state, Exchange exchange, Caller asker, String host)
       throws InterruptedException {
     Request request =
         new Request(
@@ -105,7 +108,7 @@ public final class OwnAnswers {
             0);
     try {
       Answer answer =
-          table(asOf(state, exchange.at()), exchange.at())
+          table(asOf(state, exchange.at()), exchange.at(), host)
               .handle(request)
               .toCompletableFuture()
               .get(PATIENCE_SECONDS, TimeUnit.SECONDS);
@@ -131,7 +134,7 @@ public final class OwnAnswers {
   }
 
   /** Some answers tell of what the question has made: the state goes on for one of them. */
-  private HandlerTable table(ClusterState begin, Instant now) {
+  private HandlerTable table(ClusterState begin, Instant now, String host) {
     AtomicReference<ClusterState> state = new AtomicReference<>(begin);
     HandlerTable.Builder table = HandlerTable.builder();
     RpcContext context =
@@ -144,7 +147,7 @@ public final class OwnAnswers {
             identities,
             new Stopped(now),
             quarantine);
-    new ClientHandlers(context).register(table);
+    new ClientHandlers(context, SubmitHosts.always(host)).register(table);
     return table.build(Gate.OPEN, quarantine);
   }
 

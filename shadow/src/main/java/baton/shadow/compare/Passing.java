@@ -9,8 +9,6 @@ import java.util.EnumSet;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Set;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 
 /**
  * Differences that are gone some seconds later. slurmctld tells of a job or a node while its
@@ -27,8 +25,6 @@ final class Passing {
   private static final Duration RECORDS_WITHIN = Duration.ofHours(1);
   private static final int ENOUGH_RECORDS = 5;
   private static final int MOST = 1000;
-
-  private static final Pattern ERROR = Pattern.compile(Difference.ERROR + "([0-9]{1,9})");
 
   /** The numbers of errors by which a controller refuses what a request says. */
   private static final int FIRST_REFUSAL = 2000;
@@ -119,11 +115,7 @@ final class Passing {
   }
 
   private static boolean isLasting(String answer) {
-    Matcher error = ERROR.matcher(answer);
-    if (!error.lookingAt()) {
-      return false;
-    }
-    int number = Integer.parseInt(error.group(1));
+    long number = Difference.error(answer).orElse(0);
     return number >= FIRST_REFUSAL
         && number <= LAST_REFUSAL
         && OF_THE_MOMENT.stream().noneMatch(one -> one.wireNumber() == number);

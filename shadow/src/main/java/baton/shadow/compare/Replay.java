@@ -109,6 +109,7 @@ public final class Replay {
     } else {
       countTheirs(jobs, now);
       Map<JobId, Job> next = carriedOn(jobs, new CurrentPriorities(real, now), now);
+      dropImpossible(next, jobs, real, now, budget);
       isChanged |= !isSameCluster(saved, lastSaved);
       world = with(real, next);
       foresee(real, now);
@@ -253,6 +254,24 @@ public final class Replay {
       }
     }
     return jobs;
+  }
+
+  /**
+   * A job that slurmctld has run may have missed its chance here: its reservation has ended, or its
+   * node or account is gone. Its wait would grow for ever and say nothing about the scheduler.
+   */
+  private void dropImpossible(
+      Map<JobId, Job> own, Map<JobId, Job> real, ClusterState cluster, Instant now, Budget budget) {
+    for (Job job : List.copyOf(own.values())) {
+      boolean isForgotten = JobLifecycle.isPending(job) && !real.containsKey(job.id());
+      if (isForgotten && budget.allowsAnother() && track(job.id()).isToCheck(now)) {
+        ClusterState alone = with(cluster, Map.of(job.id(), job));
+        if (Scheduler.plan(alone, now, Budget.unlimited()).starts().isEmpty()) {
+          own.remove(job.id());
+          track(job.id()).leaveOut();
+        }
+      }
+    }
   }
 
   /** Waits for a person or for another job; until when is not saved. */

@@ -51,6 +51,12 @@ public final class SameState {
   private final Owners owners = new Owners();
   private ClusterState before;
   private Instant last;
+  private Instant restarted = Instant.EPOCH;
+
+  /** slurmctld has read its configuration then. It may have been down before, and let jobs wait. */
+  public void restartedAt(Instant when) {
+    restarted = when;
+  }
 
   /**
    * Looks at the next saved state.
@@ -191,22 +197,14 @@ public final class SameState {
       starts.add(start.jobId());
     }
     startable.keySet().retainAll(starts);
-    if (before != null && isRestarted(real)) {
-      startable.clear(); // it may have been down since the last state
-    }
     Duration patience = Cycle.of(real.config()).multipliedBy(CYCLES).plus(PATIENCE);
     for (JobId id : starts) {
       Instant since = startable.computeIfAbsent(id, any -> now);
-      if (!since.plus(patience).isAfter(now)) {
+      if (!since.plus(patience).isAfter(now) && !restarted.plus(patience).isAfter(now)) {
         Job job = real.jobs().require(id);
         differences.add(difference(job, "wait." + job.reason(), "starts", WAITS + job.reason()));
       }
     }
-  }
-
-  @SuppressWarnings("ReferenceEquality") // the same settings are read anew after each start
-  private boolean isRestarted(ClusterState real) {
-    return real.config() != before.config();
   }
 
   private static Difference difference(Job job, String field, String ours, String theirs) {

@@ -13,6 +13,9 @@ import java.util.stream.Collectors;
 
 /** What slurmctld did with a job, and what is done with it in a replay. For one thread. */
 final class Track {
+  private static final Duration CHECK_INTERVAL = Duration.ofMinutes(5);
+
+  private Instant nextCheck = Instant.MIN;
   private Instant eligible;
   private Instant started;
   private Instant ended;
@@ -151,6 +154,20 @@ final class Track {
   /** Whether it may still run, or have its turn, after slurmctld has forgotten it. */
   boolean isLate(boolean runs) {
     return ended != null && (runs || started != null);
+  }
+
+  /** Whether it is time to check again that it can still start; that then counts as done. */
+  boolean isToCheck(Instant now) {
+    if (now.isBefore(nextCheck)) {
+      return false;
+    }
+    nextCheck = now.plus(CHECK_INTERVAL);
+    return true;
+  }
+
+  /** Its waits are not compared. */
+  void leaveOut() {
+    counted = true;
   }
 
   /** Both starts, once there are both; null before, and after it was told. */

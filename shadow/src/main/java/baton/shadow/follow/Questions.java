@@ -84,6 +84,7 @@ public final class Questions {
   private final AtomicLong nanos = new AtomicLong();
   private int next;
   private int host;
+  private int hostInControl;
   private boolean underWay;
   private long notBefore = System.nanoTime();
   private long configurationNotBefore = System.nanoTime();
@@ -155,7 +156,9 @@ public final class Questions {
         notBefore = System.nanoTime() + Math.max(pauseNanos, rest(usual));
         next = isAnswer(outcome) ? (next + 1) % ROUND.size() : next;
       }
-      if (!isAnswer(outcome)) {
+      if (isAnswer(outcome)) {
+        hostInControl = host;
+      } else {
         host++; // a backup may have taken over
         failed.incrementAndGet();
       }
@@ -209,6 +212,12 @@ public final class Questions {
     } else if (answer instanceof ClusterConfiguration configuration) {
       lastUpdates.put(type, configuration.lastUpdate());
     }
+  }
+
+  /** The slurmctld that answered last. A backup that stands by does not count. */
+  public synchronized InetSocketAddress inControl() {
+    List<InetSocketAddress> addresses = controllers.get();
+    return addresses.get(hostInControl % addresses.size());
   }
 
   /** Questions asked until now. */

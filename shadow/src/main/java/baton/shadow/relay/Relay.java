@@ -20,7 +20,6 @@ import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.List;
-import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
@@ -50,7 +49,6 @@ public final class Relay implements AutoCloseable {
   private final AtomicLong budget = new AtomicLong(MOST_RECORDED_BYTES);
   private final AtomicLong connections = new AtomicLong();
   private final AtomicLong notRecorded = new AtomicLong();
-  private volatile InetSocketAddress lastReached;
   private Channel server;
 
   private Relay(
@@ -153,9 +151,6 @@ public final class Relay implements AutoCloseable {
         .addListener(
             (ChannelFuture connected) -> {
               if (connected.isSuccess()) {
-                if (!waiting.isRedirected()) {
-                  lastReached = addresses.get(attempt);
-                }
                 join(waiting, connected.channel());
               } else {
                 connect(waiting, attempt + 1);
@@ -186,11 +181,6 @@ public final class Relay implements AutoCloseable {
       client.pipeline().fireChannelRead(Unpooled.wrappedBuffer(waiting.first()));
     }
     controller.read();
-  }
-
-  /** The slurmctld that took the last connection, which may be a backup. */
-  public Optional<InetSocketAddress> lastReached() {
-    return Optional.ofNullable(lastReached);
   }
 
   /** Where it listens. */

@@ -3,6 +3,7 @@ package baton.shadow.compare;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import baton.controller.model.ClusterState;
 import baton.protocol.auth.Caller;
 import baton.protocol.message.JobDescription;
 import baton.protocol.message.MessageType;
@@ -31,18 +32,38 @@ class AskersTest {
     cluster.waits(7, 1, 0);
   }
 
+  private static Exchange exchange(MessageType type, Object question, Object answer) {
+    return new Exchange(
+        Exchange.Origin.CLIENT,
+        Release.V24_11,
+        type,
+        question,
+        MessageType.RESPONSE_SLURM_RC,
+        answer,
+        OneNode.at(0),
+        OneNode.at(0));
+  }
+
   private List<Uid> askers(MessageType type, Object question, Object answer) {
-    Exchange exchange =
-        new Exchange(
-            Exchange.Origin.CLIENT,
-            Release.V24_11,
-            type,
-            question,
-            MessageType.RESPONSE_SLURM_RC,
-            answer,
-            OneNode.at(0),
-            OneNode.at(0));
-    return Askers.of(exchange, List.of(cluster.state())).stream().map(Caller::uid).toList();
+    return Askers.of(exchange(type, question, answer), List.of(cluster.state())).stream()
+        .map(Caller::uid)
+        .toList();
+  }
+
+  /** Judged as localhost's, each submission to a partition with AllocNodes looked refused. */
+  @Test
+  void theSubmitHostIsTheOneThatSlurmctldSavedOrElseTheClientsOwnName() {
+    cluster.jobs.replaceAll(
+        (id, job) ->
+            job.toBuilder()
+                .request(job.request().toBuilder().submitHost("login1-ib").build())
+                .build());
+    JobDescription sent = ANONYMOUS.toBuilder().allocNode("login1").build();
+    Object accepted = SubmitBatchJobResponse.builder().jobId(JobId.of(7)).build();
+    List<ClusterState> states = List.of(cluster.state());
+    MessageType type = MessageType.REQUEST_SUBMIT_BATCH_JOB;
+    assertEquals("login1-ib", Askers.host(exchange(type, sent, accepted), states));
+    assertEquals("login1", Askers.host(exchange(type, sent, null), states));
   }
 
   /** Judged as root's, each submission looked as if Baton refused its account. */

@@ -92,7 +92,7 @@ class JudgeTest {
   private Object answeredAt(double seconds) throws InterruptedException {
     Exchange asked = exchange(null, seconds, seconds);
     Caller root = new Caller(Uid.ROOT, Gid.of(0), Optional.empty());
-    Object answer = answers.answer(state, asked, root).orElseThrow().body();
+    Object answer = answers.answer(state, asked, root, "login").orElseThrow().body();
     assertEquals(1, assertInstanceOf(JobStepInfoResponse.class, answer).steps().size());
     return answer;
   }
@@ -114,6 +114,24 @@ class JudgeTest {
   void aChangeThatOnlyBatonRefusesCountsTheFirstTime() throws Exception {
     judgeAcceptedUpdate(JobDescription.builder().jobIdString("1").licenses("nosuch").build());
     assertEquals(1, clients.sum().unexplained());
+  }
+
+  @Test
+  void eachErrorHasItsOwnName() throws Exception {
+    judgeAcceptedUpdate(JobDescription.builder().jobIdString("1").licenses("nosuch").build());
+    Finding found = clients.sum().findings().get(0);
+    assertEquals(
+        "REQUEST_UPDATE_JOB.refused-" + SlurmError.ESLURM_INVALID_LICENSES.wireNumber(),
+        found.field());
+    assertEquals(Meaning.REFUSED, found.meaning());
+  }
+
+  @Test
+  void aBackupThatStandsByIsNotCompared() throws Exception {
+    ReturnCode standby =
+        ReturnCode.builder().returnCode(SlurmError.ESLURM_IN_STANDBY_MODE.wireNumber()).build();
+    judge.judge(exchange(standby, 7.1, 7.2), List.of(state));
+    assertEquals(0, clients.sum().answers());
   }
 
   @Test

@@ -238,10 +238,12 @@ class ReplayTest {
 
   /** Only jobs that both had started were counted, so one that starved did not show. */
   @Test
-  void aJobThatBatonNeverStartsCountsWithWhatItHasWaited() {
+  void aJobThatBatonHasNotStartedCountsWithWhatItHasWaited() {
+    cluster.waits(3, 2, -5);
+    cluster.runs(3, -5);
     observe(0);
-    cluster.waits(1, 3, 0);
-    cluster.waits(2, 3, 0);
+    cluster.waits(1, 2, 0);
+    cluster.waits(2, 2, 0);
     observe(1);
     cluster.runs(1, 10);
     cluster.ends(1, 20);
@@ -348,11 +350,28 @@ class ReplayTest {
   }
 
   @Test
+  void aJobThatHasMissedItsReservationIsNotCompared() {
+    observe(0);
+    cluster.waits(1, 2, 1);
+    cluster.jobs.replaceAll(
+        (id, job) ->
+            job.toBuilder().request(job.request().toBuilder().reservation("gone").build()).build());
+    cluster.runs(1, 2);
+    observe(5);
+    cluster.ends(1, 10);
+    observe(11);
+    assertEquals(1, replay.decisions().all().unmatched());
+    cluster.jobs.clear();
+    observe(400);
+    assertEquals(0, replay.decisions().all().unmatched());
+  }
+
+  @Test
   void slurmctldLetsNothingWaitWhileItIsDown() {
     cluster.waits(1, 2, 0);
     observe(1);
-    ClusterState real = cluster.state();
-    ClusterState restarted = real.toBuilder().config(real.config().toBuilder().build()).build();
+    ClusterState restarted = cluster.state();
+    decided.restartedAt(at(595));
     decided.look(restarted, at(600), Budget.unlimited());
     assertEquals(List.of(), decided.differences());
     decided.look(restarted, at(1200), Budget.unlimited());

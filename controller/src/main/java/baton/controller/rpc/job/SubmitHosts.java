@@ -6,7 +6,9 @@ import baton.protocol.net.server.Request;
 import baton.protocol.type.Behaviour;
 import java.net.InetAddress;
 import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
 
 /**
  * Names of the hosts that jobs are submitted from, by the address in the sender's credential. Any
@@ -16,11 +18,21 @@ public final class SubmitHosts {
   /** A job is not kept waiting for the name of a host: DNS may be down. */
   private static final Duration PATIENCE = Duration.ofSeconds(2);
 
-  /** Threads of its own: users must be found while DNS hangs. */
-  private final LookUps<InetAddress, String> names;
+  private final Function<InetAddress, CompletionStage<String>> names;
 
-  public SubmitHosts(TimeSource time) {
-    this.names = new LookUps<>(SubmitHosts::lookUp, time, () -> PATIENCE, LookUps.threads());
+  private SubmitHosts(Function<InetAddress, CompletionStage<String>> names) {
+    this.names = names;
+  }
+
+  /** Asks DNS, on threads of its own: users must be found while DNS hangs. */
+  public static SubmitHosts byDns(TimeSource time) {
+    return new SubmitHosts(
+        new LookUps<>(SubmitHosts::lookUp, time, () -> PATIENCE, LookUps.threads())::of);
+  }
+
+  /** For a request whose credential cannot be decoded, and whose host is known otherwise. */
+  public static SubmitHosts always(String name) {
+    return new SubmitHosts(address -> CompletableFuture.completedStage(name));
   }
 
   /** The host's name without its domain, or its address if it has no name. */
@@ -32,7 +44,7 @@ public final class SubmitHosts {
       address = peer;
     }
     String number = address.getHostAddress();
-    return names.of(address).exceptionally(late -> number);
+    return names.apply(address).exceptionally(late -> number);
   }
 
   private static String lookUp(InetAddress address, String before) {
