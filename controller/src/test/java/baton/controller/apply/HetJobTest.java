@@ -39,6 +39,8 @@ import baton.protocol.type.NoVal;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Heterogeneous jobs: components that come, start, and go together. */
 class HetJobTest {
@@ -194,10 +196,15 @@ class HetJobTest {
     assertEquals(JobReason.HELD_BY_ADMIN, cluster.job(second).reason());
   }
 
-  @Test
-  void requeueholdHoldsAllComponentsAsTheOwners() {
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void requeueholdHoldsAllComponentsAsTheOwners(boolean hasEnded) {
     JobId leader = submitted(1, 1);
     cluster.schedule();
+    if (hasEnded) {
+      cluster.end(leader, 0);
+      cleanUp();
+    }
     cluster.apply(
         RequeueJob.builder()
             .time(cluster.now())

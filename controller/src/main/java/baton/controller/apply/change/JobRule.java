@@ -142,6 +142,9 @@ public enum JobRule implements Rule {
   /** Signals, requeues and cancellations of a heterogeneous job reach components in any state. */
   COMPONENTS_FOLLOW_IN_ANY_STATE(Format.V5),
 
+  /** EnforcePartLimits refuses a job whose DefaultTime or MaxWall is beyond MaxTime; it waited. */
+  DERIVED_TIMES_ARE_ENFORCED(Format.V5),
+
   /** A heterogeneous job that is requeued and held has all its components held alike. */
   COMPONENTS_ARE_HELD_WITH_THEIR_LEADER(Format.V5),
 

@@ -122,15 +122,23 @@ public final class HetJobs {
         "ending with its leader job",
         HetGroups.components(change.jobs().values(), leader),
         Job::id,
-        component -> follow(change, leader, component));
+        component -> follow(change, leader, withHold(change, leader, component)));
   }
 
   /** A component that was held before keeps its own hold. A suspension is none. */
-  private static boolean takesHold(Change change, Job leader, Job component) {
-    return change.follows(JobRule.COMPONENTS_ARE_HELD_WITH_THEIR_LEADER)
-        && JobLifecycle.isPending(leader)
-        && leader.reason() == JobReason.HELD_BY_USER
-        && component.reason() != JobReason.HELD_BY_ADMIN;
+  private static Job withHold(Change change, Job leader, Job component) {
+    boolean takesHold =
+        change.follows(JobRule.COMPONENTS_ARE_HELD_WITH_THEIR_LEADER)
+            && JobLifecycle.isPending(leader)
+            && leader.reason() == JobReason.HELD_BY_USER
+            && component.reason() != JobReason.HELD_BY_ADMIN;
+    return takesHold
+        ? component.toBuilder()
+            .priority(0)
+            .reason(leader.reason())
+            .stateDescription(leader.stateDescription())
+            .build()
+        : component;
   }
 
   private static void follow(Change change, Job leader, Job component) {
@@ -151,9 +159,6 @@ public final class HetJobs {
             .exitCode(leader.exitCode())
             .reason(staysHeld ? component.reason() : leader.reason())
             .requesterUid(leader.requesterUid());
-    if (takesHold(change, leader, component)) {
-      next.priority(0).reason(leader.reason()).stateDescription(leader.stateDescription());
-    }
     if (JobLifecycle.isPending(component)) {
       if (JobLifecycle.isFinished(leader)) {
         Transitions.bring(change, next, leader.state());

@@ -7,6 +7,7 @@ import baton.controller.lifecycle.StandIn;
 import baton.controller.lifecycle.accounting.JobQos;
 import baton.controller.lifecycle.fit.Feasibility;
 import baton.controller.lifecycle.fit.MemoryLimits;
+import baton.controller.lifecycle.fit.PartitionMemory;
 import baton.controller.lifecycle.fit.RequiredNodes;
 import baton.controller.lifecycle.partition.JobsPartition;
 import baton.controller.lifecycle.partition.PartitionAdmission;
@@ -214,7 +215,35 @@ final class Prospects {
     if (!change.follows(JobRule.PARTITIONS_ADMIT_ALIKE)) {
       return withinMemory(change, request, request.partitions().get(0)).isPresent();
     }
-    Predicate<PartitionName> within = name -> withinMemory(change, request, name).isPresent();
+    Predicate<PartitionName> within =
+        name ->
+            withinMemory(
+                    change,
+                    PartitionMemory.withDefault(change.state(), change.partition(name), request),
+                    name)
+                .isPresent();
+    return enforced == SubmissionCheck.ALL_LIMITS
+        ? request.partitions().stream().allMatch(within)
+        : request.partitions().stream().anyMatch(within);
+  }
+
+  /**
+   * The same for its time. A job that asked for none has passed the first check of its partitions,
+   * and has since got a DefaultTime or a MaxWall.
+   */
+  static boolean mayHaveTime(Change change, JobRequest request, CountedFor whose) {
+    int enforced = change.config().enforcePartLimits();
+    if (enforced == 0 || !change.follows(JobRule.DERIVED_TIMES_ARE_ENFORCED)) {
+      return true;
+    }
+    PartitionAdmission admission = new PartitionAdmission(change.state());
+    Predicate<PartitionName> within =
+        name -> {
+          Partition partition =
+              JobsPartition.of(change.state(), request, whose.qos(), change.partition(name));
+          PartitionAdmission.Bar bar = admission.limits(applicant(request, whose), partition);
+          return bar == null || bar.reason() != JobReason.PARTITION_TIME_LIMIT;
+        };
     return enforced == SubmissionCheck.ALL_LIMITS
         ? request.partitions().stream().allMatch(within)
         : request.partitions().stream().anyMatch(within);

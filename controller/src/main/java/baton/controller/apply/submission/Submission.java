@@ -127,6 +127,11 @@ public final class Submission {
         follows = true;
       }
     }
+    boolean isDerived =
+        asked.timeLimitMinutes() == NoVal.NO_VAL && full.timeLimitMinutes() != NoVal.NO_VAL;
+    if (isDerived && !Prospects.mayHaveTime(change, request, whose)) {
+      return Reply.rejected(SlurmError.ESLURM_REQUESTED_PART_CONFIG_UNAVAILABLE);
+    }
     Reply reply = accept(change, request, follows, dependency, standing);
     return reply instanceof Reply.JobAccepted accepted && !request.batch()
         ? allocation(change, command, accepted)

@@ -15,6 +15,7 @@ import baton.controller.model.Partition;
 import baton.controller.model.PartitionName;
 import baton.protocol.error.SlurmError;
 import baton.protocol.type.JobId;
+import baton.protocol.type.NoVal;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -34,6 +35,13 @@ final class EnforcedLimitsTest {
             main,
             main.toBuilder().name(PartitionName.of("short")).flags(0).maxTimeMinutes(10).build(),
             main.toBuilder().name(PartitionName.of("small")).flags(0).maxMemoryMiB(50).build(),
+            main.toBuilder().name(PartitionName.of("long")).flags(0).defaultTimeMinutes(20).build(),
+            main.toBuilder()
+                .name(PartitionName.of("lean"))
+                .flags(0)
+                .defaultMemoryMiB(40)
+                .maxMemoryMiB(50)
+                .build(),
             main.toBuilder().name(PartitionName.of("root")).flags(0x8).build());
     cluster.configure(config -> config.partitions(partitions).enforcePartLimits(enforced));
   }
@@ -62,6 +70,22 @@ final class EnforcedLimitsTest {
         refusal(Fixture.batch().timeLimitMinutes(11), "short", "main"));
     assertEquals(SlurmError.ESLURM_INVALID_TASK_MEMORY, refusal(Fixture.batch(), "main", "small"));
     assertEquals(SlurmError.ESLURM_ACCESS_DENIED, refusal(Fixture.batch(), "main", "root"));
+  }
+
+  @Test
+  void aDefaultTimeIsEnforcedLikeOneThatWasAskedFor() {
+    JobRequest.Builder open = Fixture.batch().timeLimitMinutes(NoVal.NO_VAL);
+    partitions(ANY);
+    assertNull(refusal(open, "long", "short"));
+    partitions(ALL);
+    assertEquals(
+        SlurmError.ESLURM_REQUESTED_PART_CONFIG_UNAVAILABLE, refusal(open, "long", "short"));
+  }
+
+  @Test
+  void eachPartitionIsJudgedWithItsOwnDefaultMemory() {
+    partitions(ALL);
+    assertNull(refusal(Fixture.batch().memoryMiB(NoVal.NO_VAL64), "main", "lean"));
   }
 
   /** MaxMemPerCPU makes five CPUs of the memory of one. */

@@ -136,6 +136,16 @@ class UnlimitedJobsTest {
   }
 
   @Test
+  void enforcePartLimitsRefusesOneWhoseMaxWallIsBeyondMaxTime() {
+    limited.qos(one -> one.maxWallMinutesPerJob(600));
+    limited.partition(one -> one.maxTimeMinutes(60));
+    limited.configure(config -> config.enforcePartLimits(2));
+    assertEquals(
+        Reply.rejected(SlurmError.ESLURM_REQUESTED_PART_CONFIG_UNAVAILABLE),
+        cluster.submit(Fixture.batch().build()));
+  }
+
+  @Test
   void aLeastTimeDoesNotCutThoseThatNoLimitHoldsBack() {
     limited.qos(
         one -> one.flags(QosFlag.USAGE_FACTOR_SAFE).usageFactor(0).maxTresMinutesPerJob(TWENTY));
