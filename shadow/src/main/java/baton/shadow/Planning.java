@@ -100,7 +100,7 @@ final class Planning {
         && (waiting.size() > MOST_WAITING || waiting.peek().at().isBefore(due))) {
       Seen next = waiting.remove();
       try {
-        replay.play(next.state(), next.at(), budget());
+        replay.play(next.state(), next.at(), this::budget);
         decisions = replay.decisions();
       } catch (RuntimeException fault) {
         failed(fault, next.at());

@@ -1,5 +1,6 @@
 package baton.shadow;
 
+import com.fasterxml.jackson.core.JacksonException;
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.databind.DeserializationContext;
 import com.fasterxml.jackson.databind.DeserializationFeature;
@@ -13,6 +14,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
+import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.time.DateTimeException;
 import java.time.Instant;
@@ -63,9 +65,19 @@ public final class ReportFile {
    */
   public Optional<Report> read() throws IOException {
     Path file = directory.resolve(NAME);
-    return Files.exists(file)
-        ? Optional.of(json.readValue(file.toFile(), Report.class))
-        : Optional.empty();
+    if (!Files.exists(file)) {
+      return Optional.empty();
+    }
+    String damaged = file + " is damaged. Remove it, and the comparison begins anew.";
+    try {
+      Report report = json.readValue(file.toFile(), Report.class);
+      if (report == null || report.cluster() == null || report.decisions() == null) {
+        throw new IOException(damaged);
+      }
+      return Optional.of(report);
+    } catch (JacksonException e) {
+      throw new IOException(damaged, e);
+    }
   }
 
   /** Puts a report in the place of the last one, whole or not at all. */
@@ -76,7 +88,9 @@ public final class ReportFile {
     Files.deleteIfExists(next);
     Files.createFile(
         next, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------")));
-    Files.write(next, json.writeValueAsBytes(report));
+    // synced, or a loss of power could leave an empty file under the report's name
+    Files.write(
+        next, json.writeValueAsBytes(report), StandardOpenOption.WRITE, StandardOpenOption.DSYNC);
     Files.move(next, file, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
   }
 

@@ -2,6 +2,7 @@ package baton.shadow;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import baton.shadow.compare.Comparison;
 import baton.shadow.compare.Decisions;
@@ -12,11 +13,14 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** What is told of a cluster whose users may not see each other's jobs. */
 final class ReportTest {
@@ -92,5 +96,14 @@ final class ReportTest {
     assertEquals(1, json.at("/decisions/started").asLong());
     assertEquals(5, json.at("/decisions/wouldHaveWaitedSeconds").asLong());
     assertEquals("OTHER_VALUE", json.at("/state/findings/0/meaning").asText());
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"", "null", "{}", "{\"cluster\": \"a"})
+  void aDamagedFileIsNamedWithWhatToDo(String text, @TempDir Path data) throws IOException {
+    Path file = Files.writeString(data.resolve("report.json"), text);
+    assertEquals(
+        file + " is damaged. Remove it, and the comparison begins anew.",
+        assertThrows(IOException.class, new ReportFile(data)::read).getMessage());
   }
 }

@@ -1,6 +1,8 @@
 package baton.shadow.compare;
 
+import baton.protocol.error.SlurmError;
 import java.util.OptionalLong;
+import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -38,6 +40,11 @@ record Difference(
   /** The same for a request that only slurmctld refuses. */
   static final String ACCEPTED = ".accepted-";
 
+  private static final Set<Long> DENIALS =
+      Set.of(
+          SlurmError.ESLURM_ACCESS_DENIED.wireNumber(),
+          SlurmError.ESLURM_USER_ID_MISSING.wireNumber());
+
   private static final Pattern ERROR_NUMBER = Pattern.compile(ERROR + "([0-9]{1,10})");
 
   /** The number of the error that an answer's text names; empty if it names none. */
@@ -60,6 +67,14 @@ record Difference(
       return record + REFUSED + error(ours).getAsLong();
     }
     return error(theirs).isPresent() ? record + ACCEPTED + error(theirs).getAsLong() : path();
+  }
+
+  /** Whether another asker might have got slurmctld's answer from Baton, too. */
+  boolean mayDependOnRights() {
+    if (error(ours).isPresent() || error(theirs).isPresent()) {
+      return DENIALS.contains(error(theirs).orElse(0));
+    }
+    return key.isEmpty() || field.equals(WHOLE);
   }
 
   /** What rules are about. */

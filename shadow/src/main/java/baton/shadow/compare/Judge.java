@@ -9,6 +9,7 @@ import baton.protocol.net.frame.OverheardMessage;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -60,8 +61,11 @@ public final class Judge {
     Findings findings = exchange.origin() == Exchange.Origin.CLIENT ? clients : state;
     AnswerComparison.Result nearest = null;
     long fewest = Long.MAX_VALUE;
+    List<Object> toAll = new ArrayList<>();
     for (Caller asker : Askers.of(exchange, states)) {
-      AnswerComparison.Result found = compare(exchange, states, asker);
+      List<Object> ours = answers(exchange, states, asker);
+      toAll.addAll(ours);
+      AnswerComparison.Result found = compare(exchange, states, ours);
       long unexplained = findings.unexplained(exchange.release(), found);
       if (unexplained < fewest) {
         nearest = found;
@@ -72,12 +76,36 @@ public final class Judge {
       }
     }
     if (nearest != null) {
-      findings.add(exchange, nearest);
+      findings.add(
+          exchange,
+          fewest == 0 ? nearest : whoeverAsked(nearest, compare(exchange, states, toAll)));
     }
   }
 
-  private AnswerComparison.Result compare(
-      Exchange exchange, List<ClusterState> states, Caller asker) throws InterruptedException {
+  /**
+   * The real asker may have more rights than one of those who were guessed, and fewer than another.
+   * So which records he sees, and whether he is turned away, differs only if it does for all.
+   *
+   * @param ofAll the comparison with the answers to all who were guessed
+   */
+  private static AnswerComparison.Result whoeverAsked(
+      AnswerComparison.Result nearest, AnswerComparison.Result ofAll) {
+    Set<List<String>> certain = new HashSet<>();
+    for (Difference one : ofAll.differences()) {
+      if (!one.moving()) {
+        certain.add(List.of(one.path(), one.key()));
+      }
+    }
+    List<Difference> left =
+        nearest.differences().stream()
+            .filter(
+                one -> !one.mayDependOnRights() || certain.contains(List.of(one.path(), one.key())))
+            .toList();
+    return new AnswerComparison.Result(left, nearest.records(), nearest.moving());
+  }
+
+  private List<Object> answers(Exchange exchange, List<ClusterState> states, Caller asker)
+      throws InterruptedException {
     List<Object> ours = new ArrayList<>();
     String host = Askers.host(exchange, states);
     Instant earliest = exchange.asked().minus(CLOCK_TICK);
@@ -88,6 +116,11 @@ public final class Judge {
     for (ClusterState one : states) {
       ours.add(answer(one, exchange, asker, host));
     }
+    return ours;
+  }
+
+  private static AnswerComparison.Result compare(
+      Exchange exchange, List<ClusterState> states, List<Object> ours) {
     Object theirs = exchange.answer() == null ? exchange.answerType() : exchange.answer();
     Motion motion = Motion.between(states, exchange.asked(), exchange.at());
     String name = exchange.type().name();

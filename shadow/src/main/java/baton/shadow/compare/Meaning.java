@@ -25,7 +25,7 @@ public enum Meaning {
   private static final Pattern JSON_ALONE =
       Pattern.compile(
           "JobInfo\\.(associationId|billableTres|priorityArray\\w*|profile|startProtocolVersion"
-              + "|jobResources\\.(nodeRequirement|wholeNode|selectTypeParameters|threadsPerCore))"
+              + "|jobResources\\.(cpuCount|nodeRequirement|wholeNode|selectTypeParameters|threadsPerCore))"
               + "|JobStepInfo\\.startProtocolVersion");
 
   /** What shows a record of a type; the record's name goes behind it. */

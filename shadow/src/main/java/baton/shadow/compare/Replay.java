@@ -32,6 +32,7 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Supplier;
 
 /**
  * The cluster as it would be if Baton scheduled it: jobs come when they really come and run for as
@@ -95,9 +96,10 @@ public final class Replay {
    * Carries the replay on to the next saved state.
    *
    * @param saved the cluster as it was then
-   * @param budget when it is used up, fewer moments are planned for
+   * @param budgets one is shared by the moments before {@code when}, and fewer are planned for once
+   *     it is spent. The plan at {@code when} gets another, or a long queue would never start.
    */
-  public void play(ClusterState saved, Instant when, Budget budget) {
+  public void play(ClusterState saved, Instant when, Supplier<Budget> budgets) {
     Instant now = Instant.ofEpochSecond(when.getEpochSecond());
     learn(saved.jobs().values());
     ClusterState real = withGres(saved);
@@ -109,12 +111,12 @@ public final class Replay {
     } else {
       countTheirs(jobs, now);
       Map<JobId, Job> next = carriedOn(jobs, new CurrentPriorities(real, now), now);
-      dropImpossible(next, jobs, real, now, budget);
+      dropImpossible(next, jobs, real, now, budgets.get());
       isChanged |= !isSameCluster(saved, lastSaved);
       world = with(real, next);
       foresee(real, now);
     }
-    pass(now, budget);
+    pass(now, budgets);
     if (last != null) {
       world.jobs().values().stream().filter(Replay::holds).forEach(job -> countOurs(job, now));
       long cpus = real.groups().all().tres().cpus();
@@ -350,14 +352,15 @@ public final class Replay {
   }
 
   /** Plans whenever something has changed, as a controller does. */
-  private void pass(Instant until, Budget budget) {
+  private void pass(Instant until, Supplier<Budget> budgets) {
+    Budget shared = budgets.get();
     while (!moments.isEmpty() && !moments.first().isAfter(until)) {
       Instant now = moments.pollFirst();
       isChanged |= !now.equals(until) || ends.containsKey(now) || arrivals.containsKey(now);
       end(now);
       arrive(now);
-      if (isChanged && (now.equals(until) || budget.allowsAnother())) {
-        plan(now, budget);
+      if (isChanged && (now.equals(until) || shared.allowsAnother())) {
+        plan(now, now.equals(until) ? budgets.get() : shared);
         isChanged = false;
       }
     }

@@ -87,8 +87,8 @@ public final class Questions {
   private int hostInControl;
   private boolean underWay;
   private long notBefore = System.nanoTime();
-  private long configurationNotBefore = System.nanoTime();
-  private long accountsNotBefore = System.nanoTime();
+  private long configurationNotBefore = notBefore;
+  private long accountsNotBefore = notBefore;
 
   /**
    * @param controllers where slurmctld and its backups are, the first first; at least one
@@ -115,11 +115,15 @@ public final class Questions {
     if (underWay) {
       return;
     }
-    if (now - configurationNotBefore >= 0) {
+    // who has waited longest comes first: on a large cluster this is called every few seconds only
+    long configuration = now - configurationNotBefore;
+    long accounts = isAccounted ? now - accountsNotBefore : -1;
+    long round = now - notBefore;
+    if (configuration >= Math.max(0, Math.max(accounts, round))) {
       send(MessageType.REQUEST_BUILD_INFO, release);
-    } else if (isAccounted && now - accountsNotBefore >= 0) {
+    } else if (accounts >= Math.max(0, round)) {
       send(MessageType.REQUEST_ASSOC_MGR_INFO, release);
-    } else if (now - notBefore >= 0) {
+    } else if (round >= 0) {
       send(ROUND.get(next), release);
     }
   }
@@ -147,7 +151,8 @@ public final class Questions {
       underWay = false;
       // one slow answer may be this process's own doing, and nothing is compared during a rest
       long usual = Math.min(took, lastTook.getOrDefault(question.type(), 0L));
-      lastTook.put(question.type(), took);
+      // a slurmctld that hung has not worked for that time
+      lastTook.put(question.type(), isAnswer(outcome) ? took : 0);
       if (question.type() == MessageType.REQUEST_BUILD_INFO) {
         configurationNotBefore = System.nanoTime() + Math.max(CONFIGURATION_NANOS, rest(usual));
       } else if (question.type() == MessageType.REQUEST_ASSOC_MGR_INFO) {

@@ -1,5 +1,6 @@
 package baton.shadow.follow;
 
+import baton.controller.lifecycle.Settings;
 import baton.controller.model.BlobId;
 import baton.controller.model.ClusterConfig;
 import baton.controller.model.ClusterState;
@@ -17,6 +18,7 @@ import baton.importer.state.StateFormats;
 import baton.protocol.type.JobId;
 import baton.protocol.type.Release;
 import java.io.IOException;
+import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.BasicFileAttributes;
@@ -24,7 +26,9 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.function.Consumer;
 
 /**
@@ -132,8 +136,7 @@ public final class SavedStates {
     if (now.subList(0, ALWAYS_THERE).contains(MISSING) || isBeingReplaced(PARTITIONS, now)) {
       return false;
     }
-    Optional<Found> read =
-        StateDirectory.open(StateSource.of(directory)).flatMap(from -> read(from, config));
+    Optional<Found> read = StateDirectory.open(current(config)).flatMap(from -> read(from, config));
     if (read.isEmpty()) {
       return false;
     }
@@ -141,6 +144,52 @@ public final class SavedStates {
     last = read.get().state();
     found.accept(read.get());
     return true;
+  }
+
+  /**
+   * A slurmctld that starts, or reads slurm.conf again, takes its partitions from there and saves
+   * them up to five minutes later. Until then the file has the old ones.
+   */
+  private StateSource current(ClusterConfig config) {
+    StateSource all = StateSource.of(directory);
+    String partitions = WATCHED.get(PARTITIONS);
+    return Settings.has(config, "ReconfigFlags", "KeepPartInfo") || !isOlder(partitions, CONFIGURED)
+        ? all
+        : new Without(all, partitions);
+  }
+
+  private boolean isOlder(String file, String other) {
+    try {
+      return Files.getLastModifiedTime(directory.resolve(file))
+              .compareTo(Files.getLastModifiedTime(directory.resolve(other)))
+          < 0;
+    } catch (IOException missing) {
+      return false;
+    }
+  }
+
+  /** A directory without one of its files, and without the older versions of that file. */
+  private record Without(StateSource all, String file) implements StateSource {
+    @Override
+    public Optional<InputStream> open(String path) throws IOException {
+      return path.startsWith(file) ? Optional.empty() : all.open(path);
+    }
+
+    @Override
+    public Set<String> paths() throws IOException {
+      return without(all.paths());
+    }
+
+    @Override
+    public Set<String> pathsBesideScripts() throws IOException {
+      return without(all.pathsBesideScripts());
+    }
+
+    private Set<String> without(Set<String> paths) {
+      Set<String> left = new TreeSet<>(paths);
+      left.removeIf(path -> path.startsWith(file));
+      return left;
+    }
   }
 
   /** A slurmctld that was started a moment ago has not saved its partitions yet: they are new. */

@@ -10,6 +10,7 @@ import baton.controller.model.JobRequest;
 import baton.controller.model.JobState;
 import baton.controller.model.NodeAllocation;
 import baton.controller.model.NodeName;
+import baton.controller.model.Partition;
 import baton.controller.model.PartitionName;
 import baton.controller.model.collection.SortedTable;
 import baton.protocol.auth.Caller;
@@ -18,10 +19,13 @@ import baton.protocol.message.JobDescription;
 import baton.protocol.message.JobStepInfoRequest;
 import baton.protocol.message.JobStepInfoResponse;
 import baton.protocol.message.MessageType;
+import baton.protocol.message.PartitionInfoRequest;
+import baton.protocol.message.PartitionInfoResponse;
 import baton.protocol.message.ReturnCode;
 import baton.protocol.type.BitString;
 import baton.protocol.type.Gid;
 import baton.protocol.type.JobId;
+import baton.protocol.type.Longs;
 import baton.protocol.type.Release;
 import baton.protocol.type.Uid;
 import java.time.Instant;
@@ -124,6 +128,60 @@ class JudgeTest {
         "REQUEST_UPDATE_JOB.refused-" + SlurmError.ESLURM_INVALID_LICENSES.wireNumber(),
         found.field());
     assertEquals(Meaning.REFUSED, found.meaning());
+  }
+
+  @Test
+  void aStrangerWhoIsTurnedAwayIsNoDifference() throws Exception {
+    ReturnCode denied =
+        ReturnCode.builder().returnCode(SlurmError.ESLURM_USER_ID_MISSING.wireNumber()).build();
+    JobDescription update = JobDescription.builder().jobIdString("1").comment("x").build();
+    judge.judge(
+        new Exchange(
+            Exchange.Origin.CLIENT,
+            Release.V24_11,
+            MessageType.REQUEST_UPDATE_JOB,
+            update,
+            MessageType.RESPONSE_SLURM_RC,
+            denied,
+            at(1.5),
+            at(1.6)),
+        List.of(state));
+    assertEquals(0, clients.sum().unexplained());
+  }
+
+  /** Root sees both partitions, and a user without rights none. */
+  @Test
+  void whoSeesOnlyThePartitionOfHisGroupIsNoDifference() throws Exception {
+    Partition own =
+        Partition.builder()
+            .name(PartitionName.of("main"))
+            .allowGroups("staff")
+            .allowUids(Longs.of(2001))
+            .build();
+    ClusterState both =
+        state
+            .with(own)
+            .with(
+                own.toBuilder().name(PartitionName.of("other")).allowUids(Longs.of(2002)).build());
+    Caller alice = new Caller(Uid.of(2001), Gid.of(2001), Optional.empty());
+    for (int second = 10; second <= 30; second += 10) {
+      Object told = answers.answer(both, sinfo(null, second), alice, "login").orElseThrow().body();
+      assertEquals(1, assertInstanceOf(PartitionInfoResponse.class, told).partitions().size());
+      judge.judge(sinfo(told, second), List.of(both));
+    }
+    assertEquals(0, clients.sum().unexplained());
+  }
+
+  private static Exchange sinfo(Object answer, double second) {
+    return new Exchange(
+        Exchange.Origin.CLIENT,
+        Release.V24_11,
+        MessageType.REQUEST_PARTITION_INFO,
+        PartitionInfoRequest.DEFAULT,
+        MessageType.RESPONSE_PARTITION_INFO,
+        answer,
+        at(second + 0.5),
+        at(second + 0.6));
   }
 
   @Test

@@ -11,6 +11,7 @@ import baton.protocol.type.JobId;
 import baton.protocol.type.NoVal;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.Iterator;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -30,7 +31,7 @@ class ReplayTest {
   private void observe(long second) {
     ClusterState real = cluster.state();
     decided.look(real, at(second), Budget.unlimited());
-    replay.play(real, at(second), Budget.unlimited());
+    replay.play(real, at(second), Budget::unlimited);
   }
 
   @Test
@@ -347,6 +348,19 @@ class ReplayTest {
     cluster.runs(3, 1011);
     observe(1011);
     assertEquals(998, replay.decisions().all().wouldHaveWaitedSeconds());
+  }
+
+  /** With a long queue the plans between two states used up all time, and no job started. */
+  @Test
+  void theLastPlanOfAStateHasABudgetOfItsOwn() {
+    observe(0);
+    cluster.waits(1, 2, 10);
+    cluster.runs(1, 12);
+    Iterator<Budget> budgets =
+        List.<Budget>of(() -> false, () -> false, Budget.unlimited()).iterator();
+    replay.play(cluster.state(), at(15), budgets::next);
+    assertEquals(1, replay.decisions().all().started());
+    assertEquals(5, replay.decisions().all().wouldHaveWaitedSeconds());
   }
 
   @Test

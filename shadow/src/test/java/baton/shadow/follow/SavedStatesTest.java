@@ -3,6 +3,7 @@ package baton.shadow.follow;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertSame;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -13,6 +14,7 @@ import baton.controller.model.ClusterConfig;
 import baton.controller.model.ClusterState;
 import baton.controller.model.Job;
 import baton.controller.model.Parameter;
+import baton.controller.model.Partition;
 import baton.protocol.type.Release;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -53,6 +55,7 @@ class SavedStatesTest {
             ConfOutcome.Loaded.class,
             SlurmConf.load(FIXTURES.resolve("slurm.conf"), Release.V24_11, host));
     config = ClusterConfigs.of(conf.conf(), groups -> List.of(2001L));
+    Files.setLastModifiedTime(directory.resolve("last_config_lite"), FileTime.fromMillis(1000));
     saved = new SavedStates(directory);
   }
 
@@ -74,6 +77,19 @@ class SavedStatesTest {
     touch("node_state");
     assertTrue(look());
     assertEquals(2, found.size());
+  }
+
+  @Test
+  void partitionsThatWereSavedBeforeAReconfigurationAreSlurmConfs() throws IOException {
+    Partition main = config.partitions().get(0);
+    List<Partition> raised = new ArrayList<>(config.partitions());
+    raised.set(0, main.toBuilder().maxTimeMinutes(77).build());
+    config = config.toBuilder().partitions(raised).build();
+    look();
+    assertNotEquals(77, found.get(0).state().partitions().require(main.name()).maxTimeMinutes());
+    Files.setLastModifiedTime(directory.resolve("part_state"), FileTime.fromMillis(1));
+    look();
+    assertEquals(77, found.get(1).state().partitions().require(main.name()).maxTimeMinutes());
   }
 
   /** Without them no job of a site with accounting would start in the replay. */
