@@ -40,6 +40,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.function.UnaryOperator;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Reads what slurmdbd keeps for this cluster, and tells how that differs from what the state has:
@@ -47,6 +49,8 @@ import java.util.function.UnaryOperator;
  * then what slurmdbd says to have changed.
  */
 final class AccountingLists {
+  private static final Logger LOG = LoggerFactory.getLogger(AccountingLists.class);
+
   private final DbdSession session;
   private final UserIds ids;
   private final Quarantine quarantine;
@@ -135,7 +139,26 @@ final class AccountingLists {
               all -> all.with(AccountingRecords.of(one, ids.of(one.user()))),
               all -> known.wckeys().get(WckeyId.of(one.id())).map(all::with).orElse(all));
     }
+    warnOfUnknownQos(associations, kept);
     return AccountingDifference.between(known, kept, now);
+  }
+
+  /**
+   * When a QOS is deleted, slurmdbd 22.05 joins the numbers beside it in each list: 1,2,3 to 13.
+   */
+  private static void warnOfUnknownQos(List<AssociationRecord> read, Accounting kept) {
+    List<Association> damaged =
+        read.stream()
+            .flatMap(one -> kept.associations().get(AssociationId.of(one.id())).stream())
+            .filter(one -> !one.qos().stream().allMatch(kept.qos()::contains))
+            .toList();
+    if (!damaged.isEmpty()) {
+      LOG.warn(
+          "{} associations in slurmdbd name a QOS that does not exist, for example of account {}."
+              + " Their jobs may be refused. Set their lists again: sacctmgr modify ... set QOS=...",
+          damaged.size(),
+          damaged.get(0).account());
+    }
   }
 
   /** What the state has, without what is read now. */

@@ -25,7 +25,7 @@ import java.util.stream.Stream;
  * What slurmdbd said was changed there: these alone are read again, since reading all of thousands
  * of users takes long. QOS, TRES and licences are few, and are read each time.
  *
- * @param all true if anything may have changed
+ * @param all true if anything may have changed, beside what is named
  * @param accounts by name; all associations of each are read
  * @param associations by number, as slurmdbd asks for them
  * @param users by name
@@ -203,7 +203,12 @@ record ChangedRecords(
     boolean many =
         Stream.of(both.accounts, both.associations, both.users, both.wckeys)
             .anyMatch(some -> some.size() > MOST);
-    return both.all || many ? ALL : both;
+    return many ? ALL : both;
+  }
+
+  /** Those that were named, whatever else may have changed. */
+  ChangedRecords named() {
+    return new ChangedRecords(false, accounts, associations, users, wckeys);
   }
 
   private static Set<String> union(Set<String> one, Set<String> other) {

@@ -186,7 +186,7 @@ public final class DbdAgent implements Agent {
       watch.check();
       if (watch.isToConfirm()) {
         register(state);
-        changed.set(ChangedRecords.ALL);
+        changed.accumulateAndGet(ChangedRecords.ALL, ChangedRecords::plus);
         listsChanged = true;
       }
       if ((listsChanged || ids.isDue()) && mayRead()) {
@@ -275,9 +275,15 @@ public final class DbdAgent implements Agent {
         : Agent.super.restNanos();
   }
 
-  /** Reading all is never most of what slurmdbd does, however often something changes. */
+  /** What was named does not wait for a reading of all. */
   private long untilReading() {
-    return changed.get().all() ? readingTook - (time.monotonicNanos() - readNanos) : 0;
+    ChangedRecords pending = changed.get();
+    return pending.all() && pending.named().equals(ChangedRecords.NONE) ? untilReadingAll() : 0;
+  }
+
+  /** Reading all is never most of what slurmdbd does, however often something changes. */
+  private long untilReadingAll() {
+    return readingTook - (time.monotonicNanos() - readNanos);
   }
 
   private boolean mayRead() {
@@ -285,7 +291,12 @@ public final class DbdAgent implements Agent {
   }
 
   private void read() throws IOException {
-    read(0);
+    if (!changed.get().all() || untilReadingAll() <= 0) {
+      read(0);
+    } else {
+      // if this fails, the reading of all that is pending makes up for it
+      read(0, changed.getAndSet(ChangedRecords.ALL).named());
+    }
   }
 
   private void read(long clusterNumber) throws IOException {
@@ -294,7 +305,7 @@ public final class DbdAgent implements Agent {
     ChangedRecords asked = changed.getAndSet(ChangedRecords.NONE);
     boolean done = false;
     try {
-      read(clusterNumber, asked);
+      read(clusterNumber, asked.all() ? ChangedRecords.ALL : asked);
       done = true;
     } finally {
       if (!done) {

@@ -450,6 +450,29 @@ class DbdAgentTest {
     assertTrue(association(8).isPresent(), "it was not asked for");
   }
 
+  /** Among thousands of accounts the pause after a reading of all lasts a minute. */
+  @Test
+  void whatIsNamedDoesNotWaitForTheNextReadingOfAll() {
+    AssociationRecord alice =
+        AssociationRecord.builder().id(7).account("physics").user("alice").build();
+    slurmdbd.associations.add(alice);
+    slurmdbd.whileListing = () -> time.pass(Duration.ofHours(1));
+    work();
+    slurmdbd.whileListing = () -> {};
+    slurmdbd.associations.remove(alice);
+    slurmdbd.associations.add(alice.toBuilder().maxJobs(3).build());
+    slurmdbd.associations.add(alice.toBuilder().id(8).user("bob").build());
+    agent.listsChanged(List.of());
+    agent.listsChanged(
+        List.of(AccountingUpdate.builder().type(5).associations(List.of(alice)).build()));
+    work();
+    assertEquals(3, association(7).map(Association::maxJobs).orElseThrow());
+    assertTrue(association(8).isEmpty(), "all is not read yet");
+    time.pass(Duration.ofHours(3));
+    work();
+    assertTrue(association(8).isPresent());
+  }
+
   @Test
   void aRenamedUserKeepsHisAssociations() {
     AssociationRecord misspelt =

@@ -41,6 +41,10 @@ public final class FakeSlurmdbd implements Slurmdbd {
   final Set<JobId> refusedJobs = new HashSet<>();
 
   final List<AssociationRecord> associations = new ArrayList<>();
+
+  /** What happens while associations are listed. */
+  Runnable whileListing = () -> {};
+
   final List<UserRecord> users = new ArrayList<>();
   DbdJobList jobs = DbdJobList.builder().jobs(List.of()).build();
   boolean isAway;
@@ -154,6 +158,7 @@ public final class FakeSlurmdbd implements Slurmdbd {
     }
 
     private List<AssociationRecord> asked(OptionalAssociationCondition which) {
+      whileListing.run();
       List<String> ids = which.condition().ids();
       List<String> accounts = which.condition().accounts();
       return visible.stream()
