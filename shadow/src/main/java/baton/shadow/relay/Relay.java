@@ -112,6 +112,7 @@ public final class Relay implements AutoCloseable {
    * @param first what was read from it already
    * @param heldUntil by System.nanoTime
    */
+  @SuppressWarnings("ArrayRecordComponent") // never compared, and the bytes go on uncopied
   private record Waiting(Channel client, byte[] first, boolean isRedirected, long heldUntil) {}
 
   private void accept(SocketChannel client) {
