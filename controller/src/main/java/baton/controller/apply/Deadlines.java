@@ -143,11 +143,7 @@ public final class Deadlines {
             silent.add(node.name());
           }
         });
-    change.each(
-        "taking down node",
-        silent,
-        name -> name,
-        name -> NodeTransitions.down(change, name, Draining.NOT_RESPONDING));
+    NodeTransitions.allDown(change, silent, Draining.NOT_RESPONDING);
     change.each("resuming node", resumed, Node::name, node -> Resuming.resumeNow(change, node));
   }
 

@@ -2,6 +2,7 @@ package baton.controller.growth;
 
 import baton.controller.apply.Fixture;
 import baton.controller.command.BatchScriptCompleted;
+import baton.controller.command.SubmitHetJob;
 import baton.controller.command.SubmitJob;
 import baton.controller.model.JobRequest;
 import baton.controller.scheduler.Budget;
@@ -38,6 +39,19 @@ final class AmongManyJobs {
               JobId id = cluster.accepted(Fixture.batch());
               cluster.schedule();
               return Events.command(cluster, end(cluster, id));
+            }),
+        Event.ofOne(
+            "a heterogeneous job ends among others",
+            size -> {
+              Fixture cluster = waiting(size, 2);
+              SubmitJob component = submission(cluster, Fixture.batch().build());
+              cluster.apply(
+                  SubmitHetJob.builder()
+                      .time(cluster.now())
+                      .components(List.of(component, component))
+                      .build());
+              cluster.schedule();
+              return Events.command(cluster, end(cluster, JobId.of(size + 1L)));
             }),
         Event.ofAll(
             "a job ends that all others wait for",
@@ -77,7 +91,11 @@ final class AmongManyJobs {
 
   /** So many jobs of all kinds of names that are held. */
   private static Fixture waiting(int count) {
-    Fixture cluster = Fixture.withNodes(1);
+    return waiting(count, 1);
+  }
+
+  private static Fixture waiting(int count, int nodes) {
+    Fixture cluster = Events.cluster(nodes);
     for (int i = 0; i < count; i++) {
       cluster.accepted(Fixture.batch().name("other" + i).priorityAsked(0));
     }

@@ -1,9 +1,21 @@
 package baton.controller.growth;
 
 import baton.controller.apply.Fixture;
+import baton.controller.apply.StateMachine;
+import baton.controller.command.Command;
+import baton.controller.command.EffectAnswered;
 import baton.controller.command.EpilogCompleted;
+import baton.controller.command.NodeSilence;
+import baton.controller.command.NodesSilent;
 import baton.controller.command.SignalJob;
+import baton.controller.command.TimePassed;
+import baton.controller.command.UpdateNodes;
+import baton.controller.lifecycle.job.JobLifecycle;
+import baton.controller.model.Effect;
+import baton.controller.model.EffectKind;
 import baton.controller.model.NodeName;
+import baton.controller.model.NodeState;
+import baton.protocol.error.SlurmError;
 import baton.protocol.type.JobId;
 import java.util.List;
 
@@ -13,6 +25,8 @@ import java.util.List;
  */
 final class OfAWideJob {
   private static final int SIGKILL = 9;
+  private static final int SIGSTOP = 19;
+  private static final long BEYOND_SLURMD_TIMEOUT = 1000;
   private static final JobId JOB = JobId.of(1);
 
   private OfAWideJob() {}
@@ -37,7 +51,73 @@ final class OfAWideJob {
                       .jobId(JOB)
                       .node(NodeName.of("n" + size / 2))
                       .build());
+            }),
+        Event.ofAll(
+            "all nodes of a job have nothing to clean up",
+            size -> {
+              Fixture cluster = running(size);
+              cluster.apply(kill(cluster));
+              return Events.command(
+                  cluster,
+                  answerOfAll(
+                      cluster,
+                      EffectKind.TERMINATE_JOB,
+                      SlurmError.ESLURMD_KILL_JOB_ALREADY_COMPLETE));
+            }),
+        Event.ofAll(
+            "all nodes of a job answer a signal",
+            size -> {
+              Fixture cluster = running(size);
+              cluster.apply(kill(cluster).toBuilder().signal(SIGSTOP).build());
+              return Events.command(
+                  cluster, answerOfAll(cluster, EffectKind.SIGNAL_JOB, SlurmError.SLURM_SUCCESS));
+            }),
+        Event.ofAll(
+            "all nodes of a job are set down",
+            size -> {
+              Fixture cluster = running(size);
+              return Events.command(
+                  cluster,
+                  UpdateNodes.builder()
+                      .time(cluster.now())
+                      .caller(Fixture.ROOT)
+                      .nodes(List.copyOf(cluster.state().nodes().keys()))
+                      .state(NodeState.DOWN.value())
+                      .build());
+            }),
+        Event.ofAll(
+            "all nodes of a job time out",
+            size -> {
+              Fixture cluster = running(size);
+              cluster.pass(10);
+              List<NodeSilence> all =
+                  cluster.state().nodes().keys().stream()
+                      .map(
+                          node -> NodeSilence.builder().node(node).askedTime(cluster.now()).build())
+                      .toList();
+              cluster.apply(NodesSilent.builder().time(cluster.now()).nodes(all).build());
+              cluster.pass(BEYOND_SLURMD_TIMEOUT);
+              Command passed = TimePassed.builder().time(cluster.now()).build();
+              if (JobLifecycle.isRunning(
+                  StateMachine.apply(cluster.state(), passed).next().jobs().require(JOB))) {
+                throw new IllegalStateException("the job runs on");
+              }
+              return Events.command(cluster, passed);
             }));
+  }
+
+  private static EffectAnswered answerOfAll(Fixture cluster, EffectKind kind, SlurmError answer) {
+    Effect owed =
+        cluster.state().effects().values().stream()
+            .filter(one -> one.kind() == kind)
+            .findFirst()
+            .orElseThrow();
+    return EffectAnswered.builder()
+        .time(cluster.now())
+        .effectId(owed.id())
+        .nodes(owed.nodes())
+        .returnCode(answer.number())
+        .build();
   }
 
   private static Fixture running(int size) {

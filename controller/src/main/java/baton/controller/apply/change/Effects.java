@@ -2,7 +2,9 @@ package baton.controller.apply.change;
 
 import baton.controller.model.Effect;
 import baton.controller.model.NodeName;
+import java.util.Collections;
 import java.util.List;
+import java.util.Set;
 
 /** Finding and settling debts. */
 public final class Effects {
@@ -10,7 +12,12 @@ public final class Effects {
 
   /** One node has answered; the debt ends when all have. */
   public static void answeredBy(Change change, Effect effect, NodeName node) {
-    List<NodeName> left = effect.nodes().stream().filter(name -> !name.equals(node)).toList();
+    answeredBy(change, effect, Collections.singleton(node));
+  }
+
+  /** The same for any number of nodes, at the cost of one. */
+  public static void answeredBy(Change change, Effect effect, Set<NodeName> nodes) {
+    List<NodeName> left = effect.nodes().stream().filter(name -> !nodes.contains(name)).toList();
     if (left.isEmpty()) {
       change.settle(effect.id());
     } else {

@@ -74,7 +74,13 @@ public enum NodeRule implements Rule {
   EXCLUSIONS_KNOW_SETS_AND_JOBS(Format.V5),
 
   /** A node that is brought back into service is not sent a reboot that had not reached it. */
-  RESUMED_NODES_OWE_NO_REBOOT(Format.V5);
+  RESUMED_NODES_OWE_NO_REBOOT(Format.V5),
+
+  /** Nodes that answer in one command change their job once; each counted its version up. */
+  ANSWERS_COUNT_TOGETHER(Format.V5),
+
+  /** Nodes that go down in one command are all down before their jobs end, with one fence. */
+  NODES_FAIL_TOGETHER(Format.V5);
 
   private final Format since;
 

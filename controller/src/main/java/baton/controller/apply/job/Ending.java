@@ -20,7 +20,10 @@ import baton.controller.model.NodeAllocation;
 import baton.controller.model.NodeName;
 import baton.controller.model.flag.JobFlag;
 import java.util.ArrayList;
+import java.util.Collections;
+import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Set;
 
 /** How jobs end: the script's end, the epilogs, and the clean-up owed to the nodes. */
 public final class Ending {
@@ -96,22 +99,28 @@ public final class Ending {
 
   /** One node has cleaned up after a job, or is gone for good. */
   public static void cleanedUp(Change change, Job job, NodeName node) {
-    if (!job.completingNodes().contains(node)) {
+    cleanedUp(change, job, Collections.singleton(node));
+  }
+
+  /** The same for any number of nodes, at the cost of one. */
+  public static void cleanedUp(Change change, Job job, Set<NodeName> nodes) {
+    Set<NodeName> done = new LinkedHashSet<>();
+    List<NodeName> left = new ArrayList<>();
+    job.completingNodes().forEach(node -> (nodes.contains(node) ? done : left).add(node));
+    if (done.isEmpty()) {
       return;
     }
-    List<NodeName> left =
-        job.completingNodes().stream().filter(name -> !name.equals(node)).toList();
     change.put(job.toBuilder().completingNodes(left));
     for (Effect effect : change.effectsOf(job.id())) {
       boolean stays =
           effect.kind() == EffectKind.LAUNCH_BATCH
               || effect.kind() == EffectKind.ABORT_JOB
               || effect.kind().isToClient();
-      if (!stays && effect.nodes().contains(node)) {
-        Effects.answeredBy(change, effect, node);
+      if (!stays && effect.nodes().stream().anyMatch(done::contains)) {
+        Effects.answeredBy(change, effect, done);
       }
     }
-    touchIdle(change, node);
+    done.forEach(node -> touchIdle(change, node));
     if (left.isEmpty()) {
       finish(change, change.job(job.id()));
     }

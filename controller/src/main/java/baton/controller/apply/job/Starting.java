@@ -132,7 +132,7 @@ public final class Starting {
         }
       }
     }
-    if (fit && starts.size() == 1 + HetGroups.components(change.jobs().values(), leader).size()) {
+    if (fit && starts.size() == 1 + HetGroups.components(change.state(), leader).size()) {
       if (change.follows(JobRule.SCRIPTS_KNOW_ALL_OF_A_JOB)) {
         // the leader's scripts are told the nodes of all
         starts.sort(Comparator.comparing(start -> start.jobId().equals(leader.id())));

@@ -28,7 +28,11 @@ import baton.controller.model.NodeName;
 import baton.controller.model.flag.NodeFlag;
 import baton.protocol.type.Behaviour;
 import baton.protocol.type.JobId;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
+import java.util.Set;
 import java.util.function.Predicate;
 
 /** What the failure of a node means for the jobs there. */
@@ -145,6 +149,33 @@ public final class NodeFailure {
         change.holdingsOn(name),
         Holding::jobId,
         holding -> take(change, holding.jobId(), name));
+  }
+
+  /** The same for many nodes that are down already. */
+  static void allFailed(Change change, List<NodeName> names) {
+    Map<JobId, Set<NodeName>> lost = new LinkedHashMap<>();
+    for (NodeName name : names) {
+      for (Holding holding : change.holdingsOn(name)) {
+        lost.computeIfAbsent(holding.jobId(), id -> new LinkedHashSet<>()).add(name);
+      }
+    }
+    change.eachUntilDone(TASK, lost.keySet(), id -> id, id -> take(change, id, lost.get(id)));
+  }
+
+  private static void take(Change change, JobId id, Set<NodeName> names) {
+    for (NodeName name : names) {
+      Job job = change.job(id);
+      if (JobLifecycle.isCompleting(job)) {
+        List<NodeName> held = job.completingNodes().stream().filter(names::contains).toList();
+        Ending.fence(change, job, held);
+        Ending.cleanedUp(change, job, names);
+        return;
+      }
+      // what became of another node or component may have ended the job
+      if (change.holdingsOn(name).stream().anyMatch(held -> held.jobId().equals(id))) {
+        take(change, id, name);
+      }
+    }
   }
 
   /** The same for a node that somebody wants to be without jobs: all of them end, or none. */

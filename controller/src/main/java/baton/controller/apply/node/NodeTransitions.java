@@ -8,6 +8,7 @@ import baton.controller.model.Node;
 import baton.controller.model.NodeName;
 import baton.controller.model.NodeState;
 import baton.controller.model.flag.NodeFlag;
+import java.util.List;
 
 /** Nodes that come to another state, and what follows. */
 public final class NodeTransitions {
@@ -38,11 +39,45 @@ public final class NodeTransitions {
 
   /** Takes a node down and ends or requeues what ran there. */
   public static void down(Change change, NodeName name, String reason) {
+    bring(change, withReason(change, name, reason), NodeState.DOWN);
+  }
+
+  /** The same for any number of nodes. A bug with one keeps no other up. */
+  public static void allDown(Change change, List<NodeName> names, String reason) {
+    change.each(
+        "taking down node",
+        names,
+        name -> name,
+        name -> beginDown(change, withReason(change, name, reason)));
+    endDown(change, names);
+  }
+
+  /**
+   * Sets one of several nodes down, and leaves its jobs to {@link #endDown}. A job on 10,000 nodes
+   * would otherwise change, and be fenced, once for each.
+   */
+  static void beginDown(Change change, Node.Builder next) {
+    if (change.follows(NodeRule.NODES_FAIL_TOGETHER)) {
+      change.put(next.baseState(NodeState.DOWN).build());
+    } else {
+      bring(change, next, NodeState.DOWN);
+    }
+  }
+
+  /** Ends or requeues what ran on those of the nodes that are down. */
+  static void endDown(Change change, List<NodeName> names) {
+    if (change.follows(NodeRule.NODES_FAIL_TOGETHER)) {
+      NodeFailure.allFailed(
+          change, names.stream().filter(name -> NodeLifecycle.isDown(change.node(name))).toList());
+    }
+  }
+
+  private static Node.Builder withReason(Change change, NodeName name, String reason) {
     Node node = change.node(name);
     Node.Builder next = node.toBuilder();
     if (node.reason() == null) {
       next.reason(reason).reasonTime(change.now()).reasonUid(change.config().slurmUserUid());
     }
-    bring(change, next, NodeState.DOWN);
+    return next;
   }
 }

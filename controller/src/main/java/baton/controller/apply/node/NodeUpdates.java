@@ -83,6 +83,9 @@ public final class NodeUpdates {
         forgetReason(change, change.node(name));
       }
     }
+    if (command.state() == NodeState.DOWN.value()) {
+      NodeTransitions.endDown(change, command.nodes());
+    }
     if (last && note == null) {
       note = gresAndWeight(change, command);
     }
@@ -272,7 +275,7 @@ public final class NodeUpdates {
       return null;
     }
     if (wanted == NodeState.DOWN.value()) {
-      NodeTransitions.bring(change, node.toBuilder(), NodeState.DOWN);
+      NodeTransitions.beginDown(change, node.toBuilder());
       return null;
     }
     if (wanted == NodeState.IDLE.value()) {

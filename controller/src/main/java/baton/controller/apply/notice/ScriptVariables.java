@@ -84,7 +84,7 @@ final class ScriptVariables {
         put(
             variables,
             "SLURM_" + name + "_JOB_NODELIST",
-            nodes(HetGroups.components(change.jobs().values(), job)));
+            nodes(HetGroups.components(change.state(), job)));
       }
     }
   }

@@ -120,7 +120,7 @@ public final class HetJobs {
   private static void followAll(Change change, Job leader) {
     change.eachUntilDone(
         "ending with its leader job",
-        HetGroups.components(change.jobs().values(), leader),
+        HetGroups.components(change.state(), leader),
         Job::id,
         component -> follow(change, leader, withHold(change, leader, component)));
   }
@@ -191,7 +191,7 @@ public final class HetJobs {
   /** Does something to the leader and then to each component; the last reply stands. */
   public static Reply all(Change change, JobId leader, Function<JobId, Reply> one) {
     Reply reply = one.apply(leader);
-    for (Job component : HetGroups.components(change.jobs().values(), change.job(leader))) {
+    for (Job component : HetGroups.components(change.state(), change.job(leader))) {
       reply = one.apply(component.id());
     }
     return reply;

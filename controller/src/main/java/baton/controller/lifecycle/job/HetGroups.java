@@ -4,7 +4,6 @@ import baton.controller.model.ClusterState;
 import baton.controller.model.Job;
 import baton.protocol.type.JobId;
 import java.util.ArrayList;
-import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
 
@@ -66,14 +65,11 @@ public final class HetGroups {
   }
 
   /** All components but the leader, in the order of their ids. */
-  public static List<Job> components(Collection<Job> jobs, Job leader) {
-    List<Job> found = new ArrayList<>();
-    for (Job job : jobs) {
-      if (leader.id().equals(job.hetJobId()) && !job.id().equals(leader.id())) {
-        found.add(job);
-      }
-    }
-    return found;
+  public static List<Job> components(ClusterState state, Job leader) {
+    return of(state, leader).stream()
+        .filter(job -> !job.id().equals(leader.id()))
+        .sorted(Comparator.comparing(Job::id))
+        .toList();
   }
 
   private static JobId next(ClusterState state, Job leader, JobId id) {
