@@ -218,6 +218,16 @@ class HetJobTest {
     assertEquals(JobReason.HELD_BY_USER, second.reason());
   }
 
+  @Test
+  void aPlainRequeueDoesNotPassTheLeadersHoldOn() {
+    JobId leader = submitted(1, 1);
+    cluster.schedule();
+    held(leader, JobReason.HELD_BY_USER);
+    requeue(leader);
+    cleanUp();
+    assertTrue(cluster.job(JobId.of(leader.value() + 1)).priority() > 0);
+  }
+
   private void held(JobId id, JobReason reason) {
     Job held = cluster.job(id).toBuilder().priority(0).reason(reason).build();
     cluster.show(state -> state.with(held));

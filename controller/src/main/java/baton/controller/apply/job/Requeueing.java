@@ -21,6 +21,8 @@ import baton.protocol.error.SlurmError;
 
 /** Putting a batch job back into the queue. */
 public final class Requeueing {
+  private static final String HELD = "job requeued in held state";
+  private static final String SPECIAL_EXIT = "job requeued in special exit state";
 
   private Requeueing() {}
 
@@ -55,6 +57,11 @@ public final class Requeueing {
       afterEnd(change, job, next);
     }
     return Reply.ACCEPTED;
+  }
+
+  /** Whether it is held because its requeue asked for that, and not by {@code scontrol hold}. */
+  public static boolean isHeldAsAsked(Job job) {
+    return HELD.equals(job.stateDescription()) || SPECIAL_EXIT.equals(job.stateDescription());
   }
 
   /** A component that has ended goes back into the queue with its leader. */
@@ -171,12 +178,11 @@ public final class Requeueing {
   private static void heldIfAsked(Job.Builder next, long flags) {
     if ((flags & JobFlag.SPECIAL_EXIT) != 0) {
       next.stateFlags(next.build().stateFlags() | JobFlag.SPECIAL_EXIT)
-          .stateDescription("job requeued in special exit state");
+          .stateDescription(SPECIAL_EXIT);
     }
     if ((flags & JobFlag.REQUEUE_HOLD) != 0) {
       boolean launchFailed = (flags & JobFlag.LAUNCH_FAILED) != 0;
-      next.stateDescription(
-          launchFailed ? "launch failed requeued held" : "job requeued in held state");
+      next.stateDescription(launchFailed ? "launch failed requeued held" : HELD);
     }
     if ((flags & (JobFlag.SPECIAL_EXIT | JobFlag.REQUEUE_HOLD)) != 0) {
       next.reason(JobReason.HELD_BY_USER).priority(0);

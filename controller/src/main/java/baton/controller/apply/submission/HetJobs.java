@@ -130,7 +130,7 @@ public final class HetJobs {
     boolean takesHold =
         change.follows(JobRule.COMPONENTS_ARE_HELD_WITH_THEIR_LEADER)
             && JobLifecycle.isPending(leader)
-            && leader.reason() == JobReason.HELD_BY_USER
+            && Requeueing.isHeldAsAsked(leader)
             && component.reason() != JobReason.HELD_BY_ADMIN;
     return takesHold
         ? component.toBuilder()
