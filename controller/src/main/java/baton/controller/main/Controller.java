@@ -3,6 +3,7 @@ package baton.controller.main;
 import baton.controller.apply.change.Delta;
 import baton.controller.apply.change.Reply;
 import baton.controller.clock.AgentRunner;
+import baton.controller.clock.Background;
 import baton.controller.clock.GroupTime;
 import baton.controller.clock.TimeSource;
 import baton.controller.conf.SlurmUser;
@@ -238,7 +239,8 @@ public final class Controller implements AutoCloseable {
     ConfiguredSlurmdbd connector =
         new ConfiguredSlurmdbd(() -> log.state().config(), authenticator);
     IntSupplier port = () -> addresses().get(0).getPort();
-    slurmdbd = new DbdAgent(log, connector, new SystemUsers(), port, time, stop, quarantine);
+    Executor reads = Background.threads("slurmdbd-lists");
+    slurmdbd = new DbdAgent(log, connector, new SystemUsers(), port, time, stop, reads, quarantine);
     slurmdbdRunner = agents.run(slurmdbd);
     agents.run(new OtherSlurmdbds(log, connector::open, port, time, quarantine));
     replicator.follow(agents.dispatcher());

@@ -30,6 +30,7 @@ final class AccountingSender implements Agent {
             () -> 6817,
             life.clock(),
             () -> life.fatal("too many messages wait for slurmdbd", null),
+            Runnable::run,
             life.quarantine());
   }
 

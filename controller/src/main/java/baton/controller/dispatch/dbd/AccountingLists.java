@@ -1,6 +1,7 @@
 package baton.controller.dispatch.dbd;
 
 import baton.controller.command.AccountingChanged;
+import baton.controller.dispatch.dbd.DbdQueries.Listed;
 import baton.controller.fault.Quarantine;
 import baton.controller.lifecycle.accounting.AccountingRecords;
 import baton.controller.model.Accounting;
@@ -8,37 +9,20 @@ import baton.controller.model.AccountingUser;
 import baton.controller.model.Association;
 import baton.controller.model.ClusterState;
 import baton.controller.model.RemoteLicense;
-import baton.controller.model.TresKind;
 import baton.controller.model.Wckey;
 import baton.controller.model.accounting.AssociationId;
 import baton.controller.model.accounting.QosId;
 import baton.controller.model.accounting.WckeyId;
-import baton.protocol.message.AssociationCondition;
 import baton.protocol.message.AssociationRecord;
-import baton.protocol.message.DbdAssociationList;
-import baton.protocol.message.DbdQosList;
-import baton.protocol.message.DbdResourceList;
-import baton.protocol.message.DbdTresList;
-import baton.protocol.message.DbdUserList;
-import baton.protocol.message.DbdWckeyList;
-import baton.protocol.message.MessageType;
-import baton.protocol.message.OptionalAssociationCondition;
-import baton.protocol.message.OptionalQosCondition;
 import baton.protocol.message.QosRecord;
-import baton.protocol.message.ResourceCondition;
-import baton.protocol.message.TresCondition;
-import baton.protocol.message.UserCondition;
 import baton.protocol.message.UserDetail;
-import baton.protocol.message.UserRecord;
-import baton.protocol.message.WckeyCondition;
 import baton.protocol.message.WckeyRecord;
-import baton.protocol.net.frame.Message;
 import baton.protocol.type.Uid;
 import java.io.IOException;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Set;
+import java.util.Optional;
 import java.util.function.UnaryOperator;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -51,12 +35,12 @@ import org.slf4j.LoggerFactory;
 final class AccountingLists {
   private static final Logger LOG = LoggerFactory.getLogger(AccountingLists.class);
 
-  private final DbdSession session;
+  private final DbdQueries queries;
   private final UserIds ids;
   private final Quarantine quarantine;
 
-  AccountingLists(DbdSession session, UserIds ids, Quarantine quarantine) {
-    this.session = session;
+  AccountingLists(DbdQueries queries, UserIds ids, Quarantine quarantine) {
+    this.queries = queries;
     this.ids = ids;
     this.quarantine = quarantine;
   }
@@ -64,49 +48,59 @@ final class AccountingLists {
   /**
    * Commands that bring the state to what slurmdbd keeps; none if it is there.
    *
-   * @param changed what is read; all else is as the state has it
+   * @param all what a full read has found; it replaces the records of the state
+   * @param changed what is read now. That is newer than a full read, and so replaces its records.
    */
-  List<AccountingChanged> changes(ClusterState state, Instant now, ChangedRecords changed)
+  List<AccountingChanged> changes(
+      ClusterState state, Instant now, Optional<Listed> all, ChangedRecords changed)
       throws IOException {
-    List<AccountingChanged> changes = new ArrayList<>(records(state, now, changed));
-    List<RemoteLicense> licenses = licenses(state.config().clusterName());
-    List<RemoteLicense> known =
+    Accounting known = state.accounting();
+    List<AccountingChanged> changes =
+        new ArrayList<>(AccountingDifference.between(known, kept(known, all, changed), now));
+    List<RemoteLicense> licenses = queries.licenses();
+    List<RemoteLicense> before =
         state.facts().remoteLicenses().stream()
             .map(one -> one.toBuilder().deficit(0).build())
             .toList();
-    if (!known.equals(licenses)) {
+    if (!before.equals(licenses)) {
       changes.add(
           AccountingChanged.builder().time(now).licensesTold(true).licenses(licenses).build());
     }
     return changes;
   }
 
-  private List<AccountingChanged> records(ClusterState state, Instant now, ChangedRecords changed)
+  private Accounting kept(Accounting known, Optional<Listed> all, ChangedRecords changed)
       throws IOException {
-    List<String> cluster = List.of(state.config().clusterName());
-    Accounting known = state.accounting();
-    List<UserDetail> users =
-        changed.all() || !changed.users().isEmpty() ? users(changed.users()) : List.of();
-    List<AssociationRecord> associations = associations(cluster, changed);
-    List<WckeyRecord> wckeys =
-        changed.all() || !changed.wckeys().isEmpty()
-            ? wckeys(cluster, changed.wckeys())
-            : List.of();
-    List<String> names = new ArrayList<>();
-    users.forEach(one -> names.add(one.name()));
-    associations.forEach(one -> names.add(one.user()));
-    wckeys.forEach(one -> names.add(one.user()));
+    Accounting before = known;
     boolean looksAgain = ids.isDue();
-    if (looksAgain && !changed.all()) {
-      known.users().keys().forEach(names::add);
-      known.associations().values().forEach(one -> names.add(one.user()));
-      known.wckeys().values().forEach(one -> names.add(one.user()));
+    if (all.isPresent()) {
+      ids.lookUp(known, all.get().userNames(), looksAgain);
+      before = with(Accounting.NONE, all.get(), known);
+    } else if (looksAgain) {
+      ids.lookUp(known, userNames(known), true);
+      before = withIds(known);
     }
-    ids.lookUp(known, names, looksAgain);
-    Accounting kept = changed.all() ? Accounting.NONE : unchanged(known, changed);
-    kept = looksAgain ? withIds(kept) : kept;
-    kept = kept.withTres(tres());
-    for (QosRecord one : qos()) {
+    // a full read may have found subaccounts that were not known when the change was told
+    ChangedRecords asked = changed.withSubaccounts(before);
+    Listed named = queries.named(asked);
+    ids.lookUp(before, named.userNames(), false);
+    Accounting kept = withQos(unchanged(before, asked).withTres(queries.tres()), known);
+    kept = with(kept, named, known);
+    warnOfUnknownQos(all.orElse(named).associations(), kept);
+    return kept;
+  }
+
+  private static List<String> userNames(Accounting known) {
+    List<String> names = new ArrayList<>();
+    known.users().keys().forEach(names::add);
+    known.associations().values().forEach(one -> names.add(one.user()));
+    known.wckeys().values().forEach(one -> names.add(one.user()));
+    return names;
+  }
+
+  private Accounting withQos(Accounting before, Accounting known) throws IOException {
+    Accounting kept = before;
+    for (QosRecord one : queries.qos()) {
       kept =
           with(
               kept,
@@ -114,7 +108,12 @@ final class AccountingLists {
               all -> all.with(AccountingRecords.of(one)),
               all -> known.qos().get(QosId.of(one.id())).map(all::with).orElse(all));
     }
-    for (UserDetail one : users) {
+    return kept;
+  }
+
+  private Accounting with(Accounting before, Listed read, Accounting known) {
+    Accounting kept = before;
+    for (UserDetail one : read.users()) {
       kept =
           with(
               kept,
@@ -122,7 +121,7 @@ final class AccountingLists {
               all -> all.with(AccountingRecords.of(one, ids.of(one.name()))),
               all -> known.users().get(one.name()).map(all::with).orElse(all));
     }
-    for (AssociationRecord one : associations) {
+    for (AssociationRecord one : read.associations()) {
       kept =
           with(
               kept,
@@ -131,7 +130,7 @@ final class AccountingLists {
               all ->
                   known.associations().get(AssociationId.of(one.id())).map(all::with).orElse(all));
     }
-    for (WckeyRecord one : wckeys) {
+    for (WckeyRecord one : read.wckeys()) {
       kept =
           with(
               kept,
@@ -139,8 +138,7 @@ final class AccountingLists {
               all -> all.with(AccountingRecords.of(one, ids.of(one.user()))),
               all -> known.wckeys().get(WckeyId.of(one.id())).map(all::with).orElse(all));
     }
-    warnOfUnknownQos(associations, kept);
-    return AccountingDifference.between(known, kept, now);
+    return kept;
   }
 
   /**
@@ -214,79 +212,5 @@ final class AccountingLists {
       quarantine.failed("reading from slurmdbd", what, null, unclear);
       return known.apply(all);
     }
-  }
-
-  private List<TresKind> tres() throws IOException {
-    TresCondition condition = TresCondition.builder().withDeleted(1).build();
-    DbdTresList told = ask(MessageType.DBD_GET_TRES, condition, DbdTresList.class);
-    return AccountingRecords.tres(told.tres());
-  }
-
-  private List<QosRecord> qos() throws IOException {
-    return ask(MessageType.DBD_GET_QOS, OptionalQosCondition.DEFAULT, DbdQosList.class).qos();
-  }
-
-  /** Those of these names, or all. */
-  private List<UserDetail> users(Set<String> names) throws IOException {
-    UserCondition.Builder condition = UserCondition.builder().withCoordinators(1);
-    if (!names.isEmpty()) {
-      condition.associations(
-          condition(AssociationCondition.builder().users(List.copyOf(names)).build()));
-    }
-    DbdUserList told = ask(MessageType.DBD_GET_USERS, condition.build(), DbdUserList.class);
-    return told.users().stream()
-        .filter(user -> user.present() && user.detail().name() != null)
-        .map(UserRecord::detail)
-        .toList();
-  }
-
-  private List<AssociationRecord> associations(List<String> cluster, ChangedRecords changed)
-      throws IOException {
-    AssociationCondition all = AssociationCondition.builder().clusters(cluster).build();
-    if (changed.all()) {
-      return associations(all.toBuilder());
-    }
-    // slurmdbd answers with what meets all conditions of a question
-    List<AssociationRecord> found = new ArrayList<>();
-    if (!changed.accounts().isEmpty()) {
-      found.addAll(associations(all.toBuilder().accounts(List.copyOf(changed.accounts()))));
-    }
-    if (!changed.associations().isEmpty()) {
-      found.addAll(associations(all.toBuilder().ids(List.copyOf(changed.associations()))));
-    }
-    return found;
-  }
-
-  private List<AssociationRecord> associations(AssociationCondition.Builder asked)
-      throws IOException {
-    return ask(MessageType.DBD_GET_ASSOCS, condition(asked.build()), DbdAssociationList.class)
-        .associations();
-  }
-
-  private static OptionalAssociationCondition condition(AssociationCondition asked) {
-    return OptionalAssociationCondition.builder().condition(asked).build();
-  }
-
-  private List<WckeyRecord> wckeys(List<String> cluster, Set<String> ids) throws IOException {
-    WckeyCondition.Builder asked = WckeyCondition.builder().clusters(cluster);
-    if (!ids.isEmpty()) {
-      asked.ids(List.copyOf(ids));
-    }
-    return ask(MessageType.DBD_GET_WCKEYS, asked.build(), DbdWckeyList.class).wckeys();
-  }
-
-  private List<RemoteLicense> licenses(String cluster) throws IOException {
-    ResourceCondition condition =
-        ResourceCondition.builder().clusters(List.of(cluster)).withClusters(1).build();
-    DbdResourceList told = ask(MessageType.DBD_GET_RES, condition, DbdResourceList.class);
-    return AccountingRecords.licenses(told.resources(), cluster);
-  }
-
-  private <T> T ask(MessageType type, Object condition, Class<T> expected) throws IOException {
-    Message answer = session.call(new Message(type, condition));
-    if (!expected.isInstance(answer.body())) {
-      throw DbdSession.refusal(type, answer);
-    }
-    return expected.cast(answer.body());
   }
 }

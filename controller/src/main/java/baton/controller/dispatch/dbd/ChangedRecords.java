@@ -17,6 +17,7 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Stream;
@@ -25,22 +26,14 @@ import java.util.stream.Stream;
  * What slurmdbd said was changed there: these alone are read again, since reading all of thousands
  * of users takes long. QOS, TRES and licences are few, and are read each time.
  *
- * @param all true if anything may have changed, beside what is named
  * @param accounts by name; all associations of each are read
  * @param associations by number, as slurmdbd asks for them
  * @param users by name
  * @param wckeys by number
  */
 record ChangedRecords(
-    boolean all,
-    Set<String> accounts,
-    Set<String> associations,
-    Set<String> users,
-    Set<String> wckeys) {
-  static final ChangedRecords NONE =
-      new ChangedRecords(false, Set.of(), Set.of(), Set.of(), Set.of());
-  static final ChangedRecords ALL =
-      new ChangedRecords(true, Set.of(), Set.of(), Set.of(), Set.of());
+    Set<String> accounts, Set<String> associations, Set<String> users, Set<String> wckeys) {
+  static final ChangedRecords NONE = ofUsers(Set.of());
 
   /** More are read faster all together. */
   private static final int MOST = 500;
@@ -48,25 +41,17 @@ record ChangedRecords(
   private static final int ASSOCIATION_MODIFIED = 5;
   private static final String ROOT = "root";
 
-  /** What these say of what is known; all if they say nothing. */
-  static ChangedRecords of(List<AccountingUpdate> told, Accounting known) {
-    ChangedRecords changed = told.isEmpty() ? ALL : NONE;
-    for (AccountingUpdate one : told) {
-      changed = changed.plus(of(one, known));
-    }
-    return changed;
-  }
-
-  private static ChangedRecords of(AccountingUpdate told, Accounting known) {
+  /** What an update says of what is known; empty if anything may have changed. */
+  static Optional<ChangedRecords> of(AccountingUpdate told, Accounting known) {
     return switch (told.type()) {
       // a new name is that of the user's associations and wckeys too
-      case 1, 3, 4, 6, 8 -> renames(told) ? ALL : ofUsers(names(told));
+      case 1, 3, 4, 6, 8 -> renames(told) ? Optional.empty() : Optional.of(ofUsers(names(told)));
       case 2, ASSOCIATION_MODIFIED, 7 -> ofAssociations(told, known);
-      case 12, 13, 14 -> ofWckeys(each(told.wckeys()), known);
+      case 12, 13, 14 -> Optional.of(ofWckeys(each(told.wckeys()), known));
       // QOS, licences and TRES; usage is not read
-      case 9, 11, 17, 18, 19, 20, 21, 22 -> NONE;
+      case 9, 11, 17, 18, 19, 20, 21, 22 -> Optional.of(NONE);
       // a QOS that is removed leaves associations, too
-      default -> ALL;
+      default -> Optional.empty();
     };
   }
 
@@ -91,14 +76,14 @@ record ChangedRecords(
   }
 
   static ChangedRecords ofUsers(Set<String> names) {
-    return new ChangedRecords(false, Set.of(), Set.of(), names, Set.of());
+    return new ChangedRecords(Set.of(), Set.of(), names, Set.of());
   }
 
   /**
    * With an association its user may have become a coordinator. Limits and coordinators of an
    * account are those of all below it, which slurmdbd does not always name.
    */
-  private static ChangedRecords ofAssociations(AccountingUpdate told, Accounting known) {
+  private static Optional<ChangedRecords> ofAssociations(AccountingUpdate told, Accounting known) {
     Set<String> accounts = new HashSet<>();
     Map<AssociationId, Owner> ofUsers = new HashMap<>();
     for (AssociationRecord one : each(told.associations())) {
@@ -109,12 +94,12 @@ record ChangedRecords(
       if (owner.isUser()) {
         ofUsers.put(id, owner);
       } else if (owner.account() == null || owner.account().equals(ROOT)) {
-        return ALL;
+        return Optional.empty();
       } else {
         accounts.add(owner.account());
       }
     }
-    Set<String> below = accounts.isEmpty() ? accounts : withSubaccounts(accounts, known);
+    Set<String> below = withSubaccounts(accounts, known);
     Set<String> ids = new HashSet<>();
     Set<String> users = accounts.isEmpty() ? new HashSet<>() : coordinators(known);
     ofUsers.forEach(
@@ -124,7 +109,7 @@ record ChangedRecords(
             users.add(owner.user());
           }
         });
-    return new ChangedRecords(false, below, ids, users, Set.of());
+    return Optional.of(new ChangedRecords(below, ids, users, Set.of()));
   }
 
   /** Whose an association is; that of an account has no user. */
@@ -138,7 +123,15 @@ record ChangedRecords(
     }
   }
 
+  /** The same, and all accounts that are below the named ones there. */
+  ChangedRecords withSubaccounts(Accounting known) {
+    return new ChangedRecords(withSubaccounts(accounts, known), associations, users, wckeys);
+  }
+
   private static Set<String> withSubaccounts(Set<String> accounts, Accounting known) {
+    if (accounts.isEmpty()) {
+      return accounts;
+    }
     Map<AssociationId, List<Association>> children = new HashMap<>();
     Deque<Association> open = new ArrayDeque<>();
     for (Association one : known.associations().values()) {
@@ -173,7 +166,7 @@ record ChangedRecords(
 
   /** Whether an account may have come, gone or moved. */
   boolean hasAccounts() {
-    return all || !accounts.isEmpty();
+    return !accounts.isEmpty();
   }
 
   /** slurmdbd names a user's new default, and not the one that is his default no more. */
@@ -189,26 +182,20 @@ record ChangedRecords(
         ids.add(Long.toString(one.id().value()));
       }
     }
-    return new ChangedRecords(false, Set.of(), Set.of(), Set.of(), ids);
+    return new ChangedRecords(Set.of(), Set.of(), Set.of(), ids);
   }
 
   ChangedRecords plus(ChangedRecords other) {
-    ChangedRecords both =
-        new ChangedRecords(
-            all || other.all,
-            union(accounts, other.accounts),
-            union(associations, other.associations),
-            union(users, other.users),
-            union(wckeys, other.wckeys));
-    boolean many =
-        Stream.of(both.accounts, both.associations, both.users, both.wckeys)
-            .anyMatch(some -> some.size() > MOST);
-    return many ? ALL : both;
+    return new ChangedRecords(
+        union(accounts, other.accounts),
+        union(associations, other.associations),
+        union(users, other.users),
+        union(wckeys, other.wckeys));
   }
 
-  /** Those that were named, whatever else may have changed. */
-  ChangedRecords named() {
-    return new ChangedRecords(false, accounts, associations, users, wckeys);
+  /** Whether a full read finds them faster. */
+  boolean areMany() {
+    return Stream.of(accounts, associations, users, wckeys).anyMatch(some -> some.size() > MOST);
   }
 
   private static Set<String> union(Set<String> one, Set<String> other) {

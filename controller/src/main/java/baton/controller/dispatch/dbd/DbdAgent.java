@@ -11,7 +11,6 @@ import baton.controller.fault.Quarantine;
 import baton.controller.journal.ClusterLog;
 import baton.controller.lifecycle.AccountingSettings;
 import baton.controller.lifecycle.accounting.ClusterRecords;
-import baton.controller.model.Accounting;
 import baton.controller.model.ClusterConfig;
 import baton.controller.model.ClusterState;
 import baton.controller.model.Partition;
@@ -30,38 +29,33 @@ import baton.protocol.message.TresRecord;
 import baton.protocol.net.frame.Message;
 import java.io.IOException;
 import java.time.Duration;
-import java.time.Instant;
 import java.util.List;
 import java.util.Objects;
-import java.util.Queue;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
-import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.IntSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Speaks with slurmdbd while this controller leads: registers, reads what slurmdbd keeps, and then
- * tells it what the state has for it, from the first message that was not answered (ADR 0054). Its
- * calls wait for answers, so it has a thread for itself.
+ * Speaks with slurmdbd while this controller leads: registers, reads what slurmdbd keeps, and tells
+ * it what the state has for it, from the first message that was not answered (ADR 0054). Its calls
+ * wait for answers, so it has a thread for itself.
  */
 public final class DbdAgent implements Agent {
   private static final Logger LOG = LoggerFactory.getLogger(DbdAgent.class);
   private static final String ROLE = "slurmdbd";
   private static final String READING = "reading what is kept by";
+  private static final String READING_ALL = "reading all that is kept by";
   private static final Duration COMMIT = Duration.ofSeconds(30);
   private static final long RETRY_NANOS = Duration.ofSeconds(10).toNanos();
 
   /** A proof of the lead takes about so long. After a whole rest it would be stale again. */
   private static final long PROOF_NANOS = Duration.ofMillis(20).toNanos();
-
-  private static final long UNCOMMITTED_NANOS = Duration.ofSeconds(2).toNanos();
 
   /** How long sacctmgr waits for its change to count here. */
   private static final Duration PATIENCE = Duration.ofSeconds(2);
@@ -75,8 +69,7 @@ public final class DbdAgent implements Agent {
 
   private final ClusterLog log;
   private final Slurmdbd slurmdbd;
-  private final UserIds ids;
-  private final LateCoordinators coordinators;
+  private final ListReader lists;
   private final IntSupplier port;
   private final TimeSource time;
   private final Runnable stop;
@@ -91,12 +84,6 @@ public final class DbdAgent implements Agent {
   private long triedNanos;
   private boolean tried;
   private boolean awaitsProof;
-  private long readNanos;
-  private long readingTook;
-  private final Queue<CompletableFuture<Void>> changes = new ConcurrentLinkedQueue<>();
-  private final AtomicReference<ChangedRecords> changed =
-      new AtomicReference<>(ChangedRecords.NONE);
-  private volatile boolean listsChanged;
   private volatile boolean connected;
 
   /** All that {@link ClusterRecords#cluster} is made of; making it takes long on large clusters. */
@@ -109,6 +96,7 @@ public final class DbdAgent implements Agent {
   /**
    * @param port where slurmdbd finds this controller
    * @param stop ends the controller, where it is not to go on without telling slurmdbd
+   * @param background runs the reads of all lists, which may take a minute
    */
   public DbdAgent(
       ClusterLog log,
@@ -117,11 +105,11 @@ public final class DbdAgent implements Agent {
       IntSupplier port,
       TimeSource time,
       Runnable stop,
+      Executor background,
       Quarantine quarantine) {
     this.log = log;
     this.slurmdbd = slurmdbd;
-    this.ids = new UserIds(users, time);
-    this.coordinators = new LateCoordinators(time);
+    this.lists = new ListReader(log, slurmdbd, users, this::commit, background, time, quarantine);
     this.port = port;
     this.time = time;
     this.stop = stop;
@@ -141,29 +129,16 @@ public final class DbdAgent implements Agent {
    */
   public CompletionStage<Void> listsChanged(List<AccountingUpdate> told) {
     CompletableFuture<Void> counted = new CompletableFuture<>();
-    Accounting known = log.state().accounting();
-    changed.accumulateAndGet(ChangedRecords.of(told, known), ChangedRecords::plus);
-    coordinators.pushed(told, known);
-    if (connected) {
-      // who has waited long enough is gone, if nothing was read meanwhile
-      changes.removeIf(CompletableFuture::isDone);
-      changes.add(counted);
-      counted.completeOnTimeout(null, PATIENCE.toMillis(), TimeUnit.MILLISECONDS);
-    } else {
+    lists.pushed(told, counted);
+    if (!connected) {
       counted.complete(null);
     }
-    listsChanged = true;
-    return counted;
+    return counted.completeOnTimeout(null, PATIENCE.toMillis(), TimeUnit.MILLISECONDS);
   }
 
   /** This host may know other users now; from any thread. */
   public void usersChanged() {
-    ids.lookAnew();
-  }
-
-  /** Whether there is a session. */
-  public boolean isConnected() {
-    return connected;
+    lists.usersChanged();
   }
 
   @Override
@@ -186,16 +161,9 @@ public final class DbdAgent implements Agent {
       watch.check();
       if (watch.isToConfirm()) {
         register(state);
-        changed.accumulateAndGet(ChangedRecords.ALL, ChangedRecords::plus);
-        listsChanged = true;
+        lists.readAllAgain();
       }
-      if ((listsChanged || ids.isDue()) && mayRead()) {
-        attempt(READING, this::read);
-      }
-      Set<String> late = coordinators.due(log.state().accounting());
-      if (!late.isEmpty()) {
-        attempt(READING, () -> read(0, ChangedRecords.ofUsers(late)));
-      }
+      read();
       attempt("telling of the cluster", this::tellCluster);
       return sender.sendNext(log.state());
     } catch (IOException lost) {
@@ -252,9 +220,13 @@ public final class DbdAgent implements Agent {
     sender = new DbdSender(session, log, this::commit, time, quarantine);
     watch = new SessionWatch(session, time);
     long number = register(state);
-    // what was pushed before is in what is read now
-    changed.set(ChangedRecords.ALL);
-    attempt(READING, () -> read(number));
+    if (number != 0 && number != state.facts().clusterNumber()) {
+      Command numbered =
+          AccountingChanged.builder().time(log.now()).clusterNumber((int) number).build();
+      attempt("taking the cluster's number from", () -> commit(numbered));
+    }
+    lists.readAllAgain();
+    read();
     LOG.info("slurmdbd knows this controller; {} messages wait", log.state().dbdMessages().size());
     return true;
   }
@@ -270,99 +242,23 @@ public final class DbdAgent implements Agent {
     if (awaitsProof) {
       return PROOF_NANOS;
     }
-    return listsChanged && !quarantine.holds(READING, ROLE, null)
-        ? Math.max(1, untilReading())
-        : Agent.super.restNanos();
-  }
-
-  /** What was named does not wait for a reading of all. */
-  private long untilReading() {
-    ChangedRecords pending = changed.get();
-    return pending.all() && pending.named().equals(ChangedRecords.NONE) ? untilReadingAll() : 0;
-  }
-
-  /** Reading all is never most of what slurmdbd does, however often something changes. */
-  private long untilReadingAll() {
-    return readingTook - (time.monotonicNanos() - readNanos);
-  }
-
-  private boolean mayRead() {
-    return untilReading() <= 0;
+    if (session == null) {
+      return Agent.super.restNanos();
+    }
+    long named = quarantine.holds(READING, ROLE, null) ? Long.MAX_VALUE : lists.nanosUntilNamed();
+    long all = quarantine.holds(READING_ALL, ROLE, null) ? Long.MAX_VALUE : lists.nanosUntilAll();
+    return Math.max(1, Math.min(named, all));
   }
 
   private void read() throws IOException {
-    if (!changed.get().all() || untilReadingAll() <= 0) {
-      read(0);
-    } else {
-      // if this fails, the reading of all that is pending makes up for it
-      read(0, changed.getAndSet(ChangedRecords.ALL).named());
-    }
-  }
-
-  private void read(long clusterNumber) throws IOException {
-    listsChanged = false;
-    List<CompletableFuture<Void>> waiting = List.copyOf(changes);
-    ChangedRecords asked = changed.getAndSet(ChangedRecords.NONE);
-    boolean done = false;
-    try {
-      read(clusterNumber, asked.all() ? ChangedRecords.ALL : asked);
-      done = true;
-    } finally {
-      if (!done) {
-        // it is read again soon
-        changed.accumulateAndGet(asked, ChangedRecords::plus);
-        listsChanged = true;
-      }
-    }
-    waiting.forEach(one -> one.complete(null));
-    changes.removeIf(CompletableFuture::isDone);
-  }
-
-  private void read(long clusterNumber, ChangedRecords asked) throws IOException {
-    long begun = time.monotonicNanos();
-    ClusterState state = log.state();
-    List<AccountingChanged> differences;
-    // With CommitDelay the session that carries records stays in one transaction for seconds, and
-    // would read the database as it was when that began.
-    try (DbdSession reader = slurmdbd.connect()) {
-      differences = new AccountingLists(reader, ids, quarantine).changes(state, log.now(), asked);
-    }
-    for (AccountingChanged change : differences) {
-      takeOver(change);
-    }
-    if (clusterNumber != 0 && clusterNumber != state.facts().clusterNumber()) {
-      commit(
-          AccountingChanged.builder().time(log.now()).clusterNumber((int) clusterNumber).build());
-    }
-    if (addTres(log.state())) {
-      listsChanged = true;
-    }
-    if (asked.all()) {
-      readNanos = time.monotonicNanos();
-      readingTook = readNanos - begun;
-      if (log.state().accounting().associations().isEmpty()) {
-        // with CommitDelay slurmdbd 22.05 has not committed a new cluster's root association yet
-        changed.set(ChangedRecords.ALL);
-        listsChanged = true;
-        readingTook = Math.max(readingTook, UNCOMMITTED_NANOS);
-      }
-    }
-  }
-
-  /** Of records that come together, one that cannot be taken over is left as it is. */
-  private void takeOver(AccountingChanged change) throws IOException {
-    try {
-      commit(change);
-    } catch (RefusedCommand why) {
-      List<AccountingChanged> halves = AccountingDifference.halves(change);
-      if (halves.isEmpty()) {
-        AccountingChanged record = change.toBuilder().time(Instant.EPOCH).build();
-        quarantine.failed("taking over from slurmdbd", record, null, why);
-      }
-      for (AccountingChanged half : halves) {
-        takeOver(half);
-      }
-    }
+    attempt(
+        READING,
+        () -> {
+          if (lists.readNamed() && addTres(log.state())) {
+            lists.readAgain();
+          }
+        });
+    attempt(READING_ALL, lists::readAll);
   }
 
   /** What AccountingStorageTRES names and slurmdbd has no number for is given one. */
@@ -453,6 +349,7 @@ public final class DbdAgent implements Agent {
     told = null;
     described = null;
     connected = false;
+    lists.abandon();
     if (session != null) {
       session.close();
       session = null;

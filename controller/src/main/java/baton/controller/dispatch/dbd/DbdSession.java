@@ -24,7 +24,7 @@ public interface DbdSession extends Closeable {
   /** False once the other side has closed it; nothing may be under way. */
   boolean isOpen();
 
-  /** Ends it; whatever goes wrong then is of no interest. */
+  /** Ends it, and a call that waits; from any thread. Failures are of no interest then. */
   @Override
   void close();
 

@@ -5,6 +5,7 @@ import baton.controller.model.Accounting;
 import baton.protocol.message.AccountingUpdate;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 
@@ -42,17 +43,19 @@ final class LateCoordinators {
     this.time = time;
   }
 
-  /** slurmdbd has told of changes. */
-  synchronized void pushed(List<AccountingUpdate> told, Accounting known) {
-    for (AccountingUpdate one : told) {
-      if (one.type() == COORDINATOR_ADDED || one.type() == COORDINATOR_REMOVED) {
-        named.addAll(ChangedRecords.names(one));
-        begin();
-      } else if (ChangedRecords.of(List.of(one), known).hasAccounts()) {
-        // an account that comes, goes or moves has the coordinators of those above it
-        accountsChanged = true;
-        begin();
-      }
+  /**
+   * slurmdbd has told of a change.
+   *
+   * @param changed what it names; empty if anything may have changed
+   */
+  synchronized void pushed(AccountingUpdate told, Optional<ChangedRecords> changed) {
+    if (told.type() == COORDINATOR_ADDED || told.type() == COORDINATOR_REMOVED) {
+      named.addAll(ChangedRecords.names(told));
+      begin();
+    } else if (changed.map(ChangedRecords::hasAccounts).orElse(true)) {
+      // an account that comes, goes or moves has the coordinators of those above it
+      accountsChanged = true;
+      begin();
     }
   }
 

@@ -34,7 +34,7 @@ final class ChangedRecordsTest {
   private Set<String> readAfter(int type, WckeyRecord.Builder told) {
     AccountingUpdate update =
         AccountingUpdate.builder().type(type).wckeys(List.of(told.isDefault(1).build())).build();
-    return ChangedRecords.of(List.of(update), known).wckeys();
+    return ChangedRecords.of(update, known).orElseThrow().wckeys();
   }
 
   /** sacctmgr modify user alice set DefaultWCKey=... */

@@ -55,6 +55,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -70,8 +71,17 @@ class DbdAgentTest {
   private final Quarantine quarantine = new Quarantine(faults, time::monotonicNanos);
   private boolean stopped;
   private boolean isSilent;
+  private Executor background = Runnable::run;
   private final DbdAgent agent =
-      new DbdAgent(log, slurmdbd, this::uid, () -> 6817, time, () -> stopped = true, quarantine);
+      new DbdAgent(
+          log,
+          slurmdbd,
+          this::uid,
+          () -> 6817,
+          time,
+          () -> stopped = true,
+          read -> background.execute(read),
+          quarantine);
 
   private OptionalLong uid(String name) {
     if (isSilent) {
@@ -372,7 +382,7 @@ class DbdAgentTest {
     log.lead(false);
     work();
     assertEquals(List.of(), slurmdbd.told);
-    assertFalse(agent.isConnected());
+    assertTrue(agent.listsChanged(List.of()).toCompletableFuture().isDone(), "sacctmgr goes on");
   }
 
   @Test
@@ -471,6 +481,93 @@ class DbdAgentTest {
     time.pass(Duration.ofHours(3));
     work();
     assertTrue(association(8).isPresent());
+  }
+
+  /** Among thousands of accounts a full read lasts a minute. */
+  @Test
+  void recordsAndNamedChangesDoNotWaitForAFullRead() {
+    AssociationRecord alice =
+        AssociationRecord.builder().id(7).account("physics").user("alice").build();
+    slurmdbd.associations.add(alice);
+    settle();
+    List<Runnable> reads = new ArrayList<>();
+    background = reads::add;
+    agent.listsChanged(List.of());
+    work();
+
+    JobId job = submit();
+    slurmdbd.associations.set(0, alice.toBuilder().maxJobs(3).build());
+    push(AccountingUpdate.builder().type(5).associations(List.of(alice)));
+
+    assertEquals(1, reads.size());
+    assertEquals(List.of(job), started());
+    assertEquals(3, association(7).map(Association::maxJobs).orElseThrow());
+  }
+
+  @Test
+  void aFullReadUndoesNoChangeThatHasOvertakenIt() {
+    AssociationRecord alice =
+        AssociationRecord.builder().id(7).account("physics").user("alice").build();
+    AssociationRecord bob = alice.toBuilder().id(8).user("bob").build();
+    AssociationRecord carol = alice.toBuilder().id(9).user("carol").build();
+    AssociationRecord dave = alice.toBuilder().id(10).user("dave").build();
+    slurmdbd.associations.addAll(List.of(alice, bob));
+    settle();
+    List<Runnable> reads = new ArrayList<>();
+    background = reads::add;
+    agent.listsChanged(List.of());
+    work();
+    List<AssociationRecord> after = List.of(alice.toBuilder().maxJobs(3).build(), carol, dave);
+    slurmdbd.keep(after);
+    push(AccountingUpdate.builder().type(5).associations(List.of(alice)));
+    push(AccountingUpdate.builder().type(7).associations(List.of(bob)));
+    push(AccountingUpdate.builder().type(2).associations(List.of(carol)));
+
+    slurmdbd.keep(List.of(alice, bob, dave));
+    reads.get(0).run();
+    slurmdbd.keep(after);
+    work();
+
+    assertEquals(3, association(7).map(Association::maxJobs).orElseThrow());
+    assertTrue(association(8).isEmpty(), "bob was removed");
+    assertTrue(association(9).isPresent(), "carol was added");
+    assertTrue(association(10).isPresent(), "only the full read has dave");
+  }
+
+  @Test
+  void aFullReadOfAnEarlierSessionCountsForNothing() {
+    AssociationRecord alice =
+        AssociationRecord.builder().id(7).account("physics").user("alice").build();
+    slurmdbd.associations.add(alice);
+    List<Runnable> reads = new ArrayList<>();
+    background = reads::add;
+    work();
+    reads.get(0).run();
+    log.lead(false);
+    work();
+
+    slurmdbd.keep(List.of(alice.toBuilder().id(8).build()));
+    log.lead(true);
+    work();
+    reads.get(1).run();
+    work();
+
+    assertEquals(
+        List.of(AssociationId.of(8)), List.copyOf(log.state().accounting().associations().keys()));
+  }
+
+  @Test
+  void aFullReadThatFailsIsMadeAgain() {
+    settle();
+    slurmdbd.associations.add(AssociationRecord.builder().id(1).account("root").build());
+    slurmdbd.breaksAfter = MessageType.DBD_GET_ASSOCS;
+
+    agent.listsChanged(List.of());
+    work();
+    assertTrue(association(1).isEmpty());
+    work();
+
+    assertTrue(association(1).isPresent());
   }
 
   @Test

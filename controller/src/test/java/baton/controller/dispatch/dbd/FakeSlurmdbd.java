@@ -68,6 +68,12 @@ public final class FakeSlurmdbd implements Slurmdbd {
     return new Session();
   }
 
+  /** It has these associations from now on. */
+  void keep(List<AssociationRecord> these) {
+    associations.clear();
+    associations.addAll(these);
+  }
+
   /** The types of what was told, beside what every connection begins with. */
   List<MessageType> records() {
     return told.stream()
