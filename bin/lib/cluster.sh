@@ -18,3 +18,6 @@ cluster() {
     "${BASH_SOURCE[0]%/*}/cluster" "$@"
   fi
 }
+
+# job_output FILE...: what jobs wrote. If a killed controller breaks slurmstepd's connection, slurmstepd says so there and sends again.
+job_output() { grep -hEv 'error: .*slurm_(msg|bufs)_sendto' "$@" 2>/dev/null || true; }
