@@ -7,7 +7,6 @@ import baton.controller.lifecycle.StandIn;
 import baton.controller.lifecycle.accounting.JobQos;
 import baton.controller.lifecycle.fit.Feasibility;
 import baton.controller.lifecycle.fit.MemoryLimits;
-import baton.controller.lifecycle.fit.PartitionMemory;
 import baton.controller.lifecycle.fit.RequiredNodes;
 import baton.controller.lifecycle.partition.JobsPartition;
 import baton.controller.lifecycle.partition.PartitionAdmission;
@@ -208,23 +207,14 @@ final class Prospects {
    * all of them must have so much for a job, or any.
    */
   static boolean mayHaveMemory(Change change, JobRequest request) {
-    int enforced = change.config().enforcePartLimits();
-    if (enforced == 0) {
+    if (change.config().enforcePartLimits() == 0) {
       return true;
     }
     if (!change.follows(JobRule.PARTITIONS_ADMIT_ALIKE)) {
       return withinMemory(change, request, request.partitions().get(0)).isPresent();
     }
-    Predicate<PartitionName> within =
-        name ->
-            withinMemory(
-                    change,
-                    PartitionMemory.withDefault(change.state(), change.partition(name), request),
-                    name)
-                .isPresent();
-    return enforced == SubmissionCheck.ALL_LIMITS
-        ? request.partitions().stream().allMatch(within)
-        : request.partitions().stream().anyMatch(within);
+    PartitionAdmission admission = new PartitionAdmission(change.state());
+    return inEnough(change, request, name -> admission.hasMemory(request, change.partition(name)));
   }
 
   /**
@@ -232,8 +222,8 @@ final class Prospects {
    * and has since got a DefaultTime or a MaxWall.
    */
   static boolean mayHaveTime(Change change, JobRequest request, CountedFor whose) {
-    int enforced = change.config().enforcePartLimits();
-    if (enforced == 0 || !change.follows(JobRule.DERIVED_TIMES_ARE_ENFORCED)) {
+    if (change.config().enforcePartLimits() == 0
+        || !change.follows(JobRule.DERIVED_TIMES_ARE_ENFORCED)) {
       return true;
     }
     PartitionAdmission admission = new PartitionAdmission(change.state());
@@ -244,7 +234,13 @@ final class Prospects {
           PartitionAdmission.Bar bar = admission.limits(applicant(request, whose), partition);
           return bar == null || bar.reason() != JobReason.PARTITION_TIME_LIMIT;
         };
-    return enforced == SubmissionCheck.ALL_LIMITS
+    return inEnough(change, request, within);
+  }
+
+  /** Whether it is within all its partitions, or any, as EnforcePartLimits asks. */
+  private static boolean inEnough(
+      Change change, JobRequest request, Predicate<PartitionName> within) {
+    return change.config().enforcePartLimits() == SubmissionCheck.ALL_LIMITS
         ? request.partitions().stream().allMatch(within)
         : request.partitions().stream().anyMatch(within);
   }

@@ -170,9 +170,14 @@ public final class PartitionAdmission {
     return down == null ? null : new Bar(down, SlurmError.ESLURM_PARTITION_DOWN);
   }
 
+  /** Whether the partition gives a job as much memory as it asks for, or gets there by default. */
+  public boolean hasMemory(JobRequest asked, Partition partition) {
+    JobRequest request = PartitionMemory.withDefault(state, partition, asked);
+    return MemoryLimits.within(request, partition, state).isPresent();
+  }
+
   private Bar memory(Applicant job, Partition partition) {
-    JobRequest request = PartitionMemory.withDefault(state, partition, job.request());
-    return MemoryLimits.within(request, partition, state).isPresent()
+    return hasMemory(job.request(), partition)
         ? null
         : new Bar(JobReason.MAX_MEMORY_PER_LIMIT, SlurmError.ESLURM_INVALID_TASK_MEMORY);
   }
