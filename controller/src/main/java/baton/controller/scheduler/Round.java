@@ -1,5 +1,6 @@
 package baton.controller.scheduler;
 
+import baton.controller.command.JobStart;
 import baton.controller.command.JobWait;
 import baton.controller.command.NodeReplacement;
 import baton.controller.fault.Failures;
@@ -120,6 +121,34 @@ final class Round implements Plan.Sequel {
     this.preferringHoldsNobodyUp =
         Behaviour.PREFERENCES_HOLD_NOBODY_UP.in(StandIn.of(snapshot.config()));
     this.queue = Queue.of(snapshot, snapshot.jobs().values(), now, failures).iterator();
+  }
+
+  /**
+   * The starts alone. Places in the future matter only to jobs behind them that could start now, so
+   * it ends when none of those is left.
+   */
+  List<JobStart> starts(Budget budget) {
+    while (queue.hasNext() && budget.allowsAnother()) {
+      attempt(queue.next(), Turn.FIRST);
+    }
+    int end = queue.hasNext() ? 0 : open.size();
+    while (settled < end && budget.allowsAnother()) {
+      if (mayStartNow(open.get(end - 1))) {
+        attempt(open.get(settled++), Turn.AGAIN);
+      } else {
+        end--;
+      }
+    }
+    return starts.take();
+  }
+
+  private boolean mayStartNow(Queue.Entry entry) {
+    try {
+      return HetGroups.isComponent(entry.job())
+          || timetable.mayHaveRoomNow(entry.asked(), entry.partition());
+    } catch (RuntimeException | StackOverflowError cause) {
+      return true; // its turn deals with the failure
+    }
   }
 
   @Override

@@ -1,7 +1,9 @@
 package baton.controller.scheduler;
 
+import baton.controller.command.JobStart;
 import baton.controller.model.ClusterState;
 import java.time.Instant;
+import java.util.List;
 
 /**
  * Decides which waiting jobs start now, where, and why the others wait. A pure function of a
@@ -22,5 +24,15 @@ public final class Scheduler {
    */
   public static Plan plan(ClusterState snapshot, Instant now, Budget budget) {
     return new Round(snapshot, now).goOn(budget);
+  }
+
+  /**
+   * The jobs that {@link #plan} starts, without why and how long the others wait. On a full cluster
+   * that is much less work.
+   *
+   * @param budget when it is used up, only the first starts are returned
+   */
+  public static List<JobStart> starts(ClusterState snapshot, Instant now, Budget budget) {
+    return new Round(snapshot, now).starts(budget);
   }
 }

@@ -151,6 +151,11 @@ final class Timetable {
     return null;
   }
 
+  /** False if a job certainly finds nothing at once. That stays so while places are kept. */
+  boolean mayHaveRoomNow(Job job, Partition partition) {
+    return pool.next(job, partition, now, now, Shape.time(job, partition), changes) != null;
+  }
+
   /** What a job can have at once, without some nodes; null for nothing. */
   Allocation findNow(Job job, Partition partition, BitSet closed) {
     return find(job, partition, now, closed);

@@ -29,6 +29,8 @@ class SchedulerAgainstReferenceTest {
       Plan plan = Scheduler.plan(fixture.state(), fixture.now(), Budget.unlimited());
       assertEquals(expected.starts(), plan.starts());
       assertEquals(expected.waits(), plan.waits());
+      assertEquals(
+          plan.starts(), Scheduler.starts(fixture.state(), fixture.now(), Budget.unlimited()));
       fixture.apply(plan.toCommand(fixture.now()));
     }
   }

@@ -17,7 +17,6 @@ import baton.controller.model.NodeResources;
 import baton.controller.model.Reservation;
 import baton.controller.model.collection.SortedTable;
 import baton.controller.scheduler.Budget;
-import baton.controller.scheduler.Plan;
 import baton.controller.scheduler.Scheduler;
 import baton.protocol.type.JobId;
 import java.time.Duration;
@@ -264,11 +263,14 @@ public final class Replay {
    */
   private void dropImpossible(
       Map<JobId, Job> own, Map<JobId, Job> real, ClusterState cluster, Instant now, Budget budget) {
-    for (Job job : List.copyOf(own.values())) {
-      boolean isForgotten = JobLifecycle.isPending(job) && !real.containsKey(job.id());
-      if (isForgotten && budget.allowsAnother() && track(job.id()).isToCheck(now)) {
+    List<Job> forgotten =
+        own.values().stream()
+            .filter(job -> JobLifecycle.isPending(job) && !real.containsKey(job.id()))
+            .toList();
+    for (Job job : forgotten) {
+      if (budget.allowsAnother() && track(job.id()).isToCheck(now)) {
         ClusterState alone = with(cluster, Map.of(job.id(), job));
-        if (Scheduler.plan(alone, now, Budget.unlimited()).starts().isEmpty()) {
+        if (Scheduler.starts(alone, now, Budget.unlimited()).isEmpty()) {
           own.remove(job.id());
           track(job.id()).leaveOut();
         }
@@ -394,16 +396,15 @@ public final class Replay {
     if (world.jobs().values().stream().noneMatch(JobLifecycle::isPending)) {
       return;
     }
-    Plan plan = Scheduler.plan(world, now, budget);
-    if (plan.starts().isEmpty()) {
+    List<JobStart> starts = Scheduler.starts(world, now, budget);
+    if (starts.isEmpty()) {
       return;
     }
-    ApplyPlan starts = ApplyPlan.builder().time(now).starts(plan.starts()).build();
-    world = StateMachine.apply(world, starts).next();
+    world = StateMachine.apply(world, ApplyPlan.builder().time(now).starts(starts).build()).next();
     for (Effect owed : List.copyOf(world.effects().values())) {
       world = world.without(owed.id());
     }
-    for (JobStart start : plan.starts()) {
+    for (JobStart start : starts) {
       Job job = world.jobs().get(start.jobId()).filter(Replay::holds).orElse(null);
       if (job != null) {
         Track track = track(job.id());
