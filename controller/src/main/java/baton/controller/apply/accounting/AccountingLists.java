@@ -15,6 +15,7 @@ import baton.controller.model.Reservation;
 import baton.controller.model.accounting.AssociationId;
 import java.util.List;
 import java.util.function.BiFunction;
+import java.util.function.Predicate;
 
 /** What slurmdbd keeps, as the cluster goes by it. */
 public final class AccountingLists {
@@ -149,13 +150,30 @@ public final class AccountingLists {
   /** Jobs whose association was gone count for the new one that their user has there. */
   private static void find(Change change) {
     Accounting accounting = change.accounting();
+    find(
+        change,
+        job ->
+            JobLifecycle.isPending(job)
+                && !accounting.associations().contains(job.associationId()));
+  }
+
+  /** Jobs that ran before accounting was switched on count for their users' associations. */
+  static void findForUnaccounted(Change change) {
+    if (change.follows(AccountingRule.JOBS_FROM_BEFORE_ACCOUNTING_ARE_BOOKED)) {
+      find(
+          change,
+          job -> !JobLifecycle.isFinished(job) && job.associationId().equals(AssociationId.NONE));
+    }
+  }
+
+  private static void find(Change change, Predicate<Job> lacksOne) {
+    Accounting accounting = change.accounting();
     change.each(
         "finding the association of job",
         List.copyOf(change.jobs().values()),
         Job::id,
         job -> {
-          if (JobLifecycle.isPending(job)
-              && !accounting.associations().contains(job.associationId())) {
+          if (lacksOne.test(job)) {
             accounting
                 .association(job.request().userId(), job.request().account(), job.partition())
                 .ifPresent(found -> change.put(job.toBuilder().associationId(found.id())));

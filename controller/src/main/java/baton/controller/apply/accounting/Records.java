@@ -90,6 +90,7 @@ public final class Records {
           new ReservationRecords(change)::tellAnew);
     }
     if (command.jobs() && AccountingSettings.recordsJobs(change.config())) {
+      AccountingLists.findForUnaccounted(change);
       change.each(
           OF_JOB,
           change.jobs().values(),

@@ -122,7 +122,10 @@ public enum AccountingRule implements Rule {
   DERIVED_LIMITS_STAY_CURRENT(Format.V5),
 
   /** A job that loses all its nodes at once is booked with all of them; it was with the last. */
-  JOBS_END_WITH_THE_SIZE_THEY_HAD(Format.V5);
+  JOBS_END_WITH_THE_SIZE_THEY_HAD(Format.V5),
+
+  /** A job that runs when accounting is switched on gets its user's association; it had none. */
+  JOBS_FROM_BEFORE_ACCOUNTING_ARE_BOOKED(Format.V5);
 
   private final Format since;
 

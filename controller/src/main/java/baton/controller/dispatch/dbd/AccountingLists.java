@@ -86,7 +86,32 @@ final class AccountingLists {
     ids.lookUp(before, named.userNames(), false);
     Accounting kept = withQos(unchanged(before, asked).withTres(queries.tres()), known);
     kept = with(kept, named, known);
+    kept = all.isPresent() ? kept : withoutOrphans(kept, named, known);
     warnOfUnknownQos(all.orElse(named).associations(), kept);
+    return kept;
+  }
+
+  /**
+   * An association whose new parent is left to a full read waits for that too. Its jobs would
+   * escape the limits of the accounts above it.
+   */
+  private static Accounting withoutOrphans(Accounting read, Listed named, Accounting known) {
+    Accounting kept = read;
+    boolean found = true;
+    while (found) {
+      found = false;
+      for (AssociationRecord record : named.associations()) {
+        AssociationId id = AssociationId.of(record.id());
+        Association one = kept.associations().get(id).orElse(null);
+        Optional<Association> old = known.associations().get(id);
+        if (one != null
+            && !one.parentId().equals(old.map(Association::parentId).orElse(AssociationId.NONE))
+            && !kept.associations().contains(one.parentId())) {
+          kept = old.isPresent() ? kept.with(old.get()) : kept.without(id);
+          found = true;
+        }
+      }
+    }
     return kept;
   }
 

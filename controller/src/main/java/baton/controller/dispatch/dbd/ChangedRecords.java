@@ -1,7 +1,6 @@
 package baton.controller.dispatch.dbd;
 
 import baton.controller.model.Accounting;
-import baton.controller.model.AccountingUser;
 import baton.controller.model.Association;
 import baton.controller.model.Wckey;
 import baton.controller.model.accounting.AssociationId;
@@ -80,8 +79,8 @@ record ChangedRecords(
   }
 
   /**
-   * With an association its user may have become a coordinator. Limits and coordinators of an
-   * account are those of all below it, which slurmdbd does not always name.
+   * With an association its user may have become a coordinator. Limits of an account are those of
+   * all below it, which slurmdbd does not always name.
    */
   private static Optional<ChangedRecords> ofAssociations(AccountingUpdate told, Accounting known) {
     Set<String> accounts = new HashSet<>();
@@ -101,7 +100,7 @@ record ChangedRecords(
     }
     Set<String> below = withSubaccounts(accounts, known);
     Set<String> ids = new HashSet<>();
-    Set<String> users = accounts.isEmpty() ? new HashSet<>() : coordinators(known);
+    Set<String> users = new HashSet<>();
     ofUsers.forEach(
         (id, owner) -> {
           if (told.type() != ASSOCIATION_MODIFIED || !below.contains(owner.account())) {
@@ -151,22 +150,6 @@ record ChangedRecords(
       }
     }
     return all;
-  }
-
-  /** The users who coordinate any account. */
-  static Set<String> coordinators(Accounting known) {
-    Set<String> names = new HashSet<>();
-    for (AccountingUser one : known.users().values()) {
-      if (!one.coordinates().isEmpty()) {
-        names.add(one.name());
-      }
-    }
-    return names;
-  }
-
-  /** Whether an account may have come, gone or moved. */
-  boolean hasAccounts() {
-    return !accounts.isEmpty();
   }
 
   /** slurmdbd names a user's new default, and not the one that is his default no more. */

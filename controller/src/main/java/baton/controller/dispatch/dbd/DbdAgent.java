@@ -164,7 +164,10 @@ public final class DbdAgent implements Agent {
         lists.readAllAgain();
       }
       read();
-      attempt("telling of the cluster", this::tellCluster);
+      // slurmdbd may ask for all reservations and jobs then, whose records name associations
+      if (lists.hasReadAll() || quarantine.holds(READING_ALL, ROLE, null)) {
+        attempt("telling of the cluster", this::tellCluster);
+      }
       return sender.sendNext(log.state());
     } catch (IOException lost) {
       LOG.warn(

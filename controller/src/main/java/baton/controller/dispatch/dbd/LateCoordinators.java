@@ -2,8 +2,11 @@ package baton.controller.dispatch.dbd;
 
 import baton.controller.clock.TimeSource;
 import baton.controller.model.Accounting;
+import baton.controller.model.AccountingUser;
+import baton.controller.model.Association;
 import baton.protocol.message.AccountingUpdate;
 import java.time.Duration;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -35,7 +38,8 @@ final class LateCoordinators {
 
   private final TimeSource time;
   private final Set<String> named = new TreeSet<>();
-  private boolean accountsChanged;
+  private final Set<String> accounts = new HashSet<>();
+  private boolean anyAccount;
   private int readings = PAUSES.size();
   private long sinceNanos;
 
@@ -52,9 +56,10 @@ final class LateCoordinators {
     if (told.type() == COORDINATOR_ADDED || told.type() == COORDINATOR_REMOVED) {
       named.addAll(ChangedRecords.names(told));
       begin();
-    } else if (changed.map(ChangedRecords::hasAccounts).orElse(true)) {
+    } else if (changed.isEmpty() || !changed.get().accounts().isEmpty()) {
       // an account that comes, goes or moves has the coordinators of those above it
-      accountsChanged = true;
+      anyAccount |= changed.isEmpty();
+      changed.ifPresent(some -> accounts.addAll(some.accounts()));
       begin();
     }
   }
@@ -70,16 +75,38 @@ final class LateCoordinators {
     if (readings == PAUSES.size() || now - sinceNanos < PAUSES.get(readings).toNanos()) {
       return Set.of();
     }
-    if (accountsChanged) {
-      named.addAll(ChangedRecords.coordinators(known));
-      accountsChanged = false;
+    if (anyAccount || !accounts.isEmpty()) {
+      named.addAll(coordinators(known));
     }
     Set<String> due = new TreeSet<>(named);
     sinceNanos = now;
     readings++;
     if (readings == PAUSES.size()) {
       named.clear();
+      accounts.clear();
+      anyAccount = false;
     }
     return due;
+  }
+
+  /**
+   * Those of the changed accounts and of their parents. A coordinator's list has all accounts below
+   * his own, so that this finds those further up too.
+   */
+  private List<String> coordinators(Accounting known) {
+    Set<String> near = new HashSet<>(accounts);
+    for (Association one : known.associations().values()) {
+      Association parent = accounts.contains(one.account()) ? known.above(one) : null;
+      if (parent != null) {
+        near.add(parent.account());
+      }
+    }
+    return known.users().values().stream()
+        .filter(
+            user ->
+                user.coordinates().stream()
+                    .anyMatch(led -> anyAccount || near.contains(led.account())))
+        .map(AccountingUser::name)
+        .toList();
   }
 }

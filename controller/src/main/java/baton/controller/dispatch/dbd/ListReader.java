@@ -42,6 +42,7 @@ final class ListReader {
 
   private FullRead full;
   private Taken takenByFull;
+  private boolean hasReadAll;
   private long fullBegunNanos;
   private long fullEndedNanos;
 
@@ -151,7 +152,13 @@ final class ListReader {
         pauseNanos = Math.max(pauseNanos, UNCOMMITTED_NANOS);
       }
     }
+    hasReadAll = true;
     takenByFull.done();
+  }
+
+  /** Whether a full read has ended in this session. */
+  boolean hasReadAll() {
+    return hasReadAll;
   }
 
   private long untilFullRead() {
@@ -173,6 +180,7 @@ final class ListReader {
 
   /** The session has ended. The next one begins with a full read, without a pause. */
   void abandon() {
+    hasReadAll = false;
     pauseNanos = 0;
     fullEndedNanos = time.monotonicNanos();
     if (full != null) {

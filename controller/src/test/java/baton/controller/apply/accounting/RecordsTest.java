@@ -29,6 +29,7 @@ import baton.controller.command.UpdateReservation;
 import baton.controller.lifecycle.accounting.ClusterRecords;
 import baton.controller.lifecycle.accounting.JobRecords;
 import baton.controller.model.Allocation;
+import baton.controller.model.Association;
 import baton.controller.model.Job;
 import baton.controller.model.JobState;
 import baton.controller.model.LaunchState;
@@ -40,6 +41,7 @@ import baton.controller.model.Partition;
 import baton.controller.model.PartitionName;
 import baton.controller.model.StepUsage;
 import baton.controller.model.TresKind;
+import baton.controller.model.accounting.AssociationId;
 import baton.controller.model.accounting.DbdMessageId;
 import baton.controller.model.flag.JobFlag;
 import baton.controller.model.flag.NodeFlag;
@@ -558,6 +560,26 @@ class RecordsTest {
     told();
     cluster.apply(TellDbdAnew.builder().time(cluster.now()).jobs(true).build());
     assertEquals(List.of(MessageType.DBD_NODE_STATE, MessageType.DBD_JOB_START), types());
+  }
+
+  @Test
+  void aJobThatRanBeforeAccountingIsBookedToItsUser() {
+    running();
+    Association own =
+        Association.builder()
+            .id(AssociationId.of(4))
+            .account("physics")
+            .user("alice")
+            .userId(Fixture.batch().build().userId())
+            .isDefault(true)
+            .build();
+    cluster.apply(
+        AccountingChanged.builder().time(cluster.now()).associations(List.of(own)).build());
+    told();
+
+    cluster.apply(TellDbdAnew.builder().time(cluster.now()).jobs(true).build());
+
+    assertEquals(4, assertInstanceOf(DbdJobStart.class, told().get(0).body()).associationId());
   }
 
   @Test

@@ -3,6 +3,7 @@ package baton.controller.dispatch.dbd;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.junit.jupiter.api.Assertions.fail;
 
 import baton.controller.apply.Fixture;
 import baton.controller.apply.change.Reply;
@@ -556,6 +557,57 @@ class DbdAgentTest {
         List.of(AssociationId.of(8)), List.copyOf(log.state().accounting().associations().keys()));
   }
 
+  /** Where each group leader coordinates an account, they were too many for a quick read. */
+  @Test
+  void aChangedAccountCountsAtOnceAmongManyCoordinators() {
+    AssociationRecord lab = AssociationRecord.builder().id(2).account("lab").build();
+    slurmdbd.associations.add(lab);
+    for (int i = 0; i < 600; i++) {
+      UserDetail other = coordinator("group" + i).detail().toBuilder().name("u" + i).build();
+      slurmdbd.users.add(UserRecord.builder().detail(other).build());
+    }
+    settle();
+    background = read -> fail("a full read");
+
+    slurmdbd.keep(List.of(lab.toBuilder().maxJobs(3).build()));
+    push(AccountingUpdate.builder().type(5).associations(List.of(lab)));
+
+    assertEquals(3, association(2).map(Association::maxJobs).orElseThrow());
+  }
+
+  @Test
+  void aUserWaitsForHisAccountAndItsLimits() {
+    AssociationRecord root = AssociationRecord.builder().id(1).account("root").build();
+    AssociationRecord lab = root.toBuilder().id(2).parentId(1).account("lab").build();
+    AssociationRecord alice = lab.toBuilder().id(7).parentId(2).user("alice").build();
+    slurmdbd.keep(List.of(root));
+    settle();
+    List<Runnable> reads = new ArrayList<>();
+    background = reads::add;
+    slurmdbd.keep(List.of(root, lab, alice));
+    agent.listsChanged(List.of());
+
+    push(AccountingUpdate.builder().type(2).associations(List.of(alice)));
+    assertTrue(association(7).isEmpty());
+
+    reads.get(0).run();
+    work();
+    assertTrue(association(7).isPresent());
+  }
+
+  /** Its answer asks for the records of all reservations, which name associations. */
+  @Test
+  void theClusterIsToldWhenAssociationsAreKnown() {
+    List<Runnable> reads = new ArrayList<>();
+    background = reads::add;
+    work();
+    assertEquals(0, timesTold(MessageType.DBD_CLUSTER_TRES));
+
+    reads.get(0).run();
+    work();
+    assertEquals(1, timesTold(MessageType.DBD_CLUSTER_TRES));
+  }
+
   @Test
   void aFullReadThatFailsIsMadeAgain() {
     settle();
@@ -607,9 +659,12 @@ class DbdAgentTest {
   @Test
   void aNewAccountGetsTheCoordinatorsAboveItAndThenReadingEnds() {
     slurmdbd.associations.add(AssociationRecord.builder().id(1).account("root").build());
+    slurmdbd.associations.add(AssociationRecord.builder().id(2).parentId(1).account("lab").build());
     slurmdbd.users.add(coordinator("lab"));
     settle();
-    AssociationRecord below = AssociationRecord.builder().id(9).account("bench").build();
+    AssociationRecord below =
+        AssociationRecord.builder().id(9).parentId(2).account("bench").build();
+    slurmdbd.associations.add(below);
     push(AccountingUpdate.builder().type(2).associations(List.of(below)));
     slurmdbd.users.set(0, coordinator("lab", "bench"));
     for (int i = 0; i < 20; i++) {
