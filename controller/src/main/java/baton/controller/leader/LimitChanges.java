@@ -25,11 +25,16 @@ final class LimitChanges {
     count.incrementAndGet();
   }
 
-  void changed(ClusterState state, List<Delta> deltas) {
-    if (deltas.stream().anyMatch(delta -> changesLimits(state, delta))) {
+  /** Returns whether these changes count. */
+  boolean changed(ClusterState state, List<Delta> deltas) {
+    boolean counts =
+        !state.facts().remoteLicenses().equals(seen.facts().remoteLicenses())
+            || deltas.stream().anyMatch(delta -> changesLimits(state, delta));
+    if (counts) {
       count.incrementAndGet();
     }
     seen = state;
+    return counts;
   }
 
   private boolean changesLimits(ClusterState state, Delta delta) {

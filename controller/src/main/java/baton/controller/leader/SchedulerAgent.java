@@ -426,16 +426,13 @@ public final class SchedulerAgent implements Agent, StateFollower<ClusterState, 
 
   @Override
   public void changed(StateAt<ClusterState> current, List<Delta> deltas) {
-    limitChanges.changed(current.state(), deltas);
-    boolean matters = false;
+    boolean matters = limitChanges.changed(current.state(), deltas);
     for (Delta delta : deltas) {
       matters |=
           !onlyNewAndHeld(current.state(), delta)
               || !delta.touchedNodes().isEmpty()
-              || !delta.partitions().isEmpty()
               || !delta.reservations().isEmpty()
-              || delta.config()
-              || delta.accounting();
+              || delta.usages();
     }
     if (matters) {
       wake();

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import baton.controller.apply.change.Reply;
 import baton.controller.clock.Doorbell;
+import baton.controller.command.AccountingChanged;
 import baton.controller.command.ApplyPlan;
 import baton.controller.command.Caller;
 import baton.controller.command.ChangeOwnership;
@@ -25,6 +26,7 @@ import baton.controller.model.Job;
 import baton.controller.model.JobRequest;
 import baton.controller.model.JobState;
 import baton.controller.model.Ownership;
+import baton.controller.model.RemoteLicense;
 import baton.controller.model.Reservation;
 import baton.controller.model.ReservationName;
 import baton.controller.scheduler.Budget;
@@ -183,6 +185,24 @@ final class SchedulerAgentTest {
     assertEquals(JobState.PENDING, job(late).state());
     pass(1);
     assertEquals(JobState.RUNNING, job(late).state());
+  }
+
+  /** A job that waited for them started with the next ping of a node, over a minute later. */
+  @Test
+  void licencesFromSlurmdbdCallForAPlan() {
+    pass(2);
+    long before = agent.plans();
+    RemoteLicense more = RemoteLicense.builder().name("matlab@server").build();
+
+    log.apply(
+        AccountingChanged.builder()
+            .time(time.now())
+            .licensesTold(true)
+            .licenses(List.of(more))
+            .build());
+    pass(2);
+
+    assertEquals(before + 1, agent.plans());
   }
 
   private void limit(JobId id, long minutes) {
