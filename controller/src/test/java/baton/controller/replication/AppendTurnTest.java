@@ -26,6 +26,7 @@ import org.apache.ratis.protocol.RaftGroupId;
 import org.apache.ratis.server.DivisionInfo;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
+import org.apache.ratis.util.LifeCycle;
 import org.junit.jupiter.api.Test;
 
 /** What a leader hears of a follower that is busy. */
@@ -170,7 +171,12 @@ final class AppendTurnTest {
     DivisionInfo info =
         proxy(
             DivisionInfo.class,
-            method -> method.equals("getCurrentTerm") ? TERM : unexpected(method));
+            method ->
+                switch (method) {
+                  case "getCurrentTerm" -> TERM;
+                  case "getLifeCycleState" -> LifeCycle.State.RUNNING;
+                  default -> unexpected(method);
+                });
     RaftServer.Division division =
         proxy(
             RaftServer.Division.class,

@@ -39,10 +39,12 @@ import org.apache.ratis.proto.RaftProtos.StateMachineLogEntryProto;
 import org.apache.ratis.proto.RaftProtos.TermIndexProto;
 import org.apache.ratis.protocol.ClientId;
 import org.apache.ratis.protocol.RaftPeerId;
+import org.apache.ratis.server.DivisionInfo;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.RaftServerRpc;
 import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
 import org.apache.ratis.thirdparty.com.google.protobuf.UnsafeByteOperations;
+import org.apache.ratis.util.LifeCycle;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -118,6 +120,31 @@ final class FalseAcknowledgementTest {
     assertEquals(AppendResult.SUCCESS, first.get(60, TimeUnit.SECONDS).getResult());
     assertEquals(AppendResult.SUCCESS, repeat.get(60, TimeUnit.SECONDS).getResult());
     faults.assertNone();
+  }
+
+  /** Ratis closes a member that stands for election and is not in its own configuration. */
+  @Test
+  void aNewcomerWaitsForItsLeaderUntilItIsInItsOwnConfiguration() throws Exception {
+    follower.close();
+    ReplicationSettings settings =
+        ReplicationSettings.alone(directory.resolve("new"), "test")
+            .withElections(ReplicationSettings.LONGEST_ELECTION_MILLIS)
+            .withMembers("f", List.of(), network);
+    follower = Replicator.start(settings, new Notebook(), faults, disk);
+    DivisionInfo info = server.getDivision(server.getGroupIds().iterator().next()).getInfo();
+
+    assertEquals(AppendResult.SUCCESS, result(send("x", 1, null, entry(1, 0, "0"))));
+    assertEquals(LifeCycle.State.STARTING, info.getLifeCycleState(), "no election timer runs");
+
+    RaftConfigurationProto.Builder both =
+        RaftConfigurationProto.newBuilder()
+            .addPeers(RaftPeerProto.newBuilder().setId(ByteString.copyFromUtf8("f")))
+            .addPeers(RaftPeerProto.newBuilder().setId(ByteString.copyFromUtf8("x")));
+    LogEntryProto members =
+        LogEntryProto.newBuilder().setTerm(1).setIndex(1).setConfigurationEntry(both).build();
+    result(send("x", 1, at(1, 0), members));
+    result(send("x", 1, at(1, 1)));
+    assertEquals(LifeCycle.State.RUNNING, info.getLifeCycleState());
   }
 
   @Test

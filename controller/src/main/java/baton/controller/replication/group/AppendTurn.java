@@ -22,6 +22,7 @@ import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.protocol.TermIndex;
 import org.apache.ratis.server.raftlog.RaftLog;
 import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
+import org.apache.ratis.util.LifeCycle;
 
 /**
  * Lets a member append one request after the other. Ratis answers at once when it has all entries
@@ -29,7 +30,7 @@ import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
  * repeats an append would take that for the promise that they are there, and commit what a power
  * cut can lose. So a repeat waits here until the first is flushed.
  *
- * <p>Three more faults of Ratis 3.3.0 in an append are made up for here, each in a method of its
+ * <p>Four more faults of Ratis 3.3.0 in an append are made up for here, each in a method of its
  * own.
  *
  * <p>Heartbeats pass: they promise nothing. Entries that this member appended itself while it led
@@ -64,6 +65,7 @@ public final class AppendTurn {
     if (member.getStateMachine() instanceof LedReplica replica) {
       committed(request).ifPresent(replica::committed);
     }
+    request = asToNewcomer(member, request);
     if (heartbeat) {
       return server.appendEntries(request);
     }
@@ -109,6 +111,19 @@ public final class AppendTurn {
     return request.hasPreviousLog() || request.getLeaderCommit() <= shown
         ? request
         : request.toBuilder().setLeaderCommit(shown).build();
+  }
+
+  /**
+   * Keeps a newcomer's election timer off until it is in its own configuration. The leader says
+   * that it has caught up before it sends that entry. If the timer ran out in between, Ratis would
+   * close the member.
+   */
+  private static AppendEntriesRequestProto asToNewcomer(
+      RaftServer.Division member, AppendEntriesRequestProto request) {
+    boolean isNewcomer =
+        member.getInfo().getLifeCycleState() == LifeCycle.State.STARTING
+            && member.getRaftConf().getPeer(member.getId()) == null;
+    return isNewcomer ? request.toBuilder().setInitializing(true).build() : request;
   }
 
   /**
