@@ -202,6 +202,7 @@ final class FormationStopsTest {
   /** Who was to be taken in must be named again, and that is what it is told. */
   @Test
   void whoLetItInForgets() throws Exception {
+    sites.keepTheLead(); // only the leader knows who may join
     sites.startAll();
     sites.awaitOneGroup();
     sites.enter("d", sites.add("d").get(DoorField.TOKEN));
