@@ -19,6 +19,8 @@ import baton.controller.model.collection.SortedTable;
 import baton.controller.scheduler.Budget;
 import baton.controller.scheduler.Scheduler;
 import baton.protocol.type.JobId;
+import baton.shadow.compare.estimate.Lengths;
+import baton.shadow.compare.estimate.Turnover;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -41,7 +43,8 @@ import java.util.function.Supplier;
  *
  * <p>How long a job runs is known once it has really ended. So states are played some time after
  * they were learnt. A job that starts here before slurmctld is known to have started it runs as
- * long as others of its user do, measured by their time limits ({@link Lengths}). For one thread.
+ * long as others like it do ({@link Lengths}). Its nodes are free as soon after its end as they are
+ * under slurmctld ({@link Turnover}). For one thread.
  */
 public final class Replay {
   /** Jobs that still wait here after slurmctld has forgotten them must not fill the memory. */
@@ -50,6 +53,7 @@ public final class Replay {
   private final Map<JobId, Track> tracks = new HashMap<>();
   private final ArrayTasks tasks = new ArrayTasks();
   private final Lengths lengths = new Lengths();
+  private final Turnover turnover = new Turnover();
   private final Owners owners = new Owners();
   private ClusterState world;
   private Instant last;
@@ -81,14 +85,23 @@ public final class Replay {
 
   /** Takes notice of what became of jobs, some of which may not have come here yet. */
   public void learn(Iterable<Job> real) {
+    List<Job> ended = new ArrayList<>();
+    List<Job> started = new ArrayList<>();
     for (Job job : real) {
       if (!JobLifecycle.isPending(job)) {
-        Duration ran = track(tasks.idOf(job)).learn(job);
-        if (ran != null) {
+        Track track = track(tasks.idOf(job));
+        boolean hadStarted = track.hasStarted(job);
+        Duration ran = track.learn(job);
+        if (ran != null && !job.allocation().isEmpty()) {
           lengths.add(job, ran);
+          ended.add(job);
+        }
+        if (!hadStarted && track.hasStarted(job)) {
+          started.add(job);
         }
       }
     }
+    turnover.learn(ended, started);
   }
 
   /**
@@ -330,7 +343,7 @@ public final class Replay {
 
   /** It ends when it is known to, but not before that moment. */
   private void endLater(JobId id, Instant earliest) {
-    Instant end = track(id).wouldEnd();
+    Instant end = track(id).wouldLeave();
     if (end != null) {
       Instant when = end.isBefore(earliest) ? earliest : end;
       ends.computeIfAbsent(when, any -> new ArrayList<>()).add(id);
@@ -377,6 +390,8 @@ public final class Replay {
         Job own = world.jobs().get(id).filter(Replay::holds).orElse(null);
         if (own != null) {
           countOurs(own, now);
+          // its nodes were not in use while they were cleaned up
+          count(own, Totals.ofCpuSeconds(0, -track(id).turnover().toSeconds() * cpus(own)));
           world = world.without(id);
         }
       }
@@ -408,7 +423,7 @@ public final class Replay {
       Job job = world.jobs().get(start.jobId()).filter(Replay::holds).orElse(null);
       if (job != null) {
         Track track = track(job.id());
-        track.starts(job, now, lengths.expected(job));
+        track.starts(job, now, lengths.expected(job), turnover.next());
         compare(job, track);
         endLater(job.id(), now);
       }

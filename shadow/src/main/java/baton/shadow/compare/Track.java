@@ -34,6 +34,7 @@ final class Track {
   /** How long it runs in the replay, if that had to be guessed; null otherwise. */
   private Duration guessed;
 
+  private Duration turnover = Duration.ZERO;
   private boolean counted;
   private Decisions.Member member;
 
@@ -132,16 +133,27 @@ final class Track {
    * time, and the replay would have less work than the cluster.
    *
    * @param expected how long others run; may be null
+   * @param turnover how long its nodes stay taken after its end
    */
-  void starts(Job job, Instant when, Duration expected) {
+  void starts(Job job, Instant when, Duration expected, Duration turnover) {
+    this.turnover = turnover;
     guessed = started == null ? expected : null;
     wouldStart = when;
     wouldNodes = nodes(job);
     member = Decisions.Member.of(job);
   }
 
-  /** When it ends in the replay; null as long as that is not known. */
-  Instant wouldEnd() {
+  Duration turnover() {
+    return turnover;
+  }
+
+  /** When its nodes are free in the replay; null as long as that is not known. */
+  Instant wouldLeave() {
+    Instant end = wouldEnd();
+    return end == null ? null : end.plus(turnover);
+  }
+
+  private Instant wouldEnd() {
     if (started == null && ended != null) {
       return ended.isAfter(wouldStart) ? ended : wouldStart; // cancelled while it waited
     }

@@ -13,6 +13,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Iterator;
 import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -155,6 +156,31 @@ class ReplayTest {
   /**
    * slurmctld saves some seconds later what it has done, and Baton would not have waited for it.
    */
+  /** With an epilog of ten seconds, a replay without one looked a third faster. */
+  @Test
+  void nodesTakeAsLongToBeFreeAsUnderSlurmctld() {
+    observe(0);
+    for (int id = 1; id <= 30; id++) {
+      cluster.waits(id, 2, 1);
+    }
+    Map<JobId, Job> waiting = Map.copyOf(cluster.jobs);
+    for (int id = 1; id <= 30; id++) {
+      cluster.runs(id, 1 + 30L * (id - 1));
+      cluster.ends(id, 21 + 30L * (id - 1));
+    }
+    Map<JobId, Job> ended = Map.copyOf(cluster.jobs);
+    replay.learn(ended.values());
+    cluster.jobs.putAll(waiting);
+    observe(1);
+    cluster.jobs.putAll(ended);
+    observe(1000);
+
+    Totals all = replay.decisions().all();
+    assertEquals(30, all.started());
+    assertEquals(all.waitedSeconds(), all.wouldHaveWaitedSeconds());
+    assertEquals(all.cpuSeconds(), all.wouldHaveCpuSeconds());
+  }
+
   @Test
   void whenAStateWasSavedIsNoMatter() {
     observe(0);
