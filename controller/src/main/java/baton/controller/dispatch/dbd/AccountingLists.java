@@ -8,6 +8,7 @@ import baton.controller.model.Accounting;
 import baton.controller.model.AccountingUser;
 import baton.controller.model.Association;
 import baton.controller.model.ClusterState;
+import baton.controller.model.Qos;
 import baton.controller.model.RemoteLicense;
 import baton.controller.model.Wckey;
 import baton.controller.model.accounting.AssociationId;
@@ -62,6 +63,9 @@ final class AccountingLists {
         state.facts().remoteLicenses().stream()
             .map(one -> one.toBuilder().deficit(0).build())
             .toList();
+    if (licenses.isEmpty() && !before.isEmpty()) {
+      licenses = queries.licenses(); // an aborted query looks the same, see Removals
+    }
     if (!before.equals(licenses)) {
       changes.add(
           AccountingChanged.builder().time(now).licensesTold(true).licenses(licenses).build());
@@ -86,7 +90,8 @@ final class AccountingLists {
     ids.lookUp(before, named.userNames(), false);
     Accounting kept = withQos(unchanged(before, asked).withTres(queries.tres()), known);
     kept = with(kept, named, known);
-    kept = all.isPresent() ? kept : withoutOrphans(kept, named, known);
+    kept = withoutOrphans(kept, named, before);
+    Removals.confirm(queries, known, kept);
     warnOfUnknownQos(all.orElse(named).associations(), kept);
     return kept;
   }
@@ -125,7 +130,14 @@ final class AccountingLists {
 
   private Accounting withQos(Accounting before, Accounting known) throws IOException {
     Accounting kept = before;
-    for (QosRecord one : queries.qos()) {
+    List<QosRecord> read = queries.qos();
+    if (read.isEmpty()) {
+      // an aborted query, see Removals; nobody deletes the last QOS
+      for (Qos one : known.qos().values()) {
+        kept = kept.with(one);
+      }
+    }
+    for (QosRecord one : read) {
       kept =
           with(
               kept,

@@ -165,7 +165,9 @@ public final class DbdAgent implements Agent {
       }
       read();
       // slurmdbd may ask for all reservations and jobs then, whose records name associations
-      if (lists.hasReadAll() || quarantine.holds(READING_ALL, ROLE, null)) {
+      if (lists.hasReadAll()
+          || !log.state().accounting().associations().isEmpty()
+          || quarantine.holds(READING_ALL, ROLE, null)) {
         attempt("telling of the cluster", this::tellCluster);
       }
       return sender.sendNext(log.state());

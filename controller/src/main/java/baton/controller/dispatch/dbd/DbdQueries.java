@@ -27,6 +27,7 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
+import java.util.stream.Collectors;
 
 /** Asks slurmdbd for the lists that it keeps for a cluster. For one thread. */
 final class DbdQueries {
@@ -62,6 +63,23 @@ final class DbdQueries {
         changed.users().isEmpty() ? List.of() : users(changed.users()),
         associations(changed),
         changed.wckeys().isEmpty() ? List.of() : wckeys(changed.wckeys()));
+  }
+
+  /** Those of these associations that exist. */
+  Set<String> associationIds(Set<String> ids) throws IOException {
+    return associations(ofCluster().ids(List.copyOf(ids))).stream()
+        .map(one -> Long.toString(one.id()))
+        .collect(Collectors.toSet());
+  }
+
+  /** The same of users. */
+  Set<String> userNames(Set<String> names) throws IOException {
+    return users(names).stream().map(UserDetail::name).collect(Collectors.toSet());
+  }
+
+  /** The same of wckeys. */
+  Set<String> wckeyIds(Set<String> ids) throws IOException {
+    return wckeys(ids).stream().map(one -> Long.toString(one.id())).collect(Collectors.toSet());
   }
 
   List<TresKind> tres() throws IOException {

@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.fail;
 
 import baton.controller.apply.Fixture;
 import baton.controller.apply.change.Reply;
+import baton.controller.command.AccountingChanged;
 import baton.controller.command.BatchScriptCompleted;
 import baton.controller.command.Configure;
 import baton.controller.command.DbdAnswered;
@@ -30,8 +31,10 @@ import baton.controller.model.EffectId;
 import baton.controller.model.NodeName;
 import baton.controller.model.NodeRegistration;
 import baton.controller.model.Parameter;
+import baton.controller.model.Qos;
 import baton.controller.model.accounting.AssociationId;
 import baton.controller.model.accounting.DbdMessageId;
+import baton.controller.model.accounting.QosId;
 import baton.controller.scheduler.Budget;
 import baton.controller.scheduler.Scheduler;
 import baton.protocol.message.AccountingUpdate;
@@ -60,6 +63,8 @@ import java.util.concurrent.Executor;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** What slurmdbd hears of a controller that leads, whatever breaks between them. */
 class DbdAgentTest {
@@ -606,6 +611,64 @@ class DbdAgentTest {
     reads.get(0).run();
     work();
     assertEquals(1, timesTold(MessageType.DBD_CLUSTER_TRES));
+  }
+
+  /** Their usage went with them, and their users were refused until the next failover. */
+  @ParameterizedTest
+  @CsvSource({"true, 1", "true, 5", "false, 1", "false, 5"})
+  void anAbortedQueryRemovesNoAssociation(boolean isNamed, int aborted) {
+    AssociationRecord root = AssociationRecord.builder().id(1).account("root").build();
+    AssociationRecord lab = root.toBuilder().id(2).parentId(1).account("lab").build();
+    slurmdbd.keep(List.of(root, lab));
+    settle();
+    slurmdbd.keep(List.of(root, lab.toBuilder().maxJobs(3).build()));
+    slurmdbd.abortedQueries = aborted;
+
+    AccountingUpdate change = AccountingUpdate.builder().type(5).associations(List.of(lab)).build();
+    agent.listsChanged(isNamed ? List.of(change) : List.of());
+    for (int i = 0; i < 10; i++) {
+      work();
+    }
+
+    assertEquals(3, association(2).map(Association::maxJobs).orElseThrow());
+    assertTrue(
+        log.commands().stream()
+            .noneMatch(
+                one ->
+                    one instanceof AccountingChanged read
+                        && !read.removedAssociations().isEmpty()));
+  }
+
+  @Test
+  void anEmptyListOfQosRemovesNone() {
+    Qos normal = Qos.builder().id(QosId.of(1)).name("normal").build();
+    log.apply(AccountingChanged.builder().time(time.now()).qos(List.of(normal)).build());
+
+    settle();
+
+    assertTrue(log.state().accounting().qos().contains(normal.id()));
+  }
+
+  @Test
+  void aUserWaitsForAnAccountThatIsNewerThanTheFullRead() {
+    AssociationRecord root = AssociationRecord.builder().id(1).account("root").build();
+    AssociationRecord lab = root.toBuilder().id(2).parentId(1).account("lab").build();
+    AssociationRecord alice = lab.toBuilder().id(7).parentId(2).user("alice").build();
+    slurmdbd.keep(List.of(root));
+    settle();
+    List<Runnable> reads = new ArrayList<>();
+    background = reads::add;
+    agent.listsChanged(List.of());
+    work();
+    slurmdbd.keep(List.of(root, lab, alice));
+    push(AccountingUpdate.builder().type(2).associations(List.of(alice)));
+
+    slurmdbd.keep(List.of(root));
+    reads.get(0).run();
+    slurmdbd.keep(List.of(root, lab, alice));
+    work();
+
+    assertTrue(association(7).isEmpty());
   }
 
   @Test

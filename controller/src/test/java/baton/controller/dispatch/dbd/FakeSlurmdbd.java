@@ -49,6 +49,9 @@ public final class FakeSlurmdbd implements Slurmdbd {
   DbdJobList jobs = DbdJobList.builder().jobs(List.of()).build();
   boolean isAway;
 
+  /** So many queries for associations are aborted by the database: slurmdbd lists none. */
+  int abortedQueries;
+
   /** CommitDelay: a session that has registered sees associations as they were then. */
   boolean delaysCommits;
 
@@ -165,6 +168,10 @@ public final class FakeSlurmdbd implements Slurmdbd {
 
     private List<AssociationRecord> asked(OptionalAssociationCondition which) {
       whileListing.run();
+      if (abortedQueries > 0) {
+        abortedQueries--;
+        return List.of();
+      }
       List<String> ids = which.condition().ids();
       List<String> accounts = which.condition().accounts();
       return visible.stream()
