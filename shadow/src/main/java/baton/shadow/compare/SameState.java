@@ -193,7 +193,7 @@ public final class SameState {
   /** Jobs that Baton would start in this state, and in each before it for some time. */
   private void lookAtThoseThatWait(ClusterState real, Instant now, Budget budget) {
     Set<JobId> starts = new HashSet<>();
-    for (JobStart start : Scheduler.plan(real, now, budget).starts()) {
+    for (JobStart start : Scheduler.starts(real, now, budget)) {
       starts.add(start.jobId());
     }
     startable.keySet().retainAll(starts);
