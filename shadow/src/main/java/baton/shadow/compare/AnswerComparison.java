@@ -90,7 +90,15 @@ final class AnswerComparison {
   private void value(Place place, Object theirs, List<?> ours) {
     if (RecordFields.isRecord(theirs) && areLike(theirs, ours)) {
       for (Property property : RecordFields.of(theirs.getClass())) {
-        value(place.field(property.name()), property.of(theirs), each(property, ours));
+        Object told = property.of(theirs);
+        // nearly all fields end here; lists and records may hold records that are to be counted
+        boolean isSame =
+            Objects.equals(told, property.of(ours.get(0)))
+                && !(told instanceof List)
+                && !RecordFields.isRecord(told);
+        if (!isSame) {
+          value(place.field(property.name()), told, each(property, ours));
+        }
       }
     } else if (isKeyed(theirs, ours)) {
       records(place, (List<?>) theirs, ours);

@@ -62,10 +62,13 @@ public final class Judge {
     AnswerComparison.Result nearest = null;
     long fewest = Long.MAX_VALUE;
     List<Object> toAll = new ArrayList<>();
-    for (Caller asker : Askers.of(exchange, states)) {
-      List<Object> ours = answers(exchange, states, asker);
+    String host = Askers.host(exchange, states);
+    Motion motion = Motion.between(states, exchange.asked(), exchange.at());
+    List<Caller> askers = List.copyOf(Askers.of(exchange, states));
+    for (Caller asker : askers) {
+      List<Object> ours = answers(exchange, states, asker, host);
       toAll.addAll(ours);
-      AnswerComparison.Result found = compare(exchange, states, ours);
+      AnswerComparison.Result found = compare(exchange, motion, ours);
       long unexplained = findings.unexplained(exchange.release(), found);
       if (unexplained < fewest) {
         nearest = found;
@@ -78,7 +81,9 @@ public final class Judge {
     if (nearest != null) {
       findings.add(
           exchange,
-          fewest == 0 ? nearest : whoeverAsked(nearest, compare(exchange, states, toAll)));
+          fewest == 0 || askers.size() == 1
+              ? nearest
+              : whoeverAsked(nearest, compare(exchange, motion, toAll)));
     }
   }
 
@@ -104,10 +109,10 @@ public final class Judge {
     return new AnswerComparison.Result(left, nearest.records(), nearest.moving());
   }
 
-  private List<Object> answers(Exchange exchange, List<ClusterState> states, Caller asker)
+  private List<Object> answers(
+      Exchange exchange, List<ClusterState> states, Caller asker, String host)
       throws InterruptedException {
     List<Object> ours = new ArrayList<>();
-    String host = Askers.host(exchange, states);
     Instant earliest = exchange.asked().minus(CLOCK_TICK);
     if (earliest.getEpochSecond() != exchange.at().getEpochSecond()) {
       // slurmctld read its clock somewhere between
@@ -120,9 +125,8 @@ public final class Judge {
   }
 
   private static AnswerComparison.Result compare(
-      Exchange exchange, List<ClusterState> states, List<Object> ours) {
+      Exchange exchange, Motion motion, List<Object> ours) {
     Object theirs = exchange.answer() == null ? exchange.answerType() : exchange.answer();
-    Motion motion = Motion.between(states, exchange.asked(), exchange.at());
     String name = exchange.type().name();
     return refusal(name, theirs, ours)
         .orElseGet(
