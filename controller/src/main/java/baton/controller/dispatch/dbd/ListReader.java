@@ -19,6 +19,8 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Keeps the state's associations, QOS, users and wckeys as slurmdbd has them (ADR 0054). A quick
@@ -27,6 +29,7 @@ import java.util.concurrent.Executor;
  * otherwise.
  */
 final class ListReader {
+  private static final Logger LOG = LoggerFactory.getLogger(ListReader.class);
   private static final long POLL_NANOS = Duration.ofMillis(20).toNanos();
   private static final long UNCOMMITTED_NANOS = Duration.ofSeconds(2).toNanos();
 
@@ -43,6 +46,11 @@ final class ListReader {
   private FullRead full;
   private Taken takenByFull;
   private boolean hasReadAll;
+
+  /** Whether this session's database was seen to hold the cluster's accounts. */
+  private boolean isTrusted;
+
+  private boolean hasWarned;
   private long fullBegunNanos;
   private long fullEndedNanos;
 
@@ -102,7 +110,7 @@ final class ListReader {
   /** Makes a quick read if one is due, and tells whether it did. */
   boolean readNamed() throws IOException {
     Set<String> late = coordinators.due(log.state().accounting());
-    if (!unread.hasNamed() && late.isEmpty() && !ids.isDue()) {
+    if (!unread.hasNamed() && late.isEmpty() && !(isTrusted && ids.isDue())) {
       return false;
     }
     Taken taken = unread.takeNamed();
@@ -147,7 +155,7 @@ final class ListReader {
       fullEndedNanos = time.monotonicNanos();
       pauseNanos = done ? fullEndedNanos - fullBegunNanos : 0;
       // with CommitDelay slurmdbd 22.05 has not committed a new cluster's root association yet
-      if (!done || log.state().accounting().associations().isEmpty()) {
+      if (!done || !isTrusted || log.state().accounting().associations().isEmpty()) {
         unread.addAll();
         pauseNanos = Math.max(pauseNanos, UNCOMMITTED_NANOS);
       }
@@ -181,6 +189,8 @@ final class ListReader {
   /** The session has ended. The next one begins with a full read, without a pause. */
   void abandon() {
     hasReadAll = false;
+    isTrusted = false;
+    hasWarned = false;
     pauseNanos = 0;
     fullEndedNanos = time.monotonicNanos();
     if (full != null) {
@@ -196,12 +206,29 @@ final class ListReader {
     // would read the database as it was when that began.
     try (DbdSession session = slurmdbd.connect()) {
       DbdQueries queries = new DbdQueries(session, state.config().clusterName());
+      if (!trusts(queries, state.accounting())) {
+        return;
+      }
       differences =
           new AccountingLists(queries, ids, quarantine).changes(state, log.now(), all, asked);
     }
     for (AccountingChanged change : differences) {
       takeOver(change);
     }
+  }
+
+  /** To take over an empty database would erase all usage for good. */
+  private boolean trusts(DbdQueries queries, Accounting known) throws IOException {
+    isTrusted = isTrusted || !Removals.isDatabaseEmpty(queries, known);
+    if (!isTrusted && !hasWarned) {
+      hasWarned = true;
+      LOG.error(
+          "slurmdbd has no accounts for this cluster. Baton keeps its {} associations and their"
+              + " usage. Check StorageHost and StorageLoc in slurmdbd.conf. If the empty database"
+              + " is intended, add an account with sacctmgr: Baton then takes over its lists.",
+          known.associations().size());
+    }
+    return isTrusted;
   }
 
   /** Of records that come together, one that cannot be taken over is left as it is. */

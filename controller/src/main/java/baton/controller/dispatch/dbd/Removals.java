@@ -55,6 +55,27 @@ final class Removals {
         queries::wckeyIds);
   }
 
+  /**
+   * True if slurmdbd has only the associations that a new cluster gets, and the state has others.
+   * Most likely it was started on the wrong database, or before a dump was loaded.
+   */
+  static boolean isDatabaseEmpty(DbdQueries queries, Accounting known) throws IOException {
+    Set<String> some =
+        known.associations().values().stream()
+            .filter(one -> !isBuiltIn(one.account(), one.user()))
+            .limit(MOST_ASKED)
+            .map(one -> text(one.id()))
+            .collect(Collectors.toSet());
+    return !some.isEmpty()
+        && queries.associationIds(some).isEmpty()
+        && queries.all().associations().stream()
+            .allMatch(one -> isBuiltIn(one.account(), one.user()));
+  }
+
+  private static boolean isBuiltIn(String account, String user) {
+    return ROOT.equals(account) && (user == null || user.isEmpty() || user.equals(ROOT));
+  }
+
   /** Which of some records slurmdbd has. */
   @FunctionalInterface
   private interface Query {

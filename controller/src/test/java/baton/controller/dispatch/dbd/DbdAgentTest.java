@@ -639,6 +639,28 @@ class DbdAgentTest {
                         && !read.removedAssociations().isEmpty()));
   }
 
+  /** Fifteen seconds on the wrong database erased all fair share. */
+  @Test
+  void anEmptyDatabaseIsTakenOverOnlyWhenAnAccountIsAddedToIt() {
+    AssociationRecord root = AssociationRecord.builder().id(1).account("root").build();
+    AssociationRecord lab = root.toBuilder().id(7).parentId(1).account("lab").build();
+    slurmdbd.keep(List.of(root, lab));
+    settle();
+
+    slurmdbd.restarts++;
+    slurmdbd.keep(List.of(root));
+    JobId job = submit();
+    settle();
+    settle();
+    assertTrue(association(7).isPresent());
+    assertEquals(List.of(job), started(), "records go on");
+
+    slurmdbd.keep(List.of(root, lab.toBuilder().id(3).account("arts").build()));
+    settle();
+    assertTrue(association(7).isEmpty());
+    assertTrue(association(3).isPresent());
+  }
+
   @Test
   void anEmptyListOfQosRemovesNone() {
     Qos normal = Qos.builder().id(QosId.of(1)).name("normal").build();
