@@ -31,6 +31,7 @@ import org.slf4j.LoggerFactory;
 final class ListReader {
   private static final Logger LOG = LoggerFactory.getLogger(ListReader.class);
   private static final long POLL_NANOS = Duration.ofMillis(20).toNanos();
+  private static final long RETRY_NANOS = Duration.ofSeconds(10).toNanos();
   private static final long UNCOMMITTED_NANOS = Duration.ofSeconds(2).toNanos();
 
   private final ClusterLog log;
@@ -149,13 +150,12 @@ final class ListReader {
     full = null;
     boolean done = false;
     try {
-      read(Optional.of(ended.result()), ended.overtaken());
-      done = true;
+      done = read(Optional.of(ended.result()), ended.overtaken());
     } finally {
       fullEndedNanos = time.monotonicNanos();
-      pauseNanos = done ? fullEndedNanos - fullBegunNanos : 0;
+      pauseNanos = Math.max(fullEndedNanos - fullBegunNanos, done ? 0 : RETRY_NANOS);
       // with CommitDelay slurmdbd 22.05 has not committed a new cluster's root association yet
-      if (!done || !isTrusted || log.state().accounting().associations().isEmpty()) {
+      if (!done || log.state().accounting().associations().isEmpty()) {
         unread.addAll();
         pauseNanos = Math.max(pauseNanos, UNCOMMITTED_NANOS);
       }
@@ -199,7 +199,8 @@ final class ListReader {
     }
   }
 
-  private void read(Optional<Listed> all, ChangedRecords asked) throws IOException {
+  /** Returns false if what was read is not believed; a full read is due then. */
+  private boolean read(Optional<Listed> all, ChangedRecords asked) throws IOException {
     ClusterState state = log.state();
     List<AccountingChanged> differences;
     // With CommitDelay the session that carries records stays in one transaction for seconds, and
@@ -207,14 +208,23 @@ final class ListReader {
     try (DbdSession session = slurmdbd.connect()) {
       DbdQueries queries = new DbdQueries(session, state.config().clusterName());
       if (!trusts(queries, state.accounting())) {
-        return;
+        unread.addAll();
+        return false;
       }
       differences =
           new AccountingLists(queries, ids, quarantine).changes(state, log.now(), all, asked);
+    } catch (Removals.IncompleteList doubt) {
+      // Only a full read follows: a quick one could fail for ever on what is stale in the state.
+      LOG.warn(
+          "slurmdbd: {}, and all is read again. Its log may name a failed query.",
+          doubt.getMessage());
+      unread.addAll();
+      return false;
     }
     for (AccountingChanged change : differences) {
       takeOver(change);
     }
+    return true;
   }
 
   /** To take over an empty database would erase all usage for good. */

@@ -29,7 +29,7 @@ final class Removals {
 
   /**
    * @param kept what was read, and is to replace what is known
-   * @throws IOException if the read cannot be trusted
+   * @throws IncompleteList if the read cannot be trusted
    */
   static void confirm(DbdQueries queries, Accounting known, Accounting kept) throws IOException {
     confirm(
@@ -46,7 +46,7 @@ final class Removals {
     confirm(
         "users",
         missing(known.users().keys(), kept.users()::contains, name -> name),
-        kept.users().keys().stream().limit(1).collect(Collectors.toSet()),
+        kept.users().contains(ROOT) ? Set.of(ROOT) : Set.of(),
         queries::userNames);
     confirm(
         "wckeys",
@@ -91,7 +91,7 @@ final class Removals {
     asked.addAll(certain);
     Set<String> found = query.existing(asked);
     if (!found.containsAll(certain) || missing.stream().anyMatch(found::contains)) {
-      throw incomplete(what);
+      throw new IncompleteList(what);
     }
   }
 
@@ -112,10 +112,10 @@ final class Removals {
     return Long.toString(id.value());
   }
 
-  private static IOException incomplete(String what) {
-    return new IOException(
-        "its list of "
-            + what
-            + " is incomplete, and is read again. See its log for a failed query");
+  /** slurmdbd's answers contradict each other. The connection is sound. */
+  static final class IncompleteList extends IOException {
+    IncompleteList(String what) {
+      super("its list of " + what + " is incomplete");
+    }
   }
 }

@@ -639,6 +639,29 @@ class DbdAgentTest {
                         && !read.removedAssociations().isEmpty()));
   }
 
+  /** A quick read that was never believed kept all records and changes from being handled. */
+  @Test
+  void aQuickReadThatIsNotBelievedHoldsNothingUp() {
+    UserDetail alice = coordinator("lab").detail();
+    for (String name : List.of("a001", "alice", "root")) {
+      slurmdbd.users.add(UserRecord.builder().detail(alice.toBuilder().name(name).build()).build());
+    }
+    slurmdbd.associations.add(AssociationRecord.builder().id(1).account("root").build());
+    settle();
+    List<Runnable> reads = new ArrayList<>();
+    background = reads::add;
+    slurmdbd.users.clear();
+
+    push(AccountingUpdate.builder().type(6).users(List.of(coordinator())));
+    JobId job = submit();
+    work();
+    assertEquals(List.of(job), started());
+
+    reads.get(0).run();
+    work();
+    assertTrue(log.state().accounting().users().isEmpty());
+  }
+
   /** Fifteen seconds on the wrong database erased all fair share. */
   @Test
   void anEmptyDatabaseIsTakenOverOnlyWhenAnAccountIsAddedToIt() {
