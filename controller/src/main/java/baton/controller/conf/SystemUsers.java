@@ -77,6 +77,11 @@ public final class SystemUsers implements UserLookup {
     return entry.length > UID_COLUMN && entry[UID_COLUMN].matches("[0-9]{1,10}");
   }
 
+  @Override
+  public Map<Uid, String> names(Collection<Uid> users) {
+    return names(users, TIMEOUT_FOR_MANY);
+  }
+
   /**
    * The names of these users; without those that the system does not know, or cannot tell.
    *

@@ -1,5 +1,6 @@
 package baton.controller.conf;
 
+import baton.protocol.type.Uid;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.Map;
@@ -23,5 +24,10 @@ public interface UserLookup {
     Map<String, Long> ids = new HashMap<>();
     names.forEach(name -> uid(name).ifPresent(id -> ids.put(name, id)));
     return ids;
+  }
+
+  /** The names of these users, as far as they can be told. */
+  default Map<Uid, String> names(Collection<Uid> users) {
+    return Map.of();
   }
 }

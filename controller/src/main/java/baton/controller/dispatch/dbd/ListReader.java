@@ -68,7 +68,7 @@ final class ListReader {
       Quarantine quarantine) {
     this.log = log;
     this.slurmdbd = slurmdbd;
-    this.ids = new UserIds(users, time);
+    this.ids = new UserIds(users, background, time);
     this.coordinators = new LateCoordinators(time);
     this.commits = commits;
     this.background = background;
@@ -110,6 +110,7 @@ final class ListReader {
 
   /** Makes a quick read if one is due, and tells whether it did. */
   boolean readNamed() throws IOException {
+    ids.audit(log.state().accounting());
     Set<String> late = coordinators.due(log.state().accounting());
     if (!unread.hasNamed() && late.isEmpty() && !(isTrusted && ids.isDue())) {
       return false;
@@ -191,6 +192,7 @@ final class ListReader {
     hasReadAll = false;
     isTrusted = false;
     hasWarned = false;
+    ids.auditSoon();
     pauseNanos = 0;
     fullEndedNanos = time.monotonicNanos();
     if (full != null) {

@@ -14,6 +14,8 @@ import baton.controller.model.accounting.AssociationId;
 import baton.protocol.type.Uid;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.OptionalLong;
@@ -31,15 +33,25 @@ final class UserIdsTest {
   private final List<String> asked = new ArrayList<>();
   private boolean isSilent;
   private final UserLookup users =
-      name -> {
-        asked.add(name);
-        if (isSilent) {
-          throw new NameServiceFailure("planted");
+      new UserLookup() {
+        @Override
+        public OptionalLong uid(String name) {
+          asked.add(name);
+          if (isSilent) {
+            throw new NameServiceFailure("planted");
+          }
+          Long id = logins.get(name);
+          return id == null ? OptionalLong.empty() : OptionalLong.of(id);
         }
-        Long id = logins.get(name);
-        return id == null ? OptionalLong.empty() : OptionalLong.of(id);
+
+        @Override
+        public Map<Uid, String> names(Collection<Uid> users) {
+          Map<Uid, String> names = new HashMap<>();
+          logins.forEach((name, id) -> names.put(Uid.of(id), name));
+          return names;
+        }
       };
-  private final UserIds ids = new UserIds(users, time);
+  private final UserIds ids = new UserIds(users, Runnable::run, time);
 
   private void lookUp() {
     ids.lookUp(ALICE_IS_KNOWN, List.of("alice", "carol"), ids.isDue());
@@ -108,5 +120,50 @@ final class UserIdsTest {
     ids.lookUp(ALICE_IS_KNOWN, List.of("dave"), false);
     time.pass(Duration.ofSeconds(20));
     assertTrue(ids.isDue());
+  }
+
+  private long aliceAfterAudit() {
+    ids.audit(ALICE_IS_KNOWN);
+    lookUp();
+    return ids.of("alice");
+  }
+
+  /** The next holder of her id had her accounts and her rights. */
+  @Test
+  void aUserLosesHerIdWhenSomebodyElseHasIt() {
+    assertEquals(2001, aliceAfterAudit(), "not there just now");
+
+    logins.put("stranger", 2001L);
+    time.pass(Duration.ofMinutes(61));
+
+    assertEquals(AccountingRecords.NOBODY, aliceAfterAudit());
+  }
+
+  @Test
+  void aNewUserWithHerIdShowsThatAtOnce() {
+    assertEquals(2001, aliceAfterAudit());
+
+    logins.put("dave", 2001L);
+    ids.lookUp(ALICE_IS_KNOWN, List.of("dave"), false);
+
+    assertEquals(AccountingRecords.NOBODY, aliceAfterAudit());
+  }
+
+  @Test
+  void twoLoginsMayShareAnId() {
+    logins.putAll(Map.of("alice", 2001L, "second", 2001L));
+    assertEquals(2001, aliceAfterAudit());
+  }
+
+  @Test
+  void aNewLeaderFindsAnIdThatHasChanged() {
+    logins.put("alice", 2009L);
+    assertEquals(2009, aliceAfterAudit());
+  }
+
+  @Test
+  void anAuditWithoutANameServiceChangesNothing() {
+    isSilent = true;
+    assertEquals(2001, aliceAfterAudit());
   }
 }
