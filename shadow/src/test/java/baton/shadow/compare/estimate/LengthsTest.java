@@ -31,7 +31,7 @@ final class LengthsTest {
     assertNull(lengths.expected(job(1, 10)));
     lengths.add(job(1, 10), Duration.ofSeconds(100));
     lengths.add(job(2, 10), Duration.ofSeconds(200));
-    lengths.add(job(2, 60), Duration.ofSeconds(900));
+    lengths.add(job(2, 60), Duration.ofMinutes(15));
 
     assertEquals(Duration.ofSeconds(100), lengths.expected(job(1, 10)));
     assertEquals(Duration.ofSeconds(150), lengths.expected(job(3, 10)));
