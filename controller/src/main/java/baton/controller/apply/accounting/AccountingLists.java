@@ -5,6 +5,7 @@ import baton.controller.apply.change.Change;
 import baton.controller.apply.change.Reply;
 import baton.controller.apply.change.ReservationRule;
 import baton.controller.command.AccountingChanged;
+import baton.controller.lifecycle.accounting.AccountingRecords;
 import baton.controller.lifecycle.job.JobLifecycle;
 import baton.controller.lifecycle.reservation.AllowedNames;
 import baton.controller.model.Accounting;
@@ -13,7 +14,11 @@ import baton.controller.model.Job;
 import baton.controller.model.RemoteLicense;
 import baton.controller.model.Reservation;
 import baton.controller.model.accounting.AssociationId;
+import baton.protocol.type.Uid;
 import java.util.List;
+import java.util.Objects;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.function.BiFunction;
 import java.util.function.Predicate;
 
@@ -51,6 +56,10 @@ public final class AccountingLists {
     next = each(change, "wckey", command.removedWckeys(), next, Accounting::without);
     next = each(change, "QOS", command.qos(), next, Accounting::with);
     next = each(change, "user", command.users(), next, Accounting::with);
+    Set<AssociationId> reused = reusedIds(change, command);
+    for (AssociationId id : reused) {
+      UsageCount.leaveToParent(change, id, next);
+    }
     boolean checked = change.follows(AccountingRule.NO_ACCOUNT_IS_ABOVE_ITSELF);
     next =
         each(
@@ -61,6 +70,7 @@ public final class AccountingLists {
             (all, one) -> checked ? withoutCircle(all, one) : all.with(one));
     next = each(change, "wckey", command.wckeys(), next, Accounting::with);
     change.put(next);
+    detach(change, reused);
     if (!command.associations().isEmpty()) {
       find(change);
       change.attempt("ranking by usage", change, all -> "associations", UsageCount::rank);
@@ -81,6 +91,56 @@ public final class AccountingLists {
       change.put(change.facts().toBuilder().clusterNumber(command.clusterNumber()));
     }
     return Reply.ACCEPTED;
+  }
+
+  /** Ids that name another association now, as after a database was set up anew. */
+  private static Set<AssociationId> reusedIds(Change change, AccountingChanged command) {
+    Set<AssociationId> reused = new TreeSet<>();
+    if (change.follows(AccountingRule.REUSED_IDS_ARE_OTHER_ASSOCIATIONS)) {
+      for (Association next : command.associations()) {
+        Association old = change.accounting().associations().get(next.id()).orElse(null);
+        if (old != null && isAnother(old, next)) {
+          reused.add(next.id());
+        }
+      }
+    }
+    return reused;
+  }
+
+  /** A user who was renamed has the id that he had, or none yet. */
+  private static boolean isAnother(Association old, Association next) {
+    Uid nobody = Uid.of(AccountingRecords.NOBODY);
+    boolean isOtherUser =
+        !Objects.equals(old.user(), next.user())
+            && !old.userId().equals(next.userId())
+            && !old.userId().equals(nobody)
+            && !next.userId().equals(nobody);
+    return isOtherUser
+        || (old.user() == null) != (next.user() == null)
+        || !Objects.equals(old.account(), next.account())
+        || !Objects.equals(old.partition(), next.partition());
+  }
+
+  /** Jobs of these ids count for their users' associations, or for none until there is one. */
+  private static void detach(Change change, Set<AssociationId> reused) {
+    if (reused.isEmpty()) {
+      return;
+    }
+    Accounting accounting = change.accounting();
+    change.each(
+        "finding the association of job",
+        List.copyOf(change.jobs().values()),
+        Job::id,
+        job -> {
+          if (!JobLifecycle.isFinished(job) && reused.contains(job.associationId())) {
+            AssociationId own =
+                accounting
+                    .association(job.request().userId(), job.request().account(), job.partition())
+                    .map(Association::id)
+                    .orElse(AssociationId.NONE);
+            change.put(job.toBuilder().associationId(own));
+          }
+        });
   }
 
   /** A reservation that was for this QOS alone is then for none. */

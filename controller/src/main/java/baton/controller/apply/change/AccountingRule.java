@@ -125,7 +125,10 @@ public enum AccountingRule implements Rule {
   JOBS_END_WITH_THE_SIZE_THEY_HAD(Format.V5),
 
   /** A job that runs when accounting is switched on gets its user's association; it had none. */
-  JOBS_FROM_BEFORE_ACCOUNTING_ARE_BOOKED(Format.V5);
+  JOBS_FROM_BEFORE_ACCOUNTING_ARE_BOOKED(Format.V5),
+
+  /** An id that names another user or account now takes neither jobs nor usage along. */
+  REUSED_IDS_ARE_OTHER_ASSOCIATIONS(Format.V5);
 
   private final Format since;
 

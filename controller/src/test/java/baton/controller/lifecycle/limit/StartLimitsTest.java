@@ -39,6 +39,7 @@ import baton.protocol.error.SlurmError;
 import baton.protocol.type.JobId;
 import baton.protocol.type.NoVal;
 import baton.protocol.type.Release;
+import baton.protocol.type.Uid;
 import java.util.List;
 import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.Test;
@@ -480,5 +481,21 @@ class StartLimitsTest {
     cluster.apply(
         changed.associations(List.of()).removedAssociations(List.of(ofMain.id())).build());
     assertEquals(general.id(), cluster.job(id).associationId());
+  }
+
+  /** After a database was set up anew, her job ran under the limits of whoever got her id. */
+  @Test
+  void aWaitingJobFollowsItsUserToAnotherId() {
+    Association hers = cluster.state().accounting().associations().require(LimitedCluster.ALICE);
+    JobId id = cluster.accepted(Fixture.batch());
+    AccountingChanged.Builder changed = AccountingChanged.builder().time(cluster.now());
+
+    cluster.apply(changed.associations(List.of(hers.toBuilder().user("renamed").build())).build());
+    assertEquals(hers.id(), cluster.job(id).associationId());
+
+    Association his = hers.toBuilder().user("carol").userId(Uid.of(2003)).build();
+    Association anew = hers.toBuilder().id(AssociationId.of(9)).maxJobs(0).build();
+    cluster.apply(changed.associations(List.of(his, anew)).build());
+    assertEquals(anew.id(), cluster.job(id).associationId());
   }
 }
