@@ -60,6 +60,30 @@ final class Getent {
     }
   }
 
+  /**
+   * Asks for many keys. If that takes too long, it asks for one after the other: a directory that
+   * is slow still answers, and one that is down fails at the first.
+   */
+  static List<String[]> askPatiently(
+      String database, List<String> keys, Duration forAll, Duration forOne) {
+    return askPatiently(PROGRAM, database, keys, forAll, forOne);
+  }
+
+  /** The same of another program. */
+  static List<String[]> askPatiently(
+      String program, String database, List<String> keys, Duration forAll, Duration forOne) {
+    try {
+      return ask(program, database, keys, forAll);
+    } catch (NameServiceFailure failure) {
+      if (keys.size() < 2 || !(failure.getCause() instanceof TimeoutException)) {
+        throw failure;
+      }
+      List<String[]> entries = new ArrayList<>();
+      keys.forEach(key -> entries.addAll(ask(program, database, List.of(key), forOne)));
+      return entries;
+    }
+  }
+
   private static List<String[]> entries(String asked, Process process, Duration atMost) {
     long end = System.nanoTime() + atMost.toNanos();
     CompletableFuture<byte[]> output = new CompletableFuture<>();

@@ -51,7 +51,7 @@ public final class SystemUsers implements UserLookup {
     for (int from = 0; from < asked.size(); from += MOST_NAMES) {
       List<String> some = asked.subList(from, Math.min(asked.size(), from + MOST_NAMES));
       Map<String, Long> found = new TreeMap<>(String.CASE_INSENSITIVE_ORDER);
-      for (String[] entry : Getent.ask("passwd", some, TIMEOUT_FOR_MANY)) {
+      for (String[] entry : Getent.askPatiently("passwd", some, TIMEOUT_FOR_MANY, TIMEOUT)) {
         if (hasUid(entry)) {
           found.put(entry[0], Long.parseLong(entry[UID_COLUMN]));
         }

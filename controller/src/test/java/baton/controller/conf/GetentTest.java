@@ -56,6 +56,19 @@ final class GetentTest {
         NameServiceFailure.class, () -> ask("echo alice:x:2001; sleep 1000", Duration.ofMillis(5)));
   }
 
+  /** With 70 users who had left, and half a second to deny each, nobody ever got an id. */
+  @Test
+  @Timeout(300)
+  void aServiceThatIsTooSlowForManyIsAskedForEach() throws Exception {
+    String script = "#!/bin/sh\n[ $# = 2 ] || sleep 1000\n[ $2 = bob ] || exit 2\necho bob:x:3\n";
+    String program = TestProgram.write(directory.resolve("getent"), script).toString();
+
+    List<String[]> found =
+        Getent.askPatiently(program, "passwd", List.of("gone", "bob"), Duration.ofMillis(5), LONG);
+
+    assertEquals(List.of(List.of("bob", "x", "3")), found.stream().map(List::of).toList());
+  }
+
   @Test
   @Timeout(300)
   void aServiceThatSaysTooMuchIsGivenUp() {
