@@ -76,18 +76,17 @@ final class AccountingLists {
   private Accounting kept(Accounting known, Optional<Listed> all, ChangedRecords changed)
       throws IOException {
     Accounting before = known;
-    boolean looksAgain = ids.isDue();
     if (all.isPresent()) {
-      ids.lookUp(known, all.get().userNames(), looksAgain);
+      ids.lookUp(known, all.get().userNames());
       before = with(Accounting.NONE, all.get(), known);
-    } else if (looksAgain) {
-      ids.lookUp(known, userNames(known), true);
+    } else if (ids.hasCorrections()) {
+      ids.lookUp(known, List.of());
       before = withIds(known);
     }
     // a full read may have found subaccounts that were not known when the change was told
     ChangedRecords asked = changed.withSubaccounts(before);
     Listed named = queries.named(asked);
-    ids.lookUp(before, named.userNames(), false);
+    ids.lookUp(before, named.userNames());
     Accounting kept = withQos(unchanged(before, asked).withTres(queries.tres()), known);
     kept = with(kept, named, known);
     kept = withoutOrphans(kept, named, before);
@@ -118,14 +117,6 @@ final class AccountingLists {
       }
     }
     return kept;
-  }
-
-  private static List<String> userNames(Accounting known) {
-    List<String> names = new ArrayList<>();
-    known.users().keys().forEach(names::add);
-    known.associations().values().forEach(one -> names.add(one.user()));
-    known.wckeys().values().forEach(one -> names.add(one.user()));
-    return names;
   }
 
   private Accounting withQos(Accounting before, Accounting known) throws IOException {
@@ -219,7 +210,7 @@ final class AccountingLists {
     return kept;
   }
 
-  /** Who had no login here may have one now. */
+  /** The same with the ids that were corrected. */
   private Accounting withIds(Accounting known) {
     Accounting kept = known;
     for (AccountingUser one : known.users().values()) {

@@ -70,6 +70,7 @@ public final class DbdAgent implements Agent {
   private final ClusterLog log;
   private final Slurmdbd slurmdbd;
   private final ListReader lists;
+  private final RefusedScripts refusedScripts;
   private final IntSupplier port;
   private final TimeSource time;
   private final Runnable stop;
@@ -110,6 +111,7 @@ public final class DbdAgent implements Agent {
     this.log = log;
     this.slurmdbd = slurmdbd;
     this.lists = new ListReader(log, slurmdbd, users, this::commit, background, time, quarantine);
+    this.refusedScripts = new RefusedScripts(time);
     this.port = port;
     this.time = time;
     this.stop = stop;
@@ -164,12 +166,17 @@ public final class DbdAgent implements Agent {
         lists.readAllAgain();
       }
       read();
+      if (lists.isDatabaseEmpty()) {
+        // its numbers for new records would name other jobs' records in the right database
+        return 0;
+      }
       // slurmdbd may ask for all reservations and jobs then, whose records name associations
       if (lists.hasReadAll()
           || !log.state().accounting().associations().isEmpty()
           || quarantine.holds(READING_ALL, ROLE, null)) {
         attempt("telling of the cluster", this::tellCluster);
       }
+      refusedScripts.retry(session);
       return sender.sendNext(log.state());
     } catch (IOException lost) {
       LOG.warn(
@@ -222,7 +229,7 @@ public final class DbdAgent implements Agent {
     triedNanos = now;
     session = slurmdbd.connect();
     connected = true;
-    sender = new DbdSender(session, log, this::commit, time, quarantine);
+    sender = new DbdSender(session, log, this::commit, refusedScripts, time, quarantine);
     watch = new SessionWatch(session, time);
     long number = register(state);
     if (number != 0 && number != state.facts().clusterNumber()) {

@@ -27,9 +27,11 @@ final class DbdScripts {
 
   private final DbdSession session;
   private final ClusterLog log;
+  private final RefusedScripts refused;
   private final Quarantine quarantine;
 
-  DbdScripts(DbdSession session, ClusterLog log, Quarantine quarantine) {
+  DbdScripts(DbdSession session, ClusterLog log, RefusedScripts refused, Quarantine quarantine) {
+    this.refused = refused;
     this.session = session;
     this.log = log;
     this.quarantine = quarantine;
@@ -71,14 +73,16 @@ final class DbdScripts {
       if (script == null && environment == null) {
         continue;
       }
-      Bytes asked;
+      Message content;
+      Bytes packed;
       try {
-        asked = packed(job, script, environment);
+        content = message(job, script, environment);
+        packed = PersistentMessage.encode(content, session.release());
       } catch (IOException | RuntimeException unreadable) {
         quarantine.failed("reading for slurmdbd the script of job", job.id(), null, unreadable);
         continue;
       }
-      session.call(asked);
+      refused.send(session, job.id(), content, packed);
     }
   }
 
@@ -86,7 +90,8 @@ final class DbdScripts {
     return digest != null && sent.add(digest) ? digest : null;
   }
 
-  private Bytes packed(Job job, String scriptDigest, String environmentDigest) throws IOException {
+  private Message message(Job job, String scriptDigest, String environmentDigest)
+      throws IOException {
     DbdJobHeavy.Builder content = DbdJobHeavy.builder();
     if (scriptDigest != null) {
       content(job.request().script())
@@ -100,8 +105,7 @@ final class DbdScripts {
                       .environment(String.join("\n", JobText.toEnvironment(bytes)) + "\n")
                       .environmentHash(environmentDigest));
     }
-    Message message = new Message(MessageType.DBD_JOB_HEAVY, content.build());
-    return PersistentMessage.encode(message, session.release());
+    return new Message(MessageType.DBD_JOB_HEAVY, content.build());
   }
 
   private Optional<byte[]> content(BlobId id) throws IOException {

@@ -78,7 +78,12 @@ final class DbdSender {
   private int most = MOST_MESSAGES;
 
   DbdSender(
-      DbdSession session, ClusterLog log, Commits commits, TimeSource time, Quarantine quarantine) {
+      DbdSession session,
+      ClusterLog log,
+      Commits commits,
+      RefusedScripts refusedScripts,
+      TimeSource time,
+      Quarantine quarantine) {
     this.time = time;
     this.quarantine = quarantine;
     this.session = session;
@@ -89,7 +94,7 @@ final class DbdSender {
             .limit(MOST_MESSAGES)
             .collect(Collectors.toCollection(HashSet::new));
     this.suspensions = new DbdSuspensions(session);
-    this.scripts = new DbdScripts(session, log, quarantine);
+    this.scripts = new DbdScripts(session, log, refusedScripts, quarantine);
   }
 
   /** Sends what is first, and returns how many messages were answered. */

@@ -51,7 +51,7 @@ final class ListReader {
   /** Whether this session's database was seen to hold the cluster's accounts. */
   private boolean isTrusted;
 
-  private boolean hasWarned;
+  private boolean wasEmpty;
   private long fullBegunNanos;
   private long fullEndedNanos;
 
@@ -108,11 +108,11 @@ final class ListReader {
     unread.add(ChangedRecords.NONE);
   }
 
-  /** Makes a quick read if one is due, and tells whether it did. */
+  /** Makes a quick read if one is due, and tells whether one was taken over. */
   boolean readNamed() throws IOException {
     ids.audit(log.state().accounting());
     Set<String> late = coordinators.due(log.state().accounting());
-    if (!unread.hasNamed() && late.isEmpty() && !(isTrusted && ids.isDue())) {
+    if (!unread.hasNamed() && late.isEmpty() && !(isTrusted && ids.hasCorrections())) {
       return false;
     }
     Taken taken = unread.takeNamed();
@@ -121,8 +121,9 @@ final class ListReader {
       full.overtake(asked);
     }
     boolean done = false;
+    boolean isBelieved;
     try {
-      read(Optional.empty(), asked);
+      isBelieved = read(Optional.empty(), asked);
       done = true;
     } finally {
       if (!done) {
@@ -130,7 +131,7 @@ final class ListReader {
       }
     }
     taken.done();
-    return true;
+    return isBelieved;
   }
 
   /** Begins a full read if one is due, and takes over what one has found. It waits for none. */
@@ -170,13 +171,21 @@ final class ListReader {
     return hasReadAll;
   }
 
+  /** Whether this session's database lacks the cluster's accounts. */
+  boolean isDatabaseEmpty() {
+    return wasEmpty && !isTrusted;
+  }
+
   private long untilFullRead() {
     return pauseNanos - (time.monotonicNanos() - fullEndedNanos);
   }
 
   /** How long until {@link #readNamed} has work that nobody announces. */
   long nanosUntilNamed() {
-    return unread.hasNamed() ? 0 : Long.MAX_VALUE;
+    if (unread.hasNamed()) {
+      return 0;
+    }
+    return ids.isAuditing() ? POLL_NANOS : Long.MAX_VALUE;
   }
 
   /** The same for {@link #readAll}. */
@@ -191,8 +200,8 @@ final class ListReader {
   void abandon() {
     hasReadAll = false;
     isTrusted = false;
-    hasWarned = false;
-    ids.auditSoon();
+    wasEmpty = false;
+    ids.lookAnew();
     pauseNanos = 0;
     fullEndedNanos = time.monotonicNanos();
     if (full != null) {
@@ -232,11 +241,11 @@ final class ListReader {
   /** To take over an empty database would erase all usage for good. */
   private boolean trusts(DbdQueries queries, Accounting known) throws IOException {
     isTrusted = isTrusted || !Removals.isDatabaseEmpty(queries, known);
-    if (!isTrusted && !hasWarned) {
-      hasWarned = true;
+    if (!isTrusted && !wasEmpty) {
+      wasEmpty = true;
       LOG.error(
           "slurmdbd has no accounts for this cluster. Baton keeps its {} associations and their"
-              + " usage. Check StorageHost and StorageLoc in slurmdbd.conf. If the empty database"
+              + " usage, and holds job records back. Check StorageHost and StorageLoc in slurmdbd.conf. If the empty database"
               + " is intended, add an account with sacctmgr: Baton then takes over its lists.",
           known.associations().size());
     }

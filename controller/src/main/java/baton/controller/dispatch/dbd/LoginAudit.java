@@ -2,12 +2,12 @@ package baton.controller.dispatch.dbd;
 
 import baton.controller.clock.TimeSource;
 import baton.controller.conf.UserLookup;
+import baton.controller.lifecycle.accounting.AccountingRecords;
 import baton.protocol.type.Uid;
 import java.time.Duration;
-import java.util.HashSet;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.Supplier;
@@ -15,22 +15,27 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Finds users whose id in the state is wrong: their login has another now, or is gone and somebody
- * else has the id, who would get their accounts and rights. A login that is merely not found proves
- * nothing, since a name service that is down says the same. Thousands of users take long, so it
- * looks on another thread: at first, each hour, and when asked. For the agent's thread, but for
- * {@link #request}.
+ * Finds users whose id in the state is wrong: their login has come, or has another id, or is gone
+ * and somebody else has the id, who would get their accounts and rights. A login that is merely not
+ * found proves nothing, since a name service that is down says the same.
+ *
+ * <p>Thousands of users take long, so it looks on another thread: at all of them each hour and when
+ * asked; at those without an id after a minute, two, four, and so on. For the agent's thread, but
+ * for {@link #request}.
  */
 final class LoginAudit {
   private static final Logger LOG = LoggerFactory.getLogger(LoginAudit.class);
+  private static final long SOONEST_NANOS = Duration.ofMinutes(1).toNanos();
   private static final long INTERVAL_NANOS = Duration.ofHours(1).toNanos();
 
   private final UserLookup users;
   private final Executor background;
   private final TimeSource time;
   private volatile boolean requested = true;
-  private long begunNanos;
-  private CompletableFuture<Set<String>> running;
+  private long allNanos;
+  private long missingNanos;
+  private long againNanos = SOONEST_NANOS;
+  private CompletableFuture<Map<String, Long>> running;
 
   LoginAudit(UserLookup users, Executor background, TimeSource time) {
     this.users = users;
@@ -38,54 +43,74 @@ final class LoginAudit {
     this.time = time;
   }
 
+  /** All are to be looked at soon. */
   void request() {
     requested = true;
+  }
+
+  /** Somebody was not found. Many of those must not put the next look off. */
+  void missed() {
+    if (againNanos > SOONEST_NANOS) {
+      againNanos = SOONEST_NANOS;
+      missingNanos = time.monotonicNanos();
+    }
+  }
+
+  boolean isRunning() {
+    return running != null;
   }
 
   /**
    * Begins an audit if one is due. Never waits.
    *
-   * @param known the ids of the state, by name
-   * @return the names that an audit has found since the last call
+   * @param known the ids of the state by name; nobody's for those who have none
+   * @return the right ids of those whom an audit has found wrong since the last call
    */
-  Set<String> poll(Supplier<Map<String, Long>> known) {
-    if (running == null && (requested || time.monotonicNanos() - begunNanos >= INTERVAL_NANOS)) {
-      requested = false;
-      begunNanos = time.monotonicNanos();
+  Map<String, Long> poll(Supplier<Map<String, Long>> known) {
+    long now = time.monotonicNanos();
+    boolean all = requested || now - allNanos >= INTERVAL_NANOS;
+    if (running == null && (all || now - missingNanos >= againNanos)) {
+      againNanos = requested ? SOONEST_NANOS : Math.min(2 * againNanos, INTERVAL_NANOS);
+      missingNanos = now;
       Map<String, Long> ids = known.get();
-      running = ids.isEmpty() ? null : CompletableFuture.supplyAsync(() -> wrong(ids), background);
+      if (all) {
+        requested = false;
+        allNanos = now;
+      } else {
+        ids.values().removeIf(id -> id != AccountingRecords.NOBODY);
+      }
+      running = ids.isEmpty() ? null : CompletableFuture.supplyAsync(() -> right(ids), background);
     }
     if (running == null || !running.isDone()) {
-      return Set.of();
+      return Map.of();
     }
-    CompletableFuture<Set<String>> ended = running;
+    CompletableFuture<Map<String, Long>> ended = running;
     running = null;
     return ended.join();
   }
 
-  private Set<String> wrong(Map<String, Long> known) {
-    Set<String> wrong = new HashSet<>();
+  private Map<String, Long> right(Map<String, Long> known) {
+    Map<String, Long> right = new HashMap<>();
     try {
-      Map<String, Long> found = users.uids(known.keySet());
-      found.forEach(
-          (name, id) -> {
-            if (!id.equals(known.get(name))) {
-              wrong.add(name);
-            }
-          });
-      List<String> gone = known.keySet().stream().filter(name -> !found.containsKey(name)).toList();
+      right.putAll(users.uids(known.keySet()));
+      List<String> gone =
+          known.keySet().stream()
+              .filter(name -> !right.containsKey(name))
+              .filter(name -> known.get(name) != AccountingRecords.NOBODY)
+              .toList();
       Map<Uid, String> holders =
           users.names(gone.stream().map(name -> Uid.of(known.get(name))).toList());
       for (String name : gone) {
         String holder = holders.getOrDefault(Uid.of(known.get(name)), name);
         if (!holder.equalsIgnoreCase(name)) {
           LOG.warn("User {} of slurmdbd has no login any more; {} has that id", name, holder);
-          wrong.add(name);
+          right.put(name, AccountingRecords.NOBODY);
         }
       }
     } catch (RuntimeException failure) {
-      LOG.debug("ids of users are checked again in an hour", failure);
+      LOG.warn("Users of slurmdbd are not looked up for now: {}", failure.getMessage());
     }
-    return wrong;
+    right.entrySet().removeAll(known.entrySet());
+    return right;
   }
 }

@@ -46,7 +46,7 @@ final class Removals {
     confirm(
         "users",
         missing(known.users().keys(), kept.users()::contains, name -> name),
-        kept.users().contains(ROOT) ? Set.of(ROOT) : Set.of(),
+        (kept.users().isEmpty() ? known : kept).users().contains(ROOT) ? Set.of(ROOT) : Set.of(),
         queries::userNames);
     confirm(
         "wckeys",

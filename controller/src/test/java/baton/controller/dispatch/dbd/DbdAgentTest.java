@@ -58,6 +58,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.stream.Stream;
@@ -334,6 +335,25 @@ class DbdAgentTest {
     submit();
     work();
     assertEquals(1, timesTold(MessageType.DBD_JOB_HEAVY), "later only if it asks");
+  }
+
+  /** It asks for each script once, so no later job with that script had it either. */
+  @Test
+  void aScriptThatTheDatabaseHasNoRoomForIsSentUntilItIsStored() {
+    storeScripts();
+    slurmdbd.refused.put(MessageType.DBD_JOB_HEAVY, SLURM_ERROR);
+    submit();
+    slurmdbd.breaksAfter = MessageType.DBD_JOB_START;
+    settle();
+    assertTrue(log.state().dbdMessages().isEmpty(), "records do not wait for it");
+
+    slurmdbd.refused.clear();
+    slurmdbd.told.clear();
+    slurmdbd.restarts++;
+    settle();
+    settle();
+
+    assertEquals(1, timesTold(MessageType.DBD_JOB_HEAVY));
   }
 
   private void storeScripts() {
@@ -651,6 +671,7 @@ class DbdAgentTest {
     List<Runnable> reads = new ArrayList<>();
     background = reads::add;
     slurmdbd.users.clear();
+    slurmdbd.users.add(UserRecord.builder().detail(alice.toBuilder().name("bob").build()).build());
 
     push(AccountingUpdate.builder().type(6).users(List.of(coordinator())));
     JobId job = submit();
@@ -659,7 +680,7 @@ class DbdAgentTest {
 
     reads.get(0).run();
     work();
-    assertTrue(log.state().accounting().users().isEmpty());
+    assertEquals(Set.of("bob"), log.state().accounting().users().keys());
   }
 
   /** Fifteen seconds on the wrong database erased all fair share. */
@@ -676,12 +697,13 @@ class DbdAgentTest {
     settle();
     settle();
     assertTrue(association(7).isPresent());
-    assertEquals(List.of(job), started(), "records go on");
+    assertEquals(List.of(), started(), "it would number their records from 1");
 
     slurmdbd.keep(List.of(root, lab.toBuilder().id(3).account("arts").build()));
     settle();
     assertTrue(association(7).isEmpty());
     assertTrue(association(3).isPresent());
+    assertEquals(List.of(job), started());
   }
 
   @Test

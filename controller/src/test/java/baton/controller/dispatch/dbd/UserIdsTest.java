@@ -1,14 +1,13 @@
 package baton.controller.dispatch.dbd;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertFalse;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import baton.controller.conf.NameServiceFailure;
 import baton.controller.conf.UserLookup;
 import baton.controller.dispatch.HandTime;
 import baton.controller.lifecycle.accounting.AccountingRecords;
 import baton.controller.model.Accounting;
+import baton.controller.model.AccountingUser;
 import baton.controller.model.Association;
 import baton.controller.model.accounting.AssociationId;
 import baton.protocol.type.Uid;
@@ -53,117 +52,109 @@ final class UserIdsTest {
       };
   private final UserIds ids = new UserIds(users, Runnable::run, time);
 
-  private void lookUp() {
-    ids.lookUp(ALICE_IS_KNOWN, List.of("alice", "carol"), ids.isDue());
+  private Accounting known = ALICE_IS_KNOWN;
+
+  /** As a read does, which names these users; the state has their ids afterwards. */
+  private void read(String... names) {
+    ids.audit(known);
+    ids.lookUp(known, List.of(names));
+    for (String name : names) {
+      known = known.with(AccountingUser.builder().name(name).build());
+    }
+    for (AccountingUser one : known.users().values()) {
+      known = known.with(one.toBuilder().userId(Uid.of(ids.of(one.name()))).build());
+    }
+  }
+
+  private long after(Duration pause, String name) {
+    time.pass(pause);
+    read();
+    return ids.of(name);
   }
 
   @Test
   void whoHadAnIdKeepsItWhateverTheNameServiceSays() {
-    lookUp();
-    assertEquals(2001, ids.of("alice"));
+    assertEquals(2001, after(Duration.ZERO, "alice"), "not there just now");
+    isSilent = true;
     ids.lookAnew();
-    lookUp();
-    assertEquals(2001, ids.of("alice"), "not there just now");
+    assertEquals(2001, after(Duration.ZERO, "alice"));
+    isSilent = false;
     logins.put("alice", 2009L);
     ids.lookAnew();
-    lookUp();
-    assertEquals(2009, ids.of("alice"), "another id");
+    assertEquals(2009, after(Duration.ZERO, "alice"), "another id");
   }
 
   @Test
   void whoHasALoginLaterIsFoundWithinTheHourOrAtOnceWhenAskedFor() {
-    lookUp();
+    read("carol", "dave");
     assertEquals(AccountingRecords.NOBODY, ids.of("carol"));
     logins.put("carol", 2003L);
-    assertFalse(ids.isDue());
-    lookUp();
-    assertEquals(List.of("carol"), asked, "each change does not ask for all again");
-    time.pass(Duration.ofMinutes(61));
-    assertTrue(ids.isDue());
-    lookUp();
-    assertEquals(2003, ids.of("carol"));
-    assertFalse(ids.isDue());
+    asked.clear();
+    read("carol");
+    assertEquals(List.of(), asked, "each change does not ask for all again");
+    assertEquals(2003, after(Duration.ofMinutes(61), "carol"));
+    logins.put("dave", 2004L);
     ids.lookAnew();
-    assertTrue(ids.isDue());
+    assertEquals(2004, after(Duration.ZERO, "dave"));
   }
 
   @Test
   void aSilentNameServiceIsAskedAgainSoon() {
+    for (int hour = 0; hour < 9; hour++) {
+      after(Duration.ofHours(1), "alice");
+    }
     isSilent = true;
-    lookUp();
+    read("carol");
     assertEquals(2001, ids.of("alice"));
     assertEquals(AccountingRecords.NOBODY, ids.of("carol"));
-    assertFalse(ids.isDue());
-    time.pass(Duration.ofSeconds(61));
-    assertTrue(ids.isDue());
     isSilent = false;
     logins.put("carol", 2003L);
-    lookUp();
-    assertEquals(2003, ids.of("carol"));
-  }
-
-  /** She stayed locked out until a reconfiguration. */
-  @Test
-  void anotherChangeDoesNotMakeItForgetWhomItCouldNotLookUp() {
-    isSilent = true;
-    lookUp();
-    ids.lookUp(ALICE_IS_KNOWN, List.of(), false);
-    time.pass(Duration.ofSeconds(61));
-    assertTrue(ids.isDue());
+    assertEquals(2003, after(Duration.ofSeconds(61), "carol"));
   }
 
   @Test
   void newUsersDoNotPutOffTheLookForThoseWithoutAnId() {
-    lookUp();
+    read("carol");
     time.pass(Duration.ofSeconds(50));
-    logins.put("dave", 2004L);
-    ids.lookUp(ALICE_IS_KNOWN, List.of("dave"), false);
-    time.pass(Duration.ofSeconds(20));
-    assertTrue(ids.isDue());
-  }
-
-  private long aliceAfterAudit() {
-    ids.audit(ALICE_IS_KNOWN);
-    lookUp();
-    return ids.of("alice");
+    read("dave");
+    logins.put("carol", 2003L);
+    assertEquals(2003, after(Duration.ofSeconds(20), "carol"));
   }
 
   /** The next holder of her id had her accounts and her rights. */
   @Test
   void aUserLosesHerIdWhenSomebodyElseHasIt() {
-    assertEquals(2001, aliceAfterAudit(), "not there just now");
-
+    read();
     logins.put("stranger", 2001L);
-    time.pass(Duration.ofMinutes(61));
-
-    assertEquals(AccountingRecords.NOBODY, aliceAfterAudit());
+    assertEquals(AccountingRecords.NOBODY, after(Duration.ofMinutes(61), "alice"));
   }
 
   @Test
   void aNewUserWithHerIdShowsThatAtOnce() {
-    assertEquals(2001, aliceAfterAudit());
-
+    read();
     logins.put("dave", 2001L);
-    ids.lookUp(ALICE_IS_KNOWN, List.of("dave"), false);
-
-    assertEquals(AccountingRecords.NOBODY, aliceAfterAudit());
+    read("dave");
+    assertEquals(AccountingRecords.NOBODY, after(Duration.ZERO, "alice"));
   }
 
   @Test
   void twoLoginsMayShareAnId() {
     logins.putAll(Map.of("alice", 2001L, "second", 2001L));
-    assertEquals(2001, aliceAfterAudit());
+    assertEquals(2001, after(Duration.ZERO, "alice"));
   }
 
+  /** A name service that hung kept records and changes waiting for half a minute each time. */
   @Test
-  void aNewLeaderFindsAnIdThatHasChanged() {
-    logins.put("alice", 2009L);
-    assertEquals(2009, aliceAfterAudit());
-  }
+  void nobodyWhomTheStateHasIsLookedUpOnTheAgentsThread() {
+    read("carol");
+    asked.clear();
+    UserIds ofNewLeader = new UserIds(users, task -> {}, time);
 
-  @Test
-  void anAuditWithoutANameServiceChangesNothing() {
-    isSilent = true;
-    assertEquals(2001, aliceAfterAudit());
+    ofNewLeader.audit(known);
+    ofNewLeader.lookUp(known, List.of("alice", "carol"));
+
+    assertEquals(2001, ofNewLeader.of("alice"));
+    assertEquals(AccountingRecords.NOBODY, ofNewLeader.of("carol"));
+    assertEquals(List.of(), asked);
   }
 }
