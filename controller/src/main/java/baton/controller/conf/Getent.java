@@ -40,8 +40,21 @@ final class Getent {
     return ask(PROGRAM, database, keys, atMost);
   }
 
+  /**
+   * The ids of logins that are numbers, which getent would take for ids. {@code id} tries the name
+   * first and then the id, as Slurm does. It says nothing of those that it does not find.
+   */
+  static List<String[]> askIds(List<String> numbers, Duration atMost) {
+    return run("id", "-u", numbers, atMost, Set.of(0, 1));
+  }
+
   /** The same of another program. */
   static List<String[]> ask(String program, String database, List<String> keys, Duration atMost) {
+    return run(program, database, keys, atMost, ANSWERED);
+  }
+
+  private static List<String[]> run(
+      String program, String database, List<String> keys, Duration atMost, Set<Integer> answered) {
     List<String> command = new ArrayList<>(List.of(program, database));
     command.addAll(keys);
     String asked = program + " " + database + (keys.size() == 1 ? " " + keys.get(0) : "");
@@ -52,7 +65,7 @@ final class Getent {
       throw new NameServiceFailure(asked + " cannot be run: " + e.getMessage(), e);
     }
     try {
-      return entries(asked, process, atMost);
+      return entries(asked, process, atMost, answered);
     } finally {
       // the program may be a script of the site, whose children hold the output open
       process.descendants().forEach(ProcessHandle::destroyForcibly);
@@ -84,7 +97,8 @@ final class Getent {
     }
   }
 
-  private static List<String[]> entries(String asked, Process process, Duration atMost) {
+  private static List<String[]> entries(
+      String asked, Process process, Duration atMost, Set<Integer> answered) {
     long end = System.nanoTime() + atMost.toNanos();
     CompletableFuture<byte[]> output = new CompletableFuture<>();
     // who reads a pipe cannot be interrupted
@@ -99,7 +113,7 @@ final class Getent {
       if (!process.waitFor(end - System.nanoTime(), TimeUnit.NANOSECONDS)) {
         throw new TimeoutException();
       }
-      if (!ANSWERED.contains(process.exitValue())) {
+      if (!answered.contains(process.exitValue())) {
         throw new NameServiceFailure(asked + " failed with exit code " + process.exitValue());
       }
       return new String(text, StandardCharsets.UTF_8)

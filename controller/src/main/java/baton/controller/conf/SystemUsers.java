@@ -24,6 +24,9 @@ public final class SystemUsers implements UserLookup {
   /** Of a directory that takes 100 ms for each. */
   private static final int MOST_NAMES = 200;
 
+  /** Of one that takes half a second. */
+  private static final int MOST_NUMBERS = 50;
+
   private static final Duration TIMEOUT_FOR_MANY = Duration.ofSeconds(30);
 
   @Override
@@ -45,7 +48,10 @@ public final class SystemUsers implements UserLookup {
   @Override
   public Map<String, Long> uids(Collection<String> names) {
     Map<String, Long> ids = new HashMap<>();
-    names.stream().filter(SystemUsers::isNumber).forEach(one -> ids.put(one, Long.parseLong(one)));
+    List<String> numbers = names.stream().filter(SystemUsers::isNumber).distinct().toList();
+    for (int from = 0; from < numbers.size(); from += MOST_NUMBERS) {
+      addNumbers(numbers.subList(from, Math.min(numbers.size(), from + MOST_NUMBERS)), ids);
+    }
     List<String> asked =
         names.stream().filter(name -> !isNumber(name) && Getent.isName(name)).distinct().toList();
     for (int from = 0; from < asked.size(); from += MOST_NAMES) {
@@ -67,6 +73,19 @@ public final class SystemUsers implements UserLookup {
       }
     }
     return ids;
+  }
+
+  /** Student and staff numbers are logins at some sites. */
+  private static void addNumbers(List<String> numbers, Map<String, Long> ids) {
+    List<String[]> told = Getent.askIds(numbers, TIMEOUT_FOR_MANY);
+    if (told.size() == numbers.size()) {
+      for (int i = 0; i < told.size(); i++) {
+        ids.put(numbers.get(i), Long.parseLong(told.get(i)[0]));
+      }
+    } else if (!told.isEmpty()) {
+      // only single questions tell which answer is whose
+      numbers.forEach(one -> addNumbers(List.of(one), ids));
+    }
   }
 
   private static boolean isNumber(String name) {

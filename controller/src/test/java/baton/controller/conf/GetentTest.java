@@ -8,6 +8,7 @@ import baton.protocol.program.TestProgram;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -73,6 +74,12 @@ final class GetentTest {
   @Timeout(300)
   void aServiceThatSaysTooMuchIsGivenUp() {
     assertThrows(NameServiceFailure.class, () -> ask("exec cat /dev/zero", LONG));
+  }
+
+  /** A login 20008 was taken for the uid 20008, whose holder got its accounts and rights. */
+  @Test
+  void aNumberIsLookedUpAndNotTakenForAnId() {
+    assertEquals(Map.of("0", 0L), new SystemUsers().uids(List.of("3999999998", "0")));
   }
 
   @Test

@@ -116,6 +116,7 @@ final class ListReader {
       return false;
     }
     Taken taken = unread.takeNamed();
+    ids.changed(log.state().accounting(), taken.named().users());
     ChangedRecords asked = taken.named().plus(ChangedRecords.ofUsers(late));
     if (full != null) {
       full.overtake(asked);

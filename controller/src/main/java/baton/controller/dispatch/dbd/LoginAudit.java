@@ -56,6 +56,12 @@ final class LoginAudit {
     }
   }
 
+  /** Those without an id are looked at now: an administrator has just named one of them. */
+  void requestMissing() {
+    againNanos = SOONEST_NANOS;
+    missingNanos = time.monotonicNanos() - againNanos;
+  }
+
   boolean isRunning() {
     return running != null;
   }

@@ -44,6 +44,15 @@ final class UserIds {
     corrections.putAll(audit.poll(() -> idsOf(known)));
   }
 
+  /** sacctmgr has changed these users. One who had no login may have just got it. */
+  void changed(Accounting known, Set<String> names) {
+    if (names.stream()
+        .flatMap(name -> known.users().get(name).stream())
+        .anyMatch(one -> one.userId().value() == AccountingRecords.NOBODY)) {
+      audit.requestMissing();
+    }
+  }
+
   boolean isAuditing() {
     return audit.isRunning();
   }

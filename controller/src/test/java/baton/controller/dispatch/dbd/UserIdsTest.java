@@ -18,6 +18,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.OptionalLong;
+import java.util.Set;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 
@@ -96,6 +97,14 @@ final class UserIdsTest {
     logins.put("dave", 2004L);
     ids.lookAnew();
     assertEquals(2004, after(Duration.ZERO, "dave"));
+  }
+
+  @Test
+  void whoIsNamedByAChangeIsLookedUpAgain() {
+    read("carol");
+    logins.put("carol", 2003L);
+    ids.changed(known, Set.of("carol"));
+    assertEquals(2003, after(Duration.ZERO, "carol"));
   }
 
   @Test
