@@ -82,8 +82,8 @@ public final class SystemUsers implements UserLookup {
       for (int i = 0; i < told.size(); i++) {
         ids.put(numbers.get(i), Long.parseLong(told.get(i)[0]));
       }
-    } else if (!told.isEmpty()) {
-      // only single questions tell which answer is whose
+    } else if (numbers.size() > 1) {
+      // only single questions tell which answer is whose; before coreutils 8.31, id takes no more
       numbers.forEach(one -> addNumbers(List.of(one), ids));
     }
   }

@@ -5,22 +5,21 @@ import baton.controller.apply.change.Change;
 import baton.controller.apply.change.Reply;
 import baton.controller.apply.change.ReservationRule;
 import baton.controller.command.AccountingChanged;
-import baton.controller.lifecycle.accounting.AccountingRecords;
 import baton.controller.lifecycle.job.JobLifecycle;
 import baton.controller.lifecycle.reservation.AllowedNames;
 import baton.controller.model.Accounting;
 import baton.controller.model.Association;
 import baton.controller.model.Job;
+import baton.controller.model.PartitionName;
 import baton.controller.model.RemoteLicense;
 import baton.controller.model.Reservation;
 import baton.controller.model.accounting.AssociationId;
-import baton.protocol.type.Uid;
 import java.util.List;
-import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.BiFunction;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
 
 /** What slurmdbd keeps, as the cluster goes by it. */
 public final class AccountingLists {
@@ -93,13 +92,18 @@ public final class AccountingLists {
     return Reply.ACCEPTED;
   }
 
-  /** Ids that name another association now, as after a database was set up anew. */
+  /**
+   * Ids that name another association now, as after a database was set up anew. Another user alone
+   * may be a rename, which keeps all; it is none if the earlier user's association has another id.
+   */
   private static Set<AssociationId> reusedIds(Change change, AccountingChanged command) {
     Set<AssociationId> reused = new TreeSet<>();
     if (change.follows(AccountingRule.REUSED_IDS_ARE_OTHER_ASSOCIATIONS)) {
+      Set<Owner> told = command.associations().stream().map(Owner::of).collect(Collectors.toSet());
       for (Association next : command.associations()) {
-        Association old = change.accounting().associations().get(next.id()).orElse(null);
-        if (old != null && isAnother(old, next)) {
+        Owner old = change.accounting().associations().get(next.id()).map(Owner::of).orElse(null);
+        Owner now = Owner.of(next);
+        if (old != null && !old.equals(now) && (told.contains(old) || !old.mayBeRenamedTo(now))) {
           reused.add(next.id());
         }
       }
@@ -107,18 +111,17 @@ public final class AccountingLists {
     return reused;
   }
 
-  /** A user who was renamed has the id that he had, or none yet. */
-  private static boolean isAnother(Association old, Association next) {
-    Uid nobody = Uid.of(AccountingRecords.NOBODY);
-    boolean isOtherUser =
-        !Objects.equals(old.user(), next.user())
-            && !old.userId().equals(next.userId())
-            && !old.userId().equals(nobody)
-            && !next.userId().equals(nobody);
-    return isOtherUser
-        || (old.user() == null) != (next.user() == null)
-        || !Objects.equals(old.account(), next.account())
-        || !Objects.equals(old.partition(), next.partition());
+  /** What no two associations of a cluster share. That of an account has no user. */
+  private record Owner(String account, String user, PartitionName partition) {
+    static Owner of(Association one) {
+      return new Owner(one.account(), one.user(), one.partition());
+    }
+
+    boolean mayBeRenamedTo(Owner next) {
+      return user != null
+          && next.user != null
+          && equals(new Owner(next.account, user, next.partition));
+    }
   }
 
   /** Jobs of these ids count for their users' associations, or for none until there is one. */

@@ -168,6 +168,7 @@ public final class DbdAgent implements Agent {
       read();
       if (lists.isDatabaseEmpty()) {
         // its numbers for new records would name other jobs' records in the right database
+        endIfFull(state);
         return 0;
       }
       // slurmdbd may ask for all reservations and jobs then, whose records name associations

@@ -490,12 +490,22 @@ class StartLimitsTest {
     JobId id = cluster.accepted(Fixture.batch());
     AccountingChanged.Builder changed = AccountingChanged.builder().time(cluster.now());
 
-    cluster.apply(changed.associations(List.of(hers.toBuilder().user("renamed").build())).build());
-    assertEquals(hers.id(), cluster.job(id).associationId());
-
     Association his = hers.toBuilder().user("carol").userId(Uid.of(2003)).build();
     Association anew = hers.toBuilder().id(AssociationId.of(9)).maxJobs(0).build();
     cluster.apply(changed.associations(List.of(his, anew)).build());
     assertEquals(anew.id(), cluster.job(id).associationId());
+  }
+
+  /** She gets another login, and is renamed so that she keeps her history. */
+  @Test
+  void aRenamedUsersJobsKeepTheirAssociation() {
+    Association hers = cluster.state().accounting().associations().require(LimitedCluster.ALICE);
+    JobId id = cluster.accepted(Fixture.batch());
+    Association renamed = hers.toBuilder().user("carol").userId(Uid.of(2003)).build();
+
+    cluster.apply(
+        AccountingChanged.builder().time(cluster.now()).associations(List.of(renamed)).build());
+
+    assertEquals(hers.id(), cluster.job(id).associationId());
   }
 }
