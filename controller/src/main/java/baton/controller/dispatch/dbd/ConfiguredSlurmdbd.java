@@ -13,6 +13,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.StringJoiner;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -109,6 +110,14 @@ public final class ConfiguredSlurmdbd implements Slurmdbd {
     } catch (IOException failed) {
       throw new IOException(host + ":" + port + ": " + failed.getMessage(), failed);
     }
+  }
+
+  /** The settings that say where slurmdbd is. */
+  static List<String> addressIn(ClusterConfig config) {
+    return Stream.of(
+            "AccountingStorageHost", "AccountingStorageBackupHost", "AccountingStoragePort")
+        .map(key -> setting(config, key, ""))
+        .toList();
   }
 
   private static String setting(ClusterConfig config, String key, String usual) {

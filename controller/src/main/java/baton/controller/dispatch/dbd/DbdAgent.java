@@ -76,6 +76,7 @@ public final class DbdAgent implements Agent {
   private final Runnable stop;
   private final Quarantine quarantine;
   private DbdSession session;
+  private List<String> address;
   private DbdSender sender;
   private SessionWatch watch;
   private DbdClusterTres told;
@@ -156,6 +157,11 @@ public final class DbdAgent implements Agent {
     if (awaitsProof) {
       return 0;
     }
+    if (session != null && !address.equals(ConfiguredSlurmdbd.addressIn(state.config()))) {
+      LOG.info("slurm.conf names another slurmdbd");
+      disconnect();
+      tried = false;
+    }
     try {
       if (session == null) {
         return connect(state) ? 1 : 0;
@@ -228,6 +234,7 @@ public final class DbdAgent implements Agent {
     }
     tried = true;
     triedNanos = now;
+    address = ConfiguredSlurmdbd.addressIn(state.config());
     session = slurmdbd.connect();
     connected = true;
     sender = new DbdSender(session, log, this::commit, refusedScripts, time, quarantine);

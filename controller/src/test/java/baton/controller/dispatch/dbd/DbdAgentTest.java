@@ -356,16 +356,38 @@ class DbdAgentTest {
     assertEquals(1, timesTold(MessageType.DBD_JOB_HEAVY));
   }
 
-  private void storeScripts() {
+  /** While the old one ran on, it got all records, and changes in the new one were not heard of. */
+  @ParameterizedTest
+  @CsvSource({
+    "AccountingStorageHost, db2, 1",
+    "AccountingStoragePort, 7031, 1",
+    "AccountingStorageBackupHost, db2, 1",
+    "AccountingStoreFlags, job_comment, 0"
+  })
+  void registersAgainWhenSlurmdbdHasMoved(String key, String value, int registrations) {
+    settle();
+    slurmdbd.told.clear();
+
+    set(key, value);
+    work();
+
+    assertEquals(registrations, timesTold(MessageType.DBD_REGISTER_CTLD));
+  }
+
+  private void set(String key, String value) {
     ClusterConfig config = log.state().config();
-    Parameter stores = Parameter.builder().name("AccountingStoreFlags").value("job_script").build();
+    Parameter more = Parameter.builder().name(key).value(value).build();
     List<Parameter> parameters =
-        Stream.concat(config.parameters().stream(), Stream.of(stores)).toList();
+        Stream.concat(config.parameters().stream(), Stream.of(more)).toList();
     log.apply(
         Configure.builder()
             .time(time.now())
             .config(config.toBuilder().parameters(parameters).build())
             .build());
+  }
+
+  private void storeScripts() {
+    set("AccountingStoreFlags", "job_script");
     log.put(Fixture.batch().build().script(), JobText.ofScript("#!/bin/sh\n"));
     work();
   }
