@@ -5,21 +5,18 @@ import baton.controller.apply.change.Change;
 import baton.controller.apply.change.Reply;
 import baton.controller.apply.change.ReservationRule;
 import baton.controller.command.AccountingChanged;
+import baton.controller.lifecycle.accounting.AccountingRecords;
 import baton.controller.lifecycle.job.JobLifecycle;
 import baton.controller.lifecycle.reservation.AllowedNames;
 import baton.controller.model.Accounting;
 import baton.controller.model.Association;
 import baton.controller.model.Job;
-import baton.controller.model.PartitionName;
 import baton.controller.model.RemoteLicense;
 import baton.controller.model.Reservation;
 import baton.controller.model.accounting.AssociationId;
 import java.util.List;
-import java.util.Set;
-import java.util.TreeSet;
 import java.util.function.BiFunction;
 import java.util.function.Predicate;
-import java.util.stream.Collectors;
 
 /** What slurmdbd keeps, as the cluster goes by it. */
 public final class AccountingLists {
@@ -55,10 +52,6 @@ public final class AccountingLists {
     next = each(change, "wckey", command.removedWckeys(), next, Accounting::without);
     next = each(change, "QOS", command.qos(), next, Accounting::with);
     next = each(change, "user", command.users(), next, Accounting::with);
-    Set<AssociationId> reused = reusedIds(change, command);
-    for (AssociationId id : reused) {
-      UsageCount.leaveToParent(change, id, next);
-    }
     boolean checked = change.follows(AccountingRule.NO_ACCOUNT_IS_ABOVE_ITSELF);
     next =
         each(
@@ -69,7 +62,6 @@ public final class AccountingLists {
             (all, one) -> checked ? withoutCircle(all, one) : all.with(one));
     next = each(change, "wckey", command.wckeys(), next, Accounting::with);
     change.put(next);
-    detach(change, reused);
     if (!command.associations().isEmpty()) {
       find(change);
       change.attempt("ranking by usage", change, all -> "associations", UsageCount::rank);
@@ -90,60 +82,6 @@ public final class AccountingLists {
       change.put(change.facts().toBuilder().clusterNumber(command.clusterNumber()));
     }
     return Reply.ACCEPTED;
-  }
-
-  /**
-   * Ids that name another association now, as after a database was set up anew. Another user alone
-   * may be a rename, which keeps all; it is none if the earlier user's association has another id.
-   */
-  private static Set<AssociationId> reusedIds(Change change, AccountingChanged command) {
-    Set<AssociationId> reused = new TreeSet<>();
-    if (change.follows(AccountingRule.REUSED_IDS_ARE_OTHER_ASSOCIATIONS)) {
-      Set<Owner> told = command.associations().stream().map(Owner::of).collect(Collectors.toSet());
-      for (Association next : command.associations()) {
-        Owner old = change.accounting().associations().get(next.id()).map(Owner::of).orElse(null);
-        Owner now = Owner.of(next);
-        if (old != null && !old.equals(now) && (told.contains(old) || !old.mayBeRenamedTo(now))) {
-          reused.add(next.id());
-        }
-      }
-    }
-    return reused;
-  }
-
-  /** What no two associations of a cluster share. That of an account has no user. */
-  private record Owner(String account, String user, PartitionName partition) {
-    static Owner of(Association one) {
-      return new Owner(one.account(), one.user(), one.partition());
-    }
-
-    boolean mayBeRenamedTo(Owner next) {
-      return user != null
-          && next.user != null
-          && equals(new Owner(next.account, user, next.partition));
-    }
-  }
-
-  /** Jobs of these ids count for their users' associations, or for none until there is one. */
-  private static void detach(Change change, Set<AssociationId> reused) {
-    if (reused.isEmpty()) {
-      return;
-    }
-    Accounting accounting = change.accounting();
-    change.each(
-        "finding the association of job",
-        List.copyOf(change.jobs().values()),
-        Job::id,
-        job -> {
-          if (!JobLifecycle.isFinished(job) && reused.contains(job.associationId())) {
-            AssociationId own =
-                accounting
-                    .association(job.request().userId(), job.request().account(), job.partition())
-                    .map(Association::id)
-                    .orElse(AssociationId.NONE);
-            change.put(job.toBuilder().associationId(own));
-          }
-        });
   }
 
   /** A reservation that was for this QOS alone is then for none. */
@@ -213,11 +151,40 @@ public final class AccountingLists {
   /** Jobs whose association was gone count for the new one that their user has there. */
   private static void find(Change change) {
     Accounting accounting = change.accounting();
+    if (change.follows(AccountingRule.WAITING_JOBS_LEAVE_OTHERS_ASSOCIATIONS)) {
+      change.each(
+          "checking the association of job",
+          List.copyOf(change.jobs().values()),
+          Job::id,
+          job -> {
+            if (JobLifecycle.isPending(job) && countsForAnother(accounting, job)) {
+              change.put(job.toBuilder().associationId(AssociationId.NONE));
+            }
+          });
+    }
     find(
         change,
         job ->
             JobLifecycle.isPending(job)
                 && !accounting.associations().contains(job.associationId()));
+  }
+
+  /**
+   * True after its user was renamed to another login, or a database that was set up anew has given
+   * the id to somebody else. A user without a login proves nothing.
+   *
+   * <p>Source of the behaviour: 22.05-26.05 src/slurmctld/acct_policy.c.
+   */
+  private static boolean countsForAnother(Accounting accounting, Job job) {
+    Association counted = accounting.associations().get(job.associationId()).orElse(null);
+    if (counted == null) {
+      return false;
+    }
+    String account = job.request().account();
+    return counted.user() == null
+        || (counted.userId().value() != AccountingRecords.NOBODY
+            && !counted.userId().equals(job.request().userId()))
+        || (account != null && !account.isEmpty() && !account.equalsIgnoreCase(counted.account()));
   }
 
   /** Jobs that ran before accounting was switched on count for their users' associations. */

@@ -127,8 +127,8 @@ public enum AccountingRule implements Rule {
   /** A job that runs when accounting is switched on gets its user's association; it had none. */
   JOBS_FROM_BEFORE_ACCOUNTING_ARE_BOOKED(Format.V5),
 
-  /** An id that names another user or account now takes neither jobs nor usage along. */
-  REUSED_IDS_ARE_OTHER_ASSOCIATIONS(Format.V5);
+  /** A waiting job whose association is another user's or account's now looks for its own. */
+  WAITING_JOBS_LEAVE_OTHERS_ASSOCIATIONS(Format.V5);
 
   private final Format since;
 

@@ -26,8 +26,11 @@ public final class ConfiguredSlurmdbd implements Slurmdbd {
   private final Supplier<ClusterConfig> config;
   private final Authenticator authenticator;
 
-  /** Tried first: each reading connects anew, and must not wait for a primary that is down. */
-  private volatile String answered;
+  /**
+   * The settings under which the backup answered last; null if the primary did. It is tried first
+   * then: each reading connects anew, and must not wait for a primary that is down.
+   */
+  private volatile List<String> backupAnswered;
 
   public ConfiguredSlurmdbd(Supplier<ClusterConfig> config, Authenticator authenticator) {
     this.config = config;
@@ -70,13 +73,15 @@ public final class ConfiguredSlurmdbd implements Slurmdbd {
     String primary = setting(now, "AccountingStorageHost", "localhost");
     String backup = setting(now, "AccountingStorageBackupHost", "");
     for (String host :
-        backup.equals(answered) ? List.of(backup, primary) : List.of(primary, backup)) {
+        addressIn(now).equals(backupAnswered)
+            ? List.of(backup, primary)
+            : List.of(primary, backup)) {
       if (host.isEmpty()) {
         continue;
       }
       try {
         DbdSession session = open(now, host);
-        answered = host;
+        backupAnswered = host.equals(backup) ? addressIn(now) : null;
         return session;
       } catch (IOException failed) {
         failures.add(failed.getMessage());

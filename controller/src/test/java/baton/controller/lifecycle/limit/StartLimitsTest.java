@@ -496,16 +496,23 @@ class StartLimitsTest {
     assertEquals(anew.id(), cluster.job(id).associationId());
   }
 
-  /** She gets another login, and is renamed so that she keeps her history. */
+  /** As with slurmctld, the association goes with the new name, and her job waits for another. */
   @Test
-  void aRenamedUsersJobsKeepTheirAssociation() {
+  void aWaitingJobLeavesAnAssociationThatWasRenamedToAnotherLogin() {
     Association hers = cluster.state().accounting().associations().require(LimitedCluster.ALICE);
     JobId id = cluster.accepted(Fixture.batch());
-    Association renamed = hers.toBuilder().user("carol").userId(Uid.of(2003)).build();
+    AccountingChanged.Builder changed = AccountingChanged.builder().time(cluster.now());
 
-    cluster.apply(
-        AccountingChanged.builder().time(cluster.now()).associations(List.of(renamed)).build());
+    Association renamed = hers.toBuilder().user("alicia").build();
+    cluster.apply(changed.associations(List.of(renamed)).build());
+    assertEquals(hers.id(), cluster.job(id).associationId(), "the same login");
 
-    assertEquals(hers.id(), cluster.job(id).associationId());
+    Association his = hers.toBuilder().user("carol").userId(Uid.of(2003)).build();
+    cluster.apply(changed.associations(List.of(his)).build());
+    assertEquals(AssociationId.NONE, cluster.job(id).associationId());
+
+    Association anew = hers.toBuilder().id(AssociationId.of(9)).build();
+    cluster.apply(changed.associations(List.of(anew)).build());
+    assertEquals(anew.id(), cluster.job(id).associationId());
   }
 }
