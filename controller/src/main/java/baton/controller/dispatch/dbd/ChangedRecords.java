@@ -54,7 +54,7 @@ record ChangedRecords(
     };
   }
 
-  private static boolean renames(AccountingUpdate told) {
+  static boolean renames(AccountingUpdate told) {
     return each(told.users()).stream()
         .anyMatch(one -> one.present() && one.detail().oldName() != null);
   }

@@ -53,7 +53,11 @@ final class LateCoordinators {
    * @param changed what it names; empty if anything may have changed
    */
   synchronized void pushed(AccountingUpdate told, Optional<ChangedRecords> changed) {
-    if (told.type() == COORDINATOR_ADDED || told.type() == COORDINATOR_REMOVED) {
+    if (ChangedRecords.renames(told)) {
+      // the cache has his accounts under his old name until then
+      named.addAll(ChangedRecords.names(told));
+      begin();
+    } else if (told.type() == COORDINATOR_ADDED || told.type() == COORDINATOR_REMOVED) {
       named.addAll(ChangedRecords.names(told));
       begin();
     } else if (changed.isEmpty() || !changed.get().accounts().isEmpty()) {

@@ -829,6 +829,25 @@ class DbdAgentTest {
     assertEquals(List.of("lab", "bench"), coordinated(), "nothing was pushed");
   }
 
+  @Test
+  void aRenamedCoordinatorKeepsHisAccounts() {
+    slurmdbd.associations.add(AssociationRecord.builder().id(1).account("root").build());
+    UserDetail before = coordinator("lab").detail().toBuilder().name("alcie").build();
+    slurmdbd.users.add(UserRecord.builder().detail(before).build());
+    settle();
+    slurmdbd.users.set(0, coordinator());
+    UserDetail renamed = UserDetail.builder().name("alice").oldName("alcie").build();
+    push(
+        AccountingUpdate.builder()
+            .type(4)
+            .users(List.of(UserRecord.builder().detail(renamed).build())));
+
+    slurmdbd.users.set(0, coordinator("lab"));
+    settle();
+
+    assertEquals(List.of("lab"), coordinated());
+  }
+
   private void push(AccountingUpdate.Builder change) {
     CompletableFuture<Void> answered =
         agent.listsChanged(List.of(change.build())).toCompletableFuture();
