@@ -77,6 +77,7 @@ public final class DbdAgent implements Agent {
   private final Quarantine quarantine;
   private DbdSession session;
   private List<String> address;
+  private ClusterConfig readWith;
   private DbdSender sender;
   private SessionWatch watch;
   private DbdClusterTres told;
@@ -271,6 +272,11 @@ public final class DbdAgent implements Agent {
   }
 
   private void read() throws IOException {
+    ClusterConfig config = log.state().config();
+    if (!config.equals(readWith)) {
+      lists.readAgain(); // it may name other TRES
+    }
+    readWith = config;
     attempt(
         READING,
         () -> {

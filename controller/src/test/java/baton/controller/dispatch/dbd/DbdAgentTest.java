@@ -374,6 +374,18 @@ class DbdAgentTest {
     assertEquals(registrations, timesTold(MessageType.DBD_REGISTER_CTLD));
   }
 
+  /** It was added only after the next change by sacctmgr, and records lacked it until then. */
+  @Test
+  void aTresIsAddedWhenSlurmConfNamesIt() {
+    settle();
+    slurmdbd.told.clear();
+
+    set("AccountingStorageTRES", "license/matlab");
+    work();
+
+    assertEquals(1, timesTold(MessageType.DBD_ADD_TRES));
+  }
+
   private void set(String key, String value) {
     ClusterConfig config = log.state().config();
     Parameter more = Parameter.builder().name(key).value(value).build();
