@@ -4,12 +4,14 @@ import baton.controller.command.AccountingChanged;
 import baton.controller.dispatch.dbd.DbdQueries.Listed;
 import baton.controller.fault.Quarantine;
 import baton.controller.lifecycle.accounting.AccountingRecords;
+import baton.controller.lifecycle.accounting.ClusterRecords;
 import baton.controller.model.Accounting;
 import baton.controller.model.AccountingUser;
 import baton.controller.model.Association;
 import baton.controller.model.ClusterState;
 import baton.controller.model.Qos;
 import baton.controller.model.RemoteLicense;
+import baton.controller.model.TresKind;
 import baton.controller.model.Wckey;
 import baton.controller.model.accounting.AssociationId;
 import baton.controller.model.accounting.QosId;
@@ -57,7 +59,7 @@ final class AccountingLists {
       throws IOException {
     Accounting known = state.accounting();
     List<AccountingChanged> changes =
-        new ArrayList<>(AccountingDifference.between(known, kept(known, all, changed), now));
+        new ArrayList<>(AccountingDifference.between(known, kept(state, all, changed), now));
     List<RemoteLicense> licenses = queries.licenses();
     List<RemoteLicense> before =
         state.facts().remoteLicenses().stream()
@@ -73,8 +75,9 @@ final class AccountingLists {
     return changes;
   }
 
-  private Accounting kept(Accounting known, Optional<Listed> all, ChangedRecords changed)
+  private Accounting kept(ClusterState state, Optional<Listed> all, ChangedRecords changed)
       throws IOException {
+    Accounting known = state.accounting();
     Accounting before = known;
     if (all.isPresent()) {
       ids.lookUp(known, all.get().userNames());
@@ -87,7 +90,8 @@ final class AccountingLists {
     ChangedRecords asked = changed.withSubaccounts(before);
     Listed named = queries.named(asked);
     ids.lookUp(before, named.userNames());
-    Accounting kept = withQos(unchanged(before, asked).withTres(queries.tres()), known);
+    List<TresKind> tres = ClusterRecords.counted(state, queries.tres());
+    Accounting kept = withQos(unchanged(before, asked).withTres(tres), known);
     kept = with(kept, named, known);
     kept = withoutOrphans(kept, named, before);
     Removals.confirm(queries, known, kept);

@@ -96,6 +96,18 @@ public final class ClusterRecords {
     return missing;
   }
 
+  /**
+   * Those of slurmdbd's resources that this cluster counts. slurmdbd also lists those of other
+   * clusters, and those that slurm.conf named earlier.
+   */
+  public static List<TresKind> counted(ClusterState state, List<TresKind> known) {
+    Set<String> named = counted(state);
+    named.addAll(TresId.BASIC);
+    return known.stream()
+        .filter(kind -> named.contains(OtherTres.name(kind).toLowerCase(Locale.ROOT)))
+        .toList();
+  }
+
   /** What AccountingStorageTRES names, in lower case; with GPUs, their memory and how busy. */
   public static Set<String> counted(ClusterState state) {
     String set = Settings.value(state.config(), "AccountingStorageTRES").toLowerCase(Locale.ROOT);

@@ -235,7 +235,14 @@ final class TresLimits {
   }
 
   private JobReason under(TresAmounts least) {
-    return reason(Kind.LEAST, least, (id, limit) -> asked.of(id) < limit, QOS_LEAST);
+    return reason(
+        Kind.LEAST, least, (id, limit) -> asked.of(id) < limit && isCounted(id), QOS_LEAST);
+  }
+
+  /** No job has any of a resource that is not counted. Before format 5 all of slurmdbd's were. */
+  private boolean isCounted(long id) {
+    return !books.state().facts().format().atLeast(Format.V5)
+        || accounting.tres().stream().anyMatch(kind -> kind.id() == id);
   }
 
   private JobReason reason(

@@ -32,6 +32,7 @@ import baton.controller.model.NodeName;
 import baton.controller.model.NodeRegistration;
 import baton.controller.model.Parameter;
 import baton.controller.model.Qos;
+import baton.controller.model.TresKind;
 import baton.controller.model.accounting.AssociationId;
 import baton.controller.model.accounting.DbdMessageId;
 import baton.controller.model.accounting.QosId;
@@ -44,6 +45,7 @@ import baton.protocol.message.DbdJobHeavy;
 import baton.protocol.message.DbdJobStart;
 import baton.protocol.message.DbdStepStart;
 import baton.protocol.message.MessageType;
+import baton.protocol.message.TresRecord;
 import baton.protocol.message.UserDetail;
 import baton.protocol.message.UserRecord;
 import baton.protocol.net.frame.Message;
@@ -384,6 +386,27 @@ class DbdAgentTest {
     work();
 
     assertEquals(1, timesTold(MessageType.DBD_ADD_TRES));
+  }
+
+  /** Limits on a resource of another cluster, or of an earlier slurm.conf, held jobs back. */
+  @Test
+  void onlyWhatSlurmConfNamesIsCounted() {
+    slurmdbd.tres =
+        List.of(
+            TresRecord.builder().id(1).type("cpu").build(),
+            TresRecord.builder().id(1001).type("gres").name("gpu").build(),
+            TresRecord.builder().id(1002).type("license").name("matlab").build());
+    set("AccountingStorageTRES", "License/Matlab");
+    settle();
+    assertEquals(List.of(1L, 1002L), countedTres());
+
+    configure();
+    work();
+    assertEquals(List.of(1L), countedTres());
+  }
+
+  private List<Long> countedTres() {
+    return log.state().accounting().tres().stream().map(TresKind::id).toList();
   }
 
   private void set(String key, String value) {

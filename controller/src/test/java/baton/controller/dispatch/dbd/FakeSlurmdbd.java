@@ -15,6 +15,7 @@ import baton.protocol.message.DbdWckeyList;
 import baton.protocol.message.MessageType;
 import baton.protocol.message.OptionalAssociationCondition;
 import baton.protocol.message.PersistReturnCode;
+import baton.protocol.message.TresRecord;
 import baton.protocol.message.UserRecord;
 import baton.protocol.net.frame.Message;
 import baton.protocol.net.frame.PersistentMessage;
@@ -45,6 +46,7 @@ public final class FakeSlurmdbd implements Slurmdbd {
   /** What happens while associations are listed. */
   Runnable whileListing = () -> {};
 
+  List<TresRecord> tres = List.of();
   final List<UserRecord> users = new ArrayList<>();
   DbdJobList jobs = DbdJobList.builder().jobs(List.of()).build();
   boolean isAway;
@@ -142,7 +144,7 @@ public final class FakeSlurmdbd implements Slurmdbd {
       }
       return switch (message.type()) {
         case DBD_GET_TRES ->
-            new Message(MessageType.DBD_GOT_TRES, DbdTresList.builder().tres(List.of()).build());
+            new Message(MessageType.DBD_GOT_TRES, DbdTresList.builder().tres(tres).build());
         case DBD_GET_QOS ->
             new Message(MessageType.DBD_GOT_QOS, DbdQosList.builder().qos(List.of()).build());
         case DBD_GET_USERS ->

@@ -103,6 +103,12 @@ final class LimitsAndPlacesTest {
   }
 
   @Test
+  void aMinimumOfWhatIsNotCountedHoldsNobody() {
+    limited.qos(qos -> qos.minTresPerJob(TresAmounts.of("1009=1")));
+    assertEquals(JobState.RUNNING, sbatch(job()).state());
+  }
+
+  @Test
   void tasksSpreadOverTheLeastNodes() {
     limited.qos(qos -> qos.minTresPerJob(TresAmounts.of("4=2")));
     assertEquals(JobState.RUNNING, sbatch(job().taskCount(8).minCpus(8)).state());
