@@ -12,6 +12,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import baton.controller.apply.change.Reply;
 import baton.controller.apply.reservation.NameList;
 import baton.controller.apply.reservation.ReservationTimes;
+import baton.controller.command.AccountingChanged;
 import baton.controller.command.DeleteReservation;
 import baton.controller.command.JobChanges;
 import baton.controller.command.Occurrence;
@@ -20,6 +21,7 @@ import baton.controller.command.ReservationChanges;
 import baton.controller.command.TimePassed;
 import baton.controller.command.UpdateReservation;
 import baton.controller.lifecycle.reservation.Reservations;
+import baton.controller.model.Association;
 import baton.controller.model.ClusterState;
 import baton.controller.model.Format;
 import baton.controller.model.Job;
@@ -28,6 +30,7 @@ import baton.controller.model.JobState;
 import baton.controller.model.NodeName;
 import baton.controller.model.Parameter;
 import baton.controller.model.Reservation;
+import baton.controller.model.accounting.AssociationId;
 import baton.controller.model.flag.ReservationFlag;
 import baton.protocol.error.SlurmError;
 import baton.protocol.type.JobId;
@@ -424,5 +427,24 @@ class ReservationTest {
   void whatIsNoFeatureOfNodesReservesNone(String features) {
     Reply reply = make(wish("hers", null).nodeCount(1).features(features));
     assertEquals(SlurmError.ESLURM_INVALID_FEATURE, error(reply));
+  }
+
+  @Test
+  void itTakesTheNewNameOfAUserWhoseJobsWaitForIt() {
+    fixture.configure(config -> config.release("24.11"));
+    made(wish("hers", "n1"));
+    JobId waits = job("hers", 10);
+    Association renamed =
+        Association.builder()
+            .id(AssociationId.of(2))
+            .account("lab")
+            .user("alicia")
+            .userId(Fixture.ALICE.uid())
+            .build();
+    fixture.apply(
+        AccountingChanged.builder().time(fixture.now()).associations(List.of(renamed)).build());
+
+    assertEquals(Reply.ACCEPTED, update(ReservationChanges.builder().users("alicia")));
+    assertEquals(JobState.RUNNING, scheduled(waits).state());
   }
 }

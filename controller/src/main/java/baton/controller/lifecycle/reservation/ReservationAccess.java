@@ -117,8 +117,23 @@ public final class ReservationAccess {
         ? !Reservations.has(reservation, ReservationFlag.FLOATING)
         : Reservations.isOpenTo(
             asCompared(state, reservation),
-            request,
+            withListedName(state, reservation, request),
             asCompared(state, accounts(state, reservation, request)));
+  }
+
+  /** A job keeps the name that its owner had then; after a rename slurmdbd has the new one. */
+  private static JobRequest withListedName(
+      ClusterState state, Reservation reservation, JobRequest request) {
+    if (reservation.users() == null || !state.facts().format().atLeast(Format.V5)) {
+      return request;
+    }
+    for (Association own : state.accounting().of(request.userId())) {
+      if (!own.user().equals(request.userName())
+          && names(reservation.users()).contains(own.user())) {
+        return request.toBuilder().userName(own.user()).build();
+      }
+    }
+    return request;
   }
 
   /** Where associations are enforced, names stand for slurmdbd's accounts, in any case. */
