@@ -6,4 +6,4 @@ RUN apt-get update \
 USER prometheus
 HEALTHCHECK --interval=5s --timeout=3s CMD ["promtool", "query", "instant", "http://127.0.0.1:9090", "up"]
 ENTRYPOINT ["prometheus", "--config.file=/config/prometheus.yml", "--storage.tsdb.path=/var/lib/prometheus", \
-  "--web.console.templates=/config/consoles", "--web.console.libraries=/usr/share/prometheus/console_libraries"]
+  "--web.console.templates=/config/consoles"]

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import java.io.File;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterAll;
@@ -14,7 +15,10 @@ import org.junit.jupiter.api.Test;
 import org.testcontainers.containers.Container.ExecResult;
 import org.testcontainers.containers.ContainerState;
 import org.testcontainers.containers.DockerComposeContainer;
+import org.testcontainers.containers.GenericContainer;
 import org.testcontainers.containers.wait.strategy.Wait;
+import org.testcontainers.images.builder.ImageFromDockerfile;
+import org.testcontainers.utility.MountableFile;
 
 /** The trial in containers, as README.md tells it to people. */
 final class MigrationIT {
@@ -58,6 +62,30 @@ final class MigrationIT {
       System.out.println(phases.getStdout());
       assertEquals(0, phases.getExitCode(), () -> phases.getStdout() + phases.getStderr());
       assertKeyIsMungedsAlone(trial.getContainerByServiceName(CONTROLLER).orElseThrow());
+      assertPrometheusShowsTheController(runner);
+    }
+  }
+
+  /** The profile monitoring, but on the trial's network alone: the host's port may be taken. */
+  private static void assertPrometheusShowsTheController(ContainerState runner)
+      throws IOException, InterruptedException {
+    ImageFromDockerfile image =
+        new ImageFromDockerfile().withFileFromPath(".", Path.of("prometheus"));
+    try (GenericContainer<?> prometheus = new GenericContainer<>(image)) {
+      prometheus.withNetworkMode("container:" + runner.getContainerId());
+      prometheus.withCopyFileToContainer(MountableFile.forHostPath("config"), "/config");
+      prometheus.waitingFor(Wait.forLogMessage(".*Server is ready.*", 1));
+      prometheus.start();
+      String page =
+          "exec 3<>/dev/tcp/127.0.0.1/9090; printf 'GET /consoles/baton.html HTTP/1.0\\r\\n\\r\\n' >&3; tr -d ' \\n' <&3";
+      String row = "<td>baton-controller:8080</td><td>yes</td><td>yes</td>(<td>[0-9][^<]*</td>){2}";
+      ExecResult shown =
+          runner.execInContainer(
+              "bash",
+              "-c",
+              "for i in {1..120}; do (%s) | grep -E '%s' && exit; sleep 1; done; %1$s; exit 1"
+                  .formatted(page, row));
+      assertEquals(0, shown.getExitCode(), shown::getStdout);
     }
   }
 
