@@ -1,6 +1,7 @@
 package baton.dist;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
@@ -92,6 +93,35 @@ final class DocumentationTest {
       assertTrue(steps.size() > 2 && steps.size() < 10, walk);
       steps.forEach(step -> assertTrue(files.contains(step + ".java"), step));
     }
+  }
+
+  /** An example with slurmdbd's port fails on each host that runs both. */
+  @Test
+  void noExampleGivesAControllerThePortOfSlurmdbd() throws IOException {
+    for (Path page : files(TOP.resolve("docs/admin"), ".md")) {
+      assertFalse(Files.readString(page).contains(":6819"), page.toString());
+    }
+  }
+
+  @Test
+  void theReadmeBeginsWithCommandsThatNeedNoCluster() throws IOException {
+    assertEquals(
+        List.of("bin/demo", "bin/test"),
+        commands("README.md").limit(2).map(words -> words.get(0)).toList());
+  }
+
+  /** docker-compose 1.29 tries to pull an image that another service of the file builds. */
+  @Test
+  void theTrialBuildsItsImagesBeforeItStarts() throws IOException {
+    assertEquals(
+        List.of("build", "up"),
+        commands("migration-env/README.md").limit(2).map(words -> words.get(3)).toList());
+  }
+
+  private static Stream<List<String>> commands(String page) throws IOException {
+    return Files.readAllLines(TOP.resolve(page)).stream()
+        .filter(line -> line.startsWith("    "))
+        .map(line -> List.of(line.strip().split(" +", -1)));
   }
 
   private static void missing(
