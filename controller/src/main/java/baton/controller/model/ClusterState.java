@@ -334,6 +334,21 @@ public record ClusterState(
       return this;
     }
 
+    /**
+     * Takes the jobs and debts of another state. Unlike {@link #jobs}, it does not index the jobs
+     * again.
+     */
+    @SuppressWarnings("ReferenceEquality") // a table that nobody changed is the same one
+    public Builder jobsOf(ClusterState other) {
+      jobs = other.jobs;
+      effects = other.effects;
+      index = other.nodes == nodes ? other.index : other.index.on(nodes.values());
+      if (other.accounting.associations() != accounting.associations()) {
+        index = index.in(accounting);
+      }
+      return this;
+    }
+
     public Builder nodes(SortedTable<NodeName, Node> next) {
       nodes = next;
       groups = null;

@@ -98,12 +98,6 @@ public record StateIndex(
       owed.computeIfAbsent(effect.jobId(), id -> new ArrayList<>()).add(effect.id());
       fencesOf(effect).forEach(node -> fences.merge(node, 1, Integer::sum));
     }
-    Map<NodeName, NodeName> timed = new TreeMap<>();
-    for (Node node : nodes) {
-      if (isTimed(node)) {
-        timed.put(node.name(), node.name());
-      }
-    }
     licenses.values().removeIf(count -> count == 0);
     held.replaceAll((name, holdings) -> List.copyOf(holdings));
     Map<JobId, Table<JobId, JobId>> dependents = new TreeMap<>();
@@ -118,7 +112,7 @@ public record StateIndex(
         JobSums.of(accounting, unfinished),
         JobSums.of(accounting, ageing),
         SortedTable.copyOf(licenses),
-        SortedTable.copyOf(timed),
+        timed(nodes),
         ReservedJobs.of(jobs),
         new JobsByName(SortedTable.copyOf(named)));
   }
@@ -164,8 +158,26 @@ public record StateIndex(
     if (isTimed(old) == isTimed(next)) {
       return this;
     }
-    Table<NodeName, NodeName> nodes =
-        isTimed(next) ? timed.with(next.name(), next.name()) : timed.without(old.name());
+    return withTimed(
+        isTimed(next) ? timed.with(next.name(), next.name()) : timed.without(old.name()));
+  }
+
+  /** The index of the same jobs and debts with other nodes. */
+  StateIndex on(Iterable<Node> nodes) {
+    return withTimed(timed(nodes));
+  }
+
+  private static Table<NodeName, NodeName> timed(Iterable<Node> nodes) {
+    Map<NodeName, NodeName> timed = new TreeMap<>();
+    for (Node node : nodes) {
+      if (isTimed(node)) {
+        timed.put(node.name(), node.name());
+      }
+    }
+    return SortedTable.copyOf(timed);
+  }
+
+  private StateIndex withTimed(Table<NodeName, NodeName> nodes) {
     return new StateIndex(
         holdings,
         effectsByJob,

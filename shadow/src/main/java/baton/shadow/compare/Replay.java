@@ -26,6 +26,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableSet;
@@ -125,7 +126,7 @@ public final class Replay {
       Map<JobId, Job> next = carriedOn(jobs, new CurrentPriorities(real, now), now);
       dropImpossible(next, jobs, real, now, budgets.get());
       isChanged |= !isSameCluster(saved, lastSaved);
-      world = with(real, next);
+      world = real.toBuilder().jobsOf(withOnly(world, next)).steps(SortedTable.empty()).build();
       foresee(real, now);
     }
     pass(now, budgets);
@@ -174,6 +175,19 @@ public final class Replay {
         .effects(SortedTable.empty())
         .steps(SortedTable.empty())
         .build();
+  }
+
+  /** Few jobs change from one state to the next, so the others stay in the index. */
+  @SuppressWarnings("ReferenceEquality") // immutable: the same reference is no change
+  private static ClusterState withOnly(ClusterState before, Map<JobId, Job> jobs) {
+    ClusterState state = before;
+    for (Job old : before.jobs().values()) {
+      Job next = jobs.get(old.id());
+      if (next != old) {
+        state = next == null ? state.without(old.id()) : state.with(next);
+      }
+    }
+    return state;
   }
 
   private static boolean holds(Job job) {
@@ -233,7 +247,7 @@ public final class Replay {
   /** The jobs of the replay as the next state begins; others arrive on the way. */
   private Map<JobId, Job> carriedOn(
       Map<JobId, Job> real, CurrentPriorities priorities, Instant now) {
-    TreeMap<JobId, Job> jobs = new TreeMap<>();
+    Map<JobId, Job> jobs = new LinkedHashMap<>();
     for (Map.Entry<JobId, Job> one : real.entrySet()) {
       JobId id = one.getKey();
       Job job = one.getValue();
@@ -253,8 +267,9 @@ public final class Replay {
           moments.add(when);
         } else {
           Job current = JobLifecycle.isPending(job) ? next : priorities.of(next);
-          isChanged |= !current.equals(own);
-          jobs.put(id, current);
+          boolean isSame = current.equals(own);
+          isChanged |= !isSame;
+          jobs.put(id, isSame ? own : current);
         }
       }
     }

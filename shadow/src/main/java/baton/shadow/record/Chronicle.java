@@ -200,27 +200,32 @@ public final class Chronicle implements Closeable {
     }
 
     ClusterState after(ClusterState before) {
-      SortedTable<JobId, Job> jobs = before.jobs();
+      ClusterState state = before;
       for (JobId id : gone) {
-        jobs = jobs.without(id);
+        state = state.without(id);
       }
       for (Job job : changes.jobs().values()) {
-        jobs = jobs.with(job.id(), job);
+        state = state.with(job);
       }
       SortedTable<NodeName, Node> nodes = before.nodes();
       for (Node node : changes.nodes().values()) {
         nodes = nodes.with(node.name(), node);
       }
-      return ClusterState.builder()
-          .config((same & SAME_CONFIGURATION) != 0 ? before.config() : changes.config())
-          .accounting((same & SAME_ACCOUNTING) != 0 ? before.accounting() : changes.accounting())
-          .usages(changes.usages())
+      ClusterState.Builder next = before.toBuilder();
+      if ((same & SAME_CONFIGURATION) == 0) {
+        next.config(changes.config());
+      }
+      if ((same & SAME_ACCOUNTING) == 0) {
+        next.accounting(changes.accounting());
+      }
+      if (!changes.nodes().isEmpty() || !changes.partitions().equals(before.partitions())) {
+        next.nodes(nodes).partitions(changes.partitions());
+      }
+      return next.usages(changes.usages())
           .facts(changes.facts())
-          .partitions(changes.partitions())
           .reservations(changes.reservations())
           .triggers(changes.triggers())
-          .jobs(jobs)
-          .nodes(nodes)
+          .jobsOf(state)
           .build();
     }
   }
