@@ -78,6 +78,9 @@ public final class DbdAgent implements Agent {
   private DbdSession session;
   private List<String> address;
   private ClusterConfig readWith;
+  private boolean checksTres;
+  private List<TresRecord> addedTres = List.of();
+  private long addedNanos;
   private DbdSender sender;
   private SessionWatch watch;
   private DbdClusterTres told;
@@ -280,7 +283,8 @@ public final class DbdAgent implements Agent {
     attempt(
         READING,
         () -> {
-          if (lists.readNamed() && addTres(log.state())) {
+          checksTres |= lists.readNamed();
+          if (checksTres && addTres(log.state())) {
             lists.readAgain();
           }
         });
@@ -290,9 +294,16 @@ public final class DbdAgent implements Agent {
   /** What AccountingStorageTRES names and slurmdbd has no number for is given one. */
   private boolean addTres(ClusterState state) throws IOException {
     List<TresRecord> missing = ClusterRecords.missingTres(state);
-    if (missing.isEmpty()) {
+    // slurmdbd reports success also when its database is read-only
+    checksTres =
+        !missing.isEmpty()
+            && missing.equals(addedTres)
+            && time.monotonicNanos() - addedNanos < RETRY_NANOS;
+    if (missing.isEmpty() || checksTres) {
       return false;
     }
+    addedTres = missing;
+    addedNanos = time.monotonicNanos();
     long code = returnCode(MessageType.DBD_ADD_TRES, DbdTresList.builder().tres(missing).build());
     if (code != 0) {
       LOG.warn("slurmdbd does not count {}: error {}", missing, code);

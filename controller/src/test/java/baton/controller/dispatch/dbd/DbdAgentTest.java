@@ -386,6 +386,12 @@ class DbdAgentTest {
     work();
 
     assertEquals(1, timesTold(MessageType.DBD_ADD_TRES));
+
+    time.pass(Duration.ofSeconds(2));
+    agent.doWork();
+    assertEquals(1, timesTold(MessageType.DBD_ADD_TRES), "it was not stored, and waits");
+    work();
+    assertEquals(2, timesTold(MessageType.DBD_ADD_TRES));
   }
 
   /** Limits on a resource of another cluster, or of an earlier slurm.conf, held jobs back. */
