@@ -4,6 +4,7 @@ import baton.shadow.takeover.Handback;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
 
 /** {@code baton handback}. */
 @Command(
@@ -24,8 +25,15 @@ import picocli.CommandLine.Mixin;
 final class HandbackCommand implements Callable<Integer> {
   @Mixin private MovedCluster cluster;
 
+  @Option(
+      names = "--without-slurmdbd",
+      description =
+          "Goes on while slurmdbd is down. Associations and QOS that were added since the"
+              + " takeover lose their usage.")
+  private boolean withoutSlurmdbd;
+
   @Override
   public Integer call() throws InterruptedException {
-    return cluster.handBack((move, dryRun) -> new Handback(move).run(dryRun));
+    return cluster.handBack((move, dryRun) -> new Handback(move, withoutSlurmdbd).run(dryRun));
   }
 }

@@ -15,6 +15,7 @@ import baton.shadow.running.RunningController;
 import baton.shadow.takeover.Interruption.Runner;
 import baton.shadow.takeover.danger.Danger;
 import baton.shadow.takeover.danger.DisplacedScripts;
+import baton.shadow.takeover.danger.NewerAccounts;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -37,9 +38,18 @@ public final class Handback {
   private static final long ANSWERED_MILLIS = 300;
 
   private final Move move;
+  private final boolean withoutSlurmdbd;
   private final WrittenScripts written = new WrittenScripts();
 
   public Handback(Move move) {
+    this(move, false);
+  }
+
+  /**
+   * @param withoutSlurmdbd whether to go on where an outage of slurmdbd would cost usage
+   */
+  public Handback(Move move, boolean withoutSlurmdbd) {
+    this.withoutSlurmdbd = withoutSlurmdbd;
     this.move = move;
   }
 
@@ -85,6 +95,7 @@ public final class Handback {
     requireKnown(before);
     if (owner == Ownership.ACTIVE) {
       requireFreeablePort();
+      requireUsageKept(before);
     }
     move.say("the controllers have %d jobs", before.jobs().size());
     if (dryRun) {
@@ -160,6 +171,22 @@ public final class Handback {
                 + ", and would keep its port from slurmctld: stop it (systemctl stop baton), and run this again with --controller naming another one");
       }
       move.say("%s: stop it, or clients may wait a minute for slurmctld", stuck);
+    }
+  }
+
+  private void requireUsageKept(ClusterState state) throws IOException, Refused {
+    try (FetchedBlobs blobs = new FetchedBlobs(move.controllers()::blob)) {
+      SavedFiles kept = new SavedFiles(state.facts().savedFiles(), blobs);
+      Danger loss = NewerAccounts.of(state, kept, move.site().release()).orElse(null);
+      if (loss != null && withoutSlurmdbd) {
+        move.say("%s", loss.reason());
+      } else if (loss != null) {
+        throw new Refused(
+            "%s: %s, or accept that with --without-slurmdbd"
+                .formatted(loss.reason(), loss.remedy()));
+      }
+    } catch (UncheckedIOException failure) {
+      throw failure.getCause();
     }
   }
 

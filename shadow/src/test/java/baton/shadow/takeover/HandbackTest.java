@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import baton.controller.lifecycle.job.JobLifecycle;
 import baton.controller.model.Allocation;
+import baton.controller.model.AssociationUsage;
 import baton.controller.model.BlobId;
 import baton.controller.model.ClusterState;
 import baton.controller.model.HeldGres;
@@ -16,7 +17,11 @@ import baton.controller.model.JobState;
 import baton.controller.model.Node;
 import baton.controller.model.NodeAllocation;
 import baton.controller.model.Ownership;
+import baton.controller.model.Parameter;
 import baton.controller.model.PartitionName;
+import baton.controller.model.Usage;
+import baton.controller.model.Usages;
+import baton.controller.model.accounting.AssociationId;
 import baton.controller.model.flag.NodeFlag;
 import baton.controller.snapshot.BlobStore;
 import baton.protocol.net.client.SendFailure;
@@ -24,6 +29,10 @@ import baton.protocol.type.BitString;
 import baton.protocol.type.Uid;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.ServerSocket;
+import java.net.Socket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.FileTime;
@@ -541,5 +550,43 @@ final class HandbackTest {
     assertTrue(site.isRunning());
     assertEquals(Ownership.STANDBY, site.ownership());
     assertEquals(Optional.empty(), site.mark());
+  }
+
+  @Test
+  void usageOfNewerAssociationsNeedsSlurmdbd() throws Exception {
+    new Takeover(site.move()).run(false);
+    try (Socket down = new Socket();
+        ServerSocket up = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+      site.view = state -> withNewerUsage(state, up.getLocalPort());
+      new Handback(site.move()).run(true);
+
+      down.bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0));
+      site.view = state -> withNewerUsage(state, down.getLocalPort());
+      String refusal = assertThrows(Refused.class, this::handBack).getMessage();
+      assertTrue(refusal.contains("(associations: 1, QOS: 0): start slurmdbd first"), refusal);
+      assertEquals(Ownership.ACTIVE, site.ownership());
+
+      new Handback(site.move(), true).run(false);
+      assertTrue(site.isRunning());
+    }
+  }
+
+  private static ClusterState withNewerUsage(ClusterState state, int port) {
+    List<Parameter> settings =
+        List.of(
+            Parameter.builder()
+                .name("AccountingStorageType")
+                .value("accounting_storage/slurmdbd")
+                .build(),
+            Parameter.builder().name("AccountingStorageHost").value("127.0.0.1:" + port).build());
+    AssociationUsage used =
+        AssociationUsage.builder()
+            .association(AssociationId.of(999))
+            .usage(Usage.builder().billedSeconds(60).build())
+            .build();
+    return state.toBuilder()
+        .config(state.config().toBuilder().parameters(settings).build())
+        .usages(Usages.NONE.with(used))
+        .build();
   }
 }
