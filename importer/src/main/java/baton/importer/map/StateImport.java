@@ -35,6 +35,7 @@ import baton.protocol.state.SavedPartition;
 import baton.protocol.state.SavedReservation;
 import baton.protocol.state.SavedStep;
 import baton.protocol.type.JobId;
+import baton.protocol.type.NoVal;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -213,7 +214,7 @@ public final class StateImport {
         }
         job = job.toBuilder().stateFlags(job.stateFlags() & ~UNDER_WAY).build();
         job = StepImport.withEnds(StepImport.withHost(job, nodes), saved.steps(), config);
-        job = withStepManager(withReservation(job));
+        job = withBilling(withStepManager(withReservation(job)), saved.billableTres());
         check(job);
         arrays.note(job, saved.arrayTasks());
         if (jobs.putIfAbsent(job.id(), job) != null) {
@@ -273,6 +274,11 @@ public final class StateImport {
     return holding.size() == 1
         ? job.toBuilder().runsIn(holding.get(0).name().value()).build()
         : job;
+  }
+
+  private static Job withBilling(Job job, double billing) {
+    boolean isKnown = !job.allocation().isEmpty() && billing >= 0 && billing < NoVal.NO_VAL - 1;
+    return isKnown ? job.toBuilder().billingBits(Double.doubleToLongBits(billing)).build() : job;
   }
 
   private static Job withStepManager(Job job) {

@@ -12,6 +12,7 @@ import baton.controller.command.ChangeOwnership;
 import baton.controller.command.Command;
 import baton.controller.command.Configure;
 import baton.controller.lifecycle.node.DynamicNodes;
+import baton.controller.lifecycle.tres.JobTres;
 import baton.controller.model.ClusterState;
 import baton.controller.model.Format;
 import baton.controller.model.Job;
@@ -226,6 +227,14 @@ class MadeByHandTest {
     taken.accept(any.name("long").reservationId(42).nodeList(runs.nodes()).build());
     SavedJob both = runs.toBuilder().reservation("short,long").reservationId(41).build();
     assertEquals("long", endWith(fixture, taken, both).runsIn());
+  }
+
+  @Test
+  void aRunKeepsThePriceThatItStartedWith() {
+    ImportedFixture fixture = ImportedFixture.of("24.11");
+    SavedJob runs = fixture.saved(fixture.job("two")).toBuilder().billableTres(7.5).build();
+    assertEquals(
+        7.5, JobTres.held(fixture.state(), endWith(fixture, begun(fixture), runs)).billing());
   }
 
   @Test

@@ -21,7 +21,11 @@ final class LastSize {
             && !Objects.equals(before.resizeTime(), run.resizeTime())
             && change.follows(AccountingRule.JOBS_END_WITH_THE_SIZE_THEY_HAD);
     return hasJustShrunk
-        ? run.toBuilder().allocation(before.allocation()).resizeTime(before.resizeTime()).build()
+        ? run.toBuilder()
+            .allocation(before.allocation())
+            .billingBits(before.billingBits())
+            .resizeTime(before.resizeTime())
+            .build()
         : run;
   }
 }

@@ -6,6 +6,7 @@ import baton.controller.apply.notice.ControllerScripts;
 import baton.controller.apply.step.Steps;
 import baton.controller.lifecycle.job.ExternalStep;
 import baton.controller.lifecycle.job.JobLifecycle;
+import baton.controller.lifecycle.tres.JobTres;
 import baton.controller.model.Allocation;
 import baton.controller.model.Job;
 import baton.controller.model.JobState;
@@ -66,10 +67,11 @@ final class Merging {
     // The nodes are free before they are taken: nothing is ever held twice.
     change.put(next);
     ControllerScripts.oweEpilog(change, change.job(from.id()));
-    change.put(
+    Job.Builder grown =
         to.toBuilder()
             .resizeTime(change.now())
-            .allocation(List.of(together(change, to.allocation().get(0), gift))));
+            .allocation(List.of(together(change, to.allocation().get(0), gift)));
+    change.put(JobTres.priced(change.state(), grown));
     return null;
   }
 

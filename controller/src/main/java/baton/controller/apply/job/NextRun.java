@@ -82,6 +82,7 @@ public final class NextRun {
         .eligibleTime(request.beginTime())
         .accrueTime(change.follows(JobRule.REQUEUED_JOBS_ACCRUE) ? request.beginTime() : null)
         .allocation(List.of())
+        .billingBits(NoVal.NO_VAL64)
         .heldLicenses(null)
         .batchHost(null)
         .completingNodes(List.of())

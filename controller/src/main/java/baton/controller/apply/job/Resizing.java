@@ -7,6 +7,7 @@ import baton.controller.apply.step.Steps;
 import baton.controller.lifecycle.Settings;
 import baton.controller.lifecycle.job.Expansion;
 import baton.controller.lifecycle.job.ExternalStep;
+import baton.controller.lifecycle.tres.JobTres;
 import baton.controller.model.Allocation;
 import baton.controller.model.Job;
 import baton.controller.model.JobReason;
@@ -102,6 +103,7 @@ public final class Resizing {
     next.resizeTime(change.now())
         .allocation(List.of(allocation.toBuilder().nodes(left).build()))
         .prologNodes(job.prologNodes().stream().filter(name -> !gone.contains(name)).toList());
+    JobTres.priced(change.state(), next);
     if (gone.contains(job.batchHost())) {
       next.batchHost(left.get(0).node());
     }

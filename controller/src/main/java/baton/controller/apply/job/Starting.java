@@ -22,6 +22,7 @@ import baton.controller.lifecycle.job.JobLifecycle;
 import baton.controller.lifecycle.license.LicenseRoom;
 import baton.controller.lifecycle.node.NodeLifecycle;
 import baton.controller.lifecycle.reservation.ReservedNodes;
+import baton.controller.lifecycle.tres.JobTres;
 import baton.controller.model.Allocation;
 import baton.controller.model.Job;
 import baton.controller.model.JobReason;
@@ -192,7 +193,7 @@ public final class Starting {
     long limitMinutes = RunLimit.minutes(change, job, partition);
     Instant end = RunLimit.endAfter(now, limitMinutes);
     Job there = withoutResult(change, Alternatives.inPartition(change, job, start.partition()));
-    change.put(
+    Job.Builder running =
         Transitions.bring(change, there.toBuilder(), JobState.RUNNING)
             .request(PartitionMemory.in(change.state(), partition, there.request()))
             .preferred(start.preferred())
@@ -212,7 +213,8 @@ public final class Starting {
             .clientSeen(job.request().batch() ? null : now)
             .endTold(null)
             .hasStepManager(false)
-            .stateFlags(flags));
+            .stateFlags(flags);
+    change.put(JobTres.priced(change.state(), running));
     NodeReasons.busy(change, nodes);
     ReplacedNodes.replace(change, start.replacements());
     Job started = change.job(job.id());

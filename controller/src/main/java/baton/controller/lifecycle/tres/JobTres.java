@@ -50,8 +50,22 @@ public record JobTres(Tres tres, OtherTres others, double billing) {
         OtherTres.asked(state.accounting(), request));
   }
 
-  /** What it was given; it must have been given something. */
+  /** What it was given; it must have been given something. New weights do not change its price. */
   public static JobTres held(ClusterState state, Job job) {
+    JobTres now = atCurrentWeights(state, job);
+    return job.billingBits() == NoVal.NO_VAL64
+        ? now
+        : new JobTres(now.tres(), now.others(), Double.longBitsToDouble(job.billingBits()));
+  }
+
+  /** Fixes the billing of a job that starts or is resized. Formats before 5 cannot store it. */
+  public static Job.Builder priced(ClusterState state, Job.Builder job) {
+    return state.facts().format().atLeast(Format.V5)
+        ? job.billingBits(Double.doubleToLongBits(atCurrentWeights(state, job.build()).billing()))
+        : job;
+  }
+
+  private static JobTres atCurrentWeights(ClusterState state, Job job) {
     Partition partition = state.partitions().get(job.partition()).orElse(null);
     return billed(
         state,

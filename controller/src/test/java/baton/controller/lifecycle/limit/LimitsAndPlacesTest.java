@@ -5,7 +5,9 @@ import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 
 import baton.controller.apply.Fixture;
 import baton.controller.apply.change.Reply;
+import baton.controller.command.JobChanges;
 import baton.controller.command.SubmitJob;
+import baton.controller.lifecycle.tres.JobTres;
 import baton.controller.model.Job;
 import baton.controller.model.JobReason;
 import baton.controller.model.JobRequest;
@@ -93,6 +95,19 @@ final class LimitsAndPlacesTest {
     limited.partition(
         one -> one.billingWeights(one.build().name().equals(MAIN) ? "CPU=10" : "CPU=1"));
     assertEquals(JobState.RUNNING, sbatch(job().partitions(BOTH)).state());
+  }
+
+  @Test
+  void newWeightsHoldForJobsThatStartOrAreResizedAfterwards() {
+    limited.alice(alice -> alice.groupTres(TresAmounts.of("5=10")));
+    JobId first = sbatch(job().minNodes(2).taskCount(2).minCpus(2)).id();
+    limited.partition(one -> one.billingWeights("CPU=7"));
+
+    assertEquals(2, JobTres.held(cluster.state(), cluster.job(first)).billing());
+    assertEquals(JobState.RUNNING, sbatch(job()).state());
+
+    cluster.update(first, JobChanges.builder().minNodes(1));
+    assertEquals(7, JobTres.held(cluster.state(), cluster.job(first)).billing());
   }
 
   @Test
