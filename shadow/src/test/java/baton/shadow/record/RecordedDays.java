@@ -1,12 +1,14 @@
 package baton.shadow.record;
 
 import baton.controller.apply.StateMachine;
+import baton.controller.command.ApplyPlan;
 import baton.controller.command.Configure;
 import baton.controller.command.JobStart;
 import baton.controller.conf.ClusterConfigs;
 import baton.controller.conf.ConfOutcome;
 import baton.controller.conf.SlurmConf;
 import baton.controller.model.ClusterState;
+import baton.controller.model.EffectId;
 import baton.controller.model.Job;
 import baton.controller.model.JobRequest;
 import baton.controller.model.JobState;
@@ -15,7 +17,6 @@ import baton.controller.model.NodeState;
 import baton.controller.model.PartitionName;
 import baton.controller.model.collection.SortedTable;
 import baton.controller.scheduler.Budget;
-import baton.controller.scheduler.Plan;
 import baton.controller.scheduler.Scheduler;
 import baton.protocol.type.Gid;
 import baton.protocol.type.JobId;
@@ -37,11 +38,15 @@ import java.util.TreeMap;
  * stands in for slurmctld, so that a replay of it has to come to the same decisions.
  */
 public final class RecordedDays {
-  /** Nodes of four cores, so that they are nearly always in use. */
+  /** A little more than nodes of four cores can take. */
   private static final double JOBS_PER_HOUR_AND_NODE = 4.9;
+
+  /** Users hold back when the queue is long. It would grow all week otherwise. */
+  private static final int MOST_JOBS_PER_NODE = 5;
 
   private static final Instant BEGIN = Instant.parse("2026-01-05T00:00:00Z");
   private static final int SAVED_EVERY_SECONDS = 5;
+  private static final Duration FULL_PLAN_EVERY = Duration.ofSeconds(30);
   private static final int KEPT_SECONDS = 300;
 
   private final Random random = new Random(7);
@@ -51,6 +56,7 @@ public final class RecordedDays {
   private final double jobsPerSecond;
   private ClusterState state;
   private long submitted;
+  private Instant nextFullPlan = BEGIN;
 
   private RecordedDays(Path data, int jobsPerHour) throws IOException {
     this.data = data;
@@ -138,7 +144,8 @@ public final class RecordedDays {
   }
 
   private boolean submit(Instant now) {
-    if (random.nextDouble() >= jobsPerSecond) {
+    if (random.nextDouble() >= jobsPerSecond
+        || state.jobs().size() >= MOST_JOBS_PER_NODE * state.nodes().size()) {
       return false;
     }
     int cpus = 1 + random.nextInt(4);
@@ -167,9 +174,20 @@ public final class RecordedDays {
   }
 
   private void plan(Instant now) {
-    Plan plan = Scheduler.plan(state, now, Budget.unlimited());
-    state = StateMachine.apply(state, plan.toCommand(now)).next();
-    state = state.toBuilder().effects(SortedTable.empty()).build();
+    // expected starts change with a full plan alone, as with slurmctld's backfill
+    boolean isFull = !now.isBefore(nextFullPlan);
+    nextFullPlan = isFull ? now.plus(FULL_PLAN_EVERY) : nextFullPlan;
+    ApplyPlan plan =
+        isFull
+            ? Scheduler.plan(state, now, Budget.unlimited()).toCommand(now)
+            : ApplyPlan.builder()
+                .time(now)
+                .starts(Scheduler.starts(state, now, Budget.unlimited()))
+                .build();
+    state = StateMachine.apply(state, plan).next();
+    for (EffectId owed : state.effects().keys()) {
+      state = state.without(owed);
+    }
     for (JobStart start : plan.starts()) {
       // 20 minutes on average, some of them hours
       long seconds = 10 + (long) (-1200 * Math.log(1 - random.nextDouble()));
