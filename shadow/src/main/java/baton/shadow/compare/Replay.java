@@ -56,6 +56,7 @@ public final class Replay {
   private final Lengths lengths = new Lengths();
   private final Turnover turnover = new Turnover();
   private final Owners owners = new Owners();
+  private final ReplayedPriorities priorities = new ReplayedPriorities();
   private ClusterState world;
   private Instant last;
   private ClusterState lastSaved;
@@ -115,7 +116,7 @@ public final class Replay {
   public void play(ClusterState saved, Instant when, Supplier<Budget> budgets) {
     Instant now = Instant.ofEpochSecond(when.getEpochSecond());
     learn(saved.jobs().values());
-    ClusterState real = withGres(saved);
+    ClusterState real = priorities.follow(withGres(saved), now);
     SortedMap<JobId, Job> jobs = tasks.apart(real.jobs().values());
     owners.learn(jobs.values());
     if (world == null) {
@@ -123,7 +124,7 @@ public final class Replay {
       moments.add(now);
     } else {
       countTheirs(jobs, now);
-      Map<JobId, Job> next = carriedOn(jobs, new CurrentPriorities(real, now), now);
+      Map<JobId, Job> next = carriedOn(jobs, now);
       dropImpossible(next, jobs, real, now, budgets.get());
       isChanged |= !isSameCluster(saved, lastSaved);
       world = real.toBuilder().jobsOf(withOnly(world, next)).steps(SortedTable.empty()).build();
@@ -209,7 +210,7 @@ public final class Replay {
           long seconds =
               job.allocation().isEmpty() ? 0 : track(id).ranWithin(last, now).toSeconds();
           if (seconds > 0) {
-            count(job, Totals.ofCpuSeconds(seconds * cpus(job), 0));
+            count(job, seconds, 0);
           }
         });
   }
@@ -219,10 +220,13 @@ public final class Replay {
     Instant from = last == null ? until : last;
     Instant start =
         job.startTime() != null && job.startTime().isAfter(from) ? job.startTime() : from;
-    count(job, Totals.ofCpuSeconds(0, Duration.between(start, until).toSeconds() * cpus(job)));
+    count(job, 0, Duration.between(start, until).toSeconds());
   }
 
-  private void count(Job job, Totals more) {
+  private void count(Job job, long theirSeconds, long ourSeconds) {
+    long cpus = cpus(job);
+    Totals more = Totals.ofCpuSeconds(theirSeconds * cpus, ourSeconds * cpus);
+    priorities.charge(job, ourSeconds - theirSeconds);
     used.merge(Decisions.Member.of(owners.named(job)), more, Totals::plus);
   }
 
@@ -245,8 +249,7 @@ public final class Replay {
   }
 
   /** The jobs of the replay as the next state begins; others arrive on the way. */
-  private Map<JobId, Job> carriedOn(
-      Map<JobId, Job> real, CurrentPriorities priorities, Instant now) {
+  private Map<JobId, Job> carriedOn(Map<JobId, Job> real, Instant now) {
     Map<JobId, Job> jobs = new LinkedHashMap<>();
     for (Map.Entry<JobId, Job> one : real.entrySet()) {
       JobId id = one.getKey();
@@ -266,10 +269,9 @@ public final class Replay {
           arrivals.computeIfAbsent(when, any -> new ArrayList<>()).add(next);
           moments.add(when);
         } else {
-          Job current = JobLifecycle.isPending(job) ? next : priorities.of(next);
-          boolean isSame = current.equals(own);
+          boolean isSame = next.equals(own);
           isChanged |= !isSame;
-          jobs.put(id, isSame ? own : current);
+          jobs.put(id, isSame ? own : next);
         }
       }
     }
@@ -331,7 +333,11 @@ public final class Replay {
   }
 
   private Job waiting(Job job) {
-    return asBeforeItsStart(owners.named(job));
+    Job before = asBeforeItsStart(owners.named(job));
+    // slurmctld may forget at the start since when a job has aged
+    boolean isForgotten = job.accrueTime() == null && !JobLifecycle.isPending(job);
+    return priorities.of(
+        isForgotten ? before.toBuilder().accrueTime(Track.eligible(job)).build() : before);
   }
 
   /** A job as it was before slurmctld started it. */
@@ -406,7 +412,7 @@ public final class Replay {
         if (own != null) {
           countOurs(own, now);
           // its nodes were not in use while they were cleaned up
-          count(own, Totals.ofCpuSeconds(0, -track(id).turnover().toSeconds() * cpus(own)));
+          count(own, 0, -track(id).turnover().toSeconds());
           world = world.without(id);
         }
       }

@@ -7,6 +7,7 @@ import baton.controller.command.Configure;
 import baton.controller.conf.ClusterConfigs;
 import baton.controller.conf.ConfOutcome;
 import baton.controller.conf.SlurmConf;
+import baton.controller.model.Accounting;
 import baton.controller.model.Allocation;
 import baton.controller.model.ClusterState;
 import baton.controller.model.Job;
@@ -36,6 +37,7 @@ final class OneNode {
   static final NodeName NODE = NodeName.of("n1");
 
   final TreeMap<JobId, Job> jobs = new TreeMap<>();
+  Accounting accounting = Accounting.NONE;
   private final ClusterState empty;
 
   /**
@@ -76,7 +78,7 @@ final class OneNode {
 
   /** The cluster with the jobs as they are now. */
   ClusterState state() {
-    return empty.toBuilder().jobs(SortedTable.copyOf(jobs)).build();
+    return empty.toBuilder().accounting(accounting).jobs(SortedTable.copyOf(jobs)).build();
   }
 
   /** A job waits since that second. */

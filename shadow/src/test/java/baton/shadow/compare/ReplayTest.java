@@ -3,8 +3,11 @@ package baton.shadow.compare;
 import static baton.shadow.compare.OneNode.at;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import baton.controller.model.Accounting;
+import baton.controller.model.Association;
 import baton.controller.model.ClusterState;
 import baton.controller.model.Job;
+import baton.controller.model.accounting.AssociationId;
 import baton.controller.scheduler.Budget;
 import baton.protocol.type.BitString;
 import baton.protocol.type.JobId;
@@ -14,6 +17,7 @@ import java.nio.file.Path;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.LongStream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -416,5 +420,36 @@ class ReplayTest {
     assertEquals(List.of(), decided.differences());
     decided.look(restarted, at(1200), Budget.unlimited());
     assertEquals(1, decided.differences().size());
+  }
+
+  /** slurmctld starts nothing here, so by its usage both users stay equal and job 2 is next. */
+  @Test
+  void fairShareFollowsWhatRunsInTheReplay(@TempDir Path directory) throws IOException {
+    cluster =
+        new OneNode(
+            directory,
+            """
+            PriorityType=priority/multifactor
+            PriorityWeightFairShare=10000
+            AccountingStorageType=accounting_storage/slurmdbd
+            """);
+    Association root = Association.builder().id(AssociationId.of(1)).account("root").build();
+    Association.Builder user = root.toBuilder().parentId(root.id()).shares(1);
+    cluster.accounting =
+        Accounting.NONE
+            .with(root)
+            .with(user.id(AssociationId.of(2)).user("alice").build())
+            .with(user.id(AssociationId.of(3)).user("bob").build());
+    LongStream.of(1, 2, 3).forEach(id -> cluster.waits(id, 2, 0));
+    cluster.jobs.replaceAll(
+        (id, job) ->
+            job.toBuilder().associationId(AssociationId.of(Math.max(2, id.value()))).build());
+    LongStream.of(0, 200, 400).forEach(this::observe);
+    cluster.ends(1, 410);
+    cluster.runs(3, 410);
+    observe(410);
+
+    assertEquals(
+        List.of("3"), replay.decisions().latest().stream().map(Decisions.Decision::job).toList());
   }
 }

@@ -18,6 +18,7 @@ import baton.controller.model.Accounting;
 import baton.controller.model.Association;
 import baton.controller.model.AssociationUsage;
 import baton.controller.model.ClusterConfig;
+import baton.controller.model.ClusterState;
 import baton.controller.model.Job;
 import baton.controller.model.Qos;
 import baton.controller.model.QosUsage;
@@ -37,6 +38,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.DoubleUnaryOperator;
 
 /**
  * Counts what jobs use for their associations and QOS: all that run whenever priorities are
@@ -136,8 +138,13 @@ public final class UsageCount {
     if (!isOn(change)) {
       return;
     }
-    Usages usages = change.usages();
-    for (Branch one : ShareTree.of(change.state()).branches()) {
+    change.put(ranked(change.state(), isWritten(change) ? UsageSums::kept : factor -> factor));
+  }
+
+  /** The usage of a state with the fair share factors that follow from it. */
+  public static Usages ranked(ClusterState state, DoubleUnaryOperator rounding) {
+    Usages usages = state.usages();
+    for (Branch one : ShareTree.of(state).branches()) {
       AssociationId id = one.association().id();
       if (one.isUser()) {
         usages =
@@ -145,11 +152,11 @@ public final class UsageCount {
                 AssociationUsage.builder()
                     .association(id)
                     .usage(usages.of(id))
-                    .fairShare(isWritten(change) ? UsageSums.kept(one.factor()) : one.factor())
+                    .fairShare(rounding.applyAsDouble(one.factor()))
                     .build());
       }
     }
-    change.put(usages);
+    return usages;
   }
 
   /** A new period: what was used before does not count. */
