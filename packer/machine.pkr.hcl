@@ -101,6 +101,8 @@ build {
       "/mnt/machine/provision",
       # A distribution's own image has a boot loader.
       "[ -d /boot/grub ] || machine-boot-loader /dev/vda",
+      # QEMU's DHCP names this server; the build host's must not be left in its place.
+      "resolvectl dns | grep -qF 10.0.2.3 && [ -L /etc/resolv.conf ] || { echo 'the machine ignores the name server of DHCP' >&2; exit 1; }",
       "dpkg-query -W >/var/tmp/packages",
     ]
   }

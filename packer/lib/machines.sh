@@ -9,8 +9,10 @@ address_of() { echo "10.77.0.${1#n}"; }
 is_on() { [ -s "$machines/$1/pid" ] && kill -0 "$(cat "$machines/$1/pid")" 2>/dev/null; }
 
 # accelerator: kvm where it works, else tcg, which is about ten times slower. It may be there and hang: QEMU tells.
+# BATON_ACCELERATOR overrides that: nested KVM may start a machine and never boot it.
 accelerator() {
   local pid
+  [ -z "${BATON_ACCELERATOR:-}" ] || { echo "$BATON_ACCELERATOR"; return; }
   pid=$(mktemp)
   if [ -w /dev/kvm ] && timeout 10 qemu-system-x86_64 -accel kvm -display none -S -daemonize -pidfile "$pid" 2>/dev/null; then
     kill "$(cat "$pid")"
