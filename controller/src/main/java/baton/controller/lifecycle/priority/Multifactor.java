@@ -1,6 +1,7 @@
 package baton.controller.lifecycle.priority;
 
 import baton.controller.lifecycle.AccountingSettings;
+import baton.controller.lifecycle.SelectPlugin;
 import baton.controller.lifecycle.tres.Billing;
 import baton.controller.lifecycle.tres.ConfiguredTres;
 import baton.controller.lifecycle.tres.TresId;
@@ -208,7 +209,8 @@ public final class Multifactor {
             * config.weightFairShare(),
         config.weightJobSize() == 0
             ? 0
-            : size(request, partition, timeLimitMinutes) * config.weightJobSize(),
+            : size(request, partition, timeLimitMinutes, since != null && now.isAfter(since))
+                * config.weightJobSize(),
         partition(partition) * config.weightPartition(),
         qos(whose.qos()) * config.weightQos(),
         tres(request, partition),
@@ -270,8 +272,9 @@ public final class Multifactor {
         : (double) partition.priorityJobFactor() / topPartition;
   }
 
-  private double size(JobRequest request, Partition partition, long timeLimitMinutes) {
-    double wantedCpus = cpus(request);
+  private double size(
+      JobRequest request, Partition partition, long timeLimitMinutes, boolean hasWaited) {
+    double wantedCpus = Math.max(cpus(request), hasWaited ? wholeCpus(request, partition) : 0);
     double wantedNodes = request.minNodes();
     double size;
     if ((config.flags() & RELATIVE_TO_TIME) != 0) {
@@ -287,6 +290,23 @@ public final class Multifactor {
       size = (wantedNodes / nodes + wantedCpus / cpus) / 2;
     }
     return Math.max(0, Math.min(1, size));
+  }
+
+  /**
+   * Once slurmctld has looked for a job's nodes, it counts the CPUs that it found. Ranked as one
+   * CPU, a job for whole nodes would starve. 0 for other jobs, and before format 5.
+   */
+  private long wholeCpus(JobRequest request, Partition partition) {
+    boolean isWhole =
+        partition != null
+            && (request.shareMode() == 0
+                || partition.maxShare() == 0
+                || SelectPlugin.isLinear(state.config()));
+    if (!isWhole || !state.facts().format().atLeast(Format.V5)) {
+      return 0;
+    }
+    Tres all = ConfiguredTres.ofPartition(state, partition.name());
+    return request.minNodes() * all.cpus() / Math.max(1, all.nodes());
   }
 
   private static long cpus(JobRequest request) {

@@ -3,6 +3,7 @@ package baton.controller.lifecycle.priority;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import baton.controller.apply.Fixture;
 import baton.controller.lifecycle.tres.TresId;
 import baton.controller.model.Accounting;
 import baton.controller.model.ClusterConfig;
@@ -118,6 +119,18 @@ class MultifactorTest {
     assertEquals(625, factors(with(priority.favorSmall(true)), request().build()).size());
     Multifactor relative = with(PriorityConfig.builder().weightJobSize(6000).flags(0x4));
     assertEquals(50, factors(relative, request().build()).size());
+  }
+
+  @Test
+  void aJobThatWaitsForAWholeNodeCountsAllItsCpus() {
+    Fixture cluster = Fixture.withNodes(2);
+    cluster.configure(
+        config -> config.priority(PriorityConfig.builder().weightJobSize(1600).build()));
+    Multifactor multifactor = Multifactor.of(cluster.state());
+    Partition main = cluster.state().config().partitions().get(0);
+    JobRequest whole = Fixture.batch().minCpus(1).shareMode(0).build();
+    assertEquals(500, multifactor.of(whole, NOBODY, main, 60, NOW, NOW).size());
+    assertEquals(800, multifactor.of(whole, NOBODY, main, 60, NOW, NOW.plusSeconds(300)).size());
   }
 
   @Test
