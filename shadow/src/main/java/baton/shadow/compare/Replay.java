@@ -413,6 +413,7 @@ public final class Replay {
           countOurs(own, now);
           // its nodes were not in use while they were cleaned up
           count(own, 0, -track(id).turnover().toSeconds());
+          track(id).leaves(now);
           world = world.without(id);
         }
       }
@@ -444,7 +445,7 @@ public final class Replay {
       Job job = world.jobs().get(start.jobId()).filter(Replay::holds).orElse(null);
       if (job != null) {
         Track track = track(job.id());
-        track.starts(job, now, lengths.expected(job), turnover.next());
+        track.starts(job, now, lengths, turnover.next());
         compare(job, track);
         endLater(job.id(), now);
       }
@@ -452,6 +453,7 @@ public final class Replay {
   }
 
   private void compare(Job job, Track track) {
+    track.settleGuess(job, lengths);
     Decisions.Decision both = track.decision(job);
     if (both != null) {
       decisions = decisions.and(both, Cycle.of(world.config()));

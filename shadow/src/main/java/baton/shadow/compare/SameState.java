@@ -46,12 +46,15 @@ public final class SameState {
   private static final Set<JobReason> WAITS_APART =
       EnumSet.of(JobReason.DEPENDENCY, JobReason.BEGIN_TIME, JobReason.PARTITION_DOWN);
 
-  private final Map<JobId, Instant> startable = new HashMap<>();
+  private final Map<Task, Instant> startable = new HashMap<>();
   private final List<Difference> differences = new ArrayList<>();
   private final Owners owners = new Owners();
   private ClusterState before;
   private Instant last;
   private Instant restarted = Instant.EPOCH;
+
+  /** The record of an array waits on while its tasks start, so each task is timed by itself. */
+  private record Task(JobId job, long index) {}
 
   /** slurmctld has read its configuration then. It may have been down before, and let jobs wait. */
   public void restartedAt(Instant when) {
@@ -192,16 +195,19 @@ public final class SameState {
 
   /** Jobs that Baton would start in this state, and in each before it for some time. */
   private void lookAtThoseThatWait(ClusterState real, Instant now, Budget budget) {
-    Set<JobId> starts = new HashSet<>();
+    Set<Task> starts = new HashSet<>();
     for (JobStart start : Scheduler.starts(real, now, budget)) {
-      starts.add(start.jobId());
+      starts.add(new Task(start.jobId(), start.arrayTaskId()));
     }
     startable.keySet().retainAll(starts);
     Duration patience = Cycle.of(real.config()).multipliedBy(CYCLES).plus(PATIENCE);
-    for (JobId id : starts) {
-      Instant since = startable.computeIfAbsent(id, any -> now);
-      if (!since.plus(patience).isAfter(now) && !restarted.plus(patience).isAfter(now)) {
-        Job job = real.jobs().require(id);
+    Set<JobId> told = new HashSet<>();
+    for (Task task : starts) {
+      Instant since = startable.computeIfAbsent(task, any -> now);
+      if (!since.plus(patience).isAfter(now)
+          && !restarted.plus(patience).isAfter(now)
+          && told.add(task.job())) {
+        Job job = real.jobs().require(task.job());
         differences.add(difference(job, "wait." + job.reason(), "starts", WAITS + job.reason()));
       }
     }

@@ -4,8 +4,10 @@ import baton.controller.lifecycle.job.JobLifecycle;
 import baton.controller.model.Job;
 import baton.controller.model.NodeAllocation;
 import baton.controller.model.NodeName;
+import baton.shadow.compare.estimate.Lengths;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
@@ -32,7 +34,12 @@ final class Track {
   private String wouldNodes;
 
   /** How long it runs in the replay, if that had to be guessed; null otherwise. */
-  private Duration guessed;
+  private Lengths.Guess guessed;
+
+  /** When it has ended in the replay, until the error of its guess is taken. */
+  private Instant guessedEnd;
+
+  private long limitSeconds;
 
   private Duration turnover = Duration.ZERO;
   private boolean counted;
@@ -117,6 +124,7 @@ final class Track {
     eligible = started == null ? eligible(job) : eligible;
     wouldStart = null;
     guessed = null;
+    guessedEnd = null;
     counted = false;
   }
 
@@ -129,15 +137,14 @@ final class Track {
 
   /**
    * It starts in the replay. If slurmctld is known to have started it, its end will be known in
-   * time. If not, the guess holds whatever is learnt later: only short jobs would be corrected in
-   * time, and the replay would have less work than the cluster.
+   * time. If not, a guess holds until its real length is known.
    *
-   * @param expected how long others run; may be null
    * @param turnover how long its nodes stay taken after its end
    */
-  void starts(Job job, Instant when, Duration expected, Duration turnover) {
+  void starts(Job job, Instant when, Lengths lengths, Duration turnover) {
     this.turnover = turnover;
-    guessed = started == null ? expected : null;
+    guessed = started == null ? lengths.guess(job) : null;
+    limitSeconds = Lengths.limit(job);
     wouldStart = when;
     wouldNodes = nodes(job);
     member = Decisions.Member.of(job);
@@ -154,13 +161,33 @@ final class Track {
   }
 
   private Instant wouldEnd() {
-    if (started == null && ended != null) {
-      return ended.isAfter(wouldStart) ? ended : wouldStart; // cancelled while it waited
+    if (started != null && ended != null) {
+      return wouldStart.plus(Duration.between(started, ended));
     }
+    List<Instant> bounds = new ArrayList<>();
     if (guessed != null) {
-      return wouldStart.plus(guessed);
+      bounds.add(wouldStart.plus(guessed.length()));
+    } else if (started == null && limitSeconds > 0) {
+      bounds.add(wouldStart.plusSeconds(limitSeconds));
     }
-    return ended == null ? null : wouldStart.plus(Duration.between(started, ended));
+    if (ended != null) {
+      bounds.add(ended.isAfter(wouldStart) ? ended : wouldStart); // cancelled while it waited
+    }
+    return bounds.isEmpty() ? null : Collections.min(bounds);
+  }
+
+  /** Its nodes are free in the replay. */
+  void leaves(Instant when) {
+    guessedEnd = guessed == null ? null : when.minus(turnover);
+  }
+
+  /** Once it has ended on both sides, tells how far its guess was off. */
+  void settleGuess(Job job, Lengths lengths) {
+    if (guessedEnd != null && started != null && ended != null) {
+      Duration due = Duration.between(started, ended).plus(guessed.compensation());
+      lengths.owe(job, due.minus(Duration.between(wouldStart, guessedEnd)));
+      guessedEnd = null;
+    }
   }
 
   /** Whether it may still run, or have its turn, after slurmctld has forgotten it. */

@@ -17,6 +17,7 @@ import java.nio.file.Path;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -451,5 +452,49 @@ class ReplayTest {
 
     assertEquals(
         List.of("3"), replay.decisions().latest().stream().map(Decisions.Decision::job).toList());
+  }
+
+  /** Job 2 starts early here, and is guessed to run for 3,000 s as job 1 did. */
+  @Test
+  void aGuessEndsWhenTheRealLengthIsKnown() {
+    cluster.waits(1, 2, -4000);
+    cluster.runs(1, -4000);
+    cluster.ends(1, -1000);
+    cluster.waits(2, 2, 0);
+    observe(0);
+    cluster.runs(2, 100);
+    observe(100);
+    cluster.ends(2, 160);
+    cluster.waits(3, 2, 170);
+    cluster.runs(3, 170);
+    observe(180);
+    assertEquals(2, replay.decisions().all().started());
+    assertEquals(0, replay.decisions().all().wouldHaveWaitedSeconds());
+  }
+
+  @Test
+  void aJobThatSlurmctldNeverStartsEndsAtItsTimeLimit() {
+    cluster.waits(1, 2, 0);
+    observe(0);
+    cluster.waits(2, 2, 5000);
+    cluster.runs(2, 5000);
+    cluster.ends(1, 6000);
+    observe(6000);
+    assertEquals(1, replay.decisions().all().started());
+    assertEquals(0, replay.decisions().all().wouldHaveWaitedSeconds());
+  }
+
+  @Test
+  void anArrayWaitsOnlyIfItsTasksDo() {
+    cluster.waits(1, 2, 0);
+    for (int next = 0; next < 10; next++) {
+      BitString left = BitString.ofIndices(20, IntStream.range(next, 20).toArray());
+      cluster.jobs.replaceAll(
+          (id, job) -> job.toBuilder().arrayJobId(id).arrayPendingTasks(left).build());
+      observe(60L * next);
+      assertEquals(List.of(), decided.differences());
+    }
+    observe(1200);
+    assertEquals(1, decided.differences().size());
   }
 }

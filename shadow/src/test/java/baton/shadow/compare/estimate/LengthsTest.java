@@ -38,4 +38,14 @@ final class LengthsTest {
     assertEquals(Duration.ofSeconds(400), lengths.expected(job(3, 20)));
     assertEquals(Duration.ofSeconds(60), lengths.expected(job(3, 1)), "its limit ends it");
   }
+
+  @Test
+  void laterGuessesMakeUpForAWrongOneWithinTheirLimit() {
+    Job job = job(1, 2);
+    lengths.add(job, Duration.ofSeconds(100));
+    lengths.owe(job, Duration.ofSeconds(30));
+    assertEquals(Duration.ofSeconds(120), lengths.guess(job).length());
+    assertEquals(Duration.ofSeconds(110), lengths.guess(job).length());
+    assertEquals(Duration.ofSeconds(100), lengths.guess(job).length());
+  }
 }
