@@ -95,8 +95,9 @@ public final class Handback {
     requireKnown(before);
     if (owner == Ownership.ACTIVE) {
       requireFreeablePort();
-      requireUsageKept(before);
     }
+    // once the controllers have stopped serving, a refusal would leave the cluster to nobody
+    checkUsage(before, withoutSlurmdbd || owner != Ownership.ACTIVE);
     move.say("the controllers have %d jobs", before.jobs().size());
     if (dryRun) {
       exportAhead(before);
@@ -174,17 +175,19 @@ public final class Handback {
     }
   }
 
-  private void requireUsageKept(ClusterState state) throws IOException, Refused {
+  private void checkUsage(ClusterState state, boolean mayBeLost) throws IOException, Refused {
     try (FetchedBlobs blobs = new FetchedBlobs(move.controllers()::blob)) {
       SavedFiles kept = new SavedFiles(state.facts().savedFiles(), blobs);
       Danger loss = NewerAccounts.of(state, kept, move.site().release()).orElse(null);
-      if (loss != null && withoutSlurmdbd) {
-        move.say("%s", loss.reason());
-      } else if (loss != null) {
-        throw new Refused(
-            "%s: %s, or accept that with --without-slurmdbd"
-                .formatted(loss.reason(), loss.remedy()));
+      if (loss == null || RootMessages.reachesSlurmdbd(move.site(), state.config())) {
+        return;
       }
+      String text = "slurmdbd is not available; " + loss.reason();
+      if (!mayBeLost) {
+        throw new Refused(
+            "%s: %s, or accept that with --without-slurmdbd".formatted(text, loss.remedy()));
+      }
+      move.say("%s", text);
     } catch (UncheckedIOException failure) {
       throw failure.getCause();
     }

@@ -1,5 +1,7 @@
 package baton.shadow.takeover;
 
+import baton.controller.dispatch.dbd.ConfiguredSlurmdbd;
+import baton.controller.model.ClusterConfig;
 import baton.protocol.auth.Audience;
 import baton.protocol.auth.AuthInfo;
 import baton.protocol.auth.Authenticator;
@@ -12,6 +14,7 @@ import baton.protocol.net.client.SendOutcome;
 import baton.protocol.net.client.SlurmClient;
 import baton.protocol.net.frame.Message;
 import baton.protocol.type.Release;
+import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 
@@ -23,17 +26,30 @@ final class RootMessages {
 
   /** Waits for the answer. */
   static SendOutcome send(Site site, InetSocketAddress to, Release release, Message message) {
-    String authInfo = site.conf().authInfo();
-    MungePool.Settings munge =
-        MungePool.Settings.of(AuthInfo.parse(authInfo == null ? "" : authInfo, System.getenv()));
     try (EventLoops loops = new EventLoops(1);
-        Authenticator authenticator =
-            new MungeAuthenticator(new MungePool(munge), DigestPolicy.STRICT);
+        Authenticator authenticator = authenticator(site);
         SlurmClient client = new SlurmClient(loops, authenticator, SlurmClient.Settings.DEFAULT)) {
       return client
           .send(to, release, message, SendOptions.to(Audience.anyone()).within(ANSWER_WITHIN))
           .toCompletableFuture()
           .join();
     }
+  }
+
+  /** Whether slurmdbd opens a session. It listens also while its database is down. */
+  static boolean reachesSlurmdbd(Site site, ClusterConfig config) {
+    try (Authenticator authenticator = authenticator(site)) {
+      new ConfiguredSlurmdbd(() -> config, authenticator).connect().close();
+      return true;
+    } catch (IOException away) {
+      return false;
+    }
+  }
+
+  private static Authenticator authenticator(Site site) {
+    String authInfo = site.conf().authInfo();
+    MungePool.Settings munge =
+        MungePool.Settings.of(AuthInfo.parse(authInfo == null ? "" : authInfo, System.getenv()));
+    return new MungeAuthenticator(new MungePool(munge), DigestPolicy.STRICT);
   }
 }

@@ -30,9 +30,7 @@ import baton.protocol.type.Uid;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetAddress;
-import java.net.InetSocketAddress;
 import java.net.ServerSocket;
-import java.net.Socket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.FileTime;
@@ -555,15 +553,12 @@ final class HandbackTest {
   @Test
   void usageOfNewerAssociationsNeedsSlurmdbd() throws Exception {
     new Takeover(site.move()).run(false);
-    try (Socket down = new Socket();
-        ServerSocket up = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-      site.view = state -> withNewerUsage(state, up.getLocalPort());
-      new Handback(site.move()).run(true);
-
-      down.bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0));
-      site.view = state -> withNewerUsage(state, down.getLocalPort());
+    // as while its database is down: it accepts connections, and opens no session
+    try (ServerSocket slurmdbd = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+      new Thread(() -> hangUpOnAll(slurmdbd)).start();
+      site.view = state -> withNewerUsage(state, slurmdbd.getLocalPort());
       String refusal = assertThrows(Refused.class, this::handBack).getMessage();
-      assertTrue(refusal.contains("(associations: 1, QOS: 0): start slurmdbd first"), refusal);
+      assertTrue(refusal.contains("(associations: 1, QOS: 0): start slurmdbd"), refusal);
       assertEquals(Ownership.ACTIVE, site.ownership());
 
       new Handback(site.move(), true).run(false);
@@ -588,5 +583,15 @@ final class HandbackTest {
         .config(state.config().toBuilder().parameters(settings).build())
         .usages(Usages.NONE.with(used))
         .build();
+  }
+
+  private static void hangUpOnAll(ServerSocket server) {
+    try {
+      while (true) {
+        server.accept().close();
+      }
+    } catch (IOException closed) {
+      // the test has ended
+    }
   }
 }

@@ -9,7 +9,6 @@ import baton.protocol.type.Bytes;
 import baton.protocol.type.Release;
 import java.io.IOException;
 import java.net.InetSocketAddress;
-import java.net.Socket;
 import java.time.Duration;
 import java.util.List;
 import java.util.StringJoiner;
@@ -21,7 +20,6 @@ import org.slf4j.LoggerFactory;
 /** The slurmdbd of slurm.conf as it stands when a connection is needed. */
 public final class ConfiguredSlurmdbd implements Slurmdbd {
   private static final Logger LOG = LoggerFactory.getLogger(ConfiguredSlurmdbd.class);
-  private static final int CONNECT_MILLIS = 5_000;
   private static final String PORT = "6819";
   private static final Duration MORE_THAN_A_MESSAGE = Duration.ofSeconds(35);
 
@@ -99,40 +97,23 @@ public final class ConfiguredSlurmdbd implements Slurmdbd {
    * @throws IOException if it does not answer, with its address
    */
   public DbdSession open(ClusterConfig now, String address) throws IOException {
-    InetSocketAddress where = resolve(now, address);
+    int colon = address.lastIndexOf(':');
+    boolean hasPort = colon > 0 && address.substring(colon + 1).matches("[0-9]{1,5}");
+    String host = hasPort ? address.substring(0, colon) : address;
+    int port =
+        Integer.parseInt(
+            hasPort ? address.substring(colon + 1) : setting(now, "AccountingStoragePort", PORT));
     Duration within = Duration.ofSeconds(now.messageTimeoutSeconds()).plus(MORE_THAN_A_MESSAGE);
     try {
       return new Session(
-          DbdConnection.open(where, StandIn.of(now), now.clusterName(), authenticator, within));
+          DbdConnection.open(
+              new InetSocketAddress(host, port),
+              StandIn.of(now),
+              now.clusterName(),
+              authenticator,
+              within));
     } catch (IOException failed) {
-      throw new IOException(
-          where.getHostString() + ":" + where.getPort() + ": " + failed.getMessage(), failed);
-    }
-  }
-
-  private static InetSocketAddress resolve(ClusterConfig config, String address) {
-    int colon = address.lastIndexOf(':');
-    boolean hasPort = colon > 0 && address.substring(colon + 1).matches("[0-9]{1,5}");
-    String port =
-        hasPort ? address.substring(colon + 1) : setting(config, "AccountingStoragePort", PORT);
-    return new InetSocketAddress(
-        hasPort ? address.substring(0, colon) : address, Integer.parseInt(port));
-  }
-
-  /** Whether the primary or the backup accepts a connection from this host. */
-  public static boolean listens(ClusterConfig config) {
-    return Stream.of(
-            setting(config, "AccountingStorageHost", "localhost"),
-            setting(config, "AccountingStorageBackupHost", ""))
-        .anyMatch(host -> !host.isEmpty() && listens(resolve(config, host)));
-  }
-
-  private static boolean listens(InetSocketAddress address) {
-    try (Socket socket = new Socket()) {
-      socket.connect(address, CONNECT_MILLIS);
-      return true;
-    } catch (IOException away) {
-      return false;
+      throw new IOException(host + ":" + port + ": " + failed.getMessage(), failed);
     }
   }
 

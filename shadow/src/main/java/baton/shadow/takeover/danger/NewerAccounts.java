@@ -1,6 +1,5 @@
 package baton.shadow.takeover.danger;
 
-import baton.controller.dispatch.dbd.ConfiguredSlurmdbd;
 import baton.controller.lifecycle.AccountingSettings;
 import baton.controller.model.Accounting;
 import baton.controller.model.ClusterState;
@@ -23,7 +22,7 @@ public final class NewerAccounts {
   private NewerAccounts() {}
 
   /**
-   * Empty if none of them has usage, or slurmdbd accepts connections.
+   * What a start without slurmdbd would cost; empty if none of them has usage.
    *
    * @param kept the files that slurmctld had saved when the cluster was imported
    * @param release of the slurmctld that is to load
@@ -43,15 +42,15 @@ public final class NewerAccounts {
         state.usages().qos().values().stream()
             .filter(one -> isUsed(one.usage()) && !saved.qos().contains(one.qos()))
             .count();
-    if (associations + qos == 0 || ConfiguredSlurmdbd.listens(state.config())) {
+    if (associations + qos == 0) {
       return Optional.empty();
     }
     return Optional.of(
         new Danger(
             List.of(),
-            "slurmdbd cannot be reached, so slurmctld would forget the usage of what was added since"
+            "without slurmdbd, slurmctld would forget the usage of what was added since"
                 + " the takeover (associations: %d, QOS: %d)".formatted(associations, qos),
-            "start slurmdbd first"));
+            "start slurmdbd and its database first"));
   }
 
   private static boolean isUsed(Usage usage) {
