@@ -53,11 +53,10 @@ final class LateCoordinators {
    * @param changed what it names; empty if anything may have changed
    */
   synchronized void pushed(AccountingUpdate told, Optional<ChangedRecords> changed) {
-    if (ChangedRecords.renames(told)) {
-      // the cache has his accounts under his old name until then
-      named.addAll(ChangedRecords.names(told));
-      begin();
-    } else if (told.type() == COORDINATOR_ADDED || told.type() == COORDINATOR_REMOVED) {
+    // the cache has the accounts of a renamed user under his old name until then
+    if (ChangedRecords.renames(told)
+        || told.type() == COORDINATOR_ADDED
+        || told.type() == COORDINATOR_REMOVED) {
       named.addAll(ChangedRecords.names(told));
       begin();
     } else if (changed.isEmpty() || !changed.get().accounts().isEmpty()) {

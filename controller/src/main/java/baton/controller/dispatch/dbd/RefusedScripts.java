@@ -14,8 +14,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Sends scripts and environments, and keeps those that slurmdbd could not store, as on a full disk.
- * It asks for each only once, so no job with that script would ever have it. They outlive a
- * session, but not the lead. For the agent's thread.
+ * It asks for each only once, so no job with that script would ever have it. They stay in this
+ * process, so a new leader lacks them. For the agent's thread.
  */
 final class RefusedScripts {
   private static final Logger LOG = LoggerFactory.getLogger(RefusedScripts.class);
