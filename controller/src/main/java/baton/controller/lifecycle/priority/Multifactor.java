@@ -306,7 +306,8 @@ public final class Multifactor {
       return 0;
     }
     Tres all = ConfiguredTres.ofPartition(state, partition.name());
-    return request.minNodes() * all.cpus() / Math.max(1, all.nodes());
+    long each = Math.max(1, all.cpus() / Math.max(1, all.nodes()));
+    return each * Math.max(request.minNodes(), (request.minCpus() + each - 1) / each);
   }
 
   private static long cpus(JobRequest request) {

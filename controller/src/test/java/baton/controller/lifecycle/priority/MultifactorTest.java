@@ -131,6 +131,8 @@ class MultifactorTest {
     JobRequest whole = Fixture.batch().minCpus(1).shareMode(0).build();
     assertEquals(500, multifactor.of(whole, NOBODY, main, 60, NOW, NOW).size());
     assertEquals(800, multifactor.of(whole, NOBODY, main, 60, NOW, NOW.plusSeconds(300)).size());
+    JobRequest two = whole.toBuilder().minCpus(5).build();
+    assertEquals(1200, multifactor.of(two, NOBODY, main, 60, NOW, NOW.plusSeconds(300)).size());
   }
 
   @Test
