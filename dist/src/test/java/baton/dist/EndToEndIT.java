@@ -45,6 +45,7 @@ class EndToEndIT {
           "gpus",
           "gres",
           "het",
+          "inherited",
           "idle",
           "licenses",
           "limits",

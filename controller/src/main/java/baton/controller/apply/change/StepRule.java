@@ -44,7 +44,10 @@ public enum StepRule implements Rule {
   STEP_MANAGERS_ARE_KEPT(Format.V5),
 
   /** A node's report of a step's end counts once; a repeated one added its usage again. */
-  REPEATED_ENDS_COUNT_ONCE(Format.V5);
+  REPEATED_ENDS_COUNT_ONCE(Format.V5),
+
+  /** Under 22.05 such steps were held to what their job had asked for. */
+  STEPS_MAY_USE_ALL_GRES_OF_WHOLE_NODES(Format.V5);
 
   private final Format since;
 

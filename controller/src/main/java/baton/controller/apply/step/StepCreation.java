@@ -109,9 +109,13 @@ public final class StepCreation {
     StepRequest inForm = StepTres.inForm(StandIn.of(change.config()), asked);
     StepRequest inForce = StepTres.inForce(job.request(), inForm);
     if (change.follows(StepRule.STEPS_INHERIT_NO_UNKNOWN_GRES)) {
-      inForce = StepTres.withoutNeedlessZeros(job.allocation().get(0), inForce);
+      inForce = StepTres.withoutZeros(inForce);
     }
-    return StepGresCheck.of(change.config(), job.request(), inForce);
+    Allocation held = job.allocation().get(0);
+    boolean isWhole =
+        held.wholeNode() == 1 && change.follows(StepRule.STEPS_MAY_USE_ALL_GRES_OF_WHOLE_NODES);
+    GresRequest allowed = isWhole ? GresRequest.ofWholeNodes(held) : GresRequest.of(job.request());
+    return StepGresCheck.of(change.config(), allowed, inForce);
   }
 
   /** For a job that began while memory was not given out, it still is not. */

@@ -1,7 +1,9 @@
 package baton.controller.lifecycle.gres;
 
+import baton.controller.model.Allocation;
 import baton.controller.model.Format;
 import baton.controller.model.JobRequest;
+import baton.controller.model.NodeAllocation;
 import baton.controller.model.StepRequest;
 import baton.controller.model.resource.GresKind;
 import baton.protocol.type.NoVal;
@@ -33,6 +35,14 @@ public record GresRequest(List<GresNeed> needs) {
   /** The same by the rules of a format: before, to ask for none of a thing was to ask for it. */
   public static GresRequest of(JobRequest request, Format format) {
     return asksForNothing(request) ? NONE : read(request).orElse(NONE).by(format);
+  }
+
+  /** A job that has whole nodes counts as asking for every kind there, in any amount. */
+  public static GresRequest ofWholeNodes(Allocation held) {
+    return new GresRequest(
+        GresCounts.held(held.nodes().stream().map(NodeAllocation::gres).toList()).keySet().stream()
+            .map(GresNeed::of)
+            .toList());
   }
 
   /** True if no option names any of them: most jobs, which is told at a glance. */

@@ -2,7 +2,6 @@ package baton.controller.lifecycle.gres;
 
 import baton.controller.lifecycle.StandIn;
 import baton.controller.model.ClusterConfig;
-import baton.controller.model.JobRequest;
 import baton.controller.model.StepRequest;
 import baton.controller.model.resource.GresKind;
 import baton.protocol.error.SlurmError;
@@ -42,9 +41,10 @@ public final class StepGresCheck {
   /**
    * Checks.
    *
+   * @param job what steps may ask for, in releases that check it
    * @param step with the texts that count
    */
-  public static Checked of(ClusterConfig config, JobRequest job, StepRequest step) {
+  public static Checked of(ClusterConfig config, GresRequest job, StepRequest step) {
     GresRequest gres = GresRequest.of(step).orElse(null);
     if (gres == null) {
       return Checked.refused(step, SlurmError.ESLURM_INVALID_TRES, null);
@@ -58,7 +58,7 @@ public final class StepGresCheck {
     }
     Release release = StandIn.of(config);
     if (Behaviour.STEPS_ASK_FOR_GRES_OF_THEIR_JOB.in(release)) {
-      String text = beyond(GresRequest.of(job), gres, step);
+      String text = beyond(job, gres, step);
       if (text != null) {
         return Checked.refused(step, SlurmError.ESLURM_INVALID_GRES, text);
       }

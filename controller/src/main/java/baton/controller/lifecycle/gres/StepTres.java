@@ -1,12 +1,10 @@
 package baton.controller.lifecycle.gres;
 
-import baton.controller.model.Allocation;
 import baton.controller.model.JobRequest;
 import baton.controller.model.StepRequest;
 import baton.protocol.type.Release;
 import java.util.Arrays;
 import java.util.function.Predicate;
-import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -53,20 +51,9 @@ public final class StepTres {
     return withOnly(asked, item -> !ZERO.matcher(item).matches());
   }
 
-  /** Without what it asks for none of, where its job holds no such resource. */
-  public static StepRequest withoutNeedlessZeros(Allocation held, StepRequest asked) {
-    Predicate<String> counts =
-        item -> {
-          Matcher none = NONE_OF.matcher(item);
-          return !none.matches() || holds(held, none.group(1));
-        };
-    return withOnly(asked, counts);
-  }
-
-  private static boolean holds(Allocation held, String resource) {
-    return held.nodes().stream()
-        .flatMap(share -> share.gres().stream())
-        .anyMatch(one -> one.count() > 0 && resource.equals(one.name()));
+  /** Without what it asks for none of: a count of 0 would stand for all that its job holds. */
+  public static StepRequest withoutZeros(StepRequest asked) {
+    return withOnly(asked, item -> !NONE_OF.matcher(item).matches());
   }
 
   private static StepRequest withOnly(StepRequest asked, Predicate<String> kept) {
