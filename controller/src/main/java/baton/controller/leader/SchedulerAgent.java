@@ -12,6 +12,7 @@ import baton.controller.fault.Failure;
 import baton.controller.fault.Quarantine;
 import baton.controller.journal.ClusterLog;
 import baton.controller.journal.Submitter;
+import baton.controller.lifecycle.AccountingSettings;
 import baton.controller.lifecycle.job.HetGroups;
 import baton.controller.lifecycle.job.JobLifecycle;
 import baton.controller.model.ClusterState;
@@ -44,6 +45,7 @@ import java.util.concurrent.atomic.LongAdder;
  * long queue under a storm of submissions does not take a core for itself; a plan for a short queue
  * takes less than a millisecond, and so does the rest. A job that comes in between starts at once
  * on what the last plan had no use for, unless the limits that this plan has counted have changed.
+ * Where limits are enforced, it waits for the end of a plan that is under way.
  */
 public final class SchedulerAgent implements Agent, StateFollower<ClusterState, Delta> {
   private static final String TASK = "planning";
@@ -161,7 +163,10 @@ public final class SchedulerAgent implements Agent, StateFollower<ClusterState, 
       return done;
     }
     boolean rests = time.monotonicNanos() - notBeforeNanos < 0;
-    if (last != null && !arrived.isEmpty() && (round != null || rests)) {
+    // two plans at a time would each give out all that a limit allows
+    boolean usesLast =
+        round == null ? rests : !AccountingSettings.enforcesLimits(round.state.config());
+    if (last != null && !arrived.isEmpty() && usesLast) {
       startArrived();
       return done + 1;
     }
@@ -277,8 +282,12 @@ public final class SchedulerAgent implements Agent, StateFollower<ClusterState, 
   }
 
   private void startArrived() {
-    List<JobId> jobs = List.copyOf(arrived);
+    List<JobId> jobs = new ArrayList<>(arrived);
     jobs.forEach(arrived::remove);
+    if (round != null) {
+      // news of a job can come late; both plans would start tasks of an array up to its throttle
+      jobs.removeIf(round.state.jobs()::contains);
+    }
     if (limitChanges.count() != knownLimitChanges) {
       return; // the next plan has them
     }

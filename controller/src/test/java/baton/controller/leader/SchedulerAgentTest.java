@@ -4,12 +4,14 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import baton.controller.apply.Fixture;
 import baton.controller.apply.change.Reply;
 import baton.controller.clock.Doorbell;
 import baton.controller.command.AccountingChanged;
 import baton.controller.command.ApplyPlan;
 import baton.controller.command.Caller;
 import baton.controller.command.ChangeOwnership;
+import baton.controller.command.Configure;
 import baton.controller.command.JobChanges;
 import baton.controller.command.JobStart;
 import baton.controller.command.SubmitJob;
@@ -20,7 +22,10 @@ import baton.controller.dispatch.OneNode;
 import baton.controller.fault.Failure;
 import baton.controller.fault.Quarantine;
 import baton.controller.fault.RecordingFaultHandler;
+import baton.controller.lifecycle.job.JobLifecycle;
+import baton.controller.model.Association;
 import baton.controller.model.BlobId;
+import baton.controller.model.ClusterConfig;
 import baton.controller.model.ClusterState;
 import baton.controller.model.Job;
 import baton.controller.model.JobRequest;
@@ -29,6 +34,7 @@ import baton.controller.model.Ownership;
 import baton.controller.model.RemoteLicense;
 import baton.controller.model.Reservation;
 import baton.controller.model.ReservationName;
+import baton.controller.model.accounting.AssociationId;
 import baton.controller.scheduler.Budget;
 import baton.controller.scheduler.Plan;
 import baton.controller.scheduler.Scheduler;
@@ -81,6 +87,10 @@ final class SchedulerAgentTest {
   }
 
   private JobId submit(long priority) {
+    return submit(priority, 1);
+  }
+
+  private JobId submit(long priority, int cpus) {
     JobRequest request =
         JobRequest.builder()
             .name("job")
@@ -92,6 +102,7 @@ final class SchedulerAgentTest {
             .environment(BlobId.of("bb"))
             .workDir("/tmp")
             .priorityAsked(priority)
+            .minCpus(cpus)
             .build();
     Reply reply =
         log.apply(SubmitJob.builder().time(time.now()).caller(ROOT).request(request).build());
@@ -185,6 +196,38 @@ final class SchedulerAgentTest {
     assertEquals(JobState.PENDING, job(late).state());
     pass(1);
     assertEquals(JobState.RUNNING, job(late).state());
+  }
+
+  /** The last plan and the one under way each gave out what the limit allows. */
+  @Test
+  void jobsThatComeInDuringAPlanKeepToLimits() {
+    ClusterConfig limited =
+        log.state().config().toBuilder()
+            .accountingStorageEnforce(0x3)
+            .parameters(List.of(Fixture.SLURMDBD))
+            .build();
+    log.apply(Configure.builder().time(time.now()).config(limited).build());
+    Association alice =
+        Association.builder()
+            .id(AssociationId.of(2))
+            .account("lab")
+            .user("alice")
+            .userId(Uid.of(2001))
+            .isDefault(true)
+            .maxJobs(2)
+            .build();
+    log.apply(AccountingChanged.builder().time(time.now()).associations(List.of(alice)).build());
+    pass(2);
+    planTakes = Duration.ofMillis(100);
+    submit(NoVal.NO_VAL, 2);
+    submit(NoVal.NO_VAL, 2);
+    agent.doWork();
+
+    submit(NoVal.NO_VAL);
+    submit(NoVal.NO_VAL);
+    pass(2);
+
+    assertEquals(2, log.state().jobs().values().stream().filter(JobLifecycle::isRunning).count());
   }
 
   /** A job that waited for them started with the next ping of a node, over a minute later. */
