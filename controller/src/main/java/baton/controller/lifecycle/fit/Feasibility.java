@@ -128,7 +128,7 @@ public record Feasibility(ClusterState state) {
       if (heedsShare && isTooLarge(config, request, partition, node.definition())) {
         continue;
       }
-      int usable = gres.cpus(node, gres.idleCpus(node, partition, memory));
+      int usable = gres.cpus(node, partition, gres.idleCpus(node, partition, memory));
       if (usable > 0) {
         fit.add(node, usable, state.order().indexOf(name));
         if (hasRoom && fit.sufficesAlready(least, minCpus) && gres.suffices()) {

@@ -1,6 +1,5 @@
 package baton.controller.lifecycle.fit;
 
-import baton.controller.lifecycle.SelectPlugin;
 import baton.controller.lifecycle.gres.GresNeed;
 import baton.controller.lifecycle.gres.GresRequest;
 import baton.controller.lifecycle.gres.RestrictedCores;
@@ -57,7 +56,7 @@ final class GresFit {
     }
     BitString kept = system.keptFrom(request, node.definition());
     NodeCapacity open = idle.withCores(idle.free().cores().andNot(kept));
-    if (partition.maxShare() == 0 || request.shareMode() == 0 || SelectPlugin.isLinear(config)) {
+    if (NodeCapacity.areWholeNodes(config, request, partition)) {
       return system.left(request, node.definition(), open.cpus(request));
     }
     open = open.limitedTo(partition.maxCpusPerNode());
@@ -77,7 +76,7 @@ final class GresFit {
   }
 
   /** CPUs that the job can use of a node beside its devices; 0 if the node lacks some. */
-  int cpus(Node node, int usable) {
+  int cpus(Node node, Partition partition, int usable) {
     if (asked.isNone() || usable == 0) {
       return usable;
     }
@@ -90,7 +89,10 @@ final class GresFit {
     GresRules rules = GresRules.of(config, request).withSeveralShared().in(format);
     GresOffer offer = GresOffer.of(node, idle.gres(), asked, rules, cores);
     long memoryMiB = (config.selectTypeParameters() & MEMORY) == 0 ? -1 : idle.memoryMiB();
-    if (offer == null || !offer.limit(request, usable, memoryMiB, cores, false)) {
+    // each GPU of a whole node brings its CPUs and memory; before format 5 only those asked for did
+    boolean whole =
+        format.atLeast(Format.V5) && NodeCapacity.areWholeNodes(config, request, partition);
+    if (offer == null || !offer.limit(request, usable, memoryMiB, cores, whole)) {
       return 0;
     }
     GresOffer.Share share = offer.share(request, usable, cores, false);

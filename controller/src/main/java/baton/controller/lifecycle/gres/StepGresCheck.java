@@ -9,6 +9,7 @@ import baton.protocol.type.Behaviour;
 import baton.protocol.type.NoVal;
 import baton.protocol.type.Release;
 import java.util.List;
+import java.util.Objects;
 
 /**
  * Whether what a step asks for of generic resources can be meant; and the counts of tasks and CPUs
@@ -96,7 +97,8 @@ public final class StepGresCheck {
               .orElse(null);
       if (own == null) {
         return String.format(
-            "Step requested GRES (%s:%s) not found in the job", name, need.kind().type());
+            "Step requested GRES (%s:%s) not found in the job",
+            name, Objects.toString(need.kind().type(), "(null)"));
       }
       if (own.cpusEach() > 0 && need.cpusEach() > own.cpusEach()) {
         return String.format(

@@ -1,8 +1,11 @@
 package baton.controller.lifecycle.node;
 
+import baton.controller.lifecycle.SelectPlugin;
+import baton.controller.model.ClusterConfig;
 import baton.controller.model.JobRequest;
 import baton.controller.model.NodeDefinition;
 import baton.controller.model.NodeResources;
+import baton.controller.model.Partition;
 import baton.controller.model.flag.RequestFlag;
 import baton.controller.model.resource.Resources;
 import baton.protocol.type.BitString;
@@ -235,5 +238,11 @@ public record NodeCapacity(
       left -= left % cpusPerTask(request);
     }
     return left < request.tasksPerNode() ? 0 : left;
+  }
+
+  /** True if a job gets all of each of its nodes in a partition. */
+  public static boolean areWholeNodes(
+      ClusterConfig config, JobRequest request, Partition partition) {
+    return partition.maxShare() == 0 || request.shareMode() == 0 || SelectPlugin.isLinear(config);
   }
 }

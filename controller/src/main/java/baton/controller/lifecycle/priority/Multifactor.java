@@ -1,7 +1,7 @@
 package baton.controller.lifecycle.priority;
 
 import baton.controller.lifecycle.AccountingSettings;
-import baton.controller.lifecycle.SelectPlugin;
+import baton.controller.lifecycle.node.NodeCapacity;
 import baton.controller.lifecycle.tres.Billing;
 import baton.controller.lifecycle.tres.ConfiguredTres;
 import baton.controller.lifecycle.tres.TresId;
@@ -298,10 +298,7 @@ public final class Multifactor {
    */
   private long wholeCpus(JobRequest request, Partition partition) {
     boolean isWhole =
-        partition != null
-            && (request.shareMode() == 0
-                || partition.maxShare() == 0
-                || SelectPlugin.isLinear(state.config()));
+        partition != null && NodeCapacity.areWholeNodes(state.config(), request, partition);
     if (!isWhole || !state.facts().format().atLeast(Format.V5)) {
       return 0;
     }

@@ -306,7 +306,7 @@ final class NodeChoice {
     taken.put(offer.index(), cpus);
     missingCpus -= Math.min(cpus, offer.cpusOfServedTasks(request));
     // what tasks need beyond that must not be missed by the devices of later nodes
-    mostCpus -= ofDevices;
+    mostCpus -= Math.min(ofDevices, offer.cpusOfServedTasks(request));
     missingNodes--;
     minMissingNodes--;
     nodesLeft--;

@@ -2,11 +2,16 @@ package baton.controller.scheduler.select;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import baton.controller.apply.Fixture;
+import baton.controller.apply.StateMachine;
 import baton.controller.apply.change.Reply;
+import baton.controller.command.SubmitJob;
 import baton.controller.lifecycle.gres.GresFlag;
+import baton.controller.lifecycle.job.JobLifecycle;
 import baton.controller.lifecycle.job.TaskCount;
+import baton.controller.model.ClusterState;
 import baton.controller.model.GresLine;
 import baton.controller.model.JobRequest;
 import baton.controller.model.NodeDefinition;
@@ -17,14 +22,22 @@ import baton.controller.model.Partition;
 import baton.controller.model.PartitionName;
 import baton.controller.model.flag.RequestFlag;
 import baton.controller.model.resource.Resources;
+import baton.controller.scheduler.Budget;
+import baton.controller.scheduler.Scheduler;
 import baton.protocol.error.SlurmError;
 import baton.protocol.type.JobId;
 import baton.protocol.type.NoVal;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * What slurmctld 24.11 gives jobs on idle nodes with two sockets, each with eight cores of two
@@ -183,5 +196,81 @@ class JobShapesTest {
                 .partitions(List.of(capped.name(), main.name()))
                 .memoryMiB(1000)
                 .memoryPerCpu(true)));
+  }
+
+  /** Submission and scheduler judge separately. Where they disagree, a job waits for ever. */
+  @ParameterizedTest
+  @ValueSource(strings = {"22.05", "24.11", "26.05"})
+  void everyGpuJobThatIsAcceptedStartsOnIdleNodes(String release) {
+    cluster.configure(config -> config.release(release));
+    List<String> stuck = new ArrayList<>();
+    int started = 0;
+    for (Map.Entry<String, JobRequest> shape :
+        gpuShapes(release.equals("22.05") ? "gres:gpu:" : "gres/gpu:").entrySet()) {
+      SubmitJob submit =
+          SubmitJob.builder()
+              .time(cluster.now())
+              .caller(Fixture.ALICE)
+              .request(shape.getValue())
+              .build();
+      ClusterState state = StateMachine.apply(cluster.state(), submit).next();
+      if (!Scheduler.starts(state, cluster.now(), Budget.unlimited()).isEmpty()) {
+        started++;
+      } else if (state.jobs().values().stream().anyMatch(JobLifecycle::isPending)) {
+        stuck.add(shape.getKey());
+      }
+    }
+    assertEquals(List.of(), stuck);
+    assertTrue(started > 500, "started: " + started);
+  }
+
+  /** All combinations, by their options. */
+  private static Map<String, JobRequest> gpuShapes(String gpu) {
+    List<Map<String, UnaryOperator<JobRequest.Builder>>> choices =
+        List.of(
+            Map.of("", job -> job, " --exclusive", job -> job.shareMode(0)),
+            Map.of(
+                "",
+                job -> job,
+                " -N1",
+                job -> job.maxNodes(1),
+                " -N2",
+                job -> job.minNodes(2).maxNodes(2).minCpus(2)),
+            Map.of(
+                "",
+                job -> job,
+                " -n2",
+                job -> job.taskCount(2).minCpus(2),
+                " -n6",
+                job -> job.taskCount(6).minCpus(6)),
+            Map.of(
+                " --gres=gpu:1", job -> job.tresPerNode(gpu + 1),
+                " --gres=gpu:4", job -> job.tresPerNode(gpu + 4),
+                " --gpus=2", job -> job.tresPerJob(gpu + 2),
+                " --gpus=6", job -> job.tresPerJob(gpu + 6),
+                " --gpus-per-task=1", job -> job.tresPerTask(gpu + 1),
+                " --gpus-per-task=3", job -> job.tresPerTask(gpu + 3)),
+            Map.of(
+                "", job -> job,
+                " -c10", job -> job.cpusPerTask(10).minCpusPerNode(10).minCpus(10 * job.minCpus()),
+                " --cpus-per-gpu=4", job -> job.cpusPerTres(gpu + 4),
+                " --cpus-per-gpu=12", job -> job.cpusPerTres(gpu + 12),
+                " --mem-per-gpu=6000",
+                    job -> job.memoryMiB(NoVal.NO_VAL64).memoryPerTres(gpu + 6000)),
+            Map.of(
+                "",
+                job -> job,
+                " --gres-flags=enforce-binding",
+                job -> job.bitFlags(RequestFlag.GRES_ENFORCE_BINDING)));
+    Map<String, JobRequest> shapes = Map.of("", nodes(1, 0).build());
+    for (Map<String, UnaryOperator<JobRequest.Builder>> choice : choices) {
+      Map<String, JobRequest> more = new TreeMap<>();
+      shapes.forEach(
+          (options, job) ->
+              choice.forEach(
+                  (option, set) -> more.put(options + option, set.apply(job.toBuilder()).build())));
+      shapes = more;
+    }
+    return shapes;
   }
 }
