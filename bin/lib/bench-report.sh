@@ -13,7 +13,7 @@ summary() {
     def side: {rounds: length, perSecond: each(.perSecond // 0), p50Ms: each(.p50Ms), p99Ms: each(.p99Ms // .maxMs),
       failed: (map((.refused // 0) + (.unknown // 0) + (.notSent // 0) + (.failed // 0)) | add),
       controllerCpuMs: perRequest(.controllerCpuSeconds), mungedCpuMs: perRequest(.mungedCpuSeconds),
-      clientCpuMs: perRequest(.clientCpuSeconds // 0)};
+      machineCpuMs: perRequest(.machineCpuSeconds), clientCpuMs: perRequest(.clientCpuSeconds // 0)};
     def ratio($f): if .slurmctld[$f] > 0 then .baton[$f] / .slurmctld[$f] else null end;
     def sides(k): group_by(k) | map({key: (.[0] | k)} + (group_by(.side) | map({(.[0].side): side}) | add)
       | . + {ratio: {perSecond: ratio("perSecond"), p50Ms: ratio("p50Ms"), controllerCpuMs: ratio("controllerCpuMs")}});
@@ -22,6 +22,7 @@ summary() {
      munge: (of("munge") | if length == 0 then null else {decodesPerSecond: each(.perSecond), encodesPerSecond: each(.encodesPerSecond)} end),
      first: (of("first") | sides(.clients) | map({clients: .key} + del(.key)) | first),
      submit: (of("submit") | sides(.clients) | map({clients: .key} + del(.key))),
+     throughput: (of("throughput") | sides(.clients) | map({clients: .key} + del(.key))),
      squeue: (of("squeue") | sides(.jobs) | map({jobs: .key} + del(.key))),
      query: (of("query") | sides(.jobs) | map({jobs: .key} + del(.key))),
      start: (of("start") | map(del(.case))),
@@ -57,6 +58,7 @@ report() {
       (.first | "The first 2,000 after a start, \(.clients) clients: \(.slurmctld.perSecond | n(0)) a second with slurmctld, \(.baton.perSecond | n(0)) with Baton, CPU ms each \(.slurmctld.controllerCpuMs | n(2)) and \(.baton.controllerCpuMs | n(2)); then both took 32,500 more before the rounds."),
       "Baton acknowledges when the job is in its log on disk; slurmctld saves its state some seconds after it has acknowledged."' "$1"
   fi
+  [ "$(jq '.throughput | length' "$1")" = 0 ] || throughput_rows "$1" "$numbers"
   [ "$(jq '.start | length' "$1")" = 0 ] || start_rows "$1"
   [ "$(jq '.plan | length' "$1")" = 0 ] || plan_rows "$1"
   [ "$(jq '.day | length' "$1")" = 0 ] || day_rows "$1"
@@ -68,6 +70,13 @@ report() {
     jq -r "$numbers"'.query[-1] as $q | .squeue[-1] |
       "Where the time goes with \(.jobs) jobs: of the \(.baton.p50Ms | n(0)) ms of squeue with Baton the controller computes \(.baton.controllerCpuMs | n(1)), with slurmctld \(.slurmctld.controllerCpuMs | n(1)) of \(.slurmctld.p50Ms | n(0)); the rest is squeue and munged. The queue is at rest while it is asked for."' "$1"
   fi
+}
+
+throughput_rows() {
+  printf '\nEmpty jobs a second from submission to end (more is better), and CPU ms for each (less is better)\n'
+  rows "$1" "$2"'(["slurmctld", "Baton", "ratio", "CPU slurmctld", "Baton", "ratio", "its munged", "all processes with Baton", "failed slurmctld", "Baton"],
+    (.throughput[] | [sides("perSecond"; 0), (.ratio.perSecond | n(2)), sides("controllerCpuMs"; 2), (.ratio.controllerCpuMs | n(2)),
+      (.baton.mungedCpuMs | n(2)), (.baton.machineCpuMs | n(2)), sides("failed"; 0)])) | @tsv'
 }
 
 start_rows() {

@@ -89,6 +89,9 @@ squeues() {
 # ticks PIDFILE: CPU that a process has used, in hundredths of a second.
 ticks() { sed 's/.*) //' "/proc/$(cat "$1")/stat" | awk '{ print $12 + $13 }'; }
 
+# machine_ticks: the same for all processes and the kernel.
+machine_ticks() { awk '$1 == "cpu" { printf "%.0f", $2 + $3 + $4 + $7 + $8 }' /proc/stat; }
+
 # at_rest SIDE: waits until the controller has done what it does on its own after so many requests (slurmctld
 # saves its state, Baton's optimizing compiler works through what has become hot), at most a minute.
 at_rest() {
@@ -103,12 +106,12 @@ at_rest() {
 
 # with_cpu SIDE COMMAND...: its JSON, with what the controller and munged used meanwhile.
 with_cpu() {
-  local dir controller munged result
+  local dir controller munged machine result
   dir=$(cluster dir "$(cluster_of "$1")")
-  controller=$(ticks "$dir/run/controller.pid") munged=$(ticks "$dir/munge/pid")
+  controller=$(ticks "$dir/run/controller.pid") munged=$(ticks "$dir/munge/pid") machine=$(machine_ticks)
   shift
   result=$("$@")
   jq -c --argjson c $(($(ticks "$dir/run/controller.pid") - controller)) \
-    --argjson m $(($(ticks "$dir/munge/pid") - munged)) \
-    '. + {controllerCpuSeconds: ($c / 100), mungedCpuSeconds: ($m / 100)}' <<<"$result"
+    --argjson m $(($(ticks "$dir/munge/pid") - munged)) --argjson all $(($(machine_ticks) - machine)) \
+    '. + {controllerCpuSeconds: ($c / 100), mungedCpuSeconds: ($m / 100), machineCpuSeconds: ($all / 100)}' <<<"$result"
 }

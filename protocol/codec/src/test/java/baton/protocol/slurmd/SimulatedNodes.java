@@ -130,6 +130,7 @@ public final class SimulatedNodes {
       long next = System.nanoTime() + every;
       while (!Files.exists(stop)) {
         Thread.sleep(POLL_MILLIS);
+        lines.flush();
         if (System.nanoTime() - next >= 0) {
           next += every;
           nodes.execute(nodes.witness()::look);

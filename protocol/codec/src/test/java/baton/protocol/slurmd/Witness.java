@@ -103,7 +103,6 @@ final class Witness {
   /** Notes how many cores are busy now. */
   void look() {
     series.add(List.of(Math.round(seconds()), busy));
-    runs.flush();
   }
 
   private double seconds() {

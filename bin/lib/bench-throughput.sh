@@ -1,0 +1,47 @@
+# shellcheck shell=bash
+# Sourced by bin/bench: empty jobs from submission to end, on simulated nodes. It uses the caller's quick, rounds, record and
+# progress, and what bench-sides.sh and simulated-nodes.sh define.
+# shellcheck disable=SC2154,SC2016  # the caller's; jq's variables
+
+measure_throughput() {
+  local side name round jobs=$((quick ? 4000 : 10000))
+  describe_nodes 64 16 16000
+  for side in slurmctld baton; do
+    progress "throughput: warming $side up"
+    name=$(cluster_of "$side")
+    cluster create "$name" "${node_options[@]}" --owner $$ --set DefMemPerCPU=100 --set MaxJobCount=500000 \
+      --set MinJobAge=10 --set SlurmctldDebug=info
+    start_side "$side"
+    start_nodes "$name" ctl:6817 64 16 16000 --runs "$(cluster dir "$name")/log/runs"
+    for _ in 1 2 3; do
+      run_empty_jobs "$side" "$jobs" >/dev/null
+      at_rest "$side"
+    done
+  done
+  for round in $(seq "$rounds"); do
+    for side in $(in_turn "$round"); do
+      progress "throughput: round $round of $rounds, $side"
+      at_rest slurmctld
+      at_rest baton
+      with_cpu "$side" run_empty_jobs "$side" "$jobs" | record --arg side "$side" '{case: "throughput", $side, clients: 16} + .'
+    done
+  done
+  tear_down
+}
+
+# run_empty_jobs SIDE JOBS: JSON like the load client's, for the time until the last job has left the queue.
+run_empty_jobs() {
+  local runs ended submitted from deadline=$((SECONDS + 900))
+  runs=$(cluster dir "$(cluster_of "$1")")/log/runs
+  ended=$(grep -c '^end' "$runs" || true)
+  submitted=$(load "$1" submit --clients 16 --jobs "$2")
+  from=$EPOCHREALTIME
+  ended=$((ended + $(jq .answered <<<"$submitted")))
+  # The nodes are asked first: squeue would cost the controller time.
+  until [ "$(grep -c '^end' "$runs")" -ge "$ended" ] && [ "$(jobs_of "$1")" = 0 ]; do
+    [ $SECONDS -lt $deadline ] || die "jobs do not end with $1"
+    sleep 0.1
+  done
+  jq -c --argjson from "$from" --argjson to "$EPOCHREALTIME" \
+    '.seconds += $to - $from | .perSecond = .answered / .seconds' <<<"$submitted"
+}
