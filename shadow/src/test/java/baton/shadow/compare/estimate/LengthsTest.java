@@ -44,7 +44,7 @@ final class LengthsTest {
     Job job = job(1, 2);
     lengths.add(job, Duration.ofSeconds(100));
     lengths.owe(job, Duration.ofSeconds(30));
-    assertEquals(Duration.ofSeconds(120), lengths.guess(job).length());
+    assertEquals(Duration.ofMinutes(2), lengths.guess(job).length());
     assertEquals(Duration.ofSeconds(110), lengths.guess(job).length());
     assertEquals(Duration.ofSeconds(100), lengths.guess(job).length());
   }
