@@ -128,7 +128,10 @@ public enum AccountingRule implements Rule {
   JOBS_FROM_BEFORE_ACCOUNTING_ARE_BOOKED(Format.V5),
 
   /** A waiting job whose association is another user's or account's now looks for its own. */
-  WAITING_JOBS_LEAVE_OTHERS_ASSOCIATIONS(Format.V5);
+  WAITING_JOBS_LEAVE_OTHERS_ASSOCIATIONS(Format.V5),
+
+  /** Allocations that were judged by the same state count for each other; all of them started. */
+  CONCURRENT_ALLOCATIONS_KEEP_TO_LIMITS(Format.V5);
 
   private final Format since;
 

@@ -14,12 +14,14 @@ import baton.controller.apply.reservation.nodes.ReplacedNodes;
 import baton.controller.command.ApplyPlan;
 import baton.controller.command.JobStart;
 import baton.controller.command.JobWait;
+import baton.controller.lifecycle.AccountingSettings;
 import baton.controller.lifecycle.fit.BatchFeatures;
 import baton.controller.lifecycle.fit.PartitionMemory;
 import baton.controller.lifecycle.job.HetGroups;
 import baton.controller.lifecycle.job.JobArrays;
 import baton.controller.lifecycle.job.JobLifecycle;
 import baton.controller.lifecycle.license.LicenseRoom;
+import baton.controller.lifecycle.limit.StartLimits;
 import baton.controller.lifecycle.node.NodeLifecycle;
 import baton.controller.lifecycle.reservation.ReservedNodes;
 import baton.controller.lifecycle.tres.JobTres;
@@ -43,6 +45,7 @@ import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 
 /** Applies a plan: what the state has outrun is left out, and the scheduler will look again. */
@@ -111,11 +114,33 @@ public final class Starting {
 
   /** Starts a job that was submitted just now, if what was found for it is still free. */
   public static boolean startSubmitted(Change change, Job job, JobStart start) {
-    if (!fits(change, job, start)) {
+    if (!fits(change, job, start)
+        || (isOvertaken(change, job, start) && exceedsLimits(change, job, start))) {
       return false;
     }
     start(change, job, start);
     return true;
+  }
+
+  /**
+   * Whether a job was submitted and started since this start was found, which names the id that was
+   * next then. Only then are limits checked again: that takes a pass over all running jobs.
+   */
+  private static boolean isOvertaken(Change change, Job job, JobStart start) {
+    return change.follows(AccountingRule.CONCURRENT_ALLOCATIONS_KEEP_TO_LIMITS)
+        && AccountingSettings.enforcesLimits(change.config())
+        && (start.jobId().compareTo(job.id()) > 0
+            || change.state().jobs().range(start.jobId(), job.id()).values().stream()
+                .anyMatch(JobLifecycle::isRunning));
+  }
+
+  private static boolean exceedsLimits(Change change, Job waiting, JobStart start) {
+    Job job = Alternatives.withQos(change, waiting, start.qos());
+    StartLimits limits =
+        new StartLimits(
+            change.state(), change.now(), (any, where) -> Optional.of(start.allocation()));
+    return limits.of(job, start.partition()) != null
+        || limits.of(job, change.partition(start.partition()), start.allocation()) != null;
   }
 
   /** The components of a heterogeneous job have no node in common: each can be judged alone. */

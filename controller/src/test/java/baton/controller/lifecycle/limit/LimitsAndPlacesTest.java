@@ -24,6 +24,8 @@ import baton.protocol.type.JobId;
 import java.util.List;
 import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Limits hold for the partition and the nodes that a job gets, whatever it asked for. */
 final class LimitsAndPlacesTest {
@@ -46,13 +48,17 @@ final class LimitsAndPlacesTest {
   }
 
   private Reply salloc(JobRequest.Builder request) {
+    return cluster.apply(placed(request)).reply();
+  }
+
+  private SubmitJob placed(JobRequest.Builder request) {
     SubmitJob asked =
         SubmitJob.builder()
             .time(cluster.now())
             .caller(Fixture.ALICE)
             .request(request.batch(false).script(null).build())
             .build();
-    return cluster.apply(StartNow.with(cluster.state(), asked)).reply();
+    return StartNow.with(cluster.state(), asked);
   }
 
   /** main has n1 and is full; debug has n2 and these limits. */
@@ -174,5 +180,17 @@ final class LimitsAndPlacesTest {
     limited.qos(qos -> qos.groupWallMinutes(60).flags(QosFlag.DENY_ON_LIMIT));
     assertInstanceOf(Reply.Rejected.class, cluster.submit(job().timeLimitMinutes(61).build()));
     assertEquals(JobState.RUNNING, sbatch(job().timeLimitMinutes(60)).state());
+  }
+
+  @ParameterizedTest
+  @CsvSource({"1, 1=8, false", "2, 1=1, false", "2, 1=2, true"})
+  void allocationsThatComeTogetherKeepToLimits(int jobs, String cpus, boolean bothStart) {
+    limited.account(account -> account.groupJobs(jobs).groupTres(TresAmounts.of(cpus)));
+    SubmitJob first = placed(job().requiredNodes("n1"));
+    SubmitJob second = placed(job().requiredNodes("n2"));
+    assertInstanceOf(Reply.JobStarted.class, cluster.apply(first).reply());
+    assertEquals(
+        bothStart ? Reply.JobStarted.class : Reply.Outrun.class,
+        cluster.apply(second).reply().getClass());
   }
 }
