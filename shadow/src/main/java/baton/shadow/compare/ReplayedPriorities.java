@@ -1,7 +1,7 @@
 package baton.shadow.compare;
 
-import baton.controller.apply.accounting.UsageCount;
 import baton.controller.lifecycle.priority.Multifactor;
+import baton.controller.lifecycle.share.ShareTree;
 import baton.controller.lifecycle.tres.JobTres;
 import baton.controller.model.AssociationUsage;
 import baton.controller.model.ClusterState;
@@ -82,7 +82,7 @@ final class ReplayedPriorities {
       usages =
           usages.with(AssociationUsage.builder().association(one.getKey()).usage(ours).build());
     }
-    return UsageCount.ranked(real.toBuilder().usages(usages).build(), factor -> factor);
+    return ShareTree.ranked(real.toBuilder().usages(usages).build(), factor -> factor);
   }
 
   /** A waiting job with its priority as of the last calculation. */

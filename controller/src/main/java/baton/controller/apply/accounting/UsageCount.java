@@ -9,7 +9,6 @@ import baton.controller.lifecycle.AccountingSettings;
 import baton.controller.lifecycle.job.JobLifecycle;
 import baton.controller.lifecycle.limit.QosOrder;
 import baton.controller.lifecycle.priority.Multifactor;
-import baton.controller.lifecycle.share.Branch;
 import baton.controller.lifecycle.share.ShareTree;
 import baton.controller.lifecycle.share.UsagePeriod;
 import baton.controller.lifecycle.share.UsageSums;
@@ -18,7 +17,6 @@ import baton.controller.model.Accounting;
 import baton.controller.model.Association;
 import baton.controller.model.AssociationUsage;
 import baton.controller.model.ClusterConfig;
-import baton.controller.model.ClusterState;
 import baton.controller.model.Job;
 import baton.controller.model.Qos;
 import baton.controller.model.QosUsage;
@@ -38,7 +36,6 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.function.DoubleUnaryOperator;
 
 /**
  * Counts what jobs use for their associations and QOS: all that run whenever priorities are
@@ -138,25 +135,8 @@ public final class UsageCount {
     if (!isOn(change)) {
       return;
     }
-    change.put(ranked(change.state(), isWritten(change) ? UsageSums::kept : factor -> factor));
-  }
-
-  /** The usage of a state with the fair share factors that follow from it. */
-  public static Usages ranked(ClusterState state, DoubleUnaryOperator rounding) {
-    Usages usages = state.usages();
-    for (Branch one : ShareTree.of(state).branches()) {
-      AssociationId id = one.association().id();
-      if (one.isUser()) {
-        usages =
-            usages.with(
-                AssociationUsage.builder()
-                    .association(id)
-                    .usage(usages.of(id))
-                    .fairShare(rounding.applyAsDouble(one.factor()))
-                    .build());
-      }
-    }
-    return usages;
+    change.put(
+        ShareTree.ranked(change.state(), isWritten(change) ? UsageSums::kept : factor -> factor));
   }
 
   /** A new period: what was used before does not count. */

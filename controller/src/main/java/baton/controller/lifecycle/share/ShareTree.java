@@ -1,14 +1,17 @@
 package baton.controller.lifecycle.share;
 
 import baton.controller.model.Association;
+import baton.controller.model.AssociationUsage;
 import baton.controller.model.ClusterState;
 import baton.controller.model.PriorityConfig;
+import baton.controller.model.Usages;
 import baton.controller.model.accounting.AssociationId;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.DoubleUnaryOperator;
 
 /**
  * All associations with their part of what is shared and of what was used, as they stand in a
@@ -118,5 +121,23 @@ public final class ShareTree {
     } else {
       ClassicShare.compute(config, root, all);
     }
+  }
+
+  /** The usage of a state with the fair share factors that follow from it. */
+  public static Usages ranked(ClusterState state, DoubleUnaryOperator rounding) {
+    Usages usages = state.usages();
+    for (Branch one : of(state).branches()) {
+      AssociationId id = one.association().id();
+      if (one.isUser()) {
+        usages =
+            usages.with(
+                AssociationUsage.builder()
+                    .association(id)
+                    .usage(usages.of(id))
+                    .fairShare(rounding.applyAsDouble(one.factor()))
+                    .build());
+      }
+    }
+    return usages;
   }
 }
