@@ -96,8 +96,7 @@ public final class Handback {
     if (owner == Ownership.ACTIVE) {
       requireFreeablePort();
     }
-    // once the controllers have stopped serving, a refusal would leave the cluster to nobody
-    checkUsage(before, withoutSlurmdbd || owner != Ownership.ACTIVE);
+    checkUsage(before);
     move.say("the controllers have %d jobs", before.jobs().size());
     if (dryRun) {
       exportAhead(before);
@@ -175,15 +174,20 @@ public final class Handback {
     }
   }
 
-  private void checkUsage(ClusterState state, boolean mayBeLost) throws IOException, Refused {
+  private void checkUsage(ClusterState state) throws IOException, Refused {
     try (FetchedBlobs blobs = new FetchedBlobs(move.controllers()::blob)) {
       SavedFiles kept = new SavedFiles(state.facts().savedFiles(), blobs);
       Danger loss = NewerAccounts.of(state, kept, move.site().release()).orElse(null);
+      if (loss != null && state.facts().ownership() != Ownership.ACTIVE) {
+        // nobody serves now: neither a refusal nor a wait for slurmdbd may prolong that
+        move.say("if slurmdbd is not available: %s", loss.reason());
+        return;
+      }
       if (loss == null || RootMessages.reachesSlurmdbd(move.site(), state.config())) {
         return;
       }
       String text = "slurmdbd is not available; " + loss.reason();
-      if (!mayBeLost) {
+      if (!withoutSlurmdbd) {
         throw new Refused(
             "%s: %s, or accept that with --without-slurmdbd".formatted(text, loss.remedy()));
       }
