@@ -35,6 +35,7 @@ import baton.protocol.type.NoVal;
 import baton.protocol.type.StepId;
 import java.util.List;
 import java.util.Set;
+import java.util.function.Supplier;
 
 /**
  * srun asks for a step. A step for which there is no room now leaves a record of its srun, which is
@@ -114,7 +115,8 @@ public final class StepCreation {
     Allocation held = job.allocation().get(0);
     boolean isWhole =
         held.wholeNode() == 1 && change.follows(StepRule.STEPS_MAY_USE_ALL_GRES_OF_WHOLE_NODES);
-    GresRequest allowed = isWhole ? GresRequest.ofWholeNodes(held) : GresRequest.of(job.request());
+    Supplier<GresRequest> allowed =
+        () -> isWhole ? GresRequest.ofWholeNodes(held) : GresRequest.of(job.request());
     return StepGresCheck.of(change.config(), allowed, inForce);
   }
 

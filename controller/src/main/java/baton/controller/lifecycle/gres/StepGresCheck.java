@@ -10,6 +10,7 @@ import baton.protocol.type.NoVal;
 import baton.protocol.type.Release;
 import java.util.List;
 import java.util.Objects;
+import java.util.function.Supplier;
 
 /**
  * Whether what a step asks for of generic resources can be meant; and the counts of tasks and CPUs
@@ -45,7 +46,7 @@ public final class StepGresCheck {
    * @param job what steps may ask for, in releases that check it
    * @param step with the texts that count
    */
-  public static Checked of(ClusterConfig config, GresRequest job, StepRequest step) {
+  public static Checked of(ClusterConfig config, Supplier<GresRequest> job, StepRequest step) {
     GresRequest gres = GresRequest.of(step).orElse(null);
     if (gres == null) {
       return Checked.refused(step, SlurmError.ESLURM_INVALID_TRES, null);
@@ -59,7 +60,7 @@ public final class StepGresCheck {
     }
     Release release = StandIn.of(config);
     if (Behaviour.STEPS_ASK_FOR_GRES_OF_THEIR_JOB.in(release)) {
-      String text = beyond(job, gres, step);
+      String text = beyond(job.get(), gres, step);
       if (text != null) {
         return Checked.refused(step, SlurmError.ESLURM_INVALID_GRES, text);
       }
