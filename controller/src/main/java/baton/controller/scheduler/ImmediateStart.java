@@ -84,7 +84,7 @@ public final class ImmediateStart {
               .filter(partition -> limits.of(one, partition.name()) == null)
               .toList();
       if (!allowed.isEmpty()) {
-        return choose(pool, allowed, bars, limits, one, now);
+        return choose(snapshot, pool, allowed, bars, limits, one, now);
       }
     }
     return hindered(SlurmError.ESLURM_ACCOUNTING_POLICY);
@@ -95,7 +95,13 @@ public final class ImmediateStart {
   }
 
   private static Answer choose(
-      Pool pool, List<Partition> partitions, Bars bars, StartLimits limits, Job job, Instant now) {
+      ClusterState snapshot,
+      Pool pool,
+      List<Partition> partitions,
+      Bars bars,
+      StartLimits limits,
+      Job job,
+      Instant now) {
     SlurmError hindrance = null;
     boolean prefers = job.request().prefer() != null;
     Job asked = prefers ? Queue.preferring(job) : job;
@@ -124,6 +130,7 @@ public final class ImmediateStart {
                   .version(job.version())
                   .partition(partition.name())
                   .preferred(prefers)
+                  .knownRivalStarts(snapshot.facts().started())
                   .allocation(answer.allocation())
                   .qos(JobQos.chosen(job))
                   .replacements(pool.replaceNodes(job.request()))

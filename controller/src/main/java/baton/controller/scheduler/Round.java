@@ -112,7 +112,7 @@ final class Round implements Plan.Sequel {
     this.front = new Front(snapshot);
     this.allowance = new Allowance(snapshot, pool, now);
     this.arrays = new ArrayRun(snapshot);
-    this.starts = new Starts(arrays, pool);
+    this.starts = new Starts(snapshot, arrays, pool);
     this.hetTurns =
         new HetTurns(
             now, new HetRun(snapshot, now, bars), timetable, places, allowance, starts, waits);

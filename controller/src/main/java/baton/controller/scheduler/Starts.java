@@ -4,6 +4,7 @@ import baton.controller.command.JobStart;
 import baton.controller.lifecycle.accounting.JobQos;
 import baton.controller.lifecycle.reservation.MagneticReservations;
 import baton.controller.model.Allocation;
+import baton.controller.model.ClusterState;
 import baton.controller.model.Job;
 import baton.controller.model.Partition;
 import baton.controller.scheduler.select.Pool;
@@ -17,10 +18,12 @@ import java.util.Set;
 final class Starts {
   private final ArrayRun arrays;
   private final Pool pool;
+  private final long startedAtOnce;
   private final List<JobStart> untold = new ArrayList<>();
   private final Set<JobId> started = new HashSet<>();
 
-  Starts(ArrayRun arrays, Pool pool) {
+  Starts(ClusterState snapshot, ArrayRun arrays, Pool pool) {
+    this.startedAtOnce = snapshot.facts().startedAtOnce();
     this.arrays = arrays;
     this.pool = pool;
   }
@@ -40,6 +43,7 @@ final class Starts {
             .allocation(allocation)
             .arrayTaskId(arrays.start(job))
             .preferred(preferred)
+            .knownRivalStarts(startedAtOnce)
             .qos(JobQos.chosen(job))
             .reservation(MagneticReservations.of(job.request()))
             .replacements(pool.replaceNodes(job.request()))

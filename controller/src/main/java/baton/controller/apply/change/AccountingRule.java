@@ -130,7 +130,7 @@ public enum AccountingRule implements Rule {
   /** A waiting job whose association is another user's or account's now looks for its own. */
   WAITING_JOBS_LEAVE_OTHERS_ASSOCIATIONS(Format.V5),
 
-  /** Allocations that were judged by the same state count for each other; all of them started. */
+  /** Allocations and plans that were judged by the same state count for each other. */
   CONCURRENT_ALLOCATIONS_KEEP_TO_LIMITS(Format.V5);
 
   private final Format since;

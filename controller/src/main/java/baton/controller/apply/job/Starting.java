@@ -14,14 +14,12 @@ import baton.controller.apply.reservation.nodes.ReplacedNodes;
 import baton.controller.command.ApplyPlan;
 import baton.controller.command.JobStart;
 import baton.controller.command.JobWait;
-import baton.controller.lifecycle.AccountingSettings;
 import baton.controller.lifecycle.fit.BatchFeatures;
 import baton.controller.lifecycle.fit.PartitionMemory;
 import baton.controller.lifecycle.job.HetGroups;
 import baton.controller.lifecycle.job.JobArrays;
 import baton.controller.lifecycle.job.JobLifecycle;
 import baton.controller.lifecycle.license.LicenseRoom;
-import baton.controller.lifecycle.limit.StartLimits;
 import baton.controller.lifecycle.node.NodeLifecycle;
 import baton.controller.lifecycle.reservation.ReservedNodes;
 import baton.controller.lifecycle.tres.JobTres;
@@ -45,7 +43,6 @@ import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
 
 /** Applies a plan: what the state has outrun is left out, and the scheduler will look again. */
@@ -69,11 +66,12 @@ public final class Starting {
     }
     ReplacedNodes.replace(change, command.replacements());
     Map<JobId, ArraySplit> splits = new LinkedHashMap<>();
+    LimitRecheck limits = LimitRecheck.ofPlan(change);
     change.each(
         "starting job",
         command.starts(),
         JobStart::jobId,
-        start -> start(change, command, start, splits));
+        start -> start(change, command, start, splits, limits));
     // if this throws, nothing of the plan may stand: the tasks would be in the record as well
     splits.values().forEach(ArraySplit::finish);
     change.each(
@@ -91,15 +89,21 @@ public final class Starting {
   }
 
   private static void start(
-      Change change, ApplyPlan command, JobStart start, Map<JobId, ArraySplit> splits) {
+      Change change,
+      ApplyPlan command,
+      JobStart start,
+      Map<JobId, ArraySplit> splits,
+      LimitRecheck limits) {
     Job job = change.job(start.jobId());
     if (job != null && HetGroups.isComponent(job)) {
       if (HetGroups.isLeader(job)) {
-        startTogether(change, command, job);
+        startTogether(change, command, job, limits);
       }
       return;
     }
-    if (!isCurrent(job, start.version()) || !fits(change, job, start)) {
+    if (!isCurrent(job, start.version())
+        || !fits(change, job, start)
+        || !limits.admit(List.of(start))) {
       return;
     }
     if (start.arrayTaskId() == NoVal.NO_VAL) {
@@ -113,38 +117,22 @@ public final class Starting {
   }
 
   /** Starts a job that was submitted just now, if what was found for it is still free. */
-  public static boolean startSubmitted(Change change, Job job, JobStart start) {
-    if (!fits(change, job, start)
-        || (isOvertaken(change, job, start) && exceedsLimits(change, job, start))) {
+  public static boolean startSubmitted(Change change, Job job, JobStart found) {
+    // other submissions may have taken the id that it was found for
+    JobStart start = found.toBuilder().jobId(job.id()).build();
+    if (!fits(change, job, start) || !LimitRecheck.ofSubmission(change).admit(List.of(start))) {
       return false;
     }
     start(change, job, start);
+    if (change.follows(AccountingRule.CONCURRENT_ALLOCATIONS_KEEP_TO_LIMITS)) {
+      change.put(change.facts().toBuilder().startedAtOnce(change.facts().startedAtOnce() + 1));
+    }
     return true;
   }
 
-  /**
-   * Whether a job was submitted and started since this start was found, which names the id that was
-   * next then. Only then are limits checked again: that takes a pass over all running jobs.
-   */
-  private static boolean isOvertaken(Change change, Job job, JobStart start) {
-    return change.follows(AccountingRule.CONCURRENT_ALLOCATIONS_KEEP_TO_LIMITS)
-        && AccountingSettings.enforcesLimits(change.config())
-        && (start.jobId().compareTo(job.id()) > 0
-            || change.state().jobs().range(start.jobId(), job.id()).values().stream()
-                .anyMatch(JobLifecycle::isRunning));
-  }
-
-  private static boolean exceedsLimits(Change change, Job waiting, JobStart start) {
-    Job job = Alternatives.withQos(change, waiting, start.qos());
-    StartLimits limits =
-        new StartLimits(
-            change.state(), change.now(), (any, where) -> Optional.of(start.allocation()));
-    return limits.of(job, start.partition()) != null
-        || limits.of(job, change.partition(start.partition()), start.allocation()) != null;
-  }
-
   /** The components of a heterogeneous job have no node in common: each can be judged alone. */
-  private static void startTogether(Change change, ApplyPlan command, Job leader) {
+  private static void startTogether(
+      Change change, ApplyPlan command, Job leader, LimitRecheck limits) {
     List<JobStart> starts = new ArrayList<>();
     Set<NodeName> nodes = new HashSet<>();
     boolean fit = true;
@@ -158,7 +146,9 @@ public final class Starting {
         }
       }
     }
-    if (fit && starts.size() == 1 + HetGroups.components(change.state(), leader).size()) {
+    if (fit
+        && starts.size() == 1 + HetGroups.components(change.state(), leader).size()
+        && limits.admit(starts)) {
       if (change.follows(JobRule.SCRIPTS_KNOW_ALL_OF_A_JOB)) {
         // the leader's scripts are told the nodes of all
         starts.sort(Comparator.comparing(start -> start.jobId().equals(leader.id())));

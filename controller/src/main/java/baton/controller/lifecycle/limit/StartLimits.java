@@ -22,6 +22,7 @@ import baton.controller.model.flag.QosFlag;
 import baton.protocol.type.NoVal;
 import java.time.Instant;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
@@ -189,11 +190,12 @@ public final class StartLimits {
   /**
    * The limit that keeps jobs from starting together; null for none, and then they have started.
    */
-  public JobReason ofTogether(Iterable<Start> starts) {
+  public JobReason ofTogether(List<Start> starts) {
     if (!on) {
       return null;
     }
-    LimitUse before = books.use().copy();
+    // a single job that is refused leaves nothing to take back
+    LimitUse before = starts.size() == 1 ? books.use() : books.use().copy();
     for (Start one : starts) {
       JobReason reason = of(one.job(), one.partition().name());
       reason = reason == null ? of(one.job(), one.partition(), one.allocation()) : reason;

@@ -7,6 +7,7 @@ import baton.controller.apply.Fixture;
 import baton.controller.apply.change.Reply;
 import baton.controller.command.JobChanges;
 import baton.controller.command.SubmitJob;
+import baton.controller.lifecycle.job.JobLifecycle;
 import baton.controller.lifecycle.tres.JobTres;
 import baton.controller.model.Job;
 import baton.controller.model.JobReason;
@@ -19,8 +20,11 @@ import baton.controller.model.Qos;
 import baton.controller.model.accounting.TresAmounts;
 import baton.controller.model.flag.QosFlag;
 import baton.controller.rpc.job.StartNow;
+import baton.controller.scheduler.Budget;
 import baton.controller.scheduler.Plan;
+import baton.controller.scheduler.Scheduler;
 import baton.protocol.type.JobId;
+import java.time.Instant;
 import java.util.List;
 import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.Test;
@@ -192,5 +196,36 @@ final class LimitsAndPlacesTest {
     assertEquals(
         bothStart ? Reply.JobStarted.class : Reply.Outrun.class,
         cluster.apply(second).reply().getClass());
+  }
+
+  @ParameterizedTest
+  @CsvSource({"1, 0", "2, 1", "3, 2"})
+  void aPlanCountsAnAllocationThatOvertookIt(int limit, int planned) {
+    limited.account(account -> account.groupJobs(limit));
+    SubmitJob allocation = placed(job().requiredNodes("n2"));
+    List<JobId> batch =
+        List.of(
+            cluster.accepted(job().requiredNodes("n1")),
+            cluster.accepted(job().requiredNodes("n1")));
+    Plan plan = Scheduler.plan(cluster.state(), cluster.now(), Budget.unlimited());
+
+    assertInstanceOf(Reply.JobStarted.class, cluster.apply(allocation).reply());
+    cluster.apply(plan.toCommand(cluster.now()));
+
+    assertEquals(planned, batch.stream().map(cluster::job).filter(JobLifecycle::isRunning).count());
+  }
+
+  @ParameterizedTest
+  @CsvSource({"1, false", "2, true"})
+  void anAllocationCountsAPlanThatOvertookIt(int limit, boolean starts) {
+    limited.account(account -> account.groupJobs(limit));
+    cluster.accepted(job().requiredNodes("n1").beginTime(cluster.now().plusSeconds(1)));
+    SubmitJob allocation = placed(job().requiredNodes("n2"));
+    Instant later = cluster.now().plusSeconds(1);
+    cluster.apply(Scheduler.plan(cluster.state(), later, Budget.unlimited()).toCommand(later));
+
+    assertEquals(
+        starts ? Reply.JobStarted.class : Reply.Outrun.class,
+        cluster.apply(allocation).reply().getClass());
   }
 }
