@@ -10,6 +10,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 
 /**
@@ -95,13 +96,26 @@ final class HetTurns {
     if (found == null) {
       tell(answer);
     } else if (found.start().isAfter(now)) {
-      for (HetRun.Place place : found.places()) {
-        timetable.keep(place.job(), place.partition(), place.allocation(), found.start());
-        String nodes = Waits.nodes(place.allocation());
-        waits.put(place.job(), answer.reason(), null, found.start(), nodes, null);
-      }
+      keep(found, answer.reason());
     } else if (start(found.places())) {
       places.countStart();
+    }
+  }
+
+  /** Keeps later places, unless a limit forbids one of them. */
+  private void keep(Timetable.Together found, JobReason reason) {
+    Optional<JobReason> limit =
+        found.places().stream()
+            .map(place -> allowance.refusal(place.job(), place.partition(), place.allocation()))
+            .filter(Objects::nonNull)
+            .findFirst();
+    for (HetRun.Place place : found.places()) {
+      if (limit.isPresent()) {
+        waits.put(place.job(), limit.get(), null);
+      } else {
+        timetable.keep(place.job(), place.partition(), place.allocation(), found.start());
+        waits.put(place.job(), reason, null, found.start(), Waits.nodes(place.allocation()), null);
+      }
     }
   }
 

@@ -38,8 +38,8 @@ final class Places {
   }
 
   /**
-   * The earliest place of a job in a partition, which is kept for it; null for none. Beyond as many
-   * jobs as are found a place, one can but start at once.
+   * The earliest place of a job in a partition, not kept yet; null for none. Beyond as many jobs as
+   * are found a place, one can but start at once.
    */
   Timetable.Place place(Job job, Partition partition) {
     Shape shape = Shape.of(job, partition);

@@ -67,6 +67,10 @@ final class Round implements Plan.Sequel {
   private final Allowance allowance;
   private final Map<Shape, Selection.Answer> failed = new HashMap<>();
   private final Map<Held, JobReason> heldBack = new HashMap<>();
+
+  /** The same for the places that backfill has found. */
+  private final Map<Held, JobReason> forbidden = new HashMap<>();
+
   private final ArrayRun arrays;
   private final Starts starts;
   private final Waits waits = new Waits();
@@ -231,7 +235,7 @@ final class Round implements Plan.Sequel {
     boolean more = !arrays.isFull(job);
     for (int i = 0; more && i < MOST_OF_ARRAY; i++) {
       Timetable.Place place = place(entry, false);
-      more = place != null && allowance.refusal(job, place.partition(), place.allocation()) == null;
+      more = place != null;
       if (more) {
         starts.add(job, place.partition(), place.allocation(), entry.prefers());
         allowance.started(job, place.partition(), place.allocation());
@@ -349,11 +353,29 @@ final class Round implements Plan.Sequel {
   }
 
   /**
-   * A place in the timetable; null for none.
+   * Keeps a place in the timetable; null for none. A place that limits forbid is left to others.
    *
    * @param later whether one will do that begins later; none does for a job at a limit on nodes
    */
   private Timetable.Place place(Queue.Entry entry, boolean later) {
+    JobReason limit = forbidden.isEmpty() ? null : forbidden.get(Held.of(entry));
+    if (limit == null) {
+      Timetable.Place place = find(entry, later);
+      if (place == null) {
+        return null;
+      }
+      limit = allowance.refusal(entry.job(), place.partition(), place.allocation());
+      if (limit == null) {
+        timetable.keep(entry.asked(), place.partition(), place.allocation(), place.start());
+        return place;
+      }
+      forbidden.put(Held.of(entry), limit);
+    }
+    waitingFor(entry.job()).limited(limit);
+    return null;
+  }
+
+  private Timetable.Place find(Queue.Entry entry, boolean later) {
     NodeLimit reached = allowance.nodeLimit(entry);
     if (reached == null) {
       return later
@@ -411,9 +433,6 @@ final class Round implements Plan.Sequel {
         return;
       }
       if (place.start().equals(now)) {
-        if (allowance.refusal(job, place.partition(), place.allocation()) != null) {
-          return;
-        }
         places.countStart();
         starts.add(job, place.partition(), place.allocation(), entry.prefers());
         allowance.started(job, place.partition(), place.allocation());
@@ -446,6 +465,8 @@ final class Round implements Plan.Sequel {
     Timetable.Place later = behind.later();
     if (later == null && arrays.isFull(job)) {
       waits.put(job, JobReason.ARRAY_TASK_LIMIT, null);
+    } else if (later == null && behind.limit() != null) {
+      waits.put(job, behind.limit(), null);
     } else {
       Instant start = later == null ? null : later.start();
       String nodes = later == null ? null : Waits.nodes(later.allocation());

@@ -121,7 +121,7 @@ final class Timetable {
   }
 
   /**
-   * The earliest place of a job in a partition, kept for it; null if there is none in sight.
+   * The earliest place of a job in a partition; null if there is none in sight. It is not kept yet.
    *
    * @param shape that of the job there
    * @param later whether a place will do that begins later than now
@@ -141,8 +141,6 @@ final class Timetable {
       if (allocation != null) {
         allocation = preferred(job, partition, allocation, moment, end);
         notBefore.put(shape, moment);
-        pool.promise(job, partition, allocation, moment, end);
-        changes.add(end);
         return new Place(partition, allocation, moment);
       }
       moment = changes.higher(moment);
@@ -167,14 +165,10 @@ final class Timetable {
     return Selection.find(pool.during(start, end).without(closed), job, partition);
   }
 
-  /** The same, kept for it. */
+  /** As {@link #findNow}, as a place. */
   Place placeNow(Job job, Partition partition, BitSet closed) {
     Allocation allocation = findNow(job, partition, closed);
-    if (allocation == null) {
-      return null;
-    }
-    started(job, partition, allocation);
-    return new Place(partition, allocation, now);
+    return allocation == null ? null : new Place(partition, allocation, now);
   }
 
   /**

@@ -14,6 +14,7 @@ final class Waiting {
   private final Job job;
   private JobReason reason;
   private String text;
+  private JobReason limit;
   private PartitionName tried;
   private Timetable.Place later;
   private int reserved;
@@ -78,6 +79,16 @@ final class Waiting {
   /** Whether it waits for room in this very turn. */
   boolean isOpenAt(Queue.Entry entry) {
     return open.contains(entry);
+  }
+
+  /** Backfill has found it a place that this limit forbids. */
+  void limited(JobReason why) {
+    limit = why;
+  }
+
+  /** Null if no place was forbidden. */
+  JobReason limit() {
+    return limit;
   }
 
   /** Notes a place that is kept free for it. */

@@ -228,4 +228,25 @@ final class LimitsAndPlacesTest {
         starts ? Reply.JobStarted.class : Reply.Outrun.class,
         cluster.apply(allocation).reply().getClass());
   }
+
+  @Test
+  void backfillKeepsNoLaterPlaceThatALimitForbids() {
+    limited.alice(alice -> alice.groupTres(TresAmounts.of("1=6")));
+    sbatch(job().minCpus(4).requiredNodes("n1"));
+    Job tooLarge = sbatch(job().minNodes(2).shareMode(0));
+
+    assertEquals(JobReason.ASSOC_GRP_CPU, tooLarge.reason());
+    assertEquals(JobState.RUNNING, sbatch(job().timeLimitMinutes(120)).state());
+  }
+
+  @Test
+  void backfillKeepsNoPresentPlaceThatALimitForbids() {
+    limited.alice(alice -> alice.groupTres(TresAmounts.of("1=6")));
+    sbatch(job().minCpus(4).requiredNodes("n1"));
+    assertEquals(JobReason.RESOURCES, sbatch(job().minNodes(2)).reason());
+    Job tooLarge = sbatch(job().shareMode(0).timeLimitMinutes(5));
+
+    assertEquals(JobReason.ASSOC_GRP_CPU, tooLarge.reason());
+    assertEquals(JobState.RUNNING, sbatch(job().timeLimitMinutes(4)).state());
+  }
 }
