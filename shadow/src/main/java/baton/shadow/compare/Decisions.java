@@ -103,7 +103,7 @@ public record Decisions(
     }
 
     /** Whether a scheduler had the choice between both jobs. */
-    private boolean competedWith(Decision other) {
+    boolean competedWith(Decision other) {
       return partition.equals(other.partition)
           && stillWaitedAt(other.eligible)
           && other.stillWaitedAt(eligible);
@@ -139,18 +139,9 @@ public record Decisions(
   }
 
   /** With one more job that both have started. */
-  Decisions and(Decision one, Duration cycle) {
-    long same = 0;
-    long other = 0;
-    for (Decision before : latest) {
-      long theirs = one.start().compareTo(before.start());
-      long ours = one.wouldStart().compareTo(before.wouldStart());
-      if (one.competedWith(before) && theirs != 0 && ours != 0) {
-        same += theirs > 0 == ours > 0 ? 1 : 0;
-        other += theirs > 0 == ours > 0 ? 0 : 1;
-      }
-    }
-    Totals more = Totals.ofStart(one.waited(), one.wouldHaveWaited(), same, other);
+  Decisions and(Decision one, StartOrder.Pairs pairs, Duration cycle) {
+    Totals more =
+        Totals.ofStart(one.waited(), one.wouldHaveWaited(), pairs.same(), pairs.swapped());
     long difference = one.wouldHaveWaited() - one.waited();
     List<Decision> jobs = new ArrayList<>(latest);
     jobs.add(one);

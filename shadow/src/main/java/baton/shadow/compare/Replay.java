@@ -55,6 +55,7 @@ public final class Replay {
   private final ArrayTasks tasks = new ArrayTasks();
   private final Lengths lengths = new Lengths();
   private final Turnover turnover = new Turnover();
+  private final StartOrder order = new StartOrder();
   private final Owners owners = new Owners();
   private final ReplayedPriorities priorities = new ReplayedPriorities();
   private ClusterState world;
@@ -87,6 +88,7 @@ public final class Replay {
 
   /** Takes notice of what became of jobs, some of which may not have come here yet. */
   public void learn(Iterable<Job> real) {
+    owners.learn(real);
     List<Job> ended = new ArrayList<>();
     List<Job> started = new ArrayList<>();
     for (Job job : real) {
@@ -118,7 +120,6 @@ public final class Replay {
     learn(saved.jobs().values());
     ClusterState real = priorities.follow(withGres(saved), now);
     SortedMap<JobId, Job> jobs = tasks.apart(real.jobs().values());
-    owners.learn(jobs.values());
     if (world == null) {
       world = with(real, atFirst(jobs, now));
       moments.add(now);
@@ -235,7 +236,7 @@ public final class Replay {
     real.forEach(
         (id, job) -> {
           if (JobLifecycle.isPending(job)) {
-            track(id).comes(owners.named(job), now);
+            track(id).comes(owners.named(job), now, order.nextArrival());
             jobs.put(id, waiting(job));
           } else {
             track(id).wasThere(job, now);
@@ -265,7 +266,7 @@ public final class Replay {
         boolean isReleased = own != null && isHeld(own) && !isHeld(next);
         if (own == null || isReleased) {
           Instant when = arrival(job, track, isReleased, now);
-          track.comes(next, when);
+          track.comes(next, when, order.nextArrival());
           arrivals.computeIfAbsent(when, any -> new ArrayList<>()).add(next);
           moments.add(when);
         } else {
@@ -456,7 +457,7 @@ public final class Replay {
     track.settleGuess(job, lengths);
     Decisions.Decision both = track.decision(job);
     if (both != null) {
-      decisions = decisions.and(both, Cycle.of(world.config()));
+      decisions = decisions.and(both, order.add(track.arrival(), both), Cycle.of(world.config()));
     }
   }
 

@@ -29,6 +29,7 @@ final class Track {
   /** Its runs when it came into the replay; below 0 before. */
   private int runs = -1;
 
+  private long arrival;
   private Instant could;
   private Instant wouldStart;
   private String wouldNodes;
@@ -113,7 +114,8 @@ final class Track {
   }
 
   /** It comes into the replay. */
-  void comes(Job job, Instant when) {
+  void comes(Job job, Instant when, long arrival) {
+    this.arrival = arrival;
     runs = job.restartCount();
     if (started != null && learntRun < runs) {
       started = null;
@@ -148,6 +150,11 @@ final class Track {
     wouldStart = when;
     wouldNodes = nodes(job);
     member = Decisions.Member.of(job);
+  }
+
+  /** Its number among the jobs that came into the replay. */
+  long arrival() {
+    return arrival;
   }
 
   Duration turnover() {
