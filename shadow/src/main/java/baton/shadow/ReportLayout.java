@@ -139,6 +139,15 @@ final class ReportLayout {
             + " later, "
             + decisions.elsewhere()
             + " on other nodes.");
+    Totals all = decisions.all();
+    if (all.started() > 0 && all.unmatched() > 0) {
+      say(
+          "Their mean wait was %s, and would be %s with Baton. The table has %d more that only one side has started."
+              .formatted(
+                  time((double) all.waitedSeconds() / all.started()),
+                  time((double) all.wouldHaveWaitedSeconds() / all.started()),
+                  all.unmatched()));
+    }
     List<List<String>> rows = new ArrayList<>();
     rows.add(
         List.of(
@@ -150,7 +159,7 @@ final class ReportLayout {
             "same order",
             "CPUs in use",
             "with Baton"));
-    rows.add(row("all", decisions.all(), decisions));
+    rows.add(row("all", all, decisions));
     for (Kind kind : Kind.values()) {
       decisions.groups().stream()
           .filter(group -> group.kind() == kind)
