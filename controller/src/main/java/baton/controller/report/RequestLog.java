@@ -15,6 +15,7 @@ import baton.controller.command.UpdatePartition;
 import baton.controller.command.UpdateReservation;
 import baton.controller.model.NodeName;
 import baton.protocol.type.HostList;
+import baton.protocol.type.JobId;
 import java.util.List;
 import java.util.Optional;
 import org.slf4j.Logger;
@@ -36,7 +37,7 @@ public final class RequestLog {
 
   /** Tells of a request that was carried out. */
   public void write(Command command, Reply reply) {
-    if (reply instanceof Reply.Rejected) {
+    if (isRefusal(reply)) {
       return;
     }
     line(command)
@@ -49,11 +50,13 @@ public final class RequestLog {
   /** What it says; empty for what the log of jobs tells, and what programs do by themselves. */
   static Optional<String> line(Command command) {
     if (command instanceof RequeueJob job) {
-      return by(job.caller(), "JobId=" + job.jobId() + " queued again");
+      return by(job.caller(), job(job.jobId(), job.arrayTasks()) + " queued again");
     } else if (command instanceof SuspendJob job) {
-      return by(job.caller(), "JobId=" + job.jobId() + (job.resume() ? " resumed" : " suspended"));
+      return by(
+          job.caller(),
+          job(job.jobId(), job.arrayTasks()) + (job.resume() ? " resumed" : " suspended"));
     } else if (command instanceof UpdateJob job) {
-      return by(job.caller(), "JobId=" + job.jobId() + " changed");
+      return by(job.caller(), job(job.jobId(), job.arrayTasks()) + " changed");
     } else if (command instanceof UpdateNodes nodes) {
       return by(nodes.caller(), "nodes " + names(nodes.nodes()) + " changed");
     } else if (command instanceof DeleteNodes nodes) {
@@ -84,5 +87,16 @@ public final class RequestLog {
 
   private static HostList names(List<NodeName> nodes) {
     return HostList.of(nodes.stream().map(NodeName::value).toList());
+  }
+
+  static boolean isRefusal(Reply reply) {
+    return reply instanceof Reply.Rejected
+        || (reply instanceof Reply.ByTask tasks
+            && tasks.outcomes().stream().allMatch(one -> one.error() != null));
+  }
+
+  /** The tasks are a client's text, and must not forge a line. */
+  private static String job(JobId id, String tasks) {
+    return "JobId=" + id + (tasks == null ? "" : "_" + tasks.replaceAll("[^\\p{Graph}]", "?"));
   }
 }
