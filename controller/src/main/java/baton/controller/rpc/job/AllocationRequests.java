@@ -32,9 +32,7 @@ import baton.protocol.net.server.Answer;
 import baton.protocol.net.server.Request;
 import baton.protocol.type.JobId;
 import java.util.List;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.function.Function;
 
 /**
  * What srun and salloc ask of an allocation: to get one, whether it is ready, what it holds. How an
@@ -45,15 +43,16 @@ public final class AllocationRequests {
   private static final int JOB_READY = 2;
   private static final int PROLOG_DONE = 4;
 
-  /** How often a place is looked for, when others are quicker to take it. */
-  private static final int ATTEMPTS = 3;
-
   private final RpcContext context;
   private final IncomingJob incoming;
+  private final AllocationAttempts attempts;
 
   public AllocationRequests(RpcContext context, SubmitHosts hosts) {
     this.context = context;
     this.incoming = new IncomingJob(context, hosts);
+    this.attempts =
+        new AllocationAttempts(
+            context.snapshots()::current, context.commands()::submit, context::now);
   }
 
   public void register(HandlerTable.Builder table) {
@@ -78,8 +77,7 @@ public final class AllocationRequests {
             job ->
                 job == null
                     ? Replies.refusedNow(SlurmError.ESLURM_INVALID_MCS_LABEL)
-                    : attempt(
-                        request, submission(request, asked, answered(request, job)), ATTEMPTS));
+                    : submit(request, submission(request, asked, answered(request, job))));
   }
 
   /** It has no script, but a client that waits for its nodes. */
@@ -101,17 +99,8 @@ public final class AllocationRequests {
         .build();
   }
 
-  /** Looks for a place and submits; once more if the place was taken meanwhile. */
-  private CompletionStage<Answer> attempt(Request request, SubmitJob asked, int attempts) {
-    return CompletableFuture.supplyAsync(
-            () -> attempts == 0 ? asked : StartNow.with(context.snapshots().current(), asked))
-        .thenCompose(context.commands()::submit)
-        .thenApply(
-            reply ->
-                reply instanceof Reply.Outrun
-                    ? attempt(request, asked.toBuilder().time(context.now()).build(), attempts - 1)
-                    : Replies.now(answer(request, asked, reply)))
-        .thenCompose(Function.identity());
+  private CompletionStage<Answer> submit(Request request, SubmitJob asked) {
+    return attempts.submit(asked).thenApply(reply -> answer(request, asked, reply));
   }
 
   private Answer answer(Request request, SubmitJob asked, Reply reply) {
