@@ -6,13 +6,19 @@ import baton.controller.command.SetTriggers;
 import baton.controller.command.UpdateNodes;
 import baton.controller.fault.Failures;
 import baton.controller.lifecycle.TriggerEvent;
+import baton.controller.lifecycle.gres.GresFlag;
 import baton.controller.model.ClusterConfig;
 import baton.controller.model.ClusterState;
 import baton.controller.model.EventTrigger;
+import baton.controller.model.GresLine;
+import baton.controller.model.NodeName;
 import baton.controller.model.NodeState;
+import baton.controller.model.Parameter;
 import baton.controller.model.Partition;
 import baton.controller.query.Asker;
 import baton.controller.query.NodeAnswers;
+import baton.controller.scheduler.Budget;
+import baton.controller.scheduler.Scheduler;
 import baton.protocol.type.Gid;
 import baton.protocol.type.Release;
 import baton.protocol.type.Uid;
@@ -24,6 +30,7 @@ final class OfAllNodes {
 
   static List<Event> events() {
     return List.of(
+        Event.ofAll("a plan fills idle nodes with jobs that want GPUs", OfAllNodes::filling),
         Event.ofAll(
             "sinfo is answered where partitions weigh what they bill",
             size -> {
@@ -84,5 +91,28 @@ final class OfAllNodes {
         .nodes(config.nodes().subList(0, 1))
         .partitions(List.of(main.toBuilder().members(main.members().subList(0, 1)).build()))
         .build();
+  }
+
+  private static Runnable filling(int size) {
+    Fixture cluster = Events.cluster(size);
+    cluster.configure(
+        config ->
+            config
+                .parameters(List.of(Parameter.builder().name("GresTypes").value("gpu").build()))
+                .nodes(
+                    config.build().nodes().stream()
+                        .map(one -> one.toBuilder().gres("gpu:2").build())
+                        .toList()));
+    GresLine gpus = GresLine.builder().name("gpu").count(2).flags(GresFlag.HAS_FILE).build();
+    for (NodeName node : cluster.state().nodes().keys()) {
+      cluster.register(node, told -> told.gres(List.of(gpus)));
+      cluster.accepted(Fixture.batch().tresPerNode("gres:gpu:1"));
+      cluster.accepted(Fixture.batch().tresPerJob("gres:gpu:1"));
+    }
+    return () -> {
+      if (Scheduler.starts(cluster.state(), cluster.now(), Budget.unlimited()).size() != 2 * size) {
+        throw new IllegalStateException("not all jobs start");
+      }
+    };
   }
 }

@@ -71,7 +71,10 @@ final class GresQuota {
   boolean suffice(List<NodeOffer> offers) {
     for (int i = 0; i < missing.length; i++) {
       GresNeed need = needs.get(i);
-      long there = offers.stream().mapToLong(offer -> offer.share().of(need)).sum();
+      long there = 0;
+      for (int next = 0; next < offers.size() && there < missing[i]; next++) {
+        there += offers.get(next).share().of(need);
+      }
       if (there < missing[i]) {
         return false;
       }

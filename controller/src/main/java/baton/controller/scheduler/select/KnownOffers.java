@@ -24,10 +24,10 @@ final class KnownOffers {
   private static final int MOST = 32;
 
   private final int nodes;
-  private final Map<Key, StandingOffers> known =
+  private final Map<Key, StandingRuns> known =
       new LinkedHashMap<>(MOST, 0.75f, true) {
         @Override
-        protected boolean removeEldestEntry(Map.Entry<Key, StandingOffers> eldest) {
+        protected boolean removeEldestEntry(Map.Entry<Key, StandingRuns> eldest) {
           return size() > MOST;
         }
       };
@@ -149,14 +149,14 @@ final class KnownOffers {
 
   /**
    * What nodes offer to a request; null once somebody has a place that begins later, as then it
-   * matters how long the job runs. They are {@link StandingRuns} if it names no devices.
+   * matters how long the job runs.
    *
    * @param forUser whether nodes are for one user at a time, by the request or its partition
    * @param near whether it is to have only cores near its devices
    * @param first looks at all nodes, if nobody has asked alike before
    * @param anew looks at one node
    */
-  StandingOffers of(
+  StandingRuns of(
       JobRequest request,
       boolean forUser,
       boolean near,
@@ -176,10 +176,9 @@ final class KnownOffers {
             closed,
             Asked.of(request, forUser || haveUsers),
             plain ? null : Devices.of(request, near));
-    StandingOffers offers = known.get(key);
+    StandingRuns offers = known.get(key);
     if (offers == null) {
-      List<NodeOffer> found = first.get();
-      offers = plain ? new StandingRuns(nodes, found) : new StandingOffers(nodes, found);
+      offers = new StandingRuns(nodes, first.get());
       known.put(key.kept(), offers);
     }
     offers.refresh(anew);

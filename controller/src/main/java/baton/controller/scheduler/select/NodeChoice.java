@@ -6,7 +6,6 @@ import baton.controller.model.flag.RequestFlag;
 import baton.protocol.type.NoVal;
 import java.util.ArrayList;
 import java.util.Comparator;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -94,7 +93,7 @@ final class NodeChoice {
 
   /**
    * Chooses among offers that stand already, for a request that only numbers matter of: no nodes
-   * that it must have, no devices, nothing about which nodes stand together.
+   * that it must have, nothing about which nodes stand together.
    *
    * @return CPUs by place in the cluster; null if the first choice of nodes does not do
    */
@@ -104,9 +103,9 @@ final class NodeChoice {
   }
 
   private boolean offersRequired(List<NodeOffer> offers) {
-    Set<Integer> offered = new HashSet<>();
-    offers.forEach(offer -> offered.add(offer.index()));
-    return offered.containsAll(required);
+    return required.isEmpty()
+        || offers.stream().filter(offer -> required.contains(offer.index())).count()
+            == required.size();
   }
 
   private void begin() {
@@ -244,8 +243,9 @@ final class NodeChoice {
         bestSuffices = suffices;
       }
     }
-    long blocks = runs.stream().filter(run -> run.firstRequired >= 0).count();
-    return together && blocks > 1 ? null : best;
+    return together && runs.stream().filter(run -> run.firstRequired >= 0).count() > 1
+        ? null
+        : best;
   }
 
   private void fill(Run run) {
@@ -259,7 +259,7 @@ final class NodeChoice {
         order.add(below.get(i));
       }
     } else if (missingNodes <= 1) {
-      NodeOffer alone = gres.isNone() ? run.smallest(missingCpus) : tightest(run);
+      NodeOffer alone = run.smallest(missingCpus, offer -> gres.suffice(List.of(offer)));
       order = alone == null ? order : List.of(alone);
     }
     for (NodeOffer offer : order) {
@@ -271,18 +271,6 @@ final class NodeChoice {
         take(offer, offer.cpus());
       }
     }
-  }
-
-  /** The smallest node that holds all that is missing, devices too; null if none does. */
-  private NodeOffer tightest(Run run) {
-    NodeOffer best = null;
-    for (NodeOffer offer : run.members) {
-      boolean fits = offer.cpus() >= missingCpus && gres.suffice(List.of(offer));
-      if (fits && (best == null || offer.cpus() < best.cpus())) {
-        best = offer;
-      }
-    }
-    return best;
   }
 
   private void take(NodeOffer offer, int offered) {

@@ -1,6 +1,7 @@
 package baton.controller.scheduler.select;
 
 import java.util.List;
+import java.util.function.Predicate;
 
 /** Nodes next to each other, of one weight, that can give a job something. */
 class Run {
@@ -22,11 +23,13 @@ class Run {
     this.members = members;
   }
 
-  /** The smallest node that offers as much, and of equals the first; null if none does. */
-  NodeOffer smallest(long least) {
+  /** The smallest node that offers as much and fits, and of equals the first; null if none does. */
+  NodeOffer smallest(long least, Predicate<NodeOffer> fits) {
     NodeOffer best = null;
     for (NodeOffer offer : members) {
-      if (offer.cpus() >= least && (best == null || offer.cpus() < best.cpus())) {
+      if (offer.cpus() >= least
+          && (best == null || offer.cpus() < best.cpus())
+          && fits.test(offer)) {
         best = offer;
       }
     }

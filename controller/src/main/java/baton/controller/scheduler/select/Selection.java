@@ -8,6 +8,7 @@ import baton.controller.lifecycle.fit.PartitionMemory;
 import baton.controller.lifecycle.fit.RequiredNodes;
 import baton.controller.lifecycle.gres.GpuDefaults;
 import baton.controller.lifecycle.gres.GresRequest;
+import baton.controller.lifecycle.gres.fit.GresOffer;
 import baton.controller.lifecycle.job.TaskCount;
 import baton.controller.lifecycle.limit.NodeRanges;
 import baton.controller.lifecycle.node.NodeCapacity;
@@ -37,6 +38,7 @@ import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -240,35 +242,40 @@ public final class Selection {
   }
 
   private Allocation allocate(boolean share) {
-    if (wantsDevices) {
-      // cores near the devices if that goes, else any
-      Allocation near = allocate(offers(share, true));
-      return near == null ? allocate(offers(share, false)) : near;
-    }
-    StandingOffers standing = share ? null : standing(false);
-    if (standing instanceof StandingRuns runs && isAboutNumbers()) {
-      Allocation first = allocate(runs);
-      if (first != null) {
-        return first;
-      }
-    }
-    return allocate(standing == null ? offers(share) : standing.all());
+    // cores near the devices if that goes, else any
+    Allocation near = wantsDevices ? allocate(share, true) : null;
+    return near == null ? allocate(share, false) : near;
+  }
+
+  private Allocation allocate(boolean share, boolean near) {
+    StandingRuns standing = share ? null : standing(near);
+    Allocation first = standing != null && isAboutNumbers() ? allocate(standing) : null;
+    return first == null ? allocate(offers(share, near)) : first;
   }
 
   /** What each node can give beside devices, in the cluster's node order. */
   private List<NodeOffer> offers(boolean share, boolean near) {
-    StandingOffers standing = share ? null : standing(near);
+    StandingRuns standing = share ? null : standing(near);
     return standing == null ? bound(offers(share), near) : standing.all();
   }
 
   private List<NodeOffer> bound(List<NodeOffer> offers, boolean near) {
-    return wantsDevices
-        ? offers.stream().map(offer -> offer.bound(request, near)).filter(Objects::nonNull).toList()
-        : offers;
+    if (!wantsDevices) {
+      return offers;
+    }
+    // idle nodes that are built alike share their GresOffer, and are bound once
+    IdentityHashMap<GresOffer, Optional<NodeOffer>> known = new IdentityHashMap<>();
+    List<NodeOffer> bound = new ArrayList<>();
+    for (NodeOffer offer : offers) {
+      known
+          .computeIfAbsent(offer.gres(), any -> Optional.ofNullable(offer.bound(request, near)))
+          .ifPresent(twin -> bound.add(twin.ofTwin(offer.node(), offer.index())));
+    }
+    return bound;
   }
 
   /** What nodes offer to all who ask alike; null where each is to be looked at for this job. */
-  private StandingOffers standing(boolean near) {
+  private StandingRuns standing(boolean near) {
     Set<NodeName> others = reserved.closedAlone().orElse(null);
     if (others == null || !pool.isNow()) {
       return null;

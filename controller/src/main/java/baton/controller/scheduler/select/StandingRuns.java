@@ -4,15 +4,22 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.BitSet;
 import java.util.List;
-import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.IntFunction;
+import java.util.function.Predicate;
 
 /**
- * Offers to jobs that want no devices, with the runs that {@link NodeChoice} looks for. Within a
- * plan nobody gives anything back: runs become shorter, or fall apart. Not for sharing.
+ * What nodes offer to jobs that ask alike, with the runs that {@link NodeChoice} looks for. It is
+ * kept from one such job to the next: a start changes the nodes that it takes, and no look at the
+ * others is needed. Not for sharing.
  */
-final class StandingRuns extends StandingOffers {
+final class StandingRuns {
+  /** By the node's place in the cluster; null for one that has nothing to offer. */
+  private final NodeOffer[] offers;
+
+  /** Places of nodes that somebody has got something of since they were looked at. */
+  private final BitSet stale = new BitSet();
+
   private final TreeMap<Integer, Stretch> runs = new TreeMap<>();
 
   /** Places of the nodes that offer so many CPUs. */
@@ -32,11 +39,14 @@ final class StandingRuns extends StandingOffers {
     }
 
     @Override
-    NodeOffer smallest(long least) {
+    NodeOffer smallest(long least, Predicate<NodeOffer> fits) {
       for (BitSet places : bySize.tailMap(least, true).values()) {
-        int place = places.nextSetBit(first);
-        if (place >= 0 && place < end) {
-          return offers[place];
+        for (int at = places.nextSetBit(first);
+            at >= 0 && at < end;
+            at = places.nextSetBit(at + 1)) {
+          if (fits.test(offers[at])) {
+            return offers[at];
+          }
         }
       }
       return null;
@@ -48,7 +58,8 @@ final class StandingRuns extends StandingOffers {
    * @param found what some of them offer, in the cluster's node order
    */
   StandingRuns(int nodes, List<NodeOffer> found) {
-    super(nodes, found);
+    offers = new NodeOffer[nodes];
+    found.forEach(offer -> offers[offer.index()] = offer);
     found.forEach(offer -> places(offer).set(offer.index()));
     for (int first = 0; first < found.size(); ) {
       int last = first;
@@ -76,23 +87,63 @@ final class StandingRuns extends StandingOffers {
     }
   }
 
-  @Override
-  void replace(int place, IntFunction<NodeOffer> anew) {
+  /** Somebody has got something of a node. */
+  void taken(int place) {
+    stale.set(place);
+  }
+
+  /** Looks anew at nodes that somebody has got something of. */
+  void refresh(IntFunction<NodeOffer> anew) {
+    stale.stream().forEach(place -> replace(place, anew.apply(place)));
+    stale.clear();
+  }
+
+  /** A node's weight changes with its free GPUs, so it may leave one run and join another. */
+  private void replace(int place, NodeOffer next) {
     NodeOffer old = offers[place];
-    if (old == null) {
-      return;
-    }
-    NodeOffer next = anew.apply(place);
     offers[place] = next;
-    places(old).clear(place);
-    Map.Entry<Integer, Stretch> found = runs.floorEntry(place);
-    Stretch run = found.getValue();
+    boolean stays = old != null && next != null && old.weight() == next.weight();
+    if (stays) {
+      runAt(place).cpus += next.cpus() - old.cpus();
+    }
+    if (old != null) {
+      places(old).clear(place);
+      if (!stays) {
+        split(place, old);
+      }
+    }
     if (next != null) {
       places(next).set(place);
-      run.cpus += next.cpus() - old.cpus();
-      return;
+      if (!stays) {
+        join(place, next);
+      }
     }
-    runs.remove(found.getKey());
+  }
+
+  private Stretch runAt(int place) {
+    return runs.floorEntry(place).getValue();
+  }
+
+  private void join(int place, NodeOffer offer) {
+    int first = place;
+    int end = place + 1;
+    long cpus = offer.cpus();
+    if (place > 0 && offers[place - 1] != null && isNext(offers[place - 1], offer)) {
+      Stretch before = runAt(place - 1);
+      first = before.first;
+      cpus += before.cpus;
+    }
+    if (end < offers.length && offers[end] != null && isNext(offer, offers[end])) {
+      Stretch after = runs.remove(end);
+      end = after.end;
+      cpus += after.cpus;
+    }
+    add(first, end, cpus);
+  }
+
+  private void split(int place, NodeOffer old) {
+    Stretch run = runAt(place);
+    runs.remove(run.first);
     // the shorter part is counted, the longer one has the rest
     boolean isLeftShorter = place - run.first < run.end - place;
     long counted = isLeftShorter ? cpus(run.first, place) : cpus(place + 1, run.end);
@@ -112,5 +163,14 @@ final class StandingRuns extends StandingOffers {
   /** In the cluster's node order; the list is the caller's. */
   List<Run> runs() {
     return new ArrayList<>(runs.values());
+  }
+
+  NodeOffer at(int place) {
+    return offers[place];
+  }
+
+  /** In the cluster's node order. */
+  List<NodeOffer> all() {
+    return runs.values().stream().flatMap(run -> run.members.stream()).toList();
   }
 }

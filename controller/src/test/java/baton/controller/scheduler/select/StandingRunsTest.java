@@ -61,7 +61,8 @@ class StandingRunsTest {
         expected.forEach(
             (place, cpus) -> {
               int left = now[place].cpus() - cpus;
-              now[place] = left == 0 ? null : offer(place, left, (int) now[place].node().weight());
+              // for jobs that want GPUs, the weight of a node changes with its free ones
+              now[place] = left == 0 ? null : offer(place, left, 1 + random.nextInt(5) / 4);
               standing.taken(place);
             });
       }
