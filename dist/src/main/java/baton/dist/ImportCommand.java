@@ -7,6 +7,7 @@ import baton.controller.replication.group.Reason;
 import baton.dist.console.ExitCode;
 import baton.dist.console.Progress;
 import baton.importer.LeftBehind;
+import baton.importer.read.CachedScripts;
 import baton.importer.read.DamagedState;
 import baton.importer.read.StateDirectory;
 import baton.importer.read.StateFiles;
@@ -95,7 +96,9 @@ final class ImportCommand implements Callable<Integer> {
       return fail(err, ExitCode.FAILED, directory + " is no directory that can be read");
     }
     Progress progress = Progress.on(Progress.isTerminal() ? err : null, directory);
-    StateSource source = progress.watch(StateSource.of(directory));
+    StateSource source =
+        new CachedScripts(
+            progress.watch(StateSource.of(directory)), Runtime.getRuntime().maxMemory() / 8);
     Optional<StateDirectory> state = StateDirectory.open(source);
     if (state.isEmpty()) {
       return fail(err, ExitCode.FAILED, directory + " holds no file of a release that Baton knows");
@@ -132,7 +135,9 @@ final class ImportCommand implements Callable<Integer> {
     }
     List<Finding> differences =
         new ArrayList<>(new SettingsCheck(conf.get().placedSettings()).differences());
-    differences.addAll(TakenState.losses(conf.get(), state.get(), StateFiles.read(state.get())));
+    if (made.isEmpty() || withoutLost) { // otherwise the import has shown that nothing is lost
+      differences.addAll(TakenState.losses(conf.get(), state.get(), StateFiles.read(state.get())));
+    }
     differences.addAll(needs.differences());
     report(saved, differences, made);
     return refused ? ExitCode.UNSAFE : ExitCode.DONE;
