@@ -14,6 +14,7 @@ import baton.protocol.auth.MungeAuthenticator;
 import baton.protocol.auth.MungeDaemon;
 import baton.protocol.auth.MungePool;
 import baton.protocol.error.SlurmError;
+import baton.protocol.message.HostlistExpansionText;
 import baton.protocol.message.MessageType;
 import baton.protocol.net.client.Delivered;
 import baton.protocol.net.client.NodeTarget;
@@ -61,6 +62,8 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
@@ -172,6 +175,16 @@ class LoopbackTest {
       Replied reply = assertInstanceOf(Replied.class, ping(peer, release));
       assertEquals(2017, reply.returnCode().getAsLong());
     }
+  }
+
+  @Test
+  void anAnswerOfManyPiecesArrivesWhole() throws Exception {
+    String text =
+        IntStream.range(0, 300_000).mapToObj(Integer::toString).collect(Collectors.joining(","));
+    HostlistExpansionText sent = HostlistExpansionText.builder().text(text).build();
+    InetSocketAddress peer =
+        serve(request -> now(Answer.of(MessageType.RESPONSE_HOSTLIST_EXPANSION, sent)));
+    assertEquals(sent, assertInstanceOf(Replied.class, ping(peer, Release.V26_05)).body());
   }
 
   @Test

@@ -38,6 +38,8 @@ import org.slf4j.LoggerFactory;
 final class ReplyWriter {
   private static final Logger log = LoggerFactory.getLogger(ReplyWriter.class);
 
+  private static final int PIECE_BYTES = 1 << 18;
+
   private final Channel channel;
   private final ServerContext context;
   private final Release release;
@@ -100,7 +102,29 @@ final class ReplyWriter {
     onWrite.run();
     int last = buffers.size() - 1;
     buffers.subList(0, last).forEach(channel::write);
-    channel.writeAndFlush(buffers.get(last)).addListener(ChannelFutureListener.CLOSE);
+    writeAndClose(buffers.get(last));
+  }
+
+  /**
+   * Netty copies what it is given out of the heap. Written in pieces, an answer that many readers
+   * share takes the room of one piece for each, not that of the whole.
+   */
+  private void writeAndClose(ByteBuf rest) {
+    if (rest.readableBytes() <= PIECE_BYTES) {
+      channel.writeAndFlush(rest).addListener(ChannelFutureListener.CLOSE);
+      return;
+    }
+    channel
+        .writeAndFlush(rest.readRetainedSlice(PIECE_BYTES))
+        .addListener(
+            written -> {
+              if (written.isSuccess()) {
+                channel.eventLoop().execute(() -> writeAndClose(rest));
+              } else {
+                rest.release();
+                channel.close();
+              }
+            });
   }
 
   private CompletionStage<Boolean> frame(Message message, Release release, List<ByteBuf> buffers) {
@@ -132,10 +156,11 @@ final class ReplyWriter {
     Audience audience = recipient.map(peer -> Audience.only(peer.caller().uid())).orElseThrow();
     DigestType digest = recipient.map(Verified::digest).orElseThrow();
     int type = message.type().number(release);
+    // a large answer is digested here: the authenticator's threads serve every other request too
+    Bytes kept =
+        message.body() instanceof EncodedBody encoded ? encoded.payload(digest, type) : null;
     Supplier<Bytes> payload =
-        message.body() instanceof EncodedBody encoded
-            ? () -> encoded.payload(digest, type)
-            : () -> BodyDigest.payload(digest, type, OutgoingMessage.pieces(body));
+        () -> kept != null ? kept : BodyDigest.payload(digest, type, OutgoingMessage.pieces(body));
     return context
         .authenticator()
         .seal(payload, audience)
