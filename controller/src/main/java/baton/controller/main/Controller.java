@@ -357,7 +357,11 @@ public final class Controller implements AutoCloseable {
             new KeptIdentities(names, time, this::patienceWithNames, lookUps),
             time,
             quarantine);
-    new ClientHandlers(context).register(table);
+    // at most half of the cores answer squeue and sinfo
+    int readers = Math.max(1, Runtime.getRuntime().availableProcessors() / 2);
+    new ClientHandlers(context)
+        .register(
+            table, Background.threads("reads", readers, ServerLimits.DEFAULT.maxConnections()));
     new AccountingPushes(context, this::accountingChanged).register(table);
     StatisticsReads statistics = new StatisticsReads(context, table.counters());
     statistics.register(table);

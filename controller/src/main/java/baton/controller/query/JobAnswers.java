@@ -43,7 +43,7 @@ public final class JobAnswers {
    *     does not
    */
   public static List<Job> all(ClusterState state, Asker asker, Failures failures) {
-    return shown(state, asker, listed(state), failures);
+    return shown(state, asker, listed(state.jobs().values()), failures);
   }
 
   /** Those of one user. */
@@ -51,14 +51,14 @@ public final class JobAnswers {
     List<Job> his = new ArrayList<>();
     failures.each(
         TASK,
-        listed(state),
+        state.jobs().values(),
         Job::id,
         job -> {
           if (job.request().userId().equals(user)) {
             his.add(job);
           }
         });
-    return shown(state, asker, his, failures);
+    return shown(state, asker, listed(his), failures);
   }
 
   /** Those that are named. */
@@ -110,23 +110,23 @@ public final class JobAnswers {
   }
 
   /**
-   * All jobs in slurmctld's order: a task that leaves its array's record takes that record's place,
-   * and the record goes to the end.
+   * Jobs in slurmctld's order: a task that leaves its array's record takes that record's place, and
+   * the record goes to the end.
    */
-  private static Iterable<Job> listed(ClusterState state) {
+  private static Iterable<Job> listed(Collection<Job> byId) {
     List<Job> moved = new ArrayList<>();
-    for (Job job : state.jobs().values()) {
+    for (Job job : byId) {
       if (!JobArrays.place(job).equals(job.id())) {
         moved.add(job);
       }
     }
     if (moved.isEmpty()) {
-      return state.jobs().values();
+      return byId;
     }
     moved.sort(Comparator.comparing(JobArrays::place));
-    List<Job> all = new ArrayList<>(state.jobs().size());
+    List<Job> all = new ArrayList<>(byId.size());
     int next = 0;
-    for (Job job : state.jobs().values()) {
+    for (Job job : byId) {
       if (!JobArrays.place(job).equals(job.id())) {
         continue;
       }

@@ -23,9 +23,10 @@ final class Visibility {
   private final ClusterState state;
   private final Asker asker;
   private final Set<PartitionName> hidden = new HashSet<>();
-  private final Set<NodeName> shown = new HashSet<>();
-  private final Set<NodeName> members = new HashSet<>();
   private boolean anyGroups;
+
+  /** Null until a node is asked about: most answers are about jobs. */
+  private Set<NodeName> hiddenNodes;
 
   Visibility(ClusterState state, Asker asker) {
     this.state = state;
@@ -34,12 +35,9 @@ final class Visibility {
       return;
     }
     for (Partition partition : state.partitions().values()) {
-      members.addAll(partition.members());
       anyGroups |= partition.allowGroups() != null;
       if (isHidden(partition)) {
         hidden.add(partition.name());
-      } else {
-        shown.addAll(partition.members());
       }
     }
   }
@@ -73,7 +71,16 @@ final class Visibility {
 
   /** A node is hidden if it is in partitions and all of them are. */
   boolean shows(NodeName node) {
-    return hidden.isEmpty() || shown.contains(node) || !members.contains(node);
+    if (hiddenNodes == null) {
+      hiddenNodes = new HashSet<>();
+      hidden.forEach(name -> hiddenNodes.addAll(state.partitions().require(name).members()));
+      for (Partition partition : state.partitions().values()) {
+        if (!hiddenNodes.isEmpty() && shows(partition)) {
+          partition.members().forEach(hiddenNodes::remove);
+        }
+      }
+    }
+    return !hiddenNodes.contains(node);
   }
 
   boolean shows(Job job) {

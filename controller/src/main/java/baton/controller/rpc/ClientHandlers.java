@@ -11,6 +11,7 @@ import baton.controller.rpc.cluster.ReservationRequests;
 import baton.controller.rpc.cluster.TriggerRequests;
 import baton.controller.rpc.cluster.Tuning;
 import baton.controller.rpc.cluster.Unconfigured;
+import baton.controller.rpc.handler.BulkReads;
 import baton.controller.rpc.handler.HandlerTable;
 import baton.controller.rpc.handler.RpcContext;
 import baton.controller.rpc.job.AllocationRequests;
@@ -24,6 +25,7 @@ import baton.controller.rpc.job.KillJobsHandler;
 import baton.controller.rpc.job.PriorityReads;
 import baton.controller.rpc.job.SubmitHosts;
 import baton.controller.rpc.job.WillRunReads;
+import java.util.concurrent.Executor;
 
 /**
  * All messages of clients: commands such as sbatch, squeue, scontrol, scancel and sinfo, and
@@ -42,11 +44,16 @@ public final class ClientHandlers {
     this.hosts = hosts;
   }
 
-  /** Adds them to the table. */
-  public void register(HandlerTable.Builder table) {
-    new JobReads(context).register(table);
+  /**
+   * Adds them to the table.
+   *
+   * @param readers where answers about all jobs or nodes are made
+   */
+  public void register(HandlerTable.Builder table, Executor readers) {
+    BulkReads reads = new BulkReads(context.snapshots()::current, context.time()::now, readers);
+    new JobReads(context).register(table, reads);
     new PriorityReads(context).register(table);
-    new NodeReads(context).register(table);
+    new NodeReads(context).register(table, reads);
     new LicenseReads(context).register(table);
     new ClusterReads(context).register(table);
     new JobWrites(context, hosts).register(table);

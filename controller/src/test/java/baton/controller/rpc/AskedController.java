@@ -128,7 +128,7 @@ final class AskedController implements ClusterLog {
             new Nobody(),
             TimeSource.system(),
             quarantine);
-    new ClientHandlers(context).register(builder);
+    new ClientHandlers(context).register(builder, Runnable::run);
     statistics = new StatisticsReads(context, builder.counters());
     statistics.register(builder);
     StepCredentials credentials =

@@ -12,7 +12,6 @@ import baton.protocol.message.LicenseInfoRequest;
 import baton.protocol.message.LicenseInfoResponse;
 import baton.protocol.message.MessageType;
 import baton.protocol.message.NodeInfoRequest;
-import baton.protocol.message.NodeInfoResponse;
 import baton.protocol.message.PartitionInfoRequest;
 import baton.protocol.message.PartitionInfoResponse;
 import baton.protocol.message.ReservationInfoRequest;
@@ -50,8 +49,12 @@ final class SinceLastUpdateTest {
         MessageType.REQUEST_JOB_INFO,
         since -> JobInfoRequest.builder().lastUpdate(since).build(),
         EncodedBody.class,
-        // the number of jobs comes first
-        jobs -> ByteBuffer.wrap(jobs.joined().parts().get(0).toByteArray()).getLong(Integer.BYTES));
+        SinceLastUpdateTest::afterCount);
+  }
+
+  /** The number of records comes first. */
+  private static long afterCount(EncodedBody body) {
+    return ByteBuffer.wrap(body.joined().parts().get(0).toByteArray()).getLong(Integer.BYTES);
   }
 
   @Test
@@ -68,8 +71,8 @@ final class SinceLastUpdateTest {
     asksTwice(
         MessageType.REQUEST_NODE_INFO,
         since -> NodeInfoRequest.builder().lastUpdate(since).build(),
-        NodeInfoResponse.class,
-        NodeInfoResponse::lastUpdate);
+        EncodedBody.class,
+        SinceLastUpdateTest::afterCount);
   }
 
   @Test

@@ -147,7 +147,7 @@ public final class OwnAnswers {
             identities,
             new Stopped(now),
             quarantine);
-    new ClientHandlers(context, SubmitHosts.always(host)).register(table);
+    new ClientHandlers(context, SubmitHosts.always(host)).register(table, Runnable::run);
     return table.build(Gate.OPEN, quarantine);
   }
 

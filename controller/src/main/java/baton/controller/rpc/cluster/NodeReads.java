@@ -1,5 +1,6 @@
 package baton.controller.rpc.cluster;
 
+import baton.controller.fault.Failures;
 import baton.controller.lifecycle.node.HostListFunctions;
 import baton.controller.model.ClusterFacts;
 import baton.controller.model.ClusterState;
@@ -7,39 +8,51 @@ import baton.controller.query.Asker;
 import baton.controller.query.NodeAnswers;
 import baton.controller.query.PartitionAnswers;
 import baton.controller.rpc.handler.Asking;
+import baton.controller.rpc.handler.BulkReads;
 import baton.controller.rpc.handler.HandlerTable;
+import baton.controller.rpc.handler.KeptAnswers;
 import baton.controller.rpc.handler.RpcContext;
+import baton.protocol.buffer.WireWriter;
 import baton.protocol.error.SlurmError;
 import baton.protocol.message.HostlistExpansionText;
 import baton.protocol.message.MessageType;
 import baton.protocol.message.NodeInfoRequest;
 import baton.protocol.message.NodeInfoSingleRequest;
 import baton.protocol.message.PartitionInfoRequest;
+import baton.protocol.net.frame.EncodedBody;
 import baton.protocol.net.server.Answer;
 import baton.protocol.net.server.Request;
+import baton.protocol.type.Bytes;
 import baton.protocol.type.HostList;
 import baton.protocol.type.HostListException;
+import baton.protocol.wire.MessageCodec;
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.ByteBufUtil;
+import io.netty.buffer.Unpooled;
 
 /** Questions about nodes, partitions, and lists of nodes. */
 public final class NodeReads {
+  private static final long MAX_ANSWER_BYTES = 64L << 20;
+
   private final RpcContext context;
+  private final KeptAnswers kept = new KeptAnswers(MAX_ANSWER_BYTES);
 
   public NodeReads(RpcContext context) {
     this.context = context;
   }
 
-  public void register(HandlerTable.Builder table) {
-    table.atOnce(MessageType.REQUEST_NODE_INFO, this::nodes);
+  public void register(HandlerTable.Builder table, BulkReads reads) {
+    table.on(MessageType.REQUEST_NODE_INFO, context.inBulk(reads, this::nodes));
     table.atOnce(MessageType.REQUEST_NODE_INFO_SINGLE, this::node);
     table.atOnce(MessageType.REQUEST_PARTITION_INFO, this::partitions);
     table.atOnce(
         MessageType.REQUEST_HOSTLIST_EXPANSION, HandlerTable.Standing.UNCONFIGURED, this::expanded);
   }
 
-  private Answer nodes(Request request) {
+  private Answer nodes(Request request, BulkReads.View view) {
     NodeInfoRequest asked = (NodeInfoRequest) request.body();
-    ClusterState state = context.snapshots().current();
-    Asker asker = context.asker(request, state, asked.showFlags());
+    ClusterState state = view.state();
+    Asker asker = context.asker(request, view, asked.showFlags());
     if (NodeAnswers.denied(state, asker)) {
       return Answer.returnCode(SlurmError.ESLURM_ACCESS_DENIED);
     }
@@ -48,7 +61,26 @@ public final class NodeReads {
       return Answer.returnCode(SlurmError.SLURM_NO_CHANGE_IN_DATA);
     }
     return context.answer(
-        MessageType.RESPONSE_NODE_INFO, failures -> NodeAnswers.all(state, asker, failures));
+        MessageType.RESPONSE_NODE_INFO,
+        failures -> kept.find(state, asker).orElseGet(() -> encode(state, asker, failures)));
+  }
+
+  private EncodedBody encode(ClusterState state, Asker asker, Failures failures) {
+    ByteBuf buffer = Unpooled.buffer();
+    MessageCodec.encodeBody(
+        MessageType.RESPONSE_NODE_INFO,
+        NodeAnswers.all(state, asker, failures),
+        new WireWriter(buffer),
+        asker.release());
+    EncodedBody body = EncodedBody.of(Bytes.owning(ByteBufUtil.getBytes(buffer)));
+    ClusterFacts facts = state.facts();
+    kept.keep(
+        state,
+        asker,
+        body,
+        Asking.isCurrent(
+            asker.asOf().getEpochSecond(), facts, facts.nodesChanged(), facts.jobsChanged()));
+    return body;
   }
 
   private Answer node(Request request) {

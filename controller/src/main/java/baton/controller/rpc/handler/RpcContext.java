@@ -8,11 +8,14 @@ import baton.controller.lifecycle.access.Access;
 import baton.controller.lifecycle.access.Right;
 import baton.controller.model.ClusterState;
 import baton.controller.query.Asker;
+import baton.protocol.error.SlurmError;
 import baton.protocol.message.MessageType;
 import baton.protocol.net.server.Answer;
+import baton.protocol.net.server.MessageHandler;
 import baton.protocol.net.server.Request;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
+import java.util.function.BiFunction;
 import java.util.function.Function;
 
 /**
@@ -43,6 +46,21 @@ public record RpcContext(
     return ClusterLog.timeAfter(snapshots.current(), time.now());
   }
 
+  /** A handler that answers by {@link BulkReads}. A bug costs its request, as with any other. */
+  public MessageHandler inBulk(
+      BulkReads reads, BiFunction<Request, BulkReads.View, Answer> answer) {
+    return request ->
+        reads.read(
+            view -> {
+              try {
+                return answer.apply(request, view);
+              } catch (RuntimeException | StackOverflowError cause) {
+                quarantine.failed("answering", request.type(), null, cause);
+                return Answer.returnCode(SlurmError.ESLURM_INTERNAL);
+              }
+            });
+  }
+
   /** What the sender of a request may do. */
   public Access access(Request request) {
     return Access.of(snapshots.current(), request.caller().uid());
@@ -50,13 +68,18 @@ public record RpcContext(
 
   /** Who asks a question, and when. */
   public Asker asker(Request request, ClusterState state, int showFlags) {
+    return asker(request, new BulkReads.View(state, time.now()), showFlags);
+  }
+
+  /** The same for a state that was read earlier. */
+  public Asker asker(Request request, BulkReads.View view, int showFlags) {
     return new Asker(
         request.caller().uid(),
         request.caller().gid(),
-        Access.of(state, request.caller().uid()).may(Right.SEE_ALL),
+        Access.of(view.state(), request.caller().uid()).may(Right.SEE_ALL),
         request.release(),
         showFlags,
-        time.now().truncatedTo(ChronoUnit.SECONDS));
+        view.time().truncatedTo(ChronoUnit.SECONDS));
   }
 
   /**

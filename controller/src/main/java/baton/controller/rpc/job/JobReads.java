@@ -3,6 +3,7 @@ package baton.controller.rpc.job;
 import baton.controller.model.ClusterState;
 import baton.controller.query.Asker;
 import baton.controller.rpc.handler.Asking;
+import baton.controller.rpc.handler.BulkReads;
 import baton.controller.rpc.handler.HandlerTable;
 import baton.controller.rpc.handler.RpcContext;
 import baton.protocol.error.SlurmError;
@@ -32,19 +33,19 @@ public final class JobReads {
             context.quarantine());
   }
 
-  public void register(HandlerTable.Builder table) {
-    table.atOnce(MessageType.REQUEST_JOB_INFO, this::all);
+  public void register(HandlerTable.Builder table, BulkReads reads) {
+    table.on(MessageType.REQUEST_JOB_INFO, context.inBulk(reads, this::all));
     table.atOnce(MessageType.REQUEST_JOB_INFO_SINGLE, this::single);
-    table.atOnce(MessageType.REQUEST_JOB_USER_INFO, this::ofUser);
+    table.on(MessageType.REQUEST_JOB_USER_INFO, context.inBulk(reads, this::ofUser));
   }
 
-  private Answer all(Request request) {
+  private Answer all(Request request, BulkReads.View view) {
     JobInfoRequest asked = (JobInfoRequest) request.body();
-    ClusterState state = context.snapshots().current();
+    ClusterState state = view.state();
     if (Asking.isCurrent(asked.lastUpdate(), state.facts(), state.facts().jobsChanged())) {
       return Answer.returnCode(SlurmError.SLURM_NO_CHANGE_IN_DATA);
     }
-    Asker asker = context.asker(request, state, asked.showFlags());
+    Asker asker = context.asker(request, view, asked.showFlags());
     return jobs(
         asked.jobIds() == null
             ? answers.all(state, asker)
@@ -60,10 +61,10 @@ public final class JobReads {
         .orElseGet(() -> Answer.returnCode(SlurmError.ESLURM_INVALID_JOB_ID));
   }
 
-  private Answer ofUser(Request request) {
+  private Answer ofUser(Request request, BulkReads.View view) {
     JobUserIdMessage asked = (JobUserIdMessage) request.body();
-    ClusterState state = context.snapshots().current();
-    Asker asker = context.asker(request, state, asked.showFlags());
+    ClusterState state = view.state();
+    Asker asker = context.asker(request, view, asked.showFlags());
     return jobs(answers.ofUser(state, asker, asked.userId()));
   }
 

@@ -13,11 +13,11 @@ import baton.controller.query.JobTimes;
 import baton.controller.query.JobView;
 import baton.controller.query.LargestNodes;
 import baton.controller.rpc.handler.Asking;
+import baton.controller.rpc.handler.KeptAnswers;
 import baton.protocol.buffer.WireWriter;
 import baton.protocol.message.JobInfo;
 import baton.protocol.net.frame.EncodedBody;
 import baton.protocol.type.Bytes;
-import baton.protocol.type.Gid;
 import baton.protocol.type.JobId;
 import baton.protocol.type.Release;
 import baton.protocol.type.Uid;
@@ -25,7 +25,6 @@ import baton.protocol.type.WireTimes;
 import baton.protocol.wire.JobInfoCodec;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
-import java.lang.ref.WeakReference;
 import java.nio.ByteBuffer;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -68,38 +67,11 @@ final class KeptJobAnswers {
   private final long maxJobBytes;
   private final Quarantine quarantine;
 
+  private final KeptAnswers answers;
+
   // guarded by this
-  private final Map<Audience, KeptAnswer> answers = new HashMap<>();
-  private WeakReference<ClusterState> answered = new WeakReference<>(null);
-  private long answerBytes;
   private final Map<Kind, Shelf> shelves = new HashMap<>();
   private long turn;
-
-  /**
-   * Who gets the same answer.
-   *
-   * @param user set where it depends on the user what he is shown
-   */
-  private record Audience(Release release, int showFlags, boolean operator, Optional<User> user) {
-    static Audience of(ClusterState state, Asker asker) {
-      return new Audience(
-          asker.release(),
-          asker.showFlags(),
-          asker.operator(),
-          JobAnswers.arePersonal(state, asker)
-              ? Optional.of(new User(asker.uid(), asker.gid()))
-              : Optional.empty());
-    }
-  }
-
-  private record User(Uid uid, Gid gid) {}
-
-  /**
-   * An answer about all jobs.
-   *
-   * @param only the one second that it is good for; empty if it is good until something changes
-   */
-  private record KeptAnswer(EncodedBody body, Optional<Instant> only) {}
 
   /** To whom a single job looks the same. */
   private record Kind(Release release, int showFlags) {}
@@ -159,14 +131,14 @@ final class KeptJobAnswers {
       Supplier<Instant> lastPlan, long maxAnswerBytes, long maxJobBytes, Quarantine quarantine) {
     this.lastPlan = lastPlan;
     this.maxAnswerBytes = maxAnswerBytes;
+    this.answers = new KeptAnswers(maxAnswerBytes);
     this.maxJobBytes = maxJobBytes;
     this.quarantine = quarantine;
   }
 
   /** All jobs that the asker may see. */
   EncodedBody all(ClusterState state, Asker asker) {
-    Audience audience = Audience.of(state, asker);
-    Optional<EncodedBody> known = find(state, audience, asker.now());
+    Optional<EncodedBody> known = answers.find(state, asker);
     if (known.isPresent()) {
       return known.get();
     }
@@ -174,8 +146,7 @@ final class KeptJobAnswers {
     EncodedBody made = response(state, asker, shown);
     EncodedBody body = made.bytes() <= maxAnswerBytes ? made.joined() : made;
     boolean lasts = isSettled(state, asker) && shown.stream().noneMatch(job -> movesOn(job, asker));
-    keep(
-        state, audience, new KeptAnswer(body, lasts ? Optional.empty() : Optional.of(asker.now())));
+    answers.keep(state, asker, body, lasts);
     return body;
   }
 
@@ -216,30 +187,6 @@ final class KeptJobAnswers {
       return JobTimes.moveOn(job, asker.now());
     } catch (RuntimeException | StackOverflowError unclear) {
       return true;
-    }
-  }
-
-  @SuppressWarnings("ReferenceEquality") // immutable: another reference is another state
-  private synchronized Optional<EncodedBody> find(
-      ClusterState state, Audience audience, Instant now) {
-    return Optional.ofNullable(answered.get() == state ? answers.get(audience) : null)
-        .filter(kept -> kept.only().isEmpty() || kept.only().get().equals(now))
-        .map(KeptAnswer::body);
-  }
-
-  @SuppressWarnings("ReferenceEquality") // immutable: another reference is another state
-  private synchronized void keep(ClusterState state, Audience audience, KeptAnswer answer) {
-    if (answered.get() != state) {
-      answers.clear();
-      answerBytes = 0;
-      // an old state must not stay for want of another question
-      answered = new WeakReference<>(state);
-    }
-    KeptAnswer replaced = answers.remove(audience);
-    answerBytes -= replaced == null ? 0 : replaced.body().bytes();
-    if (answerBytes + answer.body().bytes() <= maxAnswerBytes) {
-      answers.put(audience, answer);
-      answerBytes += answer.body().bytes();
     }
   }
 
