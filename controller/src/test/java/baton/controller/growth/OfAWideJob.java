@@ -7,6 +7,7 @@ import baton.controller.command.EffectAnswered;
 import baton.controller.command.EpilogCompleted;
 import baton.controller.command.NodeSilence;
 import baton.controller.command.NodesSilent;
+import baton.controller.command.PrologCompleted;
 import baton.controller.command.SignalJob;
 import baton.controller.command.TimePassed;
 import baton.controller.command.UpdateNodes;
@@ -27,6 +28,7 @@ final class OfAWideJob {
   private static final int SIGKILL = 9;
   private static final int SIGSTOP = 19;
   private static final long BEYOND_SLURMD_TIMEOUT = 1000;
+  private static final int PROLOG_AT_ALLOCATION = 1;
   private static final JobId JOB = JobId.of(1);
 
   private OfAWideJob() {}
@@ -50,6 +52,35 @@ final class OfAWideJob {
                       .time(cluster.now())
                       .jobId(JOB)
                       .node(NodeName.of("n" + size / 2))
+                      .build());
+            }),
+        Event.ofAll(
+            "all nodes of a job report their epilog",
+            size -> {
+              Fixture cluster = running(size);
+              cluster.apply(kill(cluster));
+              List<NodeName> all = cluster.job(JOB).completingNodes();
+              return Events.command(
+                  cluster,
+                  EpilogCompleted.builder()
+                      .time(cluster.now())
+                      .jobId(JOB)
+                      .node(all.get(0))
+                      .moreNodes(all.subList(1, size))
+                      .build());
+            }),
+        Event.ofAll(
+            "all nodes of a job report their prolog",
+            size -> {
+              Fixture cluster = running(size, PROLOG_AT_ALLOCATION);
+              List<NodeName> all = cluster.job(JOB).prologNodes();
+              return Events.command(
+                  cluster,
+                  PrologCompleted.builder()
+                      .time(cluster.now())
+                      .jobId(JOB)
+                      .node(all.get(0))
+                      .moreNodes(all.subList(1, size))
                       .build());
             }),
         Event.ofAll(
@@ -121,7 +152,12 @@ final class OfAWideJob {
   }
 
   private static Fixture running(int size) {
+    return running(size, 0);
+  }
+
+  private static Fixture running(int size, int prologFlags) {
     Fixture cluster = Events.cluster(size);
+    cluster.configure(config -> config.prologFlags(prologFlags));
     cluster.accepted(Fixture.batch().minNodes(size).minCpus(size));
     cluster.schedule();
     if (cluster.state().index().holdings().size() != size) {

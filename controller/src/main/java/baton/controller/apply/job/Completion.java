@@ -20,9 +20,12 @@ import baton.controller.model.Job;
 import baton.controller.model.JobReason;
 import baton.controller.model.JobState;
 import baton.controller.model.LaunchState;
+import baton.controller.model.NodeName;
 import baton.protocol.error.SlurmError;
 import baton.protocol.type.NoVal;
 import baton.protocol.type.Uid;
+import java.util.HashSet;
+import java.util.Set;
 
 /** What is heard of a job's end: from its script, its client, or its nodes. */
 public final class Completion {
@@ -105,7 +108,9 @@ public final class Completion {
     if (command.returnCode() != 0) {
       Draining.drain(change, command.node(), "Epilog error");
     }
-    Ending.cleanedUp(change, job, command.node());
+    Set<NodeName> nodes = new HashSet<>(command.moreNodes());
+    nodes.add(command.node());
+    Ending.cleanedUp(change, job, nodes);
     return Reply.ACCEPTED;
   }
 

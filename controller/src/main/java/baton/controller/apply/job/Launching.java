@@ -22,7 +22,9 @@ import baton.controller.model.LaunchState;
 import baton.controller.model.NodeName;
 import baton.protocol.error.SlurmError;
 import baton.protocol.type.Behaviour;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 
 /** What nodes answer to launches, prologs and signals. */
 public final class Launching {
@@ -157,15 +159,16 @@ public final class Launching {
     if (job == null) {
       return Reply.rejected(SlurmError.ESLURM_INVALID_JOB_ID);
     }
-    List<NodeName> left =
-        job.prologNodes().stream().filter(node -> !node.equals(command.node())).toList();
+    Set<NodeName> nodes = new HashSet<>(command.moreNodes());
+    nodes.add(command.node());
+    List<NodeName> left = job.prologNodes().stream().filter(node -> !nodes.contains(node)).toList();
     if (left.size() != job.prologNodes().size()) {
       boolean over = left.isEmpty() && job.reason() == JobReason.PROLOG;
       change.put(job.toBuilder().prologNodes(left).reason(over ? JobReason.NONE : job.reason()));
     }
     for (Effect effect : change.effectsOf(job.id())) {
       if (effect.kind() == EffectKind.LAUNCH_PROLOG) {
-        Effects.answeredBy(change, effect, command.node());
+        Effects.answeredBy(change, effect, nodes);
       }
     }
     if (command.returnCode() != 0 && JobLifecycle.isRunning(job)) {

@@ -39,6 +39,7 @@ import baton.protocol.type.Behaviour;
 import baton.protocol.type.JobId;
 import baton.protocol.type.NoVal;
 import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -55,6 +56,10 @@ public final class NodeHandlers {
 
   private final ClusterLog log;
   private final Supplier<Duration> patience;
+  private final GatheredReports<CommitOutcome<Reply>> prologs =
+      new GatheredReports<>((job, nodes) -> propose(prologReport(job, nodes, 0)));
+  private final GatheredReports<CommitOutcome<Reply>> epilogs =
+      new GatheredReports<>((job, nodes) -> propose(epilogReport(job, nodes, 0)));
 
   /**
    * @param patience how long what a node says may wait for a leader
@@ -159,14 +164,29 @@ public final class NodeHandlers {
     if (isEmpty(said.nodeName())) {
       return Replies.refusedNow(SlurmError.EINVAL);
     }
-    PrologCompleted command =
-        PrologCompleted.builder()
-            .time(log.now())
-            .jobId(jobId(said.jobId(), said.stepId()))
-            .node(NodeName.of(said.nodeName()))
-            .returnCode(said.prologReturnCode())
-            .build();
-    return submit(command, NodeHandlers::returnCode);
+    JobId jobId = jobId(said.jobId(), said.stepId());
+    NodeName node = NodeName.of(said.nodeName());
+    long code = said.prologReturnCode();
+    return answer(
+        mayGather(code)
+            ? prologs.add(jobId, node)
+            : propose(prologReport(jobId, List.of(node), code)),
+        NodeHandlers::returnCode);
+  }
+
+  private Command prologReport(JobId job, List<NodeName> nodes, long returnCode) {
+    return PrologCompleted.builder()
+        .time(log.now())
+        .jobId(job)
+        .node(nodes.get(0))
+        .moreNodes(nodes.subList(1, nodes.size()))
+        .returnCode(returnCode)
+        .build();
+  }
+
+  /** Commands of earlier formats name one node. */
+  private boolean mayGather(long returnCode) {
+    return returnCode == 0 && log.state().facts().format().atLeast(Format.V5);
   }
 
   /** Told once and never again; up to 23.11 nobody waits for an answer. */
@@ -187,14 +207,22 @@ public final class NodeHandlers {
       // the job is not over there yet; the node is told to end it once more, and says this again
       return Replies.now(heard);
     }
-    EpilogCompleted command =
-        EpilogCompleted.builder()
-            .time(log.now())
-            .jobId(jobId)
-            .node(node)
-            .returnCode(said.returnCode())
-            .build();
-    return submit(command, reply -> heard);
+    long code = said.returnCode();
+    return answer(
+        mayGather(code)
+            ? epilogs.add(jobId, node)
+            : propose(epilogReport(jobId, List.of(node), code)),
+        reply -> heard);
+  }
+
+  private Command epilogReport(JobId job, List<NodeName> nodes, long returnCode) {
+    return EpilogCompleted.builder()
+        .time(log.now())
+        .jobId(job)
+        .node(nodes.get(0))
+        .moreNodes(nodes.subList(1, nodes.size()))
+        .returnCode(returnCode)
+        .build();
   }
 
   private CompletionStage<Answer> stepCompleted(Request request) {
@@ -264,13 +292,21 @@ public final class NodeHandlers {
   }
 
   private CompletionStage<Answer> submit(Command command, Function<Reply, Answer> answer) {
-    return log.propose(command, patience.get())
-        .thenApply(
-            submission ->
-                submission instanceof CommitOutcome.Committed<Reply> committed
-                        && !isForLater(committed.reply())
-                    ? answer.apply(committed.reply())
-                    : Answer.none());
+    return answer(propose(command), answer);
+  }
+
+  private CompletionStage<CommitOutcome<Reply>> propose(Command command) {
+    return log.propose(command, patience.get());
+  }
+
+  private static CompletionStage<Answer> answer(
+      CompletionStage<CommitOutcome<Reply>> outcome, Function<Reply, Answer> answer) {
+    return outcome.thenApply(
+        submission ->
+            submission instanceof CommitOutcome.Committed<Reply> committed
+                    && !isForLater(committed.reply())
+                ? answer.apply(committed.reply())
+                : Answer.none());
   }
 
   /**
