@@ -47,6 +47,7 @@ import baton.protocol.type.NoVal;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Consumer;
 
@@ -66,16 +67,20 @@ public final class Deadlines {
   /** What a bug keeps from being done is due still, and done with the next of these commands. */
   static Reply timePassed(Change change, TimePassed command) {
     part(change, "unfinished jobs", Unfinished::timePassed);
-    part(change, "jobs", Deadlines::jobs);
+    part(change, "jobs", same -> jobs(change, command));
     if (!command.limitsHold()) {
       part(change, "limits on minutes", Deadlines::spentLimits);
     }
-    part(change, "steps", Deadlines::steps);
+    if (!command.namesJobs()) {
+      part(change, "steps", Deadlines::steps);
+    }
     part(change, "reservations", ReservationTimes::timePassed);
     part(change, "triggers", Triggers::timePassed);
     part(change, "nodes that save power", NodePower::timePassed);
     part(change, "nodes to reboot", Reboots::timePassed);
-    part(change, "dependencies", Dependents::timePassed);
+    if (!command.namesJobs()) {
+      part(change, "dependencies", Dependents::timePassed);
+    }
     part(change, "priorities", Priorities::timePassed);
     part(change, "nodes", Deadlines::nodes);
     return Reply.ACCEPTED;
@@ -86,11 +91,17 @@ public final class Deadlines {
     change.attempt("passing time for", change, same -> what, part);
   }
 
-  private static void jobs(Change change) {
+  private static void jobs(Change change, TimePassed command) {
     List<Job> due = new ArrayList<>();
     change.each(
         "looking at the time of job",
-        change.jobs().values(),
+        command.namesJobs()
+            ? command.dueJobs().stream()
+                .distinct()
+                .map(change::job)
+                .filter(Objects::nonNull)
+                .toList()
+            : change.jobs().values(),
         Job::id,
         job -> {
           if (isDue(change.state(), job, change.now())) {

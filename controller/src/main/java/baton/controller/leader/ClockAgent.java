@@ -19,6 +19,7 @@ import baton.controller.fault.Quarantine;
 import baton.controller.journal.ClusterLog;
 import baton.controller.journal.Submitter;
 import baton.controller.lifecycle.job.Cron;
+import baton.controller.lifecycle.job.JobLifecycle;
 import baton.controller.lifecycle.limit.MinutesWatch;
 import baton.controller.lifecycle.reservation.Reservations;
 import baton.controller.lifecycle.share.UsagePeriod;
@@ -27,6 +28,7 @@ import baton.controller.model.Job;
 import baton.controller.model.Node;
 import baton.controller.model.Reservation;
 import baton.controller.model.StepKey;
+import baton.protocol.type.JobId;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.ZoneId;
@@ -55,6 +57,9 @@ public final class ClockAgent implements Agent {
 
   /** Of one command. */
   private static final int MAX_STARTS = 1000;
+
+  /** Ended jobs of one command; the others are forgotten a second later. */
+  private static final int MAX_FORGOTTEN = 10_000;
 
   private final ClusterLog log;
   private final TimeSource time;
@@ -154,9 +159,19 @@ public final class ClockAgent implements Agent {
 
   private void passTime(ClusterState state, Instant now) {
     boolean spent = isPerhapsDue("limits on minutes", () -> minutes.areSpent(state, now));
-    if (spent || isDue(state, now)) {
+    List<JobId> due = dueJobs(state, now);
+    boolean concernsOthers =
+        isStepDue(state, now)
+            || isPerhapsDue("dependencies", () -> Deadlines.isDependencyDue(state, now));
+    if (spent || concernsOthers || !due.isEmpty() || isDue(state, now)) {
+      // the search for due jobs is done here, so that the writer's thread need not repeat it
       submit(
-          TimePassed.builder().time(now).limitsHold(!spent).build(),
+          TimePassed.builder()
+              .time(now)
+              .limitsHold(!spent)
+              .namesJobs(!concernsOthers)
+              .dueJobs(due)
+              .build(),
           failing("limits and deadlines"));
     }
   }
@@ -246,25 +261,42 @@ public final class ClockAgent implements Agent {
     }
   }
 
+  private List<JobId> dueJobs(ClusterState state, Instant now) {
+    List<JobId> due = new ArrayList<>();
+    int ended = 0;
+    for (Job job : state.jobs().values()) {
+      try {
+        if (Deadlines.isDue(state, job, now)
+            && (!JobLifecycle.isFinished(job) || ended++ < MAX_FORGOTTEN)) {
+          due.add(job.id());
+        }
+      } catch (RuntimeException | StackOverflowError cause) {
+        quarantine.failed("looking at the time of job", job.id(), job, cause);
+      }
+    }
+    return due;
+  }
+
+  private boolean isStepDue(ClusterState state, Instant now) {
+    return isAny(
+        "step",
+        state.steps().values(),
+        StepKey::of,
+        step -> {
+          Job job = state.jobs().get(step.jobId()).orElse(null);
+          return job != null && Steps.isDue(step, job, now);
+        });
+  }
+
   private boolean isDue(ClusterState state, Instant now) {
     return isPerhapsDue("priorities and triggers", () -> Deadlines.isDue(state, now))
-        || isAny("job", state.jobs().values(), Job::id, job -> Deadlines.isDue(state, job, now))
-        || isAny(
-            "step",
-            state.steps().values(),
-            StepKey::of,
-            step -> {
-              Job job = state.jobs().get(step.jobId()).orElse(null);
-              return job != null && Steps.isDue(step, job, now);
-            })
         || isAny(
             "node",
             state.timedNodes(),
             Node::name,
             node -> Deadlines.isDue(state.config(), node, now))
         || isPerhapsDue("reservations in force", () -> ReservationTimes.isDue(state, now))
-        || isPerhapsDue("nodes that save power", () -> NodePower.isDue(state, now))
-        || isPerhapsDue("dependencies", () -> Deadlines.isDependencyDue(state, now));
+        || isPerhapsDue("nodes that save power", () -> NodePower.isDue(state, now));
   }
 
   /** To say that time has passed when nothing is due does no harm: so does who cannot tell. */

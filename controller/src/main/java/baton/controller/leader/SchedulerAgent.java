@@ -375,7 +375,7 @@ public final class SchedulerAgent implements Agent, StateFollower<ClusterState, 
   }
 
   private void count(Round whole) {
-    long waiting = whole.state.jobs().values().stream().filter(JobLifecycle::isPending).count();
+    long waiting = whole.state.pendingJobs().size();
     figures.updateAndGet(
         sofar ->
             sofar.and(
@@ -397,9 +397,9 @@ public final class SchedulerAgent implements Agent, StateFollower<ClusterState, 
 
   private static Instant nextBegin(ClusterState state, Instant now) {
     Instant next = null;
-    for (Job job : state.jobs().values()) {
+    for (Job job : state.pendingJobs()) {
       Instant begin = job.request().beginTime();
-      boolean waits = begin != null && JobLifecycle.isPending(job) && begin.isAfter(now);
+      boolean waits = begin != null && begin.isAfter(now);
       if (waits && (next == null || begin.isBefore(next))) {
         next = begin;
       }

@@ -199,6 +199,11 @@ public record ClusterState(
     return jobs.size() + arrays().unsplitTasks();
   }
 
+  /** The jobs that wait, in the order of their ids. */
+  public Collection<Job> pendingJobs() {
+    return index.pending().all().values();
+  }
+
   /** The steps of a job, those that wait last. */
   public Collection<Step> stepsOf(JobId jobId) {
     return stepsOf(steps, jobId);

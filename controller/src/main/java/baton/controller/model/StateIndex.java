@@ -37,6 +37,7 @@ import java.util.function.ToIntFunction;
  *     be resumed, and those that reboot
  * @param reserved which jobs name which reservation
  * @param named which jobs that have not ended have which owner and name
+ * @param pending which jobs wait
  */
 public record StateIndex(
     Table<NodeName, List<Holding>> holdings,
@@ -49,7 +50,8 @@ public record StateIndex(
     Table<String, Long> licenses,
     Table<NodeName, NodeName> timed,
     ReservedJobs reserved,
-    JobsByName named) {
+    JobsByName named,
+    PendingJobs pending) {
   private static final long TIMED =
       NodeFlag.NO_RESPOND | NodeFlag.REBOOT_REQUESTED | NodeFlag.REBOOT_ISSUED;
 
@@ -65,7 +67,8 @@ public record StateIndex(
           Table.empty(),
           Table.empty(),
           ReservedJobs.NONE,
-          JobsByName.NONE);
+          JobsByName.NONE,
+          PendingJobs.NONE);
 
   /** The index of these, in one pass. */
   static StateIndex of(
@@ -114,7 +117,8 @@ public record StateIndex(
         SortedTable.copyOf(licenses),
         timed(nodes),
         ReservedJobs.of(jobs),
-        new JobsByName(SortedTable.copyOf(named)));
+        new JobsByName(SortedTable.copyOf(named)),
+        PendingJobs.of(jobs));
   }
 
   /**
@@ -134,7 +138,8 @@ public record StateIndex(
         licenses(old, next),
         timed,
         reserved.with(old, next),
-        named.with(place(old), place(next)));
+        named.with(place(old), place(next)),
+        pending.with(old, next));
   }
 
   /** The index where accounts stand otherwise, or have other limits. */
@@ -150,7 +155,8 @@ public record StateIndex(
         licenses,
         timed,
         reserved,
-        named);
+        named,
+        pending);
   }
 
   /** The index once {@code next} has replaced {@code old}; null stands for no such node. */
@@ -189,7 +195,8 @@ public record StateIndex(
         licenses,
         nodes,
         reserved,
-        named);
+        named,
+        pending);
   }
 
   private static boolean isTimed(Node node) {
@@ -292,7 +299,8 @@ public record StateIndex(
         licenses,
         timed,
         reserved,
-        named);
+        named,
+        pending);
   }
 
   private static List<NodeName> fencesOf(Effect effect) {
@@ -326,8 +334,11 @@ public record StateIndex(
     if (same) {
       return all;
     }
-    Set<JobId> before = old == null ? Set.of() : DependencyExpression.of(old).waitsFor();
-    Set<JobId> after = next == null ? Set.of() : DependencyExpression.of(next).waitsFor();
+    Optional<Set<JobId>> dropped = awaitedOnlyBy(old, next);
+    Optional<Set<JobId>> added = awaitedOnlyBy(next, old);
+    boolean differLittle = dropped.isPresent() && added.isPresent();
+    Set<JobId> before = differLittle ? dropped.get() : awaitedBy(old);
+    Set<JobId> after = differLittle ? added.get() : awaitedBy(next);
     for (JobId other : before) {
       if (!after.contains(other)) {
         Table<JobId, JobId> left = all.require(other).without(old.id());
@@ -340,6 +351,14 @@ public record StateIndex(
       }
     }
     return all;
+  }
+
+  private static Set<JobId> awaitedBy(Job job) {
+    return job == null ? Set.of() : DependencyExpression.of(job).waitsFor();
+  }
+
+  private static Optional<Set<JobId>> awaitedOnlyBy(Job job, Job other) {
+    return LongDependency.of(job).flatMap(own -> LongDependency.of(other).flatMap(own::notIn));
   }
 
   private static <K, V> Table<K, List<V>> with(

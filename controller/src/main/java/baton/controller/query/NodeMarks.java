@@ -6,7 +6,6 @@ import baton.controller.lifecycle.node.PowerSaving;
 import baton.controller.lifecycle.tres.NodeBilling;
 import baton.controller.model.ClusterState;
 import baton.controller.model.Job;
-import baton.controller.model.JobState;
 import baton.controller.model.NodeName;
 import baton.controller.model.Reservation;
 import baton.controller.model.flag.NodeFlag;
@@ -79,11 +78,10 @@ record NodeMarks(
     Set<String> seen = new HashSet<>();
     failures.each(
         "showing the nodes expected of job",
-        state.jobs().values(),
+        state.index().pending().planned().values(),
         Job::id,
         job -> {
-          boolean placed = job.state() == JobState.PENDING && job.expectedNodes() != null;
-          if (placed && seen.add(job.expectedNodes())) {
+          if (seen.add(job.expectedNodes())) {
             planned.or(NodeLists.bits(state.order(), job.expectedNodes()).toBitSet());
           }
         });

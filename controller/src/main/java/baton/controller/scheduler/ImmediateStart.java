@@ -185,7 +185,7 @@ public final class ImmediateStart {
       }
     }
     StartLimits limits = null; // made only if needed: it counts all that runs
-    for (Job other : snapshot.jobs().values()) {
+    for (Job other : snapshot.pendingJobs()) {
       // there may be very many, and this is enough to pass over most of them
       boolean first = other.priority() > job.priority();
       if ((!first && higher.isEmpty()) || !Eligibility.isWaiting(other)) {

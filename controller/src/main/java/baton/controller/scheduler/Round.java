@@ -124,7 +124,7 @@ final class Round implements Plan.Sequel {
     // without what it prefers the job is looked at right after this
     this.preferringHoldsNobodyUp =
         Behaviour.PREFERENCES_HOLD_NOBODY_UP.in(StandIn.of(snapshot.config()));
-    this.queue = Queue.of(snapshot, snapshot.jobs().values(), now, failures).iterator();
+    this.queue = Queue.of(snapshot, snapshot.pendingJobs(), now, failures).iterator();
   }
 
   /**

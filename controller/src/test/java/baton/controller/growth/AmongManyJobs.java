@@ -2,16 +2,22 @@ package baton.controller.growth;
 
 import baton.controller.apply.Fixture;
 import baton.controller.command.BatchScriptCompleted;
+import baton.controller.command.EpilogCompleted;
+import baton.controller.command.SignalJob;
 import baton.controller.command.SubmitHetJob;
 import baton.controller.command.SubmitJob;
+import baton.controller.command.TimePassed;
 import baton.controller.model.JobRequest;
 import baton.controller.scheduler.Budget;
 import baton.controller.scheduler.Scheduler;
 import baton.protocol.type.JobId;
 import java.util.List;
+import java.util.stream.Collectors;
 
 /** What happens to one job while others wait. */
 final class AmongManyJobs {
+  private static final int SIGKILL = 9;
+
   private AmongManyJobs() {}
 
   static List<Event> events() {
@@ -52,6 +58,58 @@ final class AmongManyJobs {
                       .build());
               cluster.schedule();
               return Events.command(cluster, end(cluster, JobId.of(size + 1L)));
+            }),
+        Event.ofOne(
+            "a job ends of many that one waits for",
+            size -> {
+              Fixture cluster = waiting(size);
+              JobId id = cluster.accepted(Fixture.batch());
+              cluster.schedule();
+              String all =
+                  cluster.state().jobs().keys().stream()
+                      .map(JobId::toString)
+                      .collect(Collectors.joining(":"));
+              cluster.accepted(Fixture.batch().dependency("afterany:" + all));
+              return Events.commands(
+                  cluster,
+                  List.of(
+                      end(cluster, id),
+                      EpilogCompleted.builder()
+                          .time(cluster.now())
+                          .jobId(id)
+                          .node(cluster.job(id).batchHost())
+                          .build()));
+            }),
+        Event.ofOne(
+            "a job reaches its time limit among others",
+            size -> {
+              Fixture cluster = waiting(size);
+              JobId id = cluster.accepted(Fixture.batch().timeLimitMinutes(1));
+              cluster.schedule();
+              return Events.command(
+                  cluster,
+                  TimePassed.builder()
+                      .time(cluster.job(id).endTime())
+                      .limitsHold(true)
+                      .namesJobs(true)
+                      .dueJobs(List.of(id))
+                      .build());
+            }),
+        Event.ofOne(
+            "a plan is made among jobs that have ended",
+            size -> {
+              Fixture cluster = waiting(size);
+              for (JobId id : cluster.state().jobs().keys()) {
+                cluster.apply(
+                    SignalJob.builder()
+                        .time(cluster.now())
+                        .caller(Fixture.ALICE)
+                        .jobId(id)
+                        .signal(SIGKILL)
+                        .build());
+              }
+              cluster.accepted(Fixture.batch());
+              return () -> Scheduler.plan(cluster.state(), cluster.now(), Budget.unlimited());
             }),
         Event.ofAll(
             "a job ends that all others wait for",

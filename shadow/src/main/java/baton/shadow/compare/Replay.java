@@ -431,7 +431,7 @@ public final class Replay {
 
   /** Starts what can start. */
   private void plan(Instant now, Budget budget) {
-    if (world.jobs().values().stream().noneMatch(JobLifecycle::isPending)) {
+    if (world.pendingJobs().isEmpty()) {
       return;
     }
     List<JobStart> starts = Scheduler.starts(world, now, budget);

@@ -188,7 +188,10 @@ public enum JobRule implements Rule {
   DOWN_PARTITIONS_ENFORCE_LIMITS(Format.V5),
 
   /** A job whose launch waits for a silent node is queued again; it ran into its time limit. */
-  UNMARKED_LAUNCHES_CAN_BE_GIVEN_UP(Format.V5);
+  UNMARKED_LAUNCHES_CAN_BE_GIVEN_UP(Format.V5),
+
+  /** When a job changes, only the conditions that name it are judged again. */
+  LONG_DEPENDENCIES_ARE_JUDGED_IN_PART(Format.V5);
 
   private final Format since;
 

@@ -18,6 +18,7 @@ import baton.controller.model.Job;
 import baton.controller.model.JobReason;
 import baton.controller.model.JobRequest;
 import baton.controller.model.JobState;
+import baton.controller.model.LongDependency;
 import baton.controller.model.PartitionName;
 import baton.controller.model.collection.Table;
 import baton.protocol.type.Behaviour;
@@ -44,6 +45,9 @@ public final class Dependents {
 
   /** slurmctld's default of max_depend_depth. */
   private static final int DEPTH = 10;
+
+  /** For more stirred jobs, reading a long dependency once costs less than searching it. */
+  private static final int FEW = 8;
 
   private Dependents() {}
 
@@ -101,7 +105,7 @@ public final class Dependents {
     Set<Namesakes> found = new HashSet<>();
     change.eachUntilDone(
         "finding who waits for job", stirred, Job::id, job -> find(change, job, waiting, found));
-    change.eachUntilDone(TASK, waiting, id -> id, id -> update(change, change.job(id)));
+    change.eachUntilDone(TASK, waiting, id -> id, id -> update(change, change.job(id), stirred));
   }
 
   /** Jobs of one owner and name. */
@@ -220,11 +224,25 @@ public final class Dependents {
     return job.request().dependency() != null && job.request().dependency().indexOf('+') >= 0;
   }
 
-  private static void update(Change change, Job job) {
-    if (job.request().dependency() == null || !JobLifecycle.isPending(job)) {
+  /** Of a long dependency only the conditions about the stirred jobs are judged. */
+  private static void update(Change change, Job job, List<Job> stirred) {
+    LongDependency left = LongDependency.of(job).orElse(null);
+    if (left == null
+        || stirred.size() > FEW
+        || !change.follows(JobRule.LONG_DEPENDENCIES_ARE_JUDGED_IN_PART)) {
+      update(change, job);
       return;
     }
-    Dependencies.Parsed now = Dependencies.judge(known(change), job, change.now());
+    store(change, job, Dependencies.judge(known(change), job, left, stirred, change.now()));
+  }
+
+  private static void update(Change change, Job job) {
+    if (job.request().dependency() != null && JobLifecycle.isPending(job)) {
+      store(change, job, Dependencies.judge(known(change), job, change.now()));
+    }
+  }
+
+  private static void store(Change change, Job job, Dependencies.Parsed now) {
     if (!job.request().dependency().equals(now.remaining())) {
       JobRequest request = job.request().toBuilder().dependency(now.remaining()).build();
       Job.Builder next = job.toBuilder().request(request);

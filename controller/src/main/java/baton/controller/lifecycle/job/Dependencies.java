@@ -6,6 +6,7 @@ import baton.controller.model.DependencyExpression;
 import baton.controller.model.Format;
 import baton.controller.model.Job;
 import baton.controller.model.JobState;
+import baton.controller.model.LongDependency;
 import baton.controller.model.PartitionName;
 import baton.controller.model.collection.SortedTable;
 import baton.controller.model.flag.JobFlag;
@@ -21,6 +22,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
+import java.util.function.UnaryOperator;
 
 /**
  * How jobs stand with their dependencies on others. What is fulfilled is left out of a job's
@@ -147,6 +149,21 @@ public final class Dependencies {
   public static Parsed judge(Known known, Job job, Instant now) {
     DependencyExpression expression = DependencyExpression.parse(job.request().dependency());
     return judge(known, job, expression == null ? DependencyExpression.NONE : expression, now);
+  }
+
+  /** The same, where only the conditions about some jobs may have changed. */
+  public static Parsed judge(
+      Known known, Job job, LongDependency dependency, List<Job> changed, Instant now) {
+    UnaryOperator<String> judge =
+        part -> judge(known, job, DependencyExpression.parse(part), now).remaining();
+    LongDependency left = dependency;
+    for (Job other : changed) {
+      left = left.with(other.id(), judge);
+      left = JobArrays.isPart(other) ? left.with(other.arrayJobId(), judge) : left;
+    }
+    return left.text().isEmpty()
+        ? Parsed.NOTHING
+        : new Parsed(left.text(), left.hasFailed(), null, Expansion.NOBODY);
   }
 
   /** How a waiting job stands, by what its expression says. */
