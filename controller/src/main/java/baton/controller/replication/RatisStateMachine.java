@@ -42,6 +42,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.BooleanSupplier;
 import java.util.function.LongConsumer;
 import org.apache.ratis.proto.RaftProtos.InstallSnapshotRequestProto;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
@@ -216,11 +217,11 @@ final class RatisStateMachine<S, R, D>
   }
 
   /** Returns a blob; one that is damaged stops a replica that has others. */
-  Optional<byte[]> blob(BlobId id, boolean hasOthers) throws IOException {
+  Optional<byte[]> blob(BlobId id, BooleanSupplier hasOthers) throws IOException {
     try {
       return disk.blobs().get(id);
     } catch (SnapshotDamagedException e) {
-      if (hasOthers) {
+      if (hasOthers.getAsBoolean()) {
         damaged(new DamagedDataException(disk.blobs().pathOf(id), e.getMessage()));
       }
       throw e;

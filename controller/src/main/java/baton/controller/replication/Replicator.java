@@ -494,7 +494,7 @@ public final class Replicator<S, R, D> implements AutoCloseable {
    * @throws IOException when it cannot be read, or is not what was put
    */
   public Optional<byte[]> blob(BlobId id) throws IOException {
-    return stateMachine.blob(id, control.view().members().size() > 1);
+    return stateMachine.blob(id, () -> control.view().members().size() > 1);
   }
 
   /** Takes a snapshot now; completed with its position when it is on disk. */

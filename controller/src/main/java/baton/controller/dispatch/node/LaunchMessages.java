@@ -14,6 +14,11 @@ final class LaunchMessages {
   private final ClusterLog log;
   private final JobOwners owners;
 
+  /** Tasks of an array, and jobs of one shell, follow each other with the same contents. */
+  private final LastBlob script = new LastBlob();
+
+  private final LastBlob environment = new LastBlob();
+
   LaunchMessages(ClusterLog log, JobOwners owners) {
     this.log = log;
     this.owners = owners;
@@ -25,14 +30,24 @@ final class LaunchMessages {
         job,
         owners.of(job.request()),
         release,
-        blob(job.request().script()),
-        blob(job.request().environment()));
+        script.read(job.request().script()),
+        environment.read(job.request().environment()));
   }
 
-  private byte[] blob(BlobId id) throws IOException {
-    if (id == null) {
-      return new byte[0];
+  private final class LastBlob {
+    private BlobId id;
+    private byte[] content;
+
+    byte[] read(BlobId wanted) throws IOException {
+      if (wanted == null) {
+        return new byte[0];
+      }
+      if (!wanted.equals(id)) {
+        content =
+            log.blob(wanted).orElseThrow(() -> new IOException("blob " + wanted + " is not here"));
+        id = wanted;
+      }
+      return content;
     }
-    return log.blob(id).orElseThrow(() -> new IOException("blob " + id + " is not here"));
   }
 }
