@@ -195,7 +195,11 @@ final class ShadowCommand implements Callable<Integer> {
       printVerdict(out, shown.readiness());
       out.print(ReportPage.details(shown));
     }
-    return shown.hasCompared() && shown.unexplained() == 0 ? ExitCode.DONE : ExitCode.DIFFERENT;
+    return shown.hasCompared()
+            && shown.unexplained() == 0
+            && shown.readiness().stage() != Readiness.Stage.NOT_READY
+        ? ExitCode.DONE
+        : ExitCode.DIFFERENT;
   }
 
   private int run(PrintWriter out) throws StartRefused, IOException, InterruptedException {

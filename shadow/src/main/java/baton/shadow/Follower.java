@@ -125,7 +125,7 @@ final class Follower {
       throw new IllegalStateException(
           "slurmctld is of release " + found.release() + " now: the shadow must be started anew");
     }
-    sightings.add(found.state(), from);
+    sightings.add(found.state(), from, found.written());
     planning.learn(found.state());
     problems = found.faults().stream().map(Fault::toString).toList();
   }

@@ -228,7 +228,7 @@ public final class JobView {
         .containerAgain(request.container())
         .containerId(request.containerId())
         .licenses(request.licenses())
-        .licensesAllocated(isPending ? null : job.heldLicenses())
+        .licensesAllocated(isPending || job.allocation().isEmpty() ? null : job.heldLicenses())
         .reservation(request.reservation())
         .dependency(request.dependency())
         .qos(qos(isPending))

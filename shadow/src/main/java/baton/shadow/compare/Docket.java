@@ -2,9 +2,13 @@ package baton.shadow.compare;
 
 import baton.controller.model.ClusterState;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.Deque;
+import java.util.Iterator;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.stream.IntStream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -16,6 +20,10 @@ public final class Docket implements Runnable {
   private static final Logger LOG = LoggerFactory.getLogger(Docket.class);
   private static final int MOST = 4000;
   private static final long MOST_BYTES = 64L << 20;
+
+  /** Of each kind of answer: more would show the same. */
+  private static final int MOST_DOUBTED = 4;
+
   private static final long LOOK_MILLIS = 250;
 
   private final Judge judge;
@@ -27,6 +35,18 @@ public final class Docket implements Runnable {
 
   private final AtomicLong dropped = new AtomicLong();
   private long bytes;
+
+  /**
+   * Those that differed, perhaps because slurmctld had not saved a change. For the running thread.
+   */
+  private final List<Doubted> doubted = new ArrayList<>();
+
+  private record Doubted(Exchange exchange, List<ClusterState> states) {
+    boolean isLike(Doubted other) {
+      return exchange.type() == other.exchange.type()
+          && exchange.origin() == other.exchange.origin();
+    }
+  }
 
   private record Waiting(Exchange exchange, long bytes) {}
 
@@ -58,16 +78,32 @@ public final class Docket implements Runnable {
   public void run() {
     try {
       while (true) {
-        Waiting next = next();
-        if (next == null) {
+        if (!judgeDue()) {
           Thread.sleep(LOOK_MILLIS);
-        } else {
-          judge(next.exchange());
         }
       }
     } catch (InterruptedException end) {
       Thread.currentThread().interrupt();
     }
+  }
+
+  /** Returns false if no new answer was due. */
+  boolean judgeDue() throws InterruptedException {
+    for (Iterator<Doubted> all = doubted.iterator(); all.hasNext(); ) {
+      Doubted one = all.next();
+      if (savedAfter(one.exchange()).isPresent() && judge(one.exchange(), one.states())) {
+        all.remove();
+      }
+    }
+    Waiting next = next();
+    if (next != null) {
+      judge(next.exchange());
+    }
+    return next != null;
+  }
+
+  private Optional<ClusterState> savedAfter(Exchange exchange) {
+    return exchange.lists().flatMap(part -> history.savedAfter(exchange.at(), part));
   }
 
   private Waiting next() {
@@ -94,14 +130,39 @@ public final class Docket implements Runnable {
         history.around(exchange.asked(), exchange.at(), exchange.goesByAccounts());
     if (states.isEmpty()) {
       dropped.incrementAndGet();
-      return;
+    } else if (!judge(exchange, states)) {
+      doubt(new Doubted(exchange, states));
     }
+  }
+
+  /** The first ones stay, and the last, so that a difference can be seen to last. */
+  private void doubt(Doubted next) {
+    List<Integer> alike =
+        IntStream.range(0, doubted.size())
+            .filter(i -> doubted.get(i).isLike(next))
+            .boxed()
+            .toList();
+    if (alike.size() < MOST_DOUBTED) {
+      doubted.add(next);
+    } else {
+      doubted.set(alike.get(MOST_DOUBTED - 1), next);
+      dropped.incrementAndGet();
+    }
+  }
+
+  /** Returns false if it is to be compared again when slurmctld has saved. */
+  @SuppressWarnings("ReferenceEquality") // immutable, and costly to compare
+  private boolean judge(Exchange exchange, List<ClusterState> around) throws InterruptedException {
+    Optional<ClusterState> saved = savedAfter(exchange);
+    List<ClusterState> states = new ArrayList<>(around);
+    saved.filter(later -> around.stream().noneMatch(one -> one == later)).ifPresent(states::add);
     try {
-      judge.judge(exchange, states);
+      return judge.judge(exchange, states, saved.isPresent() || exchange.lists().isEmpty());
     } catch (RuntimeException fault) {
       // what is wrong with one answer must not end the comparison of others
       dropped.incrementAndGet();
       LOG.warn("{} could not be compared", exchange.type(), fault);
+      return true;
     }
   }
 

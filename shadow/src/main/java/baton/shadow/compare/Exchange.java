@@ -4,6 +4,8 @@ import baton.protocol.message.MessageType;
 import baton.protocol.type.Release;
 import java.time.Instant;
 import java.util.EnumSet;
+import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 
 /**
@@ -27,6 +29,15 @@ public record Exchange(
     Object answer,
     Instant asked,
     Instant at) {
+  private static final Map<MessageType, History.Part> LISTS =
+      Map.of(
+          MessageType.RESPONSE_JOB_INFO, History.Part.JOBS,
+          MessageType.RESPONSE_JOB_STATE, History.Part.JOBS,
+          MessageType.RESPONSE_JOB_STEP_INFO, History.Part.JOBS,
+          MessageType.RESPONSE_PRIORITY_FACTORS, History.Part.JOBS,
+          MessageType.RESPONSE_NODE_INFO, History.Part.NODES,
+          MessageType.RESPONSE_PARTITION_INFO, History.Part.PARTITIONS);
+
   private static final Set<MessageType> BY_ACCOUNTS =
       EnumSet.of(
           MessageType.REQUEST_ASSOC_MGR_INFO,
@@ -42,6 +53,11 @@ public record Exchange(
   /** Whether the answer is slurm.conf itself, of which only the latest is known. */
   boolean isConfiguration() {
     return type == MessageType.REQUEST_BUILD_INFO || type == MessageType.REQUEST_CONFIG;
+  }
+
+  /** What a list shows; empty for other answers. */
+  Optional<History.Part> lists() {
+    return Optional.ofNullable(LISTS.get(answerType));
   }
 
   /** Whether the answer depends on accounts, limits or what was used. */

@@ -23,10 +23,13 @@ import baton.controller.model.JobState;
 import baton.controller.model.Node;
 import baton.controller.model.NodeName;
 import baton.controller.model.NodeState;
+import baton.controller.model.Partition;
 import baton.controller.model.Reservation;
 import baton.controller.model.flag.NodeFlag;
 import baton.controller.scheduler.Budget;
 import baton.controller.scheduler.Scheduler;
+import baton.controller.scheduler.select.Pool;
+import baton.controller.scheduler.select.Selection;
 import baton.protocol.type.Gid;
 import baton.protocol.type.JobId;
 import baton.protocol.type.Uid;
@@ -63,7 +66,6 @@ public final class Forecast {
           JobReason.NONE,
           JobReason.PRIORITY,
           JobReason.RESOURCES,
-          JobReason.BEGIN_TIME,
           JobReason.LICENSES,
           JobReason.RESERVATION,
           JobReason.ARRAY_TASK_LIMIT);
@@ -303,19 +305,40 @@ public final class Forecast {
 
   private void noteThoseThatWait() {
     boolean busy = world.jobs().values().stream().anyMatch(JobLifecycle::isRunning);
+    Pool inService = new Pool(world, now);
+    ClusterState whole = world;
+    for (Node node : world.nodes().values()) {
+      whole = whole.with(node.toBuilder().baseState(NodeState.IDLE).flags(0).build());
+    }
+    Pool repaired = new Pool(whole, now);
     for (Job job : world.jobs().values()) {
       Job before = begin.jobs().get(job.id()).orElse(null);
       boolean waits = before != null && JobLifecycle.isPending(before) && before.priority() != 0;
       if (!waits || !JobLifecycle.isPending(job)) {
         continue;
       }
-      if (PASSES.contains(before.reason()) && !(busy && BEHIND_OTHERS.contains(job.reason()))) {
+      if (!busy
+          && PASSES.contains(before.reason())
+          && needsNodesOutOfService(job, inService, repaired)) {
+        left.computeIfAbsent(JobReason.NODE_NOT_AVAILABLE, any -> new ArrayList<>()).add(job.id());
+      } else if (PASSES.contains(before.reason())
+          && !(busy && BEHIND_OTHERS.contains(job.reason()))) {
         strange.put(job.id(), "would never start (" + job.reason() + ")");
       } else {
         // its saved reason does not tell whether slurmctld would ever start it
         left.computeIfAbsent(job.reason(), any -> new ArrayList<>()).add(job.id());
       }
     }
+  }
+
+  /** slurmctld says Priority or Resources of such a job too, and would not start it either. */
+  private boolean needsNodesOutOfService(Job job, Pool inService, Pool repaired) {
+    List<Partition> partitions =
+        job.request().partitions().stream()
+            .flatMap(name -> world.partitions().get(name).stream())
+            .toList();
+    return partitions.stream().noneMatch(one -> Selection.find(inService, job, one) != null)
+        && partitions.stream().anyMatch(one -> Selection.find(repaired, job, one) != null);
   }
 
   /** When something happens next; null if nothing does. */

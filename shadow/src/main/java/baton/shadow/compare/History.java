@@ -3,9 +3,25 @@ package baton.shadow.compare;
 import baton.controller.model.ClusterState;
 import java.time.Instant;
 import java.util.List;
+import java.util.Optional;
 
 /** What slurmctld's state was. Any thread. */
 public interface History {
+  /** What slurmctld saves in a file of its own. */
+  enum Part {
+    JOBS,
+    NODES,
+    PARTITIONS
+  }
+
+  /**
+   * The first state that certainly has what slurmctld knew of a part at some moment. Some changes,
+   * such as the cancellation of a waiting job, are saved only with the next, or after five minutes.
+   *
+   * @return empty until there is one
+   */
+  Optional<ClusterState> savedAfter(Instant moment, Part part);
+
   /**
    * Whether all that slurmctld knew at that moment is known here by now.
    *

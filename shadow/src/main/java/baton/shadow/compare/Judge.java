@@ -55,8 +55,19 @@ public final class Judge {
    * @param states what was saved around the moment of the exchange, the latest last; at least one
    */
   public void judge(Exchange exchange, List<ClusterState> states) throws InterruptedException {
+    judge(exchange, states, true);
+  }
+
+  /**
+   * The same.
+   *
+   * @param isSaved whether the states certainly have all that slurmctld knew
+   * @return false if they may not, and something differs: nothing was added then
+   */
+  boolean judge(Exchange exchange, List<ClusterState> states, boolean isSaved)
+      throws InterruptedException {
     if (SAY_NOTHING.contains(code(exchange.answer()))) {
-      return;
+      return true;
     }
     Findings findings = exchange.origin() == Exchange.Origin.CLIENT ? clients : state;
     AnswerComparison.Result nearest = null;
@@ -68,7 +79,8 @@ public final class Judge {
     for (Caller asker : askers) {
       List<Object> ours = answers(exchange, states, asker, host);
       toAll.addAll(ours);
-      AnswerComparison.Result found = compare(exchange, motion, ours);
+      AnswerComparison.Result found =
+          RaisedCpus.leftOut(compare(exchange, motion, ours), states.get(states.size() - 1));
       long unexplained = findings.unexplained(exchange.release(), found);
       if (unexplained < fewest) {
         nearest = found;
@@ -78,6 +90,9 @@ public final class Judge {
         break;
       }
     }
+    if (fewest > 0 && !isSaved) {
+      return false;
+    }
     if (nearest != null) {
       findings.add(
           exchange,
@@ -85,6 +100,7 @@ public final class Judge {
               ? nearest
               : whoeverAsked(nearest, compare(exchange, motion, toAll)));
     }
+    return true;
   }
 
   /**

@@ -108,7 +108,10 @@ public final class OwnAnswers {
             0);
     try {
       Answer answer =
-          table(asOf(state, exchange.at()), exchange.at(), host)
+          table(
+                  asOf(exchange.goesByAccounts() ? Replay.withGres(state) : state, exchange.at()),
+                  exchange.at(),
+                  host)
               .handle(request)
               .toCompletableFuture()
               .get(PATIENCE_SECONDS, TimeUnit.SECONDS);
@@ -124,7 +127,8 @@ public final class OwnAnswers {
 
   /** Reservations begin with time, which nothing that slurmctld saves tells of. */
   private static ClusterState asOf(ClusterState saved, Instant now) {
-    ClusterState state = saved;
+    // as just started, it tells nobody that nothing has changed: saved states do not show that
+    ClusterState state = saved.with(saved.facts().toBuilder().bootTime(now).build());
     for (Reservation one : saved.reservations().values()) {
       if (!one.begun() && Reservations.isActive(one, now)) {
         state = state.with(one.toBuilder().begun(true).build());

@@ -17,6 +17,7 @@ import baton.importer.state.JobFiles;
 import baton.importer.state.StateFormats;
 import baton.protocol.type.JobId;
 import baton.protocol.type.Release;
+import baton.shadow.compare.History;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
@@ -24,6 +25,7 @@ import java.nio.file.Path;
 import java.nio.file.attribute.BasicFileAttributes;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.EnumSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -48,6 +50,10 @@ public final class SavedStates {
           StateFormats.ASSOCIATION_USAGE.fileName(),
           StateFormats.QOS_USAGE.fileName());
 
+  /** What the first of them hold. */
+  private static final List<History.Part> PARTS =
+      List.of(History.Part.JOBS, History.Part.NODES, History.Part.PARTITIONS);
+
   /** The first two; the others may be missing. */
   private static final int ALWAYS_THERE = 2;
 
@@ -65,6 +71,7 @@ public final class SavedStates {
 
   private final Path directory;
   private List<Object> seen = List.of();
+  private boolean isForgotten;
   private Object configured;
   private ClusterState last;
   private Optional<ToldAccounting> accounting = Optional.empty();
@@ -75,8 +82,10 @@ public final class SavedStates {
    * @param release what slurmctld is of
    * @param state the cluster as it was saved, as Baton would take it over
    * @param faults what could not be taken
+   * @param written what slurmctld has saved since the state before
    */
-  public record Found(Release release, ClusterState state, List<Fault> faults) {}
+  public record Found(
+      Release release, ClusterState state, List<Fault> faults, Set<History.Part> written) {}
 
   public SavedStates(Path directory) {
     this.directory = directory;
@@ -114,7 +123,7 @@ public final class SavedStates {
 
   /** Lets the next look read, whether or not anything was saved: the configuration has changed. */
   public void forget() {
-    seen = List.of();
+    isForgotten = true;
   }
 
   /**
@@ -130,17 +139,19 @@ public final class SavedStates {
     for (String file : WATCHED) {
       now.add(standing(directory.resolve(file)));
     }
-    if (now.equals(seen)) {
+    if (now.equals(seen) && !isForgotten) {
       return true;
     }
     if (now.subList(0, ALWAYS_THERE).contains(MISSING) || isBeingReplaced(PARTITIONS, now)) {
       return false;
     }
-    Optional<Found> read = StateDirectory.open(current(config)).flatMap(from -> read(from, config));
+    Optional<Found> read =
+        StateDirectory.open(current(config)).flatMap(from -> read(from, config, written(now)));
     if (read.isEmpty()) {
       return false;
     }
     seen = now;
+    isForgotten = false;
     last = read.get().state();
     found.accept(read.get());
     return true;
@@ -207,13 +218,23 @@ public final class SavedStates {
     }
   }
 
-  private Optional<Found> read(StateDirectory from, ClusterConfig config) {
+  private Set<History.Part> written(List<Object> now) {
+    Set<History.Part> written = EnumSet.noneOf(History.Part.class);
+    for (int file = 0; file < PARTS.size(); file++) {
+      if (seen.isEmpty() || !now.get(file).equals(seen.get(file))) {
+        written.add(PARTS.get(file));
+      }
+    }
+    return written;
+  }
+
+  private Optional<Found> read(
+      StateDirectory from, ClusterConfig config, Set<History.Part> written) {
     return SavedCluster.read(
             from, config, Optional.ofNullable(last), SavedStates::blobs, accounting)
         .map(
             saved ->
-                new Found(
-                    from.release(), shared(heard(unchangedSince(saved.state()))), saved.faults()));
+                new Found(from.release(), shared(heard(saved.state())), saved.faults(), written));
   }
 
   private static JobImport.Blobs blobs(JobId owner) {
@@ -231,17 +252,6 @@ public final class SavedStates {
         .flatMap(from -> from.whole(JobFiles.scriptPath(job)))
         .flatMap(bytes -> JobFiles.parseScript(SCRIPT, bytes, new ArrayList<>()))
         .map(script -> script.toByteArray());
-  }
-
-  /** No asker is told that he has the latest answer: there is no telling from what was saved. */
-  private static ClusterState unchangedSince(ClusterState state) {
-    return state.with(
-        state.facts().toBuilder()
-            .jobsChanged(null)
-            .nodesChanged(null)
-            .partitionsChanged(null)
-            .configChanged(null)
-            .build());
   }
 
   /**

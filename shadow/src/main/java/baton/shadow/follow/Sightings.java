@@ -12,6 +12,7 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableSet;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 
@@ -23,6 +24,9 @@ import java.util.TreeSet;
 public final class Sightings implements History {
   /** slurmctld saves a change after five seconds at most, and then writes for a while. */
   static final Duration SAVED_WITHIN = Duration.ofSeconds(12);
+
+  /** It saves everything every five minutes. */
+  private static final Duration ALL_SAVED_WITHIN = Duration.ofSeconds(330);
 
   /** Who compares may be so late. */
   private static final Duration KEPT_FOR = Duration.ofMinutes(2);
@@ -55,12 +59,14 @@ public final class Sightings implements History {
   private static final class Sighting {
     private final ClusterState state;
     private final Instant from;
+    private final Set<Part> written;
     private boolean given;
 
     /** Whether slurmctld may have gone by other accounts than the state has. */
     private boolean staleAccounts;
 
-    Sighting(ClusterState state, Instant from) {
+    Sighting(ClusterState state, Instant from, Set<Part> written) {
+      this.written = written;
       this.state = state;
       this.from = from;
     }
@@ -77,9 +83,10 @@ public final class Sightings implements History {
    * A state was read.
    *
    * @param from when reading began: it is no older than what was saved then
+   * @param written what was saved since the state before
    */
-  public synchronized void add(ClusterState state, Instant from) {
-    kept.addLast(new Sighting(state, from));
+  public synchronized void add(ClusterState state, Instant from, Set<Part> written) {
+    kept.addLast(new Sighting(state, from, written));
     Instant oldest = knownUntil().equals(Instant.MIN) ? from : knownUntil();
     while (kept.size() > MOST || isPast(oldest.minus(KEPT_FOR))) {
       kept.removeFirst();
@@ -189,5 +196,17 @@ public final class Sightings implements History {
       }
     }
     return isKnown ? List.copyOf(around) : List.of();
+  }
+
+  @Override
+  public synchronized Optional<ClusterState> savedAfter(Instant moment, Part part) {
+    return kept.stream()
+        .filter(one -> one.from.isAfter(moment) && one.written.contains(part))
+        .findFirst()
+        .or(
+            () ->
+                Optional.ofNullable(
+                    lookedAt.isAfter(moment.plus(ALL_SAVED_WITHIN)) ? kept.peekLast() : null))
+        .map(one -> one.state);
   }
 }

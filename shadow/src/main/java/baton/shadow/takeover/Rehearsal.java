@@ -203,13 +203,16 @@ public final class Rehearsal {
                         + reason
                         + "): "
                         + HandMadePartitions.first(jobs, MOST_NAMED)));
-    compareWithPlan(outlook.planned(), from);
+    if (outlook.started() > 0) {
+      compareWithPlan(outlook.planned(), from);
+    }
     return outlook.strange().isEmpty();
   }
 
   /** slurmctld saves what its backfill scheduler has worked out in the same way. */
   private void compareWithPlan(List<Forecast.Planned> planned, Instant from) {
     if (planned.isEmpty()) {
+      say("slurmctld has saved no planned start for them, so no start times were compared");
       return;
     }
     List<Forecast.Planned> shifted =

@@ -222,4 +222,13 @@ final class ForecastTest {
     submit(job().dependency("afterok:" + repair).bitFlags(killed));
     assertEquals(Map.of(), look().strange());
   }
+
+  @Test
+  void aJobThatNeedsADrainedNodeIsNotBatonsFault() {
+    JobId id = submit(job());
+    state = state.with(state.nodes().require(NODE).toBuilder().flags(NodeFlag.DRAIN).build());
+    Forecast.Outlook outlook = Forecast.of(state, NOW, () -> true);
+    assertEquals(Map.of(), outlook.strange());
+    assertEquals(Map.of(JobReason.NODE_NOT_AVAILABLE, List.of(id)), outlook.left());
+  }
 }

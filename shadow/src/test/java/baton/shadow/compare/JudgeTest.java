@@ -16,6 +16,9 @@ import baton.controller.model.collection.SortedTable;
 import baton.protocol.auth.Caller;
 import baton.protocol.error.SlurmError;
 import baton.protocol.message.JobDescription;
+import baton.protocol.message.JobInfo;
+import baton.protocol.message.JobInfoRequest;
+import baton.protocol.message.JobInfoResponse;
 import baton.protocol.message.JobStepInfoRequest;
 import baton.protocol.message.JobStepInfoResponse;
 import baton.protocol.message.MessageType;
@@ -28,11 +31,15 @@ import baton.protocol.type.JobId;
 import baton.protocol.type.Longs;
 import baton.protocol.type.Release;
 import baton.protocol.type.Uid;
+import baton.shadow.follow.Sightings;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** An answer about a step that has run for so many seconds. */
 class JudgeTest {
@@ -211,5 +218,78 @@ class JudgeTest {
             at(1.5),
             at(1.6));
     judge.judge(accepted, List.of(state, state.with(changed)));
+  }
+
+  /** What squeue is told of a state; its question says that it has the answer of a second ago. */
+  private Exchange squeue(ClusterState shown, int second) throws InterruptedException {
+    Caller root = new Caller(Uid.ROOT, Gid.of(0), Optional.empty());
+    Object told =
+        answers.answer(shown, squeue(0, null, second), root, "login").orElseThrow().body();
+    return squeue(at(second - 1).getEpochSecond(), told, second);
+  }
+
+  private static Exchange squeue(long since, Object answer, int second) {
+    return new Exchange(
+        Exchange.Origin.CLIENT,
+        Release.V24_11,
+        MessageType.REQUEST_JOB_INFO,
+        JobInfoRequest.builder().lastUpdate(since).build(),
+        MessageType.RESPONSE_JOB_INFO,
+        answer,
+        at(second + 0.5),
+        at(second + 0.6));
+  }
+
+  /** Baton said that nothing had changed since the last save, which counted as a refusal. */
+  @Test
+  void aQuietClusterHasNoDifferences() throws Exception {
+    judge.judge(squeue(state, 100), List.of(state));
+    judge.judge(squeue(state, 110), List.of(state));
+    assertEquals(0, clients.sum().unexplained());
+  }
+
+  @ParameterizedTest
+  @CsvSource({"true, 0", "false, 1"})
+  void aDifferenceCountsOnlyIfTheNextSaveDoesNotExplainIt(boolean isSavedLater, int unexplained)
+      throws Exception {
+    ClusterState changed =
+        state.with(state.jobs().require(JobId.of(1)).toBuilder().timeLimitMinutes(30).build());
+    Sightings history = new Sightings(Set.of());
+    Docket docket = new Docket(judge, history);
+    history.add(state, at(0), Set.of(History.Part.JOBS));
+    history.seenUntil(at(100));
+    for (int second : List.of(10, 20)) {
+      docket.offer(squeue(changed, second), 0);
+      docket.judgeDue();
+    }
+    assertEquals(0, clients.sum().answers());
+
+    history.add(isSavedLater ? changed : state, at(200), Set.of(History.Part.JOBS));
+    docket.judgeDue();
+    assertEquals(2, clients.sum().answers());
+    assertEquals(unexplained, clients.sum().unexplained());
+  }
+
+  @ParameterizedTest
+  @CsvSource({"400, true", "1000, false"})
+  void moreCpusAreNoDifferenceWhereMaxMemPerCpuRaisesThem(long limitMiB, boolean isRaised)
+      throws Exception {
+    Job job = state.jobs().require(JobId.of(1));
+    JobRequest asked = job.request().toBuilder().memoryMiB(1000).memoryPerCpu(true).build();
+    ClusterState saved =
+        state
+            .with(job.toBuilder().request(asked).build())
+            .with(
+                Partition.builder()
+                    .name(job.partition())
+                    .maxMemoryMiB(limitMiB)
+                    .maxMemoryPerCpu(true)
+                    .build());
+    for (int second : List.of(10, 20)) {
+      JobInfoResponse told = (JobInfoResponse) squeue(saved, second).answer();
+      List<JobInfo> raised = List.of(told.jobs().get(0).toBuilder().cpusPerTask(3).build());
+      judge.judge(squeue(0, told.toBuilder().jobs(raised).build(), second), List.of(saved));
+    }
+    assertEquals(isRaised ? 0 : 1, clients.sum().unexplained());
   }
 }

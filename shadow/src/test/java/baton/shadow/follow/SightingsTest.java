@@ -32,7 +32,7 @@ class SightingsTest {
   void anAnswerIsSettledOnceAllWasSaved() {
     Sightings sightings = new Sightings(Set.of());
     assertFalse(sightings.isSettled(at(0), false));
-    sightings.add(state(1), at(0));
+    sightings.add(state(1), at(0), Set.of());
     sightings.seenUntil(at(11));
     assertFalse(sightings.isSettled(at(0), false));
     sightings.seenUntil(at(12));
@@ -43,7 +43,7 @@ class SightingsTest {
   void theStatesAroundAMomentBeginBeforeItAndEndWhereAllWasSaved() {
     Sightings sightings = new Sightings(Set.of());
     for (long second = 0; second <= 50; second += 10) {
-      sightings.add(state(1 + second), at(second));
+      sightings.add(state(1 + second), at(second), Set.of());
     }
     assertEquals(List.of(11L, 21L, 31L), numbers(sightings.around(at(15), at(15), false)));
     assertEquals(List.of(11L, 21L, 31L, 41L), numbers(sightings.around(at(15), at(25), false)));
@@ -56,7 +56,7 @@ class SightingsTest {
   void nothingIsSettledBeforeTheConfigurationIsKnown() {
     Sightings sightings = new Sightings(Set.of(Sightings.Asked.CONFIGURATION));
     for (long second = 0; second <= 60; second += 10) {
-      sightings.add(state(1 + second), at(second));
+      sightings.add(state(1 + second), at(second), Set.of());
     }
     sightings.seenUntil(at(60));
     assertFalse(sightings.isSettled(at(20), false));
@@ -73,12 +73,12 @@ class SightingsTest {
   void statesThatWereReadWithAnOldConfigurationAreForgotten() {
     Sightings sightings = new Sightings(Set.of());
     for (long second = 0; second <= 30; second += 10) {
-      sightings.add(state(1 + second), at(second));
+      sightings.add(state(1 + second), at(second), Set.of());
     }
     sightings.seenUntil(at(39));
     sightings.configuredSince(at(20));
     assertFalse(sightings.isSettled(at(25), false), "the state after it is not read yet");
-    sightings.add(state(41), at(40));
+    sightings.add(state(41), at(40), Set.of());
     assertEquals(List.of(11L, 41L), numbers(sightings.around(at(25), at(25), false)));
   }
 
@@ -87,10 +87,10 @@ class SightingsTest {
   void aChangeOfAccountsLeavesTheStatesForOtherAnswers() {
     Sightings sightings = new Sightings(Set.of());
     for (long second = 0; second <= 30; second += 10) {
-      sightings.add(state(1 + second), at(second));
+      sightings.add(state(1 + second), at(second), Set.of());
     }
     sightings.doubtAccountsSince(at(20));
-    sightings.add(state(41), at(40));
+    sightings.add(state(41), at(40), Set.of());
     assertEquals(List.of(21L, 31L, 41L), numbers(sightings.around(at(25), at(25), false)));
     assertEquals(List.of(11L, 41L), numbers(sightings.around(at(25), at(25), true)));
   }
