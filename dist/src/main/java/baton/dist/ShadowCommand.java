@@ -187,6 +187,11 @@ final class ShadowCommand implements Callable<Integer> {
 
   private int print(PrintWriter out) throws IOException {
     Report all = new AcceptedDifferences(data).in(lastReport());
+    if (since != null && since.isAfter(LocalDate.now(ZoneId.systemDefault()))) {
+      throw new ParameterException(
+          spec.commandLine(),
+          "--since " + since + " is in the future, and would hide every difference");
+    }
     Report shown =
         since == null ? all : all.since(since.atStartOfDay(ZoneId.systemDefault()).toInstant());
     if (json) {

@@ -83,12 +83,7 @@ public record Readiness(@JsonProperty Stage stage, @JsonProperty String sentence
     unexplained.forEach(
         (meaning, fields) ->
             all.add(new Obstacle(meaning.text(), meaning.matters() ? fields.size() : 0)));
-    Totals jobs = report.decisions().all();
-    if (jobs.jobs() >= ENOUGH_STARTS && jobs.waitsAreLonger()) {
-      all.add(longerWaits("jobs", jobs));
-    } else {
-      all.addAll(slowerPartitions(report));
-    }
+    all.addAll(longerWaits(report));
     all.add(
         new Obstacle(
             "Baton would ignore settings of slurm.conf",
@@ -105,6 +100,17 @@ public record Readiness(@JsonProperty Stage stage, @JsonProperty String sentence
         .filter(group -> group.totals().waitsAreMuchLonger())
         .map(group -> longerWaits("jobs of partition " + group.name(), group.totals()))
         .toList();
+  }
+
+  /** Within an hour, one start can move the mean of a long queue by a third. */
+  private static List<Obstacle> longerWaits(Report report) {
+    if (report.decisions().observedSeconds() < ENOUGH_TIME.toSeconds()) {
+      return List.of();
+    }
+    Totals jobs = report.decisions().all();
+    return jobs.jobs() >= ENOUGH_STARTS && jobs.waitsAreLonger()
+        ? List.of(longerWaits("jobs", jobs))
+        : slowerPartitions(report);
   }
 
   private static Obstacle longerWaits(String who, Totals jobs) {

@@ -137,6 +137,8 @@ final class ReportPageTest {
     assertEquals(
         "Not ready, because of 1 thing that would matter: jobs would wait 2 min 30 s instead of 1 min 40 s.",
         report().readiness().sentence());
+    observed = Duration.ofHours(1);
+    assertEquals(Stage.NOT_KNOWN, report().readiness().stage());
   }
 
   @Test

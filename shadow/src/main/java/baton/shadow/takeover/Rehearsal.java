@@ -169,7 +169,8 @@ public final class Rehearsal {
     if (probe.waitFor() != 0) {
       throw new Refused(
           "a rehearsal needs the right to make network and mount namespaces, which most containers"
-              + " lack: run it as root on a host or in a virtual machine. Nothing was changed");
+              + " lack: run it as root on a host or in a virtual machine, with iproute2."
+              + " Nothing was changed");
     }
   }
 

@@ -5,9 +5,13 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import baton.controller.model.JobState;
 import baton.protocol.message.JobInfo;
 import baton.protocol.type.Release;
+import java.util.List;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Which rule is about which difference. */
 class RulesTest {
@@ -99,6 +103,17 @@ class RulesTest {
           new Difference("JobInfo", "7", "tresAllocated", "null", tres, false, job);
       assertEquals(
           !tres.contains("node"), Rules.own().about(difference, Release.V24_11).isPresent());
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"numCpus", "numTasks", "tresRequested", "nodeList"})
+  void theSizeOfAJobIsComparedUntilItHasEnded(String field) {
+    for (JobState state : List.of(JobState.PENDING, JobState.RUNNING, JobState.FAILED)) {
+      JobInfo job = JobInfo.builder().jobState(state.value()).build();
+      Difference difference = new Difference("JobInfo", "7", field, "1", "52", false, job);
+      assertEquals(
+          state == JobState.FAILED, Rules.own().about(difference, Release.V24_11).isPresent());
     }
   }
 }
