@@ -15,6 +15,7 @@ import baton.controller.model.Parameter;
 import baton.controller.model.Partition;
 import baton.controller.model.PartitionName;
 import baton.controller.model.flag.RequestFlag;
+import baton.protocol.type.JobId;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -149,5 +150,18 @@ class StandingOffersTest {
       request.coreSpecialization(random.nextInt(3));
     }
     return request.build();
+  }
+
+  @Test
+  void aRangeOfNodesWithGpusGetsNoFewerThanItsLeast() {
+    random.setSeed(1);
+    Fixture cluster = cluster();
+    cluster.accepted(
+        Fixture.batch().minNodes(NODES - 1).minCpus(NODES - 1).tresPerNode("gres:gpu:4"));
+    JobId range =
+        cluster.accepted(
+            Fixture.batch().minNodes(2).maxNodes(3).minCpus(2).tresPerJob("gres:gpu:4"));
+    assertEquals(1, cluster.schedule().starts().size());
+    assertTrue(cluster.job(range).allocation().isEmpty());
   }
 }

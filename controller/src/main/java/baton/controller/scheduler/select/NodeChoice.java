@@ -99,7 +99,7 @@ final class NodeChoice {
    */
   Map<Integer, Integer> choose(StandingRuns offers) {
     begin();
-    return chooseAmong(offers.runs()) ? taken : null;
+    return chooseAmong(offers.runs()) && taken.size() >= minNodes ? taken : null;
   }
 
   private boolean offersRequired(List<NodeOffer> offers) {
