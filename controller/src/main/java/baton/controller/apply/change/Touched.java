@@ -174,6 +174,9 @@ final class Touched {
 
   private static <K, V> Set<K> changed(
       Set<K> keys, Function<K, Optional<V>> before, Function<K, Optional<V>> after) {
+    if (keys.isEmpty()) {
+      return Set.of(); // most kinds, in most commands
+    }
     return keys.stream()
         .filter(key -> !before.apply(key).equals(after.apply(key)))
         .collect(Collectors.toUnmodifiableSet());

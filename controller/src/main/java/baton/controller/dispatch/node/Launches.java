@@ -284,7 +284,8 @@ public final class Launches {
         outcome instanceof Replied reply ? reply.returnCode() : OptionalLong.empty();
     if (code.isPresent()) {
       launch.answer = code.getAsLong();
-      LOG.info("job {}: {} answered its launch with {}", launch.jobId, launch.node, launch.answer);
+      LOG.atLevel(launch.answer == 0 ? Level.DEBUG : Level.INFO)
+          .log("job {}: {} answered its launch with {}", launch.jobId, launch.node, launch.answer);
       tell(launch);
       return;
     }

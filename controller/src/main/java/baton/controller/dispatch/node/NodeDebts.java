@@ -29,10 +29,12 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.PriorityQueue;
+import java.util.NavigableSet;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -61,8 +63,16 @@ public final class NodeDebts {
   private final Consumer<NodeName> askNode;
   private final DebtGuard guard;
   private final Map<EffectId, NodeDebt> debts = new HashMap<>();
-  private final PriorityQueue<NodeDebt> timers =
-      new PriorityQueue<>(Comparator.comparingLong(debt -> debt.dueNanos));
+  private final NavigableSet<NodeDebt> timers =
+      new TreeSet<>(
+          Comparator.<NodeDebt>comparingLong(debt -> debt.dueNanos).thenComparing(debt -> debt.id));
+
+  /**
+   * Debts whose nodes have answered. Finding the next one that is due takes a pass over all its
+   * nodes.
+   */
+  private final Set<NodeDebt> toSchedule = new LinkedHashSet<>();
+
   private final Map<NodeDebt.Answer, List<NodeName>> answers = new HashMap<>();
   private int underWay;
 
@@ -89,6 +99,7 @@ public final class NodeDebts {
   public void clear() {
     debts.clear();
     timers.clear();
+    toSchedule.clear();
     answers.clear();
   }
 
@@ -149,9 +160,11 @@ public final class NodeDebts {
   }
 
   public int work(ClusterState state, long now) {
+    toSchedule.forEach(this::schedule);
+    toSchedule.clear();
     int done = 0;
-    while (!timers.isEmpty() && timers.peek().dueNanos - now <= 0 && underWay < MAX_UNDER_WAY) {
-      NodeDebt debt = timers.poll();
+    while (!timers.isEmpty() && timers.first().dueNanos - now <= 0 && underWay < MAX_UNDER_WAY) {
+      NodeDebt debt = timers.pollFirst();
       Effect effect = state.effects().get(debt.id).orElse(null);
       if (effect != null) {
         guard.run(
@@ -291,7 +304,7 @@ public final class NodeDebts {
       }
       share.backOff(now);
     }
-    schedule(debt);
+    toSchedule.add(debt);
   }
 
   /** It is not said again: who has rebooted would do so once more. */
@@ -381,8 +394,11 @@ public final class NodeDebts {
 
   /** Puts a debt where its next node is due. */
   private void schedule(NodeDebt debt) {
+    if (debts.get(debt.id) != debt) {
+      return;
+    }
     timers.remove(debt);
-    if (debts.get(debt.id) == debt && debt.isDueAgain()) {
+    if (debt.isDueAgain()) {
       timers.add(debt);
     }
   }

@@ -45,6 +45,7 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import org.slf4j.event.Level;
 
 /**
  * Answers slurmd and slurmstepd, once what they say is committed. When it cannot be committed they
@@ -136,12 +137,14 @@ public final class NodeHandlers {
       return Replies.refusedNow(SlurmError.EINVAL);
     }
     JobId jobId = jobId(said.jobId(), said.stepId());
-    LOG.info(
-        "job {}: its script ended on {} with {} (slurm {})",
-        jobId,
-        said.nodeName(),
-        said.jobReturnCode(),
-        said.slurmReturnCode());
+    // the log of jobs tells an ordinary end
+    LOG.atLevel(said.jobReturnCode() == 0 && said.slurmReturnCode() == 0 ? Level.DEBUG : Level.INFO)
+        .log(
+            "job {}: its script ended on {} with {} (slurm {})",
+            jobId,
+            said.nodeName(),
+            said.jobReturnCode(),
+            said.slurmReturnCode());
     BatchScriptCompleted command =
         BatchScriptCompleted.builder()
             .time(log.now())
