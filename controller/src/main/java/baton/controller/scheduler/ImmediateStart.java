@@ -6,6 +6,7 @@ import baton.controller.lifecycle.accounting.JobQos;
 import baton.controller.lifecycle.license.LicenseRoom;
 import baton.controller.lifecycle.limit.NodeLimit;
 import baton.controller.lifecycle.limit.StartLimits;
+import baton.controller.lifecycle.limit.WallLimits;
 import baton.controller.lifecycle.reservation.MagneticReservations;
 import baton.controller.model.ClusterState;
 import baton.controller.model.Job;
@@ -78,7 +79,7 @@ public final class ImmediateStart {
     }
     Pool pool = new Pool(snapshot, now);
     StartLimits limits = new StartLimits(snapshot, now, new IdlePlaces(pool));
-    for (Job one : JobQos.each(snapshot, job)) {
+    for (Job one : WallLimits.underEachQos(snapshot, job)) {
       List<Partition> allowed =
           Queue.byTier(snapshot, one).stream()
               .filter(partition -> limits.of(one, partition.name()) == null)

@@ -1,10 +1,10 @@
 package baton.controller.scheduler;
 
 import baton.controller.fault.Failures;
-import baton.controller.lifecycle.accounting.JobQos;
 import baton.controller.lifecycle.fit.RequiredNodes;
 import baton.controller.lifecycle.job.HetGroups;
 import baton.controller.lifecycle.job.JobArrays;
+import baton.controller.lifecycle.limit.WallLimits;
 import baton.controller.lifecycle.partition.JobsPartition;
 import baton.controller.lifecycle.priority.Multifactor;
 import baton.controller.lifecycle.reservation.MagneticReservations;
@@ -99,7 +99,7 @@ final class Queue {
       return;
     }
     List<PartitionName> names = withItsNodes(snapshot, job.request());
-    List<Job> each = JobQos.each(snapshot, job);
+    List<Job> each = WallLimits.underEachQos(snapshot, job);
     boolean differ = job.request().partitions().size() * each.size() > 1 && factors != null;
     boolean fixed = job.priority() == 0 || job.prioritySetByAdmin();
     for (PartitionName name : names) {

@@ -46,8 +46,8 @@ final class Round implements Plan.Sequel {
   /** Tasks of one array that start at a time: the others are the next round's. */
   private static final int MOST_STARTS_OF_ARRAY = 2_000;
 
-  /** Jobs of which one part of a plan tells why they wait. */
-  private static final int MOST_TOLD = 20_000;
+  /** Jobs of which one part of a plan tells why they wait: every client waits for that command. */
+  private static final int MOST_TOLD = 2_000;
 
   /** What slurmctld says where a partition has too few nodes in order that are not for others. */
   private static final String NODES_NOT_LEFT =
@@ -101,7 +101,7 @@ final class Round implements Plan.Sequel {
   private record Held(Shape shape, AssociationId association, QosId qos) {
     static Held of(Queue.Entry entry) {
       Job job = entry.job();
-      return new Held(Shape.of(job, entry.partition()), job.associationId(), job.qosId());
+      return new Held(Shape.of(entry.asked(), entry.partition()), job.associationId(), job.qosId());
     }
   }
 

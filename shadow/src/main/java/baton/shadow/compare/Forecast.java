@@ -27,6 +27,7 @@ import baton.controller.model.Partition;
 import baton.controller.model.Reservation;
 import baton.controller.model.flag.NodeFlag;
 import baton.controller.scheduler.Budget;
+import baton.controller.scheduler.Plan;
 import baton.controller.scheduler.Scheduler;
 import baton.controller.scheduler.select.Pool;
 import baton.controller.scheduler.select.Selection;
@@ -158,7 +159,7 @@ public final class Forecast {
       now = next;
       endJobs();
       apply(TimePassed.builder().time(now).build());
-      apply(Scheduler.plan(world, now, Budget.unlimited()).toCommand(now));
+      plan();
       noteStarts();
       noteEnds();
       next = next();
@@ -172,6 +173,15 @@ public final class Forecast {
             .filter(job -> ended.contains(job.id()) || hasStarted(job.id()))
             .count();
     return new Outlook((int) started, now, next == null, Map.copyOf(strange), left, planned());
+  }
+
+  private void plan() {
+    Plan part = Scheduler.plan(world, now, Budget.unlimited());
+    apply(part.toCommand(now));
+    while (!part.complete()) {
+      part = part.sequel().goOn(Budget.unlimited());
+      apply(part.toCommand(now));
+    }
   }
 
   /** An array starts with the first of its tasks. */

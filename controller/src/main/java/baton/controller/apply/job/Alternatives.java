@@ -2,6 +2,7 @@ package baton.controller.apply.job;
 
 import baton.controller.apply.change.Change;
 import baton.controller.apply.change.ReservationRule;
+import baton.controller.lifecycle.limit.WallLimits;
 import baton.controller.lifecycle.reservation.MagneticReservations;
 import baton.controller.lifecycle.reservation.Reservations;
 import baton.controller.lifecycle.reservation.ReservedNodes;
@@ -24,7 +25,7 @@ final class Alternatives {
     if (qos.equals(QosId.NONE) || qos.equals(waiting.qosId())) {
       return waiting;
     }
-    Job job = waiting.toBuilder().qosId(qos).build();
+    Job job = WallLimits.under(change.state(), waiting, qos);
     return job.toBuilder().priority(Priorities.now(change, job)).build();
   }
 

@@ -31,7 +31,6 @@ import baton.controller.model.Node;
 import baton.controller.model.NodeAllocation;
 import baton.controller.model.NodeName;
 import baton.controller.model.Partition;
-import baton.controller.model.accounting.QosId;
 import baton.controller.model.flag.JobFlag;
 import baton.protocol.type.JobId;
 import baton.protocol.type.NoVal;
@@ -165,16 +164,16 @@ public final class Starting {
   }
 
   private static boolean fits(Change change, Job waiting, JobStart start) {
-    Job job = Alternatives.inReservation(waiting, start.reservation());
+    Job job =
+        Alternatives.withQos(
+            change, Alternatives.inReservation(waiting, start.reservation()), start.qos());
     Partition partition = change.partition(start.partition());
     if (partition == null || start.allocation().nodes().isEmpty()) {
       return false;
     }
     Instant now = change.now();
     Instant end = RunLimit.endAfter(now, RunLimit.minutes(change, job, partition));
-    Job asChosen =
-        start.qos().equals(QosId.NONE) ? job : job.toBuilder().qosId(start.qos()).build();
-    if (!ReservedNodes.of(change.state(), asChosen, partition, now, now, end)
+    if (!ReservedNodes.of(change.state(), job, partition, now, now, end)
         .allows(start.allocation().nodes())) {
       return false;
     }

@@ -1,6 +1,7 @@
 package baton.controller.lifecycle.limit;
 
 import baton.controller.lifecycle.AccountingSettings;
+import baton.controller.lifecycle.accounting.JobQos;
 import baton.controller.lifecycle.partition.JobsPartition;
 import baton.controller.model.Association;
 import baton.controller.model.ClusterState;
@@ -14,6 +15,7 @@ import baton.controller.model.accounting.AssociationId;
 import baton.controller.model.accounting.QosId;
 import baton.protocol.type.NoVal;
 import java.time.Instant;
+import java.util.List;
 
 /**
  * The time limit of a job that has none: what the limits of its QOS and association leave it.
@@ -59,9 +61,7 @@ public final class WallLimits {
     }
     long minutes = left(state, job, now);
     if (minutes != NoVal.NO_VAL) {
-      next.request(job.request().toBuilder().timeLimitMinutes(minutes).build())
-          .timeLimitMinutes(minutes)
-          .timeLimitFollows(true);
+      derive(next, minutes);
     }
   }
 
@@ -80,6 +80,38 @@ public final class WallLimits {
             .map(partition -> JobsPartition.of(state, limited, job.qosId(), partition))
             .anyMatch(partition -> minutes <= partition.maxTimeMinutes());
     return isAllowed ? minutes : NoVal.NO_VAL;
+  }
+
+  /** As {@link JobQos#each}, each with the time limit that it would start with. */
+  public static List<Job> underEachQos(ClusterState state, Job job) {
+    List<QosId> choices = JobQos.choices(state, job.request());
+    return choices.isEmpty()
+        ? List.of(job)
+        : choices.stream().map(qos -> under(state, job, qos)).toList();
+  }
+
+  /** A job with another of its QOS. If it named no time, it takes no more than that one allows. */
+  public static Job under(ClusterState state, Job job, QosId qos) {
+    Job.Builder next = job.toBuilder().qosId(qos);
+    long minutes = tightest(state, job.request(), job.partition(), job.associationId(), qos);
+    boolean isCut =
+        job.timeLimitMinutes() == NoVal.NO_VAL
+            ? state
+                .partitions()
+                .get(job.partition())
+                .filter(partition -> minutes < LimitedJob.minutes(job, partition))
+                .isPresent()
+            : job.timeLimitFollows() && minutes < job.timeLimitMinutes();
+    if (isCut && minutes != NoVal.NO_VAL && !qos.equals(job.qosId())) {
+      derive(next, minutes);
+    }
+    return next.build();
+  }
+
+  private static void derive(Job.Builder job, long minutes) {
+    job.request(job.request().toBuilder().timeLimitMinutes(minutes).build())
+        .timeLimitMinutes(minutes)
+        .timeLimitFollows(true);
   }
 
   private static long tightest(

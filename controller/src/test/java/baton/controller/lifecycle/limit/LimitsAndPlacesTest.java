@@ -13,6 +13,7 @@ import baton.controller.model.Job;
 import baton.controller.model.JobReason;
 import baton.controller.model.JobRequest;
 import baton.controller.model.JobState;
+import baton.controller.model.NodeDefinition;
 import baton.controller.model.NodeName;
 import baton.controller.model.Partition;
 import baton.controller.model.PartitionName;
@@ -248,5 +249,19 @@ final class LimitsAndPlacesTest {
 
     assertEquals(JobReason.ASSOC_GRP_CPU, tooLarge.reason());
     assertEquals(JobState.RUNNING, sbatch(job().timeLimitMinutes(4)).state());
+  }
+
+  @Test
+  void aJobDoesWithoutPreferredNodesThatALimitForbids() {
+    limited.alice(alice -> alice.groupTres(TresAmounts.of("1=3")));
+    List<NodeDefinition> nodes = cluster.state().config().nodes();
+    limited.configure(
+        config ->
+            config.nodes(
+                List.of(
+                    nodes.get(0).toBuilder().features("big").build(),
+                    nodes.get(1).toBuilder().cpus(2).coresPerSocket(2).build())));
+
+    assertEquals(N2, sbatch(job().shareMode(0).prefer("big")).batchHost());
   }
 }

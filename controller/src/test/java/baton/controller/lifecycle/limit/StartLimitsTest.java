@@ -43,6 +43,8 @@ import baton.protocol.type.Uid;
 import java.util.List;
 import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** What limits mean beside each other, for jobs that run, and for whom they are lifted. */
 class StartLimitsTest {
@@ -514,5 +516,22 @@ class StartLimitsTest {
     Association anew = hers.toBuilder().id(AssociationId.of(9)).build();
     cluster.apply(changed.associations(List.of(anew)).build());
     assertEquals(anew.id(), cluster.job(id).associationId());
+  }
+
+  @ParameterizedTest
+  @ValueSource(longs = {40, NoVal.INFINITE})
+  void aJobWithoutATimeTakesTheMaxWallOfTheQosThatItStartsWith(long ofFirst) {
+    cluster.configure(config -> config.release(Release.V24_11.label()));
+    limited.qos(one -> one.priority(10).maxJobsPerUser(1).maxWallMinutesPerJob(ofFirst));
+    limited.partitionQos(one -> one.maxWallMinutesPerJob(20)).partition(main -> main.qos(null));
+    JobId first = cluster.accepted(Fixture.batch().qos("ofmain,normal"));
+    JobId second = cluster.accepted(Fixture.batch().qos("ofmain,normal"));
+    JobId tooLong = cluster.accepted(Fixture.batch().qos("ofmain,normal").timeLimitMinutes(30));
+    cluster.schedule();
+
+    assertEquals(ofFirst, cluster.job(first).timeLimitMinutes());
+    assertEquals(JobState.RUNNING, cluster.job(second).state());
+    assertEquals(20, cluster.job(second).timeLimitMinutes());
+    assertEquals(JobState.PENDING, cluster.job(tooLong).state());
   }
 }
