@@ -5,12 +5,14 @@ import baton.controller.replication.proposal.CommitOutcome.Refusal;
 import baton.controller.replication.proposal.LogFrame.Stamp;
 import baton.controller.replication.proposal.PendingCommand.Reach;
 import baton.controller.snapshot.LogPosition;
+import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
@@ -23,7 +25,8 @@ import java.util.function.LongSupplier;
  *
  * <p>One log entry is on its way at a time. What is submitted meanwhile waits, and goes together
  * into the next: a storm of commands shares entries, as it shares the fsync of each, while a lone
- * command waits for nobody.
+ * command waits for nobody. Where several have just been under way together, as many are expected
+ * again, and the next entry waits a moment for them: an entry costs more than its commands do.
  *
  * <p>An entry is for one term. It is settled when it is applied here, or when anything of a later
  * term is: by then all that the earlier term will ever have committed has been applied (ADR 0023).
@@ -38,6 +41,14 @@ public final class PendingCommands<R> {
   /** The most bytes of an entry of several commands. */
   private static final int MAX_BATCH_BYTES = 1 << 20;
 
+  /** An entry waits so long for each command that it expects: about what an entry costs. */
+  private static final long GATHERING_NANOS = 300_000;
+
+  private static final long LONGEST_GATHERING_NANOS = Duration.ofMillis(5).toNanos();
+
+  /** One client alone may seem to be two: its next command can come before its entry is done. */
+  private static final int LEAST_CROWD = 3;
+
   private final long proposer;
   private final LongSupplier nanoTime;
   private final Map<Long, PendingEntry<R>> entries = new ConcurrentHashMap<>();
@@ -50,6 +61,8 @@ public final class PendingCommands<R> {
   // guarded by waiting
   private final Deque<PendingCommand<R>> waiting = new ArrayDeque<>();
   private boolean onItsWay;
+  private int expected;
+  private long gathersUntilNanos;
   private Refusal closed;
 
   /**
@@ -107,7 +120,7 @@ public final class PendingCommands<R> {
       if (!lead.own()) {
         waiting.removeIf(pending -> pending.reach() == Reach.OWN_TERM && refused.add(pending));
       }
-      if (!onItsWay && lead.isKnown() && !waiting.isEmpty()) {
+      if (!onItsWay && lead.isKnown() && !waiting.isEmpty() && !isGathering()) {
         onItsWay = true;
         Stamp stamp = new Stamp(lead.term(), proposer, lastNumber.incrementAndGet());
         entry = new PendingEntry<>(stamp, nextBatch());
@@ -139,11 +152,25 @@ public final class PendingCommands<R> {
     return (long) Integer.BYTES + pending.payload().length;
   }
 
-  /** The entry is no longer on its way, whatever became of it: the next may go. */
-  void arrived() {
+  /**
+   * The entry is no longer on its way, whatever became of it: the next may go.
+   *
+   * @return for how long at most the next gathers commands first; empty if it does not
+   */
+  Optional<Duration> arrived(PendingEntry<R> entry) {
     synchronized (waiting) {
       onItsWay = false;
+      expected = Math.min(MAX_BATCH, entry.commands().size() + waiting.size());
+      long nanos = Math.min(LONGEST_GATHERING_NANOS, expected * GATHERING_NANOS);
+      gathersUntilNanos = nanoTime.getAsLong() + nanos;
+      return isGathering() ? Optional.of(Duration.ofNanos(nanos)) : Optional.empty();
     }
+  }
+
+  private boolean isGathering() {
+    return expected >= LEAST_CROWD
+        && waiting.size() < expected
+        && nanoTime.getAsLong() - gathersUntilNanos < 0;
   }
 
   /** The entry was certainly not logged: its commands go again, or are refused. */

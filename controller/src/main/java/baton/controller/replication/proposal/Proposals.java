@@ -142,7 +142,9 @@ public final class Proposals<R> implements AutoCloseable {
                 (reply, failure) -> {
                   boolean taken = answered(entry, to.own(), reply, failure);
                   if (first) {
-                    pending.arrived();
+                    pending
+                        .arrived(entry)
+                        .ifPresent(gathering -> pace.after(gathering, this::sendNext));
                   }
                   // after a refusal not at once: who does not lead now will not in a microsecond
                   if (first && taken) {
