@@ -25,6 +25,9 @@ summary() {
      throughput: (of("throughput") | sides(.clients) | map({clients: .key} + del(.key))),
      squeue: (of("squeue") | sides(.jobs) | map({jobs: .key} + del(.key))),
      query: (of("query") | sides(.jobs) | map({jobs: .key} + del(.key))),
+     polled: (of("polled") | map({side, perSecond, squeuesPerSecond})),
+     large: (of("large") | . as $all | map(select(.side == "baton") | .what as $what
+       | {what, nodes, jobs, baton: .value, slurmctld: ($all[] | select(.side == "slurmctld" and .what == $what) | .value)})),
      start: (of("start") | map(del(.case))),
      plan: (of("plan") | map(del(.case))), day: (of("day") | map(del(.case)))}' "$1"
 }
@@ -60,6 +63,7 @@ report() {
   fi
   [ "$(jq '.throughput | length' "$1")" = 0 ] || throughput_rows "$1" "$numbers"
   [ "$(jq '.start | length' "$1")" = 0 ] || start_rows "$1"
+  [ "$(jq '.large | length' "$1")" = 0 ] || large_rows "$1" "$numbers"
   [ "$(jq '.plan | length' "$1")" = 0 ] || plan_rows "$1"
   [ "$(jq '.day | length' "$1")" = 0 ] || day_rows "$1"
   if [ "$(jq '.squeue | length' "$1")" != 0 ]; then
@@ -77,6 +81,13 @@ throughput_rows() {
   rows "$1" "$2"'(["slurmctld", "Baton", "ratio", "CPU slurmctld", "Baton", "ratio", "its munged", "all processes with Baton", "failed slurmctld", "Baton"],
     (.throughput[] | [sides("perSecond"; 0), (.ratio.perSecond | n(2)), sides("controllerCpuMs"; 2), (.ratio.controllerCpuMs | n(2)),
       (.baton.mungedCpuMs | n(2)), (.baton.machineCpuMs | n(2)), sides("failed"; 0)])) | @tsv'
+  jq -r "$2"'.polled[] | "Beside 64 loops of squeue: \(.side) \(.perSecond | n(0)) jobs and \(.squeuesPerSecond | n(0)) squeue a second"' "$1"
+}
+
+large_rows() {
+  jq -r '.large[0] | "\n\(.nodes) nodes and \(.jobs) waiting jobs (less is better; - where it was given up)"' "$1"
+  rows "$1" "$2"'(["", "slurmctld", "Baton", "ratio"],
+    (.large[] | [.what, (.slurmctld | n(1)), (.baton | n(1)), (if .slurmctld > 0 and .baton then .baton / .slurmctld else null end | n(2))])) | @tsv'
 }
 
 start_rows() {

@@ -73,16 +73,16 @@ jobs_of() {
   cluster client "$(cluster_of "$1")" 22.05 alice squeue -h -o %i | wc -l
 }
 
-# squeues SIDE N: N times the real squeue one after the other; JSON like the load client's.
-squeues() {
+# run_client SIDE PROGRAM N: N times a real client, one after the other; JSON like the load client's.
+run_client() {
   # shellcheck disable=SC2016  # expanded by the inner shell
   cluster client "$(cluster_of "$1")" 22.05 alice bash -c '
-    for ((i = 0; i < $1; i++)); do
+    for ((i = 0; i < $2; i++)); do
       begun=$EPOCHREALTIME
-      squeue >/dev/null || exit 1
+      "$1" >/dev/null || exit 1
       ended=$EPOCHREALTIME
       echo $((${ended/./} - ${begun/./}))
-    done' squeues "$2" |
+    done' run_client "$2" "$3" |
     jq -s -c 'sort | {answered: length, p50Ms: (.[length / 2 | floor] / 1000), maxMs: (last / 1000)}'
 }
 
@@ -93,9 +93,9 @@ ticks() { sed 's/.*) //' "/proc/$(cat "$1")/stat" | awk '{ print $12 + $13 }'; }
 machine_ticks() { awk '$1 == "cpu" { printf "%.0f", $2 + $3 + $4 + $7 + $8 }' /proc/stat; }
 
 # at_rest SIDE: waits until the controller has done what it does on its own after so many requests (slurmctld
-# saves its state, Baton's optimizing compiler works through what has become hot), at most a minute.
+# saves its state, Baton's optimizing compiler works through what has become hot), at most a minute (15 s with --quick).
 at_rest() {
-  local pid before deadline=$((SECONDS + 60))
+  local pid before deadline=$((SECONDS + (quick ? 15 : 60)))
   pid=$(cluster dir "$(cluster_of "$1")")/run/controller.pid
   while [ $SECONDS -lt $deadline ]; do
     before=$(ticks "$pid")

@@ -3,13 +3,13 @@
 # here and cluster().
 # shellcheck disable=SC2154
 
-# describe_nodes COUNT CPUS MEMORY: sets node_options, for `cluster create`. A row of 250 addresses shares a line.
+# describe_nodes COUNT CPUS MEMORY [SETTINGS]: sets node_options, for `cluster create`. A row of 250 addresses shares a line.
 describe_nodes() {
   local first last row=0
   node_options=(--nodes 0)
   for ((first = 1; first <= $1; first += 250)); do
     last=$((first + 249 < $1 ? first + 249 : $1))
-    node_options+=(--set "NodeName=n[$first-$last] NodeAddr=10.78.$row.[1-$((last - first + 1))] Port=6818 Sockets=1 CoresPerSocket=$2 ThreadsPerCore=1 RealMemory=$3 State=UNKNOWN")
+    node_options+=(--set "NodeName=n[$first-$last] NodeAddr=10.78.$row.[1-$((last - first + 1))] Port=6818 Sockets=1 CoresPerSocket=$2 ThreadsPerCore=1 RealMemory=$3 ${4:+$4 }State=UNKNOWN")
     row=$((row + 1))
   done
 }

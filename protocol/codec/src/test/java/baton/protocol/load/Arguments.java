@@ -43,6 +43,7 @@ public final class Arguments {
           "kind",
           "answers",
           "tasks",
+          "gpu-every",
           "sleep",
           "limit",
           "ids");

@@ -23,6 +23,7 @@ public final class Load {
         --limit A-B        a time limit of as many minutes,
         --sleep A-B        and a script that sleeps as many seconds
         --like-users       instead of --limit: most jobs are small and short, and limits are up to ten times too long
+        --gpu-every N      and every Nth wants a GPU on each of its nodes
         --seed N           other ones (1)
         --script FILE      the batch script (one that does nothing)
         --work-dir DIR     where it runs (/tmp)

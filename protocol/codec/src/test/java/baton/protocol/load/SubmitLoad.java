@@ -18,6 +18,7 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Supplier;
 
@@ -76,10 +77,13 @@ final class SubmitLoad {
             Span.of(arguments.required("tasks")),
             likeUsers ? new Span(1, 1) : Span.of(arguments.required("limit")),
             Span.of(arguments.required("sleep")));
+    int gpuEvery = arguments.number("gpu-every", Integer.MAX_VALUE);
+    AtomicInteger made = new AtomicInteger();
     return () -> {
       JobShapes.Shape shape = likeUsers ? shapes.nextOfUser() : shapes.next();
       return job.toBuilder()
           .script("#!/bin/sh\nsleep " + shape.sleepSeconds() + "\n")
+          .tresPerNode(made.incrementAndGet() % gpuEvery == 0 ? "gres:gpu:1" : null)
           .minCpus(shape.tasks())
           .numTasks(shape.tasks())
           .timeLimit(shape.limitMinutes())

@@ -11,11 +11,13 @@ import java.time.Instant;
  *
  * @param release what they speak
  * @param cpus cores of each
+ * @param gpus GPUs of each
  * @param memoryMib memory of each
  * @param epilog whether jobs have an epilog, whose end is told
  * @param started when their slurmd started
  */
-record NodeModel(Release release, int cpus, long memoryMib, boolean epilog, Instant started) {
+record NodeModel(
+    Release release, int cpus, int gpus, long memoryMib, boolean epilog, Instant started) {
   static final int IN_A_ROW = 250;
   private static final int BYTE = 0xff;
 

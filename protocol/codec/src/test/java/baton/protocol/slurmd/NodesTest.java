@@ -92,7 +92,7 @@ class NodesTest {
     nodes =
         new Nodes(
             COUNT,
-            new NodeModel(RELEASE, CPUS, 1000, false, Instant.EPOCH),
+            new NodeModel(RELEASE, CPUS, 0, 1000, false, Instant.EPOCH),
             new Witness(COUNT, CPUS, new PrintWriter(runs)),
             client,
             List.of(controller.address()));

@@ -1,13 +1,18 @@
 package baton.protocol.slurmd;
 
+import baton.protocol.buffer.WireWriter;
 import baton.protocol.message.MessageType;
+import baton.protocol.message.NodeGres;
+import baton.protocol.message.NodeGresConfig;
 import baton.protocol.message.NodeRegistrationStatus;
 import baton.protocol.message.StepId;
 import baton.protocol.net.frame.Message;
 import baton.protocol.type.Bytes;
 import baton.protocol.type.NoVal;
-import baton.protocol.type.Release;
-import java.nio.ByteBuffer;
+import baton.protocol.wire.NodeGresCodec;
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.ByteBufUtil;
+import io.netty.buffer.Unpooled;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -18,7 +23,8 @@ final class Registration {
   static final Duration LONGEST_WAIT = Duration.ofSeconds(128);
 
   private static final int WANTS_TRES = 1 << 1;
-  private static final int GRES_BYTES = 4;
+  private static final long GPU_PLUGIN = 7_696_487;
+  private static final long HAS_FILE = 2;
   private static final int UPTIME_SECONDS = 86_400;
 
   private Registration() {}
@@ -28,6 +34,7 @@ final class Registration {
    * @param wantsTres whether the numbers of the TRES are asked for, as by one that has just started
    */
   static Message of(String node, NodeModel model, List<StepId> alive, boolean wantsTres) {
+    Bytes gres = gres(model);
     return new Message(
         MessageType.MESSAGE_NODE_REGISTRATION_STATUS,
         NodeRegistrationStatus.builder()
@@ -48,15 +55,28 @@ final class Registration {
             .freeMemoryMib(model.memoryMib())
             .steps(alive)
             .flags(wantsTres ? WANTS_TRES : 0)
-            .gresInfoSize(GRES_BYTES)
-            .gresInfo(noGres(model.release()))
+            .gresInfoSize(gres.length())
+            .gresInfo(gres)
             .version(model.release().label() + ".0")
             .build());
   }
 
-  /** The version of what follows, and that it is none. */
-  private static Bytes noGres(Release release) {
-    ByteBuffer packed = ByteBuffer.allocate(GRES_BYTES);
-    return Bytes.owning(packed.putShort((short) release.protocolVersion()).array());
+  private static Bytes gres(NodeModel model) {
+    NodeGresConfig gpus =
+        NodeGresConfig.builder()
+            .resourceName("gpu")
+            .pluginId(GPU_PLUGIN)
+            .configFlags(HAS_FILE)
+            .count(model.gpus())
+            .cpuCount(model.cpus())
+            .build();
+    NodeGres all =
+        NodeGres.builder()
+            .protocolVersion(model.release().protocolVersion())
+            .configs(model.gpus() == 0 ? List.of() : List.of(gpus))
+            .build();
+    ByteBuf packed = Unpooled.buffer();
+    NodeGresCodec.encode(all, new WireWriter(packed), model.release());
+    return Bytes.owning(ByteBufUtil.getBytes(packed));
   }
 }

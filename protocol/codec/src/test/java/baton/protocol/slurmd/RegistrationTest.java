@@ -19,7 +19,7 @@ class RegistrationTest {
                 Release.V22_05, MessageType.MESSAGE_NODE_REGISTRATION_STATUS, "03-register");
     NodeModel model =
         new NodeModel(
-            Release.V22_05, recorded.cpus(), recorded.realMemoryMib(), false, Instant.EPOCH);
+            Release.V22_05, recorded.cpus(), 0, recorded.realMemoryMib(), false, Instant.EPOCH);
     NodeRegistrationStatus ours =
         (NodeRegistrationStatus) Registration.of("n1", model, List.of(), true).body();
     // what is true of another machine, at another time

@@ -40,11 +40,13 @@ public final class SimulatedNodes {
       nodes --controller HOST:PORT,... --munge-socket PATH --nodes N --stop FILE
                          plays the slurmd of n1 to nN until FILE exists, then tells in JSON what ran
         --cpus N         cores of each (4)
+        --gpus N         GPUs of each (0)
         --memory MIB     memory of each (4000)
         --port P         where they listen (6818)
         --release R      what they speak (22.05)
         --epilog         jobs have an epilog, whose end is told
-        --runs FILE      a line for each start and end of a script: what, job, restarts, exit status
+        --runs FILE      a line for each start and end of a script: what, job, restarts, and then
+                         for an end its exit status, for a start the ms since 1970 and how many nodes are busy
         --every S        from one look at the busy cores to the next (5)
       A script takes as long as it sleeps (`sleep 7`), or as its job's comment says, in seconds.
       """;
@@ -56,6 +58,7 @@ public final class SimulatedNodes {
           "nodes",
           "stop",
           "cpus",
+          "gpus",
           "memory",
           "port",
           "release",
@@ -99,6 +102,7 @@ public final class SimulatedNodes {
         new NodeModel(
             arguments.release(),
             arguments.number("cpus", 4),
+            arguments.number("gpus", 0),
             arguments.number("memory", 4000),
             arguments.has("epilog"),
             Instant.now());

@@ -51,7 +51,8 @@ final class Witness {
   private double busySince;
 
   /**
-   * @param runs gets a line for each start and end of a script: what, job, restarts, exit status
+   * @param runs gets a line for each start and end of a script, as {@link SimulatedNodes} describes
+   *     it
    */
   Witness(int nodes, int coresOfNode, PrintWriter runs) {
     this.cores = (long) nodes * coresOfNode;
@@ -76,7 +77,15 @@ final class Witness {
       }
     }
     hold(run, 1);
-    runs.println("start " + run.job + " " + run.restarts);
+    runs.println(
+        "start "
+            + run.job
+            + " "
+            + run.restarts
+            + " "
+            + System.currentTimeMillis()
+            + " "
+            + coresBusy.size());
   }
 
   void ended(Run run, int status) {
@@ -92,6 +101,7 @@ final class Witness {
     run.cpus.forEach(
         (node, cpus) -> {
           int held = coresBusy.merge(node, sign * cpus, Integer::sum);
+          coresBusy.remove(node, 0);
           busy += (long) sign * cpus;
           mostCores = Math.max(mostCores, held);
           if (sign > 0 && held > coresOfNode) {
