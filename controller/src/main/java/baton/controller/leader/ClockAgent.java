@@ -264,7 +264,7 @@ public final class ClockAgent implements Agent {
   private List<JobId> dueJobs(ClusterState state, Instant now) {
     List<JobId> due = new ArrayList<>();
     int ended = 0;
-    for (Job job : state.jobs().values()) {
+    for (Job job : state.index().subsets().timed().values()) {
       try {
         if (Deadlines.isDue(state, job, now)
             && (!JobLifecycle.isFinished(job) || ended++ < MAX_FORGOTTEN)) {

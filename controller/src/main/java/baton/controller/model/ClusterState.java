@@ -201,7 +201,7 @@ public record ClusterState(
 
   /** The jobs that wait, in the order of their ids. */
   public Collection<Job> pendingJobs() {
-    return index.pending().all().values();
+    return index.subsets().pending().values();
   }
 
   /** The steps of a job, those that wait last. */

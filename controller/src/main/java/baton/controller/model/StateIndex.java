@@ -37,7 +37,7 @@ import java.util.function.ToIntFunction;
  *     be resumed, and those that reboot
  * @param reserved which jobs name which reservation
  * @param named which jobs that have not ended have which owner and name
- * @param pending which jobs wait
+ * @param subsets which jobs wait, and for which something may fall due
  */
 public record StateIndex(
     Table<NodeName, List<Holding>> holdings,
@@ -51,7 +51,7 @@ public record StateIndex(
     Table<NodeName, NodeName> timed,
     ReservedJobs reserved,
     JobsByName named,
-    PendingJobs pending) {
+    JobSubsets subsets) {
   private static final long TIMED =
       NodeFlag.NO_RESPOND | NodeFlag.REBOOT_REQUESTED | NodeFlag.REBOOT_ISSUED;
 
@@ -68,7 +68,7 @@ public record StateIndex(
           Table.empty(),
           ReservedJobs.NONE,
           JobsByName.NONE,
-          PendingJobs.NONE);
+          JobSubsets.NONE);
 
   /** The index of these, in one pass. */
   static StateIndex of(
@@ -118,7 +118,7 @@ public record StateIndex(
         timed(nodes),
         ReservedJobs.of(jobs),
         new JobsByName(SortedTable.copyOf(named)),
-        PendingJobs.of(jobs));
+        JobSubsets.of(jobs));
   }
 
   /**
@@ -139,7 +139,7 @@ public record StateIndex(
         timed,
         reserved.with(old, next),
         named.with(place(old), place(next)),
-        pending.with(old, next));
+        subsets.with(old, next));
   }
 
   /** The index where accounts stand otherwise, or have other limits. */
@@ -156,7 +156,7 @@ public record StateIndex(
         timed,
         reserved,
         named,
-        pending);
+        subsets);
   }
 
   /** The index once {@code next} has replaced {@code old}; null stands for no such node. */
@@ -196,7 +196,7 @@ public record StateIndex(
         nodes,
         reserved,
         named,
-        pending);
+        subsets);
   }
 
   private static boolean isTimed(Node node) {
@@ -300,7 +300,7 @@ public record StateIndex(
         timed,
         reserved,
         named,
-        pending);
+        subsets);
   }
 
   private static List<NodeName> fencesOf(Effect effect) {

@@ -78,7 +78,7 @@ record NodeMarks(
     Set<String> seen = new HashSet<>();
     failures.each(
         "showing the nodes expected of job",
-        state.index().pending().planned().values(),
+        state.index().subsets().planned().values(),
         Job::id,
         job -> {
           if (seen.add(job.expectedNodes())) {

@@ -64,6 +64,7 @@ record NodeOffer(
    * The offer of a node, or null if it can give this job nothing. All that matters of the request
    * here must stand in {@link KnownOffers}, which gives other jobs the same answer.
    *
+   * @param asked the request's generic resources
    * @param share whether cores may be used that others of the partition use
    * @param closed what is reserved for others
    */
@@ -71,6 +72,7 @@ record NodeOffer(
       Pool pool,
       int place,
       JobRequest request,
+      GresRequest asked,
       Partition partition,
       boolean share,
       Resources closed) {
@@ -84,7 +86,6 @@ record NodeOffer(
       return null;
     }
     boolean exclusive = isExclusive(pool, request, partition);
-    GresRequest asked = GresRequest.of(request);
     if ((exclusive || !asked.isNone()) && !GresInventory.isTold(node)) {
       return null;
     }
@@ -111,7 +112,7 @@ record NodeOffer(
       }
       free = free.minus(taken);
     }
-    if (exclusive && !closed.isNothing()) {
+    if (free.cores().cardinality() == 0 || (exclusive && !closed.isNothing())) {
       return null;
     }
     if (!shared.isEmpty()) {

@@ -60,6 +60,7 @@ public final class Selection {
   private final RequiredNodes named;
   private final HostList required;
   private final boolean exclusive;
+  private final GresRequest gresAsked;
   private final boolean wantsDevices;
   private final ReservedNodes reserved;
 
@@ -82,7 +83,8 @@ public final class Selection {
     this.named = RequiredNodes.of(request);
     this.required = named.all();
     this.exclusive = NodeOffer.isExclusive(pool, request, partition);
-    this.wantsDevices = !GresRequest.of(request).isNone();
+    this.gresAsked = GresRequest.of(request);
+    this.wantsDevices = !gresAsked.isNone();
   }
 
   /**
@@ -495,7 +497,7 @@ public final class Selection {
   }
 
   private NodeOffer offer(int place, boolean share, Resources closed) {
-    return NodeOffer.of(pool, place, request, partition, share, closed);
+    return NodeOffer.of(pool, place, request, gresAsked, partition, share, closed);
   }
 
   /** The least that the job needs: where there is less need not be looked at. */

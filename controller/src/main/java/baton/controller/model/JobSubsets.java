@@ -1,0 +1,68 @@
+package baton.controller.model;
+
+import baton.controller.model.collection.SortedTable;
+import baton.protocol.type.JobId;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.function.Predicate;
+
+/**
+ * Jobs that are gone through again and again; derived from all jobs. Plans need not pass over those
+ * that have ended, nor the clock over those that just wait. Immutable.
+ *
+ * @param pending those that wait
+ * @param planned those of them for which backfill keeps nodes
+ * @param timed those for which something may fall due: all but those that wait without a deadline
+ */
+public record JobSubsets(
+    SortedTable<JobId, Job> pending,
+    SortedTable<JobId, Job> planned,
+    SortedTable<JobId, Job> timed) {
+  static final JobSubsets NONE = of(List.of());
+
+  static JobSubsets of(Iterable<Job> jobs) {
+    return new JobSubsets(
+        those(jobs, JobSubsets::waits),
+        those(jobs, JobSubsets::isPlanned),
+        those(jobs, JobSubsets::isTimed));
+  }
+
+  /** The same once {@code next} has replaced {@code old}; null stands for no such job. */
+  JobSubsets with(Job old, Job next) {
+    return new JobSubsets(
+        replace(pending, old, next, JobSubsets::waits),
+        replace(planned, old, next, JobSubsets::isPlanned),
+        replace(timed, old, next, JobSubsets::isTimed));
+  }
+
+  private static SortedTable<JobId, Job> those(Iterable<Job> jobs, Predicate<Job> belongs) {
+    Map<JobId, Job> found = new TreeMap<>();
+    for (Job job : jobs) {
+      if (belongs.test(job)) {
+        found.put(job.id(), job);
+      }
+    }
+    return SortedTable.copyOf(found);
+  }
+
+  private static SortedTable<JobId, Job> replace(
+      SortedTable<JobId, Job> jobs, Job old, Job next, Predicate<Job> belongs) {
+    if (belongs.test(next)) {
+      return jobs.with(next.id(), next);
+    }
+    return belongs.test(old) ? jobs.without(old.id()) : jobs;
+  }
+
+  private static boolean waits(Job job) {
+    return job != null && job.state() == JobState.PENDING;
+  }
+
+  private static boolean isPlanned(Job job) {
+    return waits(job) && job.expectedNodes() != null;
+  }
+
+  private static boolean isTimed(Job job) {
+    return job != null && (!waits(job) || job.request().deadline() != null);
+  }
+}
