@@ -4,7 +4,9 @@ import baton.controller.model.collection.SortedTable;
 import baton.controller.model.collection.Table;
 import baton.controller.model.flag.JobFlag;
 import baton.controller.model.flag.NodeFlag;
+import baton.controller.model.job.DependencyExpression;
 import baton.controller.model.job.JobsByName;
+import baton.controller.model.job.LongDependency;
 import baton.controller.model.resource.Licenses;
 import baton.protocol.type.JobId;
 import java.util.ArrayList;
@@ -91,7 +93,7 @@ public record StateIndex(
       for (Holding holding : Holding.heldBy(job)) {
         held.computeIfAbsent(holding.node(), name -> new ArrayList<>()).add(holding);
       }
-      for (JobId other : DependencyExpression.of(job).waitsFor()) {
+      for (JobId other : DependencyExpression.of(openDependency(job)).waitsFor()) {
         waiting.computeIfAbsent(other, id -> new TreeMap<>()).put(job.id(), job.id());
       }
     }
@@ -353,12 +355,18 @@ public record StateIndex(
     return all;
   }
 
+  /** The dependency that a job is indexed by; null unless there is such a job, and it waits. */
+  public static String openDependency(Job job) {
+    return job != null && job.state() == JobState.PENDING ? job.request().dependency() : null;
+  }
+
   private static Set<JobId> awaitedBy(Job job) {
-    return job == null ? Set.of() : DependencyExpression.of(job).waitsFor();
+    return DependencyExpression.of(openDependency(job)).waitsFor();
   }
 
   private static Optional<Set<JobId>> awaitedOnlyBy(Job job, Job other) {
-    return LongDependency.of(job).flatMap(own -> LongDependency.of(other).flatMap(own::notIn));
+    return LongDependency.of(openDependency(job))
+        .flatMap(own -> LongDependency.of(openDependency(other)).flatMap(own::notIn));
   }
 
   private static <K, V> Table<K, List<V>> with(

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import baton.controller.apply.Fixture;
 import baton.controller.command.SignalJob;
 import baton.controller.lifecycle.job.Dependencies;
+import baton.controller.model.job.LongDependency;
 import baton.protocol.type.JobId;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -37,7 +38,7 @@ final class LongDependencyTest {
     Collections.shuffle(conditions, random);
     Collections.shuffle(others, random);
     JobId last = cluster.accepted(Fixture.batch().dependency(String.join(",", conditions)));
-    assertTrue(LongDependency.of(cluster.job(last)).isPresent());
+    assertTrue(LongDependency.of(StateIndex.openDependency(cluster.job(last))).isPresent());
 
     for (JobId id : others) {
       Job before = cluster.job(last);

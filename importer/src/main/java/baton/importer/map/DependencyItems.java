@@ -1,6 +1,6 @@
 package baton.importer.map;
 
-import baton.controller.model.DependencyExpression;
+import baton.controller.model.job.DependencyExpression;
 import baton.controller.model.job.DependencyTerm;
 import baton.protocol.message.DependencyItem;
 import baton.protocol.state.SavedJobDetails;

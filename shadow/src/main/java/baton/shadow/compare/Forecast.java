@@ -14,7 +14,6 @@ import baton.controller.lifecycle.job.JobArrays;
 import baton.controller.lifecycle.job.JobLifecycle;
 import baton.controller.model.ClusterConfig;
 import baton.controller.model.ClusterState;
-import baton.controller.model.DependencyExpression;
 import baton.controller.model.Effect;
 import baton.controller.model.EffectKind;
 import baton.controller.model.Job;
@@ -25,7 +24,9 @@ import baton.controller.model.NodeName;
 import baton.controller.model.NodeState;
 import baton.controller.model.Partition;
 import baton.controller.model.Reservation;
+import baton.controller.model.StateIndex;
 import baton.controller.model.flag.NodeFlag;
+import baton.controller.model.job.DependencyExpression;
 import baton.controller.scheduler.Budget;
 import baton.controller.scheduler.Plan;
 import baton.controller.scheduler.Scheduler;
@@ -306,7 +307,7 @@ public final class Forecast {
       if (dependency != null && dependency.contains("afternotok")) {
         return true;
       }
-      DependencyExpression.of(one).waitsFor().stream()
+      DependencyExpression.of(StateIndex.openDependency(one)).waitsFor().stream()
           .filter(seen::add)
           .forEach(id -> begin.jobs().get(id).ifPresent(open::push));
     }

@@ -19,6 +19,7 @@ import baton.controller.model.collection.SortedTable;
 import baton.controller.scheduler.Budget;
 import baton.controller.scheduler.Scheduler;
 import baton.protocol.type.JobId;
+import baton.shadow.compare.estimate.Cycle;
 import baton.shadow.compare.estimate.Lengths;
 import baton.shadow.compare.estimate.Turnover;
 import java.time.Duration;

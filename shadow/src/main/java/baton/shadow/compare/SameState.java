@@ -15,6 +15,7 @@ import baton.controller.scheduler.Budget;
 import baton.controller.scheduler.Plan;
 import baton.controller.scheduler.Scheduler;
 import baton.protocol.type.JobId;
+import baton.shadow.compare.estimate.Cycle;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;

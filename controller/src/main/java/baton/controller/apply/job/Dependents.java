@@ -13,14 +13,15 @@ import baton.controller.lifecycle.job.Dependencies;
 import baton.controller.lifecycle.job.JobArrays;
 import baton.controller.lifecycle.job.JobLifecycle;
 import baton.controller.model.ClusterState;
-import baton.controller.model.DependencyExpression;
 import baton.controller.model.Job;
 import baton.controller.model.JobReason;
 import baton.controller.model.JobRequest;
 import baton.controller.model.JobState;
-import baton.controller.model.LongDependency;
 import baton.controller.model.PartitionName;
+import baton.controller.model.StateIndex;
 import baton.controller.model.collection.Table;
+import baton.controller.model.job.DependencyExpression;
+import baton.controller.model.job.LongDependency;
 import baton.protocol.type.Behaviour;
 import baton.protocol.type.JobId;
 import baton.protocol.type.Release;
@@ -161,7 +162,8 @@ public final class Dependents {
     }
     BitSet tasks = head.arrayPendingTasks().toBitSet();
     tasks.and(candidates);
-    List<JobId> arrays = Dependencies.corresponding(DependencyExpression.of(head));
+    List<JobId> arrays =
+        Dependencies.corresponding(DependencyExpression.of(StateIndex.openDependency(head)));
     for (int task = tasks.nextSetBit(0); task >= 0; task = tasks.nextSetBit(task + 1)) {
       if (!Dependencies.standsAlone(known(change), arrays, task)) {
         tasks.clear(task);
@@ -226,7 +228,7 @@ public final class Dependents {
 
   /** Of a long dependency only the conditions about the stirred jobs are judged. */
   private static void update(Change change, Job job, List<Job> stirred) {
-    LongDependency left = LongDependency.of(job).orElse(null);
+    LongDependency left = LongDependency.of(StateIndex.openDependency(job)).orElse(null);
     if (left == null
         || stirred.size() > FEW
         || !change.follows(JobRule.LONG_DEPENDENCIES_ARE_JUDGED_IN_PART)) {

@@ -2,17 +2,18 @@ package baton.controller.lifecycle.job;
 
 import baton.controller.model.ArrayIndex;
 import baton.controller.model.ClusterState;
-import baton.controller.model.DependencyExpression;
 import baton.controller.model.Format;
 import baton.controller.model.Job;
 import baton.controller.model.JobState;
-import baton.controller.model.LongDependency;
 import baton.controller.model.PartitionName;
+import baton.controller.model.StateIndex;
 import baton.controller.model.collection.SortedTable;
 import baton.controller.model.flag.JobFlag;
+import baton.controller.model.job.DependencyExpression;
 import baton.controller.model.job.DependencyTerm;
 import baton.controller.model.job.DependencyTerm.Kind;
 import baton.controller.model.job.JobsByName;
+import baton.controller.model.job.LongDependency;
 import baton.protocol.error.SlurmError;
 import baton.protocol.type.JobId;
 import baton.protocol.type.NoVal;
@@ -397,7 +398,8 @@ public final class Dependencies {
         }
         boolean closes = isSelf(known, self, term);
         boolean further = !JobLifecycle.isFinished(other) && seen.add(other.id());
-        if (closes || (further && isIn(DependencyExpression.of(other)))) {
+        if (closes
+            || (further && isIn(DependencyExpression.of(StateIndex.openDependency(other))))) {
           return true;
         }
       }

@@ -1,9 +1,9 @@
 package baton.controller.lifecycle.job;
 
-import baton.controller.model.DependencyExpression;
 import baton.controller.model.Job;
 import baton.controller.model.JobRequest;
 import baton.controller.model.PartitionName;
+import baton.controller.model.job.DependencyExpression;
 import baton.controller.model.job.DependencyTerm;
 import baton.controller.model.job.DependencyTerm.Kind;
 import baton.protocol.type.JobId;

@@ -1,4 +1,4 @@
-package baton.shadow.compare;
+package baton.shadow.compare.estimate;
 
 import baton.controller.model.ClusterConfig;
 import java.time.Duration;
@@ -9,7 +9,7 @@ import java.util.regex.Pattern;
  * How long slurmctld takes to look at its queue again. Baton looks whenever something has changed;
  * who starts earlier by no more than this was not decided otherwise.
  */
-final class Cycle {
+public final class Cycle {
   private static final Pattern BACKFILL = Pattern.compile("(?i)(?:^|,)\\s*bf_interval=(\\d{1,5})");
   private static final Pattern MAIN = Pattern.compile("(?i)(?:^|,)\\s*sched_interval=(\\d{1,5})");
   private static final Pattern DEFERS = Pattern.compile("(?i)(?:^|,)\\s*defer(_batch)?\\s*(?:,|$)");
@@ -21,7 +21,7 @@ final class Cycle {
 
   private Cycle() {}
 
-  static Duration of(ClusterConfig config) {
+  public static Duration of(ClusterConfig config) {
     String given = config.schedulerParameters() == null ? "" : config.schedulerParameters();
     int seconds = 0;
     if (config.schedulerType().endsWith("backfill")) {

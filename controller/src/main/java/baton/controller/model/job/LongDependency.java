@@ -1,4 +1,4 @@
-package baton.controller.model;
+package baton.controller.model.job;
 
 import baton.protocol.type.JobId;
 import java.util.Arrays;
@@ -21,10 +21,8 @@ public record LongDependency(String text) {
   /** With these, a condition depends on more than the job that it names. */
   private static final List<String> ENTANGLED = List.of("?", "+", "singleton", "expand", "corr");
 
-  /** Empty for a dependency that is to be read whole. */
-  public static Optional<LongDependency> of(Job job) {
-    String text =
-        job != null && job.state() == JobState.PENDING ? job.request().dependency() : null;
+  /** Empty for a dependency that is to be read whole, and for null. */
+  public static Optional<LongDependency> of(String text) {
     return text != null
             && text.length() >= LEAST_LENGTH
             && text.endsWith(")")
@@ -66,7 +64,7 @@ public record LongDependency(String text) {
    * The jobs that this one waits for and the other does not; empty if the two differ in too much to
    * tell that quickly.
    */
-  Optional<Set<JobId>> notIn(LongDependency other) {
+  public Optional<Set<JobId>> notIn(LongDependency other) {
     int same = Arrays.mismatch(text.toCharArray(), other.text.toCharArray());
     if (same < 0) {
       return Optional.of(Set.of());

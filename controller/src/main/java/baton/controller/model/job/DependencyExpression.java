@@ -1,6 +1,5 @@
-package baton.controller.model;
+package baton.controller.model.job;
 
-import baton.controller.model.job.DependencyTerm;
 import baton.controller.model.job.DependencyTerm.Kind;
 import baton.protocol.type.JobId;
 import baton.protocol.type.NoVal;
@@ -61,9 +60,8 @@ public record DependencyExpression(List<DependencyTerm> terms, boolean any) {
     return reader.named;
   }
 
-  /** What a job waits for; nothing unless it is pending. */
-  public static DependencyExpression of(Job job) {
-    String text = job.state() == JobState.PENDING ? job.request().dependency() : null;
+  /** What a stored text waits for; nothing if it is null or makes no sense. */
+  public static DependencyExpression of(String text) {
     DependencyExpression parsed = parse(text);
     return parsed == null ? NONE : parsed;
   }
