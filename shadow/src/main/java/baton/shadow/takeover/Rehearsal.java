@@ -1,6 +1,7 @@
 package baton.shadow.takeover;
 
 import baton.controller.conf.ControllerHost;
+import baton.controller.conf.text.ConfReader;
 import baton.controller.snapshot.DurableFile;
 import baton.importer.read.SlurmctldFile;
 import baton.importer.read.StateSource;
@@ -8,6 +9,7 @@ import baton.importer.state.StateFormats;
 import baton.importer.write.FileOwner;
 import baton.importer.write.RecordWriter;
 import baton.protocol.state.TriggerStateHeader;
+import baton.protocol.type.Release;
 import baton.shadow.compare.Forecast;
 import java.io.IOException;
 import java.io.InputStream;
@@ -34,7 +36,6 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.function.Predicate;
 import java.util.regex.Pattern;
-import java.util.stream.Stream;
 
 /**
  * A whole takeover and handback with copies of the site's state and configuration, and its own
@@ -247,8 +248,8 @@ public final class Rehearsal {
 
   /** The later of two settings counts. */
   private void configure(Path work) throws IOException {
-    Path copy = work.resolve("conf").resolve(conf.toRealPath().getFileName());
-    Files.move(copy, work.resolve("conf").resolve(SITE_CONF));
+    String harmless = withoutPrograms(conf, site.conf().clusterName(), site.release());
+    Files.write(work.resolve("conf").resolve(SITE_CONF), harmless.getBytes(StandardCharsets.UTF_8));
     List<String> lines = new ArrayList<>(List.of("include " + SITE_CONF));
     lines.add("StateSaveLocation=" + work.resolve("state"));
     lines.add("SlurmctldLogFile=" + work.resolve("slurmctld.log"));
@@ -256,20 +257,14 @@ public final class Rehearsal {
     lines.add("SlurmSchedLogFile=" + work.resolve("sched.log"));
     lines.add("JobCompType=jobcomp/none");
     lines.add("SlurmctldPidFile=" + work.resolve("slurmctld.pid"));
-    try (Stream<Path> files = Files.walk(work.resolve("conf"))) {
-      for (Path file : files.filter(Files::isRegularFile).toList()) {
-        withoutPrograms(file);
-      }
-    }
     Files.write(work.resolve("conf").resolve(CONF), lines);
   }
 
-  static void withoutPrograms(Path conf) throws IOException {
-    String text = Files.readString(conf, StandardCharsets.ISO_8859_1);
-    String harmless = PROGRAMS.matcher(text).replaceAll("$1=/bin/true");
-    if (!harmless.equals(text)) {
-      Files.writeString(conf, harmless, StandardCharsets.ISO_8859_1);
-    }
+  /** As one file: an absolute Include would lead from the copy back to the site's own files. */
+  static String withoutPrograms(Path conf, String clusterName, Release release) {
+    return PROGRAMS
+        .matcher(ConfReader.flatten(conf, clusterName, release))
+        .replaceAll("$1=/bin/true");
   }
 
   /** They name programs of users, too, which run when a node does not answer. */

@@ -1,13 +1,19 @@
 package baton.shadow.takeover;
 
 import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
+import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import baton.protocol.type.Release;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
-/** A rehearsal on a host that does not let it make namespaces. */
+/** What keeps a rehearsal away from the real cluster. */
 final class RehearsalTest {
   @Test
   void itSaysWhichRightItLacks() {
@@ -16,5 +22,27 @@ final class RehearsalTest {
             .getMessage();
     assertTrue(why.contains("needs the right to make network and mount namespaces"), why);
     assertDoesNotThrow(() -> Rehearsal.requireNamespaces(List.of("true")));
+  }
+
+  /** From 24.05 on a later PrologSlurmctld adds to an earlier one. */
+  @Test
+  void itRunsNoProgramOfTheSite(@TempDir Path etc, @TempDir Path elsewhere) throws IOException {
+    Files.writeString(
+        elsewhere.resolve("one.conf"), "SuspendProgram=\\\n/opt/site/suspend # off\n");
+    Path conf = etc.resolve("slurm.conf");
+    Files.write(
+        conf,
+        List.of(
+            "PrologSlurmctld=/opt/site/prolog",
+            "epilogslurmctld = \"/opt/site/epilog --all\"",
+            "Include " + elsewhere + "/%c.conf",
+            "Prolog=/opt/site/node\\#1 ResumeProgram=/opt/site/resume"));
+    assertEquals(
+        List.of(
+            "PrologSlurmctld=/bin/true",
+            "epilogslurmctld=/bin/true",
+            "SuspendProgram=/bin/true",
+            "Prolog=/opt/site/node\\#1 ResumeProgram=/bin/true"),
+        Rehearsal.withoutPrograms(conf, "one", Release.V24_11).lines().map(String::strip).toList());
   }
 }

@@ -134,27 +134,6 @@ final class StateSwapTest {
     assertTrue(Files.isDirectory(second.resolve("slurmd/n1")));
   }
 
-  /** From 24.05 on a later PrologSlurmctld adds to an earlier one. */
-  @Test
-  void aRehearsalRunsNoProgramOfTheSite() throws IOException {
-    Path conf = directory.resolve("slurm.conf");
-    Files.writeString(
-        conf,
-        """
-        PrologSlurmctld=/opt/site/prolog
-        epilogslurmctld = "/opt/site/epilog --all"
-        Prolog=/opt/site/node ResumeProgram=/opt/site/resume
-        """);
-    Rehearsal.withoutPrograms(conf);
-    assertEquals(
-        """
-        PrologSlurmctld=/bin/true
-        epilogslurmctld=/bin/true
-        Prolog=/opt/site/node ResumeProgram=/bin/true
-        """,
-        Files.readString(conf));
-  }
-
   /** The mark in clustername goes last, so that slurmctld does not start on a half of it. */
   @Test
   void whatEndedHalfWayIsDoneAnew() throws IOException {

@@ -67,6 +67,28 @@ public final class ConfReader {
     read(file, null, 0);
   }
 
+  /**
+   * The statements of a file and of all that it includes, as the text of one file. The caller has
+   * read it before, so problems are not reported again.
+   */
+  public static String flatten(Path file, String clusterName, Release release) {
+    StringBuilder text = new StringBuilder();
+    Sink lines =
+        new Sink() {
+          @Override
+          public void take(ConfLine line) {
+            text.append(line.text().replace("\\", "\\\\").replace("#", "\\#")).append('\n');
+          }
+
+          @Override
+          public String clusterName() {
+            return clusterName;
+          }
+        };
+    new ConfReader(new ConfProblems(), lines, release).read(file);
+    return text.toString();
+  }
+
   /** Names of included files that were given without a directory, in order, each once. */
   public List<String> includedNames() {
     return new ArrayList<>(includedNames);
