@@ -1,5 +1,6 @@
 package baton.controller.query;
 
+import baton.controller.lifecycle.gres.GresRequest;
 import baton.controller.lifecycle.job.JobLifecycle;
 import baton.controller.lifecycle.node.NodeLists;
 import baton.controller.lifecycle.node.ToldCpus;
@@ -148,13 +149,15 @@ public final class JobHoldings {
     return label && Behaviour.WHOLE_NODES_ARE_BITS.in(release) ? LABEL_BIT : allocation.wholeNode();
   }
 
-  /** Of whole nodes as many count as the job has asked for. */
+  /** Of whole nodes and whole cores as many CPUs count as the job has asked for. */
   private static long cpuCount(Job job, Allocation allocation, List<Resources> held) {
     long all = held.stream().mapToLong(Resources::cpus).sum();
-    if (allocation.wholeNode() != 1) {
+    JobRequest request = job.request();
+    // generic resources bring CPUs that the request does not count
+    boolean asksForMore = request.overcommit() || !GresRequest.of(request).isNone();
+    if (allocation.wholeNode() != 1 && asksForMore) {
       return all;
     }
-    JobRequest request = job.request();
     long nodes = held.size();
     long perNode = Math.max(1, Math.max(request.tasksPerNode(), request.minCpusPerNode()));
     return Math.min(all, Math.max(nodes * perNode, request.minCpus()));

@@ -12,6 +12,7 @@ import baton.controller.model.flag.NodeFlag;
 import baton.controller.model.flag.ReservationFlag;
 import baton.protocol.type.NoVal;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.BitSet;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -41,7 +42,7 @@ record NodeMarks(
         state.reservations().values(),
         Reservation::name,
         one -> {
-          if (one.begun()) {
+          if (one.begun() || floats(one, state.facts().now())) {
             BitSet nodes = NodeLists.bits(state.order(), one.nodes()).toBitSet();
             reserved.or(nodes);
             nodes.stream().forEach(place -> names.put(place, one.name().value()));
@@ -57,6 +58,11 @@ record NodeMarks(
         names,
         NodeBilling.in(state),
         PowerSaving.of(state));
+  }
+
+  /** It never begins, but slurmctld marks its nodes until the end that it was made with. */
+  private static boolean floats(Reservation reservation, Instant now) {
+    return (reservation.flags() & ReservationFlag.FLOATING) != 0 && reservation.end().isAfter(now);
   }
 
   /** Seconds; INFINITE for a node that stays up. */

@@ -14,6 +14,7 @@ import baton.controller.model.NodeName;
 import baton.controller.model.NodeState;
 import baton.controller.model.PartitionName;
 import baton.controller.model.accounting.AssociationId;
+import baton.controller.model.flag.ReservationFlag;
 import baton.protocol.message.JobInfo;
 import baton.protocol.message.NodeInfo;
 import baton.protocol.type.Gid;
@@ -120,5 +121,29 @@ final class ShownAfterTakeoverTest {
                 .build());
     assertEquals("main,long", info.priorityArrayNames());
     assertEquals(Longs.of(700, 700), info.priorityArray());
+  }
+
+  @Test
+  void aFloatingReservationMarksItsNodesUntilItsFirstEnd() {
+    ReservationChanges floating =
+        ReservationChanges.builder()
+            .name("ahead")
+            .users("alice")
+            .nodes("n1")
+            .flags(ReservationFlag.FLOATING)
+            .start(cluster.now().plusSeconds(600))
+            .durationMinutes(10)
+            .build();
+    cluster.apply(
+        UpdateReservation.builder()
+            .time(cluster.now())
+            .caller(Fixture.ROOT)
+            .create(true)
+            .changes(floating)
+            .build());
+    assertEquals("ahead", node(0).reservationName());
+    cluster.pass(1200);
+    cluster.apply(TimePassed.builder().time(cluster.now()).build());
+    assertNull(node(0).reservationName());
   }
 }

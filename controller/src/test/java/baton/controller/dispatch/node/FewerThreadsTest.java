@@ -17,6 +17,7 @@ import baton.protocol.type.Ints;
 import baton.protocol.type.JobId;
 import baton.protocol.type.Release;
 import java.util.List;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -74,5 +75,11 @@ class FewerThreadsTest {
     Job job = running(parameters, tasks, threads);
     assertEquals(
         memoryMiB, NodeResources.heldBy(job.allocation().get(0).nodes().get(0)).memoryMiB());
+  }
+
+  @Test
+  void theTotalOfItsResourcesIsWhatItAskedFor() {
+    Job job = running("0x14", 3, 65534);
+    assertEquals(3, JobHoldings.of(cluster.state(), job, Release.V24_11).cpuCount());
   }
 }
