@@ -113,8 +113,8 @@ final class ReportLayout {
       lines.add("Example:   " + finding.command());
     }
     if (!(finding.ours() + finding.theirs()).isEmpty()) {
-      lines.add("slurmctld: " + finding.theirs());
-      lines.add("Baton:     " + finding.ours());
+      lines.add("slurmctld: " + ShownValue.of(finding.field(), finding.theirs()));
+      lines.add("Baton:     " + ShownValue.of(finding.field(), finding.ours()));
     }
     lines.add(last);
     String where = finding.question().equals(Finding.PLAN) ? "" : ", client " + finding.release();

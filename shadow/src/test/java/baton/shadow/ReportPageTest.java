@@ -193,4 +193,18 @@ final class ReportPageTest {
             + " 10 min 0 s instead of 1 min 0 s.",
         report().readiness().sentence());
   }
+
+  @ParameterizedTest
+  @CsvSource({
+    "JobInfo.minMemory, -9223372036854774272, 1536M per CPU",
+    "JobInfo.minMemory, 2000, 2000M per node",
+    "JobInfo.startTime, 1700000000, 2023-11-14T22:13:20Z",
+    "PartitionInfo.maxTime, 60, 60",
+    "PartitionInfo.maxTime, 4294967295, unlimited",
+    "JobInfo.numTasks, 4294967294, not set"
+  })
+  void valuesAreShownAsPeopleReadThem(String field, String value, String shown) {
+    String page = ReportPage.details(report(finding(field, "7", value)));
+    assertTrue(page.contains("Baton:     " + shown + "\n"), page);
+  }
 }

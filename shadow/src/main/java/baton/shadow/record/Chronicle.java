@@ -15,11 +15,13 @@ import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.EOFException;
 import java.io.IOException;
+import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Collection;
 import java.util.List;
 import java.util.TreeMap;
@@ -49,6 +51,9 @@ public final class Chronicle implements Closeable {
   private static final Duration FILE_FOR = Duration.ofDays(1);
   private static final int BUFFER_BYTES = 1 << 16;
   private static final int MOST_GONE = 10_000_000;
+
+  /** More zeros than gzip writes at the end of a file. */
+  private static final int LOST_BYTES = 16;
 
   private final Path directory;
   private final Duration kept;
@@ -179,7 +184,17 @@ public final class Chronicle implements Closeable {
     } catch (EOFException end) {
       // the next file goes on
     } catch (IOException e) {
-      throw new IOException(file + ": " + e.getMessage(), e);
+      if (!endsInZeros(file)) {
+        throw new IOException(file + ": " + e.getMessage(), e);
+      }
+    }
+  }
+
+  /** After a power cut a file may have its last length without its last content. */
+  private static boolean endsInZeros(Path file) throws IOException {
+    try (InputStream in = Files.newInputStream(file)) {
+      in.skipNBytes(Math.max(0, Files.size(file) - LOST_BYTES));
+      return Arrays.equals(in.readNBytes(LOST_BYTES), new byte[LOST_BYTES]);
     }
   }
 

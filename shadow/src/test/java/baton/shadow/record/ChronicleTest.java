@@ -138,4 +138,14 @@ class ChronicleTest {
     assertEquals(false, Files.exists(first));
     assertEquals(4, files().size());
   }
+
+  @Test
+  void zerosAfterAPowerCutDoNotHideLaterFiles() throws IOException {
+    List<byte[]> written = write();
+    Path second = files().get(1);
+    byte[] cut = Arrays.copyOf(Files.readAllBytes(second), (int) Files.size(second) - 10);
+    Files.write(second, Arrays.copyOf(cut, cut.length + 4096));
+    List<byte[]> read = read();
+    assertArrayEquals(written.get(written.size() - 1), read.get(read.size() - 1));
+  }
 }
