@@ -5,13 +5,16 @@
 # shellcheck disable=SC2154,SC2016,SC2034  # the caller's, what jobs' shells expand, what the caller uses
 
 # Its jobs take seconds where a site's take hours, so slurmctld's scheduler intervals are shortened too.
+# That also shortens the time that a backfill cycle may take, and fills its table sooner: it is given room for the whole queue.
+site_scheduler=bf_interval=1,bf_resolution=1,bf_continue,batch_sched_delay=0,sched_min_interval=0
+site_scheduler+=,bf_max_time=30,bf_max_job_test=3000,bf_node_space_size=6000
 site_settings=(
   --gres 'Name=gpu File=gpu[0-1]'
   --set GresTypes=gpu --set Licenses=matlab:4,fluent:2 --set PriorityType=priority/multifactor
   --set PriorityWeightAge=1000 --set PriorityWeightFairshare=5000 --set PriorityWeightQOS=3000 --set PriorityWeightJobSize=500
   --set PriorityDecayHalfLife=1-0 --set PriorityCalcPeriod=1 --set AccountingStorageType=accounting_storage/slurmdbd
   --set AccountingStorageHost=login --set AccountingStorageEnforce=associations,limits,qos --set AccountingStorageTRES=gres/gpu
-  --set JobAcctGatherType=jobacct_gather/linux --set SchedulerParameters=bf_interval=1,bf_resolution=1,bf_continue,batch_sched_delay=0,sched_min_interval=0
+  --set JobAcctGatherType=jobacct_gather/linux --set "SchedulerParameters=$site_scheduler"
   --set 'NodeName=n1 Port=6821 CPUs=4 RealMemory=4000 Feature=fast'
   --set 'NodeName=n2 Port=6822 CPUs=4 RealMemory=4000 Feature=slow'
   --set 'NodeName=n[3-4] Port=[6823-6824] CPUs=4 RealMemory=4000 Gres=gpu:2 Feature=fast Weight=10'
