@@ -116,7 +116,7 @@ public final class Deadlines {
     if (limits.isPresent()) {
       change.each(
           "looking at the limits on minutes of job",
-          change.jobs().values(),
+          change.state().index().subsets().timed().values(),
           Job::id,
           job -> {
             if (limits.get().areSpent(job, change.now())) {

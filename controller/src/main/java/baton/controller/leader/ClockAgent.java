@@ -220,7 +220,7 @@ public final class ClockAgent implements Agent {
     List<CronStart> starts = new ArrayList<>();
     quarantine.each(
         CRON,
-        state.jobs().values(),
+        state.index().subsets().cron().values(),
         Job::id,
         job -> {
           if (job.cronDue() && starts.size() < MAX_STARTS) {

@@ -7,6 +7,7 @@ import baton.controller.model.job.ArrayTask;
 import baton.protocol.type.JobId;
 import baton.protocol.type.NoVal;
 import java.util.ArrayList;
+import java.util.BitSet;
 import java.util.List;
 import java.util.Optional;
 
@@ -98,6 +99,20 @@ public record ArrayIndex(
   /** The records of an array that are one task each, in the order of the tasks. */
   public List<JobId> tasksOf(JobId array) {
     return new ArrayList<>(all(array).values());
+  }
+
+  /** The same for some of its tasks. Costs no more than the span that they cover. */
+  public List<JobId> tasksOf(JobId array, BitSet wanted) {
+    ArrayTask first = new ArrayTask(array, Math.max(0, wanted.nextSetBit(0)));
+    return tasks.range(first, new ArrayTask(array, wanted.length())).keys().stream()
+        .filter(key -> wanted.get((int) key.task()))
+        .map(tasks::require)
+        .toList();
+  }
+
+  /** How many records of an array are one task each. */
+  public int size(JobId array) {
+    return all(array).size();
   }
 
   /** True if an array has records beside the one with its own id. */

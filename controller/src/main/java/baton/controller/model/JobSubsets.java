@@ -1,6 +1,7 @@
 package baton.controller.model;
 
 import baton.controller.model.collection.SortedTable;
+import baton.controller.model.flag.RequestFlag;
 import baton.protocol.type.JobId;
 import java.util.List;
 import java.util.Map;
@@ -14,18 +15,24 @@ import java.util.function.Predicate;
  * @param pending those that wait
  * @param planned those of them for which backfill keeps nodes
  * @param timed those for which something may fall due: all but those that wait without a deadline
+ * @param unfit those that wait for nodes of a kind that the cluster lacks
+ * @param cron those of crontabs
  */
 public record JobSubsets(
     SortedTable<JobId, Job> pending,
     SortedTable<JobId, Job> planned,
-    SortedTable<JobId, Job> timed) {
+    SortedTable<JobId, Job> timed,
+    SortedTable<JobId, Job> unfit,
+    SortedTable<JobId, Job> cron) {
   static final JobSubsets NONE = of(List.of());
 
   static JobSubsets of(Iterable<Job> jobs) {
     return new JobSubsets(
         those(jobs, JobSubsets::waits),
         those(jobs, JobSubsets::isPlanned),
-        those(jobs, JobSubsets::isTimed));
+        those(jobs, JobSubsets::isTimed),
+        those(jobs, JobSubsets::isUnfit),
+        those(jobs, JobSubsets::isOfCron));
   }
 
   /** The same once {@code next} has replaced {@code old}; null stands for no such job. */
@@ -33,7 +40,9 @@ public record JobSubsets(
     return new JobSubsets(
         replace(pending, old, next, JobSubsets::waits),
         replace(planned, old, next, JobSubsets::isPlanned),
-        replace(timed, old, next, JobSubsets::isTimed));
+        replace(timed, old, next, JobSubsets::isTimed),
+        replace(unfit, old, next, JobSubsets::isUnfit),
+        replace(cron, old, next, JobSubsets::isOfCron));
   }
 
   private static SortedTable<JobId, Job> those(Iterable<Job> jobs, Predicate<Job> belongs) {
@@ -64,5 +73,13 @@ public record JobSubsets(
 
   private static boolean isTimed(Job job) {
     return job != null && (!waits(job) || job.request().deadline() != null);
+  }
+
+  private static boolean isUnfit(Job job) {
+    return waits(job) && job.reason() == JobReason.BAD_CONSTRAINTS;
+  }
+
+  private static boolean isOfCron(Job job) {
+    return job != null && (job.request().bitFlags() & RequestFlag.CRON_JOB) != 0;
   }
 }

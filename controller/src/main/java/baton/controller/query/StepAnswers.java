@@ -7,6 +7,7 @@ import baton.controller.lifecycle.gres.GresRequest;
 import baton.controller.lifecycle.gres.StepTres;
 import baton.controller.lifecycle.job.ExternalStep;
 import baton.controller.lifecycle.job.HetGroups;
+import baton.controller.lifecycle.job.JobArrays;
 import baton.controller.lifecycle.job.JobLifecycle;
 import baton.controller.lifecycle.node.NodeLists;
 import baton.controller.lifecycle.step.StepManagers;
@@ -40,9 +41,12 @@ import baton.protocol.type.NoVal;
 import baton.protocol.type.Runs;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
+import java.util.SortedSet;
+import java.util.TreeSet;
 
 /**
  * Steps as {@code squeue -s}, {@code scontrol show step} and sattach see them: those that srun made
@@ -74,12 +78,7 @@ public final class StepAnswers {
     boolean found = all || jobId.value() == 0;
     List<JobStepInfo> steps = new ArrayList<>();
     List<StepManagerJob> managed = new ArrayList<>();
-    for (Job job : state.jobs().values()) {
-      JobId array = job.arrayJobId() == null ? JobId.of(0) : job.arrayJobId();
-      boolean asked = all || jobId.equals(job.id()) || jobId.equals(array);
-      if (!asked) {
-        continue;
-      }
+    for (Job job : all ? state.jobs().values() : named(state, jobId)) {
       try {
         if (visibility.shows(job)) {
           found = true;
@@ -385,5 +384,15 @@ public final class StepAnswers {
       }
     }
     return bind;
+  }
+
+  /** The records that an id stands for, by their own ids. */
+  private static Collection<Job> named(ClusterState state, JobId id) {
+    if (id.value() == 0) {
+      return state.jobs().values().stream().filter(job -> !JobArrays.isPart(job)).toList();
+    }
+    SortedSet<JobId> records = new TreeSet<>(state.arrays().tasksOf(id));
+    records.add(id);
+    return records.stream().flatMap(record -> state.jobs().get(record).stream()).toList();
   }
 }

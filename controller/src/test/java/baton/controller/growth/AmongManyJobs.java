@@ -7,10 +7,20 @@ import baton.controller.command.SignalJob;
 import baton.controller.command.SubmitHetJob;
 import baton.controller.command.SubmitJob;
 import baton.controller.command.TimePassed;
+import baton.controller.command.UpdateCrontab;
+import baton.controller.command.UpdateNodes;
+import baton.controller.fault.Failures;
 import baton.controller.model.JobRequest;
+import baton.controller.model.NodeName;
+import baton.controller.query.Asker;
+import baton.controller.query.StepAnswers;
 import baton.controller.scheduler.Budget;
 import baton.controller.scheduler.Scheduler;
+import baton.protocol.type.Gid;
 import baton.protocol.type.JobId;
+import baton.protocol.type.NoVal;
+import baton.protocol.type.Release;
+import baton.protocol.type.Uid;
 import java.util.List;
 import java.util.stream.Collectors;
 
@@ -110,6 +120,40 @@ final class AmongManyJobs {
               }
               cluster.accepted(Fixture.batch());
               return () -> Scheduler.plan(cluster.state(), cluster.now(), Budget.unlimited());
+            }),
+        Event.ofOne(
+            "a node gets a feature while jobs wait",
+            size -> {
+              Fixture cluster = waiting(size);
+              return Events.command(
+                  cluster,
+                  UpdateNodes.builder()
+                      .time(cluster.now())
+                      .caller(Fixture.ROOT)
+                      .nodes(List.of(NodeName.of("n1")))
+                      .features("fast")
+                      .build());
+            }),
+        Event.ofOne(
+            "a crontab is removed while jobs wait",
+            size -> {
+              Fixture cluster = waiting(size);
+              return Events.command(
+                  cluster,
+                  UpdateCrontab.builder()
+                      .time(cluster.now())
+                      .caller(Fixture.ALICE)
+                      .userId(Fixture.ALICE.uid())
+                      .build());
+            }),
+        Event.ofOne(
+            "the steps of one job are asked for",
+            size -> {
+              Fixture cluster = waiting(size);
+              Asker root = new Asker(Uid.ROOT, Gid.of(0), true, Release.NEWEST, 0, cluster.now());
+              return () ->
+                  StepAnswers.of(cluster.state(), root, JobId.of(1), NoVal.NO_VAL, new Failures())
+                      .orElseThrow();
             }),
         Event.ofAll(
             "a job ends that all others wait for",

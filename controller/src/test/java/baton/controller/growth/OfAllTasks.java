@@ -11,7 +11,7 @@ import baton.protocol.type.NoVal;
 import java.util.List;
 import java.util.function.Function;
 
-/** What one request asks of all tasks of an array, each of which has a record of its own. */
+/** What one request asks of the tasks of an array, each of which has a record of its own. */
 final class OfAllTasks {
   private static final int SIGKILL = 9;
   private static final int MAIL_AT_END = 0x2;
@@ -38,6 +38,12 @@ final class OfAllTasks {
               requeued(cluster).apply(priority(cluster, 0));
               return priority(cluster, NoVal.INFINITE);
             }),
+        ofOneTask(
+            "one task of many is cancelled",
+            cluster -> kill(cluster).toBuilder().arrayTasks("7").build()),
+        ofOneTask(
+            "one task of many is held",
+            cluster -> priority(requeued(cluster), 0).toBuilder().arrayTasks("7").build()),
         Event.ofOne(
             "a task ends of an array that others wait for",
             size -> {
@@ -50,13 +56,17 @@ final class OfAllTasks {
   }
 
   private static Event event(String name, Function<Fixture, Command> request) {
-    return Event.ofAll(
-        name,
-        size -> {
-          Fixture cluster = running(size);
-          Command command = request.apply(cluster);
-          return Events.command(cluster, command);
-        });
+    return Event.ofAll(name, size -> scene(size, request));
+  }
+
+  private static Event ofOneTask(String name, Function<Fixture, Command> request) {
+    return Event.ofOne(name, size -> scene(size, request));
+  }
+
+  private static Runnable scene(int size, Function<Fixture, Command> request) {
+    Fixture cluster = running(size);
+    Command command = request.apply(cluster);
+    return Events.command(cluster, command);
   }
 
   private static Fixture running(int tasks) {
@@ -69,7 +79,7 @@ final class OfAllTasks {
     return cluster;
   }
 
-  private static Command kill(Fixture cluster) {
+  private static SignalJob kill(Fixture cluster) {
     return SignalJob.builder()
         .time(cluster.now())
         .caller(Fixture.ALICE)
@@ -85,7 +95,7 @@ final class OfAllTasks {
     return cluster;
   }
 
-  private static Command priority(Fixture cluster, long priority) {
+  private static UpdateJob priority(Fixture cluster, long priority) {
     return UpdateJob.builder()
         .time(cluster.now())
         .caller(Fixture.ROOT)

@@ -16,7 +16,7 @@ public final class ArrayRecords {
   /** True if the id is that of an array, whatever is left of it. */
   public static boolean isArray(Change change, JobId id) {
     Job job = change.job(id);
-    return job == null ? !change.arrays().tasksOf(id).isEmpty() : JobArrays.isHead(job);
+    return job == null ? change.arrays().size(id) > 0 : JobArrays.isHead(job);
   }
 
   /** All records of an array: its first one, then the others, the latest first. */
@@ -36,6 +36,12 @@ public final class ArrayRecords {
     return all;
   }
 
+  /** The first of {@link #all}. */
+  public static Job first(Change change, JobId array) {
+    Job head = change.job(array);
+    return head == null ? change.job(all(change, array).get(0)) : head;
+  }
+
   /** The tasks asked for; null if the text names none. */
   public static BitSet tasks(Change change, String text) {
     BitSet tasks = JobArrays.tasks(text, change.config().maxArraySize());
@@ -50,13 +56,14 @@ public final class ArrayRecords {
         : head.arrayPendingTasks().toBitSet();
   }
 
-  /** The tasks of the array that are known. */
-  public static BitSet known(Change change, JobId array) {
-    BitSet known = unsplit(change, array);
-    for (JobId id : change.arrays().tasksOf(array)) {
-      known.set((int) change.job(id).arrayTaskId());
+  /** Those of these tasks that the array does not have. */
+  public static BitSet unknown(Change change, JobId array, BitSet tasks) {
+    BitSet unknown = (BitSet) tasks.clone();
+    unknown.andNot(unsplit(change, array));
+    for (JobId id : change.arrays().tasksOf(array, unknown)) {
+      unknown.clear((int) change.job(id).arrayTaskId());
     }
-    return known;
+    return unknown;
   }
 
   /** The record of a known task: its own, or the one that stands for it. */

@@ -33,8 +33,8 @@ public final class Impossible {
   /** Features have changed: whoever was held for want of some is looked at again. */
   public static void releaseAll(Change change) {
     List<JobId> held = new ArrayList<>();
-    for (Job job : change.jobs().values()) {
-      if (isHeld(job) && job.priority() == 0) {
+    for (Job job : change.state().index().subsets().unfit().values()) {
+      if (job.priority() == 0) {
         held.add(job.id());
       }
     }

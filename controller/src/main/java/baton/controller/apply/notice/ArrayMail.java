@@ -44,10 +44,7 @@ final class ArrayMail {
     return head != null
         && (head.arrayForgottenTasks() > 0
             || !JobLifecycle.isPending(head)
-            || before.arrays().running(array) > 0
-            || before.arrays().tasksOf(array).stream()
-                .map(before.jobs()::require)
-                .anyMatch(task -> !JobLifecycle.isPending(task)));
+            || before.arrays().counts(array).pending() < before.arrays().size(array));
   }
 
   /** Tells how the tasks ended, if all have. */

@@ -140,7 +140,7 @@ public final class CommandSize {
 
   /** How many records an update may change, at most. */
   private static long records(ClusterState state, UpdateJob command, Job head, long split) {
-    long tasks = state.arrays().tasksOf(command.jobId()).size();
+    long tasks = state.arrays().size(command.jobId());
     if (command.arrayTasks() != null) {
       return Math.min(count(state, command.arrayTasks()), tasks + split);
     }

@@ -75,7 +75,7 @@ public final class ArrayCommands {
     if (tasks == null || !ArrayRecords.isArray(change, id)) {
       return Reply.rejected(SlurmError.ESLURM_INVALID_JOB_ID);
     }
-    Job any = change.job(ArrayRecords.all(change, id).get(0));
+    Job any = ArrayRecords.first(change, id);
     if (!change.access(command.caller()).may(Right.MANAGE_JOB, any)) {
       return Reply.rejected(SlurmError.ESLURM_ACCESS_DENIED);
     }
@@ -91,8 +91,7 @@ public final class ArrayCommands {
       }
       left.andNot(waiting);
     }
-    BitSet unknown = (BitSet) left.clone();
-    unknown.andNot(ArrayRecords.known(change, id));
+    BitSet unknown = ArrayRecords.unknown(change, id, left);
     if (!unknown.isEmpty()) {
       worst = worse(worst, SlurmError.ESLURM_INVALID_JOB_ID);
     }
@@ -238,8 +237,7 @@ public final class ArrayCommands {
       BitSet tasks,
       ArrayOutcomes outcomes,
       Function<JobId, Reply> one) {
-    BitSet unknown = (BitSet) tasks.clone();
-    unknown.andNot(ArrayRecords.known(change, array));
+    BitSet unknown = ArrayRecords.unknown(change, array, tasks);
     outcomes.add(unknown, SlurmError.ESLURM_INVALID_JOB_ID);
     BitSet known = (BitSet) tasks.clone();
     known.andNot(unknown);

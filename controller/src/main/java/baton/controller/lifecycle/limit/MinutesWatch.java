@@ -45,7 +45,7 @@ public final class MinutesWatch {
   private Instant next(ClusterState state, Map<JobId, Known> before) {
     Instant first = Instant.MAX;
     Map<JobId, Known> found = new HashMap<>();
-    for (Job job : state.jobs().values()) {
+    for (Job job : state.index().subsets().timed().values()) {
       if (JobLifecycle.isRunning(job)) {
         Known known = before.get(job.id());
         if (known == null || known.job() != job) {

@@ -75,12 +75,10 @@ final class KillTargets {
         targets.add(waiting(head, waiting));
       }
     }
-    for (JobId id : state.arrays().tasksOf(asked.jobId())) {
+    for (JobId id : state.arrays().tasksOf(asked.jobId(), left)) {
       Job job = state.jobs().require(id);
-      if (left.get((int) job.arrayTaskId())) {
-        left.clear((int) job.arrayTaskId());
-        targets.add(of(job));
-      }
+      left.clear((int) job.arrayTaskId());
+      targets.add(of(job));
     }
     if (!left.isEmpty()) {
       SelectedStep named =

@@ -109,14 +109,9 @@ public final class StepRequests {
 
   /** A task of an array may be named by its number in the array. */
   private static JobId jobId(ClusterState state, JobId asked, long arrayTaskId) {
-    if (arrayTaskId == NoVal.NO_VAL) {
-      return asked;
-    }
-    return state.jobs().values().stream()
-        .filter(job -> asked.equals(job.arrayJobId()) && job.arrayTaskId() == arrayTaskId)
-        .map(Job::id)
-        .findFirst()
-        .orElse(asked);
+    return arrayTaskId == NoVal.NO_VAL
+        ? asked
+        : state.arrays().task(asked, arrayTaskId).orElse(asked);
   }
 
   /** The answer is in the release in which the step's nodes are spoken to, as slurmctld's is. */
