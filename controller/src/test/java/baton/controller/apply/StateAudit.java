@@ -45,6 +45,7 @@ public final class StateAudit {
     assertEquals(rebuilt.index().unfinished(), state.index().unfinished(), "how many there are");
     assertEquals(rebuilt.index().ageing(), state.index().ageing(), "how many of them age");
     assertEquals(rebuilt.index().reserved(), state.index().reserved(), "who is in a reservation");
+    assertEquals(rebuilt.index().subsets(), state.index().subsets(), "who is in which subset");
     assertEquals(rebuilt.groups(), state.groups(), "what nodes have together");
   }
 

@@ -191,7 +191,13 @@ public enum JobRule implements Rule {
   UNMARKED_LAUNCHES_CAN_BE_GIVEN_UP(Format.V5),
 
   /** When a job changes, only the conditions that name it are judged again. */
-  LONG_DEPENDENCIES_ARE_JUDGED_IN_PART(Format.V5);
+  LONG_DEPENDENCIES_ARE_JUDGED_IN_PART(Format.V5),
+
+  /**
+   * Dependencies are also judged when their job is requeued or becomes a task of its own, when a
+   * namesake is renamed, and when a task without a record is cancelled.
+   */
+  DEPENDENCIES_ARE_NEVER_STALE(Format.V5);
 
   private final Format since;
 

@@ -67,6 +67,15 @@ final class Touched {
     if (old == null || next == null || stirs(old, next)) {
       stirred.add(job);
     }
+    if (old != null && next != null && JobRule.DEPENDENCIES_ARE_NEVER_STALE.holdsIn(to)) {
+      if (!Objects.equals(old.request().name(), next.request().name())) {
+        stirred.add(old); // singletons of its former name
+      }
+      if (old.arrayForgottenTasks() != next.arrayForgottenTasks()
+          || old.arrayTaskId() != next.arrayTaskId()) {
+        stirred.add(next);
+      }
+    }
     if (from.index().holdings() != to.index().holdings()) {
       Holding.Difference change = Holding.Difference.between(old, next);
       change.left().forEach(left -> nodes.add(left.node()));

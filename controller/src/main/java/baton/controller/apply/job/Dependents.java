@@ -102,6 +102,15 @@ public final class Dependents {
   }
 
   private static void update(Change change, List<Job> stirred) {
+    if (change.follows(JobRule.DEPENDENCIES_ARE_NEVER_STALE)) {
+      // nobody kept a job's own dependency up to date while it did not wait
+      List<JobId> own =
+          stirred.stream()
+              .filter(job -> StateIndex.openDependency(job) != null && change.job(job.id()) != null)
+              .map(Job::id)
+              .toList();
+      change.eachUntilDone(TASK, own, id -> id, id -> update(change, change.job(id)));
+    }
     Set<JobId> waiting = new TreeSet<>();
     Set<Namesakes> found = new HashSet<>();
     change.eachUntilDone(
