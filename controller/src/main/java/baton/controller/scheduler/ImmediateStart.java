@@ -79,7 +79,8 @@ public final class ImmediateStart {
     }
     Pool pool = new Pool(snapshot, now);
     StartLimits limits = new StartLimits(snapshot, now, new IdlePlaces(pool));
-    for (Job one : WallLimits.underEachQos(snapshot, job)) {
+    for (Job choice : JobQos.each(snapshot, job)) {
+      Job one = WallLimits.under(snapshot, job, choice.qosId(), own.name());
       List<Partition> allowed =
           Queue.byTier(snapshot, one).stream()
               .filter(partition -> limits.of(one, partition.name()) == null)

@@ -1,6 +1,7 @@
 package baton.controller.scheduler;
 
 import baton.controller.fault.Failures;
+import baton.controller.lifecycle.accounting.JobQos;
 import baton.controller.lifecycle.fit.RequiredNodes;
 import baton.controller.lifecycle.job.HetGroups;
 import baton.controller.lifecycle.job.JobArrays;
@@ -99,11 +100,12 @@ final class Queue {
       return;
     }
     List<PartitionName> names = withItsNodes(snapshot, job.request());
-    List<Job> each = WallLimits.underEachQos(snapshot, job);
+    List<Job> each = JobQos.each(snapshot, job);
     boolean differ = job.request().partitions().size() * each.size() > 1 && factors != null;
     boolean fixed = job.priority() == 0 || job.prioritySetByAdmin();
     for (PartitionName name : names) {
-      for (Job one : each) {
+      for (Job choice : each) {
+        Job one = WallLimits.under(snapshot, job, choice.qosId(), name);
         Partition partition = partition(snapshot, one, name);
         long priority = job.priority();
         if (differ && !fixed) {

@@ -2,6 +2,7 @@ package baton.controller.apply.job;
 
 import baton.controller.apply.change.Change;
 import baton.controller.apply.change.ReservationRule;
+import baton.controller.command.JobStart;
 import baton.controller.lifecycle.limit.WallLimits;
 import baton.controller.lifecycle.reservation.MagneticReservations;
 import baton.controller.lifecycle.reservation.Reservations;
@@ -21,11 +22,12 @@ final class Alternatives {
   private Alternatives() {}
 
   /** Of several QOS the one that it starts with gives its priority. */
-  static Job withQos(Change change, Job waiting, QosId qos) {
+  static Job withQos(Change change, Job waiting, JobStart start) {
+    QosId qos = start.qos();
     if (qos.equals(QosId.NONE) || qos.equals(waiting.qosId())) {
       return waiting;
     }
-    Job job = WallLimits.under(change.state(), waiting, qos);
+    Job job = WallLimits.under(change.state(), waiting, qos, start.partition());
     return job.toBuilder().priority(Priorities.now(change, job)).build();
   }
 

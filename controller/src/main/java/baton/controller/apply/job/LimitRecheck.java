@@ -59,7 +59,7 @@ final class LimitRecheck {
   }
 
   private StartLimits.Start resolve(JobStart start) {
-    Job job = Alternatives.withQos(change, change.job(start.jobId()), start.qos());
+    Job job = Alternatives.withQos(change, change.job(start.jobId()), start);
     Partition partition =
         JobsPartition.of(change.state(), job, change.partition(start.partition()));
     return new StartLimits.Start(job, partition, start.allocation());

@@ -166,7 +166,7 @@ public final class Starting {
   private static boolean fits(Change change, Job waiting, JobStart start) {
     Job job =
         Alternatives.withQos(
-            change, Alternatives.inReservation(waiting, start.reservation()), start.qos());
+            change, Alternatives.inReservation(waiting, start.reservation()), start);
     Partition partition = change.partition(start.partition());
     if (partition == null || start.allocation().nodes().isEmpty()) {
       return false;
@@ -194,7 +194,7 @@ public final class Starting {
 
   private static void start(Change change, Job waiting, JobStart start) {
     Job drawn = Alternatives.inReservation(waiting, start.reservation());
-    Job job = Alternatives.withQos(change, drawn, start.qos());
+    Job job = Alternatives.withQos(change, drawn, start);
     Instant now = change.now();
     Allocation allocation = start.allocation();
     Partition partition = change.partition(start.partition());

@@ -1,7 +1,6 @@
 package baton.controller.lifecycle.limit;
 
 import baton.controller.lifecycle.AccountingSettings;
-import baton.controller.lifecycle.accounting.JobQos;
 import baton.controller.lifecycle.partition.JobsPartition;
 import baton.controller.model.Association;
 import baton.controller.model.ClusterState;
@@ -15,7 +14,6 @@ import baton.controller.model.accounting.AssociationId;
 import baton.controller.model.accounting.QosId;
 import baton.protocol.type.NoVal;
 import java.time.Instant;
-import java.util.List;
 
 /**
  * The time limit of a job that has none: what the limits of its QOS and association leave it.
@@ -82,27 +80,22 @@ public final class WallLimits {
     return isAllowed ? minutes : NoVal.NO_VAL;
   }
 
-  /** As {@link JobQos#each}, each with the time limit that it would start with. */
-  public static List<Job> underEachQos(ClusterState state, Job job) {
-    List<QosId> choices = JobQos.choices(state, job.request());
-    return choices.isEmpty()
-        ? List.of(job)
-        : choices.stream().map(qos -> under(state, job, qos)).toList();
-  }
-
   /** A job with another of its QOS. If it named no time, it takes no more than that one allows. */
-  public static Job under(ClusterState state, Job job, QosId qos) {
+  public static Job under(ClusterState state, Job job, QosId qos, PartitionName where) {
+    if (qos.equals(job.qosId())) {
+      return job;
+    }
     Job.Builder next = job.toBuilder().qosId(qos);
-    long minutes = tightest(state, job.request(), job.partition(), job.associationId(), qos);
+    long minutes = tightest(state, job.request(), where, job.associationId(), qos);
     boolean isCut =
         job.timeLimitMinutes() == NoVal.NO_VAL
             ? state
                 .partitions()
-                .get(job.partition())
+                .get(where)
                 .filter(partition -> minutes < LimitedJob.minutes(job, partition))
                 .isPresent()
             : job.timeLimitFollows() && minutes < job.timeLimitMinutes();
-    if (isCut && minutes != NoVal.NO_VAL && !qos.equals(job.qosId())) {
+    if (isCut && minutes != NoVal.NO_VAL) {
       derive(next, minutes);
     }
     return next.build();

@@ -25,6 +25,7 @@ import baton.controller.scheduler.Budget;
 import baton.controller.scheduler.Plan;
 import baton.controller.scheduler.Scheduler;
 import baton.protocol.type.JobId;
+import baton.protocol.type.Release;
 import java.time.Instant;
 import java.util.List;
 import java.util.function.UnaryOperator;
@@ -263,5 +264,18 @@ final class LimitsAndPlacesTest {
                     nodes.get(1).toBuilder().cpus(2).coresPerSocket(2).build())));
 
     assertEquals(N2, sbatch(job().shareMode(0).prefer("big")).batchHost());
+  }
+
+  @Test
+  void theMaxWallOfASecondQosCountsInASecondPartition() {
+    limited.configure(config -> config.release(Release.V24_11.label()));
+    limited.qos(one -> one.priority(10).maxJobsPerUser(1));
+    debugWith(qos -> qos.maxWallMinutesPerJob(20));
+    limited.partition(
+        one -> one.qos(null).maxTimeMinutes(one.build().name().equals(MAIN) ? 10 : 600));
+
+    Job job = sbatch(Fixture.batch().qos("ofmain,normal").partitions(BOTH));
+    assertEquals(JobState.RUNNING, job.state());
+    assertEquals(20, job.timeLimitMinutes());
   }
 }
