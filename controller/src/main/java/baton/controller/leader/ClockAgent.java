@@ -272,6 +272,7 @@ public final class ClockAgent implements Agent {
         }
       } catch (RuntimeException | StackOverflowError cause) {
         quarantine.failed("looking at the time of job", job.id(), job, cause);
+        due.add(job.id()); // the state decides, or it might keep its nodes for ever
       }
     }
     return due;

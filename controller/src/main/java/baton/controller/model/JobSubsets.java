@@ -80,6 +80,6 @@ public record JobSubsets(
   }
 
   private static boolean isOfCron(Job job) {
-    return job != null && (job.request().bitFlags() & RequestFlag.CRON_JOB) != 0;
+    return job != null && (job.cronDue() || (job.request().bitFlags() & RequestFlag.CRON_JOB) != 0);
   }
 }

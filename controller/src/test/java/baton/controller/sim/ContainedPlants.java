@@ -42,6 +42,7 @@ import java.util.Locale;
 import java.util.Optional;
 import java.util.function.BiConsumer;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 
 /**
  * Bugs that are about one job or one node, which all others must not notice. Once they are mended,
@@ -297,7 +298,7 @@ enum ContainedPlants {
     }
   }
 
-  /** The job is odd while the command is carried out, and then as it was. */
+  /** The job is named as due, is odd while the command is carried out, and then as it was. */
   private static final class TimeFails extends InCommands {
     @Override
     public ReplicatedState<ClusterState, Reply, Delta> replicated(
@@ -307,11 +308,13 @@ enum ContainedPlants {
 
     private Outcome apply(ClusterState state, Command command) {
       Job job = running(state).orElse(null);
-      if (!isThere(command) || job == null || !(command instanceof TimePassed)) {
+      if (!isThere(command) || job == null || !(command instanceof TimePassed passed)) {
         return StateMachine.apply(state, command);
       }
       Job odd = withoutEnd(job);
-      Outcome outcome = StateMachine.apply(state.with(odd), command);
+      List<JobId> due = Stream.concat(Stream.of(POISONED), passed.dueJobs().stream()).toList();
+      Outcome outcome =
+          StateMachine.apply(state.with(odd), passed.toBuilder().dueJobs(due).build());
       ClusterState next = outcome.next();
       Job after = next.jobs().require(POISONED);
       Job mended = after.equals(odd) ? job : after.toBuilder().request(job.request()).build();

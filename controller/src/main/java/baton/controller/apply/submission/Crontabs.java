@@ -68,7 +68,7 @@ public final class Crontabs {
   /** Jobs of the old table run on if they run, and never again. */
   private static void endOthers(Change change, Uid userId, Set<JobId> made) {
     for (Job job : change.state().index().subsets().cron().values()) {
-      if (!job.request().userId().equals(userId) || made.contains(job.id())) {
+      if (!Cron.isOf(job) || !job.request().userId().equals(userId) || made.contains(job.id())) {
         continue;
       }
       Job.Builder next = job.toBuilder().request(CronJobs.once(job.request())).cronDue(false);
