@@ -75,6 +75,7 @@ site_user() {
 # Requests through the relay that accounts and limits decide.
 site_changes() {
   local job
+  ask bob sbatch --test-only -p gpu --gres=gpu:1 --wrap hostname
   ask bob sbatch -o /dev/null -A nowhere --wrap hostname
   ask bob sbatch -o /dev/null -J barred -p long -A chemistry --wrap hostname
   # It is accepted and can never run. Left in the queue, hundreds of these get nodes reserved by slurmctld's backfill.
@@ -91,6 +92,7 @@ site_events() {
     2) sed -i 's/^Licenses=.*/Licenses=matlab:5,fluent:2/' "$dir/conf/slurm.conf"; run root scontrol reconfigure ;;
     3) cluster stop "$name" controller; cluster start "$name" controller "$release" ;;
     4) account modify qos low set MaxTRESPerUser=cpu=8 ;;
+    8) run root sh -c 'squeue -h -t R -o %i | head -n 1 | xargs -r scontrol requeue' || true ;; # it may just have ended
     14) sed -i 's/^PriorityWeightAge=.*/PriorityWeightAge=2000/' "$dir/conf/slurm.conf"; run root scontrol reconfigure ;;
     17) account modify account chemistry set GrpTRES=cpu=12 ;;
   esac

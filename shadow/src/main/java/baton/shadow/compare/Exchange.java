@@ -40,7 +40,6 @@ public record Exchange(
 
   private static final Set<MessageType> BY_ACCOUNTS =
       EnumSet.of(
-          MessageType.REQUEST_ASSOC_MGR_INFO,
           MessageType.REQUEST_HET_JOB_ALLOCATION,
           MessageType.REQUEST_JOB_WILL_RUN,
           MessageType.REQUEST_PRIORITY_FACTORS,

@@ -50,9 +50,13 @@ import java.util.concurrent.atomic.AtomicReference;
 public final class OwnAnswers {
   private static final long PATIENCE_SECONDS = 10;
 
-  /** About the process that answers, and not about the cluster; or secret. */
+  /**
+   * About the process that answers, and not about the cluster; or secret. And slurmctld's cache of
+   * accounts: the shadow's own is made from that very answer.
+   */
   private static final Set<MessageType> NOT_ASKED =
       EnumSet.of(
+          MessageType.REQUEST_ASSOC_MGR_INFO,
           MessageType.REQUEST_AUTH_TOKEN,
           MessageType.REQUEST_CONTROL,
           MessageType.REQUEST_CONTROL_STATUS,

@@ -16,6 +16,7 @@ import baton.controller.model.NodeAllocation;
 import baton.controller.model.NodeResources;
 import baton.controller.model.Reservation;
 import baton.controller.model.collection.SortedTable;
+import baton.controller.model.flag.JobFlag;
 import baton.controller.scheduler.Budget;
 import baton.controller.scheduler.Scheduler;
 import baton.protocol.type.JobId;
@@ -345,7 +346,14 @@ public final class Replay {
   /** A job as it was before slurmctld started it. */
   static Job asBeforeItsStart(Job job) {
     if (JobLifecycle.isPending(job)) {
-      return job;
+      // a requeued job has its last nodes until they have cleaned up
+      return job.allocation().isEmpty()
+          ? job
+          : job.toBuilder()
+              .stateFlags(job.stateFlags() & ~JobFlag.COMPLETING)
+              .allocation(List.of())
+              .completingNodes(List.of())
+              .build();
     }
     return job.toBuilder()
         .state(JobState.PENDING)

@@ -95,6 +95,7 @@ public final class SameState {
 
   private boolean hasStarted(Job job) {
     return !job.allocation().isEmpty()
+        && !JobLifecycle.isPending(job)
         && !HetGroups.isComponent(job)
         && job.startTime() != null
         && !job.startTime().isBefore(last.truncatedTo(ChronoUnit.SECONDS))

@@ -7,7 +7,9 @@ import baton.controller.model.Accounting;
 import baton.controller.model.Association;
 import baton.controller.model.ClusterState;
 import baton.controller.model.Job;
+import baton.controller.model.JobState;
 import baton.controller.model.accounting.AssociationId;
+import baton.controller.model.flag.JobFlag;
 import baton.controller.scheduler.Budget;
 import baton.protocol.type.BitString;
 import baton.protocol.type.JobId;
@@ -496,5 +498,26 @@ class ReplayTest {
     }
     observe(1200);
     assertEquals(1, decided.differences().size());
+  }
+
+  @Test
+  void aRequeuedJobWaitsWhileItsNodeCleansUp() {
+    observe(0);
+    cluster.waits(1, 2, 1);
+    cluster.runs(1, 1);
+    cluster.jobs.computeIfPresent(
+        JobId.of(1),
+        (id, job) ->
+            job.toBuilder()
+                .state(JobState.PENDING)
+                .stateFlags(JobFlag.COMPLETING)
+                .completingNodes(List.of(job.allocation().get(0).nodes().get(0).node()))
+                .restartCount(1)
+                .priority(0)
+                .build());
+    observe(5);
+    assertEquals(List.of(), decided.differences());
+    observe(10);
+    assertEquals(0, replay.decisions().all().wouldHaveCpuSeconds());
   }
 }

@@ -116,4 +116,14 @@ class RulesTest {
           state == JobState.FAILED, Rules.own().about(difference, Release.V24_11).isPresent());
     }
   }
+
+  @Test
+  void theGpusOfALastRunAreExplainedOnlyForARequeuedJob() {
+    for (int restarts = 0; restarts < 2; restarts++) {
+      JobInfo job = JobInfo.builder().restartCount(restarts).build();
+      Difference difference =
+          new Difference("JobInfo", "7", "gresTotal", "null", "gpu:1", false, job);
+      assertEquals(restarts > 0, Rules.own().about(difference, Release.V24_11).isPresent());
+    }
+  }
 }
