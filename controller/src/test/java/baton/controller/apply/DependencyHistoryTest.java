@@ -1,6 +1,7 @@
 package baton.controller.apply;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 
 import baton.controller.command.EpilogCompleted;
 import baton.controller.command.JobChanges;
@@ -14,12 +15,17 @@ import baton.controller.lifecycle.job.JobLifecycle;
 import baton.controller.model.Job;
 import baton.controller.model.JobRequest;
 import baton.controller.model.NodeName;
+import baton.controller.model.job.DependencyExpression;
+import baton.protocol.type.JobId;
 import baton.protocol.type.NoVal;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Map;
 import java.util.Random;
+import java.util.TreeMap;
 import org.junit.jupiter.api.RepeatedTest;
 import org.junit.jupiter.api.RepetitionInfo;
+import org.junit.jupiter.api.Test;
 
 /**
  * slurmctld judges every dependency at each cycle, and Baton only when something happens. Whatever
@@ -47,15 +53,52 @@ final class DependencyHistoryTest {
               Dependencies.judge(known, job, cluster.now()).remaining(),
               job.request().dependency(),
               "job " + job.id() + " after command " + i);
+          assertNoTaskWaitsForAnEndedJob(known, job);
         }
       }
     }
   }
 
+  /** A waiting array is one record, but aftercorr is decided for each task. */
+  private static void assertNoTaskWaitsForAnEndedJob(Dependencies.Known known, Job job) {
+    DependencyExpression open = DependencyExpression.of(job.request().dependency());
+    if (!JobArrays.isUnsplit(job) || open.isHopeless()) {
+      return;
+    }
+    List<JobId> arrays = Dependencies.corresponding(open);
+    job.arrayPendingTasks().toBitSet().stream()
+        .forEach(task -> assertFalse(Dependencies.standsAlone(known, arrays, task), open.text()));
+    for (JobId array : arrays) {
+      assertFalse(
+          known.jobs().values().stream()
+              .filter(other -> other.id().equals(array) || other.arrayJobId().equals(array))
+              .allMatch(JobLifecycle::isCompleted),
+          open.text());
+    }
+  }
+
+  @Test
+  void failedTaskOfAnEndedArrayFailsOnlyItsCounterpart() {
+    JobId first = cluster.accepted(Fixture.batch().arrayIndexes("0-2"));
+    for (int task = 0; task < 3; task++) {
+      cluster.schedule();
+      JobId id = cluster.state().arrays().task(first, task).orElseThrow();
+      cluster.end(id, task == 1 ? 256 : 0);
+      finish(cluster.job(id));
+    }
+    cluster.accepted(Fixture.batch().arrayIndexes("0-4").dependency("aftercorr:" + first));
+
+    Map<Long, Dependencies.Standing> tasks = new TreeMap<>();
+    for (Job job : cluster.state().pendingJobs()) {
+      tasks.put(JobArrays.isUnsplit(job) ? 3 : job.arrayTaskId(), Dependencies.standing(job));
+    }
+    assertEquals("{0=MET, 1=NEVER, 2=MET, 3=NEVER}", tasks.toString());
+  }
+
   private void act(Job job) {
     String task =
         JobArrays.isHead(job) && random.nextBoolean() ? pick(List.of("0", "1", "2")) : null;
-    switch (random.nextInt(9)) {
+    switch (random.nextInt(10)) {
       case 0, 1 -> submit(job.id() + (task == null ? "" : "_" + task));
       case 2 ->
           cluster.apply(
@@ -79,6 +122,10 @@ final class DependencyHistoryTest {
       case 6 -> {
         cluster.pass(150); // a requeued job may start again
         cluster.schedule();
+      }
+      case 7 -> {
+        JobId other = pick(List.copyOf(cluster.state().jobs().keys()));
+        update(job, task, JobChanges.builder().dependency(pick(KINDS) + ":" + other));
       }
       default -> finish(job);
     }

@@ -1,5 +1,6 @@
 package baton.controller.apply.change;
 
+import baton.controller.lifecycle.job.JobArrays;
 import baton.controller.model.ClusterFacts;
 import baton.controller.model.ClusterState;
 import baton.controller.model.EffectId;
@@ -11,6 +12,7 @@ import baton.controller.model.ReservationName;
 import baton.controller.model.StepKey;
 import baton.controller.model.TriggerId;
 import baton.controller.model.accounting.DbdMessageId;
+import baton.controller.model.job.DependencyTerm;
 import baton.protocol.type.JobId;
 import baton.protocol.type.Uid;
 import java.time.Instant;
@@ -72,7 +74,8 @@ final class Touched {
         stirred.add(old); // singletons of its former name
       }
       if (old.arrayForgottenTasks() != next.arrayForgottenTasks()
-          || old.arrayTaskId() != next.arrayTaskId()) {
+          || old.arrayTaskId() != next.arrayTaskId()
+          || needsSplitting(old, next)) {
         stirred.add(next);
       }
     }
@@ -81,6 +84,15 @@ final class Touched {
       change.left().forEach(left -> nodes.add(left.node()));
       change.taken().forEach(taken -> nodes.add(taken.node()));
     }
+  }
+
+  /** True if a waiting array has a new dependency that is decided for each task. */
+  private static boolean needsSplitting(Job old, Job job) {
+    String dependency = job.request().dependency();
+    return JobArrays.isUnsplit(job)
+        && dependency != null
+        && !dependency.equals(old.request().dependency())
+        && dependency.contains(DependencyTerm.Kind.AFTER_CORRESPONDING.word());
   }
 
   /** True if those that depend on a job may stand otherwise now. */

@@ -147,11 +147,11 @@ public final class Dependents {
 
   /**
    * Tasks that wait for their likes in another array (aftercorr) get records of their own when
-   * those have ended: the likes of a task, or, for an array that has just come, of all its tasks.
+   * those have ended: the likes of a task, or, for an array that waits anew, of all its tasks.
    */
   private static Set<JobId> likes(Change change, Job stirred) {
     Set<JobId> alone = new TreeSet<>();
-    if (JobArrays.isUnsplit(stirred) && stirred.version() == 1) {
+    if (JobArrays.isUnsplit(stirred) && waitsAnew(change, stirred)) {
       part(change, stirred.id(), stirred.arrayPendingTasks().toBitSet(), alone);
     } else if (JobArrays.isTask(stirred) && JobLifecycle.isCompleted(stirred)) {
       BitSet task = new BitSet();
@@ -161,6 +161,16 @@ public final class Dependents {
       }
     }
     return alone;
+  }
+
+  /** True if this command has submitted or requeued the job, or changed its dependency. */
+  private static boolean waitsAnew(Change change, Job job) {
+    if (!change.follows(JobRule.DEPENDENCIES_ARE_NEVER_STALE)) {
+      return job.version() == 1;
+    }
+    Job before = change.jobBefore(job.id());
+    String open = StateIndex.openDependency(job);
+    return open != null && (before == null || !open.equals(StateIndex.openDependency(before)));
   }
 
   private static void part(Change change, JobId id, BitSet candidates, Set<JobId> alone) {

@@ -281,8 +281,21 @@ public final class Dependencies {
       return ended(one(like), true);
     }
     Outcome whole = ended(others, true);
-    boolean splits = self != null && JobArrays.isUnsplit(self);
-    return whole == Outcome.FAILED && splits ? Outcome.UNFULFILLED : whole;
+    return whole == Outcome.FAILED && maySplit(known, self, term) ? Outcome.UNFULFILLED : whole;
+  }
+
+  /** True if tasks may yet leave the record, to be judged each by its own counterpart. */
+  private static boolean maySplit(Known known, Job self, DependencyTerm term) {
+    boolean unsplit = self != null && JobArrays.isUnsplit(self);
+    if (!known.format().atLeast(Format.V5)) {
+      return unsplit;
+    }
+    List<JobId> array = List.of(JobId.of(term.jobId()));
+    // a new job is judged again as soon as it has a record
+    return self == null
+        || (unsplit
+            && self.arrayPendingTasks().toBitSet().stream()
+                .anyMatch(task -> standsAlone(known, array, task)));
   }
 
   private static Outcome expandable(Others others, Job other, Instant now) {
