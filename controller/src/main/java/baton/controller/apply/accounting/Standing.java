@@ -222,6 +222,7 @@ public record Standing(
         return Optional.of(open ? BY_DEFAULT + one.name() : asked);
       }
     }
-    return open && !needed ? Optional.of(BY_DEFAULT) : Optional.empty();
+    // slurmctld gives every user without a default wckey an empty one when it starts
+    return open ? Optional.of(BY_DEFAULT) : Optional.empty();
   }
 }

@@ -120,7 +120,7 @@ class StandingTest {
     "nothing, true, ESLURM_INVALID_WCKEY",
     "ProjX, false, ProjX",
     ", true, *projx",
-    ", false, ESLURM_INVALID_WCKEY",
+    ", false, *",
   })
   void enforcedWckeys(String asked, boolean isDefault, String expected) {
     cluster.configure(config -> config.accountingStorageEnforce(5));
