@@ -1,5 +1,7 @@
 package baton.controller.growth;
 
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
 import baton.controller.apply.Fixture;
 import baton.controller.command.BatchScriptCompleted;
 import baton.controller.command.EpilogCompleted;
@@ -152,8 +154,10 @@ final class AmongManyJobs {
               Fixture cluster = waiting(size);
               Asker root = new Asker(Uid.ROOT, Gid.of(0), true, Release.NEWEST, 0, cluster.now());
               return () ->
-                  StepAnswers.of(cluster.state(), root, JobId.of(1), NoVal.NO_VAL, new Failures())
-                      .orElseThrow();
+                  assertTrue(
+                      StepAnswers.of(
+                              cluster.state(), root, JobId.of(1), NoVal.NO_VAL, new Failures())
+                          .isPresent());
             }),
         Event.ofAll(
             "a job ends that all others wait for",
