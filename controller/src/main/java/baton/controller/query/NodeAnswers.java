@@ -10,7 +10,9 @@ import baton.controller.lifecycle.node.SystemCores;
 import baton.controller.lifecycle.tres.ConfiguredTres;
 import baton.controller.lifecycle.tres.NodeBilling;
 import baton.controller.lifecycle.tres.OtherTres;
+import baton.controller.model.ClusterConfig;
 import baton.controller.model.ClusterState;
+import baton.controller.model.Format;
 import baton.controller.model.Holding;
 import baton.controller.model.Job;
 import baton.controller.model.JobState;
@@ -20,6 +22,8 @@ import baton.controller.model.NodeName;
 import baton.controller.model.NodeRegistration;
 import baton.controller.model.NodeResources;
 import baton.controller.model.NodeState;
+import baton.controller.model.Partition;
+import baton.controller.model.TresKind;
 import baton.controller.model.flag.NodeFlag;
 import baton.controller.model.flag.PrivateDataFlag;
 import baton.controller.model.resource.Gres;
@@ -67,29 +71,111 @@ public final class NodeAnswers {
 
   /** All places of the node table. */
   public static NodeInfoResponse all(ClusterState state, Asker asker, Failures failures) {
-    Visibility visibility = new Visibility(state, asker);
-    NodeMarks marks = NodeMarks.of(state, failures);
-    boolean blanks = Behaviour.NODE_TABLE_HAS_BLANKS.in(asker.release());
-    List<NodeInfo> shown = new ArrayList<>();
-    BitSet hidden = new BitSet(state.order().size());
-    for (int i = 0; i < state.order().size(); i++) {
-      NodeName name = state.order().names().get(i);
-      Node node = state.nodes().get(name).orElse(null);
-      boolean cloud = node != null && isHiddenCloud(state, node);
-      if (node != null && visibility.shows(name) && isKnown(node, asker) && !cloud) {
-        shown.add(shown(state, node, asker, marks, i, failures));
-      } else if (blanks) {
-        shown.add(BLANK);
-      } else {
-        hidden.set(i);
-      }
-    }
+    Rows rows = new Rows(state, asker, failures);
+    BitSet sent = rows.sent();
     return NodeInfoResponse.builder()
         .recordCount(state.order().size())
         .lastUpdate(asker.asOf().getEpochSecond())
-        .hiddenNodes(BitString.of(state.order().size(), hidden))
-        .nodes(shown)
+        .hiddenNodes(rows.hidden(sent))
+        .nodes(sent.stream().mapToObj(rows::info).toList())
         .build();
+  }
+
+  /** What all rows depend on, besides the asker's release and flags. */
+  public record Shared(
+      ClusterConfig config, List<Partition> partitions, List<TresKind> tres, Format format) {
+    public static Shared of(ClusterState state) {
+      return new Shared(
+          state.config(),
+          List.copyOf(state.partitions().values()),
+          state.accounting().tres(),
+          state.facts().format());
+    }
+  }
+
+  /**
+   * What one row depends on besides {@link Shared}: equal sources give equal rows.
+   *
+   * @param node null if the asker sees none at this place
+   * @param jobStates one for each holding
+   */
+  public record Source(
+      Node node,
+      List<Holding> holdings,
+      List<JobState> jobStates,
+      long flags,
+      boolean planned,
+      String reservation) {
+    private static final Source NONE = new Source(null, List.of(), List.of(), 0, false, null);
+  }
+
+  /** The node table row by row, for a caller that keeps the rows that have not changed. */
+  public static final class Rows {
+    private final ClusterState state;
+    private final Asker asker;
+    private final Failures failures;
+    private final NodeMarks marks;
+
+    /** By place; null where the asker sees none. */
+    private final List<Node> nodes = new ArrayList<>();
+
+    public Rows(ClusterState state, Asker asker, Failures failures) {
+      this.state = state;
+      this.asker = asker;
+      this.failures = failures;
+      this.marks = NodeMarks.of(state, failures);
+      Visibility visibility = new Visibility(state, asker);
+      for (NodeName name : state.order().names()) {
+        Node node = state.nodes().get(name).orElse(null);
+        boolean shows =
+            node != null
+                && visibility.shows(name)
+                && isKnown(node, asker)
+                && !isHiddenCloud(state, node);
+        nodes.add(shows ? node : null);
+      }
+    }
+
+    /** The places that have a row in the answer. */
+    public BitSet sent() {
+      boolean blanks = Behaviour.NODE_TABLE_HAS_BLANKS.in(asker.release());
+      BitSet sent = new BitSet(nodes.size());
+      for (int place = 0; place < nodes.size(); place++) {
+        sent.set(place, blanks || nodes.get(place) != null);
+      }
+      return sent;
+    }
+
+    /** The other places. */
+    public BitString hidden(BitSet sent) {
+      BitSet hidden = (BitSet) sent.clone();
+      hidden.flip(0, nodes.size());
+      return BitString.of(nodes.size(), hidden);
+    }
+
+    public Source source(int place) {
+      Node node = nodes.get(place);
+      if (node == null) {
+        return Source.NONE;
+      }
+      List<Holding> holdings = state.holdingsOn(state.order().names().get(place));
+      List<JobState> jobStates = new ArrayList<>(holdings.size());
+      for (Holding holding : holdings) {
+        jobStates.add(state.jobs().get(holding.jobId()).map(Job::state).orElse(null));
+      }
+      return new Source(
+          node,
+          holdings,
+          jobStates,
+          marks.flags(place),
+          marks.planned().get(place),
+          marks.reservations().get(place));
+    }
+
+    public NodeInfo info(int place) {
+      Node node = nodes.get(place);
+      return node == null ? BLANK : shown(state, node, asker, marks, place, failures);
+    }
   }
 
   /** One node by name, the first without a name; no record if there is none to be seen. */

@@ -2,7 +2,6 @@ package baton.controller.query;
 
 import baton.controller.fault.Failures;
 import baton.controller.lifecycle.job.JobDefaults;
-import baton.controller.lifecycle.node.NodeLists;
 import baton.controller.lifecycle.tres.Billing;
 import baton.controller.lifecycle.tres.ConfiguredTres;
 import baton.controller.lifecycle.tres.OtherTres;
@@ -93,7 +92,7 @@ public final class PartitionAnswers {
             .totalCpus(state.totalsOf(partition.name()).tres().cpus())
             .nodes(partition.nodes())
             .nodeSets(nodeSets(partition, asker))
-            .nodeBitmap(NodeLists.bits(state.order(), partition.members()))
+            .nodeBitmap(state.groups().partitions().require(partition.name()).places())
             .tres(TresText.of(tres, others, billing))
             .billingWeights(partition.billingWeights())
             .flags(partition.flags() & MAX_FLAGS_16)
@@ -125,6 +124,9 @@ public final class PartitionAnswers {
     }
     if (typed.equalsIgnoreCase("ALL")) {
       return Behaviour.ALL_NODES_ARE_A_SET.in(asker.release()) ? "ALL" : null;
+    }
+    if (typed.equals(partition.nodes())) {
+      return null;
     }
     Set<NodeName> members = new HashSet<>(partition.members());
     try {

@@ -12,7 +12,6 @@ import baton.controller.rpc.handler.BulkReads;
 import baton.controller.rpc.handler.HandlerTable;
 import baton.controller.rpc.handler.KeptAnswers;
 import baton.controller.rpc.handler.RpcContext;
-import baton.protocol.buffer.WireWriter;
 import baton.protocol.error.SlurmError;
 import baton.protocol.message.HostlistExpansionText;
 import baton.protocol.message.MessageType;
@@ -22,13 +21,8 @@ import baton.protocol.message.PartitionInfoRequest;
 import baton.protocol.net.frame.EncodedBody;
 import baton.protocol.net.server.Answer;
 import baton.protocol.net.server.Request;
-import baton.protocol.type.Bytes;
 import baton.protocol.type.HostList;
 import baton.protocol.type.HostListException;
-import baton.protocol.wire.MessageCodec;
-import io.netty.buffer.ByteBuf;
-import io.netty.buffer.ByteBufUtil;
-import io.netty.buffer.Unpooled;
 
 /** Questions about nodes, partitions, and lists of nodes. */
 public final class NodeReads {
@@ -36,6 +30,7 @@ public final class NodeReads {
 
   private final RpcContext context;
   private final KeptAnswers kept = new KeptAnswers(MAX_ANSWER_BYTES);
+  private final NodeRowCache rows = new NodeRowCache();
 
   public NodeReads(RpcContext context) {
     this.context = context;
@@ -66,13 +61,7 @@ public final class NodeReads {
   }
 
   private EncodedBody encode(ClusterState state, Asker asker, Failures failures) {
-    ByteBuf buffer = Unpooled.buffer();
-    MessageCodec.encodeBody(
-        MessageType.RESPONSE_NODE_INFO,
-        NodeAnswers.all(state, asker, failures),
-        new WireWriter(buffer),
-        asker.release());
-    EncodedBody body = EncodedBody.of(Bytes.owning(ByteBufUtil.getBytes(buffer)));
+    EncodedBody body = rows.encode(state, asker, failures).joined();
     ClusterFacts facts = state.facts();
     kept.keep(
         state,

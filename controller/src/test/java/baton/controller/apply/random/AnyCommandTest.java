@@ -30,14 +30,27 @@ import baton.controller.command.UpdateJob;
 import baton.controller.command.UpdateNodes;
 import baton.controller.command.UpdateReservation;
 import baton.controller.command.UpdateStep;
+import baton.controller.fault.Failures;
 import baton.controller.journal.CommandCodec;
 import baton.controller.journal.StateCodec;
 import baton.controller.model.ClusterState;
 import baton.controller.model.Format;
+import baton.controller.query.Asker;
+import baton.controller.query.NodeAnswers;
+import baton.controller.rpc.cluster.NodeRowCache;
 import baton.controller.rpc.job.StartNow;
 import baton.controller.scheduler.Budget;
 import baton.controller.scheduler.Scheduler;
+import baton.protocol.buffer.WireWriter;
+import baton.protocol.message.MessageType;
+import baton.protocol.type.Bytes;
+import baton.protocol.type.Gid;
+import baton.protocol.type.Release;
+import baton.protocol.wire.MessageCodec;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.ByteBufUtil;
+import io.netty.buffer.Unpooled;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -45,8 +58,11 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Random;
 import java.util.Set;
+import java.util.function.Consumer;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 
 /**
  * Whatever is asked, and on whatever state: no rule throws, what changed is told, and the state can
@@ -112,6 +128,36 @@ class AnyCommandTest {
     }
   }
 
+  @ParameterizedTest
+  @EnumSource(Release.class)
+  void cachedNodesAreNeverOutOfDate(Release release) {
+    for (long seed = 0; seed < 10; seed++) {
+      NodeRowCache cache = new NodeRowCache();
+      int showFlags = (int) seed % 4;
+      new History(10L * release.ordinal() + seed, seed % 2 == 0 ? KINDS : SAID)
+          .play(
+              state -> {
+                Asker asker =
+                    new Asker(
+                        Fixture.ALICE.uid(),
+                        Gid.of(100),
+                        false,
+                        release,
+                        showFlags,
+                        Instant.EPOCH.plusSeconds(9));
+                ByteBuf fresh = Unpooled.buffer();
+                MessageCodec.encodeBody(
+                    MessageType.RESPONSE_NODE_INFO,
+                    NodeAnswers.all(state, asker, new Failures()),
+                    new WireWriter(fresh),
+                    release);
+                assertEquals(
+                    List.of(Bytes.owning(ByteBufUtil.getBytes(fresh))),
+                    cache.encode(state, asker, new Failures()).joined().parts());
+              });
+    }
+  }
+
   /** One cluster's life. */
   private static final class History {
     private final long seed;
@@ -132,6 +178,10 @@ class AnyCommandTest {
     }
 
     void play() {
+      play(any -> {});
+    }
+
+    void play(Consumer<ClusterState> check) {
       for (int i = 0; i < COMMANDS; i++) {
         Command command = next();
         if (command instanceof AdoptFormat adoption && adoption.format() == Format.V1) {
@@ -139,6 +189,7 @@ class AnyCommandTest {
         }
         try {
           apply(CommandCodec.decode(CommandCodec.encode(command, state)), i);
+          check.accept(state);
         } catch (IOException | RuntimeException | AssertionError | StackOverflowError e) {
           throw new AssertionError("seed " + seed + ", command " + i + ": " + command, e);
         }
