@@ -74,13 +74,17 @@ final class Queue {
         failures.add(Round.TASK, job.id(), job, cause);
       }
     }
-    waiting.sort(
-        Comparator.comparing(Entry::isForAll)
-            .thenComparing(Comparator.comparingInt(Entry::tier).reversed())
-            .thenComparing(Comparator.comparingLong(Entry::priority).reversed())
-            .thenComparing(entry -> first(entry.job()))
-            .thenComparingLong(entry -> entry.job().arrayTaskId()));
+    waiting.sort(Queue::compare);
     return waiting;
+  }
+
+  /** Written out, since every plan sorts the whole queue and chained comparators inline badly. */
+  private static int compare(Entry one, Entry other) {
+    int order = Boolean.compare(one.isForAll(), other.isForAll());
+    order = order != 0 ? order : Integer.compare(other.tier(), one.tier());
+    order = order != 0 ? order : Long.compare(other.priority(), one.priority());
+    order = order != 0 ? order : first(one.job()).compareTo(first(other.job()));
+    return order != 0 ? order : Long.compare(one.job().arrayTaskId(), other.job().arrayTaskId());
   }
 
   private static void addTurns(
