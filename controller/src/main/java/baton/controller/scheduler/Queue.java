@@ -115,8 +115,10 @@ final class Queue {
         if (differ && !fixed) {
           priority = factors.priority(one, partition, now);
         }
-        for (Job drawn : magnetic.drawn(one)) {
-          add(waiting, drawn, name, partition, priority);
+        if (partition != null && !magnetic.isEmpty()) {
+          for (Job drawn : magnetic.drawn(one, now.plus(Shape.time(one, partition)))) {
+            add(waiting, drawn, name, partition, priority);
+          }
         }
         add(waiting, one, name, partition, priority);
       }

@@ -199,6 +199,22 @@ class AdaptingReservationTest {
     assertEquals(SlurmError.ESLURM_NOT_SUPPORTED, ((Reply.Rejected) reply).error());
   }
 
+  @ParameterizedTest
+  @CsvSource({
+    "25.11, 60, false, n4",
+    "25.11, 61, false, n1",
+    "25.11, 61, true, n4",
+    "25.05, 61, false, n4"
+  })
+  void newerReleasesAttractOnlyJobsThatEndInTime(
+      String release, long minutes, boolean flex, String node) {
+    cluster.configure(config -> config.release(release));
+    made(wish(ReservationFlag.MAGNETIC | (flex ? ReservationFlag.FLEXIBLE : 0)).nodes("n4"));
+    JobId job = cluster.accepted(whole(null).timeLimitMinutes(minutes));
+    cluster.schedule();
+    assertEquals(node, place(job));
+  }
+
   @Test
   void itDrawsInWhoMayUseItAndNamesNone() {
     made(wish(ReservationFlag.MAGNETIC).nodes("n4"));

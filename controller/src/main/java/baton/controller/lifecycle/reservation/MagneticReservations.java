@@ -1,5 +1,6 @@
 package baton.controller.lifecycle.reservation;
 
+import baton.controller.lifecycle.StandIn;
 import baton.controller.model.ClusterState;
 import baton.controller.model.Format;
 import baton.controller.model.Job;
@@ -7,6 +8,8 @@ import baton.controller.model.JobRequest;
 import baton.controller.model.Reservation;
 import baton.controller.model.flag.RequestFlag;
 import baton.controller.model.flag.ReservationFlag;
+import baton.protocol.type.Behaviour;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -50,19 +53,29 @@ public final class MagneticReservations {
     return all.isEmpty();
   }
 
-  /** The job as it would run in each reservation that draws it in, in the order of these. */
-  public List<Job> drawn(Job job) {
+  /**
+   * The job as it would run in each reservation that draws it in, in the order of these.
+   *
+   * @param end when its time limit would end it if it started now
+   */
+  public List<Job> drawn(Job job, Instant end) {
     JobRequest request = job.request();
     if (all.isEmpty() || request.reservation() != null) {
       return List.of();
     }
     List<Job> drawn = new ArrayList<>();
     for (Reservation one : all) {
-      if (ReservationAccess.isOpenTo(state, one, request)) {
+      if (ReservationAccess.isOpenTo(state, one, request) && lastsUntil(one, end)) {
         drawn.add(drawn(job, one.name().value()));
       }
     }
     return drawn;
+  }
+
+  private boolean lastsUntil(Reservation reservation, Instant end) {
+    return !end.isAfter(reservation.end())
+        || Reservations.has(reservation, ReservationFlag.FLEXIBLE)
+        || !Behaviour.ATTRACTED_JOBS_MUST_FIT.in(StandIn.of(state.config()));
   }
 
   /** A job as it runs in a reservation without having named it. */

@@ -225,6 +225,8 @@ public enum Behaviour {
 
   // Reservations and nodes (reservation.c, node_mgr.c)
 
+  /** A magnetic reservation attracts no job that would outlast it, unless it has FLEX. */
+  ATTRACTED_JOBS_MUST_FIT(V25_11),
   /** A flag lets its users delete a reservation. */
   USERS_MAY_DELETE_RESERVATIONS(V24_05),
   /** A change that would lock a job out of its reservation is refused. */
