@@ -10,6 +10,7 @@ import baton.controller.command.BatchLaunchAnswered;
 import baton.controller.command.Caller;
 import baton.controller.command.JobChanges;
 import baton.controller.command.ScriptEnded;
+import baton.controller.command.SignalJob;
 import baton.controller.command.SuspendJob;
 import baton.controller.command.TimePassed;
 import baton.controller.command.TopJobs;
@@ -94,6 +95,15 @@ class JobLifeTest {
     assertEquals(JobFlag.SPECIAL_EXIT, special.stateFlags() & JobFlag.SPECIAL_EXIT);
     assertEquals(JobReason.HELD_BY_USER, special.reason());
     assertEquals(0, special.priority());
+    cluster.apply(
+        SignalJob.builder()
+            .time(cluster.now())
+            .caller(Fixture.ALICE)
+            .jobId(held)
+            .signal(9)
+            .build());
+    assertEquals(JobState.CANCELLED, cluster.job(held).state());
+    assertEquals(0, cluster.job(held).stateFlags() & JobFlag.SPECIAL_EXIT);
     JobId plain = running(Fixture.batch());
     cluster.end(plain, 6 << 8);
     assertEquals(JobState.FAILED, cluster.job(plain).state());

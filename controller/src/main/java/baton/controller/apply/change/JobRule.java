@@ -197,7 +197,10 @@ public enum JobRule implements Rule {
    * Dependencies are also judged when their job is requeued or becomes a task of its own, when a
    * namesake is renamed, and when a task without a record is cancelled.
    */
-  DEPENDENCIES_ARE_NEVER_STALE(Format.V5);
+  DEPENDENCIES_ARE_NEVER_STALE(Format.V5),
+
+  /** A held job that ends while it waits no longer shows as SPECIAL_EXIT or REQUEUE_HOLD. */
+  ENDED_JOBS_ARE_NOT_HELD(Format.V5);
 
   private final Format since;
 

@@ -33,6 +33,11 @@ public final class Transitions {
         case COUNTS -> change.count(counted(change, job, to));
       }
     }
+    boolean endsWaiting =
+        JobLifecycle.isPending(job) && to != JobState.PENDING && to != JobState.RUNNING;
+    if (endsWaiting && change.follows(JobRule.ENDED_JOBS_ARE_NOT_HELD)) {
+      next.stateFlags(job.stateFlags() & ~(JobFlag.SPECIAL_EXIT | JobFlag.REQUEUE_HOLD));
+    }
     return next.state(to);
   }
 
