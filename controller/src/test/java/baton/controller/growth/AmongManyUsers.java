@@ -6,7 +6,9 @@ import baton.controller.apply.Fixture;
 import baton.controller.command.AccountingChanged;
 import baton.controller.command.SubmitJob;
 import baton.controller.command.TimePassed;
+import baton.controller.dispatch.dbd.AccountingDifference;
 import baton.controller.fault.Failures;
+import baton.controller.model.Accounting;
 import baton.controller.model.AccountingUser;
 import baton.controller.model.Association;
 import baton.controller.model.Qos;
@@ -57,6 +59,7 @@ final class AmongManyUsers {
               cluster.pass(3600);
               return Events.command(cluster, TimePassed.builder().time(cluster.now()).build());
             }),
+        Event.ofOne("one part of a long list of associations is taken over", AmongManyUsers::part),
         Event.ofAll("scontrol show assoc_mgr of users who are named", AmongManyUsers::shown),
         Event.ofOne(
             "a job ends whose usage counts",
@@ -102,6 +105,24 @@ final class AmongManyUsers {
         assertEquals(
             size,
             AccountingAnswers.of(cluster.state(), asker, asked, new Failures()).users().size());
+  }
+
+  private static Runnable part(int size) {
+    Fixture cluster = cluster(size);
+    Accounting known = cluster.state().accounting();
+    Accounting more = known;
+    for (int i = 0; i < 3000; i++) {
+      more =
+          more.with(
+              Association.builder()
+                  .id(AssociationId.of(3L + size + i))
+                  .parentId(ROOT)
+                  .account("new" + i)
+                  .build());
+    }
+    AccountingChanged first = AccountingDifference.between(known, more, cluster.now()).get(1);
+    return Events.command(
+        cluster, first.toBuilder().associations(first.associations().subList(0, 1)).build());
   }
 
   /** A cluster where each of so many users has an association in one account, Alice the last. */

@@ -64,7 +64,9 @@ public final class AccountingLists {
     change.put(next);
     if (!command.associations().isEmpty()) {
       find(change);
-      change.attempt("ranking by usage", change, all -> "associations", UsageCount::rank);
+      if (!command.moreFollow()) {
+        change.attempt("ranking by usage", change, all -> "associations", UsageCount::rank);
+      }
     } else if (!command.removedAssociations().isEmpty()
         && change.follows(AccountingRule.JOBS_FALL_BACK_TO_OTHER_ASSOCIATIONS)) {
       find(change);

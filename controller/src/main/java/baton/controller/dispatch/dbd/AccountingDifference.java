@@ -45,6 +45,10 @@ public final class AccountingDifference {
         now,
         other(kept.associations().values(), one -> known.associations().get(one.id()).orElse(null)),
         AccountingChanged.Builder::associations);
+    for (int i = 0; i < changes.size() - 1; i++) {
+      AccountingChanged part = changes.get(i);
+      changes.set(i, part.toBuilder().moreFollow(!part.associations().isEmpty()).build());
+    }
     return changes;
   }
 
