@@ -8,8 +8,6 @@ import baton.controller.model.Crontab;
 import baton.controller.model.Job;
 import baton.controller.model.JobRequest;
 import baton.controller.model.Node;
-import baton.controller.model.Partition;
-import baton.controller.model.PartitionName;
 import baton.controller.model.Step;
 import baton.controller.model.collection.SortedTable;
 import baton.importer.map.JobImport.Blobs;
@@ -245,7 +243,9 @@ public final class StateImporter {
       throw new LeftBehind(losses);
     }
     ClusterState state =
-        withShownNodes(withUnsaved(logged.hold(scripts.state(), savedAt(), changes::add)));
+        withShownNodes(
+            PartitionFacts.withUnsaved(
+                logged.hold(scripts.state(), savedAt(), changes::add), told));
     boolean dropsReboots =
         (!stillRuns() && isUnfinished()) || SavedReboots.areRunByController(state.config());
     return dropsReboots ? SavedReboots.withoutRequests(state, changes::add) : state;
@@ -301,18 +301,6 @@ public final class StateImporter {
         .filter(nodes -> end == SlurmctldEnd.DIED && nodes.lastUpdate() >= saved)
         .map(nodes -> ShownNodes.over(state, nodes.nodes()))
         .orElse(state);
-  }
-
-  private ClusterState withUnsaved(ClusterState state) {
-    ClusterState next = state;
-    for (PartitionInfo one : told) {
-      Partition known =
-          one.name() == null
-              ? null
-              : state.partitions().get(PartitionName.of(one.name())).orElse(null);
-      next = known == null ? next : next.with(PartitionFacts.withUnsaved(known, one));
-    }
-    return next;
   }
 
   private SortedTable<JobId, Job> add(ClusterState state, ImportParts parts) throws IOException {

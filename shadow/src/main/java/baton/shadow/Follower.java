@@ -9,11 +9,14 @@ import baton.protocol.error.SlurmError;
 import baton.protocol.message.AssociationManagerResponse;
 import baton.protocol.message.ClusterConfiguration;
 import baton.protocol.message.MessageType;
+import baton.protocol.message.PartitionInfo;
+import baton.protocol.message.PartitionInfoResponse;
 import baton.protocol.net.client.Replied;
 import baton.protocol.net.frame.Message;
 import baton.protocol.type.Release;
 import baton.shadow.compare.Docket;
 import baton.shadow.compare.Exchange;
+import baton.shadow.compare.History;
 import baton.shadow.follow.Questions;
 import baton.shadow.follow.SavedStates;
 import baton.shadow.follow.Sightings;
@@ -25,6 +28,7 @@ import java.time.temporal.ChronoUnit;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.atomic.AtomicReference;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -64,6 +68,8 @@ final class Follower {
   private final AtomicReference<Told<Instant>> newConfiguration = new AtomicReference<>();
 
   private final AtomicReference<Told<ToldAccounting>> newAccounting = new AtomicReference<>();
+  private final AtomicReference<List<PartitionInfo>> newPartitions = new AtomicReference<>();
+  private boolean partitionsMayHaveChanged;
   private long lastUsed;
   private long restUntil = System.nanoTime();
 
@@ -97,13 +103,18 @@ final class Follower {
     saved.reconfiguredAt().ifPresent(this::reload);
     takeConfiguration();
     takeAccounting();
+    Optional.ofNullable(newPartitions.getAndSet(null)).ifPresent(saved::know);
     if (System.nanoTime() - restUntil >= 0) {
       look();
     }
     for (Sightings.Seen one : sightings.takeSettled()) {
-      planning.observe(one.state(), one.at());
+      planning.observe(one.state(), one.at(), one.written().contains(History.Part.JOBS));
     }
     planning.goOn();
+    if (partitionsMayHaveChanged) {
+      partitionsMayHaveChanged = false;
+      questions.askForPartitionsNext();
+    }
     questions.ask(release);
   }
 
@@ -126,6 +137,7 @@ final class Follower {
           "slurmctld is of release " + found.release() + " now: the shadow must be started anew");
     }
     sightings.add(found.state(), from, found.written());
+    partitionsMayHaveChanged |= found.written().contains(History.Part.PARTITIONS);
     planning.learn(found.state());
     problems = found.faults().stream().map(Fault::toString).toList();
   }
@@ -164,6 +176,7 @@ final class Follower {
       sightings.configuredSince(since);
       planning.restartedAt(since);
       saved.forget();
+      partitionsMayHaveChanged = true;
       LOG.info("slurmctld has a new configuration: slurm.conf was read again");
     } catch (StartRefused e) {
       LOG.error("slurm.conf cannot be read: {}", e.getMessage());
@@ -180,6 +193,9 @@ final class Follower {
     }
     if (type == MessageType.REQUEST_BUILD_INFO && configuredAt != null) {
       newConfiguration.set(new Told<>(configuredAt, asked));
+    }
+    if (reply.body() instanceof PartitionInfoResponse told) {
+      newPartitions.set(told.partitions());
     }
     if (reply.body() instanceof AssociationManagerResponse told) {
       newAccounting.set(new Told<>(new ToldAccounting(told), asked));

@@ -72,11 +72,15 @@ final class Planning {
     decided.restartedAt(when);
   }
 
-  /** Takes the next state, of which it is certain that it was so. */
-  void observe(ClusterState state, Instant at) {
+  /**
+   * Takes the next state, of which it is certain that it was so.
+   *
+   * @param jobsAreFresh whether slurmctld has just saved its jobs
+   */
+  void observe(ClusterState state, Instant at, boolean jobsAreFresh) {
     record(state, at);
     try {
-      decided.look(state, at, budget());
+      decided.look(state, at, jobsAreFresh, budget());
       findings.add(decided, release, at);
     } catch (RuntimeException fault) {
       failed(fault, at);

@@ -142,7 +142,7 @@ final class ReportLayout {
     Totals all = decisions.all();
     if (all.started() > 0 && all.unmatched() > 0) {
       say(
-          "Their mean wait was %s, and would be %s with Baton. The table has %d more that only one side has started."
+          "Their mean wait was %s, and would be %s with Baton. The table has %d more, which either slurmctld or Baton has not started yet."
               .formatted(
                   time((double) all.waitedSeconds() / all.started()),
                   time((double) all.wouldHaveWaitedSeconds() / all.started()),
@@ -174,7 +174,7 @@ final class ReportLayout {
           .forEach(rows::add);
     }
     blocks.add(new Table(rows));
-    say("A job counts once one side has started it, with what it has waited so far on the other.");
+    say("Where a job has not started yet, its wait so far is counted.");
     say("Mean waits that differ by less than the margin may differ by chance.");
   }
 
@@ -226,9 +226,9 @@ final class ReportLayout {
     say(
         "The shadow takes "
             + report.memory().usedMiB()
-            + " MiB of memory, and "
+            + " MiB of memory. Its limit is "
             + report.memory().mostMiB()
-            + " at most.");
+            + " MiB.");
   }
 
   private static String counts(Comparison comparison) {
@@ -241,7 +241,7 @@ final class ReportLayout {
         + comparison.records()
         + " records compared, of which "
         + comparison.moving()
-        + " changed meanwhile";
+        + " changed meanwhile and do not count";
   }
 
   private static String second(Instant moment) {

@@ -19,7 +19,7 @@ final class ShownValue {
     try {
       number = Long.parseLong(value);
     } catch (NumberFormatException text) {
-      return value;
+      return String.valueOf((double) NoVal.NO_VAL).equals(value) ? "not set" : value;
     }
     if (number == NoVal.NO_VAL || number == NoVal.NO_VAL64) {
       return "not set";

@@ -201,7 +201,8 @@ final class ReportPageTest {
     "JobInfo.startTime, 1700000000, 2023-11-14T22:13:20Z",
     "PartitionInfo.maxTime, 60, 60",
     "PartitionInfo.maxTime, 4294967295, unlimited",
-    "JobInfo.numTasks, 4294967294, not set"
+    "JobInfo.numTasks, 4294967294, not set",
+    "JobInfo.billableTres, 4.294967294E9, not set"
   })
   void valuesAreShownAsPeopleReadThem(String field, String value, String shown) {
     String page = ReportPage.details(report(finding(field, "7", value)));

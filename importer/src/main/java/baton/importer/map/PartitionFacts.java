@@ -3,6 +3,7 @@ package baton.importer.map;
 import baton.controller.lifecycle.node.HostListFunctions;
 import baton.controller.lifecycle.node.NodeSets;
 import baton.controller.model.ClusterConfig;
+import baton.controller.model.ClusterState;
 import baton.controller.model.NodeName;
 import baton.controller.model.NodeOrder;
 import baton.controller.model.Partition;
@@ -191,6 +192,19 @@ public final class PartitionFacts {
         .filter(one -> one.name().equals(name))
         .findFirst()
         .orElse(Partition.builder().name(name).build());
+  }
+
+  /** The cluster with what slurmctld does not save of its partitions, but told while it ran. */
+  public static ClusterState withUnsaved(ClusterState state, List<PartitionInfo> told) {
+    ClusterState next = state;
+    for (PartitionInfo one : told) {
+      Partition known =
+          one.name() == null
+              ? null
+              : state.partitions().get(PartitionName.of(one.name())).orElse(null);
+      next = known == null ? next : next.with(withUnsaved(known, one));
+    }
+    return next;
   }
 
   /** The partition with what slurmctld does not save, but told while it ran. */

@@ -308,7 +308,7 @@ public final class StateImport {
   /** What a job needs must be there, as at a start of slurmctld. */
   private void check(Job job) {
     for (PartitionName partition : job.request().partitions()) {
-      if (!partitions.containsKey(partition)) {
+      if (!partitions.containsKey(partition) && !JobLifecycle.isCompleted(job)) {
         throw new Unmappable("is in partition " + partition + ", which is not there");
       }
     }

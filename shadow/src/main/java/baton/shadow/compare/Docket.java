@@ -6,7 +6,6 @@ import java.util.ArrayList;
 import java.util.Deque;
 import java.util.Iterator;
 import java.util.List;
-import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.IntStream;
 import org.slf4j.Logger;
@@ -91,7 +90,8 @@ public final class Docket implements Runnable {
   boolean judgeDue() throws InterruptedException {
     for (Iterator<Doubted> all = doubted.iterator(); all.hasNext(); ) {
       Doubted one = all.next();
-      if (savedAfter(one.exchange()).isPresent() && judge(one.exchange(), one.states())) {
+      if (savedAfter(one.exchange()).size() == one.exchange().lists().size()
+          && judge(one.exchange(), one.states())) {
         all.remove();
       }
     }
@@ -102,8 +102,11 @@ public final class Docket implements Runnable {
     return next != null;
   }
 
-  private Optional<ClusterState> savedAfter(Exchange exchange) {
-    return exchange.lists().flatMap(part -> history.savedAfter(exchange.at(), part));
+  /** A state for each part of a list that has been saved since. */
+  private List<ClusterState> savedAfter(Exchange exchange) {
+    return exchange.lists().stream()
+        .flatMap(part -> history.savedAfter(exchange.at(), part).stream())
+        .toList();
   }
 
   private Waiting next() {
@@ -153,11 +156,15 @@ public final class Docket implements Runnable {
   /** Returns false if it is to be compared again when slurmctld has saved. */
   @SuppressWarnings("ReferenceEquality") // immutable, and costly to compare
   private boolean judge(Exchange exchange, List<ClusterState> around) throws InterruptedException {
-    Optional<ClusterState> saved = savedAfter(exchange);
+    List<ClusterState> saved = savedAfter(exchange);
     List<ClusterState> states = new ArrayList<>(around);
-    saved.filter(later -> around.stream().noneMatch(one -> one == later)).ifPresent(states::add);
+    for (ClusterState later : saved) {
+      if (states.stream().noneMatch(one -> one == later)) {
+        states.add(later);
+      }
+    }
     try {
-      return judge.judge(exchange, states, saved.isPresent() || exchange.lists().isEmpty());
+      return judge.judge(exchange, states, saved.size() == exchange.lists().size());
     } catch (RuntimeException fault) {
       // what is wrong with one answer must not end the comparison of others
       dropped.incrementAndGet();

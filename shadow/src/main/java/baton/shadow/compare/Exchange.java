@@ -4,8 +4,8 @@ import baton.protocol.message.MessageType;
 import baton.protocol.type.Release;
 import java.time.Instant;
 import java.util.EnumSet;
+import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
 
 /**
@@ -29,14 +29,15 @@ public record Exchange(
     Object answer,
     Instant asked,
     Instant at) {
-  private static final Map<MessageType, History.Part> LISTS =
+  private static final Map<MessageType, List<History.Part>> LISTS =
       Map.of(
-          MessageType.RESPONSE_JOB_INFO, History.Part.JOBS,
-          MessageType.RESPONSE_JOB_STATE, History.Part.JOBS,
-          MessageType.RESPONSE_JOB_STEP_INFO, History.Part.JOBS,
-          MessageType.RESPONSE_PRIORITY_FACTORS, History.Part.JOBS,
-          MessageType.RESPONSE_NODE_INFO, History.Part.NODES,
-          MessageType.RESPONSE_PARTITION_INFO, History.Part.PARTITIONS);
+          MessageType.RESPONSE_JOB_INFO, List.of(History.Part.JOBS),
+          MessageType.RESPONSE_JOB_STATE, List.of(History.Part.JOBS),
+          MessageType.RESPONSE_JOB_STEP_INFO, List.of(History.Part.JOBS),
+          MessageType.RESPONSE_LICENSE_INFO, List.of(History.Part.JOBS),
+          MessageType.RESPONSE_PRIORITY_FACTORS, List.of(History.Part.JOBS),
+          MessageType.RESPONSE_NODE_INFO, List.of(History.Part.NODES, History.Part.JOBS),
+          MessageType.RESPONSE_PARTITION_INFO, List.of(History.Part.PARTITIONS));
 
   private static final Set<MessageType> BY_ACCOUNTS =
       EnumSet.of(
@@ -54,9 +55,9 @@ public record Exchange(
     return type == MessageType.REQUEST_BUILD_INFO || type == MessageType.REQUEST_CONFIG;
   }
 
-  /** What a list shows; empty for other answers. */
-  Optional<History.Part> lists() {
-    return Optional.ofNullable(LISTS.get(answerType));
+  /** What a list is made from; empty for other answers. */
+  List<History.Part> lists() {
+    return LISTS.getOrDefault(answerType, List.of());
   }
 
   /** Whether the answer depends on accounts, limits or what was used. */

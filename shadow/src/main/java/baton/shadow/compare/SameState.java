@@ -65,9 +65,11 @@ public final class SameState {
   /**
    * Looks at the next saved state.
    *
+   * @param jobsAreFresh whether slurmctld has just saved its jobs. Its backfill starts jobs without
+   *     saving them, so an older file does not show that a job still waits.
    * @param budget bounds the look at jobs that wait
    */
-  public void look(ClusterState saved, Instant now, Budget budget) {
+  public void look(ClusterState saved, Instant now, boolean jobsAreFresh, Budget budget) {
     ClusterState real = Replay.withGres(saved);
     differences.clear();
     owners.learn(real.jobs().values());
@@ -83,7 +85,7 @@ public final class SameState {
         }
       }
     }
-    lookAtThoseThatWait(real, now, budget);
+    lookAtThoseThatWait(real, now, jobsAreFresh, budget);
     before = real;
     last = now;
   }
@@ -196,7 +198,8 @@ public final class SameState {
   }
 
   /** Jobs that Baton would start in this state, and in each before it for some time. */
-  private void lookAtThoseThatWait(ClusterState real, Instant now, Budget budget) {
+  private void lookAtThoseThatWait(
+      ClusterState real, Instant now, boolean jobsAreFresh, Budget budget) {
     Set<Task> starts = new HashSet<>();
     for (JobStart start : Scheduler.starts(real, now, budget)) {
       starts.add(new Task(start.jobId(), start.arrayTaskId()));
@@ -206,7 +209,8 @@ public final class SameState {
     Set<JobId> told = new HashSet<>();
     for (Task task : starts) {
       Instant since = startable.computeIfAbsent(task, any -> now);
-      if (!since.plus(patience).isAfter(now)
+      if (jobsAreFresh
+          && !since.plus(patience).isAfter(now)
           && !restarted.plus(patience).isAfter(now)
           && told.add(task.job())) {
         Job job = real.jobs().require(task.job());

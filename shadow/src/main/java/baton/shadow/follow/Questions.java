@@ -86,6 +86,7 @@ public final class Questions {
   private int host;
   private int hostInControl;
   private boolean underWay;
+  private boolean partitionsAreDue;
   private long notBefore = System.nanoTime();
   private long configurationNotBefore = notBefore;
   private long accountsNotBefore = notBefore;
@@ -109,6 +110,11 @@ public final class Questions {
     this.answered = answered;
   }
 
+  /** Partitions may have changed: they are asked for out of turn. */
+  public synchronized void askForPartitionsNext() {
+    partitionsAreDue = true;
+  }
+
   /** Asks the next question if its time has come. Returns at once. */
   public synchronized void ask(Release release) {
     long now = System.nanoTime();
@@ -119,7 +125,10 @@ public final class Questions {
     long configuration = now - configurationNotBefore;
     long accounts = isAccounted ? now - accountsNotBefore : -1;
     long round = now - notBefore;
-    if (configuration >= Math.max(0, Math.max(accounts, round))) {
+    if (partitionsAreDue) {
+      partitionsAreDue = false;
+      send(MessageType.REQUEST_PARTITION_INFO, release);
+    } else if (configuration >= Math.max(0, Math.max(accounts, round))) {
       send(MessageType.REQUEST_BUILD_INFO, release);
     } else if (accounts >= Math.max(0, round)) {
       send(MessageType.REQUEST_ASSOC_MGR_INFO, release);
@@ -157,7 +166,7 @@ public final class Questions {
         configurationNotBefore = System.nanoTime() + Math.max(CONFIGURATION_NANOS, rest(usual));
       } else if (question.type() == MessageType.REQUEST_ASSOC_MGR_INFO) {
         accountsNotBefore = System.nanoTime() + restAfterAccounts(usual);
-      } else {
+      } else if (question.type() == ROUND.get(next)) {
         notBefore = System.nanoTime() + Math.max(pauseNanos, rest(usual));
         next = isAnswer(outcome) ? (next + 1) % ROUND.size() : next;
       }

@@ -10,11 +10,13 @@ import baton.controller.model.collection.SortedTable;
 import baton.importer.SavedCluster;
 import baton.importer.ToldAccounting;
 import baton.importer.map.JobImport;
+import baton.importer.map.PartitionFacts;
 import baton.importer.read.StateDirectory;
 import baton.importer.read.StateSource;
 import baton.importer.state.Fault;
 import baton.importer.state.JobFiles;
 import baton.importer.state.StateFormats;
+import baton.protocol.message.PartitionInfo;
 import baton.protocol.type.JobId;
 import baton.protocol.type.Release;
 import baton.shadow.compare.History;
@@ -75,6 +77,7 @@ public final class SavedStates {
   private Object configured;
   private ClusterState last;
   private Optional<ToldAccounting> accounting = Optional.empty();
+  private List<PartitionInfo> toldPartitions = List.of();
 
   /**
    * What was found.
@@ -119,6 +122,17 @@ public final class SavedStates {
   public void know(ToldAccounting told) {
     accounting = Optional.of(told);
     forget();
+  }
+
+  /**
+   * Takes partitions as slurmctld has shown them. It never saves their memory limits or billing.
+   */
+  public void know(List<PartitionInfo> told) {
+    toldPartitions = List.copyOf(told);
+    if (last != null
+        && !PartitionFacts.withUnsaved(last, told).partitions().equals(last.partitions())) {
+      forget();
+    }
   }
 
   /** Lets the next look read, whether or not anything was saved: the configuration has changed. */
@@ -234,7 +248,11 @@ public final class SavedStates {
             from, config, Optional.ofNullable(last), SavedStates::blobs, accounting)
         .map(
             saved ->
-                new Found(from.release(), shared(heard(saved.state())), saved.faults(), written));
+                new Found(
+                    from.release(),
+                    shared(heard(PartitionFacts.withUnsaved(saved.state(), toldPartitions))),
+                    saved.faults(),
+                    written));
   }
 
   private static JobImport.Blobs blobs(JobId owner) {

@@ -49,8 +49,9 @@ public final class Sightings implements History {
    * A state that stays as it is.
    *
    * @param at when it was read
+   * @param written what was saved since the state before
    */
-  public record Seen(ClusterState state, Instant at) {}
+  public record Seen(ClusterState state, Instant at, Set<Part> written) {}
 
   private static Instant orElse(Instant found, Instant otherwise) {
     return found == null ? otherwise : found;
@@ -157,7 +158,7 @@ public final class Sightings implements History {
     for (Sighting one : kept) {
       if (!one.given && !one.staleAccounts && !one.from.isAfter(knownUntil())) {
         one.given = true;
-        settled.add(new Seen(one.state, one.from));
+        settled.add(new Seen(one.state, one.from, one.written));
       }
     }
     return settled;

@@ -37,7 +37,7 @@ class FaultsTest {
   @TempDir private Path directory;
 
   private void look(ClusterState state, long second) {
-    decided.look(state, at(second), Budget.unlimited());
+    decided.look(state, at(second), true, Budget.unlimited());
     findings.add(decided, Release.V24_11, at(second));
   }
 

@@ -22,6 +22,9 @@ import baton.protocol.message.JobInfoResponse;
 import baton.protocol.message.JobStepInfoRequest;
 import baton.protocol.message.JobStepInfoResponse;
 import baton.protocol.message.MessageType;
+import baton.protocol.message.NodeInfo;
+import baton.protocol.message.NodeInfoRequest;
+import baton.protocol.message.NodeInfoResponse;
 import baton.protocol.message.PartitionInfoRequest;
 import baton.protocol.message.PartitionInfoResponse;
 import baton.protocol.message.ReturnCode;
@@ -291,5 +294,36 @@ class JudgeTest {
       judge.judge(squeue(0, told.toBuilder().jobs(raised).build(), second), List.of(saved));
     }
     assertEquals(isRaised ? 0 : 1, clients.sum().unexplained());
+  }
+
+  @Test
+  void nodesThatDifferWaitForTheJobsToBeSavedToo() throws Exception {
+    Sightings history = new Sightings(Set.of());
+    Docket docket = new Docket(judge, history);
+    history.add(state, at(0), Set.of(History.Part.JOBS));
+    history.add(state, at(15), Set.of(History.Part.NODES));
+    history.seenUntil(at(100));
+    NodeInfoResponse told =
+        NodeInfoResponse.builder()
+            .recordCount(1)
+            .nodes(List.of(NodeInfo.builder().nodeName("n1").build()))
+            .build();
+    docket.offer(
+        new Exchange(
+            Exchange.Origin.CLIENT,
+            Release.V24_11,
+            MessageType.REQUEST_NODE_INFO,
+            NodeInfoRequest.builder().build(),
+            MessageType.RESPONSE_NODE_INFO,
+            told,
+            at(10),
+            at(10)),
+        0);
+    docket.judgeDue();
+    assertEquals(0, clients.sum().answers());
+
+    history.add(state, at(110), Set.of(History.Part.JOBS));
+    docket.judgeDue();
+    assertEquals(1, clients.sum().answers());
   }
 }

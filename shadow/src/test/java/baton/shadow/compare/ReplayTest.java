@@ -38,7 +38,7 @@ class ReplayTest {
 
   private void observe(long second) {
     ClusterState real = cluster.state();
-    decided.look(real, at(second), Budget.unlimited());
+    decided.look(real, at(second), true, Budget.unlimited());
     replay.play(real, at(second), Budget::unlimited);
   }
 
@@ -232,6 +232,8 @@ class ReplayTest {
     observe(1);
     observe(100);
     assertEquals(List.of(), differences());
+    decided.look(cluster.state(), at(190), false, Budget.unlimited());
+    assertEquals(List.of(), differences(), "backfill may have started it since the last save");
     observe(200);
     assertEquals(List.of("Decision.wait.NONE starts"), differences());
     cluster.runs(1, 201);
@@ -419,9 +421,9 @@ class ReplayTest {
     observe(1);
     ClusterState restarted = cluster.state();
     decided.restartedAt(at(595));
-    decided.look(restarted, at(600), Budget.unlimited());
+    decided.look(restarted, at(600), true, Budget.unlimited());
     assertEquals(List.of(), decided.differences());
-    decided.look(restarted, at(1200), Budget.unlimited());
+    decided.look(restarted, at(1200), true, Budget.unlimited());
     assertEquals(1, decided.differences().size());
   }
 

@@ -10,11 +10,15 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import baton.controller.conf.ClusterConfigs;
 import baton.controller.conf.ConfOutcome;
 import baton.controller.conf.SlurmConf;
+import baton.controller.lifecycle.job.JobLifecycle;
 import baton.controller.model.ClusterConfig;
 import baton.controller.model.ClusterState;
 import baton.controller.model.Job;
 import baton.controller.model.Parameter;
 import baton.controller.model.Partition;
+import baton.controller.model.PartitionName;
+import baton.protocol.message.PartitionInfo;
+import baton.protocol.type.JobId;
 import baton.protocol.type.Release;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -90,6 +94,36 @@ class SavedStatesTest {
     Files.setLastModifiedTime(directory.resolve("part_state"), FileTime.fromMillis(1));
     look();
     assertEquals(77, found.get(1).state().partitions().require(main.name()).maxTimeMinutes());
+  }
+
+  @Test
+  void limitsOfPartitionsThatAreNeverSavedAreTakenFromAnswers() {
+    PartitionName main = config.partitions().get(0).name();
+    List<PartitionInfo> told =
+        List.of(PartitionInfo.builder().name(main.value()).maxMemoryPerCpu(3000).build());
+    look();
+    saved.know(told);
+    look();
+    assertEquals(3000, found.get(1).state().partitions().require(main).maxMemoryMiB());
+
+    saved.know(told);
+    look();
+    assertEquals(2, found.size());
+  }
+
+  @Test
+  void endedJobsOutliveTheirPartition() throws IOException {
+    look();
+    Files.delete(directory.resolve("part_state"));
+    config = config.toBuilder().partitions(List.of()).build();
+    look();
+    List<JobId> ended =
+        found.get(0).state().jobs().values().stream()
+            .filter(JobLifecycle::isCompleted)
+            .map(Job::id)
+            .toList();
+    assertFalse(ended.isEmpty());
+    assertEquals(ended, List.copyOf(found.get(1).state().jobs().keys()));
   }
 
   /** Without them no job of a site with accounting would start in the replay. */
