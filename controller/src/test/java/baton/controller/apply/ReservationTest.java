@@ -18,6 +18,7 @@ import baton.controller.command.JobChanges;
 import baton.controller.command.Occurrence;
 import baton.controller.command.RepeatReservations;
 import baton.controller.command.ReservationChanges;
+import baton.controller.command.SignalJob;
 import baton.controller.command.TimePassed;
 import baton.controller.command.UpdateReservation;
 import baton.controller.lifecycle.reservation.Reservations;
@@ -232,6 +233,9 @@ class ReservationTest {
     assertEquals(0, held.priority());
     assertEquals(JobReason.RESERVATION_DELETED, held.reason());
     assertEquals("Reservation later was deleted", held.stateDescription());
+    fixture.apply(
+        SignalJob.builder().time(fixture.now()).caller(Fixture.ALICE).jobId(id).signal(9).build());
+    assertEquals(0, fixture.job(id).stateFlags());
   }
 
   @ParameterizedTest(name = "moved to another first: {0}")

@@ -199,7 +199,10 @@ public enum JobRule implements Rule {
    */
   DEPENDENCIES_ARE_NEVER_STALE(Format.V5),
 
-  /** A held job that ends while it waits no longer shows as SPECIAL_EXIT or REQUEUE_HOLD. */
+  /**
+   * A held job that ends while it waits no longer shows as SPECIAL_EXIT, REQUEUE_HOLD or
+   * RESV_DEL_HOLD.
+   */
   ENDED_JOBS_ARE_NOT_HELD(Format.V5);
 
   private final Format since;

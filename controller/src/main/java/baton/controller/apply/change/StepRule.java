@@ -4,6 +4,9 @@ import baton.controller.model.Format;
 
 /** Rules of job steps. */
 public enum StepRule implements Rule {
+  /** A step may repeat the --nodelist that its job got only a part of. */
+  STEPS_MAY_REPEAT_A_CHOICE_OF_NODES(Format.V5),
+
   /** Memory limits the steps of those jobs alone that were given some. */
   UNCOUNTED_MEMORY_LIMITS_NO_STEPS(Format.V2),
 

@@ -36,7 +36,9 @@ public final class Transitions {
     boolean endsWaiting =
         JobLifecycle.isPending(job) && to != JobState.PENDING && to != JobState.RUNNING;
     if (endsWaiting && change.follows(JobRule.ENDED_JOBS_ARE_NOT_HELD)) {
-      next.stateFlags(job.stateFlags() & ~(JobFlag.SPECIAL_EXIT | JobFlag.REQUEUE_HOLD));
+      next.stateFlags(
+          job.stateFlags()
+              & ~(JobFlag.SPECIAL_EXIT | JobFlag.REQUEUE_HOLD | JobFlag.RESERVATION_DELETED));
     }
     return next.state(to);
   }

@@ -6,6 +6,7 @@ import baton.controller.apply.change.Reply;
 import baton.controller.apply.change.StepRule;
 import baton.controller.command.CreateStep;
 import baton.controller.lifecycle.StandIn;
+import baton.controller.lifecycle.fit.RequiredNodes;
 import baton.controller.lifecycle.gres.GresRequest;
 import baton.controller.lifecycle.gres.StepGresCheck;
 import baton.controller.lifecycle.gres.StepTres;
@@ -79,7 +80,7 @@ public final class StepCreation {
     if (checked.refusal() != null) {
       return new Reply.Rejected(checked.refusal(), checked.text());
     }
-    StepRequest request = checked.request();
+    StepRequest request = withoutChoiceOfNodes(change, job, checked.request());
     boolean sharesCores =
         change.follows(StepRule.TASKS_OF_A_STEP_SHARE_CORES)
             && Behaviour.TASKS_SHARE_CORES.in(StandIn.of(change.config()));
@@ -280,5 +281,16 @@ public final class StepCreation {
             .build();
     change.put(step);
     return new Reply.StepCreated(step);
+  }
+
+  /** srun repeats --nodelist for its step, also if the job was to get only some of these nodes. */
+  private static StepRequest withoutChoiceOfNodes(Change change, Job job, StepRequest asked) {
+    boolean repeats =
+        change.follows(StepRule.STEPS_MAY_REPEAT_A_CHOICE_OF_NODES)
+            && asked.nodes() != null
+            && asked.nodes().equals(job.request().requiredNodes())
+            && TaskDistribution.base(asked.taskDistribution()) != TaskDistribution.ARBITRARY
+            && !RequiredNodes.of(job.request()).any().isEmpty();
+    return repeats ? asked.toBuilder().nodes(null).build() : asked;
   }
 }

@@ -77,7 +77,7 @@ final class StepDescriptions {
         .cpuFrequencyMax(asked.cpuFrequencyMax())
         .cpuFrequencyGovernor(asked.cpuFrequencyGovernor())
         .cpusPerTres(asked.cpusPerTres())
-        .memoryPerTres(asked.memoryPerTres())
+        .memoryPerTres(memoryPerGpu(asked.memoryPerTres()))
         .tasksPerGpu(asked.tasksPerTres() == 0 ? NoVal.NO_VAL16 : asked.tasksPerTres())
         .tresBind(asked.tresBind())
         .tresFrequency(asked.tresFrequency())
@@ -95,5 +95,10 @@ final class StepDescriptions {
 
   private static String orNull(String text) {
     return text == null || text.isEmpty() ? null : text;
+  }
+
+  /** A heterogeneous srun sends the value of its last component, even if that has none. */
+  private static String memoryPerGpu(String text) {
+    return text != null && text.endsWith(":" + Long.toUnsignedString(NoVal.NO_VAL64)) ? null : text;
   }
 }
