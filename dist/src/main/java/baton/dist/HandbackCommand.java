@@ -32,8 +32,15 @@ final class HandbackCommand implements Callable<Integer> {
               + " takeover lose their usage.")
   private boolean withoutSlurmdbd;
 
+  @Option(names = "--in-rehearsal", hidden = true, description = "Waits for no node.")
+  private boolean inRehearsal;
+
   @Override
   public Integer call() throws InterruptedException {
-    return cluster.handBack((move, dryRun) -> new Handback(move, withoutSlurmdbd).run(dryRun));
+    return cluster.handBack(
+        (move, dryRun) -> {
+          Handback handback = new Handback(move, withoutSlurmdbd);
+          (inRehearsal ? handback.withoutNodes() : handback).run(dryRun);
+        });
   }
 }

@@ -315,7 +315,9 @@ public final class Forecast {
   }
 
   private void noteThoseThatWait() {
-    boolean busy = world.jobs().values().stream().anyMatch(JobLifecycle::isRunning);
+    boolean busy =
+        world.jobs().values().stream()
+            .anyMatch(job -> JobLifecycle.isRunning(job) || JobLifecycle.isSuspended(job));
     Pool inService = new Pool(world, now);
     ClusterState whole = world;
     for (Node node : world.nodes().values()) {

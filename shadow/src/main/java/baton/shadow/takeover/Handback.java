@@ -40,6 +40,7 @@ public final class Handback {
   private final Move move;
   private final boolean withoutSlurmdbd;
   private final WrittenScripts written = new WrittenScripts();
+  private boolean hasNodes = true;
 
   public Handback(Move move) {
     this(move, false);
@@ -51,6 +52,12 @@ public final class Handback {
   public Handback(Move move, boolean withoutSlurmdbd) {
     this.withoutSlurmdbd = withoutSlurmdbd;
     this.move = move;
+  }
+
+  /** For a rehearsal: no node can be reached there, so no launch is waited for or doubted. */
+  public Handback withoutNodes() {
+    hasNodes = false;
+    return this;
   }
 
   /**
@@ -116,8 +123,8 @@ public final class Handback {
     } else {
       StateSwap ahead = move.site().swap();
       try (FetchedBlobs blobs = new FetchedBlobs(move.controllers()::blob)) {
-        Set<Fault> told =
-            tellAhead(export(new UncertainLaunches(move).settled(before), blobs, ahead));
+        ClusterState settled = hasNodes ? new UncertainLaunches(move).settled(before) : before;
+        Set<Fault> told = tellAhead(export(settled, blobs, ahead));
         move.say("they can be given to slurmctld");
         last = Optional.of(give(blobs, told));
       } finally {
@@ -131,7 +138,7 @@ public final class Handback {
               + " reconfigured, as it would lose it then",
           made);
     }
-    if (last.isPresent() && move.site().start().isPresent()) {
+    if (hasNodes && last.isPresent() && move.site().start().isPresent()) {
       move.interruption().settle(); // the wait can take minutes, and the host may go down meanwhile
       new MissingScripts(move, last.get()).find();
     }
@@ -307,7 +314,9 @@ public final class Handback {
           last.jobs().size(), move.site().state(), Move.millisSince(began));
       move.tell("stays behind", behind.stream().filter(one -> !told.contains(one)).toList());
       start(began);
-      new UncertainLaunches(move).tellLeft(last);
+      if (hasNodes) {
+        new UncertainLaunches(move).tellLeft(last);
+      }
       move.say("what stood there before is in %s", swap.before());
       return last;
     } catch (IOException failure) {

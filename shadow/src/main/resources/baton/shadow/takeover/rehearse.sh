@@ -70,7 +70,7 @@ until grep -q '^ready' "$WORK/baton.log"; do
 done
 # Of its directories nothing is left when this has ended.
 move() {
-  # shellcheck disable=SC2086  # --without-lost or nothing
+  # shellcheck disable=SC2086  # an option or nothing
   "$WORK/baton" "$1" ${2:-} --slurm-conf "$SLURM_CONF" --slurm-release "$RELEASE" --controller 127.0.0.1:6900 \
     --stop "$WORK/stop" --start "$WORK/start \$SLURMCTLD_OPTIONS" 2>&1 | sed -u "/^what stood there before/d; /^\(At\|For\) the next boot/d; s|$WORK/state|the copy|g; s|$WORK/||g"
 }
@@ -81,7 +81,7 @@ runs=$(running)
 # Time goes on meanwhile: a job that has reached its limit has ended rightly.
 otherwise=$(lost "$ran" "$runs" | awk -F'|' -v now="$(date +%FT%T)" '$6 > now')
 echo "-- handback"
-move handback
+move handback --in-rehearsal
 missing+=$(lost "$before" "$(queue all)")
 "$WORK/stop"
 kill $controller

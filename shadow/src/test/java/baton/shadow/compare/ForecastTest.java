@@ -17,6 +17,7 @@ import baton.controller.model.Format;
 import baton.controller.model.Job;
 import baton.controller.model.JobReason;
 import baton.controller.model.JobRequest;
+import baton.controller.model.JobState;
 import baton.controller.model.NodeDefinition;
 import baton.controller.model.NodeName;
 import baton.controller.model.NodeRegistration;
@@ -26,6 +27,8 @@ import baton.controller.model.PartitionName;
 import baton.controller.model.Reservation;
 import baton.controller.model.ReservationName;
 import baton.controller.model.flag.NodeFlag;
+import baton.controller.scheduler.Budget;
+import baton.controller.scheduler.Scheduler;
 import baton.protocol.type.Gid;
 import baton.protocol.type.JobId;
 import baton.protocol.type.Uid;
@@ -230,5 +233,19 @@ final class ForecastTest {
     Forecast.Outlook outlook = Forecast.of(state, NOW, () -> true);
     assertEquals(Map.of(), outlook.strange());
     assertEquals(Map.of(JobReason.NODE_NOT_AVAILABLE, List.of(id)), outlook.left());
+  }
+
+  @Test
+  void aSuspendedJobMayKeepTheMemoryThatAnotherNeeds() {
+    JobId first = submit(job().memoryMiB(900));
+    carryOut(Scheduler.plan(state, NOW, Budget.unlimited()).toCommand(NOW));
+    state =
+        state.with(
+            state.jobs().require(first).toBuilder()
+                .state(JobState.SUSPENDED)
+                .suspendTime(NOW)
+                .build());
+    submit(job().memoryMiB(900));
+    assertEquals(Map.of(), Forecast.of(state, NOW, () -> true).strange());
   }
 }
