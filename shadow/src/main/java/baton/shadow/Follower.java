@@ -70,6 +70,7 @@ final class Follower {
   private final AtomicReference<Told<ToldAccounting>> newAccounting = new AtomicReference<>();
   private final AtomicReference<List<PartitionInfo>> newPartitions = new AtomicReference<>();
   private boolean partitionsMayHaveChanged;
+  private boolean wasSaveOverdue;
   private long lastUsed;
   private long restUntil = System.nanoTime();
 
@@ -111,11 +112,23 @@ final class Follower {
       planning.observe(one.state(), one.at(), one.written().contains(History.Part.JOBS));
     }
     planning.goOn();
+    watchSaves();
     if (partitionsMayHaveChanged) {
       partitionsMayHaveChanged = false;
       questions.askForPartitionsNext();
     }
     questions.ask(release);
+  }
+
+  private void watchSaves() {
+    boolean isOverdue = sightings.isSaveOverdue(time.now());
+    if (isOverdue && !wasSaveOverdue) {
+      LOG.warn(
+          "no new job_state could be read for five minutes, so nothing is compared. Check StateSaveLocation and slurmctld's log.");
+    } else if (wasSaveOverdue && !isOverdue) {
+      LOG.info("slurmctld has saved its jobs again");
+    }
+    wasSaveOverdue = isOverdue;
   }
 
   private void look() {

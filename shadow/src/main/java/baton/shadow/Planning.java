@@ -78,7 +78,6 @@ final class Planning {
    * @param jobsAreFresh whether slurmctld has just saved its jobs
    */
   void observe(ClusterState state, Instant at, boolean jobsAreFresh) {
-    record(state, at);
     try {
       decided.look(state, at, jobsAreFresh, budget());
       findings.add(decided, release, at);
@@ -86,7 +85,11 @@ final class Planning {
       failed(fault, at);
       decided = new SameState();
     }
-    waiting.add(new Seen(state, at));
+    // jobs that an old file lacks would come late to the replay, and seem to wait longer there
+    if (jobsAreFresh) {
+      record(state, at);
+      waiting.add(new Seen(state, at));
+    }
   }
 
   /** Plays what has waited for long enough. */

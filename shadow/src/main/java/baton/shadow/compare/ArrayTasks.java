@@ -6,6 +6,7 @@ import baton.controller.model.Job;
 import baton.controller.model.job.ArrayTask;
 import baton.protocol.type.JobId;
 import java.util.BitSet;
+import java.util.Collection;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.SortedMap;
@@ -18,6 +19,9 @@ import java.util.TreeMap;
 final class ArrayTasks {
   /** Of one array at a time: the others come when these have started. */
   static final int MOST = 200;
+
+  /** Of all arrays together, unless there are more arrays than that. */
+  private static final int MOST_OF_ALL = 50_000;
 
   /** Beyond slurmctld's own. */
   private static final long FIRST_ID = 1L << 31;
@@ -44,7 +48,10 @@ final class ArrayTasks {
   }
 
   /** Jobs by their ids here; of arrays whose tasks wait, some of them. */
-  SortedMap<JobId, Job> apart(Iterable<Job> jobs) {
+  SortedMap<JobId, Job> apart(Collection<Job> jobs) {
+    long arrays =
+        jobs.stream().filter(JobArrays::isUnsplit).filter(JobLifecycle::isPending).count();
+    long each = Math.max(1, Math.min(MOST, MOST_OF_ALL / Math.max(1, arrays)));
     TreeMap<JobId, Job> apart = new TreeMap<>();
     for (Job job : jobs) {
       if (!JobArrays.isUnsplit(job)) {
@@ -53,7 +60,7 @@ final class ArrayTasks {
       } else if (JobLifecycle.isPending(job)) {
         BitSet tasks = job.arrayPendingTasks().toBitSet();
         int task = tasks.nextSetBit(0);
-        for (int i = 0; i < MOST && task >= 0; i++) {
+        for (int i = 0; i < each && task >= 0; i++) {
           JobId id = idOf(new ArrayTask(job.arrayJobId(), task));
           apart.put(id, job.toBuilder().id(id).arrayTaskId(task).arrayPendingTasks(null).build());
           task = tasks.nextSetBit(task + 1);

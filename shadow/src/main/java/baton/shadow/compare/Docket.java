@@ -61,6 +61,7 @@ public final class Docket implements Runnable {
    *     exchange
    */
   public void offer(Exchange exchange, long size) {
+    exchange.lastSubmission().ifPresent(history::submittedAt);
     synchronized (waiting) {
       if (waiting.size() + waitingLonger.size() >= MOST
           || (bytes > 0 && bytes + size > MOST_BYTES)) {

@@ -1,11 +1,14 @@
 package baton.shadow.compare;
 
+import baton.protocol.message.JobInfo;
+import baton.protocol.message.JobInfoResponse;
 import baton.protocol.message.MessageType;
 import baton.protocol.type.Release;
 import java.time.Instant;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 
 /**
@@ -41,6 +44,8 @@ public record Exchange(
 
   private static final Set<MessageType> BY_ACCOUNTS =
       EnumSet.of(
+          MessageType.REQUEST_CREATE_PARTITION,
+          MessageType.REQUEST_CREATE_RESERVATION,
           MessageType.REQUEST_HET_JOB_ALLOCATION,
           MessageType.REQUEST_JOB_WILL_RUN,
           MessageType.REQUEST_PRIORITY_FACTORS,
@@ -48,7 +53,10 @@ public record Exchange(
           MessageType.REQUEST_SHARE_INFO,
           MessageType.REQUEST_SUBMIT_BATCH_HET_JOB,
           MessageType.REQUEST_SUBMIT_BATCH_JOB,
-          MessageType.REQUEST_UPDATE_JOB);
+          MessageType.REQUEST_UPDATE_CRONTAB,
+          MessageType.REQUEST_UPDATE_JOB,
+          MessageType.REQUEST_UPDATE_PARTITION,
+          MessageType.REQUEST_UPDATE_RESERVATION);
 
   /** Whether the answer is slurm.conf itself, of which only the latest is known. */
   boolean isConfiguration() {
@@ -58,6 +66,20 @@ public record Exchange(
   /** What a list is made from; empty for other answers. */
   List<History.Part> lists() {
     return LISTS.getOrDefault(answerType, List.of());
+  }
+
+  /** When slurmctld took the newest job that the answer shows. */
+  Optional<Instant> lastSubmission() {
+    if (answer instanceof JobInfoResponse told) {
+      return told.jobs().stream()
+          .map(JobInfo::submitTime)
+          .max(Long::compare)
+          .filter(second -> second >= 0 && second <= at.getEpochSecond())
+          .map(Instant::ofEpochSecond);
+    }
+    return answerType == MessageType.RESPONSE_SUBMIT_BATCH_JOB
+        ? Optional.of(asked)
+        : Optional.empty();
   }
 
   /** Whether the answer depends on accounts, limits or what was used. */

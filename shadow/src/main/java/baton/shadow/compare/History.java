@@ -32,9 +32,13 @@ public interface History {
   /**
    * The states between which slurmctld's own was from one moment to another, the latest last.
    *
-   * @return empty if the first of them is forgotten, or was never known
+   * @return empty if the first of them is forgotten, or was never known, or if slurmctld has not
+   *     saved in time
    */
   List<ClusterState> around(Instant from, Instant to, boolean accounts);
+
+  /** slurmctld took a job at that moment, so it saves its jobs within seconds if it can. */
+  void submittedAt(Instant moment);
 
   /** When slurmctld has read the slurm.conf that is known here. */
   Instant configuredAt();

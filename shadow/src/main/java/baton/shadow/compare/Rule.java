@@ -2,6 +2,7 @@ package baton.shadow.compare;
 
 import baton.protocol.type.Release;
 import java.util.Arrays;
+import java.util.List;
 import java.util.Locale;
 import java.util.Set;
 import java.util.TreeSet;
@@ -19,7 +20,7 @@ import java.util.stream.IntStream;
  * @param releases of which it is true; all of them for {@code all}
  * @param field the record's type and the field's path, where {@code *} stands for any text
  * @param where a field of slurmctld's record, {@code =}, and an expression that its whole value
- *     matches
+ *     matches; several are joined by {@code and}
  * @param ours an expression that Baton's whole value matches; or {@code bits} and a hexadecimal
  *     number, where both values are numbers that differ in no other bits; or {@code within} and a
  *     number, where both values are lists of numbers that differ by no more than that
@@ -34,7 +35,7 @@ record Rule(
     Verdict verdict,
     Set<Release> releases,
     Pattern field,
-    Where where,
+    List<Where> where,
     Pattern ours,
     Pattern theirs,
     String twin,
@@ -83,7 +84,9 @@ record Rule(
         verdict,
         releases(parts[1]),
         Pattern.compile(Pattern.quote(parts[2]).replace("*", "\\E.*\\Q")),
-        where(parts[3]),
+        parts[3].isEmpty()
+            ? List.of()
+            : Arrays.stream(parts[3].split(" and ", -1)).map(Rule::where).toList(),
         both != null ? both : expression(parts[4]),
         both != null ? both : expression(twin == null ? parts[5] : ""),
         twin,
@@ -107,9 +110,6 @@ record Rule(
 
   private static Where where(String text) {
     int equals = text.indexOf('=');
-    if (text.isEmpty()) {
-      return null;
-    }
     if (equals < 1) {
       throw new IllegalArgumentException(text + " is not FIELD=EXPRESSION");
     }
@@ -128,7 +128,7 @@ record Rule(
   boolean matches(Difference difference, Release release) {
     return releases.contains(release)
         && field.matcher(difference.path()).matches()
-        && (where == null || where.matches(difference.holder()))
+        && where.stream().allMatch(one -> one.matches(difference.holder()))
         && (ours == null || ours.matcher(difference.ours()).matches())
         && (theirs == null || theirs.matcher(difference.theirs()).matches())
         && (twin == null

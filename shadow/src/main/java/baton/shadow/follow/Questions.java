@@ -13,6 +13,7 @@ import baton.protocol.message.NodeInfoResponse;
 import baton.protocol.message.PartitionInfoRequest;
 import baton.protocol.message.PartitionInfoResponse;
 import baton.protocol.net.client.Replied;
+import baton.protocol.net.client.SendFailure;
 import baton.protocol.net.client.SendOptions;
 import baton.protocol.net.client.SendOutcome;
 import baton.protocol.net.client.SlurmClient;
@@ -27,6 +28,8 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Supplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Asks slurmctld for its configuration, jobs, nodes, partitions and accounts, one after the other,
@@ -34,6 +37,7 @@ import java.util.function.Supplier;
  * times a minute, and never for more than a fiftieth of the time. Thread-safe.
  */
 public final class Questions {
+  private static final Logger LOG = LoggerFactory.getLogger(Questions.class);
   private static final int SHOW_ALL_IN_DETAIL = 3;
   private static final int REST_FACTOR = 50;
   private static final long LONGEST_REST_NANOS = Duration.ofMinutes(5).toNanos();
@@ -86,6 +90,7 @@ public final class Questions {
   private int host;
   private int hostInControl;
   private boolean underWay;
+  private boolean isUnreachable;
   private boolean partitionsAreDue;
   private long notBefore = System.nanoTime();
   private long configurationNotBefore = notBefore;
@@ -170,6 +175,9 @@ public final class Questions {
         notBefore = System.nanoTime() + Math.max(pauseNanos, rest(usual));
         next = isAnswer(outcome) ? (next + 1) % ROUND.size() : next;
       }
+      if (question.type() == MessageType.REQUEST_BUILD_INFO) {
+        logOutage(outcome);
+      }
       if (isAnswer(outcome)) {
         hostInControl = host;
       } else {
@@ -180,6 +188,16 @@ public final class Questions {
     if (isAnswer(outcome) && outcome instanceof Replied reply) {
       note(question.type(), reply.body());
       answered.answered(question, reply, asked);
+    }
+  }
+
+  private void logOutage(SendOutcome outcome) {
+    if (isUnreachable && isAnswer(outcome)) {
+      isUnreachable = false;
+      LOG.info("slurmctld answers again");
+    } else if (!isUnreachable && outcome instanceof SendFailure failure) {
+      isUnreachable = true;
+      LOG.warn("slurmctld cannot be asked, so nothing is compared: {}", failure.detail());
     }
   }
 

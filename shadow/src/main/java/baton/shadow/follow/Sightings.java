@@ -44,6 +44,10 @@ public final class Sightings implements History {
   private final NavigableSet<Instant> accountsAsked = new TreeSet<>();
   private Instant lookedAt = Instant.MIN;
   private Instant configuredAt = Instant.EPOCH;
+  private Instant jobsReadAt = Instant.MIN;
+
+  /** The first known submission that no saved state has; MAX for none. */
+  private Instant unsavedSince = Instant.MAX;
 
   /**
    * A state that stays as it is.
@@ -88,6 +92,10 @@ public final class Sightings implements History {
    */
   public synchronized void add(ClusterState state, Instant from, Set<Part> written) {
     kept.addLast(new Sighting(state, from, written));
+    if (written.contains(Part.JOBS)) {
+      jobsReadAt = from;
+      unsavedSince = unsavedSince.isAfter(from) ? unsavedSince : Instant.MAX;
+    }
     Instant oldest = knownUntil().equals(Instant.MIN) ? from : knownUntil();
     while (kept.size() > MOST || isPast(oldest.minus(KEPT_FOR))) {
       kept.removeFirst();
@@ -103,6 +111,18 @@ public final class Sightings implements History {
 
   private Instant knownUntil() {
     return known.values().stream().min(Instant::compareTo).orElse(lookedAt);
+  }
+
+  @Override
+  public synchronized void submittedAt(Instant moment) {
+    if (moment.isAfter(jobsReadAt) && moment.isBefore(unsavedSince)) {
+      unsavedSince = moment;
+    }
+  }
+
+  /** Whether slurmctld has missed even its periodic save since it took a job. */
+  public synchronized boolean isSaveOverdue(Instant now) {
+    return unsavedSince.isBefore(now.minus(ALL_SAVED_WITHIN));
   }
 
   /** All that was saved until then is known. */
@@ -175,6 +195,9 @@ public final class Sightings implements History {
 
   @Override
   public synchronized List<ClusterState> around(Instant asked, Instant at, boolean accounts) {
+    if (!at.isBefore(unsavedSince)) {
+      return List.of();
+    }
     // what was used is as old as the question for it
     Instant from = accounts ? orElse(accountsAsked.floor(asked), asked) : asked;
     Instant to = accounts ? orElse(accountsAsked.ceiling(at), at) : at;
@@ -207,7 +230,9 @@ public final class Sightings implements History {
         .or(
             () ->
                 Optional.ofNullable(
-                    lookedAt.isAfter(moment.plus(ALL_SAVED_WITHIN)) ? kept.peekLast() : null))
+                    lookedAt.isAfter(moment.plus(ALL_SAVED_WITHIN)) && jobsReadAt.isAfter(moment)
+                        ? kept.peekLast()
+                        : null))
         .map(one -> one.state);
   }
 }

@@ -1,6 +1,7 @@
 package baton.shadow.compare;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 
 import baton.controller.model.Allocation;
@@ -325,5 +326,25 @@ class JudgeTest {
     history.add(state, at(110), Set.of(History.Part.JOBS));
     docket.judgeDue();
     assertEquals(1, clients.sum().answers());
+  }
+
+  @Test
+  void aReservationIsJudgedOnlyWhenTheAccountsOfItsTimeAreKnown() throws Exception {
+    Sightings history = new Sightings(Set.of(Sightings.Asked.ACCOUNTING));
+    Docket docket = new Docket(judge, history);
+    history.add(state, at(0), Set.of(History.Part.JOBS));
+    history.seenUntil(at(100));
+    docket.offer(
+        new Exchange(
+            Exchange.Origin.CLIENT,
+            Release.V24_11,
+            MessageType.REQUEST_CREATE_RESERVATION,
+            null,
+            MessageType.RESPONSE_CREATE_RESERVATION,
+            null,
+            at(10),
+            at(10)),
+        0);
+    assertFalse(docket.judgeDue());
   }
 }

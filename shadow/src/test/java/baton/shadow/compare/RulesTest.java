@@ -126,4 +126,17 @@ class RulesTest {
       assertEquals(restarts > 0, Rules.own().about(difference, Release.V24_11).isPresent());
     }
   }
+
+  @Test
+  void thePartitionOfACancelledJobMayDifferOnlyIfItNeverRan() {
+    JobInfo.Builder cancelled = JobInfo.builder().jobState(4);
+    assertTrue(partitionIsExplained(cancelled.build()));
+    assertFalse(partitionIsExplained(cancelled.nodeList("n1").build()));
+    assertFalse(partitionIsExplained(JobInfo.builder().jobState(0).build()));
+  }
+
+  private static boolean partitionIsExplained(JobInfo job) {
+    Difference difference = new Difference("JobInfo", "7", "partition", "main", "long", false, job);
+    return Rules.own().about(difference, Release.V26_05).isPresent();
+  }
 }

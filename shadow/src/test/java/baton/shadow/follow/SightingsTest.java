@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import baton.controller.model.ClusterFacts;
 import baton.controller.model.ClusterState;
 import baton.protocol.type.JobId;
+import baton.shadow.compare.History;
 import java.time.Instant;
 import java.util.List;
 import java.util.Set;
@@ -93,5 +94,22 @@ class SightingsTest {
     sightings.add(state(41), at(40), Set.of());
     assertEquals(List.of(21L, 31L, 41L), numbers(sightings.around(at(25), at(25), false)));
     assertEquals(List.of(11L, 41L), numbers(sightings.around(at(25), at(25), true)));
+  }
+
+  @Test
+  void nothingIsComparedWhileSlurmctldCannotSave() {
+    Sightings sightings = new Sightings(Set.of());
+    sightings.add(state(1), at(0), Set.of(History.Part.JOBS));
+    sightings.submittedAt(at(20));
+    sightings.seenUntil(at(400));
+    assertEquals(List.of(1L), numbers(sightings.around(at(10), at(10), false)));
+    assertEquals(List.of(), sightings.around(at(30), at(30), false));
+    assertTrue(sightings.savedAfter(at(10), History.Part.JOBS).isEmpty());
+    assertTrue(sightings.isSaveOverdue(at(400)));
+
+    sightings.add(state(2), at(410), Set.of(History.Part.JOBS));
+    sightings.submittedAt(at(20));
+    assertEquals(List.of(2L), numbers(sightings.around(at(420), at(420), false)));
+    assertFalse(sightings.isSaveOverdue(at(420)));
   }
 }
