@@ -12,6 +12,7 @@ import baton.controller.lifecycle.accounting.JobQos;
 import baton.controller.lifecycle.fit.ArbitraryLayout;
 import baton.controller.lifecycle.fit.BatchFeatures;
 import baton.controller.lifecycle.fit.Constraints;
+import baton.controller.lifecycle.fit.RequiredNodes;
 import baton.controller.lifecycle.gres.GresCheck;
 import baton.controller.lifecycle.job.GenericResources;
 import baton.controller.lifecycle.job.JobArrays;
@@ -236,9 +237,10 @@ public final class SubmissionCheck {
     if (unknown != null) {
       return unknown;
     }
-    if (request.excludedNodes() != null && request.requiredNodes() != null) {
+    String mandatory = RequiredNodes.mandatory(request, change.facts().format());
+    if (request.excludedNodes() != null && mandatory != null) {
       Set<String> excluded = new HashSet<>(NamedNodes.hosts(request.excludedNodes()).hosts());
-      for (String host : NamedNodes.hosts(request.requiredNodes()).hosts()) {
+      for (String host : NamedNodes.hosts(mandatory).hosts()) {
         if (excluded.contains(host)) {
           return SlurmError.ESLURM_INVALID_NODE_NAME;
         }

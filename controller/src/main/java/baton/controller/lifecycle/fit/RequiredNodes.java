@@ -1,5 +1,6 @@
 package baton.controller.lifecycle.fit;
 
+import baton.controller.model.Format;
 import baton.controller.model.JobRequest;
 import baton.protocol.type.HostList;
 import baton.protocol.type.HostListException;
@@ -28,6 +29,16 @@ public record RequiredNodes(HostList all, HostList any) {
     return named.size() > request.minNodes()
         ? new RequiredNodes(HostList.empty(), named)
         : new RequiredNodes(named, HostList.empty());
+  }
+
+  /**
+   * The list as a submission is checked against it: null if the job needs no particular node.
+   * Before format 5 a choice counted too.
+   */
+  public static String mandatory(JobRequest request, Format format) {
+    return format.atLeast(Format.V5) && of(request).all().isEmpty()
+        ? null
+        : request.requiredNodes();
   }
 
   /** True if the job may have the node at all. */

@@ -3,6 +3,7 @@ package baton.controller.lifecycle.partition;
 import baton.controller.lifecycle.StandIn;
 import baton.controller.lifecycle.fit.MemoryLimits;
 import baton.controller.lifecycle.fit.PartitionMemory;
+import baton.controller.lifecycle.fit.RequiredNodes;
 import baton.controller.model.ClusterState;
 import baton.controller.model.CountedFor;
 import baton.controller.model.Format;
@@ -120,7 +121,8 @@ public final class PartitionAdmission {
   public SlurmError refusal(Applicant job, Partition partition, boolean enforced) {
     Bar bar = limits(job, partition);
     if (bar == null && enforced) {
-      if (!PartitionLimits.hasAll(state, partition, job.request().requiredNodes())) {
+      String mandatory = RequiredNodes.mandatory(job.request(), state.facts().format());
+      if (!PartitionLimits.hasAll(state, partition, mandatory)) {
         return SlurmError.ESLURM_REQUESTED_NODES_NOT_IN_PARTITION;
       }
       bar = guests(job, partition);
