@@ -131,4 +131,14 @@ public final class Outlook {
     }
     return free;
   }
+
+  /** The first of those nodes: so many, and up to 63 more. */
+  public BitSet firstFree(int from, int until, int nodes) {
+    long[] found = new long[among.length];
+    for (int word = 0, count = 0; count < nodes && word < found.length; word++) {
+      found[word] = free(from, until, word);
+      count += Long.bitCount(found[word]);
+    }
+    return BitSet.valueOf(found);
+  }
 }

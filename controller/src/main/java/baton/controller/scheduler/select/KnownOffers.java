@@ -7,32 +7,40 @@ import baton.controller.model.NodeName;
 import baton.controller.model.flag.RequestFlag;
 import baton.controller.scheduler.profile.Profile.Region;
 import baton.protocol.type.Uid;
+import java.time.Instant;
 import java.util.BitSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableSet;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.function.IntFunction;
 import java.util.function.Supplier;
 
 /**
- * What nodes offer now to jobs that ask alike, as long as nobody has a place that begins later.
+ * What nodes offer now to jobs that ask alike, and whose time limits reach the same later places.
  * Lives within one planning; not for sharing between threads.
  */
 final class KnownOffers {
-  /** Ways to ask of which the offers are kept. Each takes some memory for every node. */
-  private static final int MOST = 32;
+  /** Ways to ask of which the offers are kept. */
+  private static final int MOST = 256;
+
+  /** Each way takes some 50 bytes for every node. */
+  private static final int MOST_OFFERS = 1_500_000;
 
   private final int nodes;
   private final Map<Key, StandingRuns> known =
-      new LinkedHashMap<>(MOST, 0.75f, true) {
+      new LinkedHashMap<>(16, 0.75f, true) {
         @Override
         protected boolean removeEldestEntry(Map.Entry<Key, StandingRuns> eldest) {
-          return size() > MOST;
+          return size() > MOST || (long) size() * nodes > MOST_OFFERS;
         }
       };
 
-  private boolean looksAhead;
+  /** When the places begin that the plan has given out for later. */
+  private final NavigableSet<Instant> laterStarts = new TreeSet<>();
+
   private boolean haveUsers;
 
   /**
@@ -126,12 +134,18 @@ final class KnownOffers {
    * @param reserved those that are reserved for others
    * @param closed those that others wait for, by their places
    * @param devices null for none
+   * @param reach the last of the later starts that the job would still run at; null for none
    */
   private record Key(
-      Region region, Set<NodeName> reserved, BitSet closed, Asked asked, Devices devices) {
+      Region region,
+      Set<NodeName> reserved,
+      BitSet closed,
+      Asked asked,
+      Devices devices,
+      Instant reach) {
     /** One that stays as it is: who waits for which nodes changes within a plan. */
     Key kept() {
-      return new Key(region, reserved, (BitSet) closed.clone(), asked, devices);
+      return new Key(region, reserved, (BitSet) closed.clone(), asked, devices, reach);
     }
   }
 
@@ -142,15 +156,24 @@ final class KnownOffers {
 
   /** Somebody has something of a node. */
   void taken(int place, Occupation by, boolean isLater) {
-    looksAhead |= isLater;
     haveUsers |= NodeOffer.isForItsUser(by.holding());
-    known.values().forEach(offers -> offers.taken(place));
+    if (!isLater) {
+      known.values().forEach(offers -> offers.taken(place));
+      return;
+    }
+    laterStarts.add(by.from());
+    known.forEach(
+        (key, offers) -> {
+          if (key.reach() != null && offers.at(place) != null && !by.from().isAfter(key.reach())) {
+            offers.taken(place);
+          }
+        });
   }
 
   /**
-   * What nodes offer to a request; null once somebody has a place that begins later, as then it
-   * matters how long the job runs.
+   * What nodes offer to a request.
    *
+   * @param until when the job would end
    * @param forUser whether nodes are for one user at a time, by the request or its partition
    * @param near whether it is to have only cores near its devices
    * @param first looks at all nodes, if nobody has asked alike before
@@ -158,6 +181,7 @@ final class KnownOffers {
    */
   StandingRuns of(
       JobRequest request,
+      Instant until,
       boolean forUser,
       boolean near,
       Region region,
@@ -165,9 +189,6 @@ final class KnownOffers {
       BitSet closed,
       Supplier<List<NodeOffer>> first,
       IntFunction<NodeOffer> anew) {
-    if (looksAhead) {
-      return null;
-    }
     boolean plain = GresRequest.asksForNothing(request);
     Key key =
         new Key(
@@ -175,7 +196,8 @@ final class KnownOffers {
             reserved,
             closed,
             Asked.of(request, forUser || haveUsers),
-            plain ? null : Devices.of(request, near));
+            plain ? null : Devices.of(request, near),
+            laterStarts.lower(until));
     StandingRuns offers = known.get(key);
     if (offers == null) {
       offers = new StandingRuns(nodes, first.get());

@@ -88,6 +88,10 @@ public final class Pool {
         : ReservedNodes.of(nodes.snapshot(), job, partition, nodes.now(), from, until);
   }
 
+  Instant until() {
+    return until;
+  }
+
   PlannedNodes nodes() {
     return nodes;
   }
@@ -172,6 +176,13 @@ public final class Pool {
       int open = outlook.next(slot, slots.at(last), need.nodes(), length);
       if (open == slot) {
         Instant end = moment.plus(time);
+        // where many nodes are idle, the first few decide
+        if (moment.equals(nodes.now())
+            && moment.equals(
+                earliest(
+                    outlook.firstFree(slot, slots.from(end), need.nodes()), need, moment, end))) {
+          return moment;
+        }
         Instant free = earliest(outlook.free(slot, slots.from(end)), need, moment, end);
         if (moment.equals(free)) {
           return moment;

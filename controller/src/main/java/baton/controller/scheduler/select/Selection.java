@@ -286,6 +286,7 @@ public final class Selection {
         .offers
         .of(
             request,
+            pool.until(),
             NodeOffer.isForItsUser(request, partition),
             near,
             pool.nodes().region(request, partition),
