@@ -2,6 +2,7 @@ package baton.controller.model;
 
 import baton.controller.model.collection.SortedTable;
 import baton.controller.model.flag.RequestFlag;
+import baton.controller.model.job.TaskDependents;
 import baton.protocol.type.JobId;
 import java.util.List;
 import java.util.Map;
@@ -17,22 +18,29 @@ import java.util.function.Predicate;
  * @param timed those for which something may fall due: all but those that wait without a deadline
  * @param unfit those that wait for nodes of a kind that the cluster lacks
  * @param cron those of crontabs
+ * @param afterTasks those that wait for single tasks of arrays
  */
 public record JobSubsets(
     SortedTable<JobId, Job> pending,
     SortedTable<JobId, Job> planned,
     SortedTable<JobId, Job> timed,
     SortedTable<JobId, Job> unfit,
-    SortedTable<JobId, Job> cron) {
+    SortedTable<JobId, Job> cron,
+    TaskDependents afterTasks) {
   static final JobSubsets NONE = of(List.of());
 
   static JobSubsets of(Iterable<Job> jobs) {
+    TaskDependents afterTasks = TaskDependents.NONE;
+    for (Job job : jobs) {
+      afterTasks = afterTasks.with(null, dependent(job));
+    }
     return new JobSubsets(
         those(jobs, JobSubsets::waits),
         those(jobs, JobSubsets::isPlanned),
         those(jobs, JobSubsets::isTimed),
         those(jobs, JobSubsets::isUnfit),
-        those(jobs, JobSubsets::isOfCron));
+        those(jobs, JobSubsets::isOfCron),
+        afterTasks);
   }
 
   /** The same once {@code next} has replaced {@code old}; null stands for no such job. */
@@ -42,7 +50,8 @@ public record JobSubsets(
         replace(planned, old, next, JobSubsets::isPlanned),
         replace(timed, old, next, JobSubsets::isTimed),
         replace(unfit, old, next, JobSubsets::isUnfit),
-        replace(cron, old, next, JobSubsets::isOfCron));
+        replace(cron, old, next, JobSubsets::isOfCron),
+        afterTasks.with(dependent(old), dependent(next)));
   }
 
   private static SortedTable<JobId, Job> those(Iterable<Job> jobs, Predicate<Job> belongs) {
@@ -81,5 +90,11 @@ public record JobSubsets(
 
   private static boolean isOfCron(Job job) {
     return job != null && (job.cronDue() || (job.request().bitFlags() & RequestFlag.CRON_JOB) != 0);
+  }
+
+  private static TaskDependents.Dependent dependent(Job job) {
+    return waits(job) && job.request().dependency() != null
+        ? new TaskDependents.Dependent(job.id(), job.arrayTaskId(), job.request().dependency())
+        : null;
   }
 }

@@ -14,6 +14,7 @@ import baton.controller.command.UpdateNodes;
 import baton.controller.fault.Failures;
 import baton.controller.model.JobRequest;
 import baton.controller.model.NodeName;
+import baton.controller.model.NodeState;
 import baton.controller.query.Asker;
 import baton.controller.query.StepAnswers;
 import baton.controller.scheduler.Budget;
@@ -181,6 +182,59 @@ final class AmongManyJobs {
               cluster.schedule();
               cluster.accepted(Fixture.batch().name("chain").dependency("singleton"));
               return Events.command(cluster, end(cluster, id));
+            }),
+        Event.ofOne(
+            "a task ends among jobs that wait for its array or for other tasks",
+            size -> {
+              Fixture cluster = Events.cluster(1);
+              JobId array = cluster.accepted(Fixture.batch().arrayIndexes("0-9"));
+              cluster.schedule();
+              for (int i = 0; i < size; i++) {
+                cluster.accepted(
+                    Fixture.batch().dependency("afterok:" + array + (i % 2 == 0 ? "" : "_9")));
+              }
+              return Events.command(
+                  cluster, end(cluster, cluster.state().arrays().task(array, 0).orElseThrow()));
+            }),
+        Event.ofOne(
+            "a singleton is submitted behind many of its name",
+            size -> {
+              Fixture cluster = Events.cluster(1);
+              JobRequest.Builder link = Fixture.batch().dependency("singleton");
+              for (int i = 0; i < size; i++) {
+                cluster.accepted(link);
+              }
+              return Events.command(cluster, submission(cluster, link.build()));
+            }),
+        Event.ofAll(
+            "half of the nodes fail under a job that goes on",
+            size -> {
+              Fixture cluster = Events.cluster(size);
+              cluster.accepted(Fixture.batch().minNodes(size).minCpus(size).killOnNodeFail(false));
+              cluster.schedule();
+              List<NodeName> failed = cluster.state().order().names().subList(size / 2, size);
+              return Events.command(
+                  cluster,
+                  UpdateNodes.builder()
+                      .time(cluster.now())
+                      .caller(Fixture.ROOT)
+                      .nodes(failed)
+                      .state(NodeState.DOWN.value())
+                      .reason("power")
+                      .build());
+            }),
+        Event.ofAll(
+            "backfill starts varied jobs before one that needs all nodes",
+            size -> {
+              Fixture cluster = Events.cluster(size);
+              cluster.configure(config -> config.schedulerType("sched/backfill"));
+              cluster.accepted(Fixture.batch().timeLimitMinutes(600));
+              cluster.accepted(
+                  Fixture.batch().minNodes(size).minCpus(4L * size).timeLimitMinutes(60));
+              for (int i = 0; i < size; i++) {
+                cluster.accepted(Fixture.batch().memoryMiB(10 + i % 4).timeLimitMinutes(30));
+              }
+              return () -> Scheduler.plan(cluster.state(), cluster.now(), Budget.unlimited());
             }),
         Event.ofAll(
             "a job ends whose singletons wait behind as many others",

@@ -1,7 +1,5 @@
 package baton.controller.apply.job;
 
-import baton.controller.apply.array.ArrayRecords;
-import baton.controller.apply.array.ArraySplit;
 import baton.controller.apply.change.Change;
 import baton.controller.apply.change.JobRule;
 import baton.controller.apply.change.Transitions;
@@ -20,16 +18,11 @@ import baton.controller.model.JobState;
 import baton.controller.model.PartitionName;
 import baton.controller.model.StateIndex;
 import baton.controller.model.collection.Table;
-import baton.controller.model.job.DependencyExpression;
 import baton.controller.model.job.LongDependency;
 import baton.protocol.type.Behaviour;
 import baton.protocol.type.JobId;
 import baton.protocol.type.Release;
-import baton.protocol.type.Uid;
 import java.time.Instant;
-import java.util.BitSet;
-import java.util.Collection;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
@@ -111,88 +104,10 @@ public final class Dependents {
               .toList();
       change.eachUntilDone(TASK, own, id -> id, id -> update(change, change.job(id)));
     }
-    Set<JobId> waiting = new TreeSet<>();
-    Set<Namesakes> found = new HashSet<>();
+    DependentSearch search = new DependentSearch(change);
+    change.eachUntilDone("finding who waits for job", stirred, Job::id, search::add);
     change.eachUntilDone(
-        "finding who waits for job", stirred, Job::id, job -> find(change, job, waiting, found));
-    change.eachUntilDone(TASK, waiting, id -> id, id -> update(change, change.job(id), stirred));
-  }
-
-  /** Jobs of one owner and name. */
-  private record Namesakes(Uid owner, String name) {}
-
-  /**
-   * @param found those whose singletons are among the waiting: all tasks of an array have the same
-   */
-  private static void find(Change change, Job stirred, Set<JobId> waiting, Set<Namesakes> found) {
-    waiting.addAll(change.dependents(stirred.id()));
-    if (JobArrays.isPart(stirred)) {
-      waiting.addAll(change.dependents(stirred.arrayJobId()));
-      waiting.addAll(likes(change, stirred));
-    }
-    Namesakes namesakes = new Namesakes(stirred.request().userId(), stirred.request().name());
-    Set<JobId> singletons = change.dependents(DependencyExpression.NAMESAKES);
-    if (singletons.isEmpty() || found.contains(namesakes)) {
-      return;
-    }
-    Collection<JobId> named = known(change).named().of(namesakes.owner(), namesakes.name());
-    // there may be very many of either, seldom of both
-    for (JobId id : named.size() < singletons.size() ? named : singletons) {
-      if (singletons.contains(id) && Dependencies.areNamesakes(stirred, change.job(id))) {
-        waiting.add(id);
-      }
-    }
-    found.add(namesakes);
-  }
-
-  /**
-   * Tasks that wait for their likes in another array (aftercorr) get records of their own when
-   * those have ended: the likes of a task, or, for an array that waits anew, of all its tasks.
-   */
-  private static Set<JobId> likes(Change change, Job stirred) {
-    Set<JobId> alone = new TreeSet<>();
-    if (JobArrays.isUnsplit(stirred) && waitsAnew(change, stirred)) {
-      part(change, stirred.id(), stirred.arrayPendingTasks().toBitSet(), alone);
-    } else if (JobArrays.isTask(stirred) && JobLifecycle.isCompleted(stirred)) {
-      BitSet task = new BitSet();
-      task.set((int) stirred.arrayTaskId());
-      for (JobId id : change.dependents(stirred.arrayJobId())) {
-        part(change, id, task, alone);
-      }
-    }
-    return alone;
-  }
-
-  /** True if this command has submitted or requeued the job, or changed its dependency. */
-  private static boolean waitsAnew(Change change, Job job) {
-    if (!change.follows(JobRule.DEPENDENCIES_ARE_NEVER_STALE)) {
-      return job.version() == 1;
-    }
-    Job before = change.jobBefore(job.id());
-    String open = StateIndex.openDependency(job);
-    return open != null && (before == null || !open.equals(StateIndex.openDependency(before)));
-  }
-
-  private static void part(Change change, JobId id, BitSet candidates, Set<JobId> alone) {
-    Job head = change.job(id);
-    // an array that ended as it came, and was never changed since, is stirred once more: forgotten
-    if (head == null || !JobArrays.isUnsplit(head) || !JobLifecycle.isPending(head)) {
-      return;
-    }
-    BitSet tasks = head.arrayPendingTasks().toBitSet();
-    tasks.and(candidates);
-    List<JobId> arrays =
-        Dependencies.corresponding(DependencyExpression.of(StateIndex.openDependency(head)));
-    for (int task = tasks.nextSetBit(0); task >= 0; task = tasks.nextSetBit(task + 1)) {
-      if (!Dependencies.standsAlone(known(change), arrays, task)) {
-        tasks.clear(task);
-      }
-    }
-    if (!tasks.isEmpty()) {
-      ArraySplit.split(change, head, tasks);
-      alone.add(id);
-      tasks.stream().forEach(task -> alone.add(ArrayRecords.record(change, id, task)));
-    }
+        TASK, search.found(), id -> id, id -> update(change, change.job(id), stirred));
   }
 
   /** Brings up to date all that wait: who they wait for may have ended before it was known here. */
@@ -202,7 +117,7 @@ public final class Dependents {
     if (change.follows(JobRule.IMPORTED_TASKS_FOLLOW_THEIR_LIKES)) {
       for (JobId id : List.copyOf(waiting)) {
         if (JobArrays.isUnsplit(change.job(id))) {
-          part(change, id, change.job(id).arrayPendingTasks().toBitSet(), waiting);
+          DependentSearch.part(change, id, change.job(id).arrayPendingTasks().toBitSet(), waiting);
         }
       }
     }

@@ -43,7 +43,7 @@ public final class Resizing {
     List<NodeName> has = nodes(job);
     boolean batchHostGoes = job.request().batch() && !kept.contains(job.batchHost());
     boolean expands = Expansion.expands(job);
-    if (kept.isEmpty() || !has.containsAll(kept) || batchHostGoes || expands) {
+    if (kept.isEmpty() || !new HashSet<>(has).containsAll(kept) || batchHostGoes || expands) {
       return SlurmError.ESLURM_INVALID_NODE_NAME;
     }
     giveBack(change, job, has.stream().filter(name -> !kept.contains(name)).toList(), false, next);
@@ -78,10 +78,10 @@ public final class Resizing {
     return null;
   }
 
-  /** A node failed under a job that goes on without it. */
-  public static void lost(Change change, Job job, NodeName node) {
-    Job.Builder next = job.toBuilder().failedNode(node);
-    giveBack(change, job, List.of(node), true, next);
+  /** Nodes failed under a job that goes on without them. */
+  public static void lost(Change change, Job job, List<NodeName> nodes) {
+    Job.Builder next = job.toBuilder().failedNode(nodes.get(nodes.size() - 1));
+    giveBack(change, job, nodes, true, next);
     change.put(next);
   }
 
@@ -97,14 +97,15 @@ public final class Resizing {
     if (gone.isEmpty()) {
       return;
     }
+    Set<NodeName> leaving = new HashSet<>(gone);
     Allocation allocation = job.allocation().get(0);
     List<NodeAllocation> left =
-        allocation.nodes().stream().filter(share -> !gone.contains(share.node())).toList();
+        allocation.nodes().stream().filter(share -> !leaving.contains(share.node())).toList();
     next.resizeTime(change.now())
         .allocation(List.of(allocation.toBuilder().nodes(left).build()))
-        .prologNodes(job.prologNodes().stream().filter(name -> !gone.contains(name)).toList());
+        .prologNodes(job.prologNodes().stream().filter(name -> !leaving.contains(name)).toList());
     JobTres.priced(change.state(), next);
-    if (gone.contains(job.batchHost())) {
+    if (leaving.contains(job.batchHost())) {
       next.batchHost(left.get(0).node());
     }
     gone.forEach(node -> Steps.nodeLost(change, job, node, failed));

@@ -163,6 +163,9 @@ public final class NodeFailure {
   }
 
   private static void take(Change change, JobId id, Set<NodeName> names) {
+    if (shrinks(change, change.job(id), names)) {
+      return;
+    }
     for (NodeName name : names) {
       Job job = change.job(id);
       if (JobLifecycle.isCompleting(job)) {
@@ -178,6 +181,23 @@ public final class NodeFailure {
     }
   }
 
+  /** Resizes a --no-kill job once for all nodes; false if it cannot go on without them. */
+  private static boolean shrinks(Change change, Job job, Set<NodeName> names) {
+    boolean survives =
+        JobLifecycle.isRunning(job)
+            && !JobLifecycle.isConfiguring(job)
+            && names.size() < job.allocation().get(0).nodes().size()
+            && names.stream().allMatch(name -> Resizing.survives(job, name));
+    if (survives) {
+      for (NodeName name : names) {
+        StepSignals.nodeFailed(change, job, name);
+        ClientNotices.nodeFailed(change, job, name);
+      }
+      Resizing.lost(change, job, List.copyOf(names));
+    }
+    return survives;
+  }
+
   /** The same for a node that somebody wants to be without jobs: all of them end, or none. */
   static void endJobsOn(Change change, NodeName name) {
     change.holdingsOn(name).forEach(holding -> take(change, holding.jobId(), name));
@@ -191,7 +211,7 @@ public final class NodeFailure {
       Ending.fence(change, job, List.of(name));
       Ending.cleanedUp(change, job, name);
     } else if (Resizing.survives(job, name) && !JobLifecycle.isConfiguring(job)) {
-      Resizing.lost(change, job, name);
+      Resizing.lost(change, job, List.of(name));
     } else {
       boolean must = mustRequeue(change, job, name);
       failWhole(change, job, name, must ? HetGroups::hasScript : NodeFailure::mayRequeue);

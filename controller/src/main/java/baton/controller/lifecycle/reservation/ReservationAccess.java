@@ -22,6 +22,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Predicate;
 
 /**
@@ -54,16 +55,24 @@ public final class ReservationAccess {
         || !AccountingSettings.enforcesAssociations(state.config())) {
       return true;
     }
-    Collection<Association> known = state.accounting().associations().values();
     List<String> accounts = names(reservation.accounts());
     List<String> users = names(reservation.users());
+    Collection<Association> all = state.accounting().associations().values();
+    Set<String> named = Set.copyOf(users);
+    List<Association> known =
+        all.stream()
+            .filter(
+                one ->
+                    named.contains(String.valueOf(one.user()))
+                        || named.contains(one.userId().toString()))
+            .toList();
     if (!accounts.isEmpty() && Reservations.isForUsersInAccounts(reservation)) {
       return users.stream()
           .allMatch(
               user -> accounts.stream().allMatch(one -> known.stream().anyMatch(is(one, user))));
     }
     return users.stream().allMatch(user -> known.stream().anyMatch(is(null, user)))
-        && accounts.stream().allMatch(one -> known.stream().anyMatch(is(one, null)));
+        && accounts.stream().allMatch(one -> all.stream().anyMatch(is(one, null)));
   }
 
   /** Whether an association is of an account, and of a user by name or number; null for any. */
