@@ -91,7 +91,7 @@ public final class Docket implements Runnable {
   boolean judgeDue() throws InterruptedException {
     for (Iterator<Doubted> all = doubted.iterator(); all.hasNext(); ) {
       Doubted one = all.next();
-      if (savedAfter(one.exchange()).size() == one.exchange().lists().size()
+      if (savedAfter(one.exchange()).size() == one.exchange().sources().size()
           && judge(one.exchange(), one.states())) {
         all.remove();
       }
@@ -103,9 +103,9 @@ public final class Docket implements Runnable {
     return next != null;
   }
 
-  /** A state for each part of a list that has been saved since. */
+  /** A state for each source of an answer that has been saved since. */
   private List<ClusterState> savedAfter(Exchange exchange) {
-    return exchange.lists().stream()
+    return exchange.sources().stream()
         .flatMap(part -> history.savedAfter(exchange.at(), part).stream())
         .toList();
   }
@@ -165,7 +165,7 @@ public final class Docket implements Runnable {
       }
     }
     try {
-      return judge.judge(exchange, states, saved.size() == exchange.lists().size());
+      return judge.judge(exchange, states, saved.size() == exchange.sources().size());
     } catch (RuntimeException fault) {
       // what is wrong with one answer must not end the comparison of others
       dropped.incrementAndGet();

@@ -7,7 +7,6 @@ import baton.protocol.type.Release;
 import java.time.Instant;
 import java.util.EnumSet;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 
@@ -32,16 +31,6 @@ public record Exchange(
     Object answer,
     Instant asked,
     Instant at) {
-  private static final Map<MessageType, List<History.Part>> LISTS =
-      Map.of(
-          MessageType.RESPONSE_JOB_INFO, List.of(History.Part.JOBS),
-          MessageType.RESPONSE_JOB_STATE, List.of(History.Part.JOBS),
-          MessageType.RESPONSE_JOB_STEP_INFO, List.of(History.Part.JOBS),
-          MessageType.RESPONSE_LICENSE_INFO, List.of(History.Part.JOBS),
-          MessageType.RESPONSE_PRIORITY_FACTORS, List.of(History.Part.JOBS),
-          MessageType.RESPONSE_NODE_INFO, List.of(History.Part.NODES, History.Part.JOBS),
-          MessageType.RESPONSE_PARTITION_INFO, List.of(History.Part.PARTITIONS));
-
   private static final Set<MessageType> BY_ACCOUNTS =
       EnumSet.of(
           MessageType.REQUEST_CREATE_PARTITION,
@@ -63,9 +52,13 @@ public record Exchange(
     return type == MessageType.REQUEST_BUILD_INFO || type == MessageType.REQUEST_CONFIG;
   }
 
-  /** What a list is made from; empty for other answers. */
-  List<History.Part> lists() {
-    return LISTS.getOrDefault(answerType, List.of());
+  /** What must have been saved since, for a difference in the answer to count. */
+  List<History.Part> sources() {
+    return switch (answerType) {
+      case RESPONSE_NODE_INFO -> List.of(History.Part.NODES, History.Part.JOBS);
+      case RESPONSE_PARTITION_INFO -> List.of(History.Part.PARTITIONS);
+      default -> isConfiguration() ? List.of() : List.of(History.Part.JOBS);
+    };
   }
 
   /** When slurmctld took the newest job that the answer shows. */

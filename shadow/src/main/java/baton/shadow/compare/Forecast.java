@@ -10,6 +10,7 @@ import baton.controller.command.JobAllocationCompleted;
 import baton.controller.command.LaunchesSending;
 import baton.controller.command.TimePassed;
 import baton.controller.lifecycle.gres.GresInventory;
+import baton.controller.lifecycle.job.HetGroups;
 import baton.controller.lifecycle.job.JobArrays;
 import baton.controller.lifecycle.job.JobLifecycle;
 import baton.controller.model.ClusterConfig;
@@ -46,6 +47,7 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.BooleanSupplier;
@@ -197,7 +199,13 @@ public final class Forecast {
   private List<Planned> planned() {
     List<Planned> planned = new ArrayList<>();
     for (Job job : begin.jobs().values()) {
-      Instant theirs = job.expectedStart();
+      // components start together, when the last of them has its place
+      Instant theirs =
+          HetGroups.withOthers(begin, job).stream()
+              .map(Job::expectedStart)
+              .filter(Objects::nonNull)
+              .max(Instant::compareTo)
+              .orElse(null);
       Instant ours = starts.get(job.id());
       if (JobLifecycle.isPending(job) && theirs != null && ours != null) {
         planned.add(new Planned(job.id(), theirs.isBefore(from) ? from : theirs, ours));
@@ -334,14 +342,18 @@ public final class Forecast {
           && PASSES.contains(before.reason())
           && needsNodesOutOfService(job, inService, repaired)) {
         left.computeIfAbsent(JobReason.NODE_NOT_AVAILABLE, any -> new ArrayList<>()).add(job.id());
-      } else if (PASSES.contains(before.reason())
-          && !(busy && BEHIND_OTHERS.contains(job.reason()))) {
+      } else if (PASSES.contains(before.reason()) && !(busy && isBehindOthers(job))) {
         strange.put(job.id(), "would never start (" + job.reason() + ")");
       } else {
         // its saved reason does not tell whether slurmctld would ever start it
         left.computeIfAbsent(job.reason(), any -> new ArrayList<>()).add(job.id());
       }
     }
+  }
+
+  private boolean isBehindOthers(Job job) {
+    return BEHIND_OTHERS.contains(job.reason())
+        || (job.reason() == JobReason.LICENSES && !world.index().licenses().isEmpty());
   }
 
   /** slurmctld says Priority or Resources of such a job too, and would not start it either. */

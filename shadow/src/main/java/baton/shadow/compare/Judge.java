@@ -1,8 +1,10 @@
 package baton.shadow.compare;
 
 import baton.controller.model.ClusterState;
+import baton.controller.model.Reservation;
 import baton.protocol.auth.Caller;
 import baton.protocol.error.SlurmError;
+import baton.protocol.message.ReservationName;
 import baton.protocol.message.ReturnCode;
 import baton.protocol.message.ReturnCodeMessage;
 import baton.protocol.net.frame.OverheardMessage;
@@ -28,10 +30,14 @@ public final class Judge {
   /** time() tells the second as of the kernel's last tick, which is that long ago at most. */
   private static final Duration CLOCK_TICK = Duration.ofMillis(10);
 
-  /** The asker has the latest answer already, or has reached a backup that stands by. */
+  /**
+   * The asker has the latest answer already or has reached a backup, or slurmctld's disk has
+   * failed.
+   */
   private static final Set<Long> SAY_NOTHING =
       Set.of(
           SlurmError.SLURM_NO_CHANGE_IN_DATA.wireNumber(),
+          SlurmError.ESLURM_WRITING_TO_FILE.wireNumber(),
           SlurmError.ESLURM_IN_STANDBY_MODE.wireNumber(),
           SlurmError.ESLURM_IN_STANDBY_USE_BACKUP.wireNumber());
 
@@ -135,9 +141,21 @@ public final class Judge {
       ours.add(answer(states.get(0), exchange.at(earliest), asker, host));
     }
     for (ClusterState one : states) {
-      ours.add(answer(one, exchange, asker, host));
+      ours.add(answer(withoutCreated(one, exchange), exchange, asker, host));
     }
     return ours;
+  }
+
+  /** A later state has what the request needed, such as a new account, but also its result. */
+  private static ClusterState withoutCreated(ClusterState state, Exchange exchange) {
+    if (exchange.answer() instanceof ReservationName made) {
+      for (Reservation one : state.reservations().values()) {
+        if (one.name().value().equals(made.name())) {
+          return state.without(one.name());
+        }
+      }
+    }
+    return state;
   }
 
   private static AnswerComparison.Result compare(

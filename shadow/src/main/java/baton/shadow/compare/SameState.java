@@ -25,6 +25,8 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableMap;
+import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 
@@ -36,6 +38,9 @@ import java.util.TreeMap;
 public final class SameState {
   /** slurmctld looks at its queue again, saves, and may have been about to start it. */
   private static final int CYCLES = 3;
+
+  /** More than are read between two periodic saves. */
+  private static final int MOST_RECENT = 64;
 
   private static final String WAITS = "waits: ";
   private static final Duration PATIENCE = Duration.ofMinutes(1);
@@ -50,8 +55,10 @@ public final class SameState {
   private final Map<Task, Instant> startable = new HashMap<>();
   private final List<Difference> differences = new ArrayList<>();
   private final Owners owners = new Owners();
-  private ClusterState before;
-  private Instant last;
+
+  /** The last state with freshly saved jobs, and those since, by when they were read. */
+  private final NavigableMap<Instant, ClusterState> recent = new TreeMap<>();
+
   private Instant restarted = Instant.EPOCH;
 
   /** The record of an array waits on while its tasks start, so each task is timed by itself. */
@@ -73,21 +80,36 @@ public final class SameState {
     ClusterState real = Replay.withGres(saved);
     differences.clear();
     owners.learn(real.jobs().values());
-    if (before != null) {
+    if (jobsAreFresh && !recent.isEmpty()) {
       for (Job job : real.jobs().values()) {
         if (hasStarted(job) && budget.allowsAnother()) {
-          String reason = refusal(job, real, real);
-          if (reason != null && refusal(job, real, before) != null) {
-            differences.add(difference(job, "start." + reason, WAITS + reason, "started"));
-          } else if (reason == null && hadFreeChoice(job, real)) {
-            comparePlaces(job, real);
-          }
+          compareStart(job, real);
         }
       }
+      recent.clear();
     }
     lookAtThoseThatWait(real, now, jobsAreFresh, budget);
-    before = real;
-    last = now;
+    recent.put(now, real);
+    if (recent.size() > MOST_RECENT) {
+      recent.pollFirstEntry();
+    }
+  }
+
+  /** A start may be saved minutes late, so the nodes and limits of its own time count too. */
+  private void compareStart(Job job, ClusterState real) {
+    Instant start = job.startTime();
+    ClusterState before =
+        Objects.requireNonNullElse(recent.floorEntry(start), recent.firstEntry()).getValue();
+    String reason = refusal(job, real, real);
+    if (reason == null) {
+      if (hadFreeChoice(job, before, real)) {
+        comparePlaces(job, real);
+      }
+    } else if (refusal(job, real, before) != null
+        && recent.tailMap(start).values().stream()
+            .allMatch(one -> refusal(job, real, one) != null)) {
+      differences.add(difference(job, "start." + reason, WAITS + reason, "started"));
+    }
   }
 
   /** Jobs of the last state that Baton would not have started, or would have. */
@@ -96,11 +118,12 @@ public final class SameState {
   }
 
   private boolean hasStarted(Job job) {
+    ClusterState before = recent.firstEntry().getValue();
     return !job.allocation().isEmpty()
         && !JobLifecycle.isPending(job)
         && !HetGroups.isComponent(job)
         && job.startTime() != null
-        && !job.startTime().isBefore(last.truncatedTo(ChronoUnit.SECONDS))
+        && !job.startTime().isBefore(recent.firstKey().truncatedTo(ChronoUnit.SECONDS))
         && !before.jobs().get(job.id()).filter(old -> !JobLifecycle.isPending(old)).isPresent();
   }
 
@@ -143,7 +166,7 @@ public final class SameState {
    * Whether it is certain what was free when a job started. It is not when another job started or
    * ended about then, when nodes changed, or when slurmctld kept nodes for a job that waited.
    */
-  private boolean hadFreeChoice(Job job, ClusterState real) {
+  private boolean hadFreeChoice(Job job, ClusterState before, ClusterState real) {
     Instant quietFrom = job.startTime().minus(CLEANING);
     for (Job other : real.jobs().values()) {
       boolean isKnown =
@@ -162,11 +185,11 @@ public final class SameState {
     }
     return real.reservations().equals(before.reservations())
         && real.partitions().equals(before.partitions())
-        && real.nodes().values().stream().allMatch(this::isSteady);
+        && real.nodes().values().stream().allMatch(node -> isSteady(node, before));
   }
 
   /** Whether it could be had in the state before as it can now. */
-  private boolean isSteady(Node node) {
+  private static boolean isSteady(Node node, ClusterState before) {
     Node old = before.nodes().get(node.name()).orElse(null);
     return old != null
         && old.flags() == node.flags()

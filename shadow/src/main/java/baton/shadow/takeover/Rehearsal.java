@@ -194,7 +194,11 @@ public final class Rehearsal {
         "of the jobs that wait, "
             + outlook.started()
             + " would start"
-            + (outlook.whole() ? "" : " by " + outlook.until() + "; it was looked no further"));
+            + (outlook.whole()
+                ? ""
+                : " by "
+                    + outlook.until()
+                    + ". The others were not checked: the look ahead ran out of time"));
     outlook.strange().forEach((job, what) -> say("  job " + job + " " + what));
     outlook
         .left()

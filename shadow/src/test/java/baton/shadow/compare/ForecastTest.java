@@ -22,6 +22,7 @@ import baton.controller.model.NodeDefinition;
 import baton.controller.model.NodeName;
 import baton.controller.model.NodeRegistration;
 import baton.controller.model.NodeState;
+import baton.controller.model.Parameter;
 import baton.controller.model.Partition;
 import baton.controller.model.PartitionName;
 import baton.controller.model.Reservation;
@@ -31,11 +32,13 @@ import baton.controller.scheduler.Budget;
 import baton.controller.scheduler.Scheduler;
 import baton.protocol.type.Gid;
 import baton.protocol.type.JobId;
+import baton.protocol.type.NoVal;
 import baton.protocol.type.Uid;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
@@ -247,5 +250,20 @@ final class ForecastTest {
                 .build());
     submit(job().memoryMiB(900));
     assertEquals(Map.of(), Forecast.of(state, NOW, () -> true).strange());
+  }
+
+  @Test
+  void aJobWithoutATimeLimitMayKeepALicence() {
+    Parameter licences = Parameter.builder().name("Licenses").value("mat:1").build();
+    state =
+        state.toBuilder()
+            .config(state.config().toBuilder().parameters(List.of(licences)).build())
+            .build();
+    for (int i = 0; i < 4; i++) {
+      submit(job().minCpus(1).licenses("mat:1").timeLimitMinutes(NoVal.INFINITE));
+    }
+    Forecast.Outlook outlook = Forecast.of(state, NOW, () -> true);
+    assertEquals(Map.of(), outlook.strange());
+    assertEquals(Set.of(JobReason.LICENSES), outlook.left().keySet());
   }
 }

@@ -13,7 +13,9 @@ import baton.controller.model.NodeAllocation;
 import baton.controller.model.NodeName;
 import baton.controller.model.Partition;
 import baton.controller.model.PartitionName;
+import baton.controller.model.Reservation;
 import baton.controller.model.collection.SortedTable;
+import baton.controller.rpc.handler.Identities;
 import baton.protocol.auth.Caller;
 import baton.protocol.error.SlurmError;
 import baton.protocol.message.JobDescription;
@@ -28,6 +30,8 @@ import baton.protocol.message.NodeInfoRequest;
 import baton.protocol.message.NodeInfoResponse;
 import baton.protocol.message.PartitionInfoRequest;
 import baton.protocol.message.PartitionInfoResponse;
+import baton.protocol.message.ReservationName;
+import baton.protocol.message.ReservationRequest;
 import baton.protocol.message.ReturnCode;
 import baton.protocol.type.BitString;
 import baton.protocol.type.Gid;
@@ -36,12 +40,16 @@ import baton.protocol.type.Longs;
 import baton.protocol.type.Release;
 import baton.protocol.type.Uid;
 import baton.shadow.follow.Sightings;
+import java.nio.file.Path;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -346,5 +354,84 @@ class JudgeTest {
             at(10)),
         0);
     assertFalse(docket.judgeDue());
+  }
+
+  @Test
+  void aRequestAboutAJobWaitsForTheNextSave() throws Exception {
+    Sightings history = new Sightings(Set.of());
+    Docket docket = new Docket(judge, history);
+    history.add(state, at(0), Set.of(History.Part.JOBS));
+    history.seenUntil(at(100));
+    docket.offer(
+        new Exchange(
+            Exchange.Origin.CLIENT,
+            Release.V24_11,
+            MessageType.REQUEST_UPDATE_JOB,
+            JobDescription.builder().jobIdString("2").build(),
+            MessageType.RESPONSE_SLURM_RC,
+            ReturnCode.builder().build(),
+            at(10),
+            at(10)),
+        0);
+    docket.judgeDue();
+    assertEquals(0, clients.sum().answers());
+  }
+
+  /** It was deleted and made again between two saves, so every state has one of its name. */
+  @Test
+  void aNewReservationIsNotInItsOwnWay(@TempDir Path directory) throws Exception {
+    Reservation made =
+        Reservation.builder()
+            .name(baton.controller.model.ReservationName.of("r"))
+            .users("alice")
+            .nodes(List.of(N1))
+            .start(at(100))
+            .end(at(700))
+            .build();
+    ClusterState saved = new OneNode(directory, "").state().with(made);
+    ReservationRequest asked =
+        ReservationRequest.builder()
+            .name("r")
+            .users("alice")
+            .nodeList("n1")
+            .startTime(at(100).getEpochSecond())
+            .endTime(at(700).getEpochSecond())
+            .build();
+    Exchange accepted =
+        new Exchange(
+            Exchange.Origin.CLIENT,
+            Release.V24_11,
+            MessageType.REQUEST_CREATE_RESERVATION,
+            asked,
+            MessageType.RESPONSE_CREATE_RESERVATION,
+            ReservationName.builder().name("r").build(),
+            at(10),
+            at(10));
+    new Judge(new OwnAnswers(id -> Optional.empty(), null, new NoStrangers()), clients, clients)
+        .judge(accepted, List.of(saved));
+    assertEquals(1, clients.sum().answers());
+    assertEquals(List.of(), clients.sum().findings());
+  }
+
+  private static final class NoStrangers implements Identities {
+    @Override
+    public CompletionStage<Optional<Identity>> of(Uid uid, Gid gid) {
+      return CompletableFuture.completedStage(Optional.empty());
+    }
+
+    @Override
+    public CompletionStage<List<String>> strangers(List<String> users) {
+      return CompletableFuture.completedStage(List.of());
+    }
+
+    @Override
+    public CompletionStage<List<Long>> members(List<String> groups) {
+      return CompletableFuture.completedStage(List.of());
+    }
+
+    @Override
+    public CompletionStage<List<Long>> groupIds(List<String> groups) {
+      return CompletableFuture.completedStage(List.of());
+    }
   }
 }

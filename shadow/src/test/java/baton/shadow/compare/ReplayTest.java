@@ -217,10 +217,11 @@ class ReplayTest {
         job.toBuilder().request(job.request().toBuilder().minCpus(3).taskCount(3).build()).build());
     observe(1);
     assertEquals(List.of(), differences());
+    decided.look(cluster.state(), at(10), false, Budget.unlimited()); // the start is saved later
     cluster.runs(1, 2);
-    observe(3);
+    observe(30);
     assertEquals(List.of("Decision.start.PARTITION_CONFIG waits: PARTITION_CONFIG"), differences());
-    observe(4);
+    observe(31);
     assertEquals(List.of(), differences());
   }
 
