@@ -134,7 +134,7 @@ class AnyCommandTest {
     for (long seed = 0; seed < 10; seed++) {
       NodeRowCache cache = new NodeRowCache();
       int showFlags = (int) seed % 4;
-      new History(10L * release.ordinal() + seed, seed % 2 == 0 ? KINDS : SAID)
+      new History(release.protocolVersion() + seed, seed % 2 == 0 ? KINDS : SAID)
           .play(
               state -> {
                 Asker asker =
