@@ -196,7 +196,18 @@ public final class Forecast {
     }
   }
 
+  /**
+   * The time that slurmctld saves for a waiting array is that of the last task that it has planned.
+   * It plans only some, so from then on its plan says nothing.
+   */
   private List<Planned> planned() {
+    Instant horizon =
+        begin.pendingJobs().stream()
+            .filter(JobArrays::isUnsplit)
+            .map(Job::expectedStart)
+            .filter(Objects::nonNull)
+            .min(Instant::compareTo)
+            .orElse(Instant.MAX);
     List<Planned> planned = new ArrayList<>();
     for (Job job : begin.jobs().values()) {
       // components start together, when the last of them has its place
@@ -207,7 +218,10 @@ public final class Forecast {
               .max(Instant::compareTo)
               .orElse(null);
       Instant ours = starts.get(job.id());
-      if (JobLifecycle.isPending(job) && theirs != null && ours != null) {
+      if (JobLifecycle.isPending(job)
+          && theirs != null
+          && theirs.isBefore(horizon)
+          && ours != null) {
         planned.add(new Planned(job.id(), theirs.isBefore(from) ? from : theirs, ours));
       }
     }
@@ -342,13 +356,26 @@ public final class Forecast {
           && PASSES.contains(before.reason())
           && needsNodesOutOfService(job, inService, repaired)) {
         left.computeIfAbsent(JobReason.NODE_NOT_AVAILABLE, any -> new ArrayList<>()).add(job.id());
-      } else if (PASSES.contains(before.reason()) && !(busy && isBehindOthers(job))) {
+      } else if (PASSES.contains(before.reason())
+          && !(busy && isBehindOthers(job))
+          && !overfillsReservation(before, job)) {
         strange.put(job.id(), "would never start (" + job.reason() + ")");
       } else {
         // its saved reason does not tell whether slurmctld would ever start it
         left.computeIfAbsent(job.reason(), any -> new ArrayList<>()).add(job.id());
       }
     }
+  }
+
+  /** Other jobs used its reservation up, and slurmctld has planned no start for it either. */
+  private boolean overfillsReservation(Job before, Job after) {
+    return after.reason() == JobReason.RESERVATION_DELETED
+        && before.expectedStart() == null
+        && begin.jobs().values().stream()
+            .filter(
+                other ->
+                    Objects.equals(other.request().reservation(), before.request().reservation()))
+            .anyMatch(other -> JobLifecycle.isRunning(other) || starts.containsKey(other.id()));
   }
 
   private boolean isBehindOthers(Job job) {

@@ -1,16 +1,20 @@
 package baton.shadow.compare;
 
 import baton.controller.model.ClusterState;
+import baton.controller.model.PartitionName;
 import baton.controller.model.Reservation;
 import baton.protocol.auth.Caller;
 import baton.protocol.error.SlurmError;
+import baton.protocol.message.MessageType;
 import baton.protocol.message.ReservationName;
 import baton.protocol.message.ReturnCode;
 import baton.protocol.message.ReturnCodeMessage;
+import baton.protocol.message.UpdatePartitionRequest;
 import baton.protocol.net.frame.OverheardMessage;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
@@ -72,7 +76,8 @@ public final class Judge {
    */
   boolean judge(Exchange exchange, List<ClusterState> states, boolean isSaved)
       throws InterruptedException {
-    if (SAY_NOTHING.contains(code(exchange.answer()))) {
+    if (SAY_NOTHING.contains(code(exchange.answer()))
+        || isAboutWhatIsGone(exchange, states.get(states.size() - 1))) {
       return true;
     }
     Findings findings = exchange.origin() == Exchange.Origin.CLIENT ? clients : state;
@@ -146,8 +151,31 @@ public final class Judge {
     return ours;
   }
 
+  /**
+   * True if slurmctld has changed or deleted a reservation or partition that no longer exists. No
+   * saved state need show it as it was then: its jobs may have been cancelled a second before.
+   */
+  private static boolean isAboutWhatIsGone(Exchange exchange, ClusterState last) {
+    Collection<?> names =
+        switch (exchange.type()) {
+          case REQUEST_DELETE_RESERVATION, REQUEST_UPDATE_RESERVATION ->
+              last.reservations().values().stream().map(one -> one.name().value()).toList();
+          case REQUEST_DELETE_PARTITION, REQUEST_UPDATE_PARTITION ->
+              last.partitions().values().stream().map(one -> one.name().value()).toList();
+          default -> null;
+        };
+    return names != null
+        && code(exchange.answer()) == 0
+        && !names.contains(RecordFields.value(exchange.question(), "name"));
+  }
+
   /** A later state has what the request needed, such as a new account, but also its result. */
   private static ClusterState withoutCreated(ClusterState state, Exchange exchange) {
+    if (exchange.type() == MessageType.REQUEST_CREATE_PARTITION
+        && code(exchange.answer()) == 0
+        && exchange.question() instanceof UpdatePartitionRequest made) {
+      return state.without(PartitionName.of(made.name()));
+    }
     if (exchange.answer() instanceof ReservationName made) {
       for (Reservation one : state.reservations().values()) {
         if (one.name().value().equals(made.name())) {

@@ -61,6 +61,7 @@ final class Passing {
           SlurmError.ESLURM_NOT_TOP_PRIORITY,
           SlurmError.ESLURM_PORTS_BUSY,
           SlurmError.ESLURM_PROLOG_RUNNING,
+          SlurmError.ESLURM_RESERVATION_BUSY,
           SlurmError.ESLURM_TRANSITION_STATE_NO_UPDATE);
 
   private final Map<String, Kind> kinds = bounded();

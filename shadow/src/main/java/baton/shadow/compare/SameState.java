@@ -9,6 +9,7 @@ import baton.controller.lifecycle.node.NodeLifecycle;
 import baton.controller.model.ClusterState;
 import baton.controller.model.Job;
 import baton.controller.model.JobReason;
+import baton.controller.model.JobRequest;
 import baton.controller.model.Node;
 import baton.controller.model.collection.SortedTable;
 import baton.controller.scheduler.Budget;
@@ -82,7 +83,9 @@ public final class SameState {
     owners.learn(real.jobs().values());
     if (jobsAreFresh && !recent.isEmpty()) {
       for (Job job : real.jobs().values()) {
-        if (hasStarted(job) && budget.allowsAnother()) {
+        if (hasStarted(job)
+            && !isReconfiguredSince(job.startTime(), now)
+            && budget.allowsAnother()) {
           compareStart(job, real);
         }
       }
@@ -93,6 +96,11 @@ public final class SameState {
     if (recent.size() > MOST_RECENT) {
       recent.pollFirstEntry();
     }
+  }
+
+  /** A reconfiguration drops what scontrol had set, perhaps before any state had it. */
+  private boolean isReconfiguredSince(Instant start, Instant now) {
+    return !restarted.isBefore(start) && !restarted.isAfter(now);
   }
 
   /** A start may be saved minutes late, so the nodes and limits of its own time count too. */
@@ -121,7 +129,7 @@ public final class SameState {
     ClusterState before = recent.firstEntry().getValue();
     return !job.allocation().isEmpty()
         && !JobLifecycle.isPending(job)
-        && !HetGroups.isComponent(job)
+        && !HetGroups.isFollower(job)
         && job.startTime() != null
         && !job.startTime().isBefore(recent.firstKey().truncatedTo(ChronoUnit.SECONDS))
         && !before.jobs().get(job.id()).filter(old -> !JobLifecycle.isPending(old)).isPresent();
@@ -152,8 +160,24 @@ public final class SameState {
         jobs.put(other.id(), other);
       }
     }
-    jobs.put(job.id(), Replay.asBeforeItsStart(owners.named(job)));
+    for (Job component : HetGroups.of(real, job)) {
+      // it may have been extended since it started
+      Job asked =
+          cluster
+              .jobs()
+              .get(component.id())
+              .filter(JobLifecycle::isPending)
+              .map(then -> withTimeLimitOf(then, component))
+              .orElse(component);
+      jobs.put(asked.id(), Replay.asBeforeItsStart(owners.named(asked)));
+    }
     return with(cluster, jobs);
+  }
+
+  private static Job withTimeLimitOf(Job earlier, Job job) {
+    JobRequest request =
+        job.request().toBuilder().timeLimitMinutes(earlier.request().timeLimitMinutes()).build();
+    return job.toBuilder().request(request).timeLimitMinutes(earlier.timeLimitMinutes()).build();
   }
 
   private static boolean ranBefore(Job other, Job job) {
@@ -179,7 +203,19 @@ public final class SameState {
                   && other.completingNodes().isEmpty()
                   && other.endTime() != null
                   && other.endTime().isBefore(quietFrom));
-      if (!isKnown) {
+      // a requeue gives a job a new time of submission
+      if (!isKnown || (other.restartCount() > 0 && !other.submitTime().isBefore(quietFrom))) {
+        return false;
+      }
+    }
+    for (Job then : before.jobs().values()) {
+      boolean hasMoved =
+          real.jobs()
+              .get(then.id())
+              .filter(
+                  now -> JobLifecycle.isPending(now) || !now.allocation().equals(then.allocation()))
+              .isPresent();
+      if (JobLifecycle.isRunning(then) && hasMoved) {
         return false;
       }
     }

@@ -25,6 +25,8 @@ import java.time.Instant;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /**
  * What a fault of each kind looks like in the report. Here slurmctld goes by other rules than the
@@ -221,6 +223,63 @@ class FaultsTest {
     look(cluster.state(), 1);
     cluster.runs(1, 2);
     look(cluster.state(), 3);
+    assertEquals(List.of(), found());
+  }
+
+  @ParameterizedTest
+  @CsvSource({"red, 1", ", 0"})
+  void aHeterogeneousJobIsCheckedAsAWhole(String feature, int differences) throws IOException {
+    OneNode cluster = withALighterNode();
+    cluster.waits(1, 1, 0);
+    cluster.waits(2, 1, 0);
+    toAll(cluster);
+    cluster.jobs.replaceAll(
+        (id, job) ->
+            job.toBuilder()
+                .hetJobId(JobId.of(1))
+                .hetOffset(id.value() - 1)
+                .hetJobIds("1-2")
+                .request(
+                    job.request().toBuilder().features(id.value() == 2 ? feature : null).build())
+                .build());
+    look(cluster.state(), 1);
+    cluster.runs(1, 2);
+    cluster.runs(2, 2);
+    look(cluster.state(), 3);
+    assertEquals(differences, found().size(), found()::toString);
+  }
+
+  @Test
+  void aJobIsJudgedByTheTimeLimitThatItStartedWith() throws IOException {
+    OneNode cluster = new OneNode(directory, "");
+    Reservation later =
+        Reservation.builder()
+            .name(ReservationName.of("later"))
+            .id(1)
+            .start(at(7200))
+            .end(at(9000))
+            .nodes(List.of(OneNode.NODE))
+            .users("bob")
+            .build();
+    cluster.waits(1, 1, 0);
+    look(cluster.state().with(later), 1);
+    cluster.runs(1, 2);
+    cluster.jobs.replaceAll((id, job) -> job.toBuilder().timeLimitMinutes(300).build());
+    look(cluster.state().with(later), 60);
+    assertEquals(List.of(), found());
+  }
+
+  @Test
+  void placesAreNotComparedBesideAJobThatWasRequeuedSince() throws IOException {
+    OneNode cluster = withALighterNode();
+    cluster.waits(1, 1, 0);
+    cluster.waits(2, 1, 0);
+    cluster.runs(2, 0);
+    toAll(cluster);
+    look(cluster.state(), 1);
+    cluster.runs(1, 2);
+    cluster.waits(2, 1, 20);
+    look(cluster.state(), 21);
     assertEquals(List.of(), found());
   }
 }

@@ -266,4 +266,17 @@ final class ForecastTest {
     assertEquals(Map.of(), outlook.strange());
     assertEquals(Set.of(JobReason.LICENSES), outlook.left().keySet());
   }
+
+  @Test
+  void slurmctldsPlanIsComparedOnlyUpToAWaitingArray() {
+    List<JobId> ids = List.of(submit(job()), submit(job().arrayIndexes("1-30")), submit(job()));
+    for (JobId id : ids) {
+      state =
+          state.with(
+              state.jobs().require(id).toBuilder()
+                  .expectedStart(NOW.plusSeconds(600 * id.value()))
+                  .build());
+    }
+    assertEquals(ids.subList(0, 1), look().planned().stream().map(Forecast.Planned::job).toList());
+  }
 }

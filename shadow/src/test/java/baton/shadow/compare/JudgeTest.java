@@ -434,4 +434,20 @@ class JudgeTest {
       return CompletableFuture.completedStage(List.of());
     }
   }
+
+  @Test
+  void aReservationThatNoStateHasMayHaveBeenDeleted() throws Exception {
+    judge.judge(
+        new Exchange(
+            Exchange.Origin.CLIENT,
+            Release.V24_11,
+            MessageType.REQUEST_DELETE_RESERVATION,
+            ReservationName.builder().name("r").build(),
+            MessageType.RESPONSE_SLURM_RC,
+            ReturnCode.builder().build(),
+            at(10),
+            at(10)),
+        List.of(state));
+    assertEquals(0, clients.sum().unexplained());
+  }
 }
