@@ -184,6 +184,7 @@ public final class JobAnswers {
         .arrayJobId(job.arrayJobId() == null ? JobId.of(0) : job.arrayJobId())
         .arrayTaskId(job.arrayTaskId())
         .arrayTaskIds(JobArrays.isUnsplit(job) ? job.arrayPendingTasks() : null)
+        .hetJobId(HetGroups.leaderOf(job))
         .jobState(job.state().value() | job.stateFlags())
         .build();
   }

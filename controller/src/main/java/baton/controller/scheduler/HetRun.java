@@ -11,6 +11,7 @@ import baton.controller.model.Partition;
 import baton.protocol.type.NoVal;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -21,6 +22,9 @@ import java.util.function.Predicate;
  * components share a node. Lives within one planning.
  */
 final class HetRun {
+  /** Orders of the components that are tried for one moment. */
+  private static final int MOST_ATTEMPTS = 5;
+
   /** What one component gets. */
   record Place(Job job, Partition partition, Allocation allocation) {}
 
@@ -121,14 +125,34 @@ final class HetRun {
     return job.toBuilder().request(request.build()).build();
   }
 
-  /** A place for each component, or none at all. */
+  /**
+   * A place for each component in their order, or none at all. One that finds none chooses first in
+   * the next attempt: those before it may have taken the only nodes that it can use.
+   */
   List<Place> places(List<Job> components, Chooser chooser) {
+    List<Job> order = new ArrayList<>(components);
+    for (int attempt = 0; attempt < Math.min(components.size(), MOST_ATTEMPTS); attempt++) {
+      List<Place> places = placeInOrder(order, chooser);
+      if (places.size() == order.size()) {
+        places.sort(Comparator.comparingLong(place -> place.job().hetOffset()));
+        return places;
+      }
+      if (places.isEmpty()) {
+        break;
+      }
+      order.add(0, order.remove(places.size()));
+    }
+    return List.of();
+  }
+
+  /** Places up to the first component that finds none. */
+  private List<Place> placeInOrder(List<Job> components, Chooser chooser) {
     List<Place> places = new ArrayList<>();
     List<String> taken = new ArrayList<>();
     for (Job job : components) {
       Place place = place(job, taken, chooser);
       if (place == null) {
-        return List.of();
+        break;
       }
       for (NodeAllocation share : place.allocation().nodes()) {
         taken.add(share.node().value());

@@ -9,6 +9,7 @@ import baton.controller.command.ReservationChanges;
 import baton.controller.command.SubmitHetJob;
 import baton.controller.command.SubmitJob;
 import baton.controller.command.UpdateReservation;
+import baton.controller.fault.Failures;
 import baton.controller.model.Job;
 import baton.controller.model.JobRequest;
 import baton.controller.model.JobState;
@@ -16,7 +17,12 @@ import baton.controller.model.NodeName;
 import baton.controller.model.Partition;
 import baton.controller.model.PartitionName;
 import baton.controller.model.flag.ReservationFlag;
+import baton.controller.query.Asker;
+import baton.controller.query.JobAnswers;
+import baton.protocol.type.Gid;
 import baton.protocol.type.JobId;
+import baton.protocol.type.Release;
+import baton.protocol.type.Uid;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
@@ -78,6 +84,27 @@ class HetBackfillTest {
     assertEquals(List.of(JobState.PENDING), each(tooLong).map(Job::state).distinct().toList());
     assertEquals(List.of(JobState.RUNNING), each(fits).map(Job::state).distinct().toList());
     assertEquals(JobState.RUNNING, cluster.job(plain).state());
+  }
+
+  @Test
+  void theFirstComponentLeavesALaterOneItsOnlyNode() {
+    List<JobId> het =
+        submitted(wholeNodes("main", 1, 10), wholeNodes("main", 1, 10).excludedNodes("n[2-4]"));
+    cluster.schedule();
+    assertEquals(List.of(JobState.RUNNING), each(het).map(Job::state).distinct().toList());
+    assertEquals(NodeName.of("n2"), cluster.job(het.get(0)).batchHost());
+  }
+
+  @Test
+  void itsStatesNameTheLeader() {
+    List<JobId> het = submitted(wholeNodes("main", 1, 10), wholeNodes("side", 1, 10));
+    Asker root = new Asker(Uid.ROOT, Gid.of(0), true, Release.NEWEST, 0, cluster.now());
+    assertEquals(
+        het.get(0),
+        JobAnswers.states(cluster.state(), root, List.of(), new Failures())
+            .jobs()
+            .get(1)
+            .hetJobId());
   }
 
   @Test
