@@ -8,6 +8,7 @@ import baton.controller.command.Configure;
 import baton.controller.lifecycle.AccountingSettings;
 import baton.controller.model.ClusterConfig;
 import baton.controller.model.ClusterState;
+import baton.controller.model.Crontab;
 import baton.controller.model.Format;
 import baton.controller.model.Job;
 import baton.controller.model.Partition;
@@ -79,6 +80,9 @@ public record SavedCluster(ClusterState state, List<Fault> faults) {
     List<Fault> faults = new ArrayList<>(from.faults());
     faults.addAll(taken.faults());
     ClusterState state = complete(taken.end(header), before);
+    for (Crontab crontab : SavedCrontabs.of(from, from.pathsBesideScripts())) {
+      state = state.with(crontab);
+    }
     if (told.isPresent()) {
       state = state.toBuilder().usages(told.get().ranked(state.usages())).build();
     }

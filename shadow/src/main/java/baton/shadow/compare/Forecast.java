@@ -9,6 +9,7 @@ import baton.controller.command.EpilogCompleted;
 import baton.controller.command.JobAllocationCompleted;
 import baton.controller.command.LaunchesSending;
 import baton.controller.command.TimePassed;
+import baton.controller.lifecycle.AccountingSettings;
 import baton.controller.lifecycle.gres.GresInventory;
 import baton.controller.lifecycle.job.HetGroups;
 import baton.controller.lifecycle.job.JobArrays;
@@ -26,6 +27,7 @@ import baton.controller.model.NodeState;
 import baton.controller.model.Partition;
 import baton.controller.model.Reservation;
 import baton.controller.model.StateIndex;
+import baton.controller.model.collection.SortedTable;
 import baton.controller.model.flag.NodeFlag;
 import baton.controller.model.job.DependencyExpression;
 import baton.controller.scheduler.Budget;
@@ -319,14 +321,17 @@ public final class Forecast {
     }
   }
 
-  /** True if it waits for a failure, or for a job that does, however indirectly. */
+  /**
+   * True if it has a deadline or waits for a failure, or waits for such a job, however indirectly.
+   */
   private boolean waitsInVain(Job job) {
     Set<JobId> seen = new HashSet<>();
     Deque<Job> open = new ArrayDeque<>(List.of(job));
     while (!open.isEmpty()) {
       Job one = open.pop();
       String dependency = one.request().dependency();
-      if (dependency != null && dependency.contains("afternotok")) {
+      if (one.request().deadline() != null
+          || (dependency != null && dependency.contains("afternotok"))) {
         return true;
       }
       DependencyExpression.of(StateIndex.openDependency(one)).waitsFor().stream()
@@ -358,13 +363,27 @@ public final class Forecast {
         left.computeIfAbsent(JobReason.NODE_NOT_AVAILABLE, any -> new ArrayList<>()).add(job.id());
       } else if (PASSES.contains(before.reason())
           && !(busy && isBehindOthers(job))
-          && !overfillsReservation(before, job)) {
+          && !overfillsReservation(before, job)
+          && !isOverBudget(job)) {
         strange.put(job.id(), "would never start (" + job.reason() + ")");
       } else {
         // its saved reason does not tell whether slurmctld would ever start it
         left.computeIfAbsent(job.reason(), any -> new ArrayList<>()).add(job.id());
       }
     }
+  }
+
+  /** A limit lets it start alone, but not after the jobs before it have used theirs. */
+  private boolean isOverBudget(Job after) {
+    if (PASSES.contains(after.reason()) || !AccountingSettings.enforcesLimits(begin.config())) {
+      return false;
+    }
+    ClusterState alone =
+        world.toBuilder()
+            .usages(begin.usages())
+            .jobs(SortedTable.copyOf(Map.of(after.id(), after)))
+            .build();
+    return !Scheduler.starts(alone, now, Budget.unlimited()).isEmpty();
   }
 
   /** Other jobs used its reservation up, and slurmctld has planned no start for it either. */

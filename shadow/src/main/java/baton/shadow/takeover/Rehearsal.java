@@ -218,7 +218,7 @@ public final class Rehearsal {
   /** slurmctld saves what its backfill scheduler has worked out in the same way. */
   private void compareWithPlan(List<Forecast.Planned> planned, Instant from) {
     if (planned.isEmpty()) {
-      say("slurmctld has saved no planned start for them, so no start times were compared");
+      say("slurmctld has saved no planned start that can be compared");
       return;
     }
     List<Forecast.Planned> shifted =

@@ -5,11 +5,13 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import baton.controller.apply.StateMachine;
 import baton.controller.apply.change.Reply;
+import baton.controller.command.AccountingChanged;
 import baton.controller.command.Caller;
 import baton.controller.command.Command;
 import baton.controller.command.Configure;
 import baton.controller.command.NodeRegistered;
 import baton.controller.command.SubmitJob;
+import baton.controller.model.Association;
 import baton.controller.model.BlobId;
 import baton.controller.model.ClusterConfig;
 import baton.controller.model.ClusterState;
@@ -27,6 +29,9 @@ import baton.controller.model.Partition;
 import baton.controller.model.PartitionName;
 import baton.controller.model.Reservation;
 import baton.controller.model.ReservationName;
+import baton.controller.model.TresKind;
+import baton.controller.model.accounting.AssociationId;
+import baton.controller.model.accounting.TresAmounts;
 import baton.controller.model.flag.NodeFlag;
 import baton.controller.scheduler.Budget;
 import baton.controller.scheduler.Scheduler;
@@ -278,5 +283,45 @@ final class ForecastTest {
                   .build());
     }
     assertEquals(ids.subList(0, 1), look().planned().stream().map(Forecast.Planned::job).toList());
+  }
+
+  @Test
+  void aQueueMayHoldMoreThanItsAccountCanPayFor() {
+    Parameter slurmdbd =
+        Parameter.builder()
+            .name("AccountingStorageType")
+            .value("accounting_storage/slurmdbd")
+            .build();
+    int safeLimits = 0x13;
+    state =
+        state.toBuilder()
+            .config(
+                state.config().toBuilder()
+                    .parameters(List.of(slurmdbd))
+                    .priorityType("priority/multifactor")
+                    .accountingStorageEnforce(safeLimits)
+                    .build())
+            .build();
+    Association root = Association.builder().id(AssociationId.of(1)).account("root").build();
+    Association hers =
+        root.toBuilder()
+            .id(AssociationId.of(2))
+            .parentId(root.id())
+            .user("alice")
+            .userId(Uid.of(2001))
+            .isDefault(true)
+            .groupTresMinutes(TresAmounts.of("1=150"))
+            .build();
+    carryOut(
+        AccountingChanged.builder()
+            .time(NOW)
+            .tres(List.of(TresKind.builder().id(1).type("cpu").build()))
+            .associations(List.of(root, hers))
+            .build());
+    submit(job());
+    JobId second = submit(job());
+    Forecast.Outlook outlook = look();
+    assertEquals(Map.of(), outlook.strange());
+    assertEquals(List.of(List.of(second)), List.copyOf(outlook.left().values()));
   }
 }

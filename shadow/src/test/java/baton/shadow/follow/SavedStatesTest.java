@@ -140,6 +140,7 @@ class SavedStatesTest {
     assertFalse(state.accounting().associations().isEmpty());
     assertFalse(state.reservations().isEmpty());
     assertFalse(state.triggers().isEmpty());
+    assertEquals(1, state.crontabs().size());
     Files.delete(directory.resolve("assoc_mgr_state"));
     assertFalse(look(), "no account is known, and no job would start");
   }
