@@ -1,6 +1,7 @@
 package baton.controller.leader;
 
 import baton.controller.apply.change.Delta;
+import baton.controller.apply.reservation.ReservationTimes;
 import baton.controller.clock.Agent;
 import baton.controller.clock.Doorbell;
 import baton.controller.clock.TimeSource;
@@ -179,7 +180,11 @@ public final class SchedulerAgent implements Agent, StateFollower<ClusterState, 
       }
       changed = false;
       arrived.clear();
-      round = new Round(limitChanges.count(), faults.without(log.state()), now);
+      round =
+          new Round(
+              limitChanges.count(),
+              ReservationTimes.untilRepeated(faults.without(log.state()), now),
+              now);
       hasFailed = faults.areLeftOut();
       failedNanos = time.monotonicNanos();
     }

@@ -14,8 +14,10 @@ import baton.controller.command.ChangeOwnership;
 import baton.controller.command.Configure;
 import baton.controller.command.JobChanges;
 import baton.controller.command.JobStart;
+import baton.controller.command.ReservationChanges;
 import baton.controller.command.SubmitJob;
 import baton.controller.command.UpdateJob;
+import baton.controller.command.UpdateReservation;
 import baton.controller.dispatch.HandTime;
 import baton.controller.dispatch.LocalLog;
 import baton.controller.dispatch.OneNode;
@@ -35,6 +37,8 @@ import baton.controller.model.RemoteLicense;
 import baton.controller.model.Reservation;
 import baton.controller.model.ReservationName;
 import baton.controller.model.accounting.AssociationId;
+import baton.controller.model.flag.ReservationFlag;
+import baton.controller.rpc.job.StartNow;
 import baton.controller.scheduler.Budget;
 import baton.controller.scheduler.Plan;
 import baton.controller.scheduler.Scheduler;
@@ -337,5 +341,37 @@ final class SchedulerAgentTest {
     Plan plan = Scheduler.plan(state, time.now(), Budget.unlimited());
     assertEquals(List.of(other), plan.starts().stream().map(JobStart::jobId).toList());
     assertEquals(List.of(odd), plan.failures().stream().map(Failure::subject).toList());
+  }
+
+  @Test
+  void noJobRunsIntoAReservationThatIsAboutToRepeat() {
+    ReservationChanges daily =
+        ReservationChanges.builder()
+            .name("daily")
+            .users("bob")
+            .nodes("n1")
+            .start(time.now())
+            .durationMinutes(1)
+            .flags(ReservationFlag.DAILY)
+            .build();
+    log.apply(
+        UpdateReservation.builder()
+            .time(time.now())
+            .caller(ROOT)
+            .create(true)
+            .changes(daily)
+            .build());
+    time.pass(Duration.ofMinutes(1));
+    JobId unlimited = submit(NoVal.NO_VAL);
+    work();
+    assertEquals(JobState.PENDING, job(unlimited).state());
+
+    SubmitJob salloc =
+        SubmitJob.builder()
+            .time(time.now())
+            .caller(ROOT)
+            .request(job(unlimited).request().toBuilder().batch(false).build())
+            .build();
+    assertEquals(List.of(), StartNow.with(log.state().without(unlimited), salloc).starts());
   }
 }

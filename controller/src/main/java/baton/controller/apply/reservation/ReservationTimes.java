@@ -177,6 +177,20 @@ public final class ReservationTimes {
     return Reservations.has(reservation, ReservationFlag.REPEATING) && isOver(reservation, now);
   }
 
+  /**
+   * The cluster to start jobs in. A repeating reservation that has ended gets its next time a
+   * moment later; until then it is about to begin, so that no job runs into that time.
+   */
+  public static ClusterState untilRepeated(ClusterState state, Instant now) {
+    ClusterState next = state;
+    for (Reservation one : state.reservations().values()) {
+      if (isRepeatDue(one, now)) {
+        next = next.with(one.toBuilder().start(now.plusSeconds(1)).end(now.plusSeconds(2)).build());
+      }
+    }
+    return next;
+  }
+
   private static boolean isOver(Reservation reservation, Instant now) {
     boolean floats = Reservations.has(reservation, ReservationFlag.FLOATING);
     return !floats && (reservation.skipped() || !reservation.end().isAfter(now));

@@ -3,6 +3,7 @@ package baton.controller.rpc.job;
 import baton.controller.apply.StateMachine;
 import baton.controller.apply.change.Outcome;
 import baton.controller.apply.change.Reply;
+import baton.controller.apply.reservation.ReservationTimes;
 import baton.controller.command.SubmitJob;
 import baton.controller.model.ClusterState;
 import baton.controller.model.Job;
@@ -36,7 +37,9 @@ public final class StartNow {
       return plain;
     }
     Job job = outcome.next().jobs().require(accepted.jobId());
-    ImmediateStart.Answer answer = ImmediateStart.of(outcome.next(), job, plain.time());
+    ImmediateStart.Answer answer =
+        ImmediateStart.of(
+            ReservationTimes.untilRepeated(outcome.next(), plain.time()), job, plain.time());
     if (answer.start() != null) {
       return plain.toBuilder().starts(List.of(answer.start())).build();
     }
