@@ -47,6 +47,7 @@ final class ReportLayout {
     layout.say("cluster " + report.cluster() + ", Slurm " + report.release());
     layout.say("from " + second(report.since()) + " to " + second(report.at()));
     layout.say("unexplained differences: " + report.unexplained());
+    layout.say("never compared: requests for job steps, sbcast, sattach and scrun");
     layout.settings(report.ignoredSettings());
     if (!report.problems().isEmpty()) {
       layout.blocks.add(new Heading("Problems with what slurmctld saved"));

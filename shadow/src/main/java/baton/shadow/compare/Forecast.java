@@ -2,6 +2,7 @@ package baton.shadow.compare;
 
 import baton.controller.apply.StateMachine;
 import baton.controller.apply.change.Outcome;
+import baton.controller.apply.reservation.ReservationTimes;
 import baton.controller.command.BatchScriptCompleted;
 import baton.controller.command.Caller;
 import baton.controller.command.Command;
@@ -14,6 +15,7 @@ import baton.controller.lifecycle.gres.GresInventory;
 import baton.controller.lifecycle.job.HetGroups;
 import baton.controller.lifecycle.job.JobArrays;
 import baton.controller.lifecycle.job.JobLifecycle;
+import baton.controller.lifecycle.reservation.Reservations;
 import baton.controller.model.ClusterConfig;
 import baton.controller.model.ClusterState;
 import baton.controller.model.Effect;
@@ -29,6 +31,7 @@ import baton.controller.model.Reservation;
 import baton.controller.model.StateIndex;
 import baton.controller.model.collection.SortedTable;
 import baton.controller.model.flag.NodeFlag;
+import baton.controller.model.flag.ReservationFlag;
 import baton.controller.model.job.DependencyExpression;
 import baton.controller.scheduler.Budget;
 import baton.controller.scheduler.Plan;
@@ -40,6 +43,7 @@ import baton.protocol.type.JobId;
 import baton.protocol.type.Uid;
 import java.time.Duration;
 import java.time.Instant;
+import java.time.ZoneId;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
@@ -81,6 +85,9 @@ public final class Forecast {
       EnumSet.of(
           JobReason.NONE, JobReason.PRIORITY, JobReason.RESOURCES, JobReason.ARRAY_TASK_LIMIT);
 
+  /** After so long without a start or an end, further repeats of reservations change nothing. */
+  private static final Duration LONGEST_REPEAT = Duration.ofDays(8);
+
   /** A reservation or a deadline may end a job before its limit. */
   private static final Set<JobState> IN_TIME = EnumSet.of(JobState.TIMEOUT, JobState.DEADLINE);
 
@@ -103,6 +110,9 @@ public final class Forecast {
   private final Map<JobId, Instant> starts = new HashMap<>();
   private ClusterState world;
   private Instant now;
+
+  /** When a job last started or ended. */
+  private Instant lastProgress;
 
   /**
    * What was seen.
@@ -145,6 +155,7 @@ public final class Forecast {
     this.begin = taken;
     this.from = from;
     this.now = from;
+    this.lastProgress = from;
     this.world = heard(taken);
   }
 
@@ -164,6 +175,7 @@ public final class Forecast {
       now = next;
       endJobs();
       apply(TimePassed.builder().time(now).build());
+      repeatReservations();
       plan();
       noteStarts();
       noteEnds();
@@ -180,6 +192,24 @@ public final class Forecast {
     return new Outlook((int) started, now, next == null, Map.copyOf(strange), left, planned());
   }
 
+  private void repeatReservations() {
+    for (Reservation first : world.reservations().values()) {
+      Reservation one = first;
+      while (ReservationTimes.isRepeatDue(one, now)) {
+        Reservations.Span next = Reservations.next(one, one.end(), ZoneId.systemDefault());
+        one =
+            one.toBuilder()
+                .start(next.start())
+                .end(next.end())
+                .begun(false)
+                .skipped(false)
+                .idleSince(null)
+                .build();
+        world = world.with(one);
+      }
+    }
+  }
+
   private void plan() {
     Plan part = Scheduler.plan(world, now, Budget.unlimited());
     apply(part.toCommand(now));
@@ -194,6 +224,7 @@ public final class Forecast {
     for (Job job : world.jobs().values()) {
       if (JobLifecycle.isRunning(job) && now.equals(job.startTime())) {
         starts.putIfAbsent(JobArrays.isPart(job) ? job.arrayJobId() : job.id(), now);
+        lastProgress = now;
       }
     }
   }
@@ -312,6 +343,7 @@ public final class Forecast {
       Job before = begin.jobs().get(job.id()).orElse(null);
       boolean lived = before != null && !JobLifecycle.isFinished(before);
       boolean isOver = JobLifecycle.isFinished(job) && ended.add(job.id());
+      lastProgress = isOver ? now : lastProgress;
       // here every job ends well, so one that waits for a failure waits in vain
       boolean awaitedFailure =
           job.reason() == JobReason.DEPENDENCY_NEVER_SATISFIED && lived && waitsInVain(before);
@@ -364,13 +396,31 @@ public final class Forecast {
       } else if (PASSES.contains(before.reason())
           && !(busy && isBehindOthers(job))
           && !overfillsReservation(before, job)
-          && !isOverBudget(job)) {
+          && !isOverBudget(job)
+          && !fitsNoGap(job)) {
         strange.put(job.id(), "would never start (" + job.reason() + ")");
       } else {
         // its saved reason does not tell whether slurmctld would ever start it
         left.computeIfAbsent(job.reason(), any -> new ArrayList<>()).add(job.id());
       }
     }
+  }
+
+  /** It would start but for reservations that always lie ahead. */
+  private boolean fitsNoGap(Job job) {
+    List<Reservation> endless =
+        world.reservations().values().stream()
+            .filter(
+                one -> Reservations.has(one, ReservationFlag.REPEATING | ReservationFlag.FLOATING))
+            .toList();
+    if (endless.isEmpty()) {
+      return false;
+    }
+    ClusterState alone = world.toBuilder().jobs(SortedTable.copyOf(Map.of(job.id(), job))).build();
+    for (Reservation one : endless) {
+      alone = alone.without(one.name());
+    }
+    return !Scheduler.starts(alone, now, Budget.unlimited()).isEmpty();
   }
 
   /** A limit lets it start alone, but not after the jobs before it have used theirs. */
@@ -426,8 +476,12 @@ public final class Forecast {
       }
     }
     for (Reservation one : world.reservations().values()) {
-      times.add(one.start());
-      times.add(one.end());
+      boolean isIdle =
+          world.pendingJobs().isEmpty() || now.isAfter(lastProgress.plus(LONGEST_REPEAT));
+      if (!isIdle || !Reservations.has(one, ReservationFlag.REPEATING)) {
+        times.add(one.start());
+        times.add(one.end());
+      }
     }
     return times.stream()
         .filter(time -> time != null && time.isAfter(now) && time.isBefore(from.plus(HORIZON)))

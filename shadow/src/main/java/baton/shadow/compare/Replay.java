@@ -358,6 +358,7 @@ public final class Replay {
     return job.toBuilder()
         .state(JobState.PENDING)
         .stateFlags(0)
+        .priority(Math.max(1, job.priority())) // it was held or suspended after its start
         .reason(JobReason.NONE)
         .stateDescription(null)
         .allocation(List.of())

@@ -282,4 +282,15 @@ class FaultsTest {
     look(cluster.state(), 21);
     assertEquals(List.of(), found());
   }
+
+  @Test
+  void aJobMayBeHeldBeforeItsStartIsSaved() throws IOException {
+    OneNode cluster = new OneNode(directory, "");
+    cluster.waits(1, 1, 0);
+    look(cluster.state(), 1);
+    cluster.runs(1, 2);
+    cluster.jobs.replaceAll((id, job) -> job.toBuilder().priority(0).build());
+    look(cluster.state(), 12);
+    assertEquals(List.of(), found());
+  }
 }

@@ -33,6 +33,7 @@ import baton.controller.model.TresKind;
 import baton.controller.model.accounting.AssociationId;
 import baton.controller.model.accounting.TresAmounts;
 import baton.controller.model.flag.NodeFlag;
+import baton.controller.model.flag.ReservationFlag;
 import baton.controller.scheduler.Budget;
 import baton.controller.scheduler.Scheduler;
 import baton.protocol.type.Gid;
@@ -323,5 +324,23 @@ final class ForecastTest {
     Forecast.Outlook outlook = look();
     assertEquals(Map.of(), outlook.strange());
     assertEquals(List.of(List.of(second)), List.copyOf(outlook.left().values()));
+  }
+
+  @Test
+  void aDailyReservationComesAgain() {
+    JobId tooLong = submit(job().timeLimitMinutes(3000));
+    reserve("alice");
+    state =
+        state.with(
+            state.reservations().values().iterator().next().toBuilder()
+                .flags(ReservationFlag.DAILY)
+                .build());
+    for (int i = 0; i < 10; i++) {
+      submit(job().reservation("course"));
+    }
+    Forecast.Outlook outlook = look();
+    assertEquals(Map.of(), outlook.strange());
+    assertEquals(10, outlook.started());
+    assertEquals(List.of(List.of(tooLong)), List.copyOf(outlook.left().values()));
   }
 }
