@@ -406,12 +406,14 @@ public final class Forecast {
     }
   }
 
-  /** It would start but for reservations that always lie ahead. */
+  /** It would start but for reservations that always lie ahead, or never end. */
   private boolean fitsNoGap(Job job) {
     List<Reservation> endless =
         world.reservations().values().stream()
             .filter(
-                one -> Reservations.has(one, ReservationFlag.REPEATING | ReservationFlag.FLOATING))
+                one ->
+                    Reservations.has(one, ReservationFlag.REPEATING | ReservationFlag.FLOATING)
+                        || !one.end().isBefore(from.plus(HORIZON)))
             .toList();
     if (endless.isEmpty()) {
       return false;

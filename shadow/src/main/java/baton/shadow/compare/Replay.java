@@ -20,6 +20,7 @@ import baton.controller.model.flag.JobFlag;
 import baton.controller.scheduler.Budget;
 import baton.controller.scheduler.Scheduler;
 import baton.protocol.type.JobId;
+import baton.shadow.compare.estimate.ChangedRun;
 import baton.shadow.compare.estimate.Cycle;
 import baton.shadow.compare.estimate.Lengths;
 import baton.shadow.compare.estimate.Turnover;
@@ -261,7 +262,10 @@ public final class Replay {
       // a requeue ends the run on both sides
       Job own = track.isRequeued(job) ? null : world.jobs().get(id).orElse(null);
       if (own != null && holds(own)) {
-        jobs.put(id, own);
+        Job next = ChangedRun.of(own, job);
+        boolean isSame = next.equals(own);
+        isChanged |= !isSame;
+        jobs.put(id, isSame ? own : next);
         endLater(id, last);
       } else if (!track.isDone(job) && !isCancelled(job)) {
         Job next = waiting(job);

@@ -343,4 +343,16 @@ final class ForecastTest {
     assertEquals(10, outlook.started());
     assertEquals(List.of(List.of(tooLong)), List.copyOf(outlook.left().values()));
   }
+
+  @Test
+  void aMaintenanceMayHaveNoEnd() {
+    JobId id = submit(job());
+    reserve("root");
+    state =
+        state.with(
+            state.reservations().values().iterator().next().toBuilder()
+                .end(NOW.plus(Duration.ofDays(367)))
+                .build());
+    assertEquals(List.of(List.of(id)), List.copyOf(look().left().values()));
+  }
 }

@@ -523,4 +523,32 @@ class ReplayTest {
     observe(10);
     assertEquals(0, replay.decisions().all().wouldHaveCpuSeconds());
   }
+
+  @Test
+  void aSuspendedJobLeavesItsCpusToOthers() {
+    cluster.waits(1, 2, 0);
+    cluster.runs(1, 0);
+    observe(1);
+    cluster.jobs.replaceAll((id, job) -> job.toBuilder().state(JobState.SUSPENDED).build());
+    cluster.waits(2, 1, 5);
+    cluster.runs(2, 5);
+    observe(10);
+    observe(20);
+    assertEquals(1, replay.decisions().all().started());
+  }
+
+  @Test
+  void anExtendedJobLeavesALongerGapForBackfill() {
+    cluster.waits(1, 1, 0);
+    cluster.runs(1, 0);
+    cluster.waits(2, 2, 0);
+    observe(1);
+    cluster.jobs.computeIfPresent(
+        JobId.of(1), (id, job) -> job.toBuilder().timeLimitMinutes(600).build());
+    cluster.waits(3, 1, 300);
+    cluster.runs(3, 300);
+    observe(310);
+    observe(320);
+    assertEquals(1, replay.decisions().all().started());
+  }
 }
