@@ -344,10 +344,15 @@ public final class Forecast {
       boolean lived = before != null && !JobLifecycle.isFinished(before);
       boolean isOver = JobLifecycle.isFinished(job) && ended.add(job.id());
       lastProgress = isOver ? now : lastProgress;
+      boolean endedWithLeader = HetGroups.isFollower(job) && job.state() == JobState.COMPLETE;
       // here every job ends well, so one that waits for a failure waits in vain
       boolean awaitedFailure =
           job.reason() == JobReason.DEPENDENCY_NEVER_SATISFIED && lived && waitsInVain(before);
-      if (lived && isOver && !IN_TIME.contains(job.state()) && !awaitedFailure) {
+      if (lived
+          && isOver
+          && !IN_TIME.contains(job.state())
+          && !awaitedFailure
+          && !endedWithLeader) {
         strange.put(job.id(), "would end as " + job.state() + " (" + job.reason() + ")");
       }
     }

@@ -120,6 +120,9 @@ public final class Replay {
    */
   public void play(ClusterState saved, Instant when, Supplier<Budget> budgets) {
     Instant now = Instant.ofEpochSecond(when.getEpochSecond());
+    if (world != null && reservesBusyNodes(saved, now)) {
+      beginAnew();
+    }
     learn(saved.jobs().values());
     ClusterState real = priorities.follow(withGres(saved), now);
     SortedMap<JobId, Job> jobs = tasks.apart(real.jobs().values());
@@ -147,6 +150,22 @@ public final class Replay {
     if (present.size() - jobs.size() > MOST_LATE) {
       beginAnew();
     }
+  }
+
+  /** slurmctld has reserved nodes that are free there. Baton would have chosen others. */
+  private boolean reservesBusyNodes(ClusterState saved, Instant now) {
+    for (Reservation one : saved.reservations().values()) {
+      boolean isKnown =
+          lastSaved
+              .reservations()
+              .get(one.name())
+              .filter(old -> old.nodes().equals(one.nodes()))
+              .isPresent();
+      if (!isKnown && ChangedRun.isInTheWay(world, one, now)) {
+        return true;
+      }
+    }
+    return false;
   }
 
   /** What was counted stays, and the next state is the first again. */

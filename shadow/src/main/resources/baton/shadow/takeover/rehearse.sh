@@ -58,7 +58,7 @@ until timeout 5 squeue -h -n none >/dev/null 2>&1; do
 done
 before=$(queue PD,R,S) || failed "slurmctld does not answer"
 ran=$(running)
-echo "it has $(grep -c . <<<"$before" || true) jobs that wait or run"
+echo "it has $(grep -c . <<<"$before" || true) jobs that wait or run, counting each task of an array"
 
 : >"$WORK/baton.log"
 "$WORK/baton" controller --standby --slurm-conf "$SLURM_CONF" --data "$WORK/data" --id rehearsal \

@@ -10,6 +10,7 @@ import baton.controller.command.Caller;
 import baton.controller.command.Command;
 import baton.controller.command.Configure;
 import baton.controller.command.NodeRegistered;
+import baton.controller.command.SubmitHetJob;
 import baton.controller.command.SubmitJob;
 import baton.controller.model.Association;
 import baton.controller.model.BlobId;
@@ -354,5 +355,40 @@ final class ForecastTest {
                 .end(NOW.plus(Duration.ofDays(367)))
                 .build());
     assertEquals(List.of(List.of(id)), List.copyOf(look().left().values()));
+  }
+
+  @Test
+  void componentsEndWithTheScriptOfTheirLeader() {
+    NodeDefinition first = state.config().nodes().get(0);
+    NodeDefinition second = first.toBuilder().name(NodeName.of("n2")).build();
+    Partition both =
+        state.config().partitions().get(0).toBuilder()
+            .nodes("n[1-2]")
+            .members(List.of(NODE, second.name()))
+            .build();
+    carryOut(
+        Configure.builder()
+            .time(NOW)
+            .config(
+                state.config().toBuilder()
+                    .nodes(List.of(first, second))
+                    .partitions(List.of(both))
+                    .build())
+            .build());
+    SubmitJob.Builder part =
+        SubmitJob.builder()
+            .time(NOW)
+            .caller(Caller.builder().uid(Uid.of(2001)).gid(Gid.of(2001)).build());
+    carryOut(
+        SubmitHetJob.builder()
+            .time(NOW)
+            .components(
+                List.of(
+                    part.request(job().timeLimitMinutes(5).build()).build(),
+                    part.request(job().build()).build()))
+            .build());
+    Forecast.Outlook outlook = look();
+    assertEquals(2, outlook.started());
+    assertEquals(Map.of(), outlook.strange());
   }
 }

@@ -8,6 +8,8 @@ import baton.controller.model.Association;
 import baton.controller.model.ClusterState;
 import baton.controller.model.Job;
 import baton.controller.model.JobState;
+import baton.controller.model.Reservation;
+import baton.controller.model.ReservationName;
 import baton.controller.model.accounting.AssociationId;
 import baton.controller.model.flag.JobFlag;
 import baton.controller.scheduler.Budget;
@@ -538,17 +540,41 @@ class ReplayTest {
   }
 
   @Test
-  void anExtendedJobLeavesALongerGapForBackfill() {
+  void anExtendedOrResumedJobLeavesALongerGapForBackfill() {
     cluster.waits(1, 1, 0);
     cluster.runs(1, 0);
     cluster.waits(2, 2, 0);
     observe(1);
     cluster.jobs.computeIfPresent(
-        JobId.of(1), (id, job) -> job.toBuilder().timeLimitMinutes(600).build());
+        JobId.of(1), (id, job) -> job.toBuilder().endTime(at(36_000)).build());
     cluster.waits(3, 1, 300);
     cluster.runs(3, 300);
     observe(310);
     observe(320);
+    assertEquals(1, replay.decisions().all().started());
+  }
+
+  @Test
+  void aNewReservationIsNotBlockedByAJobThatRunsOnlyInTheReplay() {
+    cluster.waits(1, 2, 0);
+    observe(1);
+    Reservation made =
+        Reservation.builder()
+            .name(ReservationName.of("r"))
+            .id(1)
+            .start(at(5))
+            .end(at(5000))
+            .nodes(List.of(OneNode.NODE))
+            .users("alice")
+            .build();
+    replay.play(cluster.state().with(made), at(10), Budget::unlimited);
+    cluster.waits(2, 2, 15);
+    cluster.jobs.computeIfPresent(
+        JobId.of(2),
+        (id, job) ->
+            job.toBuilder().request(job.request().toBuilder().reservation("r").build()).build());
+    cluster.runs(2, 15);
+    replay.play(cluster.state().with(made), at(20), Budget::unlimited);
     assertEquals(1, replay.decisions().all().started());
   }
 }

@@ -1,18 +1,18 @@
 package baton.shadow.compare.estimate;
 
 import baton.controller.lifecycle.job.JobLifecycle;
+import baton.controller.lifecycle.reservation.Reservations;
 import baton.controller.model.Allocation;
+import baton.controller.model.ClusterState;
 import baton.controller.model.Job;
 import baton.controller.model.JobState;
-import baton.protocol.type.NoVal;
+import baton.controller.model.Reservation;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 
 /** Does to a job that runs in the replay what people have done to the real one since its start. */
 public final class ChangedRun {
-  /** How long Slurm takes a job without a time limit to run. */
-  private static final Duration UNLIMITED = Duration.ofDays(365);
-
   private ChangedRun() {}
 
   /** The replay's job, extended, suspended, resumed or shrunk as the real one is. */
@@ -23,16 +23,10 @@ public final class ChangedRun {
           : own.toBuilder().state(JobState.RUNNING).build();
     }
     Job.Builder next = own.toBuilder().state(real.state());
-    long minutes = real.timeLimitMinutes();
-    // with --time-min each scheduler chooses its own limit
-    boolean isChosen =
-        real.request().timeMinMinutes() != 0 && real.request().timeMinMinutes() != NoVal.NO_VAL;
-    if (minutes != own.timeLimitMinutes()
-        && minutes != NoVal.NO_VAL
-        && !isChosen
-        && own.startTime() != null) {
-      Duration limit = minutes == NoVal.INFINITE ? UNLIMITED : Duration.ofMinutes(minutes);
-      next.timeLimitMinutes(minutes).endTime(own.startTime().plus(limit));
+    if (own.startTime() != null && real.startTime() != null && real.endTime() != null) {
+      // the real end has moved by extensions, and by the time that the job was suspended
+      Duration allowed = Duration.between(real.startTime(), real.endTime());
+      next.endTime(own.startTime().plus(allowed));
     }
     if (real.resizeTime() != null && !real.allocation().isEmpty()) {
       Allocation held = own.allocation().get(0);
@@ -40,5 +34,15 @@ public final class ChangedRun {
       next.allocation(List.of(held.toBuilder().nodes(held.nodes().subList(0, nodes)).build()));
     }
     return next.build();
+  }
+
+  /** True if a reservation takes a node from a job of the replay that does not belong to it. */
+  public static boolean isInTheWay(ClusterState replay, Reservation reservation, Instant now) {
+    Reservations.Span span = Reservations.span(reservation, now);
+    return reservation.nodes().stream()
+        .flatMap(node -> replay.holdingsOn(node).stream())
+        .map(held -> replay.jobs().require(held.jobId()))
+        .filter(job -> !reservation.name().value().equals(job.request().reservation()))
+        .anyMatch(job -> job.endTime() != null && span.overlaps(now, job.endTime()));
   }
 }
