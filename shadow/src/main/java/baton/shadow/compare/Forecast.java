@@ -197,14 +197,7 @@ public final class Forecast {
       Reservation one = first;
       while (ReservationTimes.isRepeatDue(one, now)) {
         Reservations.Span next = Reservations.next(one, one.end(), ZoneId.systemDefault());
-        one =
-            one.toBuilder()
-                .start(next.start())
-                .end(next.end())
-                .begun(false)
-                .skipped(false)
-                .idleSince(null)
-                .build();
+        one = ReservationTimes.repeated(one, next.start(), next.end());
         world = world.with(one);
       }
     }
@@ -423,11 +416,11 @@ public final class Forecast {
     if (endless.isEmpty()) {
       return false;
     }
-    ClusterState alone = world.toBuilder().jobs(SortedTable.copyOf(Map.of(job.id(), job))).build();
+    ClusterState open = world;
     for (Reservation one : endless) {
-      alone = alone.without(one.name());
+      open = open.without(one.name());
     }
-    return !Scheduler.starts(alone, now, Budget.unlimited()).isEmpty();
+    return startsAlone(job, open.toBuilder());
   }
 
   /** A limit lets it start alone, but not after the jobs before it have used theirs. */
@@ -435,11 +428,11 @@ public final class Forecast {
     if (PASSES.contains(after.reason()) || !AccountingSettings.enforcesLimits(begin.config())) {
       return false;
     }
-    ClusterState alone =
-        world.toBuilder()
-            .usages(begin.usages())
-            .jobs(SortedTable.copyOf(Map.of(after.id(), after)))
-            .build();
+    return startsAlone(after, world.toBuilder().usages(begin.usages()));
+  }
+
+  private boolean startsAlone(Job job, ClusterState.Builder cluster) {
+    ClusterState alone = cluster.jobs(SortedTable.copyOf(Map.of(job.id(), job))).build();
     return !Scheduler.starts(alone, now, Budget.unlimited()).isEmpty();
   }
 

@@ -318,15 +318,11 @@ class JudgeTest {
             .nodes(List.of(NodeInfo.builder().nodeName("n1").build()))
             .build();
     docket.offer(
-        new Exchange(
-            Exchange.Origin.CLIENT,
-            Release.V24_11,
+        atSecondTen(
             MessageType.REQUEST_NODE_INFO,
             NodeInfoRequest.builder().build(),
             MessageType.RESPONSE_NODE_INFO,
-            told,
-            at(10),
-            at(10)),
+            told),
         0);
     docket.judgeDue();
     assertEquals(0, clients.sum().answers());
@@ -343,15 +339,11 @@ class JudgeTest {
     history.add(state, at(0), Set.of(History.Part.JOBS));
     history.seenUntil(at(100));
     docket.offer(
-        new Exchange(
-            Exchange.Origin.CLIENT,
-            Release.V24_11,
+        atSecondTen(
             MessageType.REQUEST_CREATE_RESERVATION,
             null,
             MessageType.RESPONSE_CREATE_RESERVATION,
-            null,
-            at(10),
-            at(10)),
+            null),
         0);
     assertFalse(docket.judgeDue());
   }
@@ -363,15 +355,11 @@ class JudgeTest {
     history.add(state, at(0), Set.of(History.Part.JOBS));
     history.seenUntil(at(100));
     docket.offer(
-        new Exchange(
-            Exchange.Origin.CLIENT,
-            Release.V24_11,
+        atSecondTen(
             MessageType.REQUEST_UPDATE_JOB,
             JobDescription.builder().jobIdString("2").build(),
             MessageType.RESPONSE_SLURM_RC,
-            ReturnCode.builder().build(),
-            at(10),
-            at(10)),
+            ReturnCode.builder().build()),
         0);
     docket.judgeDue();
     assertEquals(0, clients.sum().answers());
@@ -398,15 +386,11 @@ class JudgeTest {
             .endTime(at(700).getEpochSecond())
             .build();
     Exchange accepted =
-        new Exchange(
-            Exchange.Origin.CLIENT,
-            Release.V24_11,
+        atSecondTen(
             MessageType.REQUEST_CREATE_RESERVATION,
             asked,
             MessageType.RESPONSE_CREATE_RESERVATION,
-            ReservationName.builder().name("r").build(),
-            at(10),
-            at(10));
+            ReservationName.builder().name("r").build());
     new Judge(new OwnAnswers(id -> Optional.empty(), null, new NoStrangers()), clients, clients)
         .judge(accepted, List.of(saved));
     assertEquals(1, clients.sum().answers());
@@ -438,16 +422,18 @@ class JudgeTest {
   @Test
   void aReservationThatNoStateHasMayHaveBeenDeleted() throws Exception {
     judge.judge(
-        new Exchange(
-            Exchange.Origin.CLIENT,
-            Release.V24_11,
+        atSecondTen(
             MessageType.REQUEST_DELETE_RESERVATION,
             ReservationName.builder().name("r").build(),
             MessageType.RESPONSE_SLURM_RC,
-            ReturnCode.builder().build(),
-            at(10),
-            at(10)),
+            ReturnCode.builder().build()),
         List.of(state));
     assertEquals(0, clients.sum().unexplained());
+  }
+
+  private static Exchange atSecondTen(
+      MessageType type, Object question, MessageType answerType, Object answer) {
+    return new Exchange(
+        Exchange.Origin.CLIENT, Release.V24_11, type, question, answerType, answer, at(10), at(10));
   }
 }

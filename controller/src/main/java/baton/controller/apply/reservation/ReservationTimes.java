@@ -159,17 +159,20 @@ public final class ReservationTimes {
     }
     for (Reservation one : change.reservations().values()) {
       if (one.id() == next.reservationId() && isOver(one, change.now())) {
-        StoredReservations.put(
-            change,
-            one.toBuilder()
-                .start(next.start())
-                .end(next.end())
-                .begun(false)
-                .skipped(false)
-                .idleSince(null)
-                .build());
+        StoredReservations.put(change, repeated(one, next.start(), next.end()));
       }
     }
+  }
+
+  /** A repeating reservation at its next time. */
+  public static Reservation repeated(Reservation one, Instant start, Instant end) {
+    return one.toBuilder()
+        .start(start)
+        .end(end)
+        .begun(false)
+        .skipped(false)
+        .idleSince(null)
+        .build();
   }
 
   /** True if its next time is to be worked out. */
