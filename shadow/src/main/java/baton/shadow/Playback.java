@@ -22,7 +22,8 @@ public record Playback(long states, Instant from, Instant to, Decisions decision
   /** Plays all in a shadow's directory, as fast as it goes; the shadow may run. */
   public static Playback of(Path data) throws IOException {
     Replay replay = new Replay(Decisions.NONE);
-    Chronicle.readJobs(data, replay::learn); // so that it is known how long each ran
+    // first all jobs, so that it is known how long each ran
+    Chronicle.readJobs(data, replay::learn).ifPresent(replay::recordingEndsAt);
     AtomicLong states = new AtomicLong();
     AtomicReference<Instant> from = new AtomicReference<>();
     AtomicReference<Instant> to = new AtomicReference<>();

@@ -112,6 +112,15 @@ public final class Replay {
   }
 
   /**
+   * All has been learnt, up to that moment. Jobs that still run then get an estimated length: one
+   * that starts much earlier here would otherwise keep its nodes for the rest of the replay.
+   */
+  public void recordingEndsAt(Instant end) {
+    Instant second = Instant.ofEpochSecond(end.getEpochSecond());
+    tracks.values().forEach(track -> track.recordingEndsAt(second));
+  }
+
+  /**
    * Carries the replay on to the next saved state.
    *
    * @param saved the cluster as it was then
@@ -173,9 +182,7 @@ public final class Replay {
     decisions = decisions();
     world = null;
     last = null;
-    present.forEach(tasks::forget);
-    present = Set.of();
-    tracks.clear();
+    present.forEach(id -> track(id).restart());
   }
 
   /** Whether what could start did so when the last of its jobs came or ended. */

@@ -40,6 +40,9 @@ final class Track {
   /** When it has ended in the replay, until the error of its guess is taken. */
   private Instant guessedEnd;
 
+  /** How long it had run when the recording ended; null if its end is or will be known. */
+  private Duration unfinished;
+
   private long limitSeconds;
 
   private Duration turnover = Duration.ZERO;
@@ -65,6 +68,13 @@ final class Track {
     }
     ended = job.endTime();
     return started == null ? null : Duration.between(started, ended);
+  }
+
+  /** Nothing is learnt of the time after that moment. */
+  void recordingEndsAt(Instant end) {
+    if (started != null && ended == null) {
+      unfinished = Duration.between(started, end);
+    }
   }
 
   static Instant eligible(Job job) {
@@ -113,6 +123,16 @@ final class Track {
     return isKnown() && job.restartCount() > runs;
   }
 
+  /** The replay begins again. What slurmctld did with the job stays known. */
+  void restart() {
+    runs = -1;
+    member = null;
+    wouldStart = null;
+    guessed = null;
+    guessedEnd = null;
+    turnover = Duration.ZERO;
+  }
+
   /** It comes into the replay. */
   void comes(Job job, Instant when, long arrival) {
     this.arrival = arrival;
@@ -139,13 +159,13 @@ final class Track {
 
   /**
    * It starts in the replay. If slurmctld is known to have started it, its end will be known in
-   * time. If not, a guess holds until its real length is known.
+   * time, unless the recording ends first. If not, a guess holds until its real length is known.
    *
    * @param turnover how long its nodes stay taken after its end
    */
   void starts(Job job, Instant when, Lengths lengths, Duration turnover) {
     this.turnover = turnover;
-    guessed = started == null ? lengths.guess(job) : null;
+    guessed = started == null || unfinished != null ? lengths.guess(job) : null;
     limitSeconds = Lengths.limit(job);
     wouldStart = when;
     wouldNodes = nodes(job);
@@ -170,6 +190,10 @@ final class Track {
   private Instant wouldEnd() {
     if (started != null && ended != null) {
       return wouldStart.plus(Duration.between(started, ended));
+    }
+    if (unfinished != null && guessed != null) {
+      // a second more: it was still running in the last state
+      return wouldStart.plus(Collections.max(List.of(unfinished.plusSeconds(1), guessed.length())));
     }
     List<Instant> bounds = new ArrayList<>();
     if (guessed != null) {

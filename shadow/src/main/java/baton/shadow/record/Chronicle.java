@@ -24,7 +24,9 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collection;
 import java.util.List;
+import java.util.Optional;
 import java.util.TreeMap;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
@@ -166,11 +168,23 @@ public final class Chronicle implements Closeable {
     }
   }
 
-  /** Gives only the jobs that were new or had changed in each state. */
-  public static void readJobs(Path data, Consumer<Collection<Job>> jobs) throws IOException {
+  /**
+   * Gives only the jobs that were new or had changed in each state.
+   *
+   * @return the time of the last state
+   */
+  public static Optional<Instant> readJobs(Path data, Consumer<Collection<Job>> jobs)
+      throws IOException {
+    AtomicReference<Instant> last = new AtomicReference<>();
     for (Path file : files(data.resolve(DIRECTORY))) {
-      read(file, entry -> jobs.accept(entry.changes().jobs().values()));
+      read(
+          file,
+          entry -> {
+            jobs.accept(entry.changes().jobs().values());
+            last.set(entry.at());
+          });
     }
+    return Optional.ofNullable(last.get());
   }
 
   private static void read(Path file, Consumer<Entry> entries) throws IOException {

@@ -577,4 +577,24 @@ class ReplayTest {
     replay.play(cluster.state().with(made), at(20), Budget::unlimited);
     assertEquals(1, replay.decisions().all().started());
   }
+
+  @Test
+  void aJobThatOutlastsTheRecordingDoesNotRunForEver() {
+    cluster.waits(1, 2, 1);
+    cluster.waits(2, 2, 2);
+    Map<JobId, Job> waiting = Map.copyOf(cluster.jobs);
+    cluster.runs(2, 2);
+    cluster.ends(2, 22);
+    cluster.runs(1, 990);
+    Map<JobId, Job> atTheEnd = Map.copyOf(cluster.jobs);
+    replay.learn(atTheEnd.values());
+    replay.recordingEndsAt(at(1000));
+    cluster.jobs.putAll(waiting);
+    observe(2);
+    cluster.jobs.putAll(atTheEnd);
+    observe(1000);
+
+    assertEquals(2, replay.decisions().all().started());
+    assertEquals(20, replay.decisions().all().wouldHaveWaitedSeconds());
+  }
 }
