@@ -10,7 +10,7 @@ import baton.importer.write.FileOwner;
 import baton.importer.write.RecordWriter;
 import baton.protocol.state.TriggerStateHeader;
 import baton.protocol.type.Release;
-import baton.shadow.compare.Forecast;
+import baton.shadow.forecast.Forecast;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;

@@ -1,4 +1,4 @@
-package baton.shadow.compare;
+package baton.shadow.forecast;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -390,5 +390,22 @@ final class ForecastTest {
     Forecast.Outlook outlook = look();
     assertEquals(2, outlook.started());
     assertEquals(Map.of(), outlook.strange());
+  }
+
+  @Test
+  void aJobMayBeLongerThanItsReservation() {
+    reserve("alice");
+    submit(job().reservation("course").timeLimitMinutes(3000));
+    assertEquals(Map.of(), look().strange());
+  }
+
+  @Test
+  void aJobThatFitsNoNodeIsFoundBehindOneWithoutATimeLimit() {
+    submit(job().timeLimitMinutes(NoVal.INFINITE));
+    JobId id = submit(job());
+    Job job = state.jobs().require(id);
+    state =
+        state.with(job.toBuilder().request(job.request().toBuilder().minCpus(99).build()).build());
+    assertEquals(Set.of(job.id()), look().strange().keySet());
   }
 }

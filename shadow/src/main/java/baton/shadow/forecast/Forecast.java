@@ -1,4 +1,4 @@
-package baton.shadow.compare;
+package baton.shadow.forecast;
 
 import baton.controller.apply.StateMachine;
 import baton.controller.apply.change.Outcome;
@@ -10,7 +10,6 @@ import baton.controller.command.EpilogCompleted;
 import baton.controller.command.JobAllocationCompleted;
 import baton.controller.command.LaunchesSending;
 import baton.controller.command.TimePassed;
-import baton.controller.lifecycle.AccountingSettings;
 import baton.controller.lifecycle.gres.GresInventory;
 import baton.controller.lifecycle.job.HetGroups;
 import baton.controller.lifecycle.job.JobArrays;
@@ -26,18 +25,14 @@ import baton.controller.model.JobState;
 import baton.controller.model.Node;
 import baton.controller.model.NodeName;
 import baton.controller.model.NodeState;
-import baton.controller.model.Partition;
 import baton.controller.model.Reservation;
 import baton.controller.model.StateIndex;
-import baton.controller.model.collection.SortedTable;
 import baton.controller.model.flag.NodeFlag;
 import baton.controller.model.flag.ReservationFlag;
 import baton.controller.model.job.DependencyExpression;
 import baton.controller.scheduler.Budget;
 import baton.controller.scheduler.Plan;
 import baton.controller.scheduler.Scheduler;
-import baton.controller.scheduler.select.Pool;
-import baton.controller.scheduler.select.Selection;
 import baton.protocol.type.Gid;
 import baton.protocol.type.JobId;
 import baton.protocol.type.Uid;
@@ -69,21 +64,6 @@ public final class Forecast {
 
   /** No job is looked at for longer: what ends later has no limit. */
   private static final Duration HORIZON = Duration.ofDays(366);
-
-  /** Who waits for one of these has his turn some day. */
-  private static final Set<JobReason> PASSES =
-      EnumSet.of(
-          JobReason.NONE,
-          JobReason.PRIORITY,
-          JobReason.RESOURCES,
-          JobReason.LICENSES,
-          JobReason.RESERVATION,
-          JobReason.ARRAY_TASK_LIMIT);
-
-  /** Who does so in the end may wait for a job without a limit. */
-  private static final Set<JobReason> BEHIND_OTHERS =
-      EnumSet.of(
-          JobReason.NONE, JobReason.PRIORITY, JobReason.RESOURCES, JobReason.ARRAY_TASK_LIMIT);
 
   /** After so long without a start or an end, further repeats of reservations change nothing. */
   private static final Duration LONGEST_REPEAT = Duration.ofDays(8);
@@ -181,15 +161,13 @@ public final class Forecast {
       noteEnds();
       next = next();
     }
-    if (next == null) {
-      noteThoseThatWait();
-    }
+    boolean isWhole = next == null && noteThoseThatWait(goOn);
     long started =
         begin.jobs().values().stream()
             .filter(JobLifecycle::isPending)
             .filter(job -> ended.contains(job.id()) || hasStarted(job.id()))
             .count();
-    return new Outlook((int) started, now, next == null, Map.copyOf(strange), left, planned());
+    return new Outlook((int) started, now, isWhole, Map.copyOf(strange), left, planned());
   }
 
   private void repeatReservations() {
@@ -371,95 +349,25 @@ public final class Forecast {
     return false;
   }
 
-  private void noteThoseThatWait() {
-    boolean busy =
-        world.jobs().values().stream()
-            .anyMatch(job -> JobLifecycle.isRunning(job) || JobLifecycle.isSuspended(job));
-    Pool inService = new Pool(world, now);
-    ClusterState whole = world;
-    for (Node node : world.nodes().values()) {
-      whole = whole.with(node.toBuilder().baseState(NodeState.IDLE).flags(0).build());
-    }
-    Pool repaired = new Pool(whole, now);
+  /** Returns whether there was time for all of them. */
+  private boolean noteThoseThatWait(BooleanSupplier goOn) {
+    UnstartedJobs unstarted = new UnstartedJobs(heard(begin), from, world, now);
     for (Job job : world.jobs().values()) {
       Job before = begin.jobs().get(job.id()).orElse(null);
       boolean waits = before != null && JobLifecycle.isPending(before) && before.priority() != 0;
       if (!waits || !JobLifecycle.isPending(job)) {
         continue;
       }
-      if (!busy
-          && PASSES.contains(before.reason())
-          && needsNodesOutOfService(job, inService, repaired)) {
-        left.computeIfAbsent(JobReason.NODE_NOT_AVAILABLE, any -> new ArrayList<>()).add(job.id());
-      } else if (PASSES.contains(before.reason())
-          && !(busy && isBehindOthers(job))
-          && !overfillsReservation(before, job)
-          && !isOverBudget(job)
-          && !fitsNoGap(job)) {
+      if (!goOn.getAsBoolean()) {
+        return false;
+      }
+      if (unstarted.isBatonsFault(before)) {
         strange.put(job.id(), "would never start (" + job.reason() + ")");
       } else {
-        // its saved reason does not tell whether slurmctld would ever start it
-        left.computeIfAbsent(job.reason(), any -> new ArrayList<>()).add(job.id());
+        left.computeIfAbsent(unstarted.reason(job), any -> new ArrayList<>()).add(job.id());
       }
     }
-  }
-
-  /** It would start but for reservations that always lie ahead, or never end. */
-  private boolean fitsNoGap(Job job) {
-    List<Reservation> endless =
-        world.reservations().values().stream()
-            .filter(
-                one ->
-                    Reservations.has(one, ReservationFlag.REPEATING | ReservationFlag.FLOATING)
-                        || !one.end().isBefore(from.plus(HORIZON)))
-            .toList();
-    if (endless.isEmpty()) {
-      return false;
-    }
-    ClusterState open = world;
-    for (Reservation one : endless) {
-      open = open.without(one.name());
-    }
-    return startsAlone(job, open.toBuilder());
-  }
-
-  /** A limit lets it start alone, but not after the jobs before it have used theirs. */
-  private boolean isOverBudget(Job after) {
-    if (PASSES.contains(after.reason()) || !AccountingSettings.enforcesLimits(begin.config())) {
-      return false;
-    }
-    return startsAlone(after, world.toBuilder().usages(begin.usages()));
-  }
-
-  private boolean startsAlone(Job job, ClusterState.Builder cluster) {
-    ClusterState alone = cluster.jobs(SortedTable.copyOf(Map.of(job.id(), job))).build();
-    return !Scheduler.starts(alone, now, Budget.unlimited()).isEmpty();
-  }
-
-  /** Other jobs used its reservation up, and slurmctld has planned no start for it either. */
-  private boolean overfillsReservation(Job before, Job after) {
-    return after.reason() == JobReason.RESERVATION_DELETED
-        && before.expectedStart() == null
-        && begin.jobs().values().stream()
-            .filter(
-                other ->
-                    Objects.equals(other.request().reservation(), before.request().reservation()))
-            .anyMatch(other -> JobLifecycle.isRunning(other) || starts.containsKey(other.id()));
-  }
-
-  private boolean isBehindOthers(Job job) {
-    return BEHIND_OTHERS.contains(job.reason())
-        || (job.reason() == JobReason.LICENSES && !world.index().licenses().isEmpty());
-  }
-
-  /** slurmctld says Priority or Resources of such a job too, and would not start it either. */
-  private boolean needsNodesOutOfService(Job job, Pool inService, Pool repaired) {
-    List<Partition> partitions =
-        job.request().partitions().stream()
-            .flatMap(name -> world.partitions().get(name).stream())
-            .toList();
-    return partitions.stream().noneMatch(one -> Selection.find(inService, job, one) != null)
-        && partitions.stream().anyMatch(one -> Selection.find(repaired, job, one) != null);
+    return true;
   }
 
   /** When something happens next; null if nothing does. */
