@@ -13,6 +13,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.ToDoubleFunction;
 import java.util.stream.Collectors;
 
 /**
@@ -83,7 +84,8 @@ public record Readiness(@JsonProperty Stage stage, @JsonProperty String sentence
     unexplained.forEach(
         (meaning, fields) ->
             all.add(new Obstacle(meaning.text(), meaning.matters() ? fields.size() : 0)));
-    all.addAll(longerWaits(report));
+    longerWaits(report.decisions(), report.decisions()::marginSeconds)
+        .forEach(text -> all.add(new Obstacle(text, 1)));
     all.add(
         new Obstacle(
             "Baton would ignore settings of slurm.conf",
@@ -92,35 +94,32 @@ public record Readiness(@JsonProperty Stage stage, @JsonProperty String sentence
     return all;
   }
 
-  /** Many short waits elsewhere can hide them in the mean of all jobs. */
-  private static List<Obstacle> slowerPartitions(Report report) {
-    return report.decisions().groups().stream()
+  /**
+   * Whose waits would be longer. Partitions count too: many short waits elsewhere can hide theirs.
+   *
+   * @param margin how many seconds of an excess are put down to chance
+   */
+  private static List<String> longerWaits(Decisions decisions, ToDoubleFunction<Totals> margin) {
+    // within an hour, one start can move the mean of a long queue by a third
+    if (decisions.observedSeconds() < ENOUGH_TIME.toSeconds()) {
+      return List.of();
+    }
+    Totals all = decisions.all();
+    if (all.jobs() >= ENOUGH_STARTS && all.excessWait() > margin.applyAsDouble(all)) {
+      return List.of(waits("jobs", all));
+    }
+    return decisions.groups().stream()
         .filter(group -> group.kind() == Decisions.Kind.PARTITION)
         .filter(group -> group.totals().jobs() >= ENOUGH_OF_A_PARTITION)
-        .filter(group -> group.totals().waitsAreMuchLonger())
-        .map(group -> longerWaits("jobs of partition " + group.name(), group.totals()))
+        .filter(group -> group.totals().excessWaitOfPart() > margin.applyAsDouble(group.totals()))
+        .map(group -> waits("jobs of partition " + group.name(), group.totals()))
         .toList();
   }
 
-  /** Within an hour, one start can move the mean of a long queue by a third. */
-  private static List<Obstacle> longerWaits(Report report) {
-    if (report.decisions().observedSeconds() < ENOUGH_TIME.toSeconds()) {
-      return List.of();
-    }
-    Totals jobs = report.decisions().all();
-    return jobs.jobs() >= ENOUGH_STARTS && jobs.waitsAreLonger()
-        ? List.of(longerWaits("jobs", jobs))
-        : slowerPartitions(report);
-  }
-
-  private static Obstacle longerWaits(String who, Totals jobs) {
-    return new Obstacle(
-        "%s would wait %s instead of %s"
-            .formatted(
-                who,
-                ReportLayout.time(jobs.meanWouldHaveWaited()),
-                ReportLayout.time(jobs.meanWait())),
-        1);
+  private static String waits(String who, Totals jobs) {
+    return "%s would wait %s instead of %s"
+        .formatted(
+            who, ReportLayout.time(jobs.meanWouldHaveWaited()), ReportLayout.time(jobs.meanWait()));
   }
 
   private static List<String> lacks(Report report) {
@@ -141,6 +140,8 @@ public record Readiness(@JsonProperty Stage stage, @JsonProperty String sentence
       lacks.add(
           "the shadow has watched for " + ReportLayout.time((double) seconds) + " and needs a day");
     }
+    longerWaits(report.decisions(), any -> 0)
+        .forEach(text -> lacks.add(text + ", which may be chance: let the shadow run longer"));
     return lacks;
   }
 

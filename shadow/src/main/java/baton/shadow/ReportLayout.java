@@ -186,7 +186,7 @@ final class ReportLayout {
         Long.toString(totals.jobs()),
         any ? time(totals.meanWait()) : "-",
         any ? time(totals.meanWouldHaveWaited()) : "-",
-        totals.jobs() >= ENOUGH_JOBS ? time(totals.uncertainSeconds()) : "too few",
+        totals.jobs() >= ENOUGH_JOBS ? time(decisions.marginSeconds(totals)) : "too few",
         totals.sameOrder() + totals.otherOrder() > 0 ? totals.inTheSameOrder() + " %" : "-",
         decisions.percentOfCpus(totals.cpuSeconds()) + " %",
         decisions.percentOfCpus(totals.wouldHaveCpuSeconds()) + " %");

@@ -130,9 +130,10 @@ final class ReportPageTest {
   /** Chance moves the means of a few jobs by more than a tenth. */
   @Test
   void longerWaitsAreAReasonToStay() {
-    assertFalse(waits(400, 100, 108).waitsAreLonger());
-    assertFalse(waits(4, 100, 150).waitsAreLonger());
-    assertFalse(waits(400, 100, 50).waitsAreLonger());
+    jobs = waits(400, 100, 108);
+    assertEquals(Stage.READY, report().readiness().stage());
+    jobs = waits(400, 100, 50);
+    assertEquals(Stage.READY, report().readiness().stage());
     jobs = waits(400, 100, 150);
     assertEquals(
         "Not ready, because of 1 thing that would matter: jobs would wait 2 min 30 s instead of 1 min 40 s.",
@@ -207,5 +208,20 @@ final class ReportPageTest {
   void valuesAreShownAsPeopleReadThem(String field, String value, String shown) {
     String page = ReportPage.details(report(finding(field, "7", value)));
     assertTrue(page.contains("Baton:     " + shown + "\n"), page);
+  }
+
+  /** A day holds six waits of four hours, however many jobs there are. */
+  @Test
+  void jobsThatWaitTogetherAreOneSample() {
+    long count = 5000;
+    double squares = count * Math.pow(3 * 3600, 2);
+    jobs = new Totals(count, count * 4 * 3600, count * 5 * 3600, 0, 0, 0, squares, 0, 0, 0, 0);
+    observed = Duration.ofDays(1);
+    assertEquals(
+        "Not known yet: jobs would wait 5 h 0 min instead of 4 h 0 min, which may be chance: let the"
+            + " shadow run longer.",
+        report().readiness().sentence());
+    observed = Duration.ofDays(30);
+    assertEquals(Stage.NOT_READY, report().readiness().stage());
   }
 }

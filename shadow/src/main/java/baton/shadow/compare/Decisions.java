@@ -45,7 +45,10 @@ public record Decisions(
 
   public Decisions {
     // reports of earlier versions have none
-    groups = groups == null ? List.of() : List.copyOf(groups);
+    groups =
+        groups == null
+            ? List.of()
+            : groups.stream().map(one -> one.observedFor(observedSeconds)).toList();
     latest = List.copyOf(latest);
   }
 
@@ -55,8 +58,21 @@ public record Decisions(
     USER
   }
 
-  /** The jobs of a partition or a user. */
-  public record Group(Kind kind, String name, @JsonUnwrapped Totals totals) {}
+  /**
+   * The jobs of a partition or a user.
+   *
+   * @param uncertainSeconds the margin of their mean waits; {@link Decisions} computes it
+   */
+  public record Group(
+      Kind kind, String name, @JsonUnwrapped Totals totals, double uncertainSeconds) {
+    public Group(Kind kind, String name, Totals totals) {
+      this(kind, name, totals, 0);
+    }
+
+    private Group observedFor(long seconds) {
+      return new Group(kind, name, totals, totals.marginSeconds(seconds));
+    }
+  }
 
   /** The two groups that a job counts for. */
   record Member(String partition, String user) {
@@ -112,6 +128,17 @@ public record Decisions(
     private boolean stillWaitedAt(Instant moment) {
       return !start.isBefore(moment) || !wouldStart.isBefore(moment);
     }
+  }
+
+  /** How far chance may have moved the difference of all jobs' mean waits, in seconds. */
+  @JsonProperty
+  public double uncertainSeconds() {
+    return marginSeconds(all);
+  }
+
+  /** The same for some of the jobs. */
+  public double marginSeconds(Totals jobs) {
+    return jobs.marginSeconds(observedSeconds);
   }
 
   /** What of the cluster's CPUs was in use under slurmctld, in percent. */

@@ -94,27 +94,31 @@ public record Totals(
     return percent(sameOrder, sameOrder + otherOrder);
   }
 
-  /** How far chance may have moved the difference of the mean waits, in seconds. */
-  @JsonProperty
-  public double uncertainSeconds() {
+  /**
+   * How far chance may have moved the difference of the mean waits, in seconds. Jobs that wait
+   * together delay each other, so they count as one sample: there is one for each mean wait that
+   * fits into the observed time.
+   */
+  double marginSeconds(long observedSeconds) {
     if (jobs() < 2) {
       return 0;
     }
+    double samples = Math.min(jobs(), observedSeconds / Math.max(1, meanWait()));
     double mean = meanWouldHaveWaited() - meanWait();
     double variance = Math.max(0, squaredDifferences / jobs() - mean * mean);
-    return Math.round(10 * ERRORS * Math.sqrt(variance / (jobs() - 1))) / 10.0;
+    return Math.round(10 * ERRORS * Math.sqrt(variance / Math.max(1, samples - 1))) / 10.0;
   }
 
-  /** Whether users would notice: by a tenth and by some seconds, and not by chance. */
-  public boolean waitsAreLonger() {
-    return meanWouldHaveWaited() - meanWait()
-        > Math.max(NOTICED_SECONDS, meanWait() * NOTICED_SHARE) + uncertainSeconds();
+  /** How many seconds Baton's mean wait is above what users would notice: a tenth and 5 s more. */
+  public double excessWait() {
+    return meanWouldHaveWaited()
+        - meanWait()
+        - Math.max(NOTICED_SECONDS, meanWait() * NOTICED_SHARE);
   }
 
-  /** The same for a part of all jobs, whose mean varies more: by half and by a minute. */
-  public boolean waitsAreMuchLonger() {
-    return meanWouldHaveWaited() - meanWait()
-        > Math.max(MUCH_SECONDS, meanWait() * MUCH_SHARE) + uncertainSeconds();
+  /** The same for a part of all jobs, whose mean varies more: half and a minute more. */
+  public double excessWaitOfPart() {
+    return meanWouldHaveWaited() - meanWait() - Math.max(MUCH_SECONDS, meanWait() * MUCH_SHARE);
   }
 
   static double percent(long part, long whole) {
