@@ -49,9 +49,10 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
 
 /**
  * What would become of a cluster's jobs if Baton had them from now on: those that wait start when
@@ -143,15 +144,16 @@ public final class Forecast {
    * Looks ahead.
    *
    * @param taken the cluster, as Baton has just taken it over
-   * @param goOn asked before each step: the way may be long
+   * @param budgets one for the simulation, and one for the jobs that have not started in it
    */
-  public static Outlook of(ClusterState taken, Instant from, BooleanSupplier goOn) {
-    return new Forecast(taken, from).play(goOn);
+  public static Outlook of(ClusterState taken, Instant from, Supplier<Budget> budgets) {
+    return new Forecast(taken, from).play(budgets);
   }
 
-  private Outlook play(BooleanSupplier goOn) {
+  private Outlook play(Supplier<Budget> budgets) {
+    Budget budget = budgets.get();
     Instant next = from;
-    while (next != null && goOn.getAsBoolean()) {
+    while (next != null && budget.allowsAnother()) {
       now = next;
       endJobs();
       apply(TimePassed.builder().time(now).build());
@@ -161,7 +163,7 @@ public final class Forecast {
       noteEnds();
       next = next();
     }
-    boolean isWhole = next == null && noteThoseThatWait(goOn);
+    boolean isWhole = noteThoseThatWait(next == null, budgets.get()) && next == null;
     long started =
         begin.jobs().values().stream()
             .filter(JobLifecycle::isPending)
@@ -349,8 +351,11 @@ public final class Forecast {
     return false;
   }
 
-  /** Returns whether there was time for all of them. */
-  private boolean noteThoseThatWait(BooleanSupplier goOn) {
+  /**
+   * @param isOver whether the forecast has come to its end, so that none of them has its turn later
+   * @return whether there was time for all of them
+   */
+  private boolean noteThoseThatWait(boolean isOver, Budget budget) {
     UnstartedJobs unstarted = new UnstartedJobs(heard(begin), from, world, now);
     for (Job job : world.jobs().values()) {
       Job before = begin.jobs().get(job.id()).orElse(null);
@@ -358,13 +363,16 @@ public final class Forecast {
       if (!waits || !JobLifecycle.isPending(job)) {
         continue;
       }
-      if (!goOn.getAsBoolean()) {
+      if (!budget.allowsAnother()) {
         return false;
       }
-      if (unstarted.isBatonsFault(before)) {
-        strange.put(job.id(), "would never start (" + job.reason() + ")");
-      } else {
-        left.computeIfAbsent(unstarted.reason(job), any -> new ArrayList<>()).add(job.id());
+      Optional<JobReason> obstacle = unstarted.obstacle(before);
+      if (obstacle.filter(one -> UnstartedJobs.isRuledOut(one, before)).isPresent()) {
+        strange.put(job.id(), "would never start (" + obstacle.get() + ")");
+      } else if (obstacle.isPresent() || isOver) {
+        left.computeIfAbsent(
+                obstacle.orElseGet(() -> unstarted.reason(job)), any -> new ArrayList<>())
+            .add(job.id());
       }
     }
     return true;

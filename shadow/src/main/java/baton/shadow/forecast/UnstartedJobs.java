@@ -1,5 +1,6 @@
 package baton.shadow.forecast;
 
+import baton.controller.command.JobWait;
 import baton.controller.lifecycle.job.HetGroups;
 import baton.controller.model.ClusterState;
 import baton.controller.model.Job;
@@ -13,6 +14,7 @@ import baton.controller.model.collection.OrderedTable;
 import baton.controller.model.collection.SortedTable;
 import baton.controller.model.flag.JobFlag;
 import baton.controller.scheduler.Budget;
+import baton.controller.scheduler.Plan;
 import baton.controller.scheduler.Scheduler;
 import baton.controller.scheduler.select.Pool;
 import baton.controller.scheduler.select.Selection;
@@ -20,14 +22,16 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.EnumSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 
 /**
  * Judges the jobs that still wait at the end of a forecast.
  *
  * <p>Much can keep a job waiting under either controller: jobs without a time limit, a budget that
- * others use up, drained nodes, reservations. So a job counts against Baton only if slurmctld let
- * it wait for its turn, and Baton would not start it even alone on a repaired cluster.
+ * others use up, drained nodes, reservations. slurmctld also shows Priority or Reservation for an
+ * impossible job until it tries to start it. So a job counts against Baton only if it would not
+ * start even alone on a repaired cluster, for a reason that slurmctld has ruled out.
  */
 final class UnstartedJobs {
   /** A job with one of these reasons has its turn some day. */
@@ -76,12 +80,33 @@ final class UnstartedJobs {
     return next;
   }
 
-  /** Takes the job as slurmctld saved it. */
-  boolean isBatonsFault(Job saved) {
-    return WAITS_FOR_TURN.contains(saved.reason()) && !startsAlone(saved);
+  /**
+   * What keeps a job waiting even alone; empty if it would start, or if slurmctld names an obstacle
+   * too.
+   *
+   * @param job as slurmctld saved it
+   */
+  Optional<JobReason> obstacle(Job job) {
+    if (!WAITS_FOR_TURN.contains(job.reason())) {
+      return Optional.empty();
+    }
+    Plan plan = Scheduler.plan(alone(job), from, Budget.unlimited());
+    return plan.starts().isEmpty()
+        ? Optional.of(plan.waits().stream().map(JobWait::reason).findFirst().orElse(JobReason.NONE))
+        : Optional.empty();
   }
 
-  private boolean startsAlone(Job job) {
+  /**
+   * slurmctld checks access to a reservation at submission, nodes when it plans a start, and some
+   * limits only at the start itself.
+   */
+  static boolean isRuledOut(JobReason obstacle, Job saved) {
+    return saved.request().reservation() == null
+        ? saved.expectedStart() != null && obstacle.limit() == null
+        : obstacle == JobReason.RESERVATION;
+  }
+
+  private ClusterState alone(Job job) {
     ClusterState alone = empty;
     for (Job component : HetGroups.of(first, job)) {
       JobRequest request = component.request().toBuilder().beginTime(null).dependency(null).build();
@@ -89,6 +114,7 @@ final class UnstartedJobs {
           alone.with(
               component.toBuilder()
                   .request(request)
+                  .reason(JobReason.NONE)
                   .eligibleTime(from)
                   .stateFlags(component.stateFlags() & ~JobFlag.COMPLETING)
                   .allocation(List.of())
@@ -98,7 +124,7 @@ final class UnstartedJobs {
         alone = alone.with(own.toBuilder().start(from).end(from.plus(ENDLESS)).build());
       }
     }
-    return !Scheduler.starts(alone, from, Budget.unlimited()).isEmpty();
+    return alone;
   }
 
   private List<Reservation> reservationsOf(JobRequest request) {

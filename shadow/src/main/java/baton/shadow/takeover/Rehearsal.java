@@ -2,6 +2,7 @@ package baton.shadow.takeover;
 
 import baton.controller.conf.ControllerHost;
 import baton.controller.conf.text.ConfReader;
+import baton.controller.scheduler.Budget;
 import baton.controller.snapshot.DurableFile;
 import baton.importer.read.SlurmctldFile;
 import baton.importer.read.StateSource;
@@ -125,7 +126,11 @@ public final class Rehearsal {
       writeCommand(work.resolve("baton"), Files.createDirectory(work.resolve("tmp")));
       boolean fine = lookAhead(work.resolve("state"));
       int code = play(work);
-      return code == 0 && !fine ? STRANGE : code;
+      if (code == 0 && !fine) {
+        say("the rehearsal failed: jobs named above would never start, or would end early");
+        return STRANGE;
+      }
+      return code;
     } finally {
       cleanUp(work);
     }
@@ -186,10 +191,8 @@ public final class Rehearsal {
         new ClusterImport.Manner(false, withoutLost),
         ClusterImport.nothingAhead(),
         () -> {});
-    long end = System.nanoTime() + LOOK_AHEAD.toNanos();
     Instant from = Instant.now();
-    Forecast.Outlook outlook =
-        Forecast.of(cluster.state(), from, () -> System.nanoTime() - end < 0);
+    Forecast.Outlook outlook = Forecast.of(cluster.state(), from, Rehearsal::budget);
     say(
         "of the jobs that wait, "
             + outlook.started()
@@ -198,7 +201,7 @@ public final class Rehearsal {
                 ? ""
                 : " by "
                     + outlook.until()
-                    + ". The others were not checked: the look ahead ran out of time"));
+                    + ". The simulation ran out of time there, so not all others were checked"));
     outlook.strange().forEach((job, what) -> say("  job " + job + " " + what));
     outlook
         .left()
@@ -213,6 +216,11 @@ public final class Rehearsal {
       compareWithPlan(outlook.planned(), from);
     }
     return outlook.strange().isEmpty();
+  }
+
+  private static Budget budget() {
+    long end = System.nanoTime() + LOOK_AHEAD.toNanos();
+    return () -> System.nanoTime() - end < 0;
   }
 
   /** slurmctld saves what its backfill scheduler has worked out in the same way. */

@@ -43,6 +43,7 @@ import baton.protocol.type.NoVal;
 import baton.protocol.type.Uid;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -127,7 +128,7 @@ final class ForecastTest {
   }
 
   private Forecast.Outlook look() {
-    return Forecast.of(state, NOW, () -> true);
+    return Forecast.of(state, NOW, Budget::unlimited);
   }
 
   /** A slurmctld that was just started has saved its nodes before they registered. */
@@ -240,7 +241,7 @@ final class ForecastTest {
   void aJobThatNeedsADrainedNodeIsNotBatonsFault() {
     JobId id = submit(job());
     state = state.with(state.nodes().require(NODE).toBuilder().flags(NodeFlag.DRAIN).build());
-    Forecast.Outlook outlook = Forecast.of(state, NOW, () -> true);
+    Forecast.Outlook outlook = Forecast.of(state, NOW, Budget::unlimited);
     assertEquals(Map.of(), outlook.strange());
     assertEquals(Map.of(JobReason.NODE_NOT_AVAILABLE, List.of(id)), outlook.left());
   }
@@ -256,7 +257,7 @@ final class ForecastTest {
                 .suspendTime(NOW)
                 .build());
     submit(job().memoryMiB(900));
-    assertEquals(Map.of(), Forecast.of(state, NOW, () -> true).strange());
+    assertEquals(Map.of(), Forecast.of(state, NOW, Budget::unlimited).strange());
   }
 
   @Test
@@ -269,7 +270,7 @@ final class ForecastTest {
     for (int i = 0; i < 4; i++) {
       submit(job().minCpus(1).licenses("mat:1").timeLimitMinutes(NoVal.INFINITE));
     }
-    Forecast.Outlook outlook = Forecast.of(state, NOW, () -> true);
+    Forecast.Outlook outlook = Forecast.of(state, NOW, Budget::unlimited);
     assertEquals(Map.of(), outlook.strange());
     assertEquals(Set.of(JobReason.LICENSES), outlook.left().keySet());
   }
@@ -325,6 +326,12 @@ final class ForecastTest {
     Forecast.Outlook outlook = look();
     assertEquals(Map.of(), outlook.strange());
     assertEquals(List.of(List.of(second)), List.copyOf(outlook.left().values()));
+
+    Association poorer = hers.toBuilder().groupTresMinutes(TresAmounts.of("1=10")).build();
+    carryOut(AccountingChanged.builder().time(NOW).associations(List.of(root, poorer)).build());
+    plan(second, NOW.plusSeconds(600));
+    assertEquals(0, look().started());
+    assertEquals(Map.of(), look().strange(), "slurmctld checks that limit only at the start");
   }
 
   @Test
@@ -406,6 +413,20 @@ final class ForecastTest {
     Job job = state.jobs().require(id);
     state =
         state.with(job.toBuilder().request(job.request().toBuilder().minCpus(99).build()).build());
-    assertEquals(Set.of(job.id()), look().strange().keySet());
+    assertEquals(Map.of(), look().strange(), "slurmctld has not examined it either");
+    plan(id, NOW.plusSeconds(600));
+    assertEquals(Set.of(id), look().strange().keySet());
+    Iterator<Budget> budgets = List.of(() -> false, Budget.unlimited()).iterator();
+    assertEquals(Set.of(id), Forecast.of(state, NOW, budgets::next).strange().keySet());
+  }
+
+  @Test
+  void aJobMayBeWiderThanItsReservation() {
+    JobId id = reservedFor("alice");
+    Job job = state.jobs().require(id);
+    state =
+        state.with(job.toBuilder().request(job.request().toBuilder().minCpus(99).build()).build());
+    assertEquals(Map.of(), look().strange());
+    assertEquals(List.of(List.of(id)), List.copyOf(look().left().values()));
   }
 }
