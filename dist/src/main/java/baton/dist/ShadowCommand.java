@@ -202,6 +202,7 @@ final class ShadowCommand implements Callable<Integer> {
     }
     return shown.hasCompared()
             && shown.unexplained() == 0
+            && !Readiness.waitsMayBeLonger(shown.decisions())
             && shown.readiness().stage() != Readiness.Stage.NOT_READY
         ? ExitCode.DONE
         : ExitCode.DIFFERENT;

@@ -107,6 +107,7 @@ final class Planning {
         && (waiting.size() > MOST_WAITING || waiting.peek().at().isBefore(due))) {
       Seen next = waiting.remove();
       try {
+        replay.skipGapBefore(next.at());
         replay.play(next.state(), next.at(), this::budget);
         decisions = replay.decisions();
       } catch (RuntimeException fault) {

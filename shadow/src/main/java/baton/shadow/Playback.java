@@ -30,6 +30,7 @@ public record Playback(long states, Instant from, Instant to, Decisions decision
     Chronicle.read(
         data,
         (state, at) -> {
+          replay.skipGapBefore(at);
           replay.play(state, at, Budget::unlimited);
           states.incrementAndGet();
           from.compareAndSet(null, at);

@@ -116,6 +116,11 @@ public record Readiness(@JsonProperty Stage stage, @JsonProperty String sentence
         .toList();
   }
 
+  /** Whether waits would be too long if chance had no part in them. */
+  public static boolean waitsMayBeLonger(Decisions decisions) {
+    return !longerWaits(decisions, any -> 0).isEmpty();
+  }
+
   private static String waits(String who, Totals jobs) {
     return "%s would wait %s instead of %s"
         .formatted(

@@ -70,6 +70,8 @@ public final class ReportPage {
         + played.from()
         + " to "
         + played.to()
+        + "; without gaps "
+        + ReportLayout.time((double) played.decisions().observedSeconds())
         + "\n"
         + text(ReportLayout.of(played.decisions()));
   }

@@ -59,9 +59,14 @@ final class Passing {
           SlurmError.ESLURM_NODES_BUSY,
           SlurmError.ESLURM_NODE_NOT_AVAIL,
           SlurmError.ESLURM_NOT_TOP_PRIORITY,
+          SlurmError.ESLURM_PARTITION_IN_USE,
           SlurmError.ESLURM_PORTS_BUSY,
           SlurmError.ESLURM_PROLOG_RUNNING,
           SlurmError.ESLURM_RESERVATION_BUSY,
+          SlurmError.ESLURM_RESERVATION_NAME_DUP,
+          SlurmError.ESLURM_RESERVATION_OVERLAP,
+          SlurmError.ESLURM_RSV_ALREADY_STARTED,
+          SlurmError.ESLURM_TRIGGER_DUP,
           SlurmError.ESLURM_TRANSITION_STATE_NO_UPDATE);
 
   private final Map<String, Kind> kinds = bounded();

@@ -54,6 +54,9 @@ public final class Replay {
   /** Jobs that still wait here after slurmctld has forgotten them must not fill the memory. */
   private static final int MOST_LATE = 20_000;
 
+  /** slurmctld saves its jobs every five minutes, also when nothing changes. */
+  private static final Duration LONGEST_SAVE_INTERVAL = Duration.ofMinutes(6);
+
   private final Map<JobId, Track> tracks = new HashMap<>();
   private final ArrayTasks tasks = new ArrayTasks();
   private final Lengths lengths = new Lengths();
@@ -157,6 +160,16 @@ public final class Replay {
     lastSaved = saved;
     settle(jobs);
     if (present.size() - jobs.size() > MOST_LATE) {
+      beginAnew();
+    }
+  }
+
+  /**
+   * Begins again if states are missing before one of that time. slurmctld may have run and
+   * forgotten jobs meanwhile, so only Baton would seem to have worked.
+   */
+  public void skipGapBefore(Instant next) {
+    if (last != null && next.isAfter(last.plus(LONGEST_SAVE_INTERVAL))) {
       beginAnew();
     }
   }

@@ -16,6 +16,7 @@ import baton.controller.scheduler.Budget;
 import baton.controller.scheduler.Plan;
 import baton.controller.scheduler.Scheduler;
 import baton.protocol.type.JobId;
+import baton.shadow.compare.estimate.BackfillReach;
 import baton.shadow.compare.estimate.Cycle;
 import java.time.Duration;
 import java.time.Instant;
@@ -266,6 +267,7 @@ public final class SameState {
     startable.keySet().retainAll(starts);
     Duration patience = Cycle.of(real.config()).multipliedBy(CYCLES).plus(PATIENCE);
     Set<JobId> told = new HashSet<>();
+    Set<JobId> reached = starts.isEmpty() ? Set.of() : BackfillReach.of(real);
     for (Task task : starts) {
       Instant since = startable.computeIfAbsent(task, any -> now);
       if (jobsAreFresh
@@ -273,7 +275,10 @@ public final class SameState {
           && !restarted.plus(patience).isAfter(now)
           && told.add(task.job())) {
         Job job = real.jobs().require(task.job());
-        differences.add(difference(job, "wait." + job.reason(), "starts", WAITS + job.reason()));
+        // the reason of a job that no scheduler examines may be outdated
+        boolean isTooDeep = !reached.contains(job.id()) && job.priority() != 0;
+        String field = isTooDeep ? "wait.beyondBackfill" : "wait." + job.reason();
+        differences.add(difference(job, field, "starts", WAITS + job.reason()));
       }
     }
   }

@@ -43,6 +43,7 @@ final class Track {
   /** How long it had run when the recording ended; null if its end is or will be known. */
   private Duration unfinished;
 
+  private int unfinishedRun = -1;
   private long limitSeconds;
 
   private Duration turnover = Duration.ZERO;
@@ -74,6 +75,7 @@ final class Track {
   void recordingEndsAt(Instant end) {
     if (started != null && ended == null) {
       unfinished = Duration.between(started, end);
+      unfinishedRun = learntRun;
     }
   }
 
@@ -165,7 +167,7 @@ final class Track {
    */
   void starts(Job job, Instant when, Lengths lengths, Duration turnover) {
     this.turnover = turnover;
-    guessed = started == null || unfinished != null ? lengths.guess(job) : null;
+    guessed = started == null || runs == unfinishedRun ? lengths.guess(job) : null;
     limitSeconds = Lengths.limit(job);
     wouldStart = when;
     wouldNodes = nodes(job);
@@ -191,7 +193,7 @@ final class Track {
     if (started != null && ended != null) {
       return wouldStart.plus(Duration.between(started, ended));
     }
-    if (unfinished != null && guessed != null) {
+    if (runs == unfinishedRun && guessed != null) {
       // a second more: it was still running in the last state
       return wouldStart.plus(Collections.max(List.of(unfinished.plusSeconds(1), guessed.length())));
     }

@@ -199,7 +199,8 @@ public final class Chronicle implements Closeable {
       // the next file goes on
     } catch (IOException e) {
       if (!endsInZeros(file)) {
-        throw new IOException(file + ": " + e.getMessage(), e);
+        throw new IOException(
+            file + " is damaged (" + e.getMessage() + "). Remove it to replay the rest", e);
       }
     }
   }

@@ -597,4 +597,28 @@ class ReplayTest {
     assertEquals(2, replay.decisions().all().started());
     assertEquals(20, replay.decisions().all().wouldHaveWaitedSeconds());
   }
+
+  @Test
+  void aGapBetweenStatesIsNotCompared() {
+    cluster.waits(1, 2, 0);
+    observe(0);
+    replay.skipGapBefore(at(300));
+    observe(300);
+    replay.skipGapBefore(at(5000));
+    observe(5000);
+    assertEquals(300, replay.decisions().observedSeconds());
+  }
+
+  @Test
+  void aJobBeyondSlurmctldsBackfillIsADifferenceOfItsOwn() {
+    for (int id = 1; id <= 100; id++) {
+      cluster.waits(id, 99, 0);
+    }
+    cluster.waits(101, 1, 0);
+    observe(1);
+    observe(1000);
+    assertEquals(
+        List.of("Decision.wait.beyondBackfill"),
+        decided.differences().stream().map(Difference::path).toList());
+  }
 }
