@@ -55,7 +55,7 @@ public final class PriorityAnswers {
           if (counts
               && job.priority() != 0
               && visibility.showsOwner(job)
-              && isEligible(job, asker)) {
+              && ((multifactor && factors.accruesAlways()) || isEligible(job, asker))) {
             add(state, asker, asked, multifactor ? factors : null, job, jobs);
           }
         });
