@@ -84,7 +84,10 @@ public record SavedCluster(ClusterState state, List<Fault> faults) {
       state = state.with(crontab);
     }
     if (told.isPresent()) {
-      state = state.toBuilder().usages(told.get().ranked(state.usages())).build();
+      state =
+          told.get().withLicenses(state).toBuilder()
+              .usages(told.get().ranked(state.usages()))
+              .build();
     }
     return Optional.of(new SavedCluster(state, faults));
   }

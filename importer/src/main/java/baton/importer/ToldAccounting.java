@@ -1,6 +1,8 @@
 package baton.importer;
 
 import baton.controller.model.AssociationUsage;
+import baton.controller.model.ClusterState;
+import baton.controller.model.RemoteLicense;
 import baton.controller.model.Usages;
 import baton.controller.model.accounting.AssociationId;
 import baton.importer.read.StateFile;
@@ -8,6 +10,8 @@ import baton.importer.read.StateFiles;
 import baton.protocol.message.AssociationManagerResponse;
 import baton.protocol.message.AssociationRecord;
 import baton.protocol.message.AssociationWithUsage;
+import baton.protocol.message.LicenseInfo;
+import baton.protocol.message.LicenseInfoResponse;
 import baton.protocol.message.QosRecord;
 import baton.protocol.message.QosWithUsage;
 import baton.protocol.message.TresRecord;
@@ -16,6 +20,7 @@ import baton.protocol.message.WckeyRecord;
 import baton.protocol.state.AccountingSection;
 import baton.protocol.state.SavedTres;
 import baton.protocol.state.SavedUsage;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -24,21 +29,45 @@ import java.util.Objects;
 import java.util.StringJoiner;
 
 /**
- * Users, accounts and QOS as slurmctld told them to a client. It saves them every five minutes
- * only; this is what it goes by at the moment.
+ * Users, accounts, QOS and the licences of slurmdbd as slurmctld told them to a client. It saves
+ * them every five minutes only; this is what it goes by at the moment.
  */
 public final class ToldAccounting {
   private final AssociationManagerResponse told;
   private final List<AssociationRecord> associations;
   private final List<QosRecord> qos;
+  private final List<RemoteLicense> licenses;
 
   /**
    * @param told the answer to a question for all associations, users and QOS
+   * @param licenses the answer to a question for all licences
    */
-  public ToldAccounting(AssociationManagerResponse told) {
+  public ToldAccounting(AssociationManagerResponse told, LicenseInfoResponse licenses) {
+    this.licenses =
+        licenses.licenses().stream()
+            .filter(one -> one.remote() != 0)
+            .map(ToldAccounting::remote)
+            .toList();
     this.told = told;
     this.associations = told.associations().stream().map(AssociationWithUsage::record).toList();
     this.qos = told.qos().stream().map(QosWithUsage::record).toList();
+  }
+
+  private static RemoteLicense remote(LicenseInfo told) {
+    return RemoteLicense.builder()
+        .name(told.name())
+        .total(told.total())
+        .lastConsumed(told.lastConsumed())
+        .deficit(told.lastDeficit())
+        .lastUpdate(told.lastUpdate() == 0 ? null : Instant.ofEpochSecond(told.lastUpdate()))
+        .build();
+  }
+
+  /** A state with the licences that slurmdbd keeps. */
+  ClusterState withLicenses(ClusterState state) {
+    return state.toBuilder()
+        .facts(state.facts().toBuilder().remoteLicenses(licenses).build())
+        .build();
   }
 
   /** Whether both say the same but for what was used meanwhile. */
@@ -46,6 +75,7 @@ public final class ToldAccounting {
     return other != null
         && associations.equals(other.associations)
         && qos.equals(other.qos)
+        && licenses.equals(other.licenses)
         && Objects.equals(told.users(), other.told.users());
   }
 

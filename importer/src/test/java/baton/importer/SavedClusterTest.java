@@ -9,14 +9,19 @@ import baton.controller.model.BlobId;
 import baton.controller.model.ClusterConfig;
 import baton.controller.model.ClusterState;
 import baton.controller.model.Parameter;
+import baton.controller.model.RemoteLicense;
 import baton.controller.model.Usages;
 import baton.controller.model.accounting.AssociationId;
 import baton.importer.map.JobImport.Blobs;
 import baton.importer.read.StateDirectory;
 import baton.importer.read.StateFiles;
+import baton.protocol.message.AssociationManagerResponse;
+import baton.protocol.message.LicenseInfo;
+import baton.protocol.message.LicenseInfoResponse;
 import baton.protocol.state.SavedUsage;
 import java.util.List;
 import java.util.Optional;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -64,5 +69,26 @@ class SavedClusterTest {
           0.001,
           "nothing was counted since");
     }
+  }
+
+  @Test
+  void licencesOfSlurmdbdAreThoseThatWereTold() {
+    LicenseInfo remote = LicenseInfo.builder().name("ans@db").total(5).remote(1).build();
+    LicenseInfo local = LicenseInfo.builder().name("matlab").total(2).build();
+    ToldAccounting told =
+        new ToldAccounting(
+            AssociationManagerResponse.builder().associations(List.of()).qos(List.of()).build(),
+            LicenseInfoResponse.builder().recordCount(2).licenses(List.of(remote, local)).build());
+    SavedCluster saved =
+        SavedCluster.read(
+                StateDirectory.open(Fixture.of("24.11")).orElseThrow(),
+                CONFIG,
+                Optional.empty(),
+                owner -> new Blobs(BlobId.of("00"), BlobId.of("01")),
+                Optional.of(told))
+            .orElseThrow();
+    assertEquals(
+        List.of(RemoteLicense.builder().name("ans@db").total(5).build()),
+        saved.state().facts().remoteLicenses());
   }
 }

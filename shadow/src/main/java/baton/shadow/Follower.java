@@ -8,6 +8,7 @@ import baton.importer.state.Fault;
 import baton.protocol.error.SlurmError;
 import baton.protocol.message.AssociationManagerResponse;
 import baton.protocol.message.ClusterConfiguration;
+import baton.protocol.message.LicenseInfoResponse;
 import baton.protocol.message.MessageType;
 import baton.protocol.message.PartitionInfo;
 import baton.protocol.message.PartitionInfoResponse;
@@ -63,6 +64,9 @@ final class Follower {
   private Instant loadedAt;
 
   private ToldAccounting accounting;
+
+  /** The last answer about accounts; that about licences completes it. */
+  private Told<AssociationManagerResponse> accounts;
 
   /** Since when slurmctld has its configuration, until {@link #follow} takes it. */
   private final AtomicReference<Told<Instant>> newConfiguration = new AtomicReference<>();
@@ -211,8 +215,20 @@ final class Follower {
       newPartitions.set(told.partitions());
     }
     if (reply.body() instanceof AssociationManagerResponse told) {
-      newAccounting.set(new Told<>(new ToldAccounting(told), asked));
+      accounts = new Told<>(told, asked);
       return; // there is nothing to compare it with but itself
+    }
+    if (type == MessageType.REQUEST_LICENSE_INFO) {
+      // a slurmctld without licences may answer that nothing has changed
+      LicenseInfoResponse licenses =
+          reply.body() instanceof LicenseInfoResponse told
+              ? told
+              : LicenseInfoResponse.builder().build();
+      if (accounts != null) {
+        newAccounting.set(
+            new Told<>(new ToldAccounting(accounts.what(), licenses), accounts.asked()));
+      }
+      return;
     }
     Exchange exchange =
         new Exchange(

@@ -33,6 +33,7 @@ public record Exchange(
     Instant at) {
   private static final Set<MessageType> BY_ACCOUNTS =
       EnumSet.of(
+          MessageType.REQUEST_LICENSE_INFO,
           MessageType.REQUEST_CREATE_PARTITION,
           MessageType.REQUEST_CREATE_RESERVATION,
           MessageType.REQUEST_HET_JOB_ALLOCATION,

@@ -152,8 +152,8 @@ public final class Judge {
   }
 
   /**
-   * True if slurmctld has changed or deleted a reservation or partition that no longer exists. No
-   * saved state need show it as it was then: its jobs may have been cancelled a second before.
+   * True if slurmctld has deleted a reservation or partition, or changed one that no longer exists.
+   * No saved state need show it as it was then: its jobs may have been cancelled a second before.
    */
   private static boolean isAboutWhatIsGone(Exchange exchange, ClusterState last) {
     Collection<?> names =
@@ -166,7 +166,9 @@ public final class Judge {
         };
     return names != null
         && code(exchange.answer()) == 0
-        && !names.contains(RecordFields.value(exchange.question(), "name"));
+        && (exchange.type() == MessageType.REQUEST_DELETE_RESERVATION
+            || exchange.type() == MessageType.REQUEST_DELETE_PARTITION
+            || !names.contains(RecordFields.value(exchange.question(), "name")));
   }
 
   /** A later state has what the request needed, such as a new account, but also its result. */

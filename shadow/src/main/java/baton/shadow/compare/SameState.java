@@ -16,7 +16,6 @@ import baton.controller.scheduler.Budget;
 import baton.controller.scheduler.Plan;
 import baton.controller.scheduler.Scheduler;
 import baton.protocol.type.JobId;
-import baton.shadow.compare.estimate.BackfillReach;
 import baton.shadow.compare.estimate.Cycle;
 import java.time.Duration;
 import java.time.Instant;
@@ -266,20 +265,21 @@ public final class SameState {
     }
     startable.keySet().retainAll(starts);
     Duration patience = Cycle.of(real.config()).multipliedBy(CYCLES).plus(PATIENCE);
-    Set<JobId> told = new HashSet<>();
-    Set<JobId> reached = starts.isEmpty() ? Set.of() : BackfillReach.of(real);
+    Set<JobId> early = new HashSet<>();
     for (Task task : starts) {
       Instant since = startable.computeIfAbsent(task, any -> now);
-      if (jobsAreFresh
-          && !since.plus(patience).isAfter(now)
-          && !restarted.plus(patience).isAfter(now)
-          && told.add(task.job())) {
-        Job job = real.jobs().require(task.job());
-        // the reason of a job that no scheduler examines may be outdated
-        boolean isTooDeep = !reached.contains(job.id()) && job.priority() != 0;
-        String field = isTooDeep ? "wait.beyondBackfill" : "wait." + job.reason();
-        differences.add(difference(job, field, "starts", WAITS + job.reason()));
+      if (!since.plus(patience).isAfter(now)) {
+        early.add(task.job());
       }
+    }
+    if (jobsAreFresh && !early.isEmpty() && !restarted.plus(patience).isAfter(now)) {
+      new EarlierStarts(real, now, budget)
+          .kinds(early)
+          .forEach(
+              (id, kind) -> {
+                Job job = real.jobs().require(id);
+                differences.add(difference(job, "wait." + kind, "starts", WAITS + job.reason()));
+              });
     }
   }
 

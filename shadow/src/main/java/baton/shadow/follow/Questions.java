@@ -7,6 +7,7 @@ import baton.protocol.message.BuildInfoRequest;
 import baton.protocol.message.ClusterConfiguration;
 import baton.protocol.message.JobInfoRequest;
 import baton.protocol.message.JobInfoResponse;
+import baton.protocol.message.LicenseInfoRequest;
 import baton.protocol.message.MessageType;
 import baton.protocol.message.NodeInfoRequest;
 import baton.protocol.message.NodeInfoResponse;
@@ -92,6 +93,10 @@ public final class Questions {
   private boolean underWay;
   private boolean isUnreachable;
   private boolean partitionsAreDue;
+
+  /** They follow the accounts, since slurmdbd may keep some. */
+  private boolean licensesAreDue;
+
   private long notBefore = System.nanoTime();
   private long configurationNotBefore = notBefore;
   private long accountsNotBefore = notBefore;
@@ -130,7 +135,10 @@ public final class Questions {
     long configuration = now - configurationNotBefore;
     long accounts = isAccounted ? now - accountsNotBefore : -1;
     long round = now - notBefore;
-    if (partitionsAreDue) {
+    if (licensesAreDue) {
+      licensesAreDue = false;
+      send(MessageType.REQUEST_LICENSE_INFO, release);
+    } else if (partitionsAreDue) {
       partitionsAreDue = false;
       send(MessageType.REQUEST_PARTITION_INFO, release);
     } else if (configuration >= Math.max(0, Math.max(accounts, round))) {
@@ -171,6 +179,7 @@ public final class Questions {
         configurationNotBefore = System.nanoTime() + Math.max(CONFIGURATION_NANOS, rest(usual));
       } else if (question.type() == MessageType.REQUEST_ASSOC_MGR_INFO) {
         accountsNotBefore = System.nanoTime() + restAfterAccounts(usual);
+        licensesAreDue = isAnswer(outcome);
       } else if (question.type() == ROUND.get(next)) {
         notBefore = System.nanoTime() + Math.max(pauseNanos, rest(usual));
         next = isAnswer(outcome) ? (next + 1) % ROUND.size() : next;
@@ -228,6 +237,7 @@ public final class Questions {
               PartitionInfoRequest.builder().lastUpdate(last).showFlags(SHOW_ALL_IN_DETAIL).build();
           case REQUEST_ASSOC_MGR_INFO ->
               AssociationManagerRequest.builder().flags(ALL_OF_ACCOUNTING).build();
+          case REQUEST_LICENSE_INFO -> LicenseInfoRequest.builder().build();
           default -> BuildInfoRequest.builder().lastUpdate(last).build();
         };
     return new Message(type, body);

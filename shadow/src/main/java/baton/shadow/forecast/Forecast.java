@@ -368,7 +368,14 @@ public final class Forecast {
       }
       Optional<JobReason> obstacle = unstarted.obstacle(before);
       if (obstacle.filter(one -> UnstartedJobs.isRuledOut(one, before)).isPresent()) {
-        strange.put(job.id(), "would never start (" + obstacle.get() + ")");
+        strange.put(
+            job.id(),
+            "would never start ("
+                + obstacle.get()
+                + ")"
+                + (obstacle.get() == JobReason.RESERVATION
+                    ? ": check that its owner may still use the reservation"
+                    : ""));
       } else if (obstacle.isPresent() || isOver) {
         left.computeIfAbsent(
                 obstacle.orElseGet(() -> unstarted.reason(job)), any -> new ArrayList<>())

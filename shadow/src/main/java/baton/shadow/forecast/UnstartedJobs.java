@@ -92,7 +92,11 @@ final class UnstartedJobs {
     }
     Plan plan = Scheduler.plan(alone(job), from, Budget.unlimited());
     return plan.starts().isEmpty()
-        ? Optional.of(plan.waits().stream().map(JobWait::reason).findFirst().orElse(JobReason.NONE))
+        ? Optional.of(
+            plan.waits().stream()
+                .map(JobWait::reason)
+                .findFirst()
+                .orElse(JobReason.BAD_CONSTRAINTS))
         : Optional.empty();
   }
 

@@ -7,6 +7,7 @@ import baton.controller.model.Accounting;
 import baton.controller.model.Association;
 import baton.controller.model.ClusterState;
 import baton.controller.model.Job;
+import baton.controller.model.JobReason;
 import baton.controller.model.JobState;
 import baton.controller.model.Reservation;
 import baton.controller.model.ReservationName;
@@ -615,10 +616,48 @@ class ReplayTest {
       cluster.waits(id, 99, 0);
     }
     cluster.waits(101, 1, 0);
+    waitsFor(101, JobReason.ASSOC_MAX_JOBS);
     observe(1);
     observe(1000);
     assertEquals(
         List.of("Decision.wait.beyondBackfill"),
         decided.differences().stream().map(Difference::path).toList());
+  }
+
+  private void waitsFor(int id, JobReason reason) {
+    cluster.jobs.computeIfPresent(
+        JobId.of(id), (any, job) -> job.toBuilder().reason(reason).build());
+  }
+
+  @Test
+  void jobsThatCannotStartDoNotHideALimitThatBatonIgnores() {
+    for (int id = 1; id <= 100; id++) {
+      cluster.waits(id, 99, 0);
+      waitsFor(id, JobReason.BEGIN_TIME);
+    }
+    cluster.waits(101, 1, 0);
+    waitsFor(101, JobReason.ASSOC_MAX_JOBS);
+    observe(1);
+    observe(1000);
+    assertEquals("wait.ASSOC_MAX_JOBS", decided.differences().get(0).field());
+  }
+
+  @Test
+  void aStartInAGapThatSlurmctldMissesIsExplained() {
+    cluster.waits(1, 1, 0);
+    cluster.runs(1, 0);
+    cluster.waits(2, 2, 0);
+    cluster.waits(3, 1, 0);
+    cluster.jobs.computeIfPresent(
+        JobId.of(3),
+        (id, job) ->
+            job.toBuilder()
+                .timeLimitMinutes(1)
+                .request(job.request().toBuilder().timeLimitMinutes(1).build())
+                .build());
+    waitsFor(3, JobReason.PRIORITY);
+    observe(1);
+    observe(200);
+    assertEquals("wait.fitsGap", decided.differences().get(0).field());
   }
 }
