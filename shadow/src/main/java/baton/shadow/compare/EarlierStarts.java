@@ -1,11 +1,19 @@
 package baton.shadow.compare;
 
+import baton.controller.apply.StateMachine;
+import baton.controller.command.ApplyPlan;
+import baton.controller.command.JobStart;
+import baton.controller.command.JobWait;
 import baton.controller.lifecycle.Settings;
 import baton.controller.lifecycle.job.JobArrays;
+import baton.controller.lifecycle.job.JobLifecycle;
+import baton.controller.lifecycle.node.NodeLifecycle;
 import baton.controller.model.ClusterState;
 import baton.controller.model.Job;
 import baton.controller.model.JobReason;
 import baton.controller.model.Partition;
+import baton.controller.model.collection.SortedTable;
+import baton.controller.model.flag.NodeFlag;
 import baton.controller.scheduler.Budget;
 import baton.controller.scheduler.Plan;
 import baton.controller.scheduler.Scheduler;
@@ -16,11 +24,13 @@ import java.util.Arrays;
 import java.util.Comparator;
 import java.util.EnumSet;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.stream.Collectors;
 
 /**
  * Sorts the jobs that Baton would start while slurmctld lets them wait. Some are by design:
@@ -34,28 +44,35 @@ final class EarlierStarts {
   /** The default of bf_max_job_array_resv: each of so many tasks counts as a job. */
   private static final int TASKS_OF_AN_ARRAY = 20;
 
+  /** For so many of the first jobs it is checked that they are not delayed; each takes a plan. */
+  private static final int MOST_CHECKED = 10;
+
   private static final Set<JobReason> WAITS_FOR_TURN =
       EnumSet.of(JobReason.NONE, JobReason.PRIORITY, JobReason.RESOURCES);
 
   private final ClusterState real;
   private final Instant now;
-  private final Budget budget;
+  private final Map<JobId, List<JobStart>> starts;
+  private final Set<JobId> early;
 
-  EarlierStarts(ClusterState real, Instant now, Budget budget) {
+  /**
+   * @param starts what Baton would have started for some time
+   */
+  EarlierStarts(ClusterState real, Instant now, List<JobStart> starts) {
     this.real = real;
     this.now = now;
-    this.budget = budget;
+    this.starts = starts.stream().collect(Collectors.groupingBy(JobStart::jobId));
+    this.early = this.starts.keySet();
   }
 
-  /** The kind of difference for each of these jobs: slurmctld's reason, unless it is by design. */
-  Map<JobId, String> kinds(Set<JobId> early) {
+  /** The kind of difference for each job: slurmctld's reason, unless it is by design. */
+  Map<JobId, String> kinds() {
     List<Job> queue =
         real.pendingJobs().stream()
             .filter(job -> job.priority() != 0 || early.contains(job.id()))
             .sorted(order())
             .toList();
-    List<Job> ahead = queue.stream().takeWhile(job -> !early.contains(job.id())).toList();
-    boolean fitsGap = !ahead.isEmpty() && !delays(early, ahead);
+    boolean isHarmless = !delaysAny(queue);
     double perUser = depth("bf_max_job_user", "bf_max_job_user_part", "bf_max_job_assoc");
     double inAll = depth("bf_max_job_test", "bf_max_job_part");
     Map<JobId, String> kinds = new TreeMap<>();
@@ -63,12 +80,15 @@ final class EarlierStarts {
     int examined = 0;
     for (Job job : queue) {
       Uid user = job.request().userId();
-      boolean waitsForTurn = WAITS_FOR_TURN.contains(job.reason());
+      boolean waitsForTurn = waitsForTurn(job);
       if (early.contains(job.id())) {
+        boolean isBehind =
+            examined > 0 || (job.reason() == JobReason.PRIORITY && queue.size() > early.size());
         String kind = job.reason().toString();
-        if (waitsForTurn && fitsGap && (examined > 0 || job.reason() == JobReason.PRIORITY)) {
+        if (waitsForTurn && isHarmless && isBehind) {
           kind = "fitsGap";
-        } else if (job.priority() != 0
+        } else if (isHarmless
+            && job.priority() != 0
             && (examined >= inAll || ofUsers.getOrDefault(user, 0) >= perUser)) {
           kind = "beyondBackfill"; // so its reason may be outdated
         }
@@ -109,35 +129,82 @@ final class EarlierStarts {
         .reduce(CERTAIN_DEPTH, Math::min);
   }
 
-  /** Whether a job ahead of them is planned later with them than without. */
-  private boolean delays(Set<JobId> early, List<Job> ahead) {
-    ClusterState others = real;
-    for (JobId id : early) {
-      others = others.without(id);
+  /** slurmctld also calls nodes unavailable that it keeps for a job of another partition. */
+  private boolean waitsForTurn(Job job) {
+    if (job.reason() != JobReason.NODE_NOT_AVAILABLE) {
+      return WAITS_FOR_TURN.contains(job.reason());
     }
-    Map<JobId, Instant> without = planned(others, ahead);
-    return planned(real, ahead).entrySet().stream()
-        .anyMatch(
-            with -> with.getValue().isAfter(without.getOrDefault(with.getKey(), Instant.MAX)));
+    return !String.valueOf(job.stateDescription()).contains("maintenance")
+        && starts.getOrDefault(job.id(), List.of()).stream()
+            .flatMap(start -> start.allocation().nodes().stream())
+            .map(share -> real.nodes().require(share.node()))
+            .noneMatch(
+                node -> NodeLifecycle.isDown(node) || NodeLifecycle.has(node, NodeFlag.DRAIN));
   }
 
-  private Map<JobId, Instant> planned(ClusterState state, List<Job> jobs) {
-    ClusterState unplanned = state;
-    Set<JobId> ids = new HashSet<>();
-    // a plan tells only what differs from the state; far behind, slurmctld keeps no nodes either
-    for (Job job : jobs.subList(0, Math.min(jobs.size(), CERTAIN_DEPTH))) {
-      unplanned = unplanned.with(job.toBuilder().expectedStart(null).build());
-      if (job.request().partitions().size() == 1) { // in its other partitions it may not be ahead
-        ids.add(job.id());
+  /**
+   * Whether a waiting job misses its planned start once the early ones behind it run. It is then
+   * planned alone, so the check does not rest on the backfill that it checks.
+   */
+  private boolean delaysAny(List<Job> queue) {
+    Map<JobId, Job> running = new HashMap<>();
+    real.jobs().values().stream()
+        .filter(job -> !JobLifecycle.isPending(job))
+        .forEach(job -> running.put(job.id(), job));
+    ClusterState base = real.toBuilder().jobs(SortedTable.copyOf(running)).build();
+    ClusterState withAhead = base;
+    Set<JobId> behind = new TreeSet<>(early);
+    int checked = 0;
+    for (Job job : queue) {
+      behind.remove(job.id());
+      if (behind.isEmpty() || checked == MOST_CHECKED) {
+        break;
+      }
+      // a plan tells only what differs from the state
+      Job unplanned = job.toBuilder().expectedStart(null).build();
+      withAhead = withAhead.with(unplanned);
+      // a job of several partitions may not be ahead in the one where it is planned
+      if (!early.contains(job.id())
+          && waitsForTurn(job)
+          && job.request().partitions().size() == 1) {
+        checked++;
+        Instant planned = plannedStart(withAhead, job.id());
+        // one that could start now has only just come
+        if (planned.isAfter(now)
+            && plannedStart(started(base, behind).with(unplanned), job.id()).isAfter(planned)) {
+          return true;
+        }
       }
     }
-    Plan plan = Scheduler.plan(unplanned, now, budget);
-    Map<JobId, Instant> starts = new HashMap<>();
-    plan.waits().stream()
-        .filter(wait -> wait.expectedStart() != null)
-        .forEach(wait -> starts.put(wait.jobId(), wait.expectedStart()));
-    plan.starts().forEach(start -> starts.put(start.jobId(), now));
-    starts.keySet().retainAll(ids);
-    return starts;
+    return false;
+  }
+
+  private ClusterState started(ClusterState base, Set<JobId> ids) {
+    ClusterState state = base;
+    for (JobId id : ids) {
+      state = state.with(real.jobs().require(id));
+    }
+    List<JobStart> all = ids.stream().flatMap(id -> starts.get(id).stream()).toList();
+    state = StateMachine.apply(state, ApplyPlan.builder().time(now).starts(all).build()).next();
+    for (Job rest : List.copyOf(state.pendingJobs())) {
+      state = state.without(rest.id());
+    }
+    return state;
+  }
+
+  /**
+   * {@link Instant#MAX} if it gets no nodes in the plan; now if something else than nodes is in its
+   * way.
+   */
+  private Instant plannedStart(ClusterState state, JobId id) {
+    Plan plan = Scheduler.plan(state, now, Budget.unlimited());
+    Optional<JobWait> wait =
+        plan.waits().stream().filter(one -> one.jobId().equals(id)).findFirst();
+    boolean isForNodes =
+        plan.starts().stream().noneMatch(start -> start.jobId().equals(id))
+            && wait.filter(
+                    one -> one.reason().limit() != null || one.reason() == JobReason.LICENSES)
+                .isEmpty();
+    return isForNodes ? wait.map(JobWait::expectedStart).orElse(Instant.MAX) : now;
   }
 }

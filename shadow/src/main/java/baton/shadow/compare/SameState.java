@@ -260,21 +260,23 @@ public final class SameState {
   private void lookAtThoseThatWait(
       ClusterState real, Instant now, boolean jobsAreFresh, Budget budget) {
     Set<Task> starts = new HashSet<>();
-    for (JobStart start : Scheduler.starts(real, now, budget)) {
+    List<JobStart> all = Scheduler.starts(real, now, budget);
+    for (JobStart start : all) {
       starts.add(new Task(start.jobId(), start.arrayTaskId()));
     }
     startable.keySet().retainAll(starts);
     Duration patience = Cycle.of(real.config()).multipliedBy(CYCLES).plus(PATIENCE);
-    Set<JobId> early = new HashSet<>();
-    for (Task task : starts) {
-      Instant since = startable.computeIfAbsent(task, any -> now);
+    List<JobStart> early = new ArrayList<>();
+    for (JobStart start : all) {
+      Instant since =
+          startable.computeIfAbsent(new Task(start.jobId(), start.arrayTaskId()), any -> now);
       if (!since.plus(patience).isAfter(now)) {
-        early.add(task.job());
+        early.add(start);
       }
     }
     if (jobsAreFresh && !early.isEmpty() && !restarted.plus(patience).isAfter(now)) {
-      new EarlierStarts(real, now, budget)
-          .kinds(early)
+      new EarlierStarts(real, now, early)
+          .kinds()
           .forEach(
               (id, kind) -> {
                 Job job = real.jobs().require(id);

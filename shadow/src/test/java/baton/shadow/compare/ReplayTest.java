@@ -3,6 +3,7 @@ package baton.shadow.compare;
 import static baton.shadow.compare.OneNode.at;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import baton.controller.command.JobStart;
 import baton.controller.model.Accounting;
 import baton.controller.model.Association;
 import baton.controller.model.ClusterState;
@@ -14,6 +15,7 @@ import baton.controller.model.ReservationName;
 import baton.controller.model.accounting.AssociationId;
 import baton.controller.model.flag.JobFlag;
 import baton.controller.scheduler.Budget;
+import baton.controller.scheduler.Scheduler;
 import baton.protocol.type.BitString;
 import baton.protocol.type.JobId;
 import baton.protocol.type.NoVal;
@@ -659,5 +661,22 @@ class ReplayTest {
     observe(1);
     observe(200);
     assertEquals("wait.fitsGap", decided.differences().get(0).field());
+    waitsFor(3, JobReason.NODE_NOT_AVAILABLE);
+    observe(201);
+    assertEquals("wait.fitsGap", decided.differences().get(0).field());
+  }
+
+  @Test
+  void aStartThatDelaysAJobAheadIsNotExplained() {
+    cluster.waits(1, 1, 0);
+    cluster.runs(1, 0);
+    cluster.waits(3, 1, 0);
+    waitsFor(3, JobReason.PRIORITY);
+    // as from a backfill that keeps nothing for job 2
+    List<JobStart> starts = Scheduler.starts(cluster.state(), at(200), Budget.unlimited());
+    cluster.waits(2, 2, 0);
+    assertEquals(
+        Map.of(JobId.of(3), "PRIORITY"),
+        new EarlierStarts(cluster.state(), at(200), starts).kinds());
   }
 }
