@@ -92,7 +92,9 @@ final class Askers {
       return Optional.empty();
     }
     if (job.userId().value() != NoVal.NO_VAL && job.userId().value() != NOBODY) {
-      return Optional.of(caller(job.userId(), job.groupId()));
+      // root's sbatch --uid without --gid leaves the group to the credential
+      boolean hasGroup = job.groupId().value() != NoVal.NO_VAL && job.groupId().value() != NOBODY;
+      return Optional.of(caller(job.userId(), hasGroup ? job.groupId() : ROOT.gid()));
     }
     return ownerOf(jobOf(exchange.answer())).or(() -> byEnvironment(job));
   }

@@ -1,5 +1,7 @@
 package baton.shadow.compare;
 
+import baton.protocol.message.MessageType;
+import baton.protocol.type.JobId;
 import baton.protocol.type.Release;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -97,26 +99,40 @@ public final class Findings {
         continue;
       }
       if (rules.about(one, exchange.release()).isPresent() || passing.lasts(one, exchange.at())) {
-        add(exchange.release(), exchange.type().name(), exchange.at(), one);
+        add(exchange.release(), exchange.type().name(), exchange.at(), one, example(exchange, one));
       } else {
         moving++;
       }
     }
   }
 
+  /** A submission that Baton would refuse is known by the job that slurmctld has made of it. */
+  private static String example(Exchange exchange, Difference one) {
+    JobId made =
+        Askers.SUBMISSIONS.contains(exchange.type()) ? Askers.jobOf(exchange.answer()) : null;
+    return one.key().isEmpty()
+            && made != null
+            && exchange.type() != MessageType.REQUEST_JOB_WILL_RUN
+        ? made.toString()
+        : one.key();
+  }
+
   /** Judges what Baton would have decided otherwise. */
   public synchronized void add(SameState decided, Release release, Instant at) {
-    decided.differences().forEach(difference -> add(release, Finding.PLAN, at, difference));
+    decided
+        .differences()
+        .forEach(difference -> add(release, Finding.PLAN, at, difference, difference.key()));
   }
 
   /** A fault of Baton's own, where slurmctld went on. */
   public synchronized void addFault(
       String question, RuntimeException fault, Release release, Instant at) {
     String text = RecordFields.text(fault);
-    add(release, question, at, new Difference("Fault", "", question, text, "", false, null));
+    add(release, question, at, new Difference("Fault", "", question, text, "", false, null), "");
   }
 
-  private void add(Release release, String question, Instant at, Difference difference) {
+  private void add(
+      Release release, String question, Instant at, Difference difference, String example) {
     Optional<Rule> rule = rules.about(difference, release);
     Verdict verdict = rule.map(Rule::verdict).orElse(Verdict.UNEXPLAINED);
     String reason = rule.map(Rule::reason).orElse("");
@@ -135,14 +151,14 @@ public final class Findings {
             0,
             0,
             List.of(),
-            difference.key(),
+            example,
             difference.ours(),
             difference.theirs(),
             first,
             at);
     Sum sum = sums.computeIfAbsent(kind, any -> new Sum(seen));
     sum.last = seen;
-    sum.add(difference.key());
+    sum.add(example);
   }
 
   /** All that was found until now. */

@@ -92,6 +92,9 @@ public enum Meaning {
 
   /** The command that shows the example of a difference; empty if none is known. */
   static String command(Finding finding) {
+    if (finding.field().contains(Difference.REFUSED) && !finding.example().isEmpty()) {
+      return "scontrol show job " + finding.example();
+    }
     String record = finding.field().substring(0, Math.max(0, finding.field().indexOf('.')));
     String shown = SHOWN_BY.get(record);
     if (shown == null) {

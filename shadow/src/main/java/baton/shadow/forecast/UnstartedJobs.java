@@ -102,11 +102,13 @@ final class UnstartedJobs {
 
   /**
    * slurmctld checks access to a reservation at submission, nodes when it plans a start, and some
-   * limits only at the start itself.
+   * limits only at the start itself. It saves the licences of slurmdbd minutes late.
    */
   static boolean isRuledOut(JobReason obstacle, Job saved) {
     return saved.request().reservation() == null
-        ? saved.expectedStart() != null && obstacle.limit() == null
+        ? saved.expectedStart() != null
+            && obstacle.limit() == null
+            && obstacle != JobReason.LICENSES
         : obstacle == JobReason.RESERVATION;
   }
 

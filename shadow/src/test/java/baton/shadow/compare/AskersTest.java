@@ -8,6 +8,7 @@ import baton.protocol.auth.Caller;
 import baton.protocol.message.JobDescription;
 import baton.protocol.message.MessageType;
 import baton.protocol.message.SubmitBatchJobResponse;
+import baton.protocol.type.Gid;
 import baton.protocol.type.JobId;
 import baton.protocol.type.Release;
 import baton.protocol.type.Uid;
@@ -84,5 +85,12 @@ class AskersTest {
   void anUpdateMayBeByTheOwner() {
     JobDescription update = ANONYMOUS.toBuilder().jobIdString("7_3").build();
     assertTrue(askers(MessageType.REQUEST_UPDATE_JOB, update, null).contains(ALICE));
+  }
+
+  @Test
+  void aSubmissionForAnotherUserHasRootsGroup() {
+    JobDescription job = JobDescription.builder().userId(ALICE).groupId(Gid.of(99)).build();
+    Exchange exchange = exchange(MessageType.REQUEST_SUBMIT_BATCH_JOB, job, null);
+    assertEquals(Gid.of(0), Askers.of(exchange, List.of(cluster.state())).get(0).gid());
   }
 }
