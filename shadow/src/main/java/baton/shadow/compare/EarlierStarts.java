@@ -8,22 +8,29 @@ import baton.controller.lifecycle.Settings;
 import baton.controller.lifecycle.job.JobArrays;
 import baton.controller.lifecycle.job.JobLifecycle;
 import baton.controller.lifecycle.node.NodeLifecycle;
+import baton.controller.lifecycle.reservation.Reservations;
 import baton.controller.model.ClusterState;
 import baton.controller.model.Job;
 import baton.controller.model.JobReason;
+import baton.controller.model.NodeAllocation;
+import baton.controller.model.NodeName;
 import baton.controller.model.Partition;
+import baton.controller.model.PartitionName;
 import baton.controller.model.collection.SortedTable;
 import baton.controller.model.flag.NodeFlag;
+import baton.controller.model.flag.ReservationFlag;
 import baton.controller.scheduler.Budget;
 import baton.controller.scheduler.Plan;
 import baton.controller.scheduler.Scheduler;
 import baton.protocol.type.JobId;
 import baton.protocol.type.Uid;
+import baton.shadow.compare.estimate.Lengths;
 import java.time.Instant;
 import java.util.Arrays;
 import java.util.Comparator;
 import java.util.EnumSet;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -31,6 +38,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * Sorts the jobs that Baton would start while slurmctld lets them wait. Some are by design:
@@ -77,22 +85,25 @@ final class EarlierStarts {
     double inAll = depth("bf_max_job_test", "bf_max_job_part");
     Map<JobId, String> kinds = new TreeMap<>();
     Map<Uid, Integer> ofUsers = new HashMap<>();
+    Set<PartitionName> blocked = new HashSet<>();
+    Set<NodeName> wanted = new HashSet<>();
     int examined = 0;
     for (Job job : queue) {
       Uid user = job.request().userId();
       boolean waitsForTurn = waitsForTurn(job);
       if (early.contains(job.id())) {
-        boolean isBehind =
-            examined > 0 || (job.reason() == JobReason.PRIORITY && queue.size() > early.size());
+        boolean isPlausible = isHarmless && job.priority() != 0 && !entersReservation(job);
         String kind = job.reason().toString();
-        if (waitsForTurn && isHarmless && isBehind) {
+        if (isPlausible && waitsForTurn && nodes(job).anyMatch(wanted::contains)) {
           kind = "fitsGap";
-        } else if (isHarmless
-            && job.priority() != 0
-            && (examined >= inAll || ofUsers.getOrDefault(user, 0) >= perUser)) {
+        } else if (isPlausible && (examined >= inAll || ofUsers.getOrDefault(user, 0) >= perUser)) {
           kind = "beyondBackfill"; // so its reason may be outdated
         }
         kinds.put(job.id(), kind);
+      } else if (waitsForTurn || job.reason() == JobReason.LICENSES) {
+        partitions(job)
+            .filter(one -> blocked.add(one.name()))
+            .forEach(one -> wanted.addAll(one.members()));
       }
       if (waitsForTurn) {
         int entries =
@@ -115,11 +126,36 @@ final class EarlierStarts {
   }
 
   private long tier(Job job) {
-    return job.request().partitions().stream()
-        .flatMap(name -> real.partitions().get(name).stream())
-        .mapToLong(Partition::priorityTier)
-        .max()
-        .orElse(0);
+    return partitions(job).mapToLong(Partition::priorityTier).max().orElse(0);
+  }
+
+  /** Those that it waits in; of an early job, the one where it would start. */
+  private Stream<Partition> partitions(Job job) {
+    Stream<PartitionName> names =
+        early.contains(job.id())
+            ? starts.get(job.id()).stream().map(JobStart::partition)
+            : job.request().partitions().stream();
+    return names.flatMap(name -> real.partitions().get(name).stream());
+  }
+
+  private Stream<NodeName> nodes(Job job) {
+    return starts.getOrDefault(job.id(), List.of()).stream()
+        .flatMap(start -> start.allocation().nodes().stream())
+        .map(NodeAllocation::node);
+  }
+
+  /** Whether a job without a reservation would run into one of whole nodes. */
+  private boolean entersReservation(Job job) {
+    Instant end = now.plusSeconds(Math.max(1, Lengths.limit(job)));
+    return job.request().reservation() == null
+        && real.reservations().values().stream()
+            .filter(
+                one ->
+                    one.cores().isEmpty()
+                        && !Reservations.has(
+                            one, ReservationFlag.MAGNETIC | ReservationFlag.FLOATING))
+            .filter(one -> one.start().isBefore(end) && one.end().isAfter(now))
+            .anyMatch(one -> Reservations.hasAny(one, nodes(job).toList()));
   }
 
   private double depth(String... parameters) {
@@ -135,9 +171,8 @@ final class EarlierStarts {
       return WAITS_FOR_TURN.contains(job.reason());
     }
     return !String.valueOf(job.stateDescription()).contains("maintenance")
-        && starts.getOrDefault(job.id(), List.of()).stream()
-            .flatMap(start -> start.allocation().nodes().stream())
-            .map(share -> real.nodes().require(share.node()))
+        && nodes(job)
+            .map(real.nodes()::require)
             .noneMatch(
                 node -> NodeLifecycle.isDown(node) || NodeLifecycle.has(node, NodeFlag.DRAIN));
   }
@@ -163,10 +198,10 @@ final class EarlierStarts {
       // a plan tells only what differs from the state
       Job unplanned = job.toBuilder().expectedStart(null).build();
       withAhead = withAhead.with(unplanned);
-      // a job of several partitions may not be ahead in the one where it is planned
+      // a job of several tiers may not be ahead in the one where it is planned
       if (!early.contains(job.id())
           && waitsForTurn(job)
-          && job.request().partitions().size() == 1) {
+          && partitions(job).allMatch(one -> one.priorityTier() == tier(job))) {
         checked++;
         Instant planned = plannedStart(withAhead, job.id());
         // one that could start now has only just come

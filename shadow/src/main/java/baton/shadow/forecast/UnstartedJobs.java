@@ -114,7 +114,7 @@ final class UnstartedJobs {
 
   private ClusterState alone(Job job) {
     ClusterState alone = empty;
-    for (Job component : HetGroups.of(first, job)) {
+    for (Job component : HetGroups.withOthers(first, job)) {
       JobRequest request = component.request().toBuilder().beginTime(null).dependency(null).build();
       alone =
           alone.with(

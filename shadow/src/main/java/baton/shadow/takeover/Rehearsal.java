@@ -2,6 +2,8 @@ package baton.shadow.takeover;
 
 import baton.controller.conf.ControllerHost;
 import baton.controller.conf.text.ConfReader;
+import baton.controller.lifecycle.job.JobLifecycle;
+import baton.controller.model.Job;
 import baton.controller.scheduler.Budget;
 import baton.controller.snapshot.DurableFile;
 import baton.importer.read.SlurmctldFile;
@@ -10,6 +12,7 @@ import baton.importer.state.StateFormats;
 import baton.importer.write.FileOwner;
 import baton.importer.write.RecordWriter;
 import baton.protocol.state.TriggerStateHeader;
+import baton.protocol.type.JobId;
 import baton.protocol.type.Release;
 import baton.shadow.forecast.Forecast;
 import java.io.IOException;
@@ -212,6 +215,16 @@ public final class Rehearsal {
                         + reason
                         + "): "
                         + HandMadePartitions.first(jobs, MOST_NAMED)));
+    List<JobId> suspended =
+        cluster.state().jobs().values().stream()
+            .filter(JobLifecycle::isSuspended)
+            .map(Job::id)
+            .toList();
+    if (!suspended.isEmpty()) {
+      say(
+          "  stay suspended, and keep memory and GPUs: "
+              + HandMadePartitions.first(suspended, MOST_NAMED));
+    }
     if (outlook.started() > 0) {
       compareWithPlan(outlook.planned(), from);
     }

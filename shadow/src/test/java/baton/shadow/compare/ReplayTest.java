@@ -10,6 +10,7 @@ import baton.controller.model.ClusterState;
 import baton.controller.model.Job;
 import baton.controller.model.JobReason;
 import baton.controller.model.JobState;
+import baton.controller.model.PartitionName;
 import baton.controller.model.Reservation;
 import baton.controller.model.ReservationName;
 import baton.controller.model.accounting.AssociationId;
@@ -661,6 +662,20 @@ class ReplayTest {
     observe(1);
     observe(200);
     assertEquals("wait.fitsGap", decided.differences().get(0).field());
+    // as from a scheduler that overlooks reservations
+    List<JobStart> starts = Scheduler.starts(cluster.state(), at(200), Budget.unlimited());
+    Reservation others =
+        Reservation.builder()
+            .name(ReservationName.of("r"))
+            .id(1)
+            .start(at(220))
+            .end(at(240))
+            .nodes(List.of(OneNode.NODE))
+            .users("root")
+            .build();
+    assertEquals(
+        Map.of(JobId.of(3), "PRIORITY"),
+        new EarlierStarts(cluster.state().with(others), at(200), starts).kinds());
     waitsFor(3, JobReason.NODE_NOT_AVAILABLE);
     observe(201);
     assertEquals("wait.fitsGap", decided.differences().get(0).field());
@@ -678,5 +693,26 @@ class ReplayTest {
     assertEquals(
         Map.of(JobId.of(3), "PRIORITY"),
         new EarlierStarts(cluster.state(), at(200), starts).kinds());
+  }
+
+  @Test
+  void aJobIsBehindThoseOfThePartitionWhereItWouldStart(@TempDir Path directory)
+      throws IOException {
+    cluster = new OneNode(directory, "PartitionName=owner Nodes=n1 PriorityTier=5 State=DOWN\n");
+    cluster.waits(1, 1, 0);
+    cluster.runs(1, 0);
+    cluster.waits(2, 2, 0);
+    cluster.waits(3, 1, 0);
+    List<PartitionName> both = List.of(PartitionName.of("owner"), PartitionName.of("main"));
+    cluster.jobs.computeIfPresent(
+        JobId.of(3),
+        (id, job) ->
+            job.toBuilder()
+                .timeLimitMinutes(1)
+                .request(job.request().toBuilder().timeLimitMinutes(1).partitions(both).build())
+                .build());
+    observe(1);
+    observe(200);
+    assertEquals("wait.fitsGap", decided.differences().get(0).field());
   }
 }

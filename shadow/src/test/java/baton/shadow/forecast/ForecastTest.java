@@ -397,6 +397,11 @@ final class ForecastTest {
     Forecast.Outlook outlook = look();
     assertEquals(2, outlook.started());
     assertEquals(Map.of(), outlook.strange());
+
+    List.copyOf(state.jobs().keys()).forEach(id -> plan(id, NOW.plusSeconds(600)));
+    Iterator<Budget> budgets = List.of(() -> false, Budget.unlimited()).iterator();
+    assertEquals(2, state.pendingJobs().size());
+    assertEquals(Map.of(), Forecast.of(state, NOW, budgets::next).strange(), "while they wait");
   }
 
   @Test
