@@ -176,7 +176,8 @@ public final class ToldAccounting {
     Usages ranked = usages;
     for (AssociationWithUsage one : told.associations()) {
       AssociationId id = AssociationId.of(one.record().id());
-      if (isSet(one.record().user())) {
+      // only Fair Tree tells a factor, and never 0
+      if (isSet(one.record().user()) && one.fairShareFactor() > 0) {
         AssociationUsage used =
             usages
                 .associations()

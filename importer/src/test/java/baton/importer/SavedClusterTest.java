@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import baton.controller.model.Association;
+import baton.controller.model.AssociationUsage;
 import baton.controller.model.BlobId;
 import baton.controller.model.ClusterConfig;
 import baton.controller.model.ClusterState;
@@ -16,6 +17,8 @@ import baton.importer.map.JobImport.Blobs;
 import baton.importer.read.StateDirectory;
 import baton.importer.read.StateFiles;
 import baton.protocol.message.AssociationManagerResponse;
+import baton.protocol.message.AssociationRecord;
+import baton.protocol.message.AssociationWithUsage;
 import baton.protocol.message.LicenseInfo;
 import baton.protocol.message.LicenseInfoResponse;
 import baton.protocol.state.SavedUsage;
@@ -90,5 +93,26 @@ class SavedClusterTest {
     assertEquals(
         List.of(RemoteLicense.builder().name("ans@db").total(5).build()),
         saved.state().facts().remoteLicenses());
+  }
+
+  @Test
+  void withoutFairTreeNoFactorIsTold() {
+    AssociationId id = AssociationId.of(2);
+    AssociationWithUsage alice =
+        AssociationWithUsage.builder()
+            .record(AssociationRecord.builder().id(2).user("alice").build())
+            .build();
+    ToldAccounting told =
+        new ToldAccounting(
+            AssociationManagerResponse.builder()
+                .associations(List.of(alice))
+                .qos(List.of())
+                .build(),
+            LicenseInfoResponse.builder().build());
+    Usages computed =
+        ClusterState.empty()
+            .usages()
+            .with(AssociationUsage.builder().association(id).fairShare(0.5).build());
+    assertEquals(0.5, told.ranked(computed).associations().require(id).fairShare());
   }
 }

@@ -5,6 +5,7 @@ import baton.controller.command.ApplyPlan;
 import baton.controller.command.JobStart;
 import baton.controller.command.JobWait;
 import baton.controller.lifecycle.Settings;
+import baton.controller.lifecycle.job.HetGroups;
 import baton.controller.lifecycle.job.JobArrays;
 import baton.controller.lifecycle.job.JobLifecycle;
 import baton.controller.lifecycle.node.NodeLifecycle;
@@ -46,6 +47,9 @@ import java.util.stream.Stream;
  * at a depth, so it misses gaps that Baton uses.
  */
 final class EarlierStarts {
+  private static final String FITS_GAP = "fitsGap";
+  private static final String BEYOND_BACKFILL = "beyondBackfill";
+
   /** No cycle of backfill runs out of time before so many jobs. */
   private static final int CERTAIN_DEPTH = 100;
 
@@ -64,7 +68,7 @@ final class EarlierStarts {
   private final Set<JobId> early;
 
   /**
-   * @param starts what Baton would have started for some time
+   * @param starts what Baton would start now
    */
   EarlierStarts(ClusterState real, Instant now, List<JobStart> starts) {
     this.real = real;
@@ -74,13 +78,13 @@ final class EarlierStarts {
   }
 
   /** The kind of difference for each job: slurmctld's reason, unless it is by design. */
-  Map<JobId, String> kinds() {
+  Map<JobId, String> kinds(Budget budget) {
     List<Job> queue =
         real.pendingJobs().stream()
             .filter(job -> job.priority() != 0 || early.contains(job.id()))
             .sorted(order())
             .toList();
-    boolean isHarmless = !delaysAny(queue);
+    boolean isHarmless = !delaysAny(queue, budget);
     double perUser = depth("bf_max_job_user", "bf_max_job_user_part", "bf_max_job_assoc");
     double inAll = depth("bf_max_job_test", "bf_max_job_part");
     Map<JobId, String> kinds = new TreeMap<>();
@@ -94,14 +98,24 @@ final class EarlierStarts {
       if (early.contains(job.id())) {
         boolean isPlausible = isHarmless && job.priority() != 0 && !entersReservation(job);
         String kind = job.reason().toString();
-        if (isPlausible && waitsForTurn && nodes(job).anyMatch(wanted::contains)) {
-          kind = "fitsGap";
+        if (isPlausible
+            && waitsForTurn
+            && HetGroups.withOthers(real, job).stream()
+                .flatMap(this::nodes)
+                .anyMatch(wanted::contains)) {
+          kind = FITS_GAP;
         } else if (isPlausible && (examined >= inAll || ofUsers.getOrDefault(user, 0) >= perUser)) {
-          kind = "beyondBackfill"; // so its reason may be outdated
+          kind = BEYOND_BACKFILL; // so its reason may be outdated
         }
         kinds.put(job.id(), kind);
-      } else if (waitsForTurn || job.reason() == JobReason.LICENSES) {
-        partitions(job)
+      }
+      boolean isKeptFor =
+          early.contains(job.id())
+              ? isByDesign(kinds.get(job.id()))
+              : waitsForTurn || job.reason() == JobReason.LICENSES;
+      if (isKeptFor) {
+        job.request().partitions().stream()
+            .flatMap(name -> real.partitions().get(name).stream())
             .filter(one -> blocked.add(one.name()))
             .forEach(one -> wanted.addAll(one.members()));
       }
@@ -114,6 +128,10 @@ final class EarlierStarts {
       }
     }
     return kinds;
+  }
+
+  static boolean isByDesign(String kind) {
+    return FITS_GAP.equals(kind) || BEYOND_BACKFILL.equals(kind);
   }
 
   /** slurmctld's, by its own priorities. */
@@ -181,7 +199,7 @@ final class EarlierStarts {
    * Whether a waiting job misses its planned start once the early ones behind it run. It is then
    * planned alone, so the check does not rest on the backfill that it checks.
    */
-  private boolean delaysAny(List<Job> queue) {
+  private boolean delaysAny(List<Job> queue, Budget budget) {
     Map<JobId, Job> running = new HashMap<>();
     real.jobs().values().stream()
         .filter(job -> !JobLifecycle.isPending(job))
@@ -192,7 +210,7 @@ final class EarlierStarts {
     int checked = 0;
     for (Job job : queue) {
       behind.remove(job.id());
-      if (behind.isEmpty() || checked == MOST_CHECKED) {
+      if (behind.isEmpty() || checked == MOST_CHECKED || !budget.allowsAnother()) {
         break;
       }
       // a plan tells only what differs from the state
@@ -204,7 +222,6 @@ final class EarlierStarts {
           && partitions(job).allMatch(one -> one.priorityTier() == tier(job))) {
         checked++;
         Instant planned = plannedStart(withAhead, job.id());
-        // one that could start now has only just come
         if (planned.isAfter(now)
             && plannedStart(started(base, behind).with(unplanned), job.id()).isAfter(planned)) {
           return true;

@@ -62,8 +62,11 @@ public final class SameState {
 
   private Instant restarted = Instant.EPOCH;
 
-  /** The record of an array waits on while its tasks start, so each task is timed by itself. */
-  private record Task(JobId job, long index) {}
+  /**
+   * The record of an array waits on while its tasks start, so each task is timed by itself. The
+   * time starts again when an explanation ends, such as when the job ahead is cancelled.
+   */
+  private record Task(JobId job, long index, boolean isByDesign) {}
 
   /** slurmctld has read its configuration then. It may have been down before, and let jobs wait. */
   public void restartedAt(Instant when) {
@@ -259,29 +262,30 @@ public final class SameState {
   /** Jobs that Baton would start in this state, and in each before it for some time. */
   private void lookAtThoseThatWait(
       ClusterState real, Instant now, boolean jobsAreFresh, Budget budget) {
-    Set<Task> starts = new HashSet<>();
-    List<JobStart> all = Scheduler.starts(real, now, budget);
-    for (JobStart start : all) {
-      starts.add(new Task(start.jobId(), start.arrayTaskId()));
+    List<JobStart> starts = Scheduler.starts(real, now, budget);
+    Map<JobId, String> kinds =
+        starts.isEmpty() ? Map.of() : new EarlierStarts(real, now, starts).kinds(budget);
+    Set<Task> tasks = new HashSet<>();
+    for (JobStart start : starts) {
+      tasks.add(
+          new Task(
+              start.jobId(),
+              start.arrayTaskId(),
+              EarlierStarts.isByDesign(kinds.get(start.jobId()))));
     }
-    startable.keySet().retainAll(starts);
+    startable.keySet().retainAll(tasks);
     Duration patience = Cycle.of(real.config()).multipliedBy(CYCLES).plus(PATIENCE);
-    List<JobStart> early = new ArrayList<>();
-    for (JobStart start : all) {
-      Instant since =
-          startable.computeIfAbsent(new Task(start.jobId(), start.arrayTaskId()), any -> now);
-      if (!since.plus(patience).isAfter(now)) {
-        early.add(start);
+    Set<JobId> told = new HashSet<>();
+    for (Task task : tasks) {
+      Instant since = startable.computeIfAbsent(task, any -> now);
+      if (jobsAreFresh
+          && !since.plus(patience).isAfter(now)
+          && !restarted.plus(patience).isAfter(now)
+          && told.add(task.job())) {
+        Job job = real.jobs().require(task.job());
+        differences.add(
+            difference(job, "wait." + kinds.get(job.id()), "starts", WAITS + job.reason()));
       }
-    }
-    if (jobsAreFresh && !early.isEmpty() && !restarted.plus(patience).isAfter(now)) {
-      new EarlierStarts(real, now, early)
-          .kinds()
-          .forEach(
-              (id, kind) -> {
-                Job job = real.jobs().require(id);
-                differences.add(difference(job, "wait." + kind, "starts", WAITS + job.reason()));
-              });
     }
   }
 

@@ -44,6 +44,14 @@ final class UnstartedJobs {
           JobReason.RESERVATION,
           JobReason.ARRAY_TASK_LIMIT);
 
+  /** slurmctld saves what slurmdbd has told it minutes late. */
+  private static final Set<JobReason> SAVED_LATE =
+      EnumSet.of(
+          JobReason.LICENSES,
+          JobReason.INVALID_QOS,
+          JobReason.INVALID_ACCOUNT,
+          JobReason.QOS_NOT_ALLOWED);
+
   /** Longer than any time limit. */
   private static final Duration ENDLESS = Duration.ofDays(800);
 
@@ -102,13 +110,13 @@ final class UnstartedJobs {
 
   /**
    * slurmctld checks access to a reservation at submission, nodes when it plans a start, and some
-   * limits only at the start itself. It saves the licences of slurmdbd minutes late.
+   * limits only at the start itself.
    */
   static boolean isRuledOut(JobReason obstacle, Job saved) {
     return saved.request().reservation() == null
         ? saved.expectedStart() != null
             && obstacle.limit() == null
-            && obstacle != JobReason.LICENSES
+            && !SAVED_LATE.contains(obstacle)
         : obstacle == JobReason.RESERVATION;
   }
 

@@ -675,10 +675,13 @@ class ReplayTest {
             .build();
     assertEquals(
         Map.of(JobId.of(3), "PRIORITY"),
-        new EarlierStarts(cluster.state().with(others), at(200), starts).kinds());
+        new EarlierStarts(cluster.state().with(others), at(200), starts).kinds(Budget.unlimited()));
     waitsFor(3, JobReason.NODE_NOT_AVAILABLE);
     observe(201);
     assertEquals("wait.fitsGap", decided.differences().get(0).field());
+    cluster.jobs.remove(JobId.of(2));
+    observe(202);
+    assertEquals(List.of(), differences(), "slurmctld is about to start it");
   }
 
   @Test
@@ -692,7 +695,7 @@ class ReplayTest {
     cluster.waits(2, 2, 0);
     assertEquals(
         Map.of(JobId.of(3), "PRIORITY"),
-        new EarlierStarts(cluster.state(), at(200), starts).kinds());
+        new EarlierStarts(cluster.state(), at(200), starts).kinds(Budget.unlimited()));
   }
 
   @Test
