@@ -103,7 +103,7 @@ public record Totals(
     if (jobs() < 2) {
       return 0;
     }
-    double samples = Math.min(jobs(), observedSeconds / Math.max(1, meanWait()));
+    double samples = Math.min((double) jobs(), observedSeconds / Math.max(1, meanWait()));
     double mean = meanWouldHaveWaited() - meanWait();
     double variance = Math.max(0, squaredDifferences / jobs() - mean * mean);
     return Math.round(10 * ERRORS * Math.sqrt(variance / Math.max(1, samples - 1))) / 10.0;
