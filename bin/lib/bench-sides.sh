@@ -92,16 +92,21 @@ ticks() { sed 's/.*) //' "/proc/$(cat "$1")/stat" | awk '{ print $12 + $13 }'; }
 # machine_ticks: the same for all processes and the kernel.
 machine_ticks() { awk '$1 == "cpu" { printf "%.0f", $2 + $3 + $4 + $7 + $8 }' /proc/stat; }
 
-# at_rest SIDE: waits until the controller has done what it does on its own after so many requests (slurmctld
+# at_rest SIDE...: waits until each controller has done what it does on its own after so many requests (slurmctld
 # saves its state, Baton's optimizing compiler works through what has become hot), at most a minute (15 s with --quick).
 at_rest() {
-  local pid before deadline=$((SECONDS + (quick ? 15 : 60)))
-  pid=$(cluster dir "$(cluster_of "$1")")/run/controller.pid
+  local before deadline=$((SECONDS + (quick ? 15 : 60)))
   while [ $SECONDS -lt $deadline ]; do
-    before=$(ticks "$pid")
-    sleep 1
-    [ $(($(ticks "$pid") - before)) -gt 5 ] || return 0
+    before=$(controller_ticks "$@")
+    sleep 0.5
+    [ $(($(controller_ticks "$@") - before)) -gt $((2 * $#)) ] || return 0
   done
+}
+
+controller_ticks() {
+  local side sum=0
+  for side; do sum=$((sum + $(ticks "$(cluster dir "$(cluster_of "$side")")/run/controller.pid"))); done
+  echo "$sum"
 }
 
 # with_cpu SIDE COMMAND...: its JSON, with what the controller and munged used meanwhile.

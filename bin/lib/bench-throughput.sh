@@ -21,8 +21,7 @@ measure_throughput() {
   for round in $(seq "$rounds"); do
     for side in $(in_turn "$round"); do
       progress "throughput: round $round of $rounds, $side"
-      at_rest slurmctld
-      at_rest baton
+      at_rest slurmctld baton
       with_cpu "$side" run_empty_jobs "$side" "$jobs" | record --arg side "$side" '{case: "throughput", $side, clients: 16} + .'
     done
   done
