@@ -9,6 +9,7 @@ import baton.agent.munge.MungeKeeper;
 import baton.agent.slurm.ConfKeeper;
 import baton.agent.slurm.ControllerKeeper;
 import baton.agent.slurm.SlurmFiles;
+import baton.agent.slurm.SlurmctldGuard;
 import baton.controller.main.MungeTrust;
 import baton.controller.main.StartRefused;
 import baton.controller.model.collection.SortedTable;
@@ -72,9 +73,11 @@ public final class Founding {
             .or(Founding::ownAddress)
             .orElseThrow(
                 () -> new AgentRefused("this machine has no address but its own: --endpoint"));
+    requireNoCluster(host);
     MungeKeeper.begin(options.paths());
     say.accept("munge runs");
     writeConf(settings, host, address);
+    SlurmctldGuard.shutOut();
     String door = Endpoint.of(address, ControllerKeeper.PORT);
     ControllerKeeper.writeConf(host, host + "=" + door);
     Daemon controller = ControllerKeeper.daemon(options.paths(), options.baton());
@@ -84,6 +87,29 @@ public final class Founding {
     awaitLeader(door, controller);
     say.accept("a controller runs here");
     return door;
+  }
+
+  /** A slurm.conf of this machine alone would end the jobs of all others. */
+  private static void requireNoCluster(String host) throws AgentRefused, IOException {
+    if (SlurmctldGuard.isRunning()) {
+      throw new AgentRefused(
+          "slurmctld runs here. To keep its cluster: baton takeover, then baton agent found. To start"
+              + " a new one: systemctl disable --now slurmctld");
+    }
+    String conf = Files.exists(HostPaths.SLURM_CONF) ? Files.readString(HostPaths.SLURM_CONF) : "";
+    boolean hasOthers =
+        conf.startsWith(SlurmFiles.HEAD)
+            && conf.lines()
+                .anyMatch(
+                    line ->
+                        line.matches("NodeName=\\S+ NodeAddr=.*")
+                            && !line.startsWith("NodeName=" + host + " "));
+    if (hasOthers) {
+      throw new AgentRefused(
+          HostPaths.SLURM_CONF
+              + " is of a cluster with other machines, whose jobs would end. To bring it back: baton"
+              + " restore on one of them. To start a new cluster, remove the file");
+    }
   }
 
   private static java.util.Optional<String> ownAddress() {

@@ -2,11 +2,16 @@ package baton.agent;
 
 import baton.agent.group.AgentIdentity;
 import baton.agent.group.GroupContact;
+import baton.agent.group.LostGroups;
+import baton.agent.group.RosterFile;
 import baton.agent.host.HostFacts;
+import baton.agent.host.HostFile;
 import baton.agent.mesh.MeshKeys;
+import baton.agent.munge.MungeKeeper;
 import baton.controller.machine.MachineToken;
 import baton.controller.machine.MachineWire;
 import baton.controller.model.machine.MachineFacts;
+import baton.controller.model.machine.MachineName;
 import baton.controller.model.machine.MachineReport;
 import baton.controller.replication.door.DoorField;
 import baton.protocol.type.Bytes;
@@ -45,9 +50,8 @@ public final class Joining {
       throws AgentRefused, IOException, InterruptedException {
     Path state = options.paths().state();
     String host = HostFacts.name();
-    if (!host.equals(token.name().value())) {
-      throw new AgentRefused(
-          "the token is for " + token.name() + ", and this machine is called " + host);
+    if (!MachineName.isLegal(host)) {
+      throw new AgentRefused("this machine needs a host name: hostnamectl set-hostname NAME");
     }
     Optional<AgentIdentity> known = anew ? Optional.empty() : AgentIdentity.load(state);
     if (known.filter(own -> !own.authority().equals(token.authority())).isPresent()) {
@@ -55,22 +59,28 @@ public final class Joining {
           "this machine belongs to another cluster, or has not heard that the controllers have"
               + " another authority. To join all the same: --anew");
     }
-    MeshKeys.forget(state);
+    HostFile.directory(state, "rwx------", null);
+    MeshKeys keys = MeshKeys.unsaved(state);
     AgentIdentity identity =
-        AgentIdentity.generate(token.name(), token.authority(), token.controllers(), Instant.now());
+        AgentIdentity.generate(
+            MachineName.of(host), token.authority(), token.controllers(), Instant.now());
     GroupContact contact = new GroupContact();
     Map<String, String> fields = new HashMap<>();
     fields.put(DoorField.OPERATION, MachineWire.JOIN);
     fields.put(MachineWire.TOKEN, token.secret());
     fields.put(MachineWire.IDENTITY, base64(identity.key().publicKey()));
     fields.put(MachineWire.SEALING, base64(identity.sealing().publicKey()));
-    MachineReport report =
-        MachineReport.builder().facts(facts(options, MeshKeys.in(state), contact)).build();
+    MachineReport report = MachineReport.builder().facts(facts(options, keys, contact)).build();
     fields.put(MachineWire.BODY, MachineWire.encode(report, contact.spoken()));
     Map<String, String> answer = ask(contact, identity, fields);
     if (!DoorField.DONE.equals(answer.get(DoorField.OUTCOME))) {
       throw new AgentRefused(answer.getOrDefault(DoorField.WHY, "refused"));
     }
+    // what it knew may be of another cluster, with the same numbers
+    RosterFile.forget(state);
+    new LostGroups(state).forget(token.authority());
+    MungeKeeper.forget(options.paths());
+    keys.save();
     identity.save(state);
     return identity;
   }
@@ -109,12 +119,12 @@ public final class Joining {
     Optional<String> seen =
         own.isEmpty() || own.startsWith("127.") ? HostFacts.address() : Optional.of(own);
     return MachineFacts.builder()
-        .hardware(HostFacts.hardware())
+        .hardware(HostFacts.hardware(options.paths().state()))
         .endpoint(options.endpoint().or(() -> seen).orElse(null))
         .meshKey(keys.publicKey())
         .nextMeshKey(keys.nextPublicKey().orElse(null))
         .facts(HostFacts.processors().orElse(null))
-        .gres(HostFacts.gpus(Path.of("/dev")).orElse(null))
+        .gres(HostFacts.gpus().orElse(null))
         .build();
   }
 }

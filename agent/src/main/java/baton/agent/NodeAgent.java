@@ -2,11 +2,16 @@ package baton.agent;
 
 import baton.agent.group.AgentIdentity;
 import baton.agent.group.GroupContact;
+import baton.agent.group.GroupSearch;
+import baton.agent.group.LostGroups;
 import baton.agent.group.Roster;
 import baton.agent.group.RosterFile;
 import baton.agent.health.AgentMetrics;
+import baton.agent.health.MachineChanges;
 import baton.agent.health.MachineHealth;
+import baton.agent.host.HostFacts;
 import baton.agent.k3s.K3sKeeper;
+import baton.agent.keep.BackgroundKeeper;
 import baton.agent.keep.Checks;
 import baton.agent.keep.Keeper;
 import baton.agent.mesh.MeshKeeper;
@@ -16,12 +21,14 @@ import baton.agent.slurm.ConfKeeper;
 import baton.agent.slurm.ControllerKeeper;
 import baton.agent.slurm.SlurmdKeeper;
 import baton.controller.machine.MachineWire;
+import baton.controller.machine.RestoredMachines;
 import baton.controller.machine.Secrets;
 import baton.controller.model.machine.GroupSecret;
 import baton.controller.model.machine.MachineCheck;
 import baton.controller.model.machine.MachineFacts;
 import baton.controller.model.machine.MachineOrders;
 import baton.controller.model.machine.MachineReport;
+import baton.controller.model.machine.MachineSettings;
 import baton.controller.model.machine.SealedSecret;
 import baton.controller.replication.door.DoorField;
 import baton.protocol.type.Bytes;
@@ -46,6 +53,9 @@ public final class NodeAgent implements AutoCloseable {
   private static final Duration LOOK_EVERY = Duration.ofMinutes(5);
   private static final int MILLIS_ALONE = 5000;
 
+  /** A failover is over by then. */
+  private static final int ROUNDS_BEFORE_SEARCH = 3;
+
   /** While something is to be told still. */
   private static final int SOON_MILLIS = 250;
 
@@ -53,12 +63,14 @@ public final class NodeAgent implements AutoCloseable {
   private final Path state;
   private final String run = UUID.randomUUID().toString();
   private final GroupContact contact = new GroupContact();
+  private final GroupSearch search = new GroupSearch(ControllerKeeper.PORT);
   private final AgentMetrics metrics = new AgentMetrics();
   private final MeshKeys meshKeys;
   private final MeshKeeper mesh;
   private final MungeKeeper munge;
   private final ConfKeeper conf;
   private final ControllerKeeper controller;
+  private final SlurmdKeeper slurmd;
   private final K3sKeeper k3s;
   private final List<Keeper> keepers;
   private AgentIdentity identity;
@@ -68,6 +80,7 @@ public final class NodeAgent implements AutoCloseable {
   private long clockAheadMillis;
   private List<MachineCheck> checks = List.of();
   private boolean isConfirmed;
+  private long unanswered;
 
   /** Others see another address than this machine has: they cannot begin to speak to it. */
   private boolean isTranslated;
@@ -94,10 +107,9 @@ public final class NodeAgent implements AutoCloseable {
     this.controller =
         new ControllerKeeper(
             options.paths(), options.baton(), conf::digest, () -> identity.controllers());
+    this.slurmd = new SlurmdKeeper(options.paths(), conf::digest);
     this.k3s = new K3sKeeper(options.paths(), mesh::device);
-    this.keepers =
-        List.of(
-            mesh, munge, conf, controller, new SlurmdKeeper(options.paths(), conf::digest), k3s);
+    this.keepers = List.of(mesh, munge, conf, controller, slurmd, new BackgroundKeeper(k3s));
   }
 
   public AgentMetrics metrics() {
@@ -128,8 +140,9 @@ public final class NodeAgent implements AutoCloseable {
     }
     if (roster.isWhole() && (isConfirmed || isSameHardware())) {
       for (Keeper keeper : keepers) {
-        found.addAll(keep(keeper));
+        found.addAll(keeper.attempt(roster));
       }
+      found.addAll(MachineChanges.look(roster, facts));
     }
     try {
       found.addAll(MachineHealth.look(clockAheadMillis));
@@ -144,15 +157,6 @@ public final class NodeAgent implements AutoCloseable {
   private boolean isSameHardware() {
     return facts != null
         && roster.own().filter(own -> facts.hardware().equals(own.hardware())).isPresent();
-  }
-
-  private List<MachineCheck> keep(Keeper keeper) {
-    try {
-      return keeper.keep(roster);
-    } catch (IOException | RuntimeException e) {
-      String why = e.getMessage() == null ? e.toString() : e.getMessage();
-      return List.of(Checks.failed(keeper.name(), why, "it is tried again by itself"));
-    }
   }
 
   private void tell(List<MachineCheck> found) {
@@ -172,7 +176,7 @@ public final class NodeAgent implements AutoCloseable {
       identity.save(state);
     }
     long began = System.currentTimeMillis();
-    Map<String, String> answer = ask(report());
+    Map<String, String> answer = askOrSearch(report());
     if (!DoorField.DONE.equals(answer.get(DoorField.OUTCOME))) {
       throw new AgentRefused(
           answer.getOrDefault(DoorField.WHY, "refused"), answer.containsKey(MachineWire.MAY_PASS));
@@ -181,6 +185,10 @@ public final class NodeAgent implements AutoCloseable {
       identity = identity.renewed(Instant.now());
       identity.save(state);
       LOG.info("a new key proves who this machine is");
+    }
+    if (!contact.answered().equals(contact.spoken())) {
+      // the first answer is in the oldest format, and lacks later settings
+      return learn();
     }
     MachineOrders orders =
         MachineWire.orders(answer.getOrDefault(MachineWire.BODY, ""), contact.answered());
@@ -201,17 +209,51 @@ public final class NodeAgent implements AutoCloseable {
       identity = identity.told(authority, orders.controllers());
       identity.save(state);
     }
-    long knew = roster.knows();
+    slurmd.controllersListenAt(answer.getOrDefault(MachineWire.SLURMCTLD_PORT, "6817"));
+    MachineSettings knew = roster.isWhole() ? roster.settings() : null;
     roster = roster.with(orders);
-    if (roster.isWhole() && roster.knows() != knew) {
+    if (roster.isWhole() && !roster.settings().equals(knew)) {
       RosterFile.save(state, roster);
     }
     metrics.reported(System.currentTimeMillis() / 1000);
-    return wants().isEmpty() ? (int) orders.againMillis() : SOON_MILLIS;
+    // the secrets of K3s may be lost for long
+    return munge.wants().isEmpty() ? (int) orders.againMillis() : SOON_MILLIS;
+  }
+
+  /** Another group is followed only if it knows this machine. */
+  private Map<String, String> askOrSearch(Map<String, String> fields) throws IOException {
+    try {
+      Map<String, String> answer = ask(identity, fields);
+      unanswered = 0;
+      return answer;
+    } catch (IOException silent) {
+      if (++unanswered < ROUNDS_BEFORE_SEARCH) {
+        throw silent;
+      }
+      AgentIdentity other = search.next(identity, roster).orElseThrow(() -> silent);
+      LostGroups lost = new LostGroups(state);
+      if (lost.contains(other.authority())) {
+        throw silent;
+      }
+      Map<String, String> answer = ask(other, fields);
+      if (!DoorField.DONE.equals(answer.get(DoorField.OUTCOME))) {
+        throw silent;
+      }
+      MachineOrders orders =
+          MachineWire.orders(answer.getOrDefault(MachineWire.BODY, ""), contact.answered());
+      if (RestoredMachines.isRestoredSince(roster.knows(), orders.settings())) {
+        lost.add(identity.authority());
+      }
+      LOG.info("found the controllers at {}", other.controllers());
+      identity = other;
+      identity.save(state);
+      return answer;
+    }
   }
 
   /** A key may have changed without this machine having heard so: then the other one is right. */
-  private Map<String, String> ask(Map<String, String> fields) throws IOException {
+  private Map<String, String> ask(AgentIdentity identity, Map<String, String> fields)
+      throws IOException {
     Map<String, String> answer =
         contact.ask(
             identity.controllers(),
@@ -259,7 +301,7 @@ public final class NodeAgent implements AutoCloseable {
     return all;
   }
 
-  /** Hardware hardly ever changes; addresses and keys may. */
+  /** CPUs and memory hardly ever change; addresses, keys and device files do. */
   private MachineFacts facts() throws IOException {
     long now = System.nanoTime();
     if (facts == null || now - factsAtNanos > LOOK_EVERY.toNanos()) {
@@ -276,6 +318,7 @@ public final class NodeAgent implements AutoCloseable {
     facts =
         facts.toBuilder()
             .endpoint(endpoint)
+            .gres(HostFacts.gpus().orElse(null))
             .meshKey(meshKeys.publicKey())
             .nextMeshKey(meshKeys.nextPublicKey().orElse(null))
             .meshGeneration(mesh.done().generation())

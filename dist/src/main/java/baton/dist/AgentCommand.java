@@ -11,9 +11,11 @@ import java.io.PrintWriter;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.Base64;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.concurrent.atomic.AtomicReference;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -39,6 +41,8 @@ import picocli.CommandLine.Spec;
       "found, join and run are for the machine itself, as root; the others ask any controller."
     })
 final class AgentCommand implements Runnable {
+  private static final String FORCE = "Also if Kubernetes may lose its data.";
+
   @Spec private CommandSpec spec;
 
   @Override
@@ -62,37 +66,49 @@ final class AgentCommand implements Runnable {
       @Option(
               names = "--roles",
               paramLabel = "ROLE,...",
-              defaultValue = "node",
               description =
-                  "controller, node, login, k3s-server, k3s-agent; default: ${DEFAULT-VALUE}.")
+                  "controller, node, login, k3s-server, k3s-agent; default: node, or the roles that a known machine has.")
           String roles,
       @Option(
               names = "--replace",
               description =
                   "Also if a machine of that name answers: it is out when the other joins.")
-          boolean replace) {
+          boolean replace,
+      @Option(
+              names = "--for",
+              paramLabel = "TIME",
+              description =
+                  "One token for all of them, valid that long: 30m, 24h, 7d. Each uses it once.")
+          String life,
+      @Option(names = "--force", description = FORCE) boolean force) {
+    Long seconds = life == null ? null : seconds(life);
+    AtomicReference<String> shared = new AtomicReference<>();
     int worst = ExitCode.DONE;
     for (String name : HostNames.expand(spec, names)) {
       Map<String, String> fields = new HashMap<>();
       fields.put(DoorField.OPERATION, MachineWire.ADD);
       fields.put(MachineWire.NAME, name);
-      fields.put(MachineWire.ROLES, roles);
-      if (replace) {
-        fields.put(MachineWire.REPLACE, "1");
-      }
+      fields.put(MachineWire.ROLES, roles == null ? "node" : roles);
+      flag(fields, MachineWire.KEEP_ROLES, roles == null);
+      flag(fields, MachineWire.REPLACE, replace);
+      flag(fields, MachineWire.FORCE, force);
+      put(fields, MachineWire.VALID_SECONDS, seconds);
+      put(fields, MachineWire.TOKEN, shared.get());
       int code =
           access.ask(
               fields,
               (out, answer) -> {
+                String token = answer.get(MachineWire.TOKEN);
+                boolean isFirst = life != null && shared.compareAndSet(null, token);
                 if (access.json()) {
                   Json.print(
                       out,
                       json -> {
                         json.writeStringField("name", name);
-                        json.writeStringField("token", answer.get(MachineWire.TOKEN));
+                        json.writeStringField("token", token);
                       });
-                } else {
-                  out.println(name + ": " + howToJoin(answer.get(MachineWire.TOKEN)));
+                } else if (isFirst || !token.equals(shared.get())) {
+                  out.println((isFirst ? names : name) + ": " + howToJoin(token));
                 }
               });
       worst = Math.max(worst, code);
@@ -110,16 +126,30 @@ final class AgentCommand implements Runnable {
   int roles(
       @Mixin GroupAccess access,
       @Parameters(paramLabel = "NAME") String name,
-      @Parameters(paramLabel = "ROLE,...", description = "All that it is for.") String roles) {
-    return access.ask(
-        Map.of(
-            DoorField.OPERATION,
-            MachineWire.ROLES_OF,
-            MachineWire.NAME,
-            name,
-            MachineWire.ROLES,
-            roles),
-        (out, answer) -> out.println(name + " is for " + roles));
+      @Parameters(paramLabel = "ROLE,...", description = "All that it is for.") String roles,
+      @Option(names = "--force", description = FORCE) boolean force) {
+    Map<String, String> fields = about(MachineWire.ROLES_OF, name, force);
+    fields.put(MachineWire.ROLES, roles);
+    return access.ask(fields, (out, answer) -> out.println(name + " is for " + roles));
+  }
+
+  @Command(
+      name = "accept-hardware",
+      mixinStandardHelpOptions = true,
+      description = {
+        "Takes a machine's CPUs, memory and GPUs into slurm.conf as they are now.",
+        "Only for less than before: more is taken without it."
+      })
+  int acceptHardware(@Mixin GroupAccess access, @Parameters(paramLabel = "NAMES") String names) {
+    int worst = ExitCode.DONE;
+    for (String name : HostNames.expand(spec, names)) {
+      int code =
+          access.ask(
+              about(MachineWire.ACCEPT_HARDWARE, name, false),
+              (out, answer) -> out.println(name + " is configured as it is now"));
+      worst = Math.max(worst, code);
+    }
+    return worst;
   }
 
   @Command(
@@ -129,13 +159,16 @@ final class AgentCommand implements Runnable {
         "Takes machines out of the cluster: out of the mesh and of slurm.conf.",
         "They know munge's key still: if they are out of your hands, baton agent rotate munge."
       })
-  int remove(@Mixin GroupAccess access, @Parameters(paramLabel = "NAMES") String names) {
+  int remove(
+      @Mixin GroupAccess access,
+      @Parameters(paramLabel = "NAMES") String names,
+      @Option(names = "--force", description = FORCE) boolean force) {
     int worst = ExitCode.DONE;
     boolean isRemoved = false;
     for (String name : HostNames.expand(spec, names)) {
       int code =
           access.ask(
-              Map.of(DoorField.OPERATION, MachineWire.REMOVE, MachineWire.NAME, name),
+              about(MachineWire.REMOVE, name, force),
               (out, answer) -> out.println(name + " is removed"));
       isRemoved |= code == ExitCode.DONE;
       worst = Math.max(worst, code);
@@ -227,7 +260,13 @@ final class AgentCommand implements Runnable {
               names = "--k3s-exclusive",
               paramLabel = "PARTITION,...",
               description = "Partitions whose nodes run jobs or pods, never both.")
-          String exclusive) {
+          String exclusive,
+      @Option(
+              names = "--k3s-token-file",
+              paramLabel = "FILE",
+              description = "The token of its servers, after baton restore.")
+          Path token,
+      @Option(names = "--force", description = FORCE) boolean force) {
     Map<String, String> fields = new HashMap<>();
     fields.put(DoorField.OPERATION, MachineWire.SET);
     put(fields, MachineWire.SOURCE, source);
@@ -237,9 +276,11 @@ final class AgentCommand implements Runnable {
     put(fields, MachineWire.K3S_FOLLOWS, follows);
     put(fields, MachineWire.K3S_DATASTORE, datastore == null ? null : text(datastore).strip());
     put(fields, MachineWire.K3S_EXCLUSIVE, exclusive);
+    put(fields, MachineWire.K3S_TOKEN, token == null ? null : fileText(spec, token).strip());
     if (fields.size() == 1) {
       throw new ParameterException(spec.commandLine(), "nothing is to be changed");
     }
+    flag(fields, MachineWire.FORCE, force);
     return access.ask(fields, (out, answer) -> out.println("set"));
   }
 
@@ -248,6 +289,25 @@ final class AgentCommand implements Runnable {
    */
   static String howToJoin(String token) {
     return "echo " + token + " | baton agent join --token-file -";
+  }
+
+  private long seconds(String time) {
+    if (!time.matches("[1-9][0-9]{0,3}[mhd]")) {
+      throw new ParameterException(
+          spec.commandLine(), "--for wants a time such as 30m, 24h or 7d, not " + time);
+    }
+    return Duration.parse((time.endsWith("d") ? "P" : "PT") + time).toSeconds();
+  }
+
+  private static Map<String, String> about(String operation, String name, boolean force) {
+    Map<String, String> fields =
+        new HashMap<>(Map.of(DoorField.OPERATION, operation, MachineWire.NAME, name));
+    flag(fields, MachineWire.FORCE, force);
+    return fields;
+  }
+
+  private static void flag(Map<String, String> fields, String name, boolean isSet) {
+    put(fields, name, isSet ? "1" : null);
   }
 
   static void put(Map<String, String> fields, String name, Object value) {

@@ -132,10 +132,16 @@ final class AgentFoundCommand implements Callable<Integer> {
     } else {
       String own = lines == null ? null : AgentCommand.fileText(spec, lines);
       MachineSettings known =
-          MachineSettings.builder().clusterName(cluster).mesh(mesh).slurmConf(own).build();
+          MachineSettings.builder()
+              .clusterName(cluster)
+              .mesh(mesh)
+              .slurmConf(own)
+              .allocatesMemory(true)
+              .build();
       doors = List.of(new Founding(options, say).begin(known));
       settings.put(MachineWire.SOURCE, "group");
       settings.put(MachineWire.CLUSTER, cluster);
+      settings.put(MachineWire.MEMORY, "1");
       AgentCommand.put(settings, MachineWire.SLURM_CONF, own);
     }
     settings.put(

@@ -41,6 +41,10 @@ final class AgentHost {
 
   /** How the agent is to work here. */
   AgentOptions options() {
+    return options(spec, Optional.ofNullable(endpoint));
+  }
+
+  static AgentOptions options(CommandSpec spec, Optional<String> endpoint) {
     if (new UnixSystem().getUid() != 0) {
       throw new ParameterException(spec.commandLine(), "only root can do that");
     }
@@ -48,7 +52,7 @@ final class AgentHost {
     return new AgentOptions(
         HostPaths.DEBIAN,
         List.of(command == null ? "baton" : command),
-        Optional.ofNullable(endpoint).or(AgentHost::rememberedEndpoint),
+        endpoint.or(AgentHost::rememberedEndpoint),
         spec.root().version()[0].replaceFirst("^baton ", ""));
   }
 
@@ -113,16 +117,7 @@ final class AgentHost {
   int startAgent(AgentOptions options, Consumer<String> say)
       throws IOException, InterruptedException {
     Files.deleteIfExists(AgentRunCommand.checksFile());
-    Daemon agent =
-        SystemdUnit.isInCharge()
-            ? new SystemdUnit("baton-agent")
-            : new OwnDaemon(
-                "agent",
-                List.of(options.baton().get(0), "agent", "run"),
-                Map.of(),
-                Path.of("/run/baton-agent.pid"),
-                false,
-                options.paths().log().resolve("agent.log"));
+    Daemon agent = agent(options);
     agent.stop();
     agent.start();
     Map<String, String> told = new LinkedHashMap<>();
@@ -154,5 +149,18 @@ final class AgentHost {
       }
       Thread.sleep(LOOK_MILLIS);
     }
+  }
+
+  /** The agent of this machine. */
+  static Daemon agent(AgentOptions options) {
+    return SystemdUnit.isInCharge()
+        ? new SystemdUnit("baton-agent")
+        : new OwnDaemon(
+            "agent",
+            List.of(options.baton().get(0), "agent", "run"),
+            Map.of(),
+            Path.of("/run/baton-agent.pid"),
+            false,
+            options.paths().log().resolve("agent.log"));
   }
 }

@@ -2,6 +2,7 @@ package baton.dist;
 
 import baton.agent.AgentOptions;
 import baton.agent.Joining;
+import baton.agent.group.AgentIdentity;
 import baton.controller.machine.MachineToken;
 import baton.controller.replication.group.Reason;
 import java.io.IOException;
@@ -70,9 +71,9 @@ final class AgentJoinCommand implements Callable<Integer> {
                         spec.commandLine(), "that is not a whole token of 'baton agent add'"));
     return host.run(
         say -> {
-          new Joining(options, say).join(token, anew);
+          AgentIdentity identity = new Joining(options, say).join(token, anew);
           host.rememberEndpoint();
-          say.accept(token.name() + " belongs to the cluster");
+          say.accept(identity.name() + " belongs to the cluster");
           return host.startAgent(options, say);
         });
   }

@@ -139,6 +139,18 @@ final class AgentStatusCommand implements Callable<Integer> {
     }
     table.print(out);
     advise(out);
+    adviseOnRotation(out, "munge", settings.mungeKeys());
+    adviseOnRotation(out, "mesh", settings.meshKeys());
+  }
+
+  private void adviseOnRotation(PrintWriter out, String name, KeyChange keys) {
+    if (keys.step() != KeyStep.SETTLED
+        && machines.stream().anyMatch(one -> state(one).equals("silent"))) {
+      out.println(
+          "A key rotation waits for silent machines, unless this leader was told: baton agent rotate "
+              + name
+              + " --without-silent");
+    }
   }
 
   private static Text coloured(String state) {

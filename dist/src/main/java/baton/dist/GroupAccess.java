@@ -2,6 +2,7 @@ package baton.dist;
 
 import baton.agent.group.AgentIdentity;
 import baton.agent.host.HostPaths;
+import baton.controller.machine.MachineWire;
 import baton.controller.main.MungeTrust;
 import baton.controller.main.StartRefused;
 import baton.controller.replication.door.DoorField;
@@ -17,9 +18,11 @@ import java.io.PrintWriter;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.Path;
 import java.util.Collection;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
@@ -31,6 +34,8 @@ import picocli.CommandLine.Spec;
 
 /** What all commands to a running group have in common. */
 final class GroupAccess {
+  private final Set<String> warned = new HashSet<>();
+
   @Spec(Spec.Target.MIXEE)
   private CommandSpec spec;
 
@@ -82,6 +87,10 @@ final class GroupAccess {
           answer = withMissing(answer, trust);
         }
         print.accept(out, answer);
+        String warning = answer.get(MachineWire.WARNING);
+        if (warning != null && warned.add(warning)) {
+          err.println("warning: " + warning);
+        }
         out.flush();
         return ExitCode.DONE;
       }

@@ -1,15 +1,25 @@
 package baton.dist;
 
+import baton.agent.AgentOptions;
+import baton.agent.AgentRefused;
+import baton.agent.Restoring;
+import baton.agent.host.Daemon;
+import baton.agent.host.HostPaths;
 import baton.controller.command.RestoreCluster;
 import baton.controller.fault.ProcessFaultHandler;
+import baton.controller.journal.StateCodec;
 import baton.controller.main.SlurmVersion;
 import baton.controller.main.StartRefused;
 import baton.controller.main.StoppedController;
+import baton.controller.model.ClusterState;
+import baton.controller.model.machine.Machines;
 import baton.controller.replication.group.Reason;
+import baton.controller.replication.identity.MemberIdentity;
 import baton.controller.snapshot.BackupFile;
 import baton.dist.console.ExitCode;
 import baton.dist.console.Json;
 import java.io.IOException;
+import java.io.InputStream;
 import java.io.PrintWriter;
 import java.nio.file.Path;
 import java.util.Optional;
@@ -28,6 +38,7 @@ import picocli.CommandLine.Spec;
     description = {
       "Makes the data directory of a first controller from what baton backup wrote; others join"
           + " it.",
+      "On a machine with an agent it brings back the whole cluster: machines, mesh and munge key.",
       "Only for when all controllers are lost: one that is left has more than any backup.",
       "What the cluster did since the backup is not known. So jobs that waited then are held, with"
           + " the reason: scontrol release starts those that have not run. Those that ran go on, or"
@@ -41,6 +52,8 @@ import picocli.CommandLine.Spec;
 final class RestoreCommand implements Callable<Integer> {
   /** More than a cluster gives between two backups, and few of the 67 million that there are. */
   private static final int IDS_SKIPPED = 100_000;
+
+  private static final String START = "start baton controller there";
 
   @Spec private CommandSpec spec;
 
@@ -74,25 +87,15 @@ final class RestoreCommand implements Callable<Integer> {
     }
     try {
       BackupFile backup = BackupFile.open(file);
-      String version = backup.slurmVersion();
-      try (StoppedController controller =
-          StoppedController.restore(
-              DataImport.options(slurmConf.file(), data, version),
-              backup,
-              new ProcessFaultHandler())) {
-        controller.configure();
-        if (!nothingSince) {
-          Optional<String> refusal =
-              controller.carryOut(RestoreCluster.builder().idsSkipped(IDS_SKIPPED).build());
-          if (refusal.isPresent()) {
-            return fail(err, ExitCode.FAILED, refusal.get());
-          }
-        }
-        SlurmVersion.remember(data, version);
-        controller.takeSnapshot();
-        report(controller.state().jobs().size(), controller.state().facts().nextJobId().value());
-        return ExitCode.DONE;
+      ClusterState state;
+      try (InputStream in = backup.state()) {
+        state = StateCodec.read(in);
       }
+      return Restoring.isFor(data, HostPaths.DEBIAN)
+          ? restoreWithAgents(backup, state, err)
+          : restoreAlone(backup, state, err);
+    } catch (AgentRefused e) {
+      return fail(err, ExitCode.UNSAFE, "nothing was restored: " + e.getMessage());
     } catch (StartRefused e) {
       return fail(err, e.isWrongConfiguration() ? ExitCode.USAGE : ExitCode.FAILED, e.getMessage());
     } catch (IOException e) {
@@ -100,7 +103,80 @@ final class RestoreCommand implements Callable<Integer> {
     }
   }
 
-  private void report(int jobs, long next) {
+  private int restoreAlone(BackupFile backup, ClusterState state, PrintWriter err)
+      throws StartRefused, IOException, InterruptedException {
+    if (!state.machines().members().isEmpty()) {
+      err.println(
+          "warning: the cluster has agents, and they will not know this controller. To keep them,"
+              + " restore into "
+              + HostPaths.BATON_DATA
+              + " on a machine that still has its agent");
+      err.flush();
+    }
+    ClusterState plain = state.toBuilder().machines(Machines.NONE).build();
+    report(plant(backup, plain, Optional.empty()), START);
+    return ExitCode.DONE;
+  }
+
+  private int restoreWithAgents(BackupFile backup, ClusterState state, PrintWriter err)
+      throws AgentRefused, StartRefused, IOException, InterruptedException {
+    AgentOptions options = AgentHost.options(spec, Optional.empty());
+    Restoring restoring = Restoring.of(options, state);
+    Daemon agent = AgentHost.agent(options);
+    agent.stop();
+    ClusterState restored;
+    try {
+      restoring.configure();
+      ClusterState amended = state.toBuilder().machines(restoring.machines()).build();
+      restored = plant(backup, amended, Optional.of(restoring.member()));
+      restoring.finish();
+    } finally {
+      agent.start();
+    }
+    report(
+        restored,
+        restoring.startsController()
+            ? "the agents now start the controllers (baton agent status)"
+            : START);
+    restoring.advice().ifPresent(err::println);
+    err.flush();
+    return ExitCode.DONE;
+  }
+
+  private ClusterState plant(BackupFile backup, ClusterState state, Optional<MemberIdentity> member)
+      throws StartRefused, IOException, InterruptedException {
+    String version = backup.slurmVersion();
+    try (StoppedController controller =
+        StoppedController.restore(
+            DataImport.options(slurmConf.file(), data, version),
+            backup,
+            state,
+            member,
+            new ProcessFaultHandler())) {
+      controller.configure();
+      if (!nothingSince) {
+        Optional<String> refusal =
+            controller.carryOut(
+                RestoreCluster.builder()
+                    .idsSkipped(IDS_SKIPPED)
+                    .keepsMachines(member.isPresent())
+                    .build());
+        if (refusal.isPresent()) {
+          throw new IOException(refusal.get());
+        }
+      }
+      SlurmVersion.remember(data, version);
+      controller.takeSnapshot();
+      if (member.isPresent()) {
+        member.get().save(data);
+      }
+      return controller.state();
+    }
+  }
+
+  private void report(ClusterState state, String then) {
+    int jobs = state.jobs().size();
+    long next = state.facts().nextJobId().value();
     PrintWriter out = spec.commandLine().getOut();
     if (json) {
       Json.print(
@@ -110,9 +186,7 @@ final class RestoreCommand implements Callable<Integer> {
             fields.writeNumberField("next_job_id", next);
           });
     } else {
-      out.printf(
-          "%d jobs are in %s: start baton controller there. New jobs begin with %d.%n",
-          jobs, data, next);
+      out.printf("%d jobs are in %s: %s. New jobs begin with %d.%n", jobs, data, then, next);
     }
     out.flush();
   }

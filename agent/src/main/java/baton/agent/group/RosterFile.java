@@ -5,6 +5,7 @@ import baton.controller.machine.MachineWire;
 import baton.controller.model.Format;
 import baton.controller.model.machine.MachineName;
 import baton.controller.model.machine.MachineOrders;
+import baton.controller.model.machine.MachineSettings;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -31,7 +32,7 @@ public final class RosterFile {
     try {
       List<String> lines = Files.readAllLines(file);
       MachineOrders orders = MachineWire.orders(lines.get(1), MachineWire.format(lines.get(0)));
-      return Roster.of(self).with(orders);
+      return Roster.of(self).with(orders.toBuilder().leader("").build());
     } catch (IOException | RuntimeException unusable) {
       LOG.warn("{} is of no use: {}", file, unusable.getMessage());
       return Roster.of(self);
@@ -45,10 +46,20 @@ public final class RosterFile {
             .machines(List.copyOf(roster.machines().values()))
             .members(roster.machines().size())
             .build();
-    Format format = MachineWire.FIRST;
+    // an earlier agent can read the first format after a rollback
+    MachineSettings settings = roster.settings();
+    Format format =
+        settings.k3s().agentTokens() > 0 || settings.allocatesMemory()
+            ? Format.V5
+            : MachineWire.FIRST;
     HostFile.write(
         state.resolve(FILE),
         format.value() + "\n" + MachineWire.encode(orders, format) + "\n",
         HostFile.SECRET);
+  }
+
+  /** Forgets the machines of a cluster that this one has left. */
+  public static void forget(Path state) throws IOException {
+    Files.deleteIfExists(state.resolve(FILE));
   }
 }

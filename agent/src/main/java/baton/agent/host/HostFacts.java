@@ -87,16 +87,29 @@ public final class HostFacts {
             + (numbers.size() > 1 ? "[" + all + "]" : all));
   }
 
+  /** This machine's GPUs. */
+  public static Optional<String> gpus() throws IOException {
+    return gpus(Path.of("/dev"));
+  }
+
+  static Optional<String> board() throws IOException {
+    Path file = Path.of("/sys/class/dmi/id/product_uuid");
+    return Files.isReadable(file) ? Optional.of(Files.readString(file).strip()) : Optional.empty();
+  }
+
   /**
-   * What tells this machine from one with a copy of its disk: the board's number, and the addresses
-   * of its network cards.
+   * What tells this machine from one with a copy of its disk.
+   *
+   * @param state the agent's directory
    */
-  public static String hardware() throws IOException {
+  public static String hardware(Path state) throws IOException {
+    return Hardware.read().id(state.resolve("hardware"), digest());
+  }
+
+  /** Earlier agents reported this, so an upgrade does not make a machine another. */
+  private static String digest() throws IOException {
     TreeSet<String> parts = new TreeSet<>();
-    Path board = Path.of("/sys/class/dmi/id/product_uuid");
-    if (Files.isReadable(board)) {
-      parts.add(Files.readString(board).strip());
-    }
+    board().ifPresent(parts::add);
     for (NetworkInterface card : cards()) {
       byte[] address = card.getHardwareAddress();
       if (address != null) {

@@ -33,7 +33,7 @@ public final class HostFile {
    */
   public static boolean write(Path file, byte[] content, String mode, String owner)
       throws IOException {
-    if (Files.isRegularFile(file) && Arrays.equals(Files.readAllBytes(file), content)) {
+    if (has(file, content)) {
       return false;
     }
     Files.createDirectories(file.toAbsolutePath().getParent());
@@ -67,6 +67,11 @@ public final class HostFile {
 
   public static boolean write(Path file, String content, String mode) throws IOException {
     return write(file, content.getBytes(StandardCharsets.UTF_8), mode, null);
+  }
+
+  /** Whether a file is there with just that content. */
+  public static boolean has(Path file, byte[] content) throws IOException {
+    return Files.isRegularFile(file) && Arrays.equals(Files.readAllBytes(file), content);
   }
 
   /** Gives a file to a user and the group of the same name. */

@@ -40,4 +40,25 @@ public record SystemdUnit(String name) implements Daemon {
   public void reload() throws IOException {
     Programs.require(PATIENCE, "systemctl", "reload", name);
   }
+
+  /** It no longer starts with the machine. A unit that is not installed is no error. */
+  public void disable() throws IOException {
+    if (Programs.run("systemctl", "is-enabled", "--quiet", name).succeeded()) {
+      Programs.require("systemctl", "disable", name);
+    }
+  }
+
+  /** The file with what the agent adds to the unit. */
+  public Path dropIn() {
+    return Path.of("/etc/systemd/system", name + ".service.d", "baton-agent.conf");
+  }
+
+  /** Keeps that file; an empty text removes it. */
+  public void keepDropIn(String text) throws IOException {
+    if (text.isEmpty()
+        ? Files.deleteIfExists(dropIn())
+        : HostFile.write(dropIn(), text, HostFile.PUBLIC)) {
+      Programs.require("systemctl", "daemon-reload");
+    }
+  }
 }

@@ -13,6 +13,7 @@ import java.util.Optional;
 final class K3sConf {
   static final String TOKEN_FILE = "/etc/rancher/k3s/token";
   static final String AGENT_TOKEN_FILE = "/etc/rancher/k3s/agent-token";
+  static final String TAINT_KEY = "node-role.kubernetes.io/control-plane";
   private static final int PORT = 6443;
 
   private K3sConf() {}
@@ -50,7 +51,7 @@ final class K3sConf {
     line(text, "agent-token-file", AGENT_TOKEN_FILE);
     line(text, "write-kubeconfig-mode", "0600");
     if (!roster.has(MachineRole.K3S_AGENT)) {
-      line(text, "node-taint", "node-role.kubernetes.io/control-plane:NoSchedule");
+      line(text, "node-taint", TAINT_KEY + ":NoSchedule");
     }
     List<Machine> servers = roster.with(MachineRole.K3S_SERVER);
     if (datastore.isPresent()) {
@@ -62,6 +63,12 @@ final class K3sConf {
       line(text, "server", url(roster, k3s.server()));
     }
     return text.toString();
+  }
+
+  /** Whether two texts are the same to a server that is a member of etcd already. */
+  static boolean differsOnlyInJoining(String one, String other) {
+    String joining = "(?m)^(server|cluster-init|node-taint):.*\\n";
+    return one.replaceAll(joining, "").equals(other.replaceAll(joining, ""));
   }
 
   private static String url(Roster roster, MachineName server) {

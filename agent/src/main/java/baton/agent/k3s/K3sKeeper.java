@@ -1,14 +1,11 @@
 package baton.agent.k3s;
 
 import baton.agent.group.Roster;
-import baton.agent.host.Daemon;
-import baton.agent.host.HostFile;
 import baton.agent.host.HostPaths;
-import baton.agent.host.OwnDaemon;
-import baton.agent.host.Programs;
-import baton.agent.host.SystemdUnit;
 import baton.agent.keep.Checks;
 import baton.agent.keep.Keeper;
+import baton.controller.clock.Pause;
+import baton.controller.machine.MachineWire;
 import baton.controller.machine.Secrets;
 import baton.controller.model.machine.GroupSecret;
 import baton.controller.model.machine.K3sSettings;
@@ -17,44 +14,46 @@ import baton.controller.model.machine.MachineRole;
 import baton.protocol.type.Bytes;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
 
 /**
  * Keeps K3s running on machines with its roles: the version that the group wants, as server or
- * agent, with the group's token. A new version takes its turn, machine by machine; a server that is
- * to be elsewhere moves at once.
+ * agent, with the group's token. Upgrades, and restarts of etcd's members, go machine by machine.
+ * {@link #keep} blocks and is for one thread; any thread may call the rest.
  */
 public final class K3sKeeper implements Keeper {
-  private static final Path PROGRAMS = Path.of("/usr/local/bin");
-  private static final Path CONFIG = Path.of("/etc/rancher/k3s/config.yaml");
-  private static final Path UNIT = Path.of("/etc/systemd/system/k3s.service");
+  /** After the version: the leader then gives this machine a turn, as for an upgrade. */
+  private static final String RESTART_DUE = " (restart due)";
 
-  private final HostPaths paths;
+  private static final int REMOVAL_LOOKS = 100;
+  private static final int LOOK_MILLIS = 200;
+  private static final String SEE_LOG = "if this lasts: journalctl -u k3s";
+
+  private final K3sService service;
   private final Supplier<String> meshDevice;
-  private final Path runningFile;
-  private final Map<String, GroupSecret> secrets = new HashMap<>();
-  private List<GroupSecret> wants = List.of();
-  private List<String> podNodes = List.of();
+  private final KubeNodes nodes = new KubeNodes();
+  private final Map<String, GroupSecret> secrets = new ConcurrentHashMap<>();
+  private volatile List<GroupSecret> wants = List.of();
+  private volatile List<String> podNodes = List.of();
+  private volatile String version;
 
   /**
    * @param meshDevice the interface of the mesh
    */
   public K3sKeeper(HostPaths paths, Supplier<String> meshDevice) {
-    this.paths = paths;
+    this.service = new K3sService(paths);
     this.meshDevice = meshDevice;
-    this.runningFile = paths.state().resolve("k3s");
   }
 
   @Override
   public String name() {
-    return "k3s";
+    return MachineWire.K3S_CHECK;
   }
 
   /** The secrets that it needs to go on. */
@@ -69,14 +68,11 @@ public final class K3sKeeper implements Keeper {
   }
 
   /** The version that runs; null for none. */
-  public String version() throws IOException {
-    Optional<Running> running = Running.read(runningFile);
-    return running.isPresent() && daemon(running.get()).isRunning()
-        ? running.get().version()
-        : null;
+  public String version() {
+    return version;
   }
 
-  /** Machines that run pods, if the server is here. */
+  /** Machines that run pods, if the first server is here. */
   public List<String> podNodes() {
     return podNodes;
   }
@@ -84,59 +80,163 @@ public final class K3sKeeper implements Keeper {
   @Override
   public List<MachineCheck> keep(Roster roster) throws IOException {
     K3sSettings k3s = roster.settings().k3s();
-    podNodes = List.of();
-    if (!roster.has(MachineRole.K3S_SERVER) && !roster.has(MachineRole.K3S_AGENT)) {
-      return leave();
+    Optional<Running> last = service.last();
+    boolean hasRole = roster.has(MachineRole.K3S_SERVER) || roster.has(MachineRole.K3S_AGENT);
+    if (last.isPresent()
+        && (!hasRole || (last.get().isServer() && !roster.has(MachineRole.K3S_SERVER)))) {
+      leave(last.get(), roster);
+      last = Optional.empty();
     }
-    if (k3s.version() == null
+    if (!hasRole
+        || k3s.version() == null
         || k3s.server() == null
         || !roster.machines().contains(k3s.server())) {
+      wants = List.of();
       return List.of();
     }
     wants = missing(k3s, roster);
-    if (!wants.isEmpty()) {
-      return List.of(Checks.warning(name(), "waits for the cluster's token", null));
-    }
-    Optional<Running> before = Running.read(runningFile);
-    boolean isRunning = before.isPresent() && daemon(before.get()).isRunning();
-    boolean keepsVersion =
-        isRunning && !roster.changesK3s() && !before.get().version().equals(k3s.version());
-    String version = keepsVersion ? before.get().version() : k3s.version();
-    Optional<Path> program = program(version);
-    if (program.isEmpty()) {
+    String device = meshDevice.get();
+    if (!wants.isEmpty() || device.isEmpty()) {
       return List.of(
-          Checks.failed(
+          Checks.warning(
               name(),
-              "version " + version + " is not here",
-              "put it at " + PROGRAMS.resolve("k3s-" + version)));
+              "waits for " + (device.isEmpty() ? "the mesh" : "the cluster's token"),
+              "if this lasts after baton restore: baton agent set --k3s-token-file"));
     }
-    boolean isServer = K3sConf.isServer(roster);
-    String conf = K3sConf.of(roster, meshDevice.get(), datastore(k3s, isServer));
-    Running wanted = Running.of(program.get(), version, isServer, conf);
-    if (!isRunning || !before.get().equals(wanted)) {
-      if (before.isPresent()) {
-        daemon(before.get()).stop();
-      }
-      start(wanted, isServer, conf);
-    }
-    if (isServer && roster.self().equals(k3s.server())) {
-      share(roster, new Kubectl(wanted.program()));
-    }
-    String role = isServer ? "server" : "agent";
-    return List.of(
-        keepsVersion
-            ? Checks.warning(name(), role + " " + version + ", waits for its turn", null)
-            : Checks.good(name(), role + " " + version));
+    return run(roster, device, last);
   }
 
-  private List<MachineCheck> leave() throws IOException {
-    wants = List.of();
-    Optional<Running> before = Running.read(runningFile);
-    if (before.isPresent()) {
-      daemon(before.get()).stop();
-      Files.deleteIfExists(runningFile);
+  private List<MachineCheck> run(Roster roster, String device, Optional<Running> last)
+      throws IOException {
+    K3sSettings k3s = roster.settings().k3s();
+    boolean isRunning = last.isPresent() && service.isRunning(last.get());
+    boolean keepsVersion =
+        !roster.changesK3s()
+            && (isRunning
+                || (last.isPresent() && K3sService.program(last.get().version()).isPresent()));
+    String next = keepsVersion ? last.get().version() : k3s.version();
+    Optional<Path> program =
+        keepsVersion ? Optional.of(Path.of(last.get().program())) : K3sService.program(next);
+    if (program.isEmpty()) {
+      version = isRunning ? last.get().version() : null;
+      return List.of(
+          Checks.failed(
+              name(), "version " + next + " is not here", "put it at " + K3sService.place(next)));
     }
-    return List.of();
+    boolean isServer = K3sConf.isServer(roster);
+    String conf = K3sConf.of(roster, device, datastore(k3s, isServer));
+    Running wanted = Running.of(program.get(), next, isServer, conf);
+    Kubectl kubectl = new Kubectl(wanted.program());
+    boolean isReady = isRunning && last.get().isServer() && kubectl.isReady();
+    boolean isMember = isReady && k3s.datastore() == 0 && service.hasEtcd();
+    boolean isCurrent = isRunning && last.get().equals(wanted);
+    if (!isCurrent
+        && isMember
+        && next.equals(last.get().version())
+        && K3sConf.differsOnlyInJoining(service.conf(), conf)) {
+      // the first server may be down, so a restart could cost the quorum
+      service.configure(wanted, conf);
+      isCurrent = true;
+    }
+    boolean awaitsTurn = isMember && !roster.changesK3s();
+    if (!isCurrent && !awaitsTurn) {
+      // the version stays as it was until the next round, so no other machine gets a turn meanwhile
+      restart(last, wanted, conf, k3s);
+      version = isRunning ? version : next;
+      return List.of(Checks.warning(name(), "starts as " + wanted.mode() + " " + next, SEE_LOG));
+    }
+    version = isCurrent ? next : next + RESTART_DUE;
+    if (isServer && !isReady) {
+      return List.of(Checks.warning(name(), "the server is not ready", SEE_LOG));
+    }
+    String detail = (isServer ? MachineWire.K3S_SERVING : "agent ") + next;
+    List<MachineCheck> checks = new ArrayList<>();
+    checks.add(
+        k3s.version().equals(version)
+            ? Checks.good(name(), detail)
+            : Checks.warning(name(), detail + ", waits for its turn", null));
+    // a roster from the disk does not tell where jobs run
+    if (isServer && roster.self().equals(k3s.server()) && !roster.leader().isEmpty()) {
+      checks.add(keepNodes(roster, kubectl));
+    }
+    return checks;
+  }
+
+  private void restart(Optional<Running> last, Running wanted, String conf, K3sSettings k3s)
+      throws IOException {
+    if (last.isPresent()) {
+      service.stop(last.get());
+    }
+    if (k3s.datastore() > 0
+        && service.hasEtcd()
+        && !service.conf().contains("datastore-endpoint:")) {
+      service.setDataAside();
+    }
+    String agentToken = text(secrets.get(Secrets.K3S_AGENT_TOKEN));
+    service.start(
+        wanted,
+        conf,
+        wanted.isServer() ? text(secrets.get(Secrets.K3S_TOKEN)) : agentToken,
+        agentToken);
+  }
+
+  /** A member leaves etcd while it still counts for the quorum; K3s removes it with its node. */
+  private void leave(Running last, Roster roster) throws IOException {
+    boolean leavesEtcd =
+        last.isServer() && service.hasEtcd() && !roster.with(MachineRole.K3S_SERVER).isEmpty();
+    Kubectl kubectl = new Kubectl(last.program());
+    if (leavesEtcd && service.isRunning(last) && !service.isRemovedFromEtcd()) {
+      // K3s then removes the member, and says so on the disk
+      kubectl.attempt("delete node " + roster.self() + " --ignore-not-found --wait=false");
+      for (int i = 0; i < REMOVAL_LOOKS && !service.isRemovedFromEtcd(); i++) {
+        Pause.ofMillis(LOOK_MILLIS);
+      }
+      if (!service.isRemovedFromEtcd()) {
+        throw new IOException(
+            MachineWire.K3S_SERVING
+                + last.version()
+                + " has not left etcd yet. If it has, or cannot: systemctl stop k3s");
+      }
+    }
+    service.stop(last);
+    if (leavesEtcd) {
+      service.setDataAside();
+    }
+    service.forget();
+    version = null;
+  }
+
+  /** A node that runs a job loses its pods, where it is not to run both. */
+  private MachineCheck keepNodes(Roster roster, Kubectl kubectl) {
+    try {
+      for (KubeNode node : kubectl.nodes()) {
+        for (String command : nodes.commands(node, roster, System.nanoTime())) {
+          kubectl.run(command);
+        }
+      }
+      podNodes = roster.settings().k3s().exclusive().isEmpty() ? List.of() : kubectl.podNodes();
+      List<String> shared = new ArrayList<>();
+      for (String name : podNodes) {
+        // a pod has its own time to end, however long kubectl waits for it
+        if (roster.jobNodes().contains(name)
+            && !kubectl
+                .attempt(
+                    "drain "
+                        + name
+                        + " --ignore-daemonsets --delete-emptydir-data --force --timeout=3s")
+                .succeeded()) {
+          shared.add(name);
+        }
+      }
+      return shared.isEmpty()
+          ? Checks.good(MachineWire.K3S_NODES_CHECK, "follow the machines")
+          : Checks.warning(
+              MachineWire.K3S_NODES_CHECK,
+              "pods still run beside jobs on " + String.join(" ", shared),
+              "the drain is repeated. If this lasts, look for a PodDisruptionBudget");
+    } catch (IOException e) {
+      return Checks.failed(MachineWire.K3S_NODES_CHECK, String.valueOf(e.getMessage()), SEE_LOG);
+    }
   }
 
   private List<GroupSecret> missing(K3sSettings k3s, Roster roster) {
@@ -170,60 +270,5 @@ public final class K3sKeeper implements Keeper {
 
   private static String text(GroupSecret secret) {
     return new String(secret.sealed().toByteArray(), StandardCharsets.UTF_8);
-  }
-
-  /** Versions may lie side by side, so that all machines have the next one before it is wanted. */
-  private static Optional<Path> program(String version) throws IOException {
-    Path named = PROGRAMS.resolve("k3s-" + version);
-    if (Files.isExecutable(named)) {
-      return Optional.of(named);
-    }
-    Path plain = PROGRAMS.resolve("k3s");
-    return Files.isExecutable(plain)
-            && Programs.run(plain.toString(), "--version")
-                .output()
-                .startsWith("k3s version " + version + " ")
-        ? Optional.of(plain)
-        : Optional.empty();
-  }
-
-  private void start(Running wanted, boolean isServer, String conf) throws IOException {
-    HostFile.directory(CONFIG.getParent(), "rwxr-xr-x", null);
-    String ofAgents = text(secrets.get(Secrets.K3S_AGENT_TOKEN)) + "\n";
-    if (isServer) {
-      HostFile.write(Path.of(K3sConf.AGENT_TOKEN_FILE), ofAgents, HostFile.SECRET);
-    }
-    HostFile.write(
-        Path.of(K3sConf.TOKEN_FILE),
-        isServer ? text(secrets.get(Secrets.K3S_TOKEN)) + "\n" : ofAgents,
-        HostFile.SECRET);
-    HostFile.write(CONFIG, conf, HostFile.SECRET);
-    HostFile.write(runningFile, wanted.text(), HostFile.SECRET);
-    daemon(wanted).start();
-  }
-
-  private Daemon daemon(Running running) throws IOException {
-    if (SystemdUnit.isInCharge()) {
-      if (HostFile.write(UNIT, running.unit(), HostFile.PUBLIC)) {
-        Programs.require("systemctl", "daemon-reload");
-      }
-      return new SystemdUnit("k3s");
-    }
-    return new OwnDaemon(
-        name(),
-        List.of(running.program(), running.mode()),
-        Map.of(),
-        paths.run().resolve("k3s.pid"),
-        false,
-        paths.log().resolve("k3s.log"));
-  }
-
-  /** A node that runs a job takes no pods, where it is not to run both. */
-  private void share(Roster roster, Kubectl kubectl) throws IOException {
-    if (roster.settings().k3s().exclusive().isEmpty()) {
-      return;
-    }
-    kubectl.keepFree(roster.jobNodes());
-    podNodes = kubectl.podNodes();
   }
 }

@@ -3,82 +3,61 @@ package baton.agent.k3s;
 import baton.agent.host.Programs;
 import java.io.IOException;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
-import java.util.TreeSet;
 
 /**
- * Where K3s' server is: keeps pods off machines that run jobs. Those have a label meanwhile, so
- * that what an administrator has cordoned stays so.
+ * Asks the K3s server of this machine. Blocks.
+ *
+ * @param program K3s, which has kubectl in it
  */
-final class Kubectl {
-  private static final String LABEL = "baton-job";
+record Kubectl(String program) {
   private static final Map<String, String> ACCESS =
       Map.of("KUBECONFIG", "/etc/rancher/k3s/k3s.yaml");
 
-  private final String program;
-
-  /**
-   * @param program K3s, which has kubectl in it
-   */
-  Kubectl(String program) {
-    this.program = program;
+  /** Runs a command, whose words are separated by spaces. */
+  Programs.Result attempt(String command) throws IOException {
+    List<String> words = new ArrayList<>(List.of(program, "kubectl"));
+    words.addAll(List.of(command.split(" ", -1)));
+    return Programs.run(ACCESS, words);
   }
 
-  private String run(String... arguments) throws IOException {
-    List<String> command = new ArrayList<>(List.of(program, "kubectl"));
-    command.addAll(Arrays.asList(arguments));
-    Programs.Result result = Programs.run(ACCESS, command);
+  /** Runs a command that must succeed, and returns its output. */
+  String run(String command) throws IOException {
+    Programs.Result result = attempt(command);
     if (!result.succeeded()) {
-      throw new IOException("kubectl " + String.join(" ", arguments) + ": " + result.line());
+      throw new IOException("kubectl " + command.replaceFirst(" -.*", "") + ": " + result.line());
     }
     return result.output();
   }
 
-  private static List<String> words(String output) {
-    return output.lines().map(String::strip).filter(line -> !line.isEmpty()).toList();
+  boolean isReady() throws IOException {
+    return attempt("get --raw /readyz --request-timeout=5s").succeeded();
   }
 
-  /** Lets machines with jobs run no pods, and others run some again. */
-  void keepFree(List<String> withJobs) throws IOException {
-    List<String> known = words(run("get", "nodes", "-o", "name"));
-    List<String> kept = words(run("get", "nodes", "-l", LABEL, "-o", "name"));
-    for (String name : withJobs) {
-      if (known.contains("node/" + name) && !kept.contains("node/" + name)) {
-        run("label", "--overwrite", "node", name, LABEL + "=1");
-        run("cordon", name);
-        run(
-            "drain",
-            name,
-            "--ignore-daemonsets",
-            "--delete-emptydir-data",
-            "--force",
-            "--timeout=20s");
-      }
-    }
-    for (String node : kept) {
-      String name = node.replaceFirst("^node/", "");
-      if (!withJobs.contains(name)) {
-        run("uncordon", name);
-        run("label", "node", name, LABEL + "-");
-      }
-    }
+  List<KubeNode> nodes() throws IOException {
+    return run("get nodes --no-headers -o custom-columns=" + KubeNode.COLUMNS)
+        .lines()
+        .filter(line -> !line.isBlank())
+        .map(KubeNode::parse)
+        .toList();
   }
 
-  /** Machines that run pods which would have to go somewhere else: not those of daemon sets. */
+  /** Machines with users' pods: not those of K3s itself, of daemon sets or of a node. */
   List<String> podNodes() throws IOException {
-    TreeSet<String> nodes = new TreeSet<>();
     String columns =
-        "custom-columns=N:.spec.nodeName,K:.metadata.ownerReferences[0].kind,P:.status.phase";
-    for (String line : words(run("get", "pods", "-A", "--no-headers", "-o", columns))) {
-      String[] parts = line.split("\\s+", -1);
-      boolean runs =
-          parts.length == 3 && (parts[2].equals("Running") || parts[2].equals("Pending"));
-      if (runs && !parts[0].equals("<none>") && !parts[1].equals("DaemonSet")) {
-        nodes.add(parts[0]);
-      }
-    }
-    return List.copyOf(nodes);
+        "N:.spec.nodeName,K:.metadata.ownerReferences[0].kind,P:.status.phase,S:.metadata.namespace";
+    return run("get pods -A --no-headers -o custom-columns=" + columns)
+        .lines()
+        .map(line -> line.strip().split("\\s+", -1))
+        .filter(
+            pod ->
+                pod.length == 4 && !pod[0].equals(KubeNode.NONE) && !pod[3].equals("kube-system"))
+        .filter(pod -> !pod[1].equals("DaemonSet") && !pod[1].equals("Node"))
+        .filter(pod -> pod[2].equals("Running") || pod[2].equals("Pending"))
+        .map(pod -> pod[0])
+        .distinct()
+        .sorted()
+        .toList();
   }
 }

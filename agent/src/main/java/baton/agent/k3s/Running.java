@@ -36,6 +36,10 @@ record Running(String program, String version, String mode, String conf) {
         : Optional.empty();
   }
 
+  boolean isServer() {
+    return mode.equals("server");
+  }
+
   String text() {
     return String.join("\n", program, version, mode, conf) + "\n";
   }
@@ -50,14 +54,14 @@ record Running(String program, String version, String mode, String conf) {
         "After=network-online.target",
         "Wants=network-online.target",
         "[Service]",
-        "Type=notify",
+        // K3s says READY only once a server has answered, and systemctl would wait for that
+        "Type=exec",
         "ExecStart=" + program + " " + mode,
         "KillMode=process",
         "Delegate=yes",
         "LimitNOFILE=1048576",
         "LimitNPROC=infinity",
         "TasksMax=infinity",
-        "TimeoutStartSec=0",
         "Restart=always",
         "RestartSec=5",
         "[Install]",

@@ -23,4 +23,14 @@ public interface Keeper extends AutoCloseable {
 
   @Override
   default void close() {}
+
+  /** As {@link #keep}, with a failure as a check. */
+  default List<MachineCheck> attempt(Roster roster) {
+    try {
+      return keep(roster);
+    } catch (IOException | RuntimeException e) {
+      String why = e.getMessage() == null ? e.toString() : e.getMessage();
+      return List.of(Checks.failed(name(), why, "it is tried again by itself"));
+    }
+  }
 }

@@ -34,7 +34,7 @@ public final class MeshKeeper implements Keeper {
   private final Probes probes = new Probes();
   private final Map<String, String> synced = new HashMap<>();
   private KeyChange done = KeyStage.NOWHERE;
-  private String routed = "";
+  private volatile String routed = "";
 
   public MeshKeeper(MeshKeys keys, Path run) {
     this.keys = keys;
@@ -116,6 +116,11 @@ public final class MeshKeeper implements Keeper {
   private void keepInterface(Roster roster, Machine own, long generation, String key, boolean next)
       throws IOException {
     String name = MeshConf.name(generation);
+    if (!synced.containsKey(name)
+        && wireGuard.isThere(name)
+        && !wireGuard.has(name, MeshConf.addresses(roster.settings(), own).get(0))) {
+      wireGuard.remove(name); // this machine has joined again, with another number
+    }
     boolean isNew = !wireGuard.isThere(name);
     if (isNew) {
       wireGuard.create(name, MeshConf.addresses(roster.settings(), own), mtu());
@@ -160,7 +165,7 @@ public final class MeshKeeper implements Keeper {
       addresses.put(machine.name(), MeshConf.addresses(roster.settings(), machine).get(0));
       String key =
           next && machine.nextMeshKey() != null ? machine.nextMeshKey() : machine.meshKey();
-      agreed += now - handshakes.getOrDefault(key, 0L) < FRESH_SECONDS ? 1 : 0;
+      agreed += key != null && now - handshakes.getOrDefault(key, 0L) < FRESH_SECONDS ? 1 : 0;
     }
     probes.round(addresses);
     List<String> lost =

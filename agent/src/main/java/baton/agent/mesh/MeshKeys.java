@@ -38,15 +38,15 @@ public final class MeshKeys {
         return new MeshKeys(file, lines.get(0), lines.stream().skip(1).findFirst());
       }
     }
-    MeshKeys keys = new MeshKeys(file, generate(), Optional.empty());
+    MeshKeys keys = unsaved(state);
     HostFile.directory(state, "rwx------", null);
     keys.save();
     return keys;
   }
 
-  /** Forgets those of a machine that joins anew. */
-  public static void forget(Path state) throws IOException {
-    Files.deleteIfExists(state.resolve(FILE));
+  /** New ones, which take the place of the old when they are {@linkplain #save saved}. */
+  public static MeshKeys unsaved(Path state) {
+    return new MeshKeys(state.resolve(FILE), generate(), Optional.empty());
   }
 
   private static boolean isKey(String text) {
@@ -70,7 +70,7 @@ public final class MeshKeys {
                 .getEncoded());
   }
 
-  private void save() throws IOException {
+  public void save() throws IOException {
     String text = current + "\n" + next.map(key -> key + "\n").orElse("");
     HostFile.write(file, text, HostFile.SECRET);
   }

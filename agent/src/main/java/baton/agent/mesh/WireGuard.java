@@ -106,4 +106,9 @@ final class WireGuard {
     }
     return Math.max(LEAST_MTU, under - OVERHEAD);
   }
+
+  /** Whether an interface has that address. */
+  boolean has(String name, String address) throws IOException {
+    return !Programs.require("ip", "-o", "address", "show", "dev", name, "to", address).isBlank();
+  }
 }

@@ -47,7 +47,7 @@ public final class MungeKeeper implements Keeper {
   private final List<String> relayCommand;
 
   /** Not below munge's own, which systemd removes with the service. All may come through it. */
-  private final Path directory = Path.of("/run/baton-munge");
+  private static final Path DIRECTORY = Path.of("/run/baton-munge");
 
   private final Path nextKey;
   private final Path generationFile;
@@ -61,8 +61,29 @@ public final class MungeKeeper implements Keeper {
   public MungeKeeper(HostPaths paths, List<String> relayCommand) {
     this.paths = paths;
     this.relayCommand = List.copyOf(relayCommand);
-    this.nextKey = directory.resolve("new.key");
-    this.generationFile = paths.state().resolve("munge-key");
+    this.nextKey = DIRECTORY.resolve("new.key");
+    this.generationFile = generationFile(paths);
+  }
+
+  private static Path generationFile(HostPaths paths) {
+    return paths.state().resolve("munge-key");
+  }
+
+  /** Lets a machine that joins ask for the cluster's key, whatever it had. */
+  public static void forget(HostPaths paths) throws IOException {
+    Files.deleteIfExists(generationFile(paths));
+  }
+
+  /** The cluster's key as this machine has it, and the next one during a rotation. */
+  public static List<Bytes> keysInPlace(HostPaths paths, KeyChange keys) throws IOException {
+    if (!new MungeKeeper(paths, List.of()).isInPlace(keys.generation())) {
+      throw new IOException("this machine lacks the cluster's current munge key: use another");
+    }
+    Bytes key = Bytes.owning(Files.readAllBytes(HostPaths.MUNGE_KEY));
+    Path next = DIRECTORY.resolve("new.key");
+    return keys.step() != KeyStep.SETTLED && Files.exists(next)
+        ? List.of(key, Bytes.owning(Files.readAllBytes(next)))
+        : List.of(key);
   }
 
   /** On the first machine: munge runs, with the key that is there, or with a new one. */
@@ -137,9 +158,15 @@ public final class MungeKeeper implements Keeper {
       return false;
     }
     Daemon munged = Munged.service(paths.log());
-    boolean isOther = HostFile.write(HostPaths.MUNGE_KEY, key.toByteArray(), KEY_MODE, Munged.USER);
-    if (isOther || !munged.isRunning()) {
+    // the agent may die between the write and the restart
+    Path restartDue = paths.run().resolve("munge-restart-due");
+    if (!HostFile.has(HostPaths.MUNGE_KEY, key.toByteArray())) {
+      HostFile.write(restartDue, "", HostFile.SECRET);
+      HostFile.write(HostPaths.MUNGE_KEY, key.toByteArray(), KEY_MODE, Munged.USER);
+    }
+    if (Files.exists(restartDue) || !munged.isRunning()) {
       restart(munged);
+      Files.deleteIfExists(restartDue);
     }
     HostFile.write(generationFile, mark(generation), HostFile.SECRET);
     given.keySet().removeIf(other -> other <= generation);
@@ -183,8 +210,8 @@ public final class MungeKeeper implements Keeper {
     if (!LocalSockets.isPossible()) {
       throw new IOException("munge's key can be changed on x86-64 and ARM alone");
     }
-    HostFile.directory(directory, "rwxr-xr-x", Munged.USER);
-    Daemon aside = Munged.aside(directory, nextKey, paths.log());
+    HostFile.directory(DIRECTORY, "rwxr-xr-x", Munged.USER);
+    Daemon aside = Munged.aside(DIRECTORY, nextKey, paths.log());
     if (!aside.isRunning()) {
       Bytes key = given.get(next);
       if (key == null) {
@@ -197,7 +224,7 @@ public final class MungeKeeper implements Keeper {
     if (KeyStage.isAt(wanted, KeyStep.ACCEPT)) {
       keepRelay();
     }
-    Path useNew = directory.resolve(MungeRelay.USE_NEW);
+    Path useNew = DIRECTORY.resolve(MungeRelay.USE_NEW);
     if (wanted.step() == KeyStep.USE && !Files.exists(useNew)) {
       Files.createFile(useNew);
     }
@@ -206,12 +233,12 @@ public final class MungeKeeper implements Keeper {
 
   private void keepRelay() throws IOException {
     Daemon relay = relay();
-    Path own = directory.resolve(MungeRelay.OWN);
+    Path own = DIRECTORY.resolve(MungeRelay.OWN);
     boolean isInPlace = Files.exists(own) && isSame(own, SOCKET);
     if (relay.isRunning() && isInPlace) {
       return;
     }
-    Path old = directory.resolve("old");
+    Path old = DIRECTORY.resolve("old");
     if (!isInPlace) {
       // munged is there, perhaps started anew by somebody: it stays to be found under this name
       Files.deleteIfExists(old);
@@ -239,7 +266,7 @@ public final class MungeKeeper implements Keeper {
 
   private OwnDaemon relay() {
     List<String> command = new ArrayList<>(relayCommand);
-    command.add(directory.toString());
+    command.add(DIRECTORY.toString());
     command.add(SOCKET.toString());
     return new OwnDaemon(
         "relay for munge",
@@ -255,11 +282,15 @@ public final class MungeKeeper implements Keeper {
     if (!Files.exists(nextKey)) {
       return;
     }
+    Path own = DIRECTORY.resolve(MungeRelay.OWN);
+    if (Files.exists(own) && Files.exists(SOCKET) && isSame(own, SOCKET)) {
+      restart(Munged.service(paths.log())); // a restore has called the rotation off
+    }
     Pause.ofMillis(ANSWER_MILLIS);
     relay().stop();
-    Munged.aside(directory, nextKey, paths.log()).stop();
+    Munged.aside(DIRECTORY, nextKey, paths.log()).stop();
     for (String name : List.of("old", "new", "new.key", MungeRelay.OWN, MungeRelay.USE_NEW)) {
-      Files.deleteIfExists(directory.resolve(name));
+      Files.deleteIfExists(DIRECTORY.resolve(name));
     }
   }
 

@@ -5,10 +5,12 @@ import baton.agent.host.HostFile;
 import baton.agent.host.HostPaths;
 import baton.agent.keep.Checks;
 import baton.agent.keep.Keeper;
+import baton.controller.conf.SlurmConf;
 import baton.controller.main.LoadedConfiguration;
 import baton.controller.main.StartRefused;
 import baton.controller.model.machine.ConfSource;
 import baton.controller.model.machine.MachineCheck;
+import baton.controller.model.machine.MachineRole;
 import baton.controller.snapshot.Digests;
 import baton.protocol.type.Release;
 import java.io.IOException;
@@ -17,6 +19,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 
 /**
  * Keeps slurm.conf, cgroup.conf and gres.conf, where they are the group's to write. A new text is
@@ -25,6 +28,8 @@ import java.util.Map;
 public final class ConfKeeper implements Keeper {
   private final HostPaths paths;
   private String digest = "";
+  private SlurmConf checked;
+  private Optional<MachineCheck> unguarded = Optional.empty();
 
   public ConfKeeper(HostPaths paths) {
     this.paths = paths;
@@ -60,11 +65,31 @@ public final class ConfKeeper implements Keeper {
       if (!SlurmFiles.hasNodes(roster) && Files.exists(HostPaths.SLURM_CONF)) {
         return List.of(Checks.good(name(), "as it was, until a machine runs jobs"));
       }
-      check(files);
+      checked = check(files);
+      unguarded = guard(roster);
       write(files, HostPaths.SLURM_CONF.getParent());
       digest = next;
     }
-    return List.of(Checks.good(name(), roster.machines().size() + " machines"));
+    if (unguarded.isPresent()) {
+      unguarded = guard(roster);
+    }
+    return List.of(unguarded.orElse(Checks.good(name(), roster.machines().size() + " machines")));
+  }
+
+  /** slurmctld starts only on a SlurmctldHost. A failure is told, and holds up no slurm.conf. */
+  private Optional<MachineCheck> guard(Roster roster) {
+    try {
+      if (roster.has(MachineRole.CONTROLLER)) {
+        SlurmctldGuard.markIfEmpty(checked);
+      }
+      return Optional.empty();
+    } catch (IOException e) {
+      return Optional.of(
+          Checks.warning(
+              name(),
+              "cannot mark StateSaveLocation against slurmctld: " + e.getMessage(),
+              "let root write there, and keep slurmctld disabled"));
+    }
   }
 
   /** Puts files into a directory, each under its name. */
@@ -75,13 +100,13 @@ public final class ConfKeeper implements Keeper {
   }
 
   /** Reads them from a place of their own, with all that is between them. */
-  private void check(Map<String, String> files) throws IOException {
+  private SlurmConf check(Map<String, String> files) throws IOException {
     Path trial = paths.run().resolve("conf");
     HostFile.directory(paths.run(), "rwx------", null);
     Files.createDirectories(trial);
     write(files, trial);
     try {
-      LoadedConfiguration.quietly(trial.resolve("slurm.conf"), Release.NEWEST);
+      return LoadedConfiguration.quietly(trial.resolve("slurm.conf"), Release.NEWEST);
     } catch (StartRefused refused) {
       throw new IOException(
           "the new slurm.conf would not do, and the old one stays: "

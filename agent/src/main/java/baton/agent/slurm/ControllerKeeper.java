@@ -1,6 +1,7 @@
 package baton.agent.slurm;
 
 import baton.agent.group.Endpoint;
+import baton.agent.group.LostGroups;
 import baton.agent.group.Roster;
 import baton.agent.host.Daemon;
 import baton.agent.host.HostFile;
@@ -18,6 +19,8 @@ import baton.controller.model.machine.MachineCheck;
 import baton.controller.model.machine.MachineRole;
 import baton.controller.replication.door.DoorField;
 import baton.controller.replication.door.GroupClient;
+import baton.controller.replication.identity.MemberIdentity;
+import baton.controller.replication.storage.DamagedDataException;
 import baton.protocol.type.Release;
 import java.io.IOException;
 import java.net.HttpURLConnection;
@@ -27,6 +30,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.StringJoiner;
 import java.util.function.Supplier;
 
@@ -38,6 +42,7 @@ public final class ControllerKeeper implements Keeper {
   public static final int PORT = 6900;
 
   private static final String HTTP = "127.0.0.1:8080";
+  private static final Path MEMBER = HostPaths.BATON_DATA.resolve("member");
   private static final int READY_MILLIS = 3000;
 
   private final HostPaths paths;
@@ -76,7 +81,26 @@ public final class ControllerKeeper implements Keeper {
   public List<MachineCheck> keep(Roster roster) throws IOException {
     read = null;
     // where slurm.conf is the site's, so are the controllers
-    if (!roster.has(MachineRole.CONTROLLER) || roster.settings().source() != ConfSource.GROUP) {
+    boolean isOurs = roster.settings().source() == ConfSource.GROUP;
+    Path mayJoin = paths.run().resolve("controller-may-join");
+    if (SystemdUnit.isInCharge()) {
+      new SystemdUnit("baton").keepDropIn(isOurs ? conditions(mayJoin) : "");
+    }
+    if (Files.exists(MEMBER)) {
+      Files.deleteIfExists(mayJoin);
+    }
+    if (isOfLostGroup()) {
+      daemon(paths, baton).stop();
+      if (SystemdUnit.isInCharge()) {
+        new SystemdUnit("baton").disable();
+      }
+      return List.of(
+          Checks.failed(
+              name(),
+              "is stopped: its data is from before a restore",
+              "empty " + HostPaths.BATON_DATA));
+    }
+    if (!roster.has(MachineRole.CONTROLLER) || !isOurs) {
       return List.of();
     }
     Daemon controller = daemon(paths, baton);
@@ -84,8 +108,12 @@ public final class ControllerKeeper implements Keeper {
       if (!Files.exists(HostPaths.SLURM_CONF)) {
         return List.of(Checks.warning(name(), "waits for slurm.conf", null));
       }
-      if (!Files.exists(HostPaths.BATON_DATA.resolve("member"))) {
+      if (!Files.exists(MEMBER)) {
+        if (!SlurmctldGuard.isRunning()) {
+          SlurmctldGuard.shutOut();
+        }
         prepare(roster);
+        HostFile.write(mayJoin, "", HostFile.SECRET);
       }
       controller.start();
     }
@@ -100,6 +128,20 @@ public final class ControllerKeeper implements Keeper {
             ? Checks.good(name(), leads ? "leads" : "follows")
             : Checks.warning(
                 name(), "is not ready", "it may be starting; see baton status, and its log"));
+  }
+
+  /**
+   * A controller that has lost its data must not found an empty cluster at boot: jobs would end.
+   */
+  private String conditions(Path mayJoin) {
+    return """
+        # Written by Baton's agent: without data, a controller starts only to join the others.
+        [Unit]
+        ConditionPathExists=|%s
+        ConditionPathExists=|%s
+        ConditionPathExists=|!%s
+        """
+        .formatted(MEMBER, mayJoin, paths.state().resolve("identity"));
   }
 
   /**
@@ -190,5 +232,15 @@ public final class ControllerKeeper implements Keeper {
         Path.of("/run/baton-controller.pid"),
         false,
         paths.log().resolve("controller.log"));
+  }
+
+  private boolean isOfLostGroup() throws IOException {
+    try {
+      Optional<MemberIdentity> member = MemberIdentity.load(HostPaths.BATON_DATA);
+      return member.isPresent()
+          && new LostGroups(paths.state()).contains(member.get().authority().known());
+    } catch (DamagedDataException damaged) {
+      return false; // the controller deals with that
+    }
   }
 }

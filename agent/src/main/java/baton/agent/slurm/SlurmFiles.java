@@ -1,6 +1,7 @@
 package baton.agent.slurm;
 
 import baton.agent.group.Roster;
+import baton.controller.machine.HardwareFacts;
 import baton.controller.model.machine.Machine;
 import baton.controller.model.machine.MachineRole;
 import baton.controller.model.machine.MachineSettings;
@@ -40,7 +41,7 @@ public final class SlurmFiles {
     all.put("TaskPlugin", "task/affinity,task/cgroup");
     all.put("SelectType", "select/cons_tres");
     all.put("SelectTypeParameters", "CR_Core");
-    all.put("ReturnToService", "1");
+    all.put("ReturnToService", "2"); // with 1, a node stays down after a reboot
     all.put("MpiDefault", "pmi2");
     return all;
   }
@@ -78,7 +79,24 @@ public final class SlurmFiles {
       text.append("SlurmctldHost=").append(controller.name());
       text.append('(').append(MeshRange.address(settings, controller)).append(")\n");
     }
-    DEFAULTS.forEach((key, value) -> line(text, site, key, value));
+    Map<String, String> defaults = new LinkedHashMap<>(DEFAULTS);
+    if (settings.allocatesMemory()
+        && !says(site, "SelectType")
+        && !says(site, "SelectTypeParameters")) {
+      defaults.put("SelectTypeParameters", "CR_Core_Memory");
+      if (!says(site, "DefMemPerNode") && !says(site, "DefMemPerGPU")) {
+        nodes.stream()
+            .mapToLong(HardwareFacts::memoryPerCpuMiB)
+            .min()
+            .ifPresent(least -> defaults.put("DefMemPerCPU", Long.toString(least)));
+      }
+    }
+    if (!settings.allocatesMemory()) {
+      // jobs of an older cluster may ask for all of RealMemory, so it stays as it is
+      defaults.put(
+          "SlurmctldParameters", "node_reg_mem_percent=" + HardwareFacts.USABLE_MEMORY_PERCENT);
+    }
+    defaults.forEach((key, value) -> line(text, site, key, value));
     if (nodes.stream().anyMatch(node -> node.gres() != null)) {
       line(text, site, "GresTypes", "gpu");
     }
@@ -89,7 +107,8 @@ public final class SlurmFiles {
     for (Machine node : nodes) {
       text.append("NodeName=").append(node.name());
       text.append(" NodeAddr=").append(MeshRange.address(settings, node));
-      text.append(' ').append(node.facts());
+      text.append(' ')
+          .append(settings.allocatesMemory() ? HardwareFacts.configured(node) : node.facts());
       if (node.gres() != null) {
         text.append(" Gres=gpu:").append(count(node.gres()));
       }

@@ -9,6 +9,7 @@ import baton.agent.Machinery;
 import baton.agent.group.Roster;
 import baton.controller.model.machine.Machine;
 import baton.controller.model.machine.MachineRole;
+import baton.controller.model.machine.MachineSettings;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -78,5 +79,36 @@ final class SlurmFilesTest {
     String once = HostsFile.with(before, "10.99.0.1 n1\n");
     assertTrue(once.startsWith(before + "\n"));
     assertEquals(HostsFile.with(before, "10.99.0.2 n2\n"), HostsFile.with(once, "10.99.0.2 n2\n"));
+  }
+
+  @Test
+  void aRebootedNodeReturnsToService() {
+    assertTrue(
+        lines(Machinery.roster(Machinery.settings(), Machinery.machine(1, BOTH)), "slurm.conf")
+            .contains("ReturnToService=2"));
+  }
+
+  @Test
+  void onlyNewClustersGiveOutMemory() {
+    Machine.Builder[] nodes = {
+      Machinery.machine(1, BOTH), Machinery.machine(2, BOTH).facts("CPUs=10 RealMemory=2000")
+    };
+    assertTrue(
+        lines(Machinery.roster(Machinery.settings(), nodes), "slurm.conf")
+            .containsAll(
+                List.of(
+                    "SelectTypeParameters=CR_Core",
+                    "SlurmctldParameters=node_reg_mem_percent=98")));
+    MachineSettings.Builder fresh = Machinery.settings().allocatesMemory(true);
+    assertTrue(
+        lines(Machinery.roster(fresh, nodes), "slurm.conf")
+            .containsAll(
+                List.of(
+                    "NodeName=n1 NodeAddr=10.99.0.1 CPUs=2 RealMemory=980",
+                    "SelectTypeParameters=CR_Core_Memory",
+                    "DefMemPerCPU=196")));
+    assertFalse(
+        lines(Machinery.roster(fresh.slurmConf("DefMemPerNode=5"), nodes), "slurm.conf")
+            .contains("DefMemPerCPU=196"));
   }
 }

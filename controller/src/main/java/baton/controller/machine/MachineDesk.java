@@ -1,38 +1,28 @@
 package baton.controller.machine;
 
-import baton.controller.apply.change.Reply;
 import baton.controller.clock.TimeSource;
 import baton.controller.command.ChangeKeys;
-import baton.controller.command.ChangeRoles;
 import baton.controller.command.Command;
-import baton.controller.command.InviteMachine;
 import baton.controller.command.JoinMachine;
-import baton.controller.command.RemoveMachine;
 import baton.controller.command.SetMachines;
 import baton.controller.fault.Quarantine;
 import baton.controller.journal.ClusterLog;
 import baton.controller.model.Format;
-import baton.controller.model.NodeName;
-import baton.controller.model.machine.ConfSource;
 import baton.controller.model.machine.GroupSecret;
 import baton.controller.model.machine.K3sSettings;
 import baton.controller.model.machine.KeyChange;
 import baton.controller.model.machine.KeyStep;
 import baton.controller.model.machine.Machine;
+import baton.controller.model.machine.MachineFacts;
 import baton.controller.model.machine.MachineName;
 import baton.controller.model.machine.MachineReport;
-import baton.controller.model.machine.MachineRole;
-import baton.controller.model.machine.MachineRoles;
 import baton.controller.model.machine.MachineSettings;
 import baton.controller.model.machine.Machines;
 import baton.controller.replication.door.Answers;
 import baton.controller.replication.door.DoorField;
 import baton.controller.replication.door.MachineHost;
-import baton.controller.replication.proposal.CommitOutcome;
 import baton.protocol.type.Bytes;
 import java.io.IOException;
-import java.io.InterruptedIOException;
-import java.time.Duration;
 import java.util.Base64;
 import java.util.List;
 import java.util.Map;
@@ -40,9 +30,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
 import java.util.function.BooleanSupplier;
 
 /**
@@ -50,11 +37,6 @@ import java.util.function.BooleanSupplier;
  * through the log. Thread-safe; blocks.
  */
 public final class MachineDesk implements MachineHost {
-  private static final Duration COMMIT_WITHIN = Duration.ofSeconds(10);
-  private static final Duration TOKEN_LIFE = Duration.ofHours(1);
-  private static final String ROLES_WANTED =
-      "a machine has its host name, without a domain, and roles: controller, node, login,"
-          + " k3s-server, k3s-agent";
   private static final String MUNGE = "munge";
   private static final String MESH = "mesh";
 
@@ -64,6 +46,8 @@ public final class MachineDesk implements MachineHost {
   private static final Format FIFTH = Format.V5;
 
   private final ClusterLog log;
+  private final MachineLog commits;
+  private final MemberChanges members;
   private final GroupFacts group;
   private final SecretVault vault;
   private final MachineReports reports;
@@ -79,6 +63,8 @@ public final class MachineDesk implements MachineHost {
     this.time = time;
     this.vault = new SecretVault(group::authorityKey, group::formerKey);
     this.reports = new MachineReports();
+    this.commits = new MachineLog(log);
+    this.members = new MemberChanges(log, group, reports, time);
     this.orders = new MachineOrdering(log, group, vault, reports, time);
   }
 
@@ -107,12 +93,13 @@ public final class MachineDesk implements MachineHost {
     return switch (operation) {
       case MachineWire.JOIN -> join(request);
       case MachineWire.REPORT -> report(request);
-      case MachineWire.ADD -> add(request);
-      case MachineWire.ROLES_OF -> changeRoles(request);
-      case MachineWire.REMOVE -> remove(request);
-      case MachineWire.SET -> outcome(submit(Wishes.settings(request, log, vault)));
+      case MachineWire.ADD -> members.add(request);
+      case MachineWire.ROLES_OF -> warned(members.changeRoles(request));
+      case MachineWire.REMOVE -> warned(members.remove(request));
+      case MachineWire.ACCEPT_HARDWARE -> members.acceptHardware(request);
+      case MachineWire.SET -> warned(set(request));
       case MachineWire.ROTATE -> rotate(request);
-      case MachineWire.STATUS -> orders.status(request);
+      case MachineWire.STATUS -> warned(orders.status(request));
       default -> Answers.refused("what is asked is not known here");
     };
   }
@@ -145,7 +132,7 @@ public final class MachineDesk implements MachineHost {
       List<GroupSecret> anew = vault.anew(machines().settings().secrets());
       // once at least: one sealed before the change, on its way still, is in the state after this
       Optional<String> refusal =
-          submit(SetMachines.builder().time(log.now()).resealed(anew).build());
+          commits.submit(SetMachines.builder().time(log.now()).resealed(anew).build());
       if (refusal.isPresent()) {
         return Answers.waitFor(refusal.get());
       }
@@ -153,93 +140,25 @@ public final class MachineDesk implements MachineHost {
     return Answers.done();
   }
 
-  private Map<String, String> add(Map<String, String> request) throws IOException {
-    String name = request.getOrDefault(MachineWire.NAME, "");
-    Optional<MachineRoles> roles = MachineRoles.parse(request.getOrDefault(MachineWire.ROLES, ""));
-    if (!MachineName.isLegal(name) || roles.isEmpty()) {
-      return Answers.refused(ROLES_WANTED);
-    }
-    MachineName machine = MachineName.of(name);
-    boolean isThere =
-        machines().get(machine).filter(Machines::isMember).isPresent()
-            && reports.isHeard(machine, time.monotonicNanos());
-    if (isThere && !request.containsKey(MachineWire.REPLACE)) {
-      return Answers.refused(
-          name
-              + " is a machine of the cluster, and answers. If another is to take its place:"
-              + " --replace");
-    }
-    MachineToken token = MachineToken.issue(machine, group.addresses(), group.authority());
-    Optional<String> refusal =
-        submit(
-            InviteMachine.builder()
-                .time(log.now())
-                .name(machine)
-                .roles(roles.get())
-                .invitation(MachineToken.digest(token.secret()))
-                .until(log.now().plus(TOKEN_LIFE))
-                .build());
-    if (refusal.isPresent()) {
-      return Answers.refused(refusal.get());
-    }
-    return with(Answers.done(), MachineWire.TOKEN, token.text());
+  private Map<String, String> set(Map<String, String> request) throws IOException {
+    Optional<String> harm = servers().refusalToSet(request);
+    return harm.isPresent() && !request.containsKey(MachineWire.FORCE)
+        ? Answers.refused(harm.get())
+        : commits.answer(Wishes.settings(request, log, vault));
+  }
+
+  private Map<String, String> warned(Map<String, String> answer) {
+    return servers().warning().map(text -> with(answer, MachineWire.WARNING, text)).orElse(answer);
+  }
+
+  private K3sServers servers() {
+    return new K3sServers(machines(), reports, time.monotonicNanos());
   }
 
   private static Map<String, String> with(Map<String, String> answer, String name, String value) {
     Map<String, String> more = new TreeMap<>(answer);
     more.put(name, value);
     return more;
-  }
-
-  private Map<String, String> changeRoles(Map<String, String> request) throws IOException {
-    String name = request.getOrDefault(MachineWire.NAME, "");
-    Optional<MachineRoles> roles = MachineRoles.parse(request.getOrDefault(MachineWire.ROLES, ""));
-    if (!MachineName.isLegal(name) || roles.isEmpty()) {
-      return Answers.refused(ROLES_WANTED);
-    }
-    if (group.isMember(name) && !roles.get().has(MachineRole.CONTROLLER)) {
-      return Answers.refused("a controller runs there. Before: baton cluster remove " + name);
-    }
-    if (runsJobs(name) && !roles.get().has(MachineRole.NODE)) {
-      return Answers.refused(drainFirst(name));
-    }
-    return outcome(
-        submit(
-            ChangeRoles.builder()
-                .time(log.now())
-                .name(MachineName.of(name))
-                .roles(roles.get())
-                .build()));
-  }
-
-  private Map<String, String> remove(Map<String, String> request) throws IOException {
-    String name = request.getOrDefault(MachineWire.NAME, "");
-    if (!MachineName.isLegal(name)) {
-      return Answers.refused("no machine is called " + name);
-    }
-    if (group.isMember(name)) {
-      return Answers.refused("a controller runs there. Before: baton cluster remove " + name);
-    }
-    if (runsJobs(name)) {
-      return Answers.refused(drainFirst(name));
-    }
-    reports.forget(MachineName.of(name));
-    return outcome(
-        submit(RemoveMachine.builder().time(log.now()).name(MachineName.of(name)).build()));
-  }
-
-  /** A node that slurm.conf has no more loses its jobs. */
-  private boolean runsJobs(String name) {
-    return machines().settings().source() == ConfSource.GROUP
-        && !log.state().holdingsOn(NodeName.of(name)).isEmpty();
-  }
-
-  private static String drainFirst(String name) {
-    return "jobs run there, and would end. Before: scontrol update NodeName="
-        + name
-        + " State=DRAIN Reason=leaves, until squeue -w "
-        + name
-        + " shows none";
   }
 
   /** Who is silent would come back with old keys: an administrator must have seen that. */
@@ -265,6 +184,11 @@ public final class MachineDesk implements MachineHost {
     MachineSettings settings = machines().settings();
     boolean mesh = which.equals(MESH);
     KeyChange keys = mesh ? settings.meshKeys() : settings.mungeKeys();
+    boolean excuses = request.containsKey(MachineWire.WITHOUT_SILENT);
+    reports.excuseSilent(mesh, excuses);
+    if (excuses && keys.step() != KeyStep.SETTLED) {
+      return Answers.done();
+    }
     ChangeKeys.Builder change =
         ChangeKeys.builder()
             .time(log.now())
@@ -276,7 +200,7 @@ public final class MachineDesk implements MachineHost {
       change.secrets(
           List.of(vault.lock(Secrets.MUNGE_KEY, keys.generation() + 1, Secrets.newMungeKey())));
     }
-    return outcome(submit(change.build()));
+    return commits.answer(change.build());
   }
 
   /** Who runs pods goes on with certificates of its own, and needs the token when it starts. */
@@ -289,7 +213,7 @@ public final class MachineDesk implements MachineHost {
       return Answers.waitFor("not every controller is of a version that can do this");
     }
     K3sSettings next = now.toBuilder().agentTokens(now.agentTokens() + 1).build();
-    return outcome(submit(SetMachines.builder().time(log.now()).k3s(List.of(next)).build()));
+    return commits.answer(SetMachines.builder().time(log.now()).k3s(List.of(next)).build());
   }
 
   private Map<String, String> join(Map<String, String> request) throws IOException {
@@ -301,29 +225,51 @@ public final class MachineDesk implements MachineHost {
       return Answers.refused("the machine does not have the key that it shows");
     }
     String invitation = MachineToken.digest(request.getOrDefault(MachineWire.TOKEN, ""));
-    if (machines()
-        .get(MachineName.of(name))
-        .filter(known -> invitation.equals(known.invitation()))
-        .isEmpty()) {
+    Optional<Machine> invited =
+        machines().get(MachineName.of(name)).filter(known -> invitation.equals(known.invitation()));
+    if (invited.isEmpty()) {
       // strangers write nothing into the log
       return Answers.refused("the token is not one for " + name + ", or another came after it");
     }
-    MachineReport report = reportOf(request);
+    MachineFacts facts = MachineOrdering.bounded(reportOf(request).facts());
+    if (invited.get().invitedUntil() != null && !handOverK3s(invited.get().name())) {
+      return Answers.waitFor("another server of K3s must be ready first");
+    }
     Optional<String> refusal =
-        submit(
+        commits.submit(
             JoinMachine.builder()
                 .time(log.now())
                 .name(MachineName.of(name))
                 .invitation(invitation)
                 .identity(identity)
                 .sealing(bytes(request, MachineWire.SEALING))
-                .facts(MachineOrdering.bounded(report.facts()))
+                .facts(HardwareFacts.grown(invited.get(), facts))
                 .build());
     if (refusal.isPresent()) {
       return Answers.refused(refusal.get());
     }
     reports.forget(MachineName.of(name));
     return Answers.done();
+  }
+
+  /**
+   * The first server would found another Kubernetes if it came back with an empty disk.
+   *
+   * @return false while a new leader cannot tell whether another server has the data
+   */
+  private boolean handOverK3s(MachineName joining) throws IOException {
+    K3sSettings k3s = machines().settings().k3s();
+    if (!joining.equals(k3s.server()) || !servers().holdsData(joining)) {
+      return true;
+    }
+    Optional<MachineName> next = servers().other(joining);
+    if (next.isEmpty()) {
+      return reports.hasHeardAll(time.monotonicNanos());
+    }
+    K3sSettings moved = k3s.toBuilder().server(next.get()).build();
+    return commits
+        .submit(SetMachines.builder().time(log.now()).k3s(List.of(moved)).build())
+        .isEmpty();
   }
 
   private static MachineReport reportOf(Map<String, String> request) throws IOException {
@@ -367,49 +313,19 @@ public final class MachineDesk implements MachineHost {
     }
     Optional<Command> news = orders.news(known.get(), report);
     if (news.isPresent()) {
-      Optional<String> refusal = submit(news.get());
+      Optional<String> refusal = commits.submit(news.get());
       if (refusal.isPresent()) {
         return Answers.refused(refusal.get());
       }
     }
     if (report.confInForce() != null
         && !report.confInForce().equals(machines().settings().confInForce())) {
-      submit(Wishes.confInForce(report.confInForce(), log));
+      commits.submit(Wishes.confInForce(report.confInForce(), log));
     }
     return with(orders.to(known.get(), report, request), MachineWire.AUTHORITY, group.authority());
   }
 
   private Machines machines() {
     return log.state().machines();
-  }
-
-  private static Map<String, String> outcome(Optional<String> refusal) {
-    return refusal.map(Answers::refused).orElseGet(Answers::done);
-  }
-
-  /**
-   * Puts a command through the log.
-   *
-   * @return why it was refused
-   * @throws IOException when it is not known whether it was carried out
-   */
-  private Optional<String> submit(Command command) throws IOException {
-    try {
-      CommitOutcome<Reply> outcome =
-          log.submit(command)
-              .toCompletableFuture()
-              .get(COMMIT_WITHIN.toSeconds(), TimeUnit.SECONDS);
-      if (outcome instanceof CommitOutcome.Committed<Reply> committed) {
-        return committed.reply() instanceof Reply.Rejected rejected
-            ? Optional.of(rejected.text())
-            : Optional.empty();
-      }
-      throw new IOException("the group could not decide it: try again");
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-      throw new InterruptedIOException("stopped");
-    } catch (ExecutionException | TimeoutException e) {
-      throw new IOException("the group could not decide it: try again", e);
-    }
   }
 }

@@ -14,12 +14,13 @@ import baton.controller.model.ClusterState;
 import baton.controller.model.Node;
 import baton.controller.model.NodeName;
 import baton.controller.model.flag.NodeFlag;
+import baton.controller.model.machine.CheckState;
+import baton.controller.model.machine.ConfSource;
 import baton.controller.model.machine.K3sSettings;
 import baton.controller.model.machine.KeyChange;
 import baton.controller.model.machine.KeyStep;
 import baton.controller.model.machine.Machine;
 import baton.controller.model.machine.MachineName;
-import baton.controller.model.machine.MachineRole;
 import baton.controller.model.machine.MachineSettings;
 import baton.controller.model.machine.Machines;
 import baton.controller.replication.proposal.CommitOutcome;
@@ -30,18 +31,23 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
+import java.util.regex.Pattern;
 
 /**
- * What the leader does for machines of itself: changes of keys go on when all machines that answer
- * are through with a step, and Kubernetes' server follows the lead where it is to.
+ * What the leader does for machines of itself: changes of keys go on when all machines are through
+ * with a step, and Kubernetes' server follows the lead where it is to.
  */
 public final class MachineKeeper implements Agent {
   private static final String TASK = "looking after";
   private static final String POD_REASON = "runs pods of Kubernetes";
+  private static final Pattern HARDWARE_REASON =
+      Pattern.compile("gres/gpu count |Low (RealMemory|CPUs|socket)");
+  private static final Duration RESUME_EVERY = Duration.ofSeconds(2);
   private static final Caller ROOT =
       Caller.builder().uid(Uid.ROOT).gid(Gid.of(0)).operator(true).superUser(true).build();
 
@@ -51,6 +57,7 @@ public final class MachineKeeper implements Agent {
   private final TimeSource time;
   private final Quarantine quarantine;
   private final BooleanSupplier leads;
+  private long resumedAtNanos;
 
   MachineKeeper(
       ClusterLog log,
@@ -65,6 +72,7 @@ public final class MachineKeeper implements Agent {
     this.leads = leads;
     this.time = time;
     this.quarantine = quarantine;
+    this.resumedAtNanos = time.monotonicNanos();
   }
 
   @Override
@@ -83,7 +91,8 @@ public final class MachineKeeper implements Agent {
     return attempt("munge's key", () -> moveOn(machines, machines.settings().mungeKeys(), false))
         + attempt("the mesh's keys", () -> moveOn(machines, machines.settings().meshKeys(), true))
         + attempt("the place of K3s", () -> placeK3s(machines))
-        + attempt("nodes with pods", () -> drainForPods(k3s));
+        + attempt("nodes with pods", () -> drainForPods(k3s))
+        + attempt("nodes to resume", () -> resume(machines.settings()));
   }
 
   /** Looks after one thing, whatever becomes of the others. */
@@ -130,7 +139,7 @@ public final class MachineKeeper implements Agent {
             .build());
   }
 
-  /** Who does not answer is not waited for, but by a leader that is new. */
+  /** A silent agent may have a slurmd with jobs, so only an administrator excuses it. */
   private boolean isThrough(Machines machines, KeyChange keys, boolean mesh) {
     long now = time.monotonicNanos();
     for (Machine machine : machines.members()) {
@@ -142,7 +151,10 @@ public final class MachineKeeper implements Agent {
           its.isPresent()
               && its.get().generation() == keys.generation()
               && its.get().step() == keys.step();
-      boolean isMissing = !reports.isHeard(machine.name(), now) && reports.hasHeardAll(now);
+      boolean isMissing =
+          !reports.isHeard(machine.name(), now)
+              && reports.hasHeardAll(now)
+              && reports.areSilentExcused(mesh);
       if (!isThrough && !isMissing) {
         return false;
       }
@@ -157,7 +169,8 @@ public final class MachineKeeper implements Agent {
     if (k3s.version() == null) {
       return Optional.empty();
     }
-    Optional<MachineName> place = k3s.followsLeader() ? atLeader(machines) : named(machines);
+    Optional<MachineName> place =
+        new K3sServers(machines, reports, time.monotonicNanos()).first(group.id());
     if (place.isEmpty() || place.get().equals(k3s.server())) {
       return Optional.empty();
     }
@@ -170,7 +183,8 @@ public final class MachineKeeper implements Agent {
    * and pods leave.
    */
   private Optional<Command> drainForPods(K3sSettings k3s) {
-    Optional<MachineReports.Heard> server = Optional.ofNullable(k3s.server()).flatMap(reports::of);
+    Optional<MachineReports.Heard> server =
+        Optional.ofNullable(k3s.server()).flatMap(reports::of).filter(MachineKeeper::hasListedPods);
     if (k3s.exclusive().isEmpty() || server.isEmpty() || !log.isLeader()) {
       return Optional.empty();
     }
@@ -196,6 +210,45 @@ public final class MachineKeeper implements Agent {
         : update(toDrain, NodeFlag.DRAIN, POD_REASON);
   }
 
+  /** An agent that has just started reports no pods, because it has not looked. */
+  private static boolean hasListedPods(MachineReports.Heard server) {
+    return !server.report().podNodes().isEmpty()
+        || server.report().checks().stream()
+            .anyMatch(
+                check ->
+                    MachineWire.K3S_NODES_CHECK.equals(check.name())
+                        && check.state() != CheckState.FAILED);
+  }
+
+  /**
+   * Ends drains whose cause is gone. A slurmd may register before it has the new slurm.conf, and a
+   * partition may no longer be exclusive.
+   */
+  private Optional<Command> resume(MachineSettings settings) {
+    if (!log.isLeader() || time.monotonicNanos() - resumedAtNanos < RESUME_EVERY.toNanos()) {
+      return Optional.empty();
+    }
+    resumedAtNanos = time.monotonicNanos();
+    ClusterState state = log.state();
+    Set<String> exclusive = SharedNodes.of(state, settings.k3s().exclusive());
+    List<NodeName> nodes = new ArrayList<>();
+    for (Node node : state.nodes().values()) {
+      if ((node.flags() & (NodeFlag.DRAIN | NodeFlag.INVALID_REGISTRATION)) != NodeFlag.DRAIN
+          || node.reason() == null) {
+        continue;
+      }
+      boolean isValidAgain =
+          settings.source() == ConfSource.GROUP
+              && Objects.equals(node.reasonUid(), state.config().slurmUserUid())
+              && HARDWARE_REASON.matcher(node.reason()).lookingAt();
+      if (isValidAgain
+          || (POD_REASON.equals(node.reason()) && !exclusive.contains(node.name().value()))) {
+        nodes.add(node.name());
+      }
+    }
+    return update(nodes, NodeFlag.UNDRAIN, null);
+  }
+
   private Optional<Command> update(List<NodeName> nodes, long state, String reason) {
     return nodes.isEmpty()
         ? Optional.empty()
@@ -207,23 +260,5 @@ public final class MachineKeeper implements Agent {
                 .state(state)
                 .reason(reason)
                 .build());
-  }
-
-  private Optional<MachineName> atLeader(Machines machines) {
-    return Optional.of(group.id())
-        .filter(MachineName::isLegal)
-        .map(MachineName::of)
-        .filter(name -> machines.get(name).filter(Machines::isMember).isPresent());
-  }
-
-  /** The first stays the first for as long as it belongs to the cluster. */
-  private static Optional<MachineName> named(Machines machines) {
-    MachineName now = machines.settings().k3s().server();
-    List<MachineName> servers =
-        machines.members().stream()
-            .filter(machine -> machine.roles().has(MachineRole.K3S_SERVER))
-            .map(Machine::name)
-            .toList();
-    return now != null && servers.contains(now) ? Optional.of(now) : servers.stream().findFirst();
   }
 }

@@ -4,6 +4,7 @@ import baton.controller.clock.TimeSource;
 import baton.controller.command.Command;
 import baton.controller.command.UpdateMachine;
 import baton.controller.journal.ClusterLog;
+import baton.controller.lifecycle.Settings;
 import baton.controller.model.Format;
 import baton.controller.model.machine.GroupSecret;
 import baton.controller.model.machine.K3sSettings;
@@ -24,7 +25,6 @@ import baton.controller.replication.door.DoorField;
 import baton.protocol.type.Bytes;
 import java.io.IOException;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -83,7 +83,7 @@ final class MachineOrdering {
 
   /** The command for what a machine tells otherwise than before; empty if there is nothing. */
   Optional<Command> news(Machine known, MachineReport report) throws IOException {
-    MachineFacts facts = bounded(report.facts());
+    MachineFacts facts = HardwareFacts.grown(known, bounded(report.facts()));
     MachineFacts before =
         MachineFacts.builder()
             .hardware(known.hardware())
@@ -124,11 +124,17 @@ final class MachineOrdering {
             .againMillis(againMillis(machines))
             .seenAt(request.getOrDefault(DoorField.SEEN_AT, ""))
             .silent(silent(machines))
-            .changesK3s(isNextOfK3s(machines, machine))
+            .changesK3s(
+                new K3sServers(machines, reports, time.monotonicNanos()).mayRestart(machine))
             .jobNodes(jobNodes(machines.settings().k3s(), machine))
             .build();
     Format format = MachineWire.format(request.getOrDefault(MachineWire.FORMAT, ""));
-    return answer(MachineWire.encode(orders, format));
+    Map<String, String> answer = answer(MachineWire.encode(orders, format));
+    String ports = Settings.value(log.state().config(), "SlurmctldPort");
+    if (ports != null && !ports.isEmpty()) {
+      answer.put(MachineWire.SLURMCTLD_PORT, ports.replaceFirst("\\D*([0-9]+).*", "$1"));
+    }
+    return answer;
   }
 
   /** While keys change each step waits for the last machine that tells of it. */
@@ -139,25 +145,6 @@ final class MachineOrdering {
     return Math.max(
         isChanging ? CHANGING_MILLIS : LEAST_MILLIS,
         machines.members().size() * MILLIS_PER_MACHINE);
-  }
-
-  /** Servers before agents, one machine at a time. */
-  private boolean isNextOfK3s(Machines machines, Machine machine) {
-    String wanted = machines.settings().k3s().version();
-    long now = time.monotonicNanos();
-    return machines.members().stream()
-        .filter(other -> reports.isHeard(other.name(), now))
-        .filter(other -> isBehind(other.name(), wanted))
-        .min(
-            Comparator.comparing((Machine other) -> !other.roles().has(MachineRole.K3S_SERVER))
-                .thenComparing(Machine::host))
-        .filter(next -> next.name().equals(machine.name()))
-        .isPresent();
-  }
-
-  private boolean isBehind(MachineName name, String wanted) {
-    String runs = reports.of(name).map(heard -> heard.report().k3sVersion()).orElse(null);
-    return runs != null && !runs.equals(wanted);
   }
 
   private List<String> jobNodes(K3sSettings k3s, Machine machine) {

@@ -23,6 +23,12 @@ final class MachineReports {
   private static final int FORMER_RUNS = 4;
 
   private final Map<MachineName, Heard> heard = new HashMap<>();
+
+  /** When other hardware last came with a machine's identity. */
+  private final Map<MachineName, Long> challengedAtNanos = new HashMap<>();
+
+  private boolean isMungeExcused;
+  private boolean isMeshExcused;
   private long ledSinceNanos;
   private long term = -1;
 
@@ -46,6 +52,9 @@ final class MachineReports {
       term = now;
       ledSinceNanos = nowNanos;
       heard.clear();
+      challengedAtNanos.clear();
+      isMungeExcused = false;
+      isMeshExcused = false;
     }
   }
 
@@ -63,6 +72,19 @@ final class MachineReports {
     return nowNanos - ledSinceNanos > SILENT.toNanos();
   }
 
+  /** Whether the key rotation of the mesh, or of munge, goes on without silent machines. */
+  synchronized boolean areSilentExcused(boolean mesh) {
+    return mesh ? isMeshExcused : isMungeExcused;
+  }
+
+  synchronized void excuseSilent(boolean mesh, boolean excused) {
+    if (mesh) {
+      isMeshExcused = excused;
+    } else {
+      isMungeExcused = excused;
+    }
+  }
+
   synchronized void forget(MachineName name) {
     heard.remove(name);
   }
@@ -75,7 +97,14 @@ final class MachineReports {
   synchronized Optional<Doubt> take(Machine known, MachineReport report, long nowNanos) {
     Heard last = heard.get(known.name());
     boolean isOther = !report.facts().hardware().equals(known.hardware());
-    if (isOther && !isHeard(known.name(), nowNanos) && !hasHeardAll(nowNanos)) {
+    Long challenged = isOther ? challengedAtNanos.put(known.name(), nowNanos) : null;
+    // only a report after the other's shows that there are two: a reboot may take under a minute
+    boolean isCopy =
+        challenged != null
+            && nowNanos - challenged < SILENT.toNanos()
+            && last != null
+            && last.atNanos() - challenged > 0;
+    if (isOther && !isCopy && (isHeard(known.name(), nowNanos) || !hasHeardAll(nowNanos))) {
       return Optional.of(
           new Doubt(
               true,
@@ -83,7 +112,7 @@ final class MachineReports {
                   + known.name()
                   + " had: whether that one runs still is known in a minute"));
     }
-    if (isOther && isHeard(known.name(), nowNanos)) {
+    if (isCopy) {
       return doubt(
           "this machine has the identity of "
               + known.name()

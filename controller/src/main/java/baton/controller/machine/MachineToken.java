@@ -11,8 +11,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * What lets one machine join: its name, where to ask, whom to believe, and a secret of which the
- * group keeps the digest alone.
+ * What lets machines join that were invited with it: the name of the first, where to ask, whom to
+ * believe, and a secret of which the group keeps the digest alone.
  *
  * @param authority SHA-256 of the cluster's authority, in hex
  */

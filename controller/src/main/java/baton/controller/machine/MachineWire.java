@@ -31,6 +31,7 @@ public final class MachineWire {
 
   public static final String ROLES_OF = "machines-roles";
   public static final String REMOVE = "machines-remove";
+  public static final String ACCEPT_HARDWARE = "machines-accept-hardware";
   public static final String SET = "machines-set";
   public static final String STATUS = "machines-status";
   public static final String ROTATE = "machines-rotate";
@@ -51,6 +52,17 @@ public final class MachineWire {
   /** In a refusal: it may be otherwise in a minute. */
   public static final String MAY_PASS = "may-pass";
 
+  /** Do it although Kubernetes may lose its data. */
+  public static final String FORCE = "force";
+
+  /** No roles were named: a known machine keeps its own. */
+  public static final String KEEP_ROLES = "keep-roles";
+
+  public static final String VALID_SECONDS = "valid-seconds";
+  public static final String MEMORY = "allocates-memory";
+  public static final String WARNING = "warning";
+  public static final String SLURMCTLD_PORT = "slurmctld-port";
+  public static final String K3S_TOKEN = "k3s-token";
   public static final String REPLACE = "replace";
   public static final String WITHOUT_SILENT = "without-silent";
   public static final String AFTER = "after";
@@ -67,6 +79,14 @@ public final class MachineWire {
   public static final String K3S_FOLLOWS = "k3s-follows-leader";
   public static final String K3S_DATASTORE = "k3s-datastore";
   public static final String K3S_EXCLUSIVE = "k3s-exclusive";
+
+  /** The name of the check of K3s, and how its detail begins on a server that is ready. */
+  public static final String K3S_CHECK = "k3s";
+
+  public static final String K3S_SERVING = "server ";
+
+  /** The check of the server that looks after Kubernetes' nodes and lists their pods. */
+  public static final String K3S_NODES_CHECK = "k3s nodes";
 
   /** The first format that knows machines. */
   public static final Format FIRST = Format.V4;

@@ -45,6 +45,7 @@ final class Wishes {
         .clusterName(request.get(MachineWire.CLUSTER))
         .meshPort((int) number(request, MachineWire.PORT))
         .slurmConf(conf)
+        .allocatesMemory(request.containsKey(MachineWire.MEMORY))
         .source(source(request.getOrDefault(MachineWire.SOURCE, "unchanged")))
         .secrets(secrets(request, now, vault));
     if (request.containsKey(MachineWire.K3S_VERSION)
@@ -87,8 +88,18 @@ final class Wishes {
       Bytes key = Bytes.owning(Base64.getDecoder().decode(request.get(MachineWire.MUNGE_KEY)));
       secrets.add(vault.lock(Secrets.MUNGE_KEY, 1, key));
     }
-    if (request.containsKey(MachineWire.K3S_VERSION)
-        && now.secrets().stream().noneMatch(one -> one.name().equals(Secrets.K3S_TOKEN))) {
+    boolean hasToken = now.secrets().stream().anyMatch(one -> one.name().equals(Secrets.K3S_TOKEN));
+    String token = request.get(MachineWire.K3S_TOKEN);
+    if (token != null) {
+      if (hasToken && !request.containsKey(MachineWire.FORCE)) {
+        throw new IOException(
+            "K3s has a token, and cannot read its data with another. To replace it: --force");
+      }
+      secrets.add(
+          vault.lock(Secrets.K3S_TOKEN, 1, Bytes.owning(token.getBytes(StandardCharsets.UTF_8))));
+    } else if (request.containsKey(MachineWire.K3S_VERSION)
+        && !hasToken
+        && now.k3s().version() == null) {
       secrets.add(vault.lock(Secrets.K3S_TOKEN, 1, Secrets.newK3sToken()));
     }
     String datastore = request.get(MachineWire.K3S_DATASTORE);

@@ -10,7 +10,6 @@ import baton.controller.dispatch.credential.NameService;
 import baton.controller.fault.FaultHandler;
 import baton.controller.journal.ReplicatedCluster;
 import baton.controller.journal.ReplicatorLog;
-import baton.controller.journal.StateCodec;
 import baton.controller.model.BlobId;
 import baton.controller.model.ClusterState;
 import baton.controller.model.Format;
@@ -23,7 +22,6 @@ import baton.controller.replication.proposal.CommitOutcome;
 import baton.controller.snapshot.BackupFile;
 import baton.protocol.type.Gid;
 import java.io.IOException;
-import java.io.InputStream;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Collection;
@@ -63,9 +61,25 @@ public final class StoppedController implements ClusterAccess {
       throws StartRefused, InterruptedException {
     LoadedConfiguration configuration =
         LoadedConfiguration.read(options.slurmConf(), options.slurmVersion());
+    try {
+      return open(
+          options,
+          configuration,
+          settings(options.data(), configuration.conf().clusterName()),
+          faults);
+    } catch (IOException e) {
+      throw refused(Reason.of(e));
+    }
+  }
+
+  private static StoppedController open(
+      ControllerOptions options,
+      LoadedConfiguration configuration,
+      ReplicationSettings alone,
+      FaultHandler faults)
+      throws StartRefused, InterruptedException {
     Replicator<ClusterState, Reply, Delta> replicator = null;
     try {
-      ReplicationSettings alone = settings(options.data(), configuration.conf().clusterName());
       PrivateData.keep(options.data());
       replicator = Replicator.start(alone, new ReplicatedCluster(), faults);
       // the file member learns of a new member a moment after the log
@@ -92,23 +106,27 @@ public final class StoppedController implements ClusterAccess {
    * Begins a data directory with what a backup holds, and opens it.
    *
    * @param options with a data directory that is empty, or not there yet
+   * @param state the backup's, perhaps amended
+   * @param member the only member of the new group; empty for a controller without a group. The
+   *     caller saves it once the state may be served
    * @throws StartRefused as {@link #open}
    * @throws IOException if the backup cannot be read
    */
   public static StoppedController restore(
-      ControllerOptions options, BackupFile backup, FaultHandler faults)
+      ControllerOptions options,
+      BackupFile backup,
+      ClusterState state,
+      Optional<MemberIdentity> member,
+      FaultHandler faults)
       throws StartRefused, IOException, InterruptedException {
     LoadedConfiguration configuration =
         LoadedConfiguration.read(options.slurmConf(), options.slurmVersion());
     ReplicationSettings alone =
         ReplicationSettings.alone(options.data(), configuration.conf().clusterName());
     PrivateData.keep(options.data());
-    ClusterState state;
-    try (InputStream in = backup.state()) {
-      state = StateCodec.read(in);
-    }
-    PlantedState.plant(alone, new ReplicatedCluster(), state, backup, faults);
-    return open(options, faults);
+    ReplicationSettings settings = member.map(own -> asOnlyMember(alone, own)).orElse(alone);
+    PlantedState.plant(settings, new ReplicatedCluster(), state, backup, faults);
+    return open(options, configuration, settings, faults);
   }
 
   /** A log that is not found would be begun anew, and pass for a cluster without jobs. */
@@ -135,6 +153,10 @@ public final class StoppedController implements ClusterAccess {
     if (!Replicator.isBegun(data, own.group())) {
       throw refused(data + " has the file member, but no log: it holds no state of a cluster");
     }
+    return asOnlyMember(alone, own);
+  }
+
+  private static ReplicationSettings asOnlyMember(ReplicationSettings alone, MemberIdentity own) {
     return alone.inGroup(own.group(), own.name(), List.of(own.name()), alone.network());
   }
 

@@ -13,6 +13,9 @@ public enum Ownership {
   /** These controllers do, but take nothing new: what is under way comes to its end. */
   CLOSING(4);
 
+  /** Ends the name in StateSaveLocation's file clustername, so that slurmctld refuses to start. */
+  public static final String MARK = ".runs-on-baton";
+
   private static final Ownership[] VALUES = values();
 
   private final long value;

@@ -15,6 +15,7 @@ import baton.controller.model.machine.GroupSecret;
 import baton.controller.model.machine.KeyChange;
 import baton.controller.model.machine.KeyStep;
 import baton.controller.model.machine.Machine;
+import baton.controller.model.machine.MachineCheck;
 import baton.controller.model.machine.MachineFacts;
 import baton.controller.model.machine.MachineName;
 import baton.controller.model.machine.MachineOrders;
@@ -350,7 +351,7 @@ final class MachineDeskTest {
   }
 
   @Test
-  void keysChangeWhenAllWhoAnswerAreThrough() throws IOException {
+  void keysChangeWhenAllAreThroughOrExcused() throws IOException {
     join("n1");
     join("n2");
     tell("n1", report("n1"));
@@ -363,9 +364,12 @@ final class MachineDeskTest {
     tell("n2", report("n2").mungeKeys(at(KeyStep.PREPARE)));
     assertEquals(1, keeper.doWork());
     assertEquals(KeyStep.ACCEPT, settings().mungeKeys().step());
-    // n2 dies: after a minute it is not waited for
+    // n2 falls silent, and its slurmd may run on
     clock.seconds += 61;
     tell("n1", report("n1").mungeKeys(at(KeyStep.ACCEPT)));
+    assertEquals(0, keeper.doWork());
+    assertDone(
+        about(MachineWire.ROTATE, "", MachineWire.KEYS, "munge", MachineWire.WITHOUT_SILENT, "1"));
     assertEquals(1, keeper.doWork());
     tell("n1", report("n1").mungeKeys(at(KeyStep.USE)));
     assertEquals(0, keeper.doWork(), "the old key is taken for a while");
@@ -390,6 +394,9 @@ final class MachineDeskTest {
     wish.put(MachineWire.K3S_DATASTORE, "postgres://u:p@db/k3s");
     assertDone(wish);
     join("n1");
+    server("n2");
+    assertEquals(MachineName.of("n2"), settings().k3s().server(), "the leader lacks the role");
+    assertDone(about(MachineWire.ROLES_OF, "n1", MachineWire.ROLES, "controller,k3s-server"));
     assertEquals(1, keeper.doWork());
     assertEquals(MachineName.of("n1"), settings().k3s().server());
   }
@@ -407,5 +414,150 @@ final class MachineDeskTest {
     log.fail(command -> false);
     clock.seconds += 2;
     assertEquals(1, keeper.doWork());
+  }
+
+  private Machine machine(String name) {
+    return log.state().machines().get(MachineName.of(name)).orElseThrow();
+  }
+
+  @Test
+  void aNewTokenTakesNoRoleAway() throws IOException {
+    join("n1");
+    assertDone(about(MachineWire.ROLES_OF, "n1", MachineWire.ROLES, "controller,node"));
+    assertRefused(
+        "a controller runs there", about(MachineWire.ADD, "n1", MachineWire.ROLES, "node"));
+    assertDone(
+        about(MachineWire.ADD, "n1", MachineWire.ROLES, "node", MachineWire.KEEP_ROLES, "1"));
+    assertEquals("controller,node", machine("n1").roles().toString());
+  }
+
+  @Test
+  void oneTokenLetsEachInvitedMachineInOnce() throws IOException {
+    Map<String, String> add =
+        about(MachineWire.ADD, "n2", MachineWire.ROLES, "node", MachineWire.VALID_SECONDS, "86400");
+    String token = assertDone(add).get(MachineWire.TOKEN);
+    add.putAll(Map.of(MachineWire.NAME, "n3", MachineWire.TOKEN, token));
+    assertDone(add);
+    String secret = MachineToken.parse(token).orElseThrow().secret();
+    clock.seconds += 80_000;
+    assertDone(joining("n3", secret));
+    assertRefused("used already", joining("n3", secret));
+    assertRefused("not one for n4", joining("n4", secret));
+    clock.seconds += 80_000;
+    assertRefused("good no more", joining("n2", secret));
+  }
+
+  private void tellHardware(String facts, String gres) throws IOException {
+    tell(
+        "n2",
+        report("n2")
+            .facts(report("n2").build().facts().toBuilder().facts(facts).gres(gres).build()));
+  }
+
+  @Test
+  void hardwareGrowsByItselfAndShrinksWhenAccepted() throws IOException {
+    join("n2");
+    tellHardware("CPUs=4 RealMemory=1000", null);
+    tellHardware("CPUs=4 RealMemory=2000", "Name=gpu Count=2");
+    int commands = log.commands().size();
+    tellHardware("CPUs=4 RealMemory=2010", null);
+    tellHardware("CPUs=2 RealMemory=1990", "Name=gpu Count=1");
+    assertEquals(commands, log.commands().size());
+    assertEquals("CPUs=4 RealMemory=1960", HardwareFacts.configured(machine("n2")));
+    assertEquals("Name=gpu Count=2", machine("n2").gres());
+
+    assertDone(about(MachineWire.ACCEPT_HARDWARE, "n2"));
+    assertEquals("CPUs=2 RealMemory=1990", machine("n2").facts());
+    assertEquals("Name=gpu Count=1", machine("n2").gres());
+  }
+
+  private Map<String, String> server(String name) throws IOException {
+    join(name);
+    Map<String, String> answer =
+        assertDone(about(MachineWire.ROLES_OF, name, MachineWire.ROLES, "k3s-server"));
+    keeper.doWork();
+    return answer;
+  }
+
+  private MachineOrders serves(String name, String version) throws IOException {
+    MachineCheck ready = MachineCheck.builder().name("k3s").detail("server " + version).build();
+    return tell(name, report(name).k3sVersion(version).checks(List.of(ready)));
+  }
+
+  private static Map<String, String> version(String version) {
+    return about(MachineWire.SET, "", MachineWire.K3S_VERSION, version);
+  }
+
+  @Test
+  void whatWouldEmptyKubernetesIsRefused() throws IOException {
+    assertDone(version("v1.30.4"));
+    server("n2");
+    serves("n2", "v1.30.4");
+    Map<String, String> demote = about(MachineWire.ROLES_OF, "n2", MachineWire.ROLES, "node");
+    assertRefused("would start empty", about(MachineWire.SET, "", MachineWire.K3S_DATASTORE, "db"));
+    assertRefused("holds Kubernetes' data", about(MachineWire.REMOVE, "n2"));
+    assertTrue(server("n3").get(MachineWire.WARNING).contains("odd number"));
+    assertRefused("no other server is ready", demote);
+    serves("n3", "v1.30.4");
+    assertRefused("must leave etcd", about(MachineWire.REMOVE, "n2"));
+    assertDone(demote);
+  }
+
+  @Test
+  void anUpgradeGoesOneReleaseAndOneReadyServerAtATime() throws IOException {
+    assertDone(version("v1.30.4"));
+    server("n2");
+    server("n3");
+    serves("n2", "v1.30.4");
+    assertRefused("next minor release", version("v1.32.0"));
+    assertRefused("next minor release", version("v1.29.0"));
+    assertDone(version("v1.31.0"));
+    assertRefused("K3s is at v1.30.4", version("v1.32.0"));
+    assertFalse(serves("n3", "v1.30.4").changesK3s());
+    assertTrue(serves("n2", "v1.30.4").changesK3s());
+    tell("n2", report("n2"));
+    assertFalse(serves("n3", "v1.30.4").changesK3s(), "the new version has not started on n2");
+    assertTrue(tell("n2", report("n2").k3sVersion("v1.31.0-broken")).changesK3s());
+    serves("n2", "v1.31.0");
+    assertTrue(serves("n3", "v1.30.4").changesK3s());
+  }
+
+  @Test
+  void machinesJoinKubernetesThroughAServerThatHasItsData() throws IOException {
+    assertDone(version("v1.30.4"));
+    server("n2");
+    server("n3");
+    clock.seconds += 61;
+    keeper.doWork();
+    assertEquals(MachineName.of("n2"), settings().k3s().server());
+    serves("n3", "v1.30.4");
+    keeper.doWork();
+    assertEquals(MachineName.of("n3"), settings().k3s().server());
+  }
+
+  @Test
+  void noServerRestartsWhileTheQuorumNeedsIt() throws IOException {
+    assertDone(version("v1.31.0"));
+    for (String name : List.of("n2", "n3", "n4")) {
+      server(name);
+    }
+    clock.seconds += 61;
+    serves("n3", "v1.30.4");
+    assertFalse(serves("n2", "v1.30.4").changesK3s());
+    serves("n4", "v1.30.4");
+    assertTrue(serves("n2", "v1.30.4").changesK3s());
+  }
+
+  @Test
+  void theFirstServerDoesNotStayTheFirstWhenItIsReinstalled() throws IOException {
+    assertDone(version("v1.30.4"));
+    server("n2");
+    server("n3");
+    serves("n3", "v1.30.4");
+    String token =
+        assertDone(about(MachineWire.ADD, "n2", MachineWire.ROLES, "k3s-server"))
+            .get(MachineWire.TOKEN);
+    assertDone(joining("n2", MachineToken.parse(token).orElseThrow().secret()));
+    assertEquals(MachineName.of("n3"), settings().k3s().server());
   }
 }

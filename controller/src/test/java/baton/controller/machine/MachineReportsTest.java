@@ -50,6 +50,8 @@ final class MachineReportsTest {
 
   @Test
   void aCopyOfADiskIsRefusedWhileItsOriginalAnswers() {
+    take("board", "first", 98);
+    assertTrue(take("another board", "copy", 99).orElseThrow().mayPass(), "it may have rebooted");
     take("board", "first", 100);
     MachineReports.Doubt doubt = take("another board", "copy", 101).orElseThrow();
     assertTrue(doubt.why().contains("its disk is a copy"), doubt.why());

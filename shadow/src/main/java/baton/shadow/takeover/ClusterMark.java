@@ -1,5 +1,6 @@
 package baton.shadow.takeover;
 
+import baton.controller.model.Ownership;
 import baton.importer.state.ClusterName;
 import baton.importer.write.FileOwner;
 import java.io.IOException;
@@ -28,7 +29,7 @@ final class ClusterMark {
     /** A takeover is under way, or ended on the way: the last that was saved counts. */
     MOVING(".moves-to-baton"),
     /** The controllers run the cluster. */
-    ELSEWHERE(".runs-on-baton");
+    ELSEWHERE(Ownership.MARK);
 
     private final String ending;
 

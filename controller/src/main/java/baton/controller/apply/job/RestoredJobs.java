@@ -52,8 +52,10 @@ public final class RestoredJobs {
     for (Node node : List.copyOf(change.nodes().values())) {
       change.put(node.toBuilder().registrationOwed(true).build());
     }
-    // they trust the group that is lost, and its secrets are sealed with that one's key
-    change.put(Machines.NONE);
+    if (!command.keepsMachines()) {
+      // their secrets are sealed with the key of the group that is lost
+      change.put(Machines.NONE);
+    }
     return Reply.ACCEPTED;
   }
 

@@ -59,6 +59,9 @@ public final class MachineRules {
       next.mesh(orNull(command.mesh())).mesh6(orNull(command.mesh6()));
       next.meshKeys(begun(now.meshKeys(), command));
     }
+    if (command.allocatesMemory()) {
+      next.allocatesMemory(true);
+    }
     if (command.meshPort() != 0) {
       next.meshPort(command.meshPort());
     }

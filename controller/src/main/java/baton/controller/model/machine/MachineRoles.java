@@ -43,6 +43,10 @@ public record MachineRoles(long value) {
     return Optional.of(new MachineRoles(bits));
   }
 
+  public MachineRoles with(MachineRole role) {
+    return new MachineRoles(value | role.bit());
+  }
+
   public boolean has(MachineRole role) {
     return (value & role.bit()) != 0;
   }

@@ -76,7 +76,9 @@ final class GroupStatus {
       String key = "member." + number++ + ".";
       all.put(key + "id", MemberName.id(member.name()));
       all.put(key + "name", member.name());
-      all.put(key + "address", member.address());
+      // the log of a restored controller has no address for it until another joins
+      all.put(
+          key + "address", member.name().equals(view.self()) ? self.address() : member.address());
       all.put(key + DoorField.CONF, confDifference.apply(member.name()));
       all.put(
           key + "role",

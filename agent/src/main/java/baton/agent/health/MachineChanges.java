@@ -1,0 +1,31 @@
+package baton.agent.health;
+
+import baton.agent.group.Roster;
+import baton.agent.keep.Checks;
+import baton.controller.machine.HardwareFacts;
+import baton.controller.model.machine.ConfSource;
+import baton.controller.model.machine.MachineCheck;
+import baton.controller.model.machine.MachineFacts;
+import baton.controller.model.machine.MachineRole;
+import java.util.List;
+
+/** How a machine differs from what the cluster knows it as. */
+public final class MachineChanges {
+  private MachineChanges() {}
+
+  /** A check for each difference that an administrator must decide about. */
+  public static List<MachineCheck> look(Roster roster, MachineFacts facts) {
+    if (!roster.has(MachineRole.NODE) || roster.settings().source() != ConfSource.GROUP) {
+      return List.of();
+    }
+    List<String> missing = HardwareFacts.missing(roster.own().orElseThrow(), facts);
+    return missing.isEmpty()
+        ? List.of()
+        : List.of(
+            Checks.failed(
+                "hardware",
+                "has " + String.join(", ", missing),
+                "repair it or load the driver. If the rest is gone for good: baton agent accept-hardware "
+                    + roster.self()));
+  }
+}

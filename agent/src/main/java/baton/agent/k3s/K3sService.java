@@ -1,0 +1,133 @@
+package baton.agent.k3s;
+
+import baton.agent.host.Daemon;
+import baton.agent.host.HostFile;
+import baton.agent.host.HostPaths;
+import baton.agent.host.OwnDaemon;
+import baton.agent.host.Programs;
+import baton.agent.host.SystemdUnit;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/** The K3s process of this machine, and its files. Blocks; for one thread. */
+final class K3sService {
+  private static final Path PROGRAMS = Path.of("/usr/local/bin");
+  private static final Path CONFIG = Path.of("/etc/rancher/k3s/config.yaml");
+  private static final Path UNIT = Path.of("/etc/systemd/system/k3s.service");
+  private static final Path DATA = Path.of("/var/lib/rancher/k3s/server");
+
+  private final HostPaths paths;
+  private final Path runningFile;
+
+  K3sService(HostPaths paths) {
+    this.paths = paths;
+    this.runningFile = paths.state().resolve("k3s");
+  }
+
+  /** Where a version is to be put. */
+  static Path place(String version) {
+    return PROGRAMS.resolve("k3s-" + version);
+  }
+
+  /** Versions may lie side by side, so that all machines have the next one before it is wanted. */
+  static Optional<Path> program(String version) throws IOException {
+    if (Files.isExecutable(place(version))) {
+      return Optional.of(place(version));
+    }
+    Path plain = PROGRAMS.resolve("k3s");
+    return Files.isExecutable(plain)
+            && Programs.run(plain.toString(), "--version")
+                .output()
+                .startsWith("k3s version " + version + " ")
+        ? Optional.of(plain)
+        : Optional.empty();
+  }
+
+  /** What was started last. */
+  Optional<Running> last() throws IOException {
+    return Running.read(runningFile);
+  }
+
+  boolean isRunning(Running running) throws IOException {
+    return daemon(running).isRunning();
+  }
+
+  /** Whether this machine has the data of a member of etcd. */
+  boolean hasEtcd() {
+    return Files.isDirectory(DATA.resolve("db/etcd/member"));
+  }
+
+  /** K3s prefers data on its disk to its options, so a former server's must be out of the way. */
+  void setDataAside() throws IOException {
+    if (Files.exists(DATA)) {
+      Files.move(DATA, DATA.resolveSibling("server.until-" + Instant.now().getEpochSecond()));
+    }
+  }
+
+  /** K3s leaves this file when its member of etcd has been removed. */
+  boolean isRemovedFromEtcd() {
+    return Files.exists(DATA.resolve("db/etcd/tombstone"));
+  }
+
+  /** Its config.yaml; empty if there is none. */
+  String conf() throws IOException {
+    return Files.exists(CONFIG) ? Files.readString(CONFIG) : "";
+  }
+
+  void configure(Running wanted, String conf) throws IOException {
+    HostFile.write(CONFIG, conf, HostFile.SECRET);
+    HostFile.write(runningFile, wanted.text(), HostFile.SECRET);
+  }
+
+  /** Starts it, and does not wait until it is ready. */
+  void start(Running wanted, String conf, String token, String agentToken) throws IOException {
+    HostFile.directory(CONFIG.getParent(), "rwxr-xr-x", null);
+    if (wanted.isServer()) {
+      HostFile.write(Path.of(K3sConf.AGENT_TOKEN_FILE), agentToken + "\n", HostFile.SECRET);
+    }
+    HostFile.write(Path.of(K3sConf.TOKEN_FILE), token + "\n", HostFile.SECRET);
+    configure(wanted, conf);
+    if (SystemdUnit.isInCharge()) {
+      // the installer of K3s leaves a unit that would run a second one
+      SystemdUnit installers = new SystemdUnit("k3s-agent");
+      installers.disable();
+      if (installers.isRunning()) {
+        installers.stop();
+      }
+    }
+    daemon(wanted).start();
+  }
+
+  void stop(Running running) throws IOException {
+    daemon(running).stop();
+  }
+
+  /** It is stopped, and stays so after a reboot. */
+  void forget() throws IOException {
+    if (SystemdUnit.isInCharge()) {
+      new SystemdUnit("k3s").disable();
+    }
+    Files.deleteIfExists(runningFile);
+  }
+
+  private Daemon daemon(Running running) throws IOException {
+    if (SystemdUnit.isInCharge()) {
+      if (HostFile.write(UNIT, running.unit(), HostFile.PUBLIC)) {
+        Programs.require("systemctl", "daemon-reload");
+      }
+      return new SystemdUnit("k3s");
+    }
+    return new OwnDaemon(
+        "k3s",
+        List.of(running.program(), running.mode()),
+        Map.of(),
+        paths.run().resolve("k3s.pid"),
+        false,
+        paths.log().resolve("k3s.log"));
+  }
+}

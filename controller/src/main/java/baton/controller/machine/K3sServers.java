@@ -1,0 +1,197 @@
+package baton.controller.machine;
+
+import baton.controller.model.machine.K3sSettings;
+import baton.controller.model.machine.Machine;
+import baton.controller.model.machine.MachineName;
+import baton.controller.model.machine.MachineReport;
+import baton.controller.model.machine.MachineRole;
+import baton.controller.model.machine.Machines;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+
+/**
+ * The machines that hold Kubernetes' data at one moment, and what may be done without losing it.
+ */
+final class K3sServers {
+  private static final Pattern VERSION = Pattern.compile("v1\\.([0-9]{1,4})");
+
+  private final Machines machines;
+  private final K3sSettings k3s;
+  private final MachineReports reports;
+  private final long nowNanos;
+
+  K3sServers(Machines machines, MachineReports reports, long nowNanos) {
+    this.machines = machines;
+    this.k3s = machines.settings().k3s();
+    this.reports = reports;
+    this.nowNanos = nowNanos;
+  }
+
+  private List<MachineName> servers() {
+    return machines.members().stream()
+        .filter(machine -> machine.roles().has(MachineRole.K3S_SERVER))
+        .map(Machine::name)
+        .toList();
+  }
+
+  private Optional<MachineReport> report(MachineName name) {
+    return reports
+        .of(name)
+        .filter(any -> reports.isHeard(name, nowNanos))
+        .map(MachineReports.Heard::report);
+  }
+
+  private boolean isReady(MachineName name) {
+    return report(name).stream()
+        .flatMap(report -> report.checks().stream())
+        .anyMatch(
+            check ->
+                MachineWire.K3S_CHECK.equals(check.name())
+                    && String.valueOf(check.detail()).startsWith(MachineWire.K3S_SERVING));
+  }
+
+  /** Whether Kubernetes' data is on that machine's disk. */
+  boolean holdsData(MachineName name) {
+    return k3s.server() != null && k3s.datastore() == 0 && servers().contains(name);
+  }
+
+  /** Whether it runs a member of etcd, also one that is just leaving. */
+  boolean isNeededByEtcd(MachineName name) {
+    return k3s.datastore() == 0 && isReady(name);
+  }
+
+  /** A ready server beside that one. */
+  Optional<MachineName> other(MachineName name) {
+    return servers().stream().filter(one -> !one.equals(name) && isReady(one)).findFirst();
+  }
+
+  /** Why a machine must not stop being a server; empty if it may. */
+  Optional<String> refusalToLose(MachineName name) {
+    return holdsData(name) && other(name).isEmpty()
+        ? Optional.of(
+            name
+                + " holds Kubernetes' data, and no other server is ready. Give another machine the"
+                + " role k3s-server and wait until baton agent status shows it as good. To give up"
+                + " the data: --force")
+        : Optional.empty();
+  }
+
+  /** What an administrator should know about the number of servers. */
+  Optional<String> warning() {
+    int count = servers().size();
+    return k3s.version() != null && k3s.datastore() == 0 && count > 0 && count % 2 == 0
+        ? Optional.of(
+            "K3s has %d servers. etcd needs a quorum, so they survive no more failures than %d would: use an odd number"
+                .formatted(count, count - 1))
+        : Optional.empty();
+  }
+
+  /**
+   * The server that others join through. It changes only to one that has the data already.
+   *
+   * @param leader the id of the controller that leads
+   */
+  Optional<MachineName> first(String leader) {
+    List<MachineName> servers = servers();
+    Optional<MachineName> now = Optional.ofNullable(k3s.server()).filter(servers::contains);
+    Optional<MachineName> alive =
+        now.filter(one -> report(one).isPresent() || !reports.hasHeardAll(nowNanos));
+    Optional<MachineName> best =
+        k3s.followsLeader()
+            ? servers.stream()
+                .filter(one -> one.value().equals(leader))
+                .findFirst()
+                .or(() -> alive)
+                .or(() -> servers.stream().filter(one -> report(one).isPresent()).findFirst())
+            : alive.or(() -> other(k3s.server()));
+    return best.or(() -> now).or(() -> servers.stream().findFirst());
+  }
+
+  /** One machine at a time, servers first, and none while that could cost etcd its quorum. */
+  boolean mayRestart(Machine machine) {
+    if (!isBehind(machine)) {
+      return false;
+    }
+    List<MachineName> servers =
+        k3s.followsLeader() ? Stream.ofNullable(k3s.server()).toList() : servers();
+    boolean isServer = servers.contains(machine.name());
+    if (isServer && !isReady(machine.name())) {
+      // nothing is lost, and it may wait for a corrected version
+      return servers.stream().allMatch(one -> one.equals(machine.name()) || isReady(one));
+    }
+    List<Machine> members = machines.members();
+    long ready = servers.stream().filter(this::isReady).count();
+    boolean isOneStarting =
+        servers.stream()
+            .anyMatch(
+                one ->
+                    !isReady(one) && (report(one).isPresent() || !reports.hasHeardAll(nowNanos)));
+    boolean isOneLeaving =
+        members.stream()
+            .anyMatch(one -> !servers.contains(one.name()) && isNeededByEtcd(one.name()));
+    boolean costsQuorum =
+        isServer
+            && k3s.datastore() == 0
+            && ready < servers.size()
+            && 2 * (ready - 1) <= servers.size();
+    return !isOneStarting
+        && !isOneLeaving
+        && !costsQuorum
+        && members.stream()
+            .filter(this::isBehind)
+            .min(
+                Comparator.comparing((Machine other) -> !servers.contains(other.name()))
+                    .thenComparing(Machine::host))
+            .filter(next -> next.name().equals(machine.name()))
+            .isPresent();
+  }
+
+  private boolean isBehind(Machine machine) {
+    return running(machine).filter(version -> !version.equals(k3s.version())).isPresent();
+  }
+
+  private Optional<String> running(Machine machine) {
+    return report(machine.name()).map(MachineReport::k3sVersion);
+  }
+
+  /** Why these settings would harm a Kubernetes that has run; empty if they would not. */
+  Optional<String> refusalToSet(Map<String, String> request) {
+    if (k3s.server() == null) {
+      return Optional.empty();
+    }
+    boolean isLost =
+        k3s.datastore() > 0
+            && machines.settings().secrets().stream()
+                .noneMatch(one -> one.name().equals(Secrets.K3S_DATASTORE));
+    if (request.containsKey(MachineWire.K3S_DATASTORE) && !isLost) {
+      return Optional.of(
+          "K3s does not move its data to another datastore: Kubernetes would start empty. If that"
+              + " is meant, or only the password or address has changed: --force");
+    }
+    String wanted = request.get(MachineWire.K3S_VERSION);
+    if (wanted == null || wanted.equals(k3s.version())) {
+      return Optional.empty();
+    }
+    // a version that has started nowhere, such as a mistyped one, binds nobody
+    List<String> running =
+        machines.members().stream().flatMap(one -> running(one).stream()).toList();
+    return (running.isEmpty() ? List.of(k3s.version()) : running)
+        .stream()
+            .filter(from -> minor(wanted) < minor(from) || minor(wanted) > minor(from) + 1)
+            .findFirst()
+            .map(
+                from ->
+                    "K3s is at %s, and takes only the same or the next minor release. To use %s all the same: --force"
+                        .formatted(from, wanted));
+  }
+
+  private static int minor(String version) {
+    Matcher parts = VERSION.matcher(version);
+    return parts.lookingAt() ? Integer.parseInt(parts.group(1)) : 0;
+  }
+}

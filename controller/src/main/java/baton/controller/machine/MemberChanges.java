@@ -1,0 +1,191 @@
+package baton.controller.machine;
+
+import baton.controller.clock.TimeSource;
+import baton.controller.command.ChangeRoles;
+import baton.controller.command.InviteMachine;
+import baton.controller.command.RemoveMachine;
+import baton.controller.command.UpdateMachine;
+import baton.controller.journal.ClusterLog;
+import baton.controller.model.NodeName;
+import baton.controller.model.machine.ConfSource;
+import baton.controller.model.machine.Machine;
+import baton.controller.model.machine.MachineName;
+import baton.controller.model.machine.MachineRole;
+import baton.controller.model.machine.MachineRoles;
+import baton.controller.model.machine.Machines;
+import baton.controller.replication.door.Answers;
+import baton.controller.replication.door.DoorField;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.Map;
+import java.util.Optional;
+
+/** Adds, changes and removes machines for an administrator, unless jobs or data would be lost. */
+final class MemberChanges {
+  private static final Duration TOKEN_LIFE = Duration.ofHours(1);
+  private static final String ROLES_WANTED =
+      "a machine has its host name, without a domain, and roles: controller, node, login,"
+          + " k3s-server, k3s-agent";
+  private static final Duration LONGEST_TOKEN_LIFE = Duration.ofDays(30);
+
+  private final ClusterLog log;
+  private final MachineLog commits;
+  private final GroupFacts group;
+  private final MachineReports reports;
+  private final TimeSource time;
+
+  MemberChanges(ClusterLog log, GroupFacts group, MachineReports reports, TimeSource time) {
+    this.log = log;
+    this.commits = new MachineLog(log);
+    this.group = group;
+    this.reports = reports;
+    this.time = time;
+  }
+
+  Map<String, String> add(Map<String, String> request) throws IOException {
+    String name = request.getOrDefault(MachineWire.NAME, "");
+    Optional<MachineRoles> named = MachineRoles.parse(request.getOrDefault(MachineWire.ROLES, ""));
+    if (!MachineName.isLegal(name) || named.isEmpty()) {
+      return Answers.refused(ROLES_WANTED);
+    }
+    Duration life = Duration.ofSeconds(Wishes.number(request, MachineWire.VALID_SECONDS));
+    if (life.compareTo(LONGEST_TOKEN_LIFE) > 0) {
+      return Answers.refused("a token is valid for 30 days at most");
+    }
+    MachineName machine = MachineName.of(name);
+    Optional<Machine> known = machines().get(machine);
+    MachineRoles roles =
+        known
+            .filter(any -> request.containsKey(MachineWire.KEEP_ROLES))
+            .map(Machine::roles)
+            .orElse(named.get());
+    if (known.filter(Machines::isMember).isPresent()) {
+      if (reports.isHeard(machine, time.monotonicNanos())
+          && !request.containsKey(MachineWire.REPLACE)) {
+        return Answers.refused(
+            name
+                + " is a machine of the cluster, and answers. If another is to take its place:"
+                + " --replace");
+      }
+      // roles count at once, and the machine that joins may have an empty disk
+      Optional<String> loss = refusalOf(name, roles).or(() -> dataLoss(machine, request));
+      if (loss.isPresent()) {
+        return Answers.refused(loss.get());
+      }
+    }
+    MachineToken token =
+        MachineToken.parse(request.getOrDefault(MachineWire.TOKEN, ""))
+            .orElseGet(() -> MachineToken.issue(machine, group.addresses(), group.authority()));
+    return commits
+        .submit(
+            InviteMachine.builder()
+                .time(log.now())
+                .name(machine)
+                .roles(roles)
+                .invitation(MachineToken.digest(token.secret()))
+                .until(log.now().plus(life.isZero() ? TOKEN_LIFE : life))
+                .build())
+        .map(Answers::refused)
+        .orElseGet(
+            () -> Map.of(DoorField.OUTCOME, DoorField.DONE, MachineWire.TOKEN, token.text()));
+  }
+
+  Map<String, String> changeRoles(Map<String, String> request) throws IOException {
+    String name = request.getOrDefault(MachineWire.NAME, "");
+    Optional<MachineRoles> roles = MachineRoles.parse(request.getOrDefault(MachineWire.ROLES, ""));
+    if (!MachineName.isLegal(name) || roles.isEmpty()) {
+      return Answers.refused(ROLES_WANTED);
+    }
+    MachineName machine = MachineName.of(name);
+    Optional<String> loss =
+        refusalOf(name, roles.get())
+            .or(
+                () ->
+                    dataLoss(machine, request)
+                        .filter(any -> !roles.get().has(MachineRole.K3S_SERVER)));
+    return loss.isPresent()
+        ? Answers.refused(loss.get())
+        : commits.answer(
+            ChangeRoles.builder().time(log.now()).name(machine).roles(roles.get()).build());
+  }
+
+  Map<String, String> remove(Map<String, String> request) throws IOException {
+    String name = request.getOrDefault(MachineWire.NAME, "");
+    if (!MachineName.isLegal(name)) {
+      return Answers.refused("no machine is called " + name);
+    }
+    MachineName machine = MachineName.of(name);
+    Optional<String> loss = refusalOf(name, MachineRoles.of()).or(() -> dataLoss(machine, request));
+    if (loss.isPresent()) {
+      return Answers.refused(loss.get());
+    }
+    if (servers().isNeededByEtcd(machine) && !request.containsKey(MachineWire.FORCE)) {
+      return Answers.refused(
+          name
+              + " must leave etcd while it is on the mesh. Take its role k3s-server away first"
+              + " (baton agent roles), and wait until its server has stopped");
+    }
+    reports.forget(machine);
+    return commits.answer(RemoveMachine.builder().time(log.now()).name(machine).build());
+  }
+
+  /** Takes what a machine reports of its hardware, although that is less than before. */
+  Map<String, String> acceptHardware(Map<String, String> request) throws IOException {
+    String name = request.getOrDefault(MachineWire.NAME, "");
+    Optional<MachineReports.Heard> heard =
+        Optional.of(name)
+            .filter(MachineName::isLegal)
+            .map(MachineName::of)
+            .filter(one -> reports.isHeard(one, time.monotonicNanos()))
+            .flatMap(reports::of);
+    if (heard.isEmpty()) {
+      return Answers.refused("no agent reports from " + name + ": see baton agent status");
+    }
+    if (runsJobs(name)) {
+      return Answers.refused(drainFirst(name));
+    }
+    return commits.answer(
+        UpdateMachine.builder()
+            .time(log.now())
+            .name(MachineName.of(name))
+            .facts(MachineOrdering.bounded(heard.get().report().facts()))
+            .build());
+  }
+
+  private Optional<String> refusalOf(String name, MachineRoles roles) {
+    if (group.isMember(name) && !roles.has(MachineRole.CONTROLLER)) {
+      return Optional.of("a controller runs there. Before: baton cluster remove " + name);
+    }
+    return runsJobs(name) && !roles.has(MachineRole.NODE)
+        ? Optional.of(drainFirst(name))
+        : Optional.empty();
+  }
+
+  private Optional<String> dataLoss(MachineName name, Map<String, String> request) {
+    return request.containsKey(MachineWire.FORCE)
+        ? Optional.empty()
+        : servers().refusalToLose(name);
+  }
+
+  /** A node that slurm.conf has no more loses its jobs. */
+  private boolean runsJobs(String name) {
+    return machines().settings().source() == ConfSource.GROUP
+        && !log.state().holdingsOn(NodeName.of(name)).isEmpty();
+  }
+
+  private static String drainFirst(String name) {
+    return "jobs run there, and would end. Before: scontrol update NodeName="
+        + name
+        + " State=DRAIN Reason=leaves, until squeue -w "
+        + name
+        + " shows none";
+  }
+
+  private K3sServers servers() {
+    return new K3sServers(machines(), reports, time.monotonicNanos());
+  }
+
+  private Machines machines() {
+    return log.state().machines();
+  }
+}

@@ -1,0 +1,61 @@
+package baton.controller.machine;
+
+import baton.controller.model.collection.SortedTable;
+import baton.controller.model.machine.GroupSecret;
+import baton.controller.model.machine.KeyStep;
+import baton.controller.model.machine.Machine;
+import baton.controller.model.machine.MachineSettings;
+import baton.controller.model.machine.Machines;
+import baton.protocol.type.Bytes;
+import java.io.IOException;
+import java.security.PrivateKey;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
+import java.util.Optional;
+
+/** The machines for a restored state, from what a surviving one knows of them. */
+public final class RestoredMachines {
+  /** Other agents may know of later changes than this one, and ask only for what is later still. */
+  private static final long VERSIONS_SKIPPED = 1L << 32;
+
+  private RestoredMachines() {}
+
+  /** Whether settings are of a group that was restored after a machine knew that version. */
+  public static boolean isRestoredSince(long version, MachineSettings settings) {
+    return settings.version() / VERSIONS_SKIPPED > version / VERSIONS_SKIPPED;
+  }
+
+  /**
+   * Makes them.
+   *
+   * @param mungeKeys the key in use, and the next one if a rotation has got that far
+   * @param authority the key of the new group's authority
+   */
+  public static Machines of(
+      MachineSettings known,
+      Collection<Machine> members,
+      List<Bytes> mungeKeys,
+      PrivateKey authority)
+      throws IOException {
+    SecretVault vault = new SecretVault(() -> Optional.of(authority), Optional::empty);
+    List<GroupSecret> secrets = new ArrayList<>();
+    for (Bytes key : mungeKeys) {
+      secrets.add(
+          vault.lock(Secrets.MUNGE_KEY, known.mungeKeys().generation() + secrets.size(), key));
+    }
+    KeyStep step = mungeKeys.size() > 1 ? known.mungeKeys().step() : KeyStep.SETTLED;
+    MachineSettings settings =
+        known.toBuilder()
+            .version(known.version() + VERSIONS_SKIPPED)
+            .confInForce(null)
+            .mungeKeys(known.mungeKeys().toBuilder().step(step).build())
+            .secrets(secrets)
+            .build();
+    Machines machines = new Machines(settings, SortedTable.empty());
+    for (Machine member : members) {
+      machines = machines.with(member);
+    }
+    return machines;
+  }
+}
