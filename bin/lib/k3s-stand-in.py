@@ -6,23 +6,31 @@ Takes the same options from /etc/rancher/k3s/config.yaml, refuses what K3s refus
   k3s server     answers on port 6443 of node-ip; writes /etc/rancher/k3s/k3s.yaml; SIGTERM ends it
   k3s agent      joins the server with the token, and tries again for as long as that fails
   k3s kubectl    Debian's real kubectl, for which the server speaks as much of Kubernetes' API as nodes and pods need
-The version is what follows k3s- in its own name. State is kept where the datastore endpoint says: of an endpoint on the
-network its digest names a file below K3S_STORES, which all hosts of a test share; without one it is below /var/lib/rancher.
-A pod that is evicted comes back on another node, as a ReplicaSet would have it. To have one: POST /pod with a node's name."""
+The version is what follows k3s- in its own name. State is kept in a real etcd if one is on the disk, or if cluster-init or server
+is set. Of a datastore endpoint its digest names a file below K3S_STORES, which all hosts of a test share. Otherwise it is in a file.
+As K3s, it has four pods of its own, keeps a password for each node's name, applies taints at a node's first registration only,
+and removes a member of etcd with its node. A pod that is evicted comes back on another node, as a ReplicaSet would have it.
+To have one: POST /pod with a node's name, and with "refusals" for so many evictions that fail."""
+import base64
 import hashlib
 import http.server
 import json
 import os
+import secrets
 import signal
+import subprocess
 import sys
 import threading
 import time
-import urllib.error
 import urllib.parse
 import urllib.request
 
 CONFIG = "/etc/rancher/k3s/config.yaml"
 KUBECONFIG = "/etc/rancher/k3s/k3s.yaml"
+DATA = "/var/lib/rancher/k3s/server/db"
+PASSWORD = "/etc/rancher/node/password"
+OWN_PODS = ["coredns", "traefik", "metrics-server", "local-path-provisioner"]
+NOT_READY_AFTER = 15  # seconds; Kubernetes takes 40
 COMMON = {"node-name", "node-ip", "flannel-iface", "token-file", "server", "node-label", "node-taint", "data-dir"}
 OPTIONS = {
     "agent": COMMON,
@@ -30,6 +38,7 @@ OPTIONS = {
 }
 VERBS = ["create", "delete", "get", "list", "patch"]
 RESOURCES = {
+    "/readyz": "ok",
     "/api": {"kind": "APIVersions", "versions": ["v1"]},
     "/apis": {"kind": "APIGroupList", "apiVersion": "v1", "groups": []},
     "/api/v1": {"kind": "APIResourceList", "groupVersion": "v1", "resources": [
@@ -76,48 +85,148 @@ def merge(value, patch):
             value[key] = wanted
 
 
-class Store:
-    """What K3s keeps in its datastore: sealed with the token, so another one cannot open it."""
+def post(url, body):
+    with urllib.request.urlopen(url.replace("https:", "http:"), json.dumps(body).encode(), 4) as answer:
+        return json.load(answer)
 
-    def __init__(self, options, token):
-        endpoint = options.get("datastore-endpoint")
-        if endpoint:
-            if not endpoint.startswith(("mysql://", "postgres://", "http://", "https://", "nats://")):
-                fatal("starting kubernetes: preparing server: unsupported datastore %s" % endpoint.split(":")[0])
-            directory = os.environ.get("K3S_STORES", "/tmp/k3s-stores")
-            self.file = os.path.join(directory, hashlib.sha256(endpoint.encode()).hexdigest())
-        else:
-            self.file = "/var/lib/rancher/k3s/server/db/state.db"
-        os.makedirs(os.path.dirname(self.file), exist_ok=True)
-        self.lock = threading.Lock()
-        self.state = {"token": token, "nodes": {}, "pods": {}, "made": 0}
-        if os.path.exists(self.file):
-            self.state = json.load(open(self.file))
-            if self.state["token"] != token:
-                fatal("starting kubernetes: preparing server: bootstrap data already found and encrypted with different token")
 
-    def save(self):
-        json.dump(self.state, open(self.file + ".new", "w"))
-        os.rename(self.file + ".new", self.file)
+class Refusal(Exception):
+    """An HTTP status and its reason."""
 
-    def join(self, name):
-        self.state["nodes"].setdefault(name, {
+
+class FileStore:
+    def __init__(self, file):
+        os.makedirs(os.path.dirname(file), exist_ok=True)
+        self.file = file
+
+    def load(self):
+        return (json.load(open(self.file)) if os.path.exists(self.file) else None), None
+
+    def save(self, state, _revision):
+        temporary = "%s.%s" % (self.file, secrets.token_hex(4))
+        with open(temporary, "w") as out:
+            json.dump(state, out)
+        os.rename(temporary, self.file)
+        return True
+
+    def add_member(self, _name, _address):
+        raise Refusal(503, "etcd disabled")
+
+    def remove_member(self, _name):
+        pass
+
+
+class EtcdStore:
+    KEY = base64.b64encode(b"state").decode()
+
+    def __init__(self, options, members):
+        """members: those of the cluster that it joins; None to found one, or to go on with the data on the disk."""
+        name, peer = options["node-name"], "http://%s:2380" % options["node-ip"]
+        etcd = subprocess.Popen([
+            "setpriv", "--pdeathsig", "KILL", "etcd", "--name", name, "--data-dir", DATA + "/etcd", "--logger", "zap", "--log-level", "error",
+            "--listen-peer-urls", peer, "--initial-advertise-peer-urls", peer, "--initial-cluster", members or "%s=%s" % (name, peer),
+            "--initial-cluster-state", "existing" if members else "new", "--auto-compaction-retention", "1m"])
+        threading.Thread(target=self.await_removal, args=(etcd,), daemon=True).start()
+
+    @staticmethod
+    def await_removal(etcd):
+        """etcd ends well only when it has been removed."""
+        if etcd.wait() != 0:
+            os._exit(1)
+        open(DATA + "/etcd/tombstone", "w").close()
+
+    @staticmethod
+    def call(path, **body):
+        return post("http://127.0.0.1:2379/v3/" + path, body)
+
+    def load(self):
+        for found in self.call("kv/range", key=self.KEY).get("kvs", []):
+            return json.loads(base64.b64decode(found["value"])), found["mod_revision"]
+        return None, "0"
+
+    def save(self, state, revision):
+        put = {"key": self.KEY, "value": base64.b64encode(json.dumps(state).encode()).decode()}
+        unchanged = {"key": self.KEY, "target": "MOD", "mod_revision": revision}
+        return self.call("kv/txn", compare=[unchanged], success=[{"request_put": put}]).get("succeeded")
+
+    def add_member(self, name, address):
+        peers, members = ["http://%s:2380" % address], self.call("cluster/member/list")["members"]
+        if any(one.get("name") == name for one in members):
+            raise Refusal(409, "duplicate node name found")
+        if all(one["peerURLs"] != peers for one in members):
+            members = self.call("cluster/member/add", peerURLs=peers)["members"]
+        return ",".join("%s=%s" % (one.get("name", name), one["peerURLs"][0]) for one in members)
+
+    def remove_member(self, name):
+        for one in self.call("cluster/member/list")["members"]:
+            if one.get("name") == name:
+                self.call("cluster/member/remove", ID=one["ID"])
+
+
+def insist(what, action):
+    while True:
+        try:
+            return action()
+        except (OSError, Refusal) as failure:
+            log("info", "Waiting for %s: %s" % (what, failure))
+            time.sleep(1)
+
+
+def open_store(options, token):
+    """Data on the disk goes before options, and moves only from the file to etcd."""
+    endpoint, own = options.get("datastore-endpoint"), FileStore(DATA + "/state.db")
+    first = {"token": token, "nodes": {}, "pods": {}, "passwords": {}, "heard": {}, "made": 0, "own": OWN_PODS}
+    if os.path.isdir(DATA + "/etcd/member"):
+        store, first = EtcdStore(options, None), own.load()[0] or first
+    elif endpoint:
+        if not endpoint.startswith(("mysql://", "postgres://", "http://", "https://", "nats://")):
+            fatal("starting kubernetes: preparing server: unsupported datastore %s" % endpoint.split(":")[0])
+        store = FileStore(os.path.join(os.environ.get("K3S_STORES", "/tmp/k3s-stores"), hashlib.sha256(endpoint.encode()).hexdigest()))
+    elif "server" in options:
+        wish = {"name": options["node-name"], "address": options["node-ip"], "token": token}
+        store = EtcdStore(options, insist("the server", lambda: post(options["server"] + "/member", wish)))
+    elif "cluster-init" in options:
+        store, first = EtcdStore(options, None), own.load()[0] or first
+    else:
+        store = own
+    state, revision = insist("the datastore", store.load)
+    if state is None:
+        store.save(first, revision)
+    elif state["token"] != token:
+        fatal("starting kubernetes: preparing server: bootstrap data already found and encrypted with different token")
+    return store
+
+
+def open_nodes(state):
+    return [name for name, node in state["nodes"].items() if not node["spec"].get("unschedulable") and not node["spec"].get("taints")]
+
+
+def add_pod(state, node, app="web", namespace="default", refusals=0):
+    state["made"] += 1
+    name = "%s-%d" % (app, state["made"])
+    owner = {"apiVersion": "apps/v1", "kind": "ReplicaSet", "name": app, "uid": app, "controller": True}
+    state["pods"][name] = {
+        "kind": "Pod", "apiVersion": "v1", "spec": {"nodeName": node, "containers": []}, "status": {"phase": "Running"}, "refusals": refusals,
+        "metadata": {"name": name, "namespace": namespace, "uid": name, "ownerReferences": [owner]}}
+
+
+def register(state, said):
+    name = said["name"]
+    if state["passwords"].setdefault(name, said["password"]) != said["password"]:
+        raise Refusal(403, "Node password rejected")
+    state["heard"][name] = time.time()
+    if name not in state["nodes"]:
+        taints = [dict(zip(("key", "effect"), said["taint"].split(":")))] if said.get("taint") else []
+        state["nodes"][name] = {
             "kind": "Node", "apiVersion": "v1", "metadata": {"name": name, "uid": name, "labels": {"kubernetes.io/hostname": name}},
-            "spec": {}, "status": {"conditions": [{"type": "Ready", "status": "True"}]}})
-
-    def is_open(self, name):
-        return not self.state["nodes"][name]["spec"].get("unschedulable")
-
-    def pod(self, node):
-        self.state["made"] += 1
-        name = "web-%d" % self.state["made"]
-        owner = {"apiVersion": "apps/v1", "kind": "ReplicaSet", "name": "web", "uid": "web", "controller": True}
-        self.state["pods"][name] = {
-            "kind": "Pod", "apiVersion": "v1", "spec": {"nodeName": node, "containers": []}, "status": {"phase": "Running"},
-            "metadata": {"name": name, "namespace": "default", "uid": name, "ownerReferences": [owner]}}
+            "spec": {"taints": taints}}
+        if state["own"]:
+            add_pod(state, name, state["own"].pop(), "kube-system")
 
 
 def serve(store, tokens, address):
+    lock = threading.Lock()
+
     class Door(http.server.BaseHTTPRequestHandler):
         def log_message(self, *_):
             pass
@@ -130,81 +239,112 @@ def serve(store, tokens, address):
             self.end_headers()
             self.wfile.write(text)
 
-        def refuse(self, code, reason):
-            self.answer(code, {"kind": "Status", "apiVersion": "v1", "status": "Failure", "reason": reason, "code": code, "message": reason})
+        def carry_out(self):
+            text = self.rfile.read(int(self.headers.get("Content-Length") or 0))
+            said = json.loads(text) if self.command in ("PATCH", "POST") else None
+            try:
+                while True:
+                    with lock:
+                        state, revision = store.load()
+                        before = json.dumps(state)
+                        code, body = getattr(self, self.command.lower())(state, said)
+                        if json.dumps(state) == before or store.save(state, revision):
+                            break
+                if self.command == "DELETE" and body.get("kind") == "Node":
+                    name = body["metadata"]["name"]
+                    threading.Thread(target=insist, args=("etcd", lambda: store.remove_member(name)), daemon=True).start()
+            except Refusal as refusal:
+                code, body = self.refusal(*refusal.args)
+            except OSError:
+                code, body = self.refusal(503, "ServiceUnavailable")
+            self.answer(code, body)
 
-        def body(self):
-            return json.loads(self.rfile.read(int(self.headers.get("Content-Length") or 0)) or "{}")
+        do_GET = do_PATCH = do_DELETE = do_POST = carry_out
 
-        def thing(self):
+        @staticmethod
+        def refusal(code, reason):
+            return code, {"kind": "Status", "apiVersion": "v1", "status": "Failure", "reason": reason, "code": code, "message": reason}
+
+        def thing(self, state):
             """The table and the name that a path means."""
             words = self.path.split("?")[0].strip("/").split("/")[2:]
             if words[:1] == ["namespaces"]:
                 words = words[2:]
-            return store.state.get(words[0] if words else "", {}), words[1] if len(words) > 1 else None
+            table, name = state[words[0]] if words[:1] in (["nodes"], ["pods"]) else {}, words[1] if len(words) > 1 else None
+            if name is not None and name not in table:
+                raise Refusal(404, "NotFound")
+            return table, name
 
-        def do_GET(self):
+        def get(self, state, _):
             path, _, query = self.path.partition("?")
             if path in RESOURCES:
-                return self.answer(200, RESOURCES[path])
-            table, name = self.thing()
+                return 200, RESOURCES[path]
+            for name, node in state["nodes"].items():
+                ready = "True" if time.time() - state["heard"][name] < NOT_READY_AFTER else "Unknown"
+                node["status"] = {"conditions": [{"type": "Ready", "status": ready}]}
+            table, name = self.thing(state)
             if name is not None:
-                return self.answer(200, table[name]) if name in table else self.refuse(404, "NotFound")
+                return 200, table[name]
             selected = list(table.values())
-            for part in urllib.parse.unquote(query).split("&"):
-                key, _, value = part.partition("=")
-                if key == "labelSelector" and value:
+            for key, value in urllib.parse.parse_qsl(query):
+                if key == "labelSelector":
                     selected = [one for one in selected if value in one["metadata"].get("labels", {})]
-                if key == "fieldSelector" and value.startswith("spec.nodeName="):
-                    selected = [one for one in selected if one["spec"].get("nodeName") == value.split("=")[1]]
-            kind = "PodList" if "/pods" in path else "NodeList"
-            self.answer(200, {"kind": kind, "apiVersion": "v1", "metadata": {}, "items": selected})
+                if key == "fieldSelector":
+                    selected = [one for one in selected if value.split("=")[1] in (one["spec"].get("nodeName"), one["metadata"]["name"])]
+            return 200, {"kind": "PodList" if "/pods" in path else "NodeList", "apiVersion": "v1", "metadata": {}, "items": selected}
 
-        def do_PATCH(self):
-            table, name = self.thing()
-            with store.lock:
-                if name not in table:
-                    return self.refuse(404, "NotFound")
-                merge(table[name], self.body())
-                store.save()
-                self.answer(200, table[name])
+        def patch(self, state, said):
+            table, name = self.thing(state)
+            merge(table[name], said)
+            return 200, table[name]
 
-        def do_DELETE(self):
-            table, name = self.thing()
-            with store.lock:
-                if name not in table:
-                    return self.refuse(404, "NotFound")
-                gone = table.pop(name)
-                free = [node for node in store.state["nodes"] if store.is_open(node)]
-                if free:
-                    store.pod(free[0])
-                store.save()
-                self.answer(200, gone)
+        def delete(self, state, _):
+            table, name = self.thing(state)
+            if table[name].get("refusals"):
+                table[name]["refusals"] -= 1
+                return self.refusal(500, "InternalError")
+            gone = table.pop(name)
+            if gone["kind"] == "Node":
+                del state["passwords"][name]
+            elif open_nodes(state):
+                add_pod(state, open_nodes(state)[0], gone["metadata"]["ownerReferences"][0]["name"], gone["metadata"]["namespace"])
+            return 200, gone
 
-        def do_POST(self):
-            said = self.body()
-            with store.lock:
-                if self.path == "/join" and said["token"] not in tokens:
-                    return self.refuse(401, "Unauthorized")
-                if self.path == "/join":
-                    store.join(said["name"])
-                elif not store.is_open(said["node"]):
-                    return self.refuse(409, "Conflict")
-                else:
-                    store.pod(said["node"])
-                store.save()
-            self.answer(200, {})
+        def post(self, state, said):
+            if self.path == "/pod":
+                if said["node"] not in open_nodes(state):
+                    raise Refusal(409, "Conflict")
+                add_pod(state, said["node"], refusals=said.get("refusals", 0))
+            elif said["token"] not in tokens:
+                raise Refusal(401, "Unauthorized")
+            elif self.path == "/member":
+                return 200, store.add_member(said["name"], said["address"])
+            elif "password" in said:
+                register(state, said)
+            elif said["name"] in state["nodes"]:
+                state["heard"][said["name"]] = time.time()
+            return 200, {}
 
     listening = http.server.ThreadingHTTPServer((address, 6443), Door)
     threading.Thread(target=listening.serve_forever, daemon=True).start()
 
 
+def kubelet(options, url, token):
+    """Registers once, so a node that is deleted stays away until K3s starts again."""
+    if not os.path.exists(PASSWORD):
+        os.makedirs(os.path.dirname(PASSWORD), exist_ok=True)
+        with open(os.open(PASSWORD, os.O_WRONLY | os.O_CREAT, 0o600), "w") as out:
+            out.write(secrets.token_hex(16))
+    own = {"name": options["node-name"], "token": token}
+    insist("the server", lambda: post(url + "/join", dict(own, password=open(PASSWORD).read(), taint=options.get("node-taint"))))
+    while True:
+        time.sleep(3)
+        insist("the server", lambda: post(url + "/join", own))
+
+
 def server(options):
     token = token_of(options)
-    store = Store(options, token)
-    with store.lock:
-        store.join(options["node-name"])
-        store.save()
+    store = open_store(options, token)
     address = options["node-ip"]
     serve(store, [token, token_of(options, "agent-token-file") or token], address)
     mode = int(options.get("write-kubeconfig-mode", "600"), 8)
@@ -214,6 +354,7 @@ def server(options):
                    "contexts": [{"name": "default", "context": {"cluster": "default", "user": "default"}}],
                    "users": [{"name": "default", "user": {}}]}, out)
     log("info", "k3s is up and running")
+    kubelet(options, "http://%s:6443" % address, token)
 
 
 def agent(options):
@@ -223,17 +364,7 @@ def agent(options):
     if "server" not in options:
         fatal("--server is required")
     log("info", "Starting k3s agent")
-
-    def stay():
-        while True:
-            try:
-                said = json.dumps({"name": options["node-name"], "token": token}).encode()
-                urllib.request.urlopen(options["server"].replace("https:", "http:") + "/join", said, 5).close()
-            except (OSError, urllib.error.HTTPError) as failure:
-                log("info", "Waiting to retrieve agent configuration; server is not ready: %s" % failure)
-            time.sleep(1)
-
-    threading.Thread(target=stay, daemon=True).start()
+    kubelet(options, options["server"], token)
 
 
 def main():
@@ -248,8 +379,6 @@ def main():
             fatal("%s requires additional privilege if not run with --rootless" % words[0])
         signal.signal(signal.SIGTERM, lambda *_: sys.exit(0))
         {"server": server, "agent": agent}[words[0]](configuration(words[0]))
-        while True:
-            signal.pause()
     else:
         print("No help topic for '%s'" % " ".join(words))
         sys.exit(3)

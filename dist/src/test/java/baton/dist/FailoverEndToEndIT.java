@@ -56,7 +56,7 @@ class FailoverEndToEndIT {
 
   @Test
   void bareHostsBecomeACluster() throws Exception {
-    run(20, "bin/lib/agents", "keys");
+    run(20, "bin/lib/agents", "keys", "restore");
   }
 
   /** Times are printed, not judged; that nothing is lost, doubled or said to clients is. */

@@ -1,0 +1,181 @@
+# shellcheck shell=bash
+# Sourced by `agents`: what happens to a cluster's machines in a month, with a job on every node all the while.
+# shellcheck disable=SC2154  # the caller's name, work and baton
+
+write_witness() {
+  cat >"$work/witness" <<'X'
+#!/bin/bash
+echo "$SLURM_JOB_ID" >>"$1/starts"
+until [ -e "$1/over" ]; do sleep 1; done
+echo "$SLURM_JOB_ID" >>"$1/ends"
+X
+}
+
+# across NODES VICTIMS COMMAND...: a job runs on each of the nodes during the command. Each must come to its end once. Only
+# those on the victims, which lose power, may start a second time.
+across() {
+  local nodes=$1 victims=$2 marks node id ids=() began=$SECONDS status=0
+  shift 2
+  marks=$(mktemp -d "$work/marks.XXXXXX")
+  for node in $nodes; do
+    id=$(on n4 sbatch --parsable -w "$node" -o /dev/null "$work/witness" "$marks") || return 1
+    ids+=("$id")
+    echo "$id" >>"$marks/due"
+    [[ " $victims " != *" $node "* ]] || echo "$id" >>"$marks/due"
+  done
+  all_started() { [ "$(wc -l <"$marks/starts")" = ${#ids[@]} ]; }
+  all_completed() { on n4 squeue -h -t all -j "$(IFS=,; echo "${ids[*]}")" -o %T | grep -cx COMPLETED | grep -x ${#ids[@]}; }
+  # As under slurmctld, a script is not missed within 20 s of its launch. Real machines take longer to boot.
+  until_true 60 all_started && { [ -z "$victims" ] || sleep 18; } && "$@" || status=1
+  touch "$marks/over"
+  if [ $status = 0 ] && until_true 180 all_completed && diff <(sort "$marks/due") <(sort "$marks/starts") &&
+    diff <(sort -u "$marks/due") <(sort "$marks/ends"); then
+    echo "${#ids[@]} jobs, each ended once; $((SECONDS - began)) s"
+  else
+    on n4 "$baton" agent status
+    on n4 sinfo -R
+    on n4 scancel -u root
+    return 1
+  fi
+}
+
+reboot() {
+  local host
+  for host; do hosts cut "$name" "$host"; done
+  sleep 2 # boot times count in seconds
+  for host; do
+    hosts boot "$name" "$host"
+    run_agent "$host"
+  done
+}
+
+# The leader remembers a report for a minute, so the machine's own agent is asked too.
+is_well() { on "$1" sh -c 'grep -q slurmd /run/baton-agent/checks && ! grep -v ^good /run/baton-agent/checks'; }
+come_back() {
+  local host
+  for host; do until_true 150 is_well "$host" || return 1; done
+  until_true 90 all_well 5
+}
+reboot_and_come_back() { reboot "$@" && come_back "$@"; }
+
+# shellcheck disable=SC2016  # expanded on the host
+stop_agent() { on "$1" sh -c 'pid=$(cat /run/baton-agent.pid); kill "$pid"; while kill -0 "$pid" 2>/dev/null; do sleep 0.1; done'; }
+
+# Debian's package enables slurmctld, and systemd starts it before Baton.
+slurmctld_starts_first() {
+  hosts cut "$name" n1
+  hosts boot "$name" n1
+  on n1 timeout 10 slurmctld -D >"$work/slurmctld" 2>&1
+  run_agent n1
+  grep -q runs-on-baton "$work/slurmctld" && come_back n1
+}
+
+new_bridge() {
+  on n5 sh -c 'ip link add podman0 type bridge && ip address add 10.88.0.1/16 dev podman0 && ip link set podman0 up'
+  stop_agent n5
+  on n5 rm /run/baton-agent/checks
+  run_agent n5
+  come_back n5 && ! on n5 grep -E 'is a copy|other hardware' /var/log/baton/agent.log
+}
+
+load_driver() { on n5 sh -c 'mknod /dev/nvidia0 c 1 3 && mknod /dev/nvidia1 c 1 5'; }
+gpus_appear() { load_driver && until_true 90 on n4 timeout 20 srun --gres=gpu:2 true; }
+misses_gpus() { status | grep 'has 0 of 2 GPUs'; }
+
+late_driver() {
+  local id
+  reboot n5
+  until_true 90 misses_gpus || return 1
+  id=$(on n4 sbatch --parsable --gres=gpu:2 -o /dev/null --wrap true) || return 1
+  load_driver
+  has_run() { on n4 squeue -h -t all -j "$id" -o %T | grep -x COMPLETED; }
+  until_true 180 has_run
+}
+
+gpus_removed() {
+  reboot n5
+  until_true 90 misses_gpus && on n4 "$baton" agent accept-hardware n5 && come_back n5 && until_true 60 on n4 timeout 20 srun -w n5 true
+}
+
+# join HOST NAMES [OPTION...]
+join() {
+  on n4 "$baton" agent add "${@:2}" --json | jq -r .token | sort -u >"$work/token" && on "$1" "$baton" agent join --token-file "$work/token"
+}
+
+unused_token() {
+  local key
+  key=$(on n5 cat /var/lib/baton-agent/mesh)
+  on n4 "$baton" agent add n3 --replace && status | jq -e '.machines[] | select(.name == "n3") | .roles == "controller,node"' &&
+    ! on n5 "$baton" agent join --token-file "$work/token-n5" && [ "$key" = "$(on n5 cat /var/lib/baton-agent/mesh)" ]
+}
+
+reinstall() {
+  hosts cut "$name" "$1"
+  hosts wipe "$name" "$1"
+  hosts boot "$name" "$1"
+}
+reinstalled_controller() { reinstall n3 && until_true 30 on n4 "$baton" cluster remove n3 && join n3 n3 --replace && come_back n3; }
+
+renamed() {
+  on n4 "$baton" agent remove n5 && on n5 hostname gpu1 && join n5 'gpu[0-1]' --for 24h &&
+    until_true 60 on n4 timeout 20 srun -w gpu1 true
+}
+
+replaced() {
+  on n4 "$baton" agent remove 'gpu[0-1]' && reinstall n5 && join n5 n5 && until_true 60 on n4 timeout 20 srun -w n5 true
+}
+
+rotation_with_one_off() {
+  local before
+  before=$(status | jq -r .munge_keys)
+  hosts cut "$name" n5
+  on n4 "$baton" agent rotate munge --linger 1 && on n4 "$baton" agent rotate mesh --linger 1 || return 1
+  is_silent() { [ "$(state_of n5)" = silent ]; }
+  until_true 90 is_silent && sleep 5 && status | jq -e '.munge_keys | contains("prepare")' || return 1
+  on n4 "$baton" agent rotate munge --without-silent && on n4 "$baton" agent rotate mesh --without-silent || return 1
+  is_over() { status | jq -e --arg n $((before + 1)) '.munge_keys == $n and (.mesh_keys | contains("changing") | not)'; }
+  until_true 120 is_over && reboot_and_come_back n5
+}
+
+# The backup is older than munge's key. It is restored on a node, and two former controllers come back without their data, one with it.
+restored() {
+  local host before
+  before=$(status | jq -r .munge_keys)
+  on n4 "$baton" backup "$work/backup" && on n4 "$baton" agent rotate munge --linger 1 || return 1
+  is_over() { status | jq -e --arg n $((before + 1)) '.munge_keys == $n'; }
+  until_true 90 is_over && come_back n4 && ! on n4 "$baton" restore "$work/backup" --data /var/lib/baton || return 1
+  for host in n1 n2 n3; do hosts cut "$name" "$host"; done
+  for host in n1 n2 n3; do
+    hosts boot "$name" "$host"
+    [ "$host" != n3 ] || continue
+    on "$host" find /var/lib/baton -mindepth 1 -delete
+    run_agent "$host"
+  done
+  on n4 "$baton" restore "$work/backup" --data /var/lib/baton || return 1
+  run_agent n3
+  is_fenced() { status | grep 'from before a restore'; }
+  until_true 120 is_fenced && on n3 find /var/lib/baton -mindepth 1 -delete && come_back n1 n2 n3 n4 n5 && until_true 60 on n4 timeout 20 srun -N5 true
+}
+
+life() {
+  local host all='n1 n2 n3 n4 n5' others='n1 n2 n3 n4'
+  write_witness
+  check "slurmctld starts at boot" across "$all" n1 slurmctld_starts_first
+  check "a token that is not used" across "$all" '' unused_token
+  check "a new bridge" across "$all" '' new_bridge
+  check "a GPU driver is installed" across "$all" '' gpus_appear
+  check "  and is late after a reboot" across "$all" n5 late_driver
+  check "  and the GPUs are removed" across "$others" '' gpus_removed
+  check "a node is renamed" across "$others" '' renamed
+  check "  and replaced" across "$others" '' replaced
+  check "a controller is reinstalled" across "$all" n3 reinstalled_controller
+  check "keys rotate with one off" across "$all" n5 rotation_with_one_off
+  in_turn() { for host in n2 n3 n4; do reboot_and_come_back "$host" || return 1; done; }
+  check "the others reboot in turn" across "$all" 'n2 n3 n4' in_turn
+  check "all reboot at once" across "$all" "$all" reboot_and_come_back n1 n2 n3 n4 n5
+}
+
+restore() {
+  write_witness
+  check "all controllers are lost" across 'n4 n5' '' restored
+}
