@@ -186,13 +186,22 @@ final class EarlierStarts {
   /** slurmctld also calls nodes unavailable that it keeps for a job of another partition. */
   private boolean waitsForTurn(Job job) {
     if (job.reason() != JobReason.NODE_NOT_AVAILABLE) {
-      return WAITS_FOR_TURN.contains(job.reason());
+      return WAITS_FOR_TURN.contains(job.reason()) || hasOutdatedReason(job);
     }
     return !String.valueOf(job.stateDescription()).contains("maintenance")
         && nodes(job)
             .map(real.nodes()::require)
             .noneMatch(
                 node -> NodeLifecycle.isDown(node) || NodeLifecycle.has(node, NodeFlag.DRAIN));
+  }
+
+  /** Backfill plans a job whose obstacle has passed, and may leave its reason as it was. */
+  private boolean hasOutdatedReason(Job job) {
+    boolean passes =
+        job.reason() == JobReason.ARRAY_TASK_LIMIT
+            || job.reason() == JobReason.LICENSES
+            || job.reason().limit() != null;
+    return passes && job.expectedStart() != null && job.expectedStart().isAfter(now);
   }
 
   /**
@@ -213,9 +222,7 @@ final class EarlierStarts {
       if (behind.isEmpty() || checked == MOST_CHECKED || !budget.allowsAnother()) {
         break;
       }
-      // a plan tells only what differs from the state
-      Job unplanned = job.toBuilder().expectedStart(null).build();
-      withAhead = withAhead.with(unplanned);
+      withAhead = withUnplanned(withAhead, job);
       // a job of several tiers may not be ahead in the one where it is planned
       if (!early.contains(job.id())
           && waitsForTurn(job)
@@ -223,12 +230,21 @@ final class EarlierStarts {
         checked++;
         Instant planned = plannedStart(withAhead, job.id());
         if (planned.isAfter(now)
-            && plannedStart(started(base, behind).with(unplanned), job.id()).isAfter(planned)) {
+            && plannedStart(withUnplanned(started(base, behind), job), job.id()).isAfter(planned)) {
           return true;
         }
       }
     }
     return false;
+  }
+
+  /** With all components, and without planned starts: a plan tells only what differs from them. */
+  private ClusterState withUnplanned(ClusterState state, Job job) {
+    ClusterState next = state;
+    for (Job component : HetGroups.withOthers(real, job)) {
+      next = next.with(component.toBuilder().expectedStart(null).build());
+    }
+    return next;
   }
 
   private ClusterState started(ClusterState base, Set<JobId> ids) {

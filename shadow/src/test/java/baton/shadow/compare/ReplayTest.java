@@ -679,8 +679,13 @@ class ReplayTest {
     waitsFor(3, JobReason.NODE_NOT_AVAILABLE);
     observe(201);
     assertEquals("wait.fitsGap", decided.differences().get(0).field());
-    cluster.jobs.remove(JobId.of(2));
+    waitsFor(3, JobReason.ARRAY_TASK_LIMIT);
+    cluster.jobs.computeIfPresent(
+        JobId.of(3), (id, job) -> job.toBuilder().expectedStart(at(9000)).build());
     observe(202);
+    assertEquals("wait.fitsGap", decided.differences().get(0).field());
+    cluster.jobs.remove(JobId.of(2));
+    observe(203);
     assertEquals(List.of(), differences(), "slurmctld is about to start it");
   }
 
