@@ -1,6 +1,6 @@
 # shellcheck shell=bash
 # Sourced by `agents`: K3s' stand-in with a real etcd behind its servers. One user's pod must outlive all changes.
-# shellcheck disable=SC2154  # the caller's here, work and baton
+# shellcheck disable=SC2154,SC2317  # the caller's here, work and baton; check and until_true call functions
 
 embedded_etcd() {
   local host server=n1 version=v1.30.4+k3s1 next=v1.31.2+k3s1 id

@@ -1,6 +1,6 @@
 # shellcheck shell=bash
 # Sourced by `agents`: what happens to a cluster's machines in a month, with a job on every node all the while.
-# shellcheck disable=SC2154  # the caller's name, work and baton
+# shellcheck disable=SC2154,SC2317  # the caller's name, work and baton; check and until_true call functions
 
 write_witness() {
   cat >"$work/witness" <<'X'

@@ -43,6 +43,7 @@ public final class ControllerKeeper implements Keeper {
 
   private static final String HTTP = "127.0.0.1:8080";
   private static final Path MEMBER = HostPaths.BATON_DATA.resolve("member");
+  private static final String HEAD = "# Written by Baton's agent.";
   private static final int READY_MILLIS = 3000;
 
   private final HostPaths paths;
@@ -82,9 +83,14 @@ public final class ControllerKeeper implements Keeper {
     read = null;
     // where slurm.conf is the site's, so are the controllers
     boolean isOurs = roster.settings().source() == ConfSource.GROUP;
+    // but one that the agent has set up would still found an empty cluster
+    boolean isGuarded =
+        isOurs
+            || (Files.exists(HostPaths.BATON_CONF)
+                && Files.readString(HostPaths.BATON_CONF).startsWith(HEAD));
     Path mayJoin = paths.run().resolve("controller-may-join");
     if (SystemdUnit.isInCharge()) {
-      new SystemdUnit("baton").keepDropIn(isOurs ? conditions(mayJoin) : "");
+      new SystemdUnit("baton").keepDropIn(isGuarded ? conditions(mayJoin) : "");
     }
     if (Files.exists(MEMBER)) {
       Files.deleteIfExists(mayJoin);
@@ -100,7 +106,7 @@ public final class ControllerKeeper implements Keeper {
               "is stopped: its data is from before a restore",
               "empty " + HostPaths.BATON_DATA));
     }
-    if (!roster.has(MachineRole.CONTROLLER) || !isOurs) {
+    if (!roster.has(MachineRole.CONTROLLER) || !(isOurs || (isGuarded && !Files.exists(MEMBER)))) {
       return List.of();
     }
     Daemon controller = daemon(paths, baton);
@@ -109,8 +115,12 @@ public final class ControllerKeeper implements Keeper {
         return List.of(Checks.warning(name(), "waits for slurm.conf", null));
       }
       if (!Files.exists(MEMBER)) {
-        if (!SlurmctldGuard.isRunning()) {
-          SlurmctldGuard.shutOut();
+        if (roster.leader().isEmpty()) {
+          return List.of(
+              Checks.failed(
+                  name(),
+                  "has no data, and no other controller answers",
+                  "if all are lost: baton restore FILE --data " + HostPaths.BATON_DATA));
         }
         prepare(roster);
         HostFile.write(mayJoin, "", HostFile.SECRET);
@@ -185,6 +195,10 @@ public final class ControllerKeeper implements Keeper {
       }
       Map<String, String> members =
           GroupClient.ask(controllers.get(), Map.of(DoorField.OPERATION, DoorField.STATUS), trust);
+      // after a handback, the StateSaveLocation may be that of a slurmctld which runs the cluster
+      if ("active".equals(members.get("phase"))) {
+        SlurmctldGuard.shutOut();
+      }
       StringJoiner peers = new StringJoiner(",");
       for (int i = 0; members.containsKey("member." + i + ".id"); i++) {
         peers.add(
@@ -203,7 +217,7 @@ public final class ControllerKeeper implements Keeper {
    */
   public static void writeConf(String id, String peers) throws IOException {
     StringBuilder text = new StringBuilder(256);
-    text.append("# Written by Baton's agent. Each key is an option of `baton controller`.\ndata: ")
+    text.append(HEAD + " Each key is an option of `baton controller`.\ndata: ")
         .append(HostPaths.BATON_DATA)
         .append("\nid: ")
         .append(id)
