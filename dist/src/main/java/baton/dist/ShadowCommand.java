@@ -3,6 +3,7 @@ package baton.dist;
 import baton.controller.main.StartRefused;
 import baton.dist.console.ExitCode;
 import baton.dist.console.HostPort;
+import baton.dist.console.Progress;
 import baton.dist.console.Signals;
 import baton.shadow.AcceptedDifferences;
 import baton.shadow.Playback;
@@ -14,6 +15,7 @@ import baton.shadow.Shadow;
 import baton.shadow.ShadowOptions;
 import java.io.IOException;
 import java.io.PrintWriter;
+import java.io.Writer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.LocalDate;
@@ -142,7 +144,17 @@ final class ShadowCommand implements Callable<Integer> {
   }
 
   private int play(PrintWriter out, PrintWriter err) throws IOException {
-    Playback played = Playback.of(data);
+    PrintWriter terminal = Progress.isTerminal() ? err : new PrintWriter(Writer.nullWriter());
+    Playback played =
+        Playback.of(
+            data,
+            left ->
+                terminal
+                    .printf(
+                        "\r%d h %d min of the recording are left\033[K",
+                        left.toHours(), left.toMinutesPart())
+                    .flush());
+    terminal.append("\r\033[K").flush();
     if (played.states() == 0) {
       err.println("nothing was recorded in " + data + " (--record DAYS)");
       return ExitCode.FAILED;

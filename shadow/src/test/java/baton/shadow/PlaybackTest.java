@@ -8,6 +8,8 @@ import baton.shadow.record.RecordedDays;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -16,7 +18,9 @@ final class PlaybackTest {
   @Test
   void theSameSchedulerDecidesTheSame(@TempDir Path data) throws IOException {
     long jobs = RecordedDays.write(data, Duration.ofHours(6), 100);
-    Decisions decisions = Playback.of(data).decisions();
+    List<Duration> left = new ArrayList<>();
+    Decisions decisions = Playback.of(data, left::add).decisions();
+    assertEquals(Duration.ZERO, left.get(left.size() - 1));
     assertTrue(decisions.all().started() > jobs * 9 / 10, decisions::toString);
     assertTrue(decisions.all().waitedSeconds() > decisions.all().started(), "some wait");
     assertEquals(0, decisions.earlier(), decisions::toString);

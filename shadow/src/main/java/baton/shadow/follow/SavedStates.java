@@ -106,8 +106,10 @@ public final class SavedStates {
   public Optional<Instant> reconfiguredAt() {
     Path file = directory.resolve(CONFIGURED);
     Object before = configured;
-    configured = standing(file);
-    if (before == null || configured.equals(before) || configured.equals(MISSING)) {
+    Object now = standing(file);
+    // a file that cannot be read for a while has not changed
+    configured = before != null && now.equals(MISSING) ? before : now;
+    if (before == null || configured.equals(before)) {
       return Optional.empty();
     }
     try {
