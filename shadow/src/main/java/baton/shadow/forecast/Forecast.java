@@ -26,10 +26,8 @@ import baton.controller.model.Node;
 import baton.controller.model.NodeName;
 import baton.controller.model.NodeState;
 import baton.controller.model.Reservation;
-import baton.controller.model.StateIndex;
 import baton.controller.model.flag.NodeFlag;
 import baton.controller.model.flag.ReservationFlag;
-import baton.controller.model.job.DependencyExpression;
 import baton.controller.scheduler.Budget;
 import baton.controller.scheduler.Plan;
 import baton.controller.scheduler.Scheduler;
@@ -39,9 +37,7 @@ import baton.protocol.type.Uid;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.ZoneId;
-import java.util.ArrayDeque;
 import java.util.ArrayList;
-import java.util.Deque;
 import java.util.EnumMap;
 import java.util.EnumSet;
 import java.util.HashMap;
@@ -318,37 +314,15 @@ public final class Forecast {
       boolean isOver = JobLifecycle.isFinished(job) && ended.add(job.id());
       lastProgress = isOver ? now : lastProgress;
       boolean endedWithLeader = HetGroups.isFollower(job) && job.state() == JobState.COMPLETE;
-      // here every job ends well, so one that waits for a failure waits in vain
-      boolean awaitedFailure =
-          job.reason() == JobReason.DEPENDENCY_NEVER_SATISFIED && lived && waitsInVain(before);
-      if (lived
-          && isOver
-          && !IN_TIME.contains(job.state())
-          && !awaitedFailure
-          && !endedWithLeader) {
+      // a predecessor that should have ended otherwise is named itself
+      boolean waitedInVain = job.reason() == JobReason.DEPENDENCY_NEVER_SATISFIED;
+      if (lived && isOver && waitedInVain) {
+        left.computeIfAbsent(job.reason(), any -> new ArrayList<>()).add(job.id());
+      }
+      if (lived && isOver && !IN_TIME.contains(job.state()) && !waitedInVain && !endedWithLeader) {
         strange.put(job.id(), "would end as " + job.state() + " (" + job.reason() + ")");
       }
     }
-  }
-
-  /**
-   * True if it has a deadline or waits for a failure, or waits for such a job, however indirectly.
-   */
-  private boolean waitsInVain(Job job) {
-    Set<JobId> seen = new HashSet<>();
-    Deque<Job> open = new ArrayDeque<>(List.of(job));
-    while (!open.isEmpty()) {
-      Job one = open.pop();
-      String dependency = one.request().dependency();
-      if (one.request().deadline() != null
-          || (dependency != null && dependency.contains("afternotok"))) {
-        return true;
-      }
-      DependencyExpression.of(StateIndex.openDependency(one)).waitsFor().stream()
-          .filter(seen::add)
-          .forEach(id -> begin.jobs().get(id).ifPresent(open::push));
-    }
-    return false;
   }
 
   /**

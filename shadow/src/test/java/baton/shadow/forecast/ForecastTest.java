@@ -434,4 +434,14 @@ final class ForecastTest {
     assertEquals(Map.of(), look().strange());
     assertEquals(List.of(List.of(id)), List.copyOf(look().left().values()));
   }
+
+  @Test
+  void aJobBehindOneThatItsReservationCutsShortIsListed() {
+    reserve("alice");
+    JobId first = submit(job().reservation("course").timeLimitMinutes(3000));
+    int killed = 1; // --kill-on-invalid-dep=yes
+    JobId second = submit(job().dependency("afterok:" + first).bitFlags(killed));
+    assertEquals(Map.of(), look().strange());
+    assertEquals(Map.of(JobReason.DEPENDENCY_NEVER_SATISFIED, List.of(second)), look().left());
+  }
 }
