@@ -163,7 +163,7 @@ public final class Forecast {
     long started =
         begin.jobs().values().stream()
             .filter(JobLifecycle::isPending)
-            .filter(job -> ended.contains(job.id()) || hasStarted(job.id()))
+            .filter(job -> starts.containsKey(JobArrays.isPart(job) ? job.arrayJobId() : job.id()))
             .count();
     return new Outlook((int) started, now, isWhole, Map.copyOf(strange), left, planned());
   }
@@ -258,10 +258,6 @@ public final class Forecast {
     Outcome outcome = StateMachine.apply(world, command);
     world = outcome.next();
     return outcome;
-  }
-
-  private boolean hasStarted(JobId id) {
-    return world.jobs().get(id).filter(job -> !JobLifecycle.isPending(job)).isPresent();
   }
 
   private void endJobs() {

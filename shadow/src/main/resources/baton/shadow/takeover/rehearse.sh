@@ -29,6 +29,12 @@ queue() { squeue -a -r -h -t "$1" -S i -o '%i|%j|%u|%P' | sort; }
 # What runs where, on how much, since when and until when.
 running() { squeue -a -r -h -t R,S -S i -o '%i|%T|%N|%C|%S|%e' | sort; }
 lost() { comm -23 <(echo "$1") <(echo "$2"); }
+# The same for lines of queue. A start leaves a job one of its partitions, and its end all of them in another order.
+gone() {
+  awk -F'|' '{ job = substr($0, 1, length($0) - length($NF)) }
+    NR == FNR { split($NF, names, ","); first[job] = names[1]; next }
+    NF && !(job in first && index("," $NF ",", "," first[job] ","))' <(echo "$2") <(echo "$1")
+}
 # What slurmctld is started and stopped with here.
 printf '#!/bin/sh\nexec slurmctld -f %s "$@" 2>>%s/slurmctld.log\n' "$SLURM_CONF" "$WORK" >"$WORK/start"
 cat >"$WORK/stop" <<X
@@ -76,13 +82,13 @@ move() {
 }
 echo "-- takeover"
 move takeover "$WITHOUT"
-missing=$(lost "$before" "$(queue all)")
+missing=$(gone "$before" "$(queue all)")
 runs=$(running)
 # Time goes on meanwhile: a job that has reached its limit has ended rightly.
 otherwise=$(lost "$ran" "$runs" | awk -F'|' -v now="$(date +%FT%T)" '$6 > now')
 echo "-- handback"
 move handback --in-rehearsal
-missing+=$(lost "$before" "$(queue all)")
+missing=$({ echo "$missing"; gone "$before" "$(queue all)"; } | sed '/^$/d' | sort -u)
 "$WORK/stop"
 kill $controller
 wait $controller || true

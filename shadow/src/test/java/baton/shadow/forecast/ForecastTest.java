@@ -442,6 +442,7 @@ final class ForecastTest {
     int killed = 1; // --kill-on-invalid-dep=yes
     JobId second = submit(job().dependency("afterok:" + first).bitFlags(killed));
     assertEquals(Map.of(), look().strange());
+    assertEquals(1, look().started());
     assertEquals(Map.of(JobReason.DEPENDENCY_NEVER_SATISFIED, List.of(second)), look().left());
   }
 }
