@@ -1,7 +1,6 @@
 package baton.dist;
 
 import baton.controller.machine.MachineWire;
-import baton.controller.model.Format;
 import baton.controller.model.machine.CheckState;
 import baton.controller.model.machine.KeyChange;
 import baton.controller.model.machine.KeyStep;
@@ -52,7 +51,8 @@ final class AgentStatusCommand implements Callable<Integer> {
     while (more) {
       Map<String, String> question = new HashMap<>();
       question.put(DoorField.OPERATION, MachineWire.STATUS);
-      question.put(MachineWire.FORMAT, Long.toString(Format.newest().value()));
+      // controllers of every version know it, and it has all that is shown
+      question.put(MachineWire.FORMAT, Long.toString(MachineWire.FIRST.value()));
       if (!machines.isEmpty()) {
         Machine last = machines.get(machines.size() - 1).machine();
         question.put(MachineWire.AFTER, last.name().value());

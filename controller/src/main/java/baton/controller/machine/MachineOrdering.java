@@ -240,6 +240,8 @@ final class MachineOrdering {
     MachineList list =
         MachineList.builder().settings(open(machines.settings())).machines(all).more(more).build();
     Format format = MachineWire.format(request.getOrDefault(MachineWire.FORMAT, ""));
-    return answer(MachineWire.encode(list, format));
+    Map<String, String> answer = answer(MachineWire.encode(list, format));
+    answer.put(MachineWire.FORMAT, Long.toString(format.value())); // the command decodes by it
+    return answer;
   }
 }

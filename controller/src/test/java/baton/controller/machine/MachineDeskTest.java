@@ -560,4 +560,13 @@ final class MachineDeskTest {
     assertDone(joining("n2", MachineToken.parse(token).orElseThrow().secret()));
     assertEquals(MachineName.of("n3"), settings().k3s().server());
   }
+
+  @Test
+  void aCommandOfTheLastReleaseCanReadTheStatus() throws IOException {
+    join("n1");
+    Map<String, String> answer = assertDone(about(MachineWire.STATUS, "", MachineWire.FORMAT, "4"));
+    assertEquals("4", answer.get(MachineWire.FORMAT));
+    assertEquals(
+        1, MachineWire.list(answer.get(MachineWire.BODY), MachineWire.FIRST).machines().size());
+  }
 }
