@@ -157,6 +157,24 @@ restored() {
   until_true 120 is_fenced && on n3 find /var/lib/baton -mindepth 1 -delete && come_back n1 n2 n3 n4 n5 && until_true 60 on n4 timeout 20 srun -N5 true
 }
 
+agent_starts_during_rotation() {
+  local before
+  before=$(status | jq -r .mesh_keys)
+  stop_agent n5 && on n4 "$baton" agent rotate mesh --linger 1 && run_agent n5 || return 1
+  is_over() { status | jq -e --arg n $((before + 1)) '.mesh_keys == $n'; }
+  until_true 90 is_over
+}
+
+# The job on n5 has an id from after the first restore, and the backup does not know it.
+restored_again() {
+  local host
+  on n4 sbatch -w n5 -o /dev/null --wrap 'exec sleep 777' && until_true 60 on n5 pgrep -fx 'sleep 777' || return 1
+  for host in n1 n2 n3 n4; do hosts cut "$name" "$host"; done
+  on n5 "$baton" restore "$work/backup" --data /var/lib/baton || return 1
+  is_spared() { on n5 sinfo -h -n n5 -o %T | grep ^drain; }
+  until_true 120 is_spared && on n5 pgrep -fx 'sleep 777'
+}
+
 life() {
   local host all='n1 n2 n3 n4 n5' others='n1 n2 n3 n4'
   write_witness
@@ -177,5 +195,7 @@ life() {
 
 restore() {
   write_witness
+  check "an agent starts in a rotation" agent_starts_during_rotation
   check "all controllers are lost" across 'n4 n5' '' restored
+  check "  and once more" restored_again
 }

@@ -241,7 +241,7 @@ public final class NodeAgent implements AutoCloseable {
       }
       MachineOrders orders =
           MachineWire.orders(answer.getOrDefault(MachineWire.BODY, ""), contact.answered());
-      if (RestoredMachines.isRestoredSince(roster.knows(), orders.settings())) {
+      if (RestoredMachines.restoresSince(roster.knows(), orders.settings()) > 0) {
         lost.add(identity.authority());
       }
       LOG.info("found the controllers at {}", other.controllers());
@@ -321,7 +321,7 @@ public final class NodeAgent implements AutoCloseable {
             .gres(HostFacts.gpus().orElse(null))
             .meshKey(meshKeys.publicKey())
             .nextMeshKey(meshKeys.nextPublicKey().orElse(null))
-            .meshGeneration(mesh.done().generation())
+            .meshGeneration(mesh.keysGeneration())
             .build();
     return facts;
   }

@@ -8,6 +8,7 @@ import baton.agent.host.HostPaths;
 import baton.controller.command.RestoreCluster;
 import baton.controller.fault.ProcessFaultHandler;
 import baton.controller.journal.StateCodec;
+import baton.controller.machine.RestoredMachines;
 import baton.controller.main.SlurmVersion;
 import baton.controller.main.StartRefused;
 import baton.controller.main.StoppedController;
@@ -28,6 +29,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
@@ -53,6 +55,7 @@ final class RestoreCommand implements Callable<Integer> {
   /** More than a cluster gives between two backups, and few of the 67 million that there are. */
   private static final int IDS_SKIPPED = 100_000;
 
+  private static final int MOST_IDS_SKIPPED = 10_000_000;
   private static final String START = "start baton controller there";
 
   @Spec private CommandSpec spec;
@@ -75,15 +78,34 @@ final class RestoreCommand implements Callable<Integer> {
           "The cluster has stood still since the backup: jobs wait and run as they did then.")
   private boolean nothingSince;
 
+  @Option(
+      names = "--skip-ids",
+      paramLabel = "COUNT",
+      defaultValue = "" + IDS_SKIPPED,
+      description = {
+        "How many job ids may have been given out since the backup; default: ${DEFAULT-VALUE}.",
+        "Running jobs with later ids are killed. An earlier restore of this backup has used as many."
+      })
+  private int skipIds;
+
   @Option(names = "--json", description = "Print JSON.")
   private boolean json;
 
   @Override
   public Integer call() throws InterruptedException {
     PrintWriter err = spec.commandLine().getErr();
+    if (skipIds < 1 || skipIds > MOST_IDS_SKIPPED) {
+      throw new ParameterException(
+          spec.commandLine(),
+          "--skip-ids must be 1 to " + MOST_IDS_SKIPPED + ", and is " + skipIds);
+    }
     String[] there = data.toFile().list();
     if (there != null && there.length > 0) {
-      return fail(err, ExitCode.UNSAFE, data + " is not empty: a controller's data may be in it");
+      return fail(
+          err,
+          ExitCode.UNSAFE,
+          data
+              + " is not empty: a controller's data may be in it. After an interrupted restore, empty it");
     }
     try {
       BackupFile backup = BackupFile.open(file);
@@ -114,7 +136,7 @@ final class RestoreCommand implements Callable<Integer> {
       err.flush();
     }
     ClusterState plain = state.toBuilder().machines(Machines.NONE).build();
-    report(plant(backup, plain, Optional.empty()), START);
+    report(plant(backup, plain, Optional.empty(), skipIds), START);
     return ExitCode.DONE;
   }
 
@@ -128,7 +150,12 @@ final class RestoreCommand implements Callable<Integer> {
     try {
       restoring.configure();
       ClusterState amended = state.toBuilder().machines(restoring.machines()).build();
-      restored = plant(backup, amended, Optional.of(restoring.member()));
+      // each earlier restore of this backup has skipped ids too
+      long restores =
+          RestoredMachines.restoresSince(
+              state.machines().settings().version(), restoring.machines().settings());
+      restored =
+          plant(backup, amended, Optional.of(restoring.member()), skipIds * Math.max(1, restores));
       restoring.finish();
     } finally {
       agent.start();
@@ -143,7 +170,8 @@ final class RestoreCommand implements Callable<Integer> {
     return ExitCode.DONE;
   }
 
-  private ClusterState plant(BackupFile backup, ClusterState state, Optional<MemberIdentity> member)
+  private ClusterState plant(
+      BackupFile backup, ClusterState state, Optional<MemberIdentity> member, long idsSkipped)
       throws StartRefused, IOException, InterruptedException {
     String version = backup.slurmVersion();
     try (StoppedController controller =
@@ -158,7 +186,7 @@ final class RestoreCommand implements Callable<Integer> {
         Optional<String> refusal =
             controller.carryOut(
                 RestoreCluster.builder()
-                    .idsSkipped(IDS_SKIPPED)
+                    .idsSkipped(idsSkipped)
                     .keepsMachines(member.isPresent())
                     .build());
         if (refusal.isPresent()) {

@@ -34,6 +34,7 @@ public final class MeshKeeper implements Keeper {
   private final Probes probes = new Probes();
   private final Map<String, String> synced = new HashMap<>();
   private KeyChange done = KeyStage.NOWHERE;
+  private long keysGeneration;
   private volatile String routed = "";
 
   public MeshKeeper(MeshKeys keys, Path run) {
@@ -49,6 +50,11 @@ public final class MeshKeeper implements Keeper {
   /** How far it is with the change of keys. */
   public KeyChange done() {
     return done;
+  }
+
+  /** Of which generation this machine's key is, also before a step is done; 0 if not known yet. */
+  public long keysGeneration() {
+    return keysGeneration;
   }
 
   /** Whether an address is a machine's on the mesh: nobody reaches the mesh by it. */
@@ -76,6 +82,7 @@ public final class MeshKeeper implements Keeper {
     KeyChange wanted = settings.meshKeys();
     takeOver(own.get(), wanted);
     long generation = wanted.generation();
+    keysGeneration = generation;
     boolean accepts = KeyStage.isAt(wanted, KeyStep.ACCEPT) && own.get().nextMeshKey() != null;
     if (KeyStage.isAt(wanted, KeyStep.PREPARE)) {
       keys.prepare();

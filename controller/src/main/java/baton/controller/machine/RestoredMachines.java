@@ -21,9 +21,9 @@ public final class RestoredMachines {
 
   private RestoredMachines() {}
 
-  /** Whether settings are of a group that was restored after a machine knew that version. */
-  public static boolean isRestoredSince(long version, MachineSettings settings) {
-    return settings.version() / VERSIONS_SKIPPED > version / VERSIONS_SKIPPED;
+  /** How often the cluster was restored between that version of its machines and these settings. */
+  public static long restoresSince(long version, MachineSettings settings) {
+    return settings.version() / VERSIONS_SKIPPED - version / VERSIONS_SKIPPED;
   }
 
   /**
