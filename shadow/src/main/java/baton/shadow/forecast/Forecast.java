@@ -98,7 +98,7 @@ public final class Forecast {
    * @param until the moment to which it was looked ahead
    * @param whole whether nothing more would happen afterwards
    * @param strange jobs that would not start, or not end as they should, with the reason
-   * @param left the other jobs that would still wait in the end, by their reason
+   * @param left the other jobs that would not start, by their reason
    * @param planned jobs for which slurmctld has planned a start, and that came to run
    */
   public record Outlook(
@@ -312,7 +312,8 @@ public final class Forecast {
       boolean endedWithLeader = HetGroups.isFollower(job) && job.state() == JobState.COMPLETE;
       // a predecessor that should have ended otherwise is named itself
       boolean waitedInVain = job.reason() == JobReason.DEPENDENCY_NEVER_SATISFIED;
-      if (lived && isOver && waitedInVain) {
+      boolean missedDeadline = job.state() == JobState.DEADLINE && job.allocation().isEmpty();
+      if (lived && isOver && (waitedInVain || missedDeadline)) {
         left.computeIfAbsent(job.reason(), any -> new ArrayList<>()).add(job.id());
       }
       if (lived && isOver && !IN_TIME.contains(job.state()) && !waitedInVain && !endedWithLeader) {

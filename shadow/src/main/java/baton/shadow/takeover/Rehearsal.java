@@ -211,7 +211,7 @@ public final class Rehearsal {
         .forEach(
             (reason, jobs) ->
                 say(
-                    "  would still wait ("
+                    "  would not start ("
                         + reason
                         + "): "
                         + HandMadePartitions.first(jobs, MOST_NAMED)));

@@ -445,4 +445,11 @@ final class ForecastTest {
     assertEquals(1, look().started());
     assertEquals(Map.of(JobReason.DEPENDENCY_NEVER_SATISFIED, List.of(second)), look().left());
   }
+
+  @Test
+  void aJobThatWouldMissItsDeadlineIsListed() {
+    submit(job());
+    JobId late = submit(job().deadline(NOW.plusSeconds(4000)));
+    assertEquals(List.of(List.of(late)), List.copyOf(look().left().values()));
+  }
 }
