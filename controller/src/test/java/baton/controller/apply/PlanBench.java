@@ -32,14 +32,15 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * {@code PlanBench NODES JOBS PARAMETERS SECONDS [USERS|idle|alike]}: processor time of plans that
- * consider the whole queue while every node is busy, as a line of JSON. {@code bin/bench --only
- * plan} starts it, and gives slurmctld the same jobs.
+ * {@code PlanBench NODES JOBS PARAMETERS SECONDS [USERS|idle|alike|wide]}: processor time of plans
+ * that consider the whole queue while every node is busy, as a line of JSON. {@code bin/bench
+ * --only plan} starts it, and gives slurmctld the same jobs.
  *
  * <p>Arguments: nodes of four cores; jobs that wait; SchedulerParameters; after how many seconds of
  * processor time a plan is given up, which {@code complete} tells; how many users have the waiting
  * jobs, each at a limit of his association. With {@code idle} no node is busy, and each plan begins
- * with that; with {@code alike} all jobs want one CPU for an hour besides.
+ * with that; with {@code alike} all jobs want one CPU for an hour besides. With {@code wide} one
+ * job has all nodes, so every waiting job can choose among all.
  */
 public final class PlanBench {
   /** A job that fills ten nodes, and one that waits; bin/bench says the same to the load client. */
@@ -91,18 +92,24 @@ public final class PlanBench {
     long bound = Long.parseLong(words[3]) * NANOS_PER_SECOND;
     String last = words.length > 4 ? words[4] : "0";
     boolean idle = last.equals("idle") || last.equals("alike");
-    PlanBench bench = new PlanBench(idle ? 0 : Integer.parseInt(last), idle);
+    boolean wide = last.equals("wide");
+    PlanBench bench = new PlanBench(idle || wide ? 0 : Integer.parseInt(last), idle);
     JobShapes waiting = last.equals("alike") ? ALIKE : WAITING;
-    System.out.println(Json.line(bench.run(nodes, jobs, words[2], bound, waiting)));
+    bench.begin(nodes, words[2]);
+    if (wide) {
+      bench.start(shapes(new Span(nodes * CPUS, nodes * CPUS), new Span(60, 60)), 1);
+    } else if (!idle) {
+      bench.start(FILLING, nodes / NODES_OF_A_FILLING_JOB);
+    }
+    System.out.println(Json.line(bench.run(jobs, bound, waiting)));
   }
 
-  private Map<String, Object> run(
-      int nodes, int jobs, String parameters, long boundNanos, JobShapes waiting) {
-    begin(nodes, parameters);
-    if (!idle) {
-      submit(FILLING, nodes / NODES_OF_A_FILLING_JOB, 0);
-      carryOut(Scheduler.plan(state, now, Budget.unlimited()));
-    }
+  private void start(JobShapes shapes, int count) {
+    submit(shapes, count, 0);
+    carryOut(Scheduler.plan(state, now, Budget.unlimited()));
+  }
+
+  private Map<String, Object> run(int jobs, long boundNanos, JobShapes waiting) {
     long before = cpuNanos();
     submit(waiting, jobs, users);
     Map<String, Object> figures = new TreeMap<>();

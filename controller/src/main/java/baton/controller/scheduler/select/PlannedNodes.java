@@ -5,6 +5,7 @@ import baton.controller.lifecycle.SelectPlugin;
 import baton.controller.lifecycle.StandIn;
 import baton.controller.lifecycle.fit.Constraints;
 import baton.controller.lifecycle.fit.RequiredNodes;
+import baton.controller.lifecycle.gres.GresInventory;
 import baton.controller.lifecycle.node.NodeCapacity;
 import baton.controller.lifecycle.node.NodeLifecycle;
 import baton.controller.lifecycle.node.SystemCores;
@@ -28,6 +29,7 @@ import baton.controller.scheduler.profile.Profile;
 import baton.controller.scheduler.profile.Profile.Region;
 import baton.controller.scheduler.profile.Slots;
 import baton.protocol.type.Behaviour;
+import baton.protocol.type.BitString;
 import baton.protocol.type.HostList;
 import java.time.Duration;
 import java.time.Instant;
@@ -54,6 +56,7 @@ final class PlannedNodes {
   private final List<List<Occupation>> occupations;
   private final BitSet available = new BitSet();
   private final BitSet fenced = new BitSet();
+  private final BitSet full = new BitSet();
   private final int[] kinds;
   private int cpusOfCore = 1;
   private final Map<PartitionName, BitSet> members = new HashMap<>();
@@ -83,7 +86,8 @@ final class PlannedNodes {
       int restrictedCoresPerGpu,
       int coreSpecCount,
       String cpuSpecList,
-      List<NodeGres> gres) {
+      List<NodeGres> gres,
+      boolean gresIsTold) {
     static Kind of(Node node) {
       NodeDefinition defined = node.definition();
       return new Kind(
@@ -97,7 +101,8 @@ final class PlannedNodes {
           defined.restrictedCoresPerGpu(),
           defined.coreSpecCount(),
           defined.cpuSpecList(),
-          node.gres());
+          node.gres(),
+          GresInventory.isTold(node));
     }
   }
 
@@ -141,8 +146,22 @@ final class PlannedNodes {
         cpusOfCore = Math.max(cpusOfCore, NodeCapacity.cpusOfCore(node.definition()));
         occupations.set(place, occupations(node));
         occupations.get(place).forEach(one -> offers.taken(place, one, false));
+        full.set(place, hasNoFreeCore(place));
       }
     }
+  }
+
+  private boolean hasNoFreeCore(int place) {
+    BitString free = offered[place].cores();
+    for (Occupation occupation : occupations.get(place)) {
+      free = occupation.shares() ? free : free.andNot(occupation.taken().cores());
+    }
+    return free.cardinality() == 0;
+  }
+
+  /** The nodes on which running jobs leave no core, by their places. Callers must not change it. */
+  BitSet full() {
+    return full;
   }
 
   private List<Occupation> occupations(Node node) {

@@ -124,12 +124,22 @@ public final class Pool {
       Slots slots = ahead.slots();
       open = ahead.outlook(region, need).free(slots.at(from), slots.from(until));
     }
-    if (!open.intersects(closed)) {
-      return open;
-    }
     BitSet rest = (BitSet) open.clone();
     rest.andNot(closed);
+    if (heldAt.equals(nodes.now())) {
+      rest.andNot(nodes.full());
+    }
     return rest;
+  }
+
+  /** True if nobody has any part of a node in this span of time. */
+  boolean isVacant(int place) {
+    for (Occupation occupation : nodes.occupationsOf(place)) {
+      if (concerns(occupation)) {
+        return false;
+      }
+    }
+    return !isFenced(place);
   }
 
   /** Nodes that are first for others, by their places. */

@@ -381,12 +381,13 @@ public final class Selection {
     Numbers numbers = count == ANY_COUNT ? numbers(least) : new Numbers(count, count, count);
     Map<Integer, Integer> taken =
         features.choose(sized, places, numbers.least(), numbers.most(), numbers.wanted());
-    return taken == null
-        ? null
-        : allocation(
-            sized,
-            offers.stream().filter(offer -> taken.containsKey(offer.index())).toList(),
-            taken);
+    return taken == null ? null : allocation(sized, at(offers, taken.keySet()), taken);
+  }
+
+  private static List<NodeOffer> at(List<NodeOffer> offers, Set<Integer> places) {
+    BitSet wanted = new BitSet();
+    places.forEach(wanted::set);
+    return offers.stream().filter(offer -> wanted.get(offer.index())).limit(places.size()).toList();
   }
 
   /** How many nodes the job is to have. */
@@ -469,7 +470,8 @@ public final class Selection {
     // one that has too little for a job of one node still stands between others
     BitSet open = pool.open(request, partition, need(nodes, request, partition, share, false));
     List<NodeOffer> offers = new ArrayList<>();
-    Map<Integer, Optional<NodeOffer>> ofIdle = new HashMap<>();
+    // by the kind of node: when a wide job ends, thousands offer the same
+    Map<Integer, NodeOffer> ofVacant = new HashMap<>();
     for (int place = open.nextSetBit(0); place >= 0; place = open.nextSetBit(place + 1)) {
       Node node = nodes.at(place);
       boolean kept = reserved.keepsSome();
@@ -478,15 +480,13 @@ public final class Selection {
       }
       Resources closed = kept ? reserved.closedPart(node.name()) : Resources.NONE;
       NodeOffer offer;
-      if (nodes.occupationsOf(place).isEmpty() && closed.isNothing() && !pool.isFenced(place)) {
-        int first = place;
-        offer =
-            ofIdle
-                .computeIfAbsent(
-                    nodes.kindOf(place),
-                    kind -> Optional.ofNullable(offer(first, share, Resources.NONE)))
-                .map(twin -> twin.ofTwin(node, first))
-                .orElse(null);
+      if ((!kept || closed.isNothing()) && pool.isVacant(place)) {
+        int kind = nodes.kindOf(place);
+        if (!ofVacant.containsKey(kind)) {
+          ofVacant.put(kind, offer(place, share, Resources.NONE));
+        }
+        NodeOffer twin = ofVacant.get(kind);
+        offer = twin == null ? null : twin.ofTwin(node, place);
       } else {
         offer = offer(place, share, closed);
       }
