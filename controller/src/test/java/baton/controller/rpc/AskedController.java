@@ -41,6 +41,8 @@ import baton.controller.rpc.handler.SharedConfiguration;
 import baton.controller.rpc.handler.TunedSetting;
 import baton.controller.rpc.job.StepRequests;
 import baton.controller.rpc.node.NodeHandlers;
+import baton.controller.scheduler.Budget;
+import baton.controller.scheduler.Scheduler;
 import baton.controller.scheduler.SchedulingFigures;
 import baton.controller.snapshot.LogPosition;
 import baton.protocol.auth.Caller;
@@ -78,6 +80,7 @@ final class AskedController implements ClusterLog {
   private ClusterState state = ClusterState.empty();
   private long index;
   private boolean planted;
+  private boolean plans;
 
   /** An answer that a bug spoils is no answer here. */
   private final class NoFaults implements FaultHandler {
@@ -120,7 +123,7 @@ final class AskedController implements ClusterLog {
     Quarantine quarantine = new Quarantine(new NoFaults(), System::nanoTime);
     RpcContext context =
         new RpcContext(
-            command -> CompletableFuture.completedStage(apply(command)),
+            this::applyForClient,
             () -> state,
             id -> Optional.empty(),
             new Files(),
@@ -158,6 +161,18 @@ final class AskedController implements ClusterLog {
       throw new UnknownHostException(address);
     }
     return InetAddress.getByName(address);
+  }
+
+  /** From now on a plan comes before each command of a client. */
+  void keepPlanning() {
+    plans = true;
+  }
+
+  private CompletionStage<Reply> applyForClient(Command command) {
+    if (plans) {
+      apply(Scheduler.plan(state, START, Budget.unlimited()).toCommand(START));
+    }
+    return CompletableFuture.completedStage(apply(command));
   }
 
   /** From now on the scheduler cannot tell what it did. */

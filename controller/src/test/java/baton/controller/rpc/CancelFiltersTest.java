@@ -1,6 +1,7 @@
 package baton.controller.rpc;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import baton.controller.apply.Fixture;
 import baton.controller.command.SubmitHetJob;
@@ -103,5 +104,33 @@ final class CancelFiltersTest {
     send(SIGKILL, KillJobs.builder().wckey("lab"));
     assertEquals(JobState.CANCELLED, job(1).state());
     assertEquals(JobState.PENDING, job(2).state());
+  }
+
+  @Test
+  void tasksThatStartDuringTheRequest() {
+    controller.apply(submission(Fixture.batch().arrayIndexes("0-99")));
+    controller.keepPlanning();
+
+    send(SIGKILL, KillJobs.builder());
+
+    assertTrue(controller.state().jobs().size() > 1, "tasks have started");
+    controller
+        .state()
+        .jobs()
+        .values()
+        .forEach(job -> assertEquals(JobState.CANCELLED, job.state()));
+  }
+
+  @Test
+  void noJobStartsBecauseTheOneBeforeItIsCancelled() {
+    controller.apply(submission(Fixture.batch().minCpus(4)));
+    controller.apply(submission(Fixture.batch().minNodes(2).minCpus(8)));
+    controller.apply(submission(Fixture.batch().dependency("afterany:2")));
+    controller.keepPlanning();
+
+    send(SIGKILL, KillJobs.builder());
+
+    assertEquals(JobState.CANCELLED, job(3).state());
+    assertEquals(List.of(), job(3).allocation());
   }
 }

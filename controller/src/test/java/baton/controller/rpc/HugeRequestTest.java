@@ -12,6 +12,7 @@ import baton.controller.fault.Failures;
 import baton.controller.lifecycle.tres.TresOption;
 import baton.controller.model.ClusterState;
 import baton.controller.model.JobRequest;
+import baton.controller.model.JobState;
 import baton.controller.query.Asker;
 import baton.controller.query.JobAnswers;
 import baton.protocol.error.SlurmError;
@@ -123,5 +124,20 @@ final class HugeRequestTest {
         TresOption.into(
                 ReservationChanges.DEFAULT, "gres/a:" + text + "=x", controller.state().config())
             .refusal());
+  }
+
+  @Test
+  void aLongListOfTasksIsRead() {
+    submitArray();
+    KillJobs listed =
+        KillJobs.builder()
+            .jobIds(List.of("1_" + "7,".repeat(5000) + "8"))
+            .state(JobState.PENDING.value())
+            .signal(9)
+            .build();
+
+    ask(MessageType.REQUEST_KILL_JOBS, listed);
+
+    assertEquals(98, controller.state().pendingJobs().size());
   }
 }

@@ -22,8 +22,11 @@ record JobTarget(JobId jobId, String arrayTasks, boolean alone) {
   /** Names no job. */
   static final JobTarget NOBODY = new JobTarget(JobId.of(0), null, true);
 
+  /**
+   * Tasks may fill the longest argument that Linux gives a program. scontrol drops the brackets.
+   */
   private static final Pattern TEXT =
-      Pattern.compile("([0-9]{1,10})(?:_(\\*|[0-9,%:-]{1,4096}|\\[[0-9,%:-]{1,65536}\\]))?");
+      Pattern.compile("([0-9]{1,10})(?:_(\\*|[0-9,%:-]{1,131072}|\\[[0-9,%:-]{1,131072}\\]))?");
 
   private static final Pattern COMPONENT = Pattern.compile("([0-9]{1,9})\\+([0-9]{1,4})");
 

@@ -6,7 +6,10 @@ import baton.controller.model.ClusterConfig;
 import baton.controller.model.ClusterState;
 import baton.controller.model.Job;
 import baton.controller.model.Partition;
+import baton.controller.model.Qos;
 import baton.controller.model.Step;
+import baton.controller.model.accounting.QosId;
+import baton.controller.model.collection.SortedTable;
 import baton.controller.query.Asker;
 import baton.controller.query.JobAnswers;
 import baton.controller.query.JobTimes;
@@ -118,7 +121,12 @@ final class KeptJobAnswers {
    * @param steps the job's steps, where what they use is told
    */
   private record KeptJob(
-      Job job, Partition partition, ClusterConfig config, List<Step> steps, Bytes bytes) {}
+      Job job,
+      Partition partition,
+      ClusterConfig config,
+      SortedTable<QosId, Qos> qos,
+      List<Step> steps,
+      Bytes bytes) {}
 
   /**
    * @param lastPlan when the scheduler last ran; gives null if it did not yet
@@ -286,11 +294,15 @@ final class KeptJobAnswers {
           && known.job() == job
           && known.partition() == partition
           && known.config() == state.config()
+          && known.qos() == state.accounting().qos()
           && known.steps().equals(steps)) {
         return known.bytes();
       }
       Bytes made = encode(JobView.of(state, job, asker, largestNodes), asker);
-      keep(shelf, job.id(), new KeptJob(job, partition, state.config(), steps, made));
+      keep(
+          shelf,
+          job.id(),
+          new KeptJob(job, partition, state.config(), state.accounting().qos(), steps, made));
       return made;
     } catch (RuntimeException | StackOverflowError cause) {
       quarantine.failed(TASK, job.id(), job, cause);

@@ -3,6 +3,7 @@ package baton.controller.rpc.job;
 import baton.controller.apply.change.JobRule;
 import baton.controller.apply.change.Reply;
 import baton.controller.command.Caller;
+import baton.controller.command.Command;
 import baton.controller.command.SignalJob;
 import baton.controller.lifecycle.job.HetGroups;
 import baton.controller.model.ClusterState;
@@ -29,11 +30,12 @@ import baton.protocol.type.JobId;
 import baton.protocol.type.NoVal;
 import java.util.ArrayList;
 import java.util.HashSet;
-import java.util.Iterator;
+import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
 import java.util.stream.Collectors;
 
 /**
@@ -43,6 +45,7 @@ import java.util.stream.Collectors;
  * <p>Source of the behaviour: 23.11-26.05 src/slurmctld/job_mgr.c.
  */
 public final class KillJobsHandler {
+  private static final int SIGKILL = 9;
   private static final int VERBOSE = 0x800;
   private static final long ANY_STATE = 12;
 
@@ -113,11 +116,28 @@ public final class KillJobsHandler {
       dropFollowers(verdicts);
     }
     Caller caller = Asking.caller(request, state);
+    Function<KillTargets.Target, Command> signal = target -> signal(asked, caller, target);
+    List<KillTargets.Target> targets =
+        verdicts.stream()
+            .filter(one -> one.unfit() == null)
+            .map(Verdict::target)
+            .sorted(KillTargets.ORDER)
+            .toList();
     return commands
-        .submit(
-            verdicts.stream().filter(one -> one.unfit() == null).map(Verdict::target).toList(),
-            target -> signal(asked, caller, target))
-        .thenApply(replies -> answer(verdicts, replies, (asked.flags() & VERBOSE) != 0));
+        .submit(targets, signal)
+        .thenApply(replies -> answer(verdicts, targets, replies, (asked.flags() & VERBOSE) != 0))
+        .thenCompose(
+            answer ->
+                commands.submit(escaped(asked, targets), signal).thenApply(replies -> answer));
+  }
+
+  /**
+   * The scheduler goes on during a long request, and may start tasks of an array before its turn.
+   */
+  private List<KillTargets.Target> escaped(KillJobs asked, List<KillTargets.Target> targets) {
+    return asked.signal() == SIGKILL
+        ? KillTargets.splitSince(targets, context.snapshots().current())
+        : List.of();
   }
 
   /** A component gets its leader's signal, and must not get it twice. */
@@ -136,13 +156,20 @@ public final class KillJobsHandler {
   }
 
   /**
-   * @param replies of those that were signalled, in their order
+   * @param replies one for each target
    */
-  private static Answer answer(List<Verdict> verdicts, List<Reply> replies, boolean verbose) {
-    Iterator<Reply> next = replies.iterator();
+  private static Answer answer(
+      List<Verdict> verdicts,
+      List<KillTargets.Target> targets,
+      List<Reply> replies,
+      boolean verbose) {
+    IdentityHashMap<KillTargets.Target, Reply> replyTo = new IdentityHashMap<>();
+    for (int i = 0; i < targets.size(); i++) {
+      replyTo.put(targets.get(i), replies.get(i));
+    }
     List<KillJobsResult> told = new ArrayList<>();
     for (Verdict one : verdicts) {
-      SlurmError error = one.unfit() == null ? error(next.next()) : one.unfit();
+      SlurmError error = one.unfit() == null ? error(replyTo.get(one.target())) : one.unfit();
       KillJobsResult outcome = result(one.target(), error, one.why());
       if (verbose || outcome.errorCode() != 0) {
         told.add(outcome);

@@ -1,6 +1,7 @@
 package baton.controller.rpc.job;
 
 import baton.controller.lifecycle.job.JobArrays;
+import baton.controller.lifecycle.job.JobLifecycle;
 import baton.controller.model.ClusterState;
 import baton.controller.model.Job;
 import baton.protocol.message.SelectedStep;
@@ -26,7 +27,32 @@ final class KillTargets {
    */
   record Target(Job job, String tasks, SelectedStep named) {}
 
+  /**
+   * From the end of the queue to the running jobs: so no cancellation makes room for a job that is
+   * yet to be cancelled.
+   */
+  static final Comparator<Target> ORDER =
+      Comparator.comparing(
+          Target::job,
+          Comparator.comparing((Job job) -> !JobLifecycle.isPending(job))
+              .thenComparingLong(Job::priority)
+              .thenComparing(Job::id, Comparator.reverseOrder()));
+
   private KillTargets() {}
+
+  /** The tasks that were part of these records, and have records of their own in a later state. */
+  static List<Target> splitSince(List<Target> targets, ClusterState later) {
+    List<Target> split = new ArrayList<>();
+    for (Target target : targets) {
+      Job head = target.job();
+      if (target.tasks() == null && JobArrays.isUnsplit(head)) {
+        for (JobId id : later.arrays().tasksOf(head.id(), head.arrayPendingTasks().toBitSet())) {
+          split.add(of(later.jobs().require(id)));
+        }
+      }
+    }
+    return split;
+  }
 
   /** A record by itself. */
   static Target of(Job job) {
