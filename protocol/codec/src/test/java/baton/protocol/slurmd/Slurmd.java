@@ -187,13 +187,12 @@ final class Slurmd {
       }
       return SlurmError.SLURM_SUCCESS;
     }
-    boolean first = revocations.beginExpiry(job, System.nanoTime());
+    revocations.beginExpiry(job, System.nanoTime());
     if (!nodes.model().epilog()) {
       return SlurmError.ESLURMD_KILL_JOB_ALREADY_COMPLETE;
     }
-    if (first) {
-      tellEpilog(job);
-    }
+    // slurmd runs the epilog once, but reports it for each request: the first report may be lost
+    tellEpilog(job);
     return SlurmError.SLURM_SUCCESS;
   }
 
