@@ -12,6 +12,7 @@ import baton.controller.lifecycle.reservation.Reservations;
 import baton.controller.model.Node;
 import baton.controller.model.NodeName;
 import baton.controller.model.Reservation;
+import baton.controller.model.collection.LargeSets;
 import baton.controller.model.flag.NodeFlag;
 import baton.protocol.error.SlurmError;
 import java.util.HashSet;
@@ -44,7 +45,7 @@ final class DeletedNodes {
         return new Reply.Rejected(refusal, "failed to delete nodes " + name);
       }
     }
-    Set<NodeName> gone = Set.copyOf(command.nodes());
+    Set<NodeName> gone = LargeSets.copyOf(command.nodes());
     change.put(DynamicNodes.without(change.config(), gone));
     List.copyOf(change.partitions().values())
         .forEach(one -> ConfiguredPartitions.follow(change, one));

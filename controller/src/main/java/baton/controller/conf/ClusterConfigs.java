@@ -20,6 +20,7 @@ import baton.controller.model.Parameter;
 import baton.controller.model.Partition;
 import baton.controller.model.PartitionName;
 import baton.controller.model.PriorityConfig;
+import baton.controller.model.collection.LargeSets;
 import baton.controller.model.flag.NodeFlag;
 import baton.protocol.type.Behaviour;
 import baton.protocol.type.HostList;
@@ -290,7 +291,8 @@ public final class ClusterConfigs {
       return line.nodes() != null;
     }
     try {
-      return !Set.copyOf(HostList.parse(line.nodes()).hosts()).equals(Set.copyOf(line.members()));
+      return !LargeSets.copyOf(HostList.parse(line.nodes()).hosts())
+          .equals(LargeSets.copyOf(line.members()));
     } catch (HostListException notHosts) {
       return true;
     }

@@ -217,7 +217,7 @@ public final class Dispatcher implements Agent, StateFollower<ClusterState, Delt
       guard.release(id);
       state.effects().get(id).ifPresent(effect -> see(state, effect, true, now));
     }
-    back.forEach(node -> debts.heard(node, now));
+    debts.heard(back, now);
     return state;
   }
 

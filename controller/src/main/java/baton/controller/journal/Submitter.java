@@ -3,6 +3,7 @@ package baton.controller.journal;
 import baton.controller.apply.change.Reply;
 import baton.controller.clock.Doorbell;
 import baton.controller.command.Command;
+import baton.controller.model.collection.LargeSets;
 import baton.controller.replication.proposal.CommitOutcome;
 import baton.protocol.error.SlurmError;
 import java.util.List;
@@ -119,7 +120,7 @@ public final class Submitter {
             then.accept(all, committed);
             return;
           }
-          Set<?> left = Set.copyOf(without);
+          Set<?> left = LargeSets.copyOf(without);
           then.accept(
               all.stream().filter(one -> !left.contains(subject.apply(one))).toList(), true);
           all.stream()

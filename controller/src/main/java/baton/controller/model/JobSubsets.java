@@ -2,6 +2,7 @@ package baton.controller.model;
 
 import baton.controller.model.collection.SortedTable;
 import baton.controller.model.flag.RequestFlag;
+import baton.controller.model.job.DependencyExpression;
 import baton.controller.model.job.TaskDependents;
 import baton.protocol.type.JobId;
 import java.util.List;
@@ -18,6 +19,7 @@ import java.util.function.Predicate;
  * @param timed those for which something may fall due: all but those that wait without a deadline
  * @param unfit those that wait for nodes of a kind that the cluster lacks
  * @param cron those of crontabs
+ * @param delayed those that wait until another has run for some time
  * @param afterTasks those that wait for single tasks of arrays
  */
 public record JobSubsets(
@@ -26,6 +28,7 @@ public record JobSubsets(
     SortedTable<JobId, Job> timed,
     SortedTable<JobId, Job> unfit,
     SortedTable<JobId, Job> cron,
+    SortedTable<JobId, Job> delayed,
     TaskDependents afterTasks) {
   static final JobSubsets NONE = of(List.of());
 
@@ -40,6 +43,7 @@ public record JobSubsets(
         those(jobs, JobSubsets::isTimed),
         those(jobs, JobSubsets::isUnfit),
         those(jobs, JobSubsets::isOfCron),
+        those(jobs, JobSubsets::isDelayed),
         afterTasks);
   }
 
@@ -51,6 +55,7 @@ public record JobSubsets(
         replace(timed, old, next, JobSubsets::isTimed),
         replace(unfit, old, next, JobSubsets::isUnfit),
         replace(cron, old, next, JobSubsets::isOfCron),
+        replace(delayed, old, next, JobSubsets::isDelayed),
         afterTasks.with(dependent(old), dependent(next)));
   }
 
@@ -90,6 +95,13 @@ public record JobSubsets(
 
   private static boolean isOfCron(Job job) {
     return job != null && (job.cronDue() || (job.request().bitFlags() & RequestFlag.CRON_JOB) != 0);
+  }
+
+  private static boolean isDelayed(Job job) {
+    String dependency = StateIndex.openDependency(job);
+    return dependency != null
+        && dependency.indexOf('+') >= 0
+        && !DependencyExpression.of(dependency).waitsFor().isEmpty();
   }
 
   private static TaskDependents.Dependent dependent(Job job) {

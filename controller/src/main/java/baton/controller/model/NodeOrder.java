@@ -23,7 +23,8 @@ public final class NodeOrder {
         throw new IllegalArgumentException("node " + names.get(i) + " is defined twice");
       }
     }
-    this.indexByName = Map.copyOf(index);
+    // not Map.copyOf: numbered names have adjacent hashes, which it probes one by one
+    this.indexByName = index;
   }
 
   /**

@@ -3,13 +3,16 @@ package baton.controller.growth;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import baton.controller.apply.Fixture;
+import baton.controller.apply.job.Dependents;
 import baton.controller.command.BatchScriptCompleted;
 import baton.controller.command.EpilogCompleted;
+import baton.controller.command.JobChanges;
 import baton.controller.command.SignalJob;
 import baton.controller.command.SubmitHetJob;
 import baton.controller.command.SubmitJob;
 import baton.controller.command.TimePassed;
 import baton.controller.command.UpdateCrontab;
+import baton.controller.command.UpdateJob;
 import baton.controller.command.UpdateNodes;
 import baton.controller.fault.Failures;
 import baton.controller.model.JobRequest;
@@ -35,6 +38,36 @@ final class AmongManyJobs {
 
   static List<Event> events() {
     return List.of(
+        Event.ofAll(
+            "an array whose ids have a gap is cancelled",
+            size -> {
+              Fixture cluster = Events.cluster(1);
+              JobId array = cluster.accepted(Fixture.batch().arrayIndexes("1-" + 2 * size));
+              split(cluster, array, "1-" + size);
+              // the two runs of ids meet in a table of twice their number
+              cluster.show(
+                  state ->
+                      state.with(state.facts().toBuilder().nextJobId(JobId.of(4L * size)).build()));
+              split(cluster, array, size + "-" + (2 * size - 1));
+              return Events.command(
+                  cluster,
+                  SignalJob.builder()
+                      .time(cluster.now())
+                      .caller(Fixture.ROOT)
+                      .jobId(array)
+                      .signal(9)
+                      .build());
+            }),
+        Event.ofOne(
+            "a second passes while jobs wait for another",
+            size -> {
+              Fixture cluster = Events.cluster(1);
+              JobId first = cluster.accepted(Fixture.batch());
+              for (int i = 0; i < size; i++) {
+                cluster.accepted(Fixture.batch().dependency("afterok:" + first));
+              }
+              return () -> Dependents.isDue(cluster.state(), cluster.now());
+            }),
         Event.ofOne(
             "a job is submitted among others",
             size -> {
@@ -274,5 +307,16 @@ final class AmongManyJobs {
         .jobId(id)
         .node(cluster.job(id).batchHost())
         .build();
+  }
+
+  private static void split(Fixture cluster, JobId array, String tasks) {
+    cluster.apply(
+        UpdateJob.builder()
+            .time(cluster.now())
+            .caller(Fixture.ROOT)
+            .jobId(array)
+            .arrayTasks(tasks)
+            .changes(JobChanges.builder().comment("split").build())
+            .build());
   }
 }

@@ -26,6 +26,7 @@ public final class Events {
             OfAllNodes.events(),
             OfAllTasks.events(),
             OfAWideJob.events(),
+            UnderAWideStep.events(),
             OwedPrograms.events())
         .flatMap(List::stream)
         .toList();

@@ -30,6 +30,19 @@ final class OfAllNodes {
 
   static List<Event> events() {
     return List.of(
+        Event.ofAll(
+            "all nodes get other addresses",
+            size -> {
+              Fixture cluster = Events.cluster(size);
+              return Events.command(
+                  cluster,
+                  UpdateNodes.builder()
+                      .time(cluster.now())
+                      .caller(Fixture.ROOT)
+                      .nodes(cluster.state().order().names())
+                      .nodeAddresses("cloud[1-" + size + "]")
+                      .build());
+            }),
         Event.ofAll("a plan fills idle nodes with jobs that want GPUs", OfAllNodes::filling),
         Event.ofAll(
             "sinfo is answered where partitions weigh what they bill",

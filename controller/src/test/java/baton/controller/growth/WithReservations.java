@@ -10,7 +10,7 @@ import baton.controller.model.ClusterState;
 import baton.controller.model.flag.ReservationFlag;
 import java.util.List;
 
-/** What becomes of a reservation while many jobs wait that are not for it. */
+/** What becomes of a reservation among many nodes, or many jobs that are not for it. */
 final class WithReservations {
   private static final String NAME = "course";
 
@@ -25,6 +25,16 @@ final class WithReservations {
               cluster.apply(TimePassed.builder().time(cluster.now()).build());
               ClusterState state = cluster.state();
               return () -> ReservationTimes.isDue(state, cluster.now());
+            }),
+        Event.ofAll(
+            "nodes are counted out beside a large reservation",
+            size -> {
+              Fixture cluster = Events.cluster(size);
+              cluster.apply(counted(cluster, "large", size / 2));
+              if (cluster.state().reservations().isEmpty()) {
+                throw new IllegalStateException("nothing is reserved");
+              }
+              return Events.command(cluster, counted(cluster, NAME, size / 4));
             }),
         Event.ofOne(
             "a reservation is deleted",
@@ -62,5 +72,21 @@ final class WithReservations {
                     .build())
             .build());
     return cluster;
+  }
+
+  private static UpdateReservation counted(Fixture cluster, String name, int nodes) {
+    return UpdateReservation.builder()
+        .time(cluster.now())
+        .caller(Fixture.ROOT)
+        .create(true)
+        .changes(
+            ReservationChanges.builder()
+                .name(name)
+                .users("alice")
+                .nodeCount(nodes)
+                .start(cluster.now())
+                .durationMinutes(60)
+                .build())
+        .build();
   }
 }

@@ -22,7 +22,7 @@ import baton.protocol.message.MessageType;
 import baton.protocol.type.BitString;
 import baton.protocol.type.NoVal;
 import java.util.BitSet;
-import java.util.List;
+import java.util.Set;
 
 /** Tells slurmdbd how steps ended, and what they used. */
 public final class StepEnds {
@@ -93,7 +93,7 @@ public final class StepEnds {
   }
 
   /** The ranks on which the external step is over when a running job loses these nodes. */
-  public static BitString externWithout(Job job, List<NodeName> gone) {
+  public static BitString externWithout(Job job, Set<NodeName> gone) {
     BitSet before = externExited(job);
     BitSet exited = (BitSet) before.clone();
     int rank = -1;

@@ -7,6 +7,7 @@ import baton.controller.model.ReservationName;
 import baton.controller.model.StepKey;
 import baton.controller.model.TriggerId;
 import baton.controller.model.accounting.DbdMessageId;
+import baton.controller.model.collection.LargeSets;
 import baton.protocol.type.JobId;
 import baton.protocol.type.Uid;
 import java.util.Set;
@@ -56,15 +57,15 @@ public record Delta(
           Set.of(), false, false, false, false, false);
 
   public Delta {
-    jobs = Set.copyOf(jobs);
-    nodes = Set.copyOf(nodes);
-    partitions = Set.copyOf(partitions);
-    effects = Set.copyOf(effects);
-    steps = Set.copyOf(steps);
-    crontabs = Set.copyOf(crontabs);
-    reservations = Set.copyOf(reservations);
-    triggers = Set.copyOf(triggers);
-    dbdMessages = Set.copyOf(dbdMessages);
-    touchedNodes = Set.copyOf(touchedNodes);
+    jobs = LargeSets.copyOf(jobs);
+    nodes = LargeSets.copyOf(nodes);
+    partitions = LargeSets.copyOf(partitions);
+    effects = LargeSets.copyOf(effects);
+    steps = LargeSets.copyOf(steps);
+    crontabs = LargeSets.copyOf(crontabs);
+    reservations = LargeSets.copyOf(reservations);
+    triggers = LargeSets.copyOf(triggers);
+    dbdMessages = LargeSets.copyOf(dbdMessages);
+    touchedNodes = LargeSets.copyOf(touchedNodes);
   }
 }

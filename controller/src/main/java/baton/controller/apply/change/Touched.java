@@ -200,7 +200,7 @@ final class Touched {
     }
     return keys.stream()
         .filter(key -> !before.apply(key).equals(after.apply(key)))
-        .collect(Collectors.toUnmodifiableSet());
+        .collect(Collectors.toSet());
   }
 
   /** Without what every command changes. */

@@ -17,7 +17,6 @@ import baton.controller.model.JobRequest;
 import baton.controller.model.JobState;
 import baton.controller.model.PartitionName;
 import baton.controller.model.StateIndex;
-import baton.controller.model.collection.Table;
 import baton.controller.model.job.LongDependency;
 import baton.protocol.type.Behaviour;
 import baton.protocol.type.JobId;
@@ -126,38 +125,22 @@ public final class Dependents {
 
   /** Brings up to date those that wait until another has run for so long. */
   public static void timePassed(Change change) {
-    Set<JobId> waiting = new TreeSet<>();
-    change.dependents().values().forEach(ids -> waiting.addAll(ids.keys()));
     change.each(
         TASK,
-        waiting,
+        change.state().index().subsets().delayed().keys(),
         id -> id,
-        id -> {
-          Job job = change.job(id);
-          if (isTimed(job)) {
-            update(change, job);
-          }
-        });
+        id -> update(change, change.job(id)));
   }
 
   /** True if a dependency is fulfilled at {@code now} by time alone. */
   public static boolean isDue(ClusterState state, Instant now) {
-    for (Table<JobId, JobId> waiting : state.index().dependents().values()) {
-      for (JobId id : waiting.keys()) {
-        Job job = state.jobs().require(id);
-        if (isTimed(job)
-            && !job.request()
-                .dependency()
-                .equals(Dependencies.judge(Dependencies.Known.of(state), job, now).remaining())) {
-          return true;
-        }
+    for (Job job : state.index().subsets().delayed().values()) {
+      String remaining = Dependencies.judge(Dependencies.Known.of(state), job, now).remaining();
+      if (!job.request().dependency().equals(remaining)) {
+        return true;
       }
     }
     return false;
-  }
-
-  private static boolean isTimed(Job job) {
-    return job.request().dependency() != null && job.request().dependency().indexOf('+') >= 0;
   }
 
   /** Of a long dependency only the conditions about the stirred jobs are judged. */

@@ -108,16 +108,18 @@ public final class Resizing {
     if (leaving.contains(job.batchHost())) {
       next.batchHost(left.get(0).node());
     }
-    gone.forEach(node -> Steps.nodeLost(change, job, node, failed));
     if (change.follows(StepRule.STEPS_GET_OVER_LOST_NODES)) {
+      Steps.nodesLost(change, job, leaving, failed);
       if (job.reason() == JobReason.PROLOG && next.prologNodes().isEmpty()) {
         next.reason(JobReason.NONE);
       }
       Job counted = change.job(job.id()); // steps may have ended
       next.derivedExitCode(counted.derivedExitCode()).consumedJoules(counted.consumedJoules());
       if (ExternalStep.isMade(change.config())) {
-        next.externExited(StepEnds.externWithout(job, gone));
+        next.externExited(StepEnds.externWithout(job, leaving));
       }
+    } else {
+      gone.forEach(node -> Steps.nodesLost(change, job, Set.of(node), failed));
     }
     Ending.fence(change, job, gone);
   }

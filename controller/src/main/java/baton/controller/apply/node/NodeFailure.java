@@ -28,6 +28,8 @@ import baton.controller.model.NodeName;
 import baton.controller.model.flag.NodeFlag;
 import baton.protocol.type.Behaviour;
 import baton.protocol.type.JobId;
+import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -153,49 +155,8 @@ public final class NodeFailure {
 
   /** The same for many nodes that are down already. */
   static void allFailed(Change change, List<NodeName> names) {
-    Map<JobId, Set<NodeName>> lost = new LinkedHashMap<>();
-    for (NodeName name : names) {
-      for (Holding holding : change.holdingsOn(name)) {
-        lost.computeIfAbsent(holding.jobId(), id -> new LinkedHashSet<>()).add(name);
-      }
-    }
+    Map<JobId, Set<NodeName>> lost = byJob(change, names);
     change.eachUntilDone(TASK, lost.keySet(), id -> id, id -> take(change, id, lost.get(id)));
-  }
-
-  private static void take(Change change, JobId id, Set<NodeName> names) {
-    if (shrinks(change, change.job(id), names)) {
-      return;
-    }
-    for (NodeName name : names) {
-      Job job = change.job(id);
-      if (JobLifecycle.isCompleting(job)) {
-        List<NodeName> held = job.completingNodes().stream().filter(names::contains).toList();
-        Ending.fence(change, job, held);
-        Ending.cleanedUp(change, job, names);
-        return;
-      }
-      // what became of another node or component may have ended the job
-      if (change.holdingsOn(name).stream().anyMatch(held -> held.jobId().equals(id))) {
-        take(change, id, name);
-      }
-    }
-  }
-
-  /** Resizes a --no-kill job once for all nodes; false if it cannot go on without them. */
-  private static boolean shrinks(Change change, Job job, Set<NodeName> names) {
-    boolean survives =
-        JobLifecycle.isRunning(job)
-            && !JobLifecycle.isConfiguring(job)
-            && names.size() < job.allocation().get(0).nodes().size()
-            && names.stream().allMatch(name -> Resizing.survives(job, name));
-    if (survives) {
-      for (NodeName name : names) {
-        StepSignals.nodeFailed(change, job, name);
-        ClientNotices.nodeFailed(change, job, name);
-      }
-      Resizing.lost(change, job, List.copyOf(names));
-    }
-    return survives;
   }
 
   /** The same for a node that somebody wants to be without jobs: all of them end, or none. */
@@ -203,9 +164,66 @@ public final class NodeFailure {
     change.holdingsOn(name).forEach(holding -> take(change, holding.jobId(), name));
   }
 
+  /** The same for many nodes. A job on thousands of them changes only a few times. */
+  static void endJobsOn(Change change, List<NodeName> names) {
+    byJob(change, names).forEach((id, lost) -> take(change, id, lost));
+  }
+
+  private static Map<JobId, Set<NodeName>> byJob(Change change, List<NodeName> names) {
+    Map<JobId, Set<NodeName>> held = new LinkedHashMap<>();
+    for (NodeName name : names) {
+      for (Holding holding : change.holdingsOn(name)) {
+        held.computeIfAbsent(holding.jobId(), id -> new LinkedHashSet<>()).add(name);
+      }
+    }
+    return held;
+  }
+
+  /**
+   * Resizes a --no-kill job once for all nodes that it can spare. Returns the others; the first of
+   * them ends the job.
+   */
+  private static List<NodeName> shrink(Change change, Job job, Set<NodeName> names) {
+    List<NodeName> lost = new ArrayList<>(names);
+    if (JobLifecycle.isConfiguring(job)
+        || !(JobLifecycle.isRunning(job) || JobLifecycle.isSuspended(job))) {
+      return lost;
+    }
+    lost.sort(Comparator.comparing(name -> Resizing.survives(job, name)));
+    if (!Resizing.survives(job, lost.get(0))) {
+      return lost;
+    }
+    int spare = Math.min(lost.size(), job.allocation().get(0).nodes().size() - 1);
+    List<NodeName> gone = lost.subList(0, spare);
+    StepSignals.nodesFailed(change, job, new LinkedHashSet<>(gone));
+    gone.forEach(name -> ClientNotices.nodeFailed(change, job, name));
+    Resizing.lost(change, job, gone);
+    return lost.subList(spare, lost.size());
+  }
+
+  private static void take(Change change, JobId id, Set<NodeName> names) {
+    Set<NodeName> givenUp = new LinkedHashSet<>(names);
+    for (NodeName name : shrink(change, change.job(id), names)) {
+      Job job = change.job(id);
+      if (JobLifecycle.isCompleting(job)) {
+        Ending.fence(
+            change, job, job.completingNodes().stream().filter(givenUp::contains).toList());
+        Ending.cleanedUp(change, job, givenUp);
+        return;
+      }
+      // what became of another node or component may have ended the job
+      if (change.holdingsOn(name).stream().anyMatch(held -> held.jobId().equals(id))) {
+        take(change, id, name);
+        if (!NodeLifecycle.isDown(change.node(name))) {
+          givenUp.remove(name); // it is told to end the job, and can answer
+        }
+      }
+    }
+  }
+
   private static void take(Change change, JobId id, NodeName name) {
     Job job = change.job(id);
-    StepSignals.nodeFailed(change, job, name);
+    StepSignals.nodesFailed(change, job, Set.of(name));
     ClientNotices.nodeFailed(change, job, name);
     if (JobLifecycle.isCompleting(job)) {
       Ending.fence(change, job, List.of(name));

@@ -227,7 +227,9 @@ public final class NodePower {
       return null;
     }
     if ((wanted & NodeFlag.POWERED_DOWN) != 0) {
-      NodeFailure.endJobsOn(change, node.name());
+      if (!change.follows(NodeRule.NODES_FAIL_TOGETHER)) {
+        NodeFailure.endJobsOn(change, node.name());
+      }
     } else if ((wanted & NodeFlag.POWER_DRAIN) != 0) {
       Draining.drain(change, node.name(), "POWER_DOWN_ASAP");
     }

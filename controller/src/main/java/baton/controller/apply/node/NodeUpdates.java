@@ -13,6 +13,7 @@ import baton.controller.lifecycle.StandIn;
 import baton.controller.lifecycle.access.Right;
 import baton.controller.lifecycle.gres.GresInventory;
 import baton.controller.lifecycle.node.NodeLifecycle;
+import baton.controller.lifecycle.node.PowerSaving;
 import baton.controller.lifecycle.node.UnknownWork;
 import baton.controller.model.Node;
 import baton.controller.model.NodeDefinition;
@@ -33,6 +34,7 @@ public final class NodeUpdates {
 
   private static final long DRAIN_OR_FAIL = NodeFlag.DRAIN | NodeFlag.FAIL;
   private static final long POWER = NodeFlag.POWER_UP | NodeFlag.POWER_DOWN;
+  private static final long FORCED_DOWN = NodeFlag.POWER_DOWN | NodeFlag.POWERED_DOWN;
 
   private NodeUpdates() {}
 
@@ -45,8 +47,8 @@ public final class NodeUpdates {
         return Reply.rejected(SlurmError.ESLURM_INVALID_NODE_NAME);
       }
     }
-    HostList addresses = hosts(command.nodeAddresses(), command);
-    HostList hostNames = hosts(command.nodeHostNames(), command);
+    List<String> addresses = hosts(command.nodeAddresses(), command);
+    List<String> hostNames = hosts(command.nodeHostNames(), command);
     boolean unreadable =
         (isGiven(command.nodeAddresses()) && addresses == null)
             || (isGiven(command.nodeHostNames()) && hostNames == null);
@@ -56,6 +58,9 @@ public final class NodeUpdates {
     if (command.state() == NodeFlag.RESUME) {
       Triggers.resumed(change, command.nodes());
     }
+    if (change.follows(NodeRule.NODES_FAIL_TOGETHER)) {
+      NodeFailure.endJobsOn(change, losingTheirJobs(change, command));
+    }
     boolean last = change.follows(NodeRule.REFUSED_NODES_KEEP_WEIGHT_AND_GRES);
     SlurmError note = null;
     int index = 0;
@@ -64,8 +69,8 @@ public final class NodeUpdates {
           change,
           command,
           change.node(name),
-          addresses == null ? null : addresses.hosts().get(index),
-          hostNames == null ? null : hostNames.hosts().get(index));
+          addresses == null ? null : addresses.get(index),
+          hostNames == null ? null : hostNames.get(index));
       index++;
       if (!last) {
         SlurmError wrongGres = gres(change, command, change.node(name));
@@ -95,14 +100,33 @@ public final class NodeUpdates {
     return note == null ? Reply.ACCEPTED : new Reply.Accepted(note);
   }
 
+  /** Nodes that are drained before they have booted, or powered down by force. */
+  private static List<NodeName> losingTheirJobs(Change change, UpdateNodes command) {
+    long wanted = command.state();
+    boolean drains = wanted == NodeFlag.DRAIN || wanted == NodeFlag.FAIL;
+    boolean forces =
+        wanted != NoVal.NO_VAL
+            && (wanted & FORCED_DOWN) == FORCED_DOWN
+            && PowerSaving.of(change.config(), change.partitions().values()).isPresent();
+    return command.nodes().stream()
+        .map(change::node)
+        .filter(
+            node ->
+                drains
+                    ? NodeLifecycle.isOff(node) && isAnother(wanted, node)
+                    : forces && !NodeLifecycle.has(node, NodeFlag.POWERING_DOWN))
+        .map(Node::name)
+        .toList();
+  }
+
   private static boolean isGiven(String text) {
     return text != null && !text.isEmpty();
   }
 
   /** One host for each node; null if none are given, or not as many. */
-  private static HostList hosts(String text, UpdateNodes command) {
+  private static List<String> hosts(String text, UpdateNodes command) {
     HostList hosts = isGiven(text) ? NamedNodes.hosts(text) : null;
-    return hosts == null || hosts.size() != command.nodes().size() ? null : hosts;
+    return hosts == null || hosts.size() != command.nodes().size() ? null : hosts.hosts();
   }
 
   /** What slurm.conf says of the node, until it is read again. */
@@ -267,11 +291,6 @@ public final class NodeUpdates {
     }
     if (wanted == NodeFlag.DRAIN || wanted == NodeFlag.FAIL) {
       change.put(node.toBuilder().flags((node.flags() & ~DRAIN_OR_FAIL) | wanted).build());
-      if (NodeLifecycle.isOff(node)
-          && isAnother(wanted, node)
-          && change.follows(NodeRule.POWER_AND_REBOOT_STATES_END)) {
-        NodeFailure.endJobsOn(change, name);
-      }
       return null;
     }
     if (wanted == NodeState.DOWN.value()) {

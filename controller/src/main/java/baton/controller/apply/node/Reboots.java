@@ -55,6 +55,9 @@ public final class Reboots {
         return Reply.rejected(SlurmError.ESLURM_INVALID_NODE_NAME);
       }
     }
+    if (command.force() && change.follows(NodeRule.NODES_FAIL_TOGETHER)) {
+      NodeFailure.endJobsOn(change, command.nodes());
+    }
     for (NodeName name : command.nodes()) {
       if (!isPassedOver(change.node(name), command.force())) {
         request(change, command, name);
@@ -65,7 +68,7 @@ public final class Reboots {
   }
 
   private static void request(Change change, RebootNodes command, NodeName name) {
-    if (command.force()) {
+    if (command.force() && !change.follows(NodeRule.NODES_FAIL_TOGETHER)) {
       NodeFailure.endJobsOn(change, name);
     }
     Node node = change.node(name);

@@ -215,10 +215,11 @@ final class ReportedWork {
   }
 
   private static void abort(Change change, NodeName node, JobId jobId) {
-    for (Effect effect : change.effectsOf(jobId)) {
-      if (effect.kind() == EffectKind.ABORT_JOB && effect.nodes().contains(node)) {
-        return;
-      }
+    if (change.state().isFenced(node)
+        && change.effectsOf(jobId).stream()
+            .anyMatch(
+                effect -> effect.kind() == EffectKind.ABORT_JOB && effect.nodes().contains(node))) {
+      return;
     }
     change.owe(Effect.builder().kind(EffectKind.ABORT_JOB).jobId(jobId).nodes(List.of(node)));
   }

@@ -27,6 +27,7 @@ import baton.protocol.type.StepId;
 import java.time.Instant;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Set;
 
 /**
  * What the nodes and the srun of a step are told: signals, that it is over, that srun may ask
@@ -165,14 +166,16 @@ public final class StepSignals {
   }
 
   /** Each srun with tasks on a node hears that it has failed: it would wait for them for ever. */
-  public static void nodeFailed(Change change, Job job, NodeName node) {
+  public static void nodesFailed(Change change, Job job, Set<NodeName> nodes) {
     if (!JobLifecycle.isRunning(job) || !change.follows(StepRule.STEPS_GET_OVER_LOST_NODES)) {
       return;
     }
-    ManagerNotices.nodeFailed(change, job, node);
+    nodes.forEach(node -> ManagerNotices.nodeFailed(change, job, node));
     for (Step step : change.stepsOf(job.id())) {
-      if (step.shares().stream().anyMatch(share -> share.node().equals(node))) {
-        tell(change, step, EffectKind.CLIENT_NODE_FAIL, 0, node.value());
+      for (StepShare share : step.shares()) {
+        if (nodes.contains(share.node())) {
+          tell(change, step, EffectKind.CLIENT_NODE_FAIL, 0, share.node().value());
+        }
       }
     }
   }

@@ -27,6 +27,8 @@ import baton.protocol.type.StepId;
 import java.time.Instant;
 import java.util.BitSet;
 import java.util.List;
+import java.util.Set;
+import java.util.stream.IntStream;
 
 /** What becomes of steps: their nodes report the end, limits change, jobs end around them. */
 public final class Steps {
@@ -152,20 +154,22 @@ public final class Steps {
   }
 
   /**
-   * A node was taken from a running job: for its steps it has ended, and with it the whole step,
-   * unless the step is to outlive nodes.
+   * Nodes were taken from a running job: for its steps they have ended, and with them the whole
+   * step, unless the step is to outlive nodes.
    *
-   * @param failed false when the node was given up rather than lost
+   * @param failed false when they were given up rather than lost
    */
-  public static void nodeLost(Change change, Job job, NodeName node, boolean failed) {
+  public static void nodesLost(Change change, Job job, Set<NodeName> gone, boolean failed) {
+    boolean someEnded = false;
     for (Step step : change.stepsOf(job.id())) {
-      int number = step.shares().stream().map(StepShare::node).toList().indexOf(node);
-      if (step.state() != JobState.RUNNING || number < 0) {
+      List<NodeName> all = step.shares().stream().map(StepShare::node).toList();
+      List<NodeName> lost = all.stream().filter(gone::contains).toList();
+      if (step.state() != JobState.RUNNING || lost.isEmpty()) {
         continue;
       }
-      int nodes = step.shares().size();
+      int nodes = all.size();
       BitSet exited = exited(step);
-      exited.set(number);
+      IntStream.range(0, nodes).filter(n -> gone.contains(all.get(n))).forEach(exited::set);
       Step left =
           step.toBuilder()
               .exitedNodes(BitString.of(nodes, exited))
@@ -173,12 +177,14 @@ public final class Steps {
               .build();
       change.put(left);
       boolean whole = failed && (step.request().flags() & StepFlag.NO_KILL) == 0;
-      List<NodeName> told =
-          whole ? step.shares().stream().map(StepShare::node).toList() : List.of(node);
-      StepSignals.owe(change, step, EffectKind.TERMINATE_STEP, SIGKILL, told);
-      if (change.follows(StepRule.STEPS_GET_OVER_LOST_NODES)) {
-        goOnOrEnd(change, change.job(job.id()), left);
+      StepSignals.owe(change, step, EffectKind.TERMINATE_STEP, SIGKILL, whole ? all : lost);
+      if (exited.cardinality() >= nodes && change.follows(StepRule.STEPS_GET_OVER_LOST_NODES)) {
+        end(change, change.job(job.id()), left);
+        someEnded = true;
       }
+    }
+    if (someEnded) {
+      StepSignals.wake(change, job.id());
     }
   }
 

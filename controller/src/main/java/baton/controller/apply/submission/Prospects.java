@@ -22,6 +22,7 @@ import baton.controller.model.Partition;
 import baton.controller.model.PartitionName;
 import baton.controller.model.Reservation;
 import baton.controller.model.accounting.QosId;
+import baton.controller.model.collection.LargeSets;
 import baton.controller.model.flag.ReservationFlag;
 import baton.protocol.error.SlurmError;
 import baton.protocol.type.Behaviour;
@@ -84,7 +85,7 @@ final class Prospects {
     if (anywhere) {
       return change.feasibility().check(request);
     }
-    Set<NodeName> reserved = Set.copyOf(reservation.nodes());
+    Set<NodeName> reserved = LargeSets.copyOf(reservation.nodes());
     for (String host : RequiredNodes.of(request).all().hosts()) {
       if (!reserved.contains(NodeName.of(host))) {
         return new Feasibility.Verdict(

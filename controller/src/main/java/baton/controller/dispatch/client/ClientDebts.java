@@ -13,6 +13,7 @@ import baton.controller.model.Effect;
 import baton.controller.model.EffectId;
 import baton.controller.model.EffectKind;
 import baton.controller.model.Job;
+import baton.controller.model.collection.LargeSets;
 import baton.protocol.net.client.SendFailure;
 import baton.protocol.net.client.SendOutcome;
 import baton.protocol.net.frame.Message;
@@ -122,7 +123,7 @@ public final class ClientDebts {
   }
 
   public Set<EffectId> known() {
-    return Set.copyOf(debts.keySet());
+    return LargeSets.copyOf(debts.keySet());
   }
 
   public int owed() {

@@ -5,6 +5,7 @@ import baton.controller.conf.NameServiceFailure;
 import baton.controller.conf.UserLookup;
 import baton.controller.lifecycle.accounting.AccountingRecords;
 import baton.controller.model.Accounting;
+import baton.controller.model.collection.LargeSets;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.HashMap;
@@ -85,7 +86,7 @@ final class UserIds {
       LOG.debug("each is looked up alone", one);
       return;
     }
-    if (!Collections.disjoint(Set.copyOf(told.values()), ids.values())) {
+    if (!Collections.disjoint(LargeSets.copyOf(told.values()), ids.values())) {
       audit.request(); // two names have one id, and one of them may be gone
     }
     if (told.size() < asked.size()) {

@@ -5,6 +5,7 @@ import baton.controller.model.ClusterState;
 import baton.controller.model.Effect;
 import baton.controller.model.EffectId;
 import baton.controller.model.EffectKind;
+import baton.controller.model.collection.LargeSets;
 import baton.protocol.type.JobId;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -109,6 +110,6 @@ public final class DebtGuard {
 
   /** Another leads, or did. */
   public void clear() {
-    Set.copyOf(known.keySet()).forEach(this::settled);
+    LargeSets.copyOf(known.keySet()).forEach(this::settled);
   }
 }

@@ -13,6 +13,7 @@ import baton.controller.model.EffectId;
 import baton.controller.model.Job;
 import baton.controller.model.LaunchState;
 import baton.controller.model.NodeName;
+import baton.controller.model.collection.LargeSets;
 import baton.protocol.error.SlurmError;
 import baton.protocol.net.client.NodeTarget;
 import baton.protocol.net.client.Replied;
@@ -144,7 +145,7 @@ public final class Launches {
   }
 
   public Set<EffectId> known() {
-    return Set.copyOf(launches.keySet());
+    return LargeSets.copyOf(launches.keySet());
   }
 
   public int owed() {

@@ -5,6 +5,7 @@ import baton.controller.model.NodeName;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Set;
 
 /** One debt to nodes, as {@link NodeDebts} knows it. For the dispatcher's thread alone. */
 final class NodeDebt {
@@ -54,6 +55,19 @@ final class NodeDebt {
       if (!share.underWay && (!any || share.dueNanos - dueNanos < 0)) {
         any = true;
         dueNanos = share.dueNanos;
+      }
+    }
+    return any;
+  }
+
+  /** Makes those of these nodes due that could not be reached; false if there is none. */
+  boolean retry(Set<NodeName> nodes, long now) {
+    boolean any = false;
+    for (NodeName node : nodes.size() < shares.size() ? nodes : shares.keySet()) {
+      Share share = shares.get(node);
+      if (share != null && !share.underWay && share.failures > 0 && nodes.contains(node)) {
+        share.dueNanos = now;
+        any = true;
       }
     }
     return any;

@@ -15,6 +15,7 @@ import baton.controller.model.EffectId;
 import baton.controller.model.EffectKind;
 import baton.controller.model.Job;
 import baton.controller.model.NodeName;
+import baton.controller.model.collection.LargeSets;
 import baton.protocol.error.SlurmError;
 import baton.protocol.message.MessageType;
 import baton.protocol.net.client.Delivered;
@@ -128,12 +129,13 @@ public final class NodeDebts {
     schedule(debt);
   }
 
-  /** A node was heard: what it could not be told before, it is told now. */
-  public void heard(NodeName node, long now) {
+  /** Nodes were heard: what they could not be told before, they are told now. */
+  public void heard(Set<NodeName> nodes, long now) {
+    if (nodes.isEmpty()) {
+      return;
+    }
     for (NodeDebt debt : debts.values()) {
-      NodeDebt.Share share = debt.shares.get(node);
-      if (share != null && !share.underWay && share.failures > 0) {
-        share.dueNanos = now;
+      if (debt.retry(nodes, now)) {
         schedule(debt);
       }
     }
@@ -148,7 +150,7 @@ public final class NodeDebts {
   }
 
   public Set<EffectId> known() {
-    return Set.copyOf(debts.keySet());
+    return LargeSets.copyOf(debts.keySet());
   }
 
   public int owed() {

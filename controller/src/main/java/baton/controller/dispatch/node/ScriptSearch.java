@@ -64,6 +64,7 @@ final class ScriptSearch {
   private boolean underWay;
   private boolean heard;
   private int missed;
+  private int failures;
   private long askedNanos;
   private long dueNanos;
 
@@ -115,7 +116,8 @@ final class ScriptSearch {
       // it may be stopped now, with the launch in its hands
       heard = false;
       missed = 0;
-      dueNanos = now + AGAIN_NANOS;
+      failures++;
+      dueNanos = now + BackOff.nanos(failures);
     } else if (!heard) {
       heard = true;
       dueNanos = now + Math.max(startsNanos, ANSWERS * took);

@@ -14,6 +14,7 @@ import baton.controller.model.EffectId;
 import baton.controller.model.EffectKind;
 import baton.controller.model.Ownership;
 import baton.controller.model.Parameter;
+import baton.controller.model.collection.LargeSets;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -118,7 +119,7 @@ public final class ScriptDebts {
     all.addAll(running.keySet());
     all.addAll(power.known());
     all.addAll(ended.keySet());
-    return Set.copyOf(all);
+    return LargeSets.copyOf(all);
   }
 
   public int owed() {

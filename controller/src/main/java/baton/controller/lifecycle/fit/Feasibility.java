@@ -16,6 +16,7 @@ import baton.controller.model.NodeName;
 import baton.controller.model.NodeResources;
 import baton.controller.model.Partition;
 import baton.controller.model.PartitionName;
+import baton.controller.model.collection.LargeSets;
 import baton.protocol.error.SlurmError;
 import baton.protocol.type.Behaviour;
 import baton.protocol.type.HostList;
@@ -109,7 +110,10 @@ public record Feasibility(ClusterState state) {
     String text = null;
     FeatureFit fit =
         new FeatureFit(
-            wanted, Set.copyOf(required.hosts()), NodeCounts.of(request).orElse(null), counted);
+            wanted,
+            LargeSets.copyOf(required.hosts()),
+            NodeCounts.of(request).orElse(null),
+            counted);
     for (NodeName name : among) {
       Node node = state.nodes().get(name).orElse(null);
       if (!named.allows(name.value())) {

@@ -4,6 +4,7 @@ import baton.controller.model.ClusterConfig;
 import baton.controller.model.NodeDefinition;
 import baton.controller.model.NodeName;
 import baton.controller.model.NodeSet;
+import baton.controller.model.collection.LargeSets;
 import baton.protocol.type.HostList;
 import baton.protocol.type.HostListException;
 import java.util.Arrays;
@@ -40,7 +41,7 @@ public final class NodeSets {
 
   private static Set<String> hosts(String names) {
     try {
-      return names == null ? Set.of() : Set.copyOf(HostList.parse(names).hosts());
+      return names == null ? Set.of() : LargeSets.copyOf(HostList.parse(names).hosts());
     } catch (HostListException notHosts) {
       return Set.of();
     }

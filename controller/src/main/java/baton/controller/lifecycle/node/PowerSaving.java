@@ -42,20 +42,12 @@ public final class PowerSaving {
   private final ClusterConfig config;
   private final Collection<Partition> partitions;
 
-  /** The partitions with times of their own, by node. */
-  private final Map<NodeName, List<Partition>> special = new HashMap<>();
+  /** The partitions with times of their own, by node; null until a time is asked for. */
+  private Map<NodeName, List<Partition>> special;
 
   private PowerSaving(ClusterConfig config, Collection<Partition> partitions) {
     this.config = config;
     this.partitions = partitions;
-    for (Partition one : partitions) {
-      if (one.suspendTimeSeconds() != NoVal.NO_VAL
-          || one.suspendTimeoutSeconds() != NoVal.NO_VAL16
-          || one.resumeTimeoutSeconds() != NoVal.NO_VAL16) {
-        one.members()
-            .forEach(node -> special.computeIfAbsent(node, any -> new ArrayList<>()).add(one));
-      }
-    }
   }
 
   /** Empty where nodes are never powered down. */
@@ -155,7 +147,22 @@ public final class PowerSaving {
   }
 
   private List<Partition> partitionsOf(NodeName node) {
+    if (special == null) {
+      special = new HashMap<>();
+      for (Partition one : partitions) {
+        if (hasOwnTimes(one)) {
+          one.members()
+              .forEach(name -> special.computeIfAbsent(name, any -> new ArrayList<>()).add(one));
+        }
+      }
+    }
     return special.getOrDefault(node, List.of());
+  }
+
+  private static boolean hasOwnTimes(Partition one) {
+    return one.suspendTimeSeconds() != NoVal.NO_VAL
+        || one.suspendTimeoutSeconds() != NoVal.NO_VAL16
+        || one.resumeTimeoutSeconds() != NoVal.NO_VAL16;
   }
 
   /** SuspendRate or ResumeRate: nodes a minute; 0 for as many as there are. */

@@ -22,6 +22,7 @@ import java.time.Instant;
 import java.time.ZoneId;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
@@ -318,6 +319,6 @@ public final class Reservations {
 
   /** True if one of the nodes is among its own. */
   public static boolean hasAny(Reservation reservation, List<NodeName> nodes) {
-    return nodes.stream().anyMatch(reservation.nodes()::contains);
+    return !Collections.disjoint(new HashSet<>(nodes), reservation.nodes());
   }
 }

@@ -14,7 +14,11 @@ import baton.controller.model.Reservation;
 import baton.controller.model.flag.ReservationFlag;
 import baton.protocol.error.SlurmError;
 import baton.protocol.type.Behaviour;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
 import java.util.HashSet;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
 
@@ -107,16 +111,19 @@ public final class ReplacedNodes {
   private static void replace(Change change, NodeReplacement replacement) {
     for (Reservation one : change.reservations().values()) {
       if (one.id() == replacement.reservationId()) {
-        Set<NodeName> nodes = new HashSet<>(one.nodes());
+        // under REPLACE this runs for each start, so the nodes stay in their sorted list
+        List<NodeName> nodes = new ArrayList<>(one.nodes());
+        Set<NodeName> leaving = new HashSet<>(replacement.leaving());
+        Set<NodeName> coming = new LinkedHashSet<>(replacement.coming());
+        nodes.removeAll(leaving);
         boolean current =
-            nodes.containsAll(replacement.leaving())
-                && replacement.coming().stream()
-                    .allMatch(name -> !nodes.contains(name) && isFree(change, one, name));
+            nodes.size() + leaving.size() == one.nodes().size()
+                && Collections.disjoint(coming, one.nodes())
+                && coming.stream().allMatch(name -> isFree(change, one, name));
         if (current) {
-          replacement.leaving().forEach(nodes::remove);
-          nodes.addAll(replacement.coming());
-          StoredReservations.put(
-              change, one.toBuilder().nodes(ReservationNodes.ordered(change, nodes)).build());
+          nodes.addAll(coming);
+          nodes.sort(Comparator.comparingInt(change.order()::indexOf));
+          StoredReservations.put(change, one.toBuilder().nodes(nodes).build());
         }
         return;
       }

@@ -22,8 +22,10 @@ import baton.protocol.type.HostList;
 import baton.protocol.type.NoVal;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -98,13 +100,12 @@ public final class ReservationNodes {
     if (nodes.size() > count) {
       List<NodeName> idle =
           nodes.stream().filter(name -> change.holdingsOn(name).isEmpty()).toList();
-      for (int i = 0; i < idle.size() && nodes.size() > count; i++) {
-        nodes.remove(idle.get(i));
-      }
+      nodes.removeAll(
+          new HashSet<>(idle.subList(0, (int) Math.min(idle.size(), nodes.size() - count))));
       return nodes.size() > count ? List.copyOf(nodes.subList(0, (int) count)) : nodes;
     }
     List<NodeName> free = candidates(change, reservation);
-    free.removeAll(nodes);
+    free.removeAll(new HashSet<>(nodes));
     if (nodes.size() + free.size() < count) {
       return null;
     }
@@ -125,18 +126,21 @@ public final class ReservationNodes {
     OUT_OF_ORDER
   }
 
-  private static Tier tier(Change change, Reservation wanted, Node node) {
-    List<NodeName> alone = List.of(node.name());
-    if (!NodeLifecycle.isAvailable(node)) {
-      return Tier.OUT_OF_ORDER;
+  /** The tier of each node that another reservation has at that time. */
+  private static Map<NodeName, Tier> reservedTiers(Change change, Reservation wanted) {
+    boolean areShared = ReservedNodes.areShared(change.config());
+    Map<NodeName, Tier> tiers = new HashMap<>();
+    for (Reservation other : change.reservations().values()) {
+      if (counts(change, wanted, other, true)
+          && Meetings.meet(change.state(), wanted, other, change.now())) {
+        if (areShared && !counts(change, wanted, other, false)) {
+          other.nodes().forEach(name -> tiers.putIfAbsent(name, Tier.SHARED));
+        } else {
+          other.nodes().forEach(name -> tiers.put(name, Tier.RESERVED));
+        }
+      }
     }
-    if (overlapping(change, wanted, alone, true) == null) {
-      return Tier.FREE;
-    }
-    boolean isShared =
-        ReservedNodes.areShared(change.config())
-            && overlapping(change, wanted, alone, false) == null;
-    return isShared ? Tier.SHARED : Tier.RESERVED;
+    return tiers;
   }
 
   private static Tier lastTier(Change change, Reservation wanted) {
@@ -154,6 +158,7 @@ public final class ReservationNodes {
   /** Nodes of its partition that have its features and that it may have, the best first. */
   private static List<NodeName> candidates(Change change, Reservation wanted) {
     Constraints features = Constraints.of(wanted.features());
+    Map<NodeName, Tier> reserved = reservedTiers(change, wanted);
     List<Candidate> found = new ArrayList<>();
     Partition partition = change.partition(wanted.partition());
     List<NodeName> members = partition == null ? List.of() : partition.members();
@@ -161,8 +166,11 @@ public final class ReservationNodes {
       Node node = change.node(name);
       if (node != null
           && (features.isNone() || features.accepts(NodeLifecycle.activeFeatures(node)))) {
-        found.add(
-            new Candidate(name, tier(change, wanted, node), isUsed(change, wanted, List.of(name))));
+        Tier tier =
+            NodeLifecycle.isAvailable(node)
+                ? reserved.getOrDefault(name, Tier.FREE)
+                : Tier.OUT_OF_ORDER;
+        found.add(new Candidate(name, tier, isUsed(change, wanted, List.of(name))));
       }
     }
     Tier last = lastTier(change, wanted);
@@ -197,19 +205,23 @@ public final class ReservationNodes {
   private static Reservation overlapping(
       Change change, Reservation wanted, List<NodeName> nodes, boolean all) {
     for (Reservation other : change.reservations().values()) {
-      boolean counts =
-          other.id() != wanted.id()
-              && (Reservations.hasWholeNodes(other)
-                  || !change.follows(ReservationRule.PARTS_ARE_RESERVED))
-              && (all
-                  || !Reservations.has(
-                      other, ReservationFlag.MAINTENANCE | ReservationFlag.OVERLAP))
-              && Reservations.hasAny(other, nodes);
-      if (counts && Meetings.meet(change.state(), wanted, other, change.now())) {
+      if (counts(change, wanted, other, all)
+          && Reservations.hasAny(other, nodes)
+          && Meetings.meet(change.state(), wanted, other, change.now())) {
         return other;
       }
     }
     return null;
+  }
+
+  /**
+   * @param all whether those count too that allow an overlap
+   */
+  private static boolean counts(Change change, Reservation wanted, Reservation other, boolean all) {
+    return other.id() != wanted.id()
+        && (Reservations.hasWholeNodes(other)
+            || !change.follows(ReservationRule.PARTS_ARE_RESERVED))
+        && (all || !Reservations.has(other, ReservationFlag.MAINTENANCE | ReservationFlag.OVERLAP));
   }
 
   /** Whether a job, other than its own, runs on one of the nodes beyond its start. */

@@ -9,6 +9,7 @@ import baton.protocol.type.Release;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.EnumMap;
 import java.util.EnumSet;
 import java.util.HashMap;
@@ -78,7 +79,7 @@ public final class NodeTree {
       List<NodeTarget> nodes, Message message, TreeOptions options) {
     Map<String, SendOutcome> outcomes = new ConcurrentHashMap<>();
     return send(nodes, message, options, (node, outcome) -> outcomes.put(node.name(), outcome))
-        .thenApply(done -> Map.copyOf(outcomes));
+        .thenApply(done -> Collections.unmodifiableMap(new HashMap<>(outcomes)));
   }
 
   /** One message on its way. */
