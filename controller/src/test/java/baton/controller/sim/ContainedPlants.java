@@ -19,6 +19,7 @@ import baton.controller.journal.ReplicatedCluster;
 import baton.controller.leader.SchedulerAgent.Planner;
 import baton.controller.lifecycle.job.JobLifecycle;
 import baton.controller.model.ClusterState;
+import baton.controller.model.Effect;
 import baton.controller.model.EffectId;
 import baton.controller.model.Format;
 import baton.controller.model.Job;
@@ -218,6 +219,11 @@ enum ContainedPlants {
           : message.body() instanceof KillJob kill && kill.stepId().jobId().equals(POISONED);
     }
 
+    @Override
+    public boolean holdsUpEffect(Effect effect) {
+      return isThere() && effect.jobId().equals(POISONED);
+    }
+
     /** It may have the nodes that others wait for. */
     @Override
     public boolean holdsUp(Job job) {
@@ -392,6 +398,11 @@ enum ContainedPlants {
 
     private static boolean isAbout(ClusterState state, EffectId id) {
       return state.effects().get(id).filter(one -> one.jobId().equals(POISONED)).isPresent();
+    }
+
+    @Override
+    public boolean holdsUpEffect(Effect effect) {
+      return isThere() && effect.jobId().equals(POISONED);
     }
 
     /** It may have the nodes that others wait for. */

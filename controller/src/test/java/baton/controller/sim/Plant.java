@@ -11,6 +11,7 @@ import baton.controller.journal.ClusterLog;
 import baton.controller.leader.SchedulerAgent.Planner;
 import baton.controller.model.ClusterConfig;
 import baton.controller.model.ClusterState;
+import baton.controller.model.Effect;
 import baton.controller.model.Job;
 import baton.controller.replication.proposal.CommitOutcome;
 import baton.controller.replication.state.ReplicatedState;
@@ -100,5 +101,10 @@ interface Plant {
   /** A controller has survived a fault: nothing throws but what was planted. */
   default void reported(String what, Throwable cause) {
     throw new IllegalStateException(what, cause);
+  }
+
+  /** Whether the bug keeps an effect from completing. An abort can outlive its job's record. */
+  default boolean holdsUpEffect(Effect effect) {
+    return false;
   }
 }

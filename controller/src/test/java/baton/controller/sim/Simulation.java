@@ -149,7 +149,7 @@ final class Simulation {
     if (state == null) {
       return false;
     }
-    boolean isHeldUp = false;
+    boolean isHeldUp = state.effects().values().stream().anyMatch(cluster.plant()::holdsUpEffect);
     for (Job job : state.jobs().values()) {
       boolean held = cluster.plant().holdsUp(job);
       isHeldUp |= held;
