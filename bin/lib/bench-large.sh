@@ -18,8 +18,9 @@ measure_large_side() {
   dir=$(cluster dir "$name")
   progress "large: $nodes nodes for $side"
   describe_nodes "$nodes" 4 4000 Gres=gpu:2
+  # Without defer, slurmctld looks through its whole queue for each submission.
   cluster create "$name" "${node_options[@]}" --owner $$ --set GresTypes=gpu --set DefMemPerCPU=100 --set MaxJobCount=500000 \
-    --set SlurmctldDebug=info --set MessageTimeout=60
+    --set SlurmctldDebug=info --set MessageTimeout=60 --set SchedulerParameters=defer
   start_side "$side"
   start_nodes "$name" ctl:6817 "$nodes" 4 4000 --gpus 2 --runs "$dir/log/runs"
   cluster client "$name" 22.05 root scontrol update PartitionName=main State=DOWN
@@ -29,8 +30,8 @@ measure_large_side() {
   at_rest "$side"
   figure "KiB of memory for a waiting job" "$(jq -n "($(memory_kib "$side") - $empty) / $jobs")"
   progress "large: questions to $side"
-  ask_large squeue
-  ask_large sinfo
+  ask_large squeue 5
+  ask_large sinfo 50
   progress "large: $side after a maintenance"
   open_partition
   progress "large: $side cancels the queue"
@@ -56,11 +57,11 @@ memory_kib() {
   fi
 }
 
-# ask_large PROGRAM
+# ask_large PROGRAM TIMES: as often to warm up, too. CPU time is counted in steps of 10 ms.
 ask_large() {
   local result
-  run_client "$side" "$1" 2 >/dev/null
-  result=$(with_cpu "$side" run_client "$side" "$1" 5)
+  run_client "$side" "$1" "$2" >/dev/null
+  result=$(with_cpu "$side" run_client "$side" "$1" "$2")
   figure "$1, ms" "$(jq .p50Ms <<<"$result")"
   figure "$1, CPU ms of the controller" "$(jq '1000 * .controllerCpuSeconds / .answered' <<<"$result")"
 }

@@ -4,7 +4,7 @@
 # shellcheck disable=SC2154,SC2016  # the caller's; jq's variables
 
 measure_throughput() {
-  local side name round jobs=$((quick ? 2500 : 10000))
+  local side name round jobs=$((quick ? 2000 : 6000))
   describe_nodes 64 16 16000
   for side in slurmctld baton; do
     progress "throughput: warming $side up"
