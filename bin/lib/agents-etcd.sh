@@ -42,6 +42,9 @@ embedded_etcd() {
   check "two servers" warns
   agent roles n5 node,k3s-server >/dev/null
   check "three servers" until_true 120 members 'n1 n2 n5'
+  has_new_token() { for host in n1 n2 n5; do on "$host" grep -q changed /etc/rancher/k3s/config.yaml || return; done; members 'n1 n2 n5'; }
+  until_true 30 agent rotate k3s
+  check "  another agent token" until_true 120 has_new_token
   agent set --k3s-version "$next" >/dev/null
   upgraded() { status | jq -e --arg v "$next" '[.machines[].checks[] | select(.name == "k3s") | .detail | endswith($v)] | length == 4 and all'; }
   check "  upgraded in turn" until_true 120 upgraded
@@ -50,6 +53,11 @@ embedded_etcd() {
   server=n2
   agent roles n1 controller,node,k3s-agent >/dev/null 2>&1
   check "  the first one leaves" until_true 120 members 'n2 n5'
+  stop_agent n5
   agent roles n5 node >/dev/null
-  check "  and the second" until_true 120 members n2
+  reboot n5
+  check "  and the second, rebooting" until_true 120 members n2
+  check "  its containers have ended" until_true 30 on n5 sh -c '! pgrep -f ^container'
+  check "  those of the others run" on n1 pgrep -f ^container
+  agent set --k3s-exclusive '' >/dev/null
 }

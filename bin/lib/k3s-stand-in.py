@@ -18,6 +18,7 @@ import json
 import os
 import secrets
 import signal
+import socket
 import subprocess
 import sys
 import threading
@@ -29,6 +30,8 @@ CONFIG = "/etc/rancher/k3s/config.yaml"
 KUBECONFIG = "/etc/rancher/k3s/k3s.yaml"
 DATA = "/var/lib/rancher/k3s/server/db"
 PASSWORD = "/etc/rancher/node/password"
+CREDENTIALS = "/var/lib/rancher/k3s/server/cred/passwd"
+SHIM = "/var/lib/rancher/k3s/data/0/bin/containerd-shim-runc-v2"
 OWN_PODS = ["coredns", "traefik", "metrics-server", "local-path-provisioner"]
 NOT_READY_AFTER = 15  # seconds; Kubernetes takes 40
 COMMON = {"node-name", "node-ip", "flannel-iface", "token-file", "server", "node-label", "node-taint", "data-dir"}
@@ -329,6 +332,32 @@ def serve(store, tokens, address):
     threading.Thread(target=listening.serve_forever, daemon=True).start()
 
 
+def notify_ready() -> None:
+    """As K3s, only once a server has answered: until then a unit of Type=notify keeps systemctl waiting."""
+    path = os.environ.get("NOTIFY_SOCKET")
+    if path:
+        with socket.socket(socket.AF_UNIX, socket.SOCK_DGRAM) as systemd:
+            systemd.sendto(b"READY=1", "\0" + path[1:] if path.startswith("@") else path)
+
+
+def start_container() -> None:
+    """One for each machine. It outlives K3s, as those of pods do."""
+    if subprocess.run(["pgrep", "-f", "^" + SHIM], stdout=subprocess.DEVNULL).returncode:
+        subprocess.Popen([SHIM, "-c", "(exec -a container sleep 1d); :"], executable="/bin/bash", start_new_session=True)
+
+
+def write_credentials(store: "FileStore | EtcdStore", agent_token: str) -> None:
+    """The datastore keeps the first agent token for good."""
+    state, revision = store.load()
+    if "agent-token" not in state:
+        store.save({**state, "agent-token": agent_token}, revision)
+    elif os.path.exists(CREDENTIALS) and open(CREDENTIALS).read() != state["agent-token"]:
+        fatal("%s is newer than the datastore" % CREDENTIALS)
+    os.makedirs(os.path.dirname(CREDENTIALS), 0o700, exist_ok=True)
+    with open(CREDENTIALS, "w") as out:
+        out.write(agent_token)
+
+
 def kubelet(options, url, token):
     """Registers once, so a node that is deleted stays away until K3s starts again."""
     if not os.path.exists(PASSWORD):
@@ -337,6 +366,8 @@ def kubelet(options, url, token):
             out.write(secrets.token_hex(16))
     own = {"name": options["node-name"], "token": token}
     insist("the server", lambda: post(url + "/join", dict(own, password=open(PASSWORD).read(), taint=options.get("node-taint"))))
+    notify_ready()
+    start_container()
     while True:
         time.sleep(3)
         insist("the server", lambda: post(url + "/join", own))
@@ -346,7 +377,9 @@ def server(options):
     token = token_of(options)
     store = open_store(options, token)
     address = options["node-ip"]
-    serve(store, [token, token_of(options, "agent-token-file") or token], address)
+    agent_token = token_of(options, "agent-token-file") or token
+    insist("the datastore", lambda: write_credentials(store, agent_token))
+    serve(store, [token, agent_token], address)
     mode = int(options.get("write-kubeconfig-mode", "600"), 8)
     with open(os.open(KUBECONFIG, os.O_WRONLY | os.O_CREAT | os.O_TRUNC, mode), "w") as out:
         json.dump({"apiVersion": "v1", "kind": "Config", "current-context": "default",

@@ -185,20 +185,25 @@ public final class K3sKeeper implements Keeper {
     boolean leavesEtcd =
         last.isServer() && service.hasEtcd() && !roster.with(MachineRole.K3S_SERVER).isEmpty();
     Kubectl kubectl = new Kubectl(last.program());
-    if (leavesEtcd && service.isRunning(last) && !service.isRemovedFromEtcd()) {
+    if (leavesEtcd && service.isEtcdMember()) {
+      service.resume(last);
       // K3s then removes the member, and says so on the disk
       kubectl.attempt("delete node " + roster.self() + " --ignore-not-found --wait=false");
-      for (int i = 0; i < REMOVAL_LOOKS && !service.isRemovedFromEtcd(); i++) {
+      for (int i = 0; i < REMOVAL_LOOKS && service.isEtcdMember(); i++) {
         Pause.ofMillis(LOOK_MILLIS);
       }
-      if (!service.isRemovedFromEtcd()) {
+      if (service.isEtcdMember()) {
         throw new IOException(
             MachineWire.K3S_SERVING
                 + last.version()
-                + " has not left etcd yet. If it has, or cannot: systemctl stop k3s");
+                + " has not left etcd yet. Only if the other servers are ready without it:"
+                + " move /var/lib/rancher/k3s/server away");
       }
     }
     service.stop(last);
+    if (!roster.has(MachineRole.K3S_AGENT)) {
+      Containers.stopAll();
+    }
     if (leavesEtcd) {
       service.setDataAside();
     }

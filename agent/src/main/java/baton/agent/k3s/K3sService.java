@@ -21,6 +21,12 @@ final class K3sService {
   private static final Path UNIT = Path.of("/etc/systemd/system/k3s.service");
   private static final Path DATA = Path.of("/var/lib/rancher/k3s/server");
 
+  /**
+   * K3s writes a changed agent token here, but not to its datastore, and refuses its next start
+   * because the file is newer. Without the file it restores it, and applies the token again.
+   */
+  static final Path PASSWORDS = DATA.resolve("cred/passwd");
+
   private final HostPaths paths;
   private final Path runningFile;
 
@@ -69,9 +75,9 @@ final class K3sService {
     }
   }
 
-  /** K3s leaves this file when its member of etcd has been removed. */
-  boolean isRemovedFromEtcd() {
-    return Files.exists(DATA.resolve("db/etcd/tombstone"));
+  /** K3s leaves a tombstone when its member of etcd has been removed. */
+  boolean isEtcdMember() {
+    return hasEtcd() && !Files.exists(DATA.resolve("db/etcd/tombstone"));
   }
 
   /** Its config.yaml; empty if there is none. */
@@ -88,6 +94,7 @@ final class K3sService {
   void start(Running wanted, String conf, String token, String agentToken) throws IOException {
     HostFile.directory(CONFIG.getParent(), "rwxr-xr-x", null);
     if (wanted.isServer()) {
+      Files.deleteIfExists(PASSWORDS);
       HostFile.write(Path.of(K3sConf.AGENT_TOKEN_FILE), agentToken + "\n", HostFile.SECRET);
     }
     HostFile.write(Path.of(K3sConf.TOKEN_FILE), token + "\n", HostFile.SECRET);
@@ -101,6 +108,14 @@ final class K3sService {
       }
     }
     daemon(wanted).start();
+  }
+
+  /** Starts it as it was configured, unless it runs. */
+  void resume(Running last) throws IOException {
+    if (!isRunning(last)) {
+      Files.deleteIfExists(PASSWORDS);
+      daemon(last).start();
+    }
   }
 
   void stop(Running running) throws IOException {

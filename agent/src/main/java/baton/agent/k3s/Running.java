@@ -56,6 +56,7 @@ record Running(String program, String version, String mode, String conf) {
         "[Service]",
         // K3s says READY only once a server has answered, and systemctl would wait for that
         "Type=exec",
+        "ExecStartPre=/bin/rm -f " + K3sService.PASSWORDS,
         "ExecStart=" + program + " " + mode,
         "KillMode=process",
         "Delegate=yes",

@@ -81,6 +81,45 @@ final class K3sServers {
         : Optional.empty();
   }
 
+  /** Why a machine must not come back with an empty disk; empty if it may. */
+  Optional<String> refusalToReplace(MachineName name) {
+    long others = servers().stream().filter(one -> !one.equals(name) && isReady(one)).count();
+    return holdsData(name) && others > 0 && !isQuorum(others)
+        ? Optional.of(
+            "etcd has no quorum without "
+                + name
+                + ". Take its role k3s-server away first (baton agent roles),"
+                + " and wait until its server has stopped. To give up the quorum: --force")
+        : refusalToLose(name);
+  }
+
+  /** Why a change that restarts every server cannot complete now; empty if it can. */
+  Optional<String> refusalToRestart() {
+    List<String> down =
+        servers().stream().filter(one -> !isReady(one)).map(MachineName::value).toList();
+    return down.size() < servers().size() && restartCostsQuorum()
+        ? Optional.of(
+            "the K3s servers must restart for this, and etcd would lose its quorum. Bring these"
+                + " back first, or take their role k3s-server away: "
+                + String.join(" ", down))
+        : Optional.empty();
+  }
+
+  /** One or two servers that are all ready have no better moment. */
+  private boolean restartCostsQuorum() {
+    long ready = servers().stream().filter(this::isReady).count();
+    return k3s.datastore() == 0 && ready < servers().size() && !isQuorum(ready - 1);
+  }
+
+  private boolean isQuorum(long count) {
+    return 2 * count > servers().size();
+  }
+
+  /** The server that takes over from a first one without data. Without a quorum none is ready. */
+  Optional<MachineName> successorOf(MachineName first) {
+    return other(first).or(() -> servers().stream().filter(one -> !one.equals(first)).findFirst());
+  }
+
   /** What an administrator should know about the number of servers. */
   Optional<String> warning() {
     int count = servers().size();
@@ -125,7 +164,6 @@ final class K3sServers {
       return servers.stream().allMatch(one -> one.equals(machine.name()) || isReady(one));
     }
     List<Machine> members = machines.members();
-    long ready = servers.stream().filter(this::isReady).count();
     boolean isOneStarting =
         servers.stream()
             .anyMatch(
@@ -134,11 +172,7 @@ final class K3sServers {
     boolean isOneLeaving =
         members.stream()
             .anyMatch(one -> !servers.contains(one.name()) && isNeededByEtcd(one.name()));
-    boolean costsQuorum =
-        isServer
-            && k3s.datastore() == 0
-            && ready < servers.size()
-            && 2 * (ready - 1) <= servers.size();
+    boolean costsQuorum = isServer && restartCostsQuorum();
     return !isOneStarting
         && !isOneLeaving
         && !costsQuorum

@@ -164,6 +164,10 @@ public final class MachineDesk implements MachineHost {
   /** Who is silent would come back with old keys: an administrator must have seen that. */
   private Map<String, String> rotate(Map<String, String> request) throws IOException {
     String which = request.getOrDefault(MachineWire.KEYS, "");
+    Optional<String> noQuorum = servers().refusalToRestart();
+    if (noQuorum.isPresent() && (which.equals(K3S) || which.equals(MESH))) {
+      return Answers.refused(noQuorum.get());
+    }
     if (which.equals(K3S)) {
       return rotateAgentToken();
     }
@@ -262,9 +266,12 @@ public final class MachineDesk implements MachineHost {
     if (!joining.equals(k3s.server()) || !servers().holdsData(joining)) {
       return true;
     }
-    Optional<MachineName> next = servers().other(joining);
+    if (servers().other(joining).isEmpty() && !reports.hasHeardAll(time.monotonicNanos())) {
+      return false;
+    }
+    Optional<MachineName> next = servers().successorOf(joining);
     if (next.isEmpty()) {
-      return reports.hasHeardAll(time.monotonicNanos());
+      return true;
     }
     K3sSettings moved = k3s.toBuilder().server(next.get()).build();
     return commits

@@ -10,6 +10,7 @@ import baton.controller.command.SetMachines;
 import baton.controller.command.UpdateNodes;
 import baton.controller.fault.Quarantine;
 import baton.controller.journal.ClusterLog;
+import baton.controller.lifecycle.node.NodeLifecycle;
 import baton.controller.model.ClusterState;
 import baton.controller.model.Node;
 import baton.controller.model.NodeName;
@@ -45,6 +46,7 @@ import java.util.regex.Pattern;
 public final class MachineKeeper implements Agent {
   private static final String TASK = "looking after";
   private static final String POD_REASON = "runs pods of Kubernetes";
+  private static final String GPU_REASON = "lacks GPUs: see baton agent status";
   private static final Pattern HARDWARE_REASON =
       Pattern.compile("gres/gpu count |Low (RealMemory|CPUs|socket)");
   private static final Duration RESUME_EVERY = Duration.ofSeconds(2);
@@ -58,6 +60,7 @@ public final class MachineKeeper implements Agent {
   private final Quarantine quarantine;
   private final BooleanSupplier leads;
   private long resumedAtNanos;
+  private long countedGpusAtNanos;
 
   MachineKeeper(
       ClusterLog log,
@@ -73,6 +76,7 @@ public final class MachineKeeper implements Agent {
     this.time = time;
     this.quarantine = quarantine;
     this.resumedAtNanos = time.monotonicNanos();
+    this.countedGpusAtNanos = resumedAtNanos;
   }
 
   @Override
@@ -92,6 +96,7 @@ public final class MachineKeeper implements Agent {
         + attempt("the mesh's keys", () -> moveOn(machines, machines.settings().meshKeys(), true))
         + attempt("the place of K3s", () -> placeK3s(machines))
         + attempt("nodes with pods", () -> drainForPods(k3s))
+        + attempt("nodes that lack GPUs", () -> drainForGpus(machines))
         + attempt("nodes to resume", () -> resume(machines.settings()));
   }
 
@@ -199,7 +204,7 @@ public final class MachineKeeper implements Agent {
         continue;
       }
       boolean isDrained = (node.get().flags() & NodeFlag.DRAIN) != 0;
-      if (withPods.contains(name) && !isDrained) {
+      if (withPods.contains(name) && mayDrain(node.get())) {
         toDrain.add(node.get().name());
       } else if (!withPods.contains(name) && isDrained && POD_REASON.equals(node.get().reason())) {
         toResume.add(node.get().name());
@@ -208,6 +213,40 @@ public final class MachineKeeper implements Agent {
     return toDrain.isEmpty()
         ? update(toResume, NodeFlag.UNDRAIN, null)
         : update(toDrain, NodeFlag.DRAIN, POD_REASON);
+  }
+
+  /** slurmd counts its GPUs only when it starts. */
+  private Optional<Command> drainForGpus(Machines machines) {
+    if (!log.isLeader() || time.monotonicNanos() - countedGpusAtNanos < RESUME_EVERY.toNanos()) {
+      return Optional.empty();
+    }
+    countedGpusAtNanos = time.monotonicNanos();
+    List<NodeName> toDrain = new ArrayList<>();
+    List<NodeName> toResume = new ArrayList<>();
+    for (Machine machine : machines.members()) {
+      Optional<MachineReports.Heard> heard = reports.of(machine.name());
+      Node node = log.state().nodes().get(NodeName.of(machine.name().value())).orElse(null);
+      if (heard.isEmpty() || node == null) {
+        continue;
+      }
+      boolean lacks =
+          machines.settings().source() == ConfSource.GROUP
+              && HardwareFacts.lacksGpus(machine, heard.get().report().facts().gres());
+      boolean isDrained = (node.flags() & NodeFlag.DRAIN) != 0;
+      if (lacks && mayDrain(node) && node.reason() == null) {
+        toDrain.add(node.name());
+      } else if (!lacks && isDrained && GPU_REASON.equals(node.reason())) {
+        toResume.add(node.name());
+      }
+    }
+    return toDrain.isEmpty()
+        ? update(toResume, NodeFlag.UNDRAIN, null)
+        : update(toDrain, NodeFlag.DRAIN, GPU_REASON);
+  }
+
+  /** A drain of a node that is powering up ends the job that waits for it. */
+  static boolean mayDrain(Node node) {
+    return (node.flags() & NodeFlag.DRAIN) == 0 && !NodeLifecycle.isOff(node);
   }
 
   /** An agent that has just started reports no pods, because it has not looked. */

@@ -68,7 +68,13 @@ final class MemberChanges {
                 + " --replace");
       }
       // roles count at once, and the machine that joins may have an empty disk
-      Optional<String> loss = refusalOf(name, roles).or(() -> dataLoss(machine, request));
+      Optional<String> loss =
+          refusalOf(name, roles)
+              .or(
+                  () ->
+                      servers()
+                          .refusalToReplace(machine)
+                          .filter(any -> !request.containsKey(MachineWire.FORCE)));
       if (loss.isPresent()) {
         return Answers.refused(loss.get());
       }

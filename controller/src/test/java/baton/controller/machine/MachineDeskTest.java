@@ -11,6 +11,9 @@ import baton.controller.command.ChangeKeys;
 import baton.controller.dispatch.LocalLog;
 import baton.controller.fault.Quarantine;
 import baton.controller.fault.RecordingFaultHandler;
+import baton.controller.model.Node;
+import baton.controller.model.NodeName;
+import baton.controller.model.flag.NodeFlag;
 import baton.controller.model.machine.GroupSecret;
 import baton.controller.model.machine.KeyChange;
 import baton.controller.model.machine.KeyStep;
@@ -544,6 +547,11 @@ final class MachineDeskTest {
     clock.seconds += 61;
     serves("n3", "v1.30.4");
     assertFalse(serves("n2", "v1.30.4").changesK3s());
+    for (String which : List.of("mesh", "k3s")) {
+      assertRefused(
+          "k3s-server away: n4",
+          about(MachineWire.ROTATE, "", MachineWire.KEYS, which, MachineWire.WITHOUT_SILENT, "1"));
+    }
     serves("n4", "v1.30.4");
     assertTrue(serves("n2", "v1.30.4").changesK3s());
   }
@@ -554,9 +562,12 @@ final class MachineDeskTest {
     server("n2");
     server("n3");
     serves("n3", "v1.30.4");
-    String token =
-        assertDone(about(MachineWire.ADD, "n2", MachineWire.ROLES, "k3s-server"))
-            .get(MachineWire.TOKEN);
+    Map<String, String> add = about(MachineWire.ADD, "n2", MachineWire.ROLES, "k3s-server");
+    assertRefused("no quorum without n2", add);
+    server("n4");
+    serves("n4", "v1.30.4");
+    String token = assertDone(add).get(MachineWire.TOKEN);
+    clock.seconds += 61; // neither of the others is ready any more
     assertDone(joining("n2", MachineToken.parse(token).orElseThrow().secret()));
     assertEquals(MachineName.of("n3"), settings().k3s().server());
   }
@@ -568,5 +579,12 @@ final class MachineDeskTest {
     assertEquals("4", answer.get(MachineWire.FORMAT));
     assertEquals(
         1, MachineWire.list(answer.get(MachineWire.BODY), MachineWire.FIRST).machines().size());
+  }
+
+  @Test
+  void aNodeThatPowersUpIsNotDrained() {
+    Node.Builder node = Node.builder().name(NodeName.of("n2"));
+    assertTrue(MachineKeeper.mayDrain(node.build()));
+    assertFalse(MachineKeeper.mayDrain(node.flags(NodeFlag.POWERING_UP).build()));
   }
 }
