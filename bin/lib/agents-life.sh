@@ -82,6 +82,11 @@ load_driver() { on n5 sh -c 'mknod /dev/nvidia0 c 1 3 && mknod /dev/nvidia1 c 1 
 gpus_appear() { load_driver && until_true 90 on n4 timeout 20 srun --gres=gpu:2 true; }
 misses_gpus() { status | grep 'has 0 of 2 GPUs'; }
 
+gpu_drops_out() {
+  is_drained() { on n4 sinfo -h -n n5 -o %E | grep 'lacks GPUs'; }
+  on n5 rm /dev/nvidia0 /dev/nvidia1 && until_true 30 is_drained && gpus_appear
+}
+
 late_driver() {
   local id
   reboot n5
@@ -165,10 +170,12 @@ agent_starts_during_rotation() {
   until_true 90 is_over
 }
 
-# The job on n5 has an id from after the first restore, and the backup does not know it.
+# The job on n5 has an id from after the first restore, and the backup does not know it. The site's lines are unusable by then.
 restored_again() {
   local host
   on n4 sbatch -w n5 -o /dev/null --wrap 'exec sleep 777' && until_true 60 on n5 pgrep -fx 'sleep 777' || return 1
+  echo 'PartitionName=gone Nodes=n9' | cat "$work/lines" - >"$work/unusable"
+  on n4 "$baton" agent set --conf-lines "$work/unusable" && until_true 30 on n5 grep 'would not do' /run/baton-agent/checks || return 1
   for host in n1 n2 n3 n4; do hosts cut "$name" "$host"; done
   on n5 "$baton" restore "$work/backup" --data /var/lib/baton || return 1
   is_spared() { on n5 sinfo -h -n n5 -o %T | grep ^drain; }
@@ -182,6 +189,7 @@ life() {
   check "a token that is not used" across "$all" '' unused_token
   check "a new bridge" across "$all" '' new_bridge
   check "a GPU driver is installed" across "$all" '' gpus_appear
+  check "  and a GPU drops out" across "$all" '' gpu_drops_out
   check "  and is late after a reboot" across "$all" n5 late_driver
   check "  and the GPUs are removed" across "$others" '' gpus_removed
   check "a node is renamed" across "$others" '' renamed
@@ -191,6 +199,52 @@ life() {
   in_turn() { for host in n2 n3 n4; do reboot_and_come_back "$host" || return 1; done; }
   check "the others reboot in turn" across "$all" 'n2 n3 n4' in_turn
   check "all reboot at once" across "$all" "$all" reboot_and_come_back n1 n2 n3 n4 n5
+}
+
+runs_jobs() { until_true 90 on n4 timeout 20 srun -w "$1" true; }
+# shellcheck disable=SC2016  # expanded on the host
+kill_slurmd() { on "$1" sh -c 'kill -9 "$(cat /run/slurmd.pid)"'; }
+# shellcheck disable=SC2016
+link_goes_down() { on n5 sh -c 'ip link set "$(wg show interfaces)" down' && runs_jobs n5; }
+conf_is_truncated() { on n5 truncate -s 0 /etc/slurm/slurm.conf && kill_slurmd n5 && runs_jobs n5; }
+
+hardware_probe_hangs() {
+  # shellcheck disable=SC2016
+  printf '#!/bin/sh\n[ "$1" != -C ] || exec sleep 100\nexec /usr/sbin/slurmd "$@"\n' >"$work/slurmd"
+  on n5 install "$work/slurmd" /usr/local/bin && stop_agent n5 && kill_slurmd n5 && run_agent n5 && runs_jobs n5 &&
+    on n5 grep -q 'cannot read CPUs' /var/log/baton/agent.log && on n5 rm /usr/local/bin/slurmd
+}
+
+# Its baton.yaml still lists it alone.
+founder_rejoins() {
+  is_retired() { status | grep 'was removed from the group'; }
+  until_true 30 on n4 "$baton" cluster remove n1 && until_true 90 is_retired && stop_agent n1 || return 1
+  on n1 find /var/lib/baton -mindepth 1 -delete
+  on n1 env BATON_CONF=/etc/baton/baton.yaml timeout 30 "$baton" controller >"$work/refusal" 2>&1
+  grep 'would kill' "$work/refusal" && run_agent n1 && come_back n1
+}
+
+# n6 plays a site whose controller keeps its data elsewhere.
+another_cluster() {
+  hosts boot "$name" n6
+  printf '%s\n' ClusterName=site SlurmctldHost=n6 SlurmUser=slurm NodeName=n7 'PartitionName=main Nodes=ALL' >"$work/site.conf"
+  on n6 sh -ec "install -D -m 644 '$work/site.conf' /etc/slurm/slurm.conf; install -d -o munge /run/munge; mkdir -p /etc/baton
+    runuser -u munge -- mungekey -f; runuser -u munge -- munged; echo 'data: /var/lib/slurm/site' >/etc/baton/baton.yaml
+    BATON_CONF=/etc/baton/baton.yaml setsid '$baton' controller --id n6 --peers n6=127.0.0.1:6900 >/var/log/site.log 2>&1 &"
+  until_true 60 on n6 sinfo || return 1
+  on n6 "$baton" agent join --token-file "$work/token-n5" >"$work/refusal" 2>&1
+  grep 'controller of another cluster' "$work/refusal" && on n6 "$baton" agent found --cluster site --roles controller &&
+    on n6 cmp "$work/site.conf" /etc/slurm/slurm.conf && hosts cut "$name" n6 && hosts wipe "$name" n6
+}
+
+repairs() {
+  local all='n1 n2 n3 n4 n5'
+  write_witness
+  check "the mesh's link goes down" across "$all" '' link_goes_down
+  check "slurm.conf is truncated" across "$all" '' conf_is_truncated
+  check "slurmd -C hangs" across "$all" '' hardware_probe_hangs
+  check "the founder leaves and rejoins" across "$all" '' founder_rejoins
+  check "a host with another cluster" another_cluster
 }
 
 restore() {

@@ -23,13 +23,18 @@ import baton.controller.replication.door.DoorField;
 import baton.controller.replication.door.GroupClient;
 import baton.protocol.type.Release;
 import java.io.IOException;
+import java.net.BindException;
+import java.net.ServerSocket;
 import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.Consumer;
 
 /** Makes the first machine of a new cluster: munge, slurm.conf with itself alone, a controller. */
 public final class Founding {
+  private static final int SLURMCTLD_PORT = 6817;
   private static final int TRIES = 120;
   private static final long PAUSE_MILLIS = 500;
 
@@ -48,11 +53,11 @@ public final class Founding {
    * Whether a controller of the site is here already, or its data. One that was begun here and came
    * to no end is none: it is gone on with.
    */
-  public static boolean hasController() throws IOException {
+  public static boolean hasController(Path data) throws IOException {
     boolean isOurs =
         Files.exists(HostPaths.SLURM_CONF)
             && Files.readString(HostPaths.SLURM_CONF).startsWith(SlurmFiles.HEAD);
-    return Files.exists(HostPaths.BATON_DATA.resolve("member")) && !isOurs;
+    return Files.exists(data.resolve("member")) && !isOurs;
   }
 
   /**
@@ -97,6 +102,14 @@ public final class Founding {
               + " a new one: systemctl disable --now slurmctld");
     }
     String conf = Files.exists(HostPaths.SLURM_CONF) ? Files.readString(HostPaths.SLURM_CONF) : "";
+    if (!conf.startsWith(SlurmFiles.HEAD)
+        && (isInUse(SLURMCTLD_PORT) || isInUse(ControllerKeeper.PORT))) {
+      throw new AgentRefused(
+          "a controller listens here, and a new cluster would end its jobs. To keep its cluster,"
+              + " name its data directory in "
+              + HostPaths.BATON_CONF
+              + ". To start a new one, stop it");
+    }
     boolean hasOthers =
         conf.startsWith(SlurmFiles.HEAD)
             && conf.lines()
@@ -112,11 +125,20 @@ public final class Founding {
     }
   }
 
-  private static java.util.Optional<String> ownAddress() {
+  private static boolean isInUse(int port) throws IOException {
+    try {
+      new ServerSocket(port).close();
+      return false;
+    } catch (BindException taken) {
+      return true;
+    }
+  }
+
+  private static Optional<String> ownAddress() {
     try {
       return HostFacts.address();
     } catch (IOException e) {
-      return java.util.Optional.empty();
+      return Optional.empty();
     }
   }
 

@@ -14,8 +14,10 @@ import baton.controller.model.machine.MachineFacts;
 import baton.controller.model.machine.MachineName;
 import baton.controller.model.machine.MachineReport;
 import baton.controller.replication.door.DoorField;
+import baton.controller.replication.identity.MemberIdentity;
 import baton.protocol.type.Bytes;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.Base64;
@@ -60,6 +62,8 @@ public final class Joining {
               + " another authority. To join all the same: --anew");
     }
     HostFile.directory(state, "rwx------", null);
+    // a disk that is full or read-only must not cost the token
+    Files.delete(Files.write(state.resolve("probe"), new byte[1]));
     MeshKeys keys = MeshKeys.unsaved(state);
     AgentIdentity identity =
         AgentIdentity.generate(
@@ -70,7 +74,10 @@ public final class Joining {
     fields.put(MachineWire.TOKEN, token.secret());
     fields.put(MachineWire.IDENTITY, base64(identity.key().publicKey()));
     fields.put(MachineWire.SEALING, base64(identity.sealing().publicKey()));
-    MachineReport report = MachineReport.builder().facts(facts(options, keys, contact)).build();
+    MachineReport report =
+        MachineReport.builder()
+            .facts(facts(options, keys, contact, HostFacts.processors()))
+            .build();
     fields.put(MachineWire.BODY, MachineWire.encode(report, contact.spoken()));
     Map<String, String> answer = ask(contact, identity, fields);
     if (!DoorField.DONE.equals(answer.get(DoorField.OUTCOME))) {
@@ -83,6 +90,19 @@ public final class Joining {
     keys.save();
     identity.save(state);
     return identity;
+  }
+
+  /** With the mesh and munge's key, another group's controller would abort this cluster's jobs. */
+  public static void requireNoOtherGroup(Path data, MachineToken token)
+      throws AgentRefused, IOException {
+    if (MemberIdentity.load(data)
+        .filter(member -> !member.authority().isOrWas(token.authority()))
+        .isPresent()) {
+      throw new AgentRefused(
+          data
+              + " holds a controller of another cluster or authority. Run systemctl disable --now"
+              + " baton-agent baton, move that directory away, and join again");
+    }
   }
 
   /** The group may just be choosing a leader, or have a hundred others at its door. */
@@ -113,7 +133,8 @@ public final class Joining {
   }
 
   /** What a machine tells of itself. */
-  static MachineFacts facts(AgentOptions options, MeshKeys keys, GroupContact contact)
+  static MachineFacts facts(
+      AgentOptions options, MeshKeys keys, GroupContact contact, Optional<String> processors)
       throws IOException {
     String own = contact.ownAddress();
     Optional<String> seen =
@@ -123,7 +144,7 @@ public final class Joining {
         .endpoint(options.endpoint().or(() -> seen).orElse(null))
         .meshKey(keys.publicKey())
         .nextMeshKey(keys.nextPublicKey().orElse(null))
-        .facts(HostFacts.processors().orElse(null))
+        .facts(processors.orElse(null))
         .gres(HostFacts.gpus().orElse(null))
         .build();
   }

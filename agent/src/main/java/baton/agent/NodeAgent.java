@@ -24,6 +24,7 @@ import baton.controller.machine.MachineWire;
 import baton.controller.machine.RestoredMachines;
 import baton.controller.machine.Secrets;
 import baton.controller.model.machine.GroupSecret;
+import baton.controller.model.machine.Machine;
 import baton.controller.model.machine.MachineCheck;
 import baton.controller.model.machine.MachineFacts;
 import baton.controller.model.machine.MachineOrders;
@@ -39,6 +40,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.UUID;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -74,7 +76,9 @@ public final class NodeAgent implements AutoCloseable {
   private final K3sKeeper k3s;
   private final List<Keeper> keepers;
   private AgentIdentity identity;
+  private AgentIdentity savedIdentity;
   private Roster roster;
+  private MachineSettings savedSettings;
   private MachineFacts facts;
   private long factsAtNanos;
   private long clockAheadMillis;
@@ -98,6 +102,8 @@ public final class NodeAgent implements AutoCloseable {
                     new AgentRefused(
                         "this machine belongs to no cluster yet: baton agent join, with a token"));
     this.roster = RosterFile.load(state, identity.name());
+    this.savedIdentity = identity;
+    this.savedSettings = roster.isWhole() ? roster.settings() : null;
     this.meshKeys = MeshKeys.in(state);
     this.mesh = new MeshKeeper(meshKeys, options.paths().run());
     List<String> relay = new ArrayList<>(options.baton());
@@ -138,6 +144,15 @@ public final class NodeAgent implements AutoCloseable {
       // what was decided last holds on, also after a start: nodes run jobs without controllers
       found.add(Checks.warning("group", e.getMessage(), "look after the controllers"));
     }
+    try {
+      save();
+    } catch (IOException e) {
+      found.add(
+          Checks.failed(
+              "state",
+              "cannot be saved: " + e.getMessage(),
+              "make room in " + state + " before a reboot"));
+    }
     if (roster.isWhole() && (isConfirmed || isSameHardware())) {
       for (Keeper keeper : keepers) {
         found.addAll(keeper.attempt(roster));
@@ -170,11 +185,33 @@ public final class NodeAgent implements AutoCloseable {
     metrics.told(checks, mesh.unreachable().size());
   }
 
-  private int learn() throws IOException, AgentRefused {
-    if (identity.next().isEmpty() && identity.since().plus(RENEW_AFTER).isBefore(Instant.now())) {
-      identity = identity.renewing();
+  /** What a full disk has refused is written in a later round. */
+  private void save() throws IOException {
+    if (!identity.equals(savedIdentity)) {
       identity.save(state);
+      savedIdentity = identity;
     }
+    if (roster.isWhole() && !roster.settings().equals(savedSettings)) {
+      RosterFile.save(state, roster);
+      savedSettings = roster.settings();
+    }
+  }
+
+  /** The group must not learn of a key that a reboot would lose. */
+  private void prepareRenewal() {
+    if (identity.next().isEmpty() && identity.since().plus(RENEW_AFTER).isBefore(Instant.now())) {
+      try {
+        AgentIdentity renewing = identity.renewing();
+        renewing.save(state);
+        identity = renewing;
+      } catch (IOException e) {
+        LOG.debug("the key is renewed later: {}", e.getMessage());
+      }
+    }
+  }
+
+  private int learn() throws IOException, AgentRefused {
+    prepareRenewal();
     long began = System.currentTimeMillis();
     Map<String, String> answer = askOrSearch(report());
     if (!DoorField.DONE.equals(answer.get(DoorField.OUTCOME))) {
@@ -183,7 +220,6 @@ public final class NodeAgent implements AutoCloseable {
     }
     if (identity.next().isPresent()) {
       identity = identity.renewed(Instant.now());
-      identity.save(state);
       LOG.info("a new key proves who this machine is");
     }
     if (!contact.answered().equals(contact.spoken())) {
@@ -193,7 +229,8 @@ public final class NodeAgent implements AutoCloseable {
     MachineOrders orders =
         MachineWire.orders(answer.getOrDefault(MachineWire.BODY, ""), contact.answered());
     isTranslated = !orders.seenAt().equals(contact.ownAddress());
-    clockAheadMillis = (began + System.currentTimeMillis()) / 2 - orders.nowMillis();
+    clockAheadMillis =
+        MachineHealth.clockAheadMillis(began, orders.nowMillis(), System.currentTimeMillis());
     for (SealedSecret secret : orders.secrets()) {
       Bytes content = identity.sealing().open(secret);
       if (secret.name().equals(Secrets.MUNGE_KEY)) {
@@ -207,14 +244,9 @@ public final class NodeAgent implements AutoCloseable {
     if (!orders.controllers().equals(identity.controllers())
         || !authority.equals(identity.authority())) {
       identity = identity.told(authority, orders.controllers());
-      identity.save(state);
     }
     slurmd.controllersListenAt(answer.getOrDefault(MachineWire.SLURMCTLD_PORT, "6817"));
-    MachineSettings knew = roster.isWhole() ? roster.settings() : null;
     roster = roster.with(orders);
-    if (roster.isWhole() && !roster.settings().equals(knew)) {
-      RosterFile.save(state, roster);
-    }
     metrics.reported(System.currentTimeMillis() / 1000);
     // the secrets of K3s may be lost for long
     return munge.wants().isEmpty() ? (int) orders.againMillis() : SOON_MILLIS;
@@ -246,7 +278,6 @@ public final class NodeAgent implements AutoCloseable {
       }
       LOG.info("found the controllers at {}", other.controllers());
       identity = other;
-      identity.save(state);
       return answer;
     }
   }
@@ -305,7 +336,7 @@ public final class NodeAgent implements AutoCloseable {
   private MachineFacts facts() throws IOException {
     long now = System.nanoTime();
     if (facts == null || now - factsAtNanos > LOOK_EVERY.toNanos()) {
-      facts = Joining.facts(options, meshKeys, contact);
+      facts = Joining.facts(options, meshKeys, contact, processors());
       factsAtNanos = now;
     }
     String own = contact.ownAddress();
@@ -324,6 +355,16 @@ public final class NodeAgent implements AutoCloseable {
             .meshGeneration(mesh.keysGeneration())
             .build();
     return facts;
+  }
+
+  /** {@code slurmd -C} hangs with a broken GPU driver, and the keepers must run all the same. */
+  private Optional<String> processors() {
+    try {
+      return HostFacts.processors();
+    } catch (IOException e) {
+      LOG.warn("cannot read CPUs and memory, so the last values stay: {}", e.getMessage());
+      return roster.own().map(Machine::facts);
+    }
   }
 
   private boolean isOnMesh(String address) {

@@ -9,7 +9,6 @@ import baton.agent.host.HostPaths;
 import baton.agent.munge.MungeKeeper;
 import baton.agent.slurm.ConfKeeper;
 import baton.agent.slurm.ControllerKeeper;
-import baton.agent.slurm.SlurmFiles;
 import baton.controller.machine.RestoredMachines;
 import baton.controller.model.ClusterState;
 import baton.controller.model.machine.ConfSource;
@@ -170,9 +169,9 @@ public final class Restoring {
   }
 
   /** Writes the controller's configuration. The agent must be stopped. */
-  public void configure() throws IOException {
+  public void configure(HostPaths paths) throws IOException {
     if (startsController()) {
-      ConfKeeper.write(SlurmFiles.of(roster()), HostPaths.SLURM_CONF.getParent());
+      new ConfKeeper(paths).restore(roster());
       ControllerKeeper.writeConf(member.id(), member.id() + "=" + member.address());
     }
   }

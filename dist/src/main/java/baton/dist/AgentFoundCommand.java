@@ -126,8 +126,9 @@ final class AgentFoundCommand implements Callable<Integer> {
     AgentCommand.put(settings, MachineWire.MESH6, mesh6);
     settings.put(MachineWire.PORT, Integer.toString(port));
     Collection<String> doors;
-    if (Founding.hasController()) {
-      doors = GroupClient.addresses(HostPaths.BATON_DATA);
+    Path data = ServiceConf.installedData();
+    if (Founding.hasController(data)) {
+      doors = GroupClient.addresses(data);
       settings.put(MachineWire.SOURCE, "site");
     } else {
       String own = lines == null ? null : AgentCommand.fileText(spec, lines);

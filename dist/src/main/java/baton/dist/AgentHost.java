@@ -27,7 +27,7 @@ import picocli.CommandLine.Spec;
 /** What the commands have in common that make a machine one of the cluster. */
 final class AgentHost {
   private static final Duration READY_WITHIN = Duration.ofMinutes(5);
-  private static final long LOOK_MILLIS = 200;
+  private static final long LOOK_MILLIS = 500;
   private static final String GOOD = "good";
 
   @Spec(Spec.Target.MIXEE)

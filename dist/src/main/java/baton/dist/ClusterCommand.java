@@ -90,6 +90,9 @@ final class ClusterCommand implements Runnable {
           out.flush();
           PrintWriter err = spec.commandLine().getErr();
           err.println(
+              "A running job reports its end only to the controllers that it started with. If none"
+                  + " of them is left, bring one back, or the job may be requeued.");
+          err.println(
               "Its disk holds munge's key and the key of the group's authority. If others may get at"
                   + " it: change munge's key, then baton cluster rotate --authority");
           err.flush();

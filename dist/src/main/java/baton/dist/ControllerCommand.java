@@ -1,5 +1,6 @@
 package baton.dist;
 
+import baton.agent.slurm.ControllerKeeper;
 import baton.controller.conf.SlurmConf;
 import baton.controller.fault.ProcessFaultHandler;
 import baton.controller.main.Controller;
@@ -254,13 +255,36 @@ final class ControllerCommand implements Callable<Integer> {
         HostPort.parse(spec, "--http", http),
         HostPort.parse(spec, "--listen", listen),
         Optional.ofNullable(id),
-        peers(),
+        peersForStart(),
         token(),
         snapshots(),
         elections(),
         standby,
         this::controllers,
         slurmVersion);
+  }
+
+  /** A controller that is alone in its list founds a group if its data is gone. */
+  private Map<String, String> peersForStart() {
+    Map<String, String> all = peers();
+    try {
+      if (all.size() != 1
+          || join != null
+          || joinFile != null
+          || !ControllerKeeper.mayOnlyJoin(data.toAbsolutePath())) {
+        return all;
+      }
+    } catch (IOException e) {
+      throw new ParameterException(spec.commandLine(), Reason.of(e), e);
+    }
+    if (!GroupOptions.isMember(data)) {
+      throw new ParameterException(
+          spec.commandLine(),
+          data
+              + " is empty, and a new group would kill this cluster's jobs. The agent starts"
+              + " this controller when another one answers. If all are lost: baton restore");
+    }
+    return Map.of();
   }
 
   private void requireKnown(String version) {

@@ -148,7 +148,7 @@ final class RestoreCommand implements Callable<Integer> {
     agent.stop();
     ClusterState restored;
     try {
-      restoring.configure();
+      restoring.configure(options.paths());
       ClusterState amended = state.toBuilder().machines(restoring.machines()).build();
       // each earlier restore of this backup has skipped ids too
       long restores =

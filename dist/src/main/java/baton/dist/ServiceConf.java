@@ -1,5 +1,6 @@
 package baton.dist;
 
+import baton.agent.host.HostPaths;
 import baton.controller.replication.group.ReplicationSettings;
 import baton.controller.replication.identity.PeerAddress;
 import baton.controller.replication.membership.GroupOptions;
@@ -96,6 +97,13 @@ final class ServiceConf {
     return arguments.contains(ControllerCommand.CHECK) && Files.isReadable(INSTALLED)
         ? Optional.of(INSTALLED.toString())
         : Optional.empty();
+  }
+
+  /** The data directory of this host's service. */
+  static Path installedData() throws IOException {
+    return Files.isReadable(INSTALLED)
+        ? read(INSTALLED).value(DATA).map(Path::of).orElse(HostPaths.BATON_DATA)
+        : HostPaths.BATON_DATA;
   }
 
   /** Reads a file. */

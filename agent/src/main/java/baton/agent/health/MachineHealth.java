@@ -63,4 +63,11 @@ public final class MachineHealth {
         ? Checks.warning("clock", detail, advice)
         : Checks.good("clock", detail);
   }
+
+  /**
+   * The least that the clocks differ by: the leader has read its own between question and answer.
+   */
+  public static long clockAheadMillis(long asked, long leader, long answered) {
+    return Math.max(0, asked - leader) + Math.min(0, answered - leader);
+  }
 }

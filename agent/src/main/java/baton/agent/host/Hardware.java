@@ -66,10 +66,14 @@ public record Hardware(String board, Set<String> cards) {
             && Arrays.stream(kept.get(2).split(" ", -1)).anyMatch(cards::contains);
     String id = isSame ? kept.get(0) : fresh;
     if (!cards.isEmpty()) { // their driver may be late
-      HostFile.write(
-          file,
-          id + "\n" + board + "\n" + String.join(" ", new TreeSet<>(cards)) + "\n",
-          HostFile.SECRET);
+      try {
+        HostFile.write(
+            file,
+            id + "\n" + board + "\n" + String.join(" ", new TreeSet<>(cards)) + "\n",
+            HostFile.SECRET);
+      } catch (IOException full) {
+        return id; // it is written at the next look
+      }
     }
     return id;
   }

@@ -50,8 +50,8 @@ public final class Programs {
 
   private static Result run(
       Duration patience, Map<String, String> environment, List<String> command) throws IOException {
-    Path output = Files.createTempFile("baton-", ".out");
-    Path errors = Files.createTempFile("baton-", ".err");
+    Path output = outputFile(".out");
+    Path errors = outputFile(".err");
     try {
       ProcessBuilder builder =
           new ProcessBuilder(command)
@@ -72,6 +72,14 @@ public final class Programs {
       Files.delete(output);
       Files.delete(errors);
     }
+  }
+
+  /** Jobs fill /tmp, and the output of every program would look empty then. */
+  private static Path outputFile(String suffix) throws IOException {
+    Path run = HostPaths.DEBIAN.run();
+    return Files.isWritable(run)
+        ? Files.createTempFile(run, "baton-", suffix)
+        : Files.createTempFile("baton-", suffix);
   }
 
   private static String read(Path file) throws IOException {

@@ -149,10 +149,11 @@ public final class MeshKeeper implements Keeper {
   }
 
   private void route(MachineSettings settings, Machine own, String name) throws IOException {
-    if (routed.equals(name)) {
+    if (routed.equals(name) && wireGuard.hasRoute(settings.mesh(), name)) {
       return;
     }
     List<String> addresses = MeshConf.addresses(settings, own);
+    wireGuard.bringUp(name, addresses, mtu());
     wireGuard.route(settings.mesh(), name, addresses.get(0));
     if (settings.mesh6() != null) {
       wireGuard.route(settings.mesh6(), name, addresses.get(1));

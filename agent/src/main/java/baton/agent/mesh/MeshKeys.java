@@ -95,8 +95,10 @@ public final class MeshKeys {
 
   void prepare() throws IOException {
     if (next.isEmpty()) {
-      next = Optional.of(generate());
-      save();
+      // the group must not learn of a key that a reboot would lose
+      Optional<String> made = Optional.of(generate());
+      new MeshKeys(file, current, made).save();
+      next = made;
     }
   }
 

@@ -48,6 +48,11 @@ final class WireGuard {
         throw new IOException("wireguard-go " + name + ": " + started.line());
       }
     }
+    bringUp(name, addresses, mtu);
+  }
+
+  /** Gives an interface its addresses, and sets it up. */
+  void bringUp(String name, List<String> addresses, int mtu) throws IOException {
     for (String address : addresses) {
       Programs.require("ip", "address", "replace", MeshConf.alone(address), "dev", name);
     }
@@ -81,6 +86,12 @@ final class WireGuard {
   void route(String network, String name, String from) throws IOException {
     String family = network.contains(":") ? "-6" : "-4";
     Programs.require("ip", family, "route", "replace", network, "dev", name, "src", from);
+  }
+
+  /** The kernel drops the route when the interface goes down or loses its address. */
+  boolean hasRoute(String network, String name) throws IOException {
+    String family = network.contains(":") ? "-6" : "-4";
+    return !Programs.require("ip", family, "route", "show", network, "dev", name).isBlank();
   }
 
   /** When each peer was last agreed with, by its public key, in epoch seconds; 0 for never. */

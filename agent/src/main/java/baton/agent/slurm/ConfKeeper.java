@@ -59,7 +59,7 @@ public final class ConfKeeper implements Keeper {
           Checks.failed(name(), nothingToWrite.getMessage(), "baton agent add NAME --roles ..."));
     }
     String next = Digests.sha256Hex(files.get("slurm.conf").getBytes(StandardCharsets.UTF_8));
-    HostsFile.write(Path.of("/etc/hosts"), SlurmFiles.hosts(roster));
+    Optional<MachineCheck> hosts = keepHosts(roster);
     if (!next.equals(digest)) {
       // the first machines may be controllers alone, and a cluster without nodes does not start
       if (!SlurmFiles.hasNodes(roster) && Files.exists(HostPaths.SLURM_CONF)) {
@@ -67,13 +67,28 @@ public final class ConfKeeper implements Keeper {
       }
       checked = check(files);
       unguarded = guard(roster);
-      write(files, HostPaths.SLURM_CONF.getParent());
-      digest = next;
     }
+    // in every round, since slurmd cannot start from a damaged file
+    write(files, HostPaths.SLURM_CONF.getParent());
+    digest = next;
     if (unguarded.isPresent()) {
       unguarded = guard(roster);
     }
-    return List.of(unguarded.orElse(Checks.good(name(), roster.machines().size() + " machines")));
+    return List.of(
+        unguarded
+            .or(() -> hosts)
+            .orElse(Checks.good(name(), roster.machines().size() + " machines")));
+  }
+
+  /** Slurm does without the names, so a failure holds up no slurm.conf. */
+  private Optional<MachineCheck> keepHosts(Roster roster) {
+    try {
+      HostsFile.write(Path.of("/etc/hosts"), SlurmFiles.hosts(roster));
+      return Optional.empty();
+    } catch (IOException e) {
+      return Optional.of(
+          Checks.warning(name(), "cannot write /etc/hosts: " + e.getMessage(), null));
+    }
   }
 
   /** slurmctld starts only on a SlurmctldHost. A failure is told, and holds up no slurm.conf. */
@@ -90,6 +105,21 @@ public final class ConfKeeper implements Keeper {
               "cannot mark StateSaveLocation against slurmctld: " + e.getMessage(),
               "let root write there, and keep slurmctld disabled"));
     }
+  }
+
+  /**
+   * Writes the files for a restored controller. If the site's lines are unusable, the slurm.conf in
+   * place only gets the new controllers: nobody can correct those lines without a controller.
+   */
+  public void restore(Roster roster) throws IOException {
+    Map<String, String> files = SlurmFiles.of(roster);
+    try {
+      checked = check(files);
+    } catch (IOException unusable) {
+      String inPlace = Files.readString(HostPaths.SLURM_CONF);
+      files = Map.of("slurm.conf", SlurmFiles.withControllersOf(files.get("slurm.conf"), inPlace));
+    }
+    write(files, HostPaths.SLURM_CONF.getParent());
   }
 
   /** Puts files into a directory, each under its name. */

@@ -52,6 +52,9 @@ public final class ControllerKeeper implements Keeper {
   private final Supplier<List<String>> controllers;
   private String read;
 
+  /** The name of the member here that the group has removed; empty for none. */
+  private String removed = "";
+
   /**
    * @param baton how the baton command is run
    * @param confDigest which slurm.conf is in place
@@ -84,10 +87,7 @@ public final class ControllerKeeper implements Keeper {
     // where slurm.conf is the site's, so are the controllers
     boolean isOurs = roster.settings().source() == ConfSource.GROUP;
     // but one that the agent has set up would still found an empty cluster
-    boolean isGuarded =
-        isOurs
-            || (Files.exists(HostPaths.BATON_CONF)
-                && Files.readString(HostPaths.BATON_CONF).startsWith(HEAD));
+    boolean isGuarded = isOurs || hasWrittenConf();
     Path mayJoin = paths.run().resolve("controller-may-join");
     if (SystemdUnit.isInCharge()) {
       new SystemdUnit("baton").keepDropIn(isGuarded ? conditions(mayJoin) : "");
@@ -95,16 +95,27 @@ public final class ControllerKeeper implements Keeper {
     if (Files.exists(MEMBER)) {
       Files.deleteIfExists(mayJoin);
     }
-    if (isOfLostGroup()) {
-      daemon(paths, baton).stop();
-      if (SystemdUnit.isInCharge()) {
-        new SystemdUnit("baton").disable();
-      }
+    Optional<MemberIdentity> member = member();
+    if (member.isPresent()
+        && new LostGroups(paths.state()).contains(member.get().authority().known())) {
+      retire();
       return List.of(
           Checks.failed(
               name(),
               "is stopped: its data is from before a restore",
               "empty " + HostPaths.BATON_DATA));
+    }
+    if (isOurs && member.isPresent() && isRemoved(member.get(), roster)) {
+      retire();
+      return roster.has(MachineRole.CONTROLLER)
+          ? List.of(
+              Checks.failed(
+                  name(),
+                  "is stopped: it was removed from the group",
+                  "take its role away (baton agent roles), or empty "
+                      + HostPaths.BATON_DATA
+                      + " to let it join again"))
+          : List.of();
     }
     if (!roster.has(MachineRole.CONTROLLER) || !(isOurs || (isGuarded && !Files.exists(MEMBER)))) {
       return List.of();
@@ -248,13 +259,59 @@ public final class ControllerKeeper implements Keeper {
         paths.log().resolve("controller.log"));
   }
 
-  private boolean isOfLostGroup() throws IOException {
+  /**
+   * Whether a controller with that data directory belongs to a cluster that exists already. It must
+   * found no group then: an empty one would kill the jobs of all nodes.
+   */
+  public static boolean mayOnlyJoin(Path data) throws IOException {
+    return data.normalize().equals(HostPaths.BATON_DATA)
+        && Files.exists(HostPaths.DEBIAN.state().resolve("identity"))
+        && hasWrittenConf();
+  }
+
+  private static boolean hasWrittenConf() throws IOException {
+    return Files.exists(HostPaths.BATON_CONF)
+        && Files.readString(HostPaths.BATON_CONF).startsWith(HEAD);
+  }
+
+  private void retire() throws IOException {
+    Daemon controller = daemon(paths, baton);
+    controller.stop();
+    if (controller instanceof SystemdUnit unit) {
+      unit.disable();
+    }
+  }
+
+  /** Only the leader's word counts, and it is asked only while the controller here is down. */
+  private boolean isRemoved(MemberIdentity member, Roster roster) throws IOException {
+    if (member.name().equals(removed)) {
+      return true;
+    }
+    if (!member.admitted()
+        || roster.leader().isEmpty()
+        || roster.leader().equals(member.id())
+        || daemon(paths, baton).isRunning()) {
+      return false;
+    }
+    try (MungeTrust trust = MungeTrust.of(HostPaths.SLURM_CONF, Release.NEWEST)) {
+      Map<String, String> status =
+          GroupClient.ask(controllers.get(), Map.of(DoorField.OPERATION, DoorField.STATUS), trust);
+      if (roster.leader().equals(status.get("answered-by"))
+          && roster.leader().equals(status.get("leader"))
+          && !status.containsValue(member.name())) {
+        removed = member.name();
+      }
+      return member.name().equals(removed);
+    } catch (IOException | StartRefused unknown) {
+      return false;
+    }
+  }
+
+  private static Optional<MemberIdentity> member() throws IOException {
     try {
-      Optional<MemberIdentity> member = MemberIdentity.load(HostPaths.BATON_DATA);
-      return member.isPresent()
-          && new LostGroups(paths.state()).contains(member.get().authority().known());
+      return MemberIdentity.load(HostPaths.BATON_DATA);
     } catch (DamagedDataException damaged) {
-      return false; // the controller deals with that
+      return Optional.empty(); // the controller deals with that
     }
   }
 }

@@ -2,6 +2,7 @@ package baton.agent.slurm;
 
 import baton.agent.host.HostFile;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 
@@ -13,8 +14,10 @@ final class HostsFile {
   private HostsFile() {}
 
   static void write(Path file, String lines) throws IOException {
-    String before = Files.exists(file) ? Files.readString(file) : "";
-    HostFile.write(file, with(before, lines), HostFile.PUBLIC);
+    // byte for byte: the site's lines may be in any encoding
+    String before = Files.exists(file) ? Files.readString(file, StandardCharsets.ISO_8859_1) : "";
+    HostFile.write(
+        file, with(before, lines).getBytes(StandardCharsets.ISO_8859_1), HostFile.PUBLIC, null);
   }
 
   /** A file's text with other lines of the agent. */

@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.TreeSet;
+import java.util.regex.Pattern;
 
 /**
  * slurm.conf and the files beside it, from what the group knows of the machines: the same text on
@@ -24,6 +25,9 @@ public final class SlurmFiles {
 
   /** What holds where the site says nothing else. */
   private static final Map<String, String> DEFAULTS = defaults();
+
+  private static final Pattern PARAMETERS_WITHOUT_MARGIN =
+      Pattern.compile("(?im)^\\h*SlurmctldParameters\\h*=\\h*\"?(?=\\w)(?!.*node_reg_mem_percent)");
 
   private SlurmFiles() {}
 
@@ -93,10 +97,13 @@ public final class SlurmFiles {
     }
     if (!settings.allocatesMemory()) {
       // jobs of an older cluster may ask for all of RealMemory, so it stays as it is
-      defaults.put(
-          "SlurmctldParameters", "node_reg_mem_percent=" + HardwareFacts.USABLE_MEMORY_PERCENT);
+      String margin = "node_reg_mem_percent=" + HardwareFacts.USABLE_MEMORY_PERCENT;
+      defaults.put("SlurmctldParameters", margin);
+      site = PARAMETERS_WITHOUT_MARGIN.matcher(site).replaceAll("$0" + margin + ",");
     }
-    defaults.forEach((key, value) -> line(text, site, key, value));
+    for (Map.Entry<String, String> entry : defaults.entrySet()) {
+      line(text, site, entry.getKey(), entry.getValue());
+    }
     if (nodes.stream().anyMatch(node -> node.gres() != null)) {
       line(text, site, "GresTypes", "gpu");
     }
@@ -118,6 +125,13 @@ public final class SlurmFiles {
       text.append("PartitionName=main Nodes=ALL Default=YES MaxTime=INFINITE State=UP\n");
     }
     return text.toString();
+  }
+
+  /** A slurm.conf with the SlurmctldHost lines of another. */
+  static String withControllersOf(String other, String conf) {
+    Pattern controllers = Pattern.compile("(?m)(^SlurmctldHost=.*\\n)+");
+    String lines = controllers.matcher(other).results().findFirst().orElseThrow().group();
+    return controllers.matcher(conf).replaceFirst(lines);
   }
 
   /** Whether a machine runs jobs, or the site's own lines name nodes. */

@@ -10,8 +10,14 @@ import baton.agent.group.Roster;
 import baton.controller.model.machine.Machine;
 import baton.controller.model.machine.MachineRole;
 import baton.controller.model.machine.MachineSettings;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 final class SlurmFilesTest {
   private static final MachineRole[] BOTH = {MachineRole.CONTROLLER, MachineRole.NODE};
@@ -110,5 +116,32 @@ final class SlurmFilesTest {
     assertFalse(
         lines(Machinery.roster(fresh.slurmConf("DefMemPerNode=5"), nodes), "slurm.conf")
             .contains("DefMemPerCPU=196"));
+  }
+
+  @Test
+  void anOlderClusterKeepsItsMemoryMarginBesideTheSitesParameters() {
+    Map.of(
+            "enable_configless",
+            "node_reg_mem_percent=98,enable_configless",
+            "node_reg_mem_percent=90",
+            "node_reg_mem_percent=90")
+        .forEach(
+            (own, written) -> {
+              MachineSettings.Builder settings =
+                  Machinery.settings().slurmConf("SlurmctldParameters=" + own);
+              assertTrue(
+                  lines(Machinery.roster(settings, Machinery.machine(1, BOTH)), "slurm.conf")
+                      .contains("SlurmctldParameters=" + written));
+            });
+  }
+
+  @Test
+  void theSitesHostsMayBeInAnyEncoding(@TempDir Path directory) throws IOException {
+    Path file =
+        Files.writeString(directory.resolve("hosts"), "# Büro\n", StandardCharsets.ISO_8859_1);
+    HostsFile.write(file, "10.99.0.1 n1\n");
+    assertTrue(
+        Files.readAllLines(file, StandardCharsets.ISO_8859_1)
+            .containsAll(List.of("# Büro", "10.99.0.1 n1")));
   }
 }

@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 
 /**
  * Who signs the certificates of a cluster's members. It can be replaced: the next one is signed by
@@ -106,6 +107,12 @@ public record Authority(
   /** The fingerprint of the one that all members know: while it is replaced, the one before. */
   public String known() {
     return Hex.of(Certificates.fingerprint(isChanging() ? ancestors.get(0) : certificate));
+  }
+
+  /** Whether that is the fingerprint of this authority, or of one that it has replaced. */
+  public boolean isOrWas(String fingerprint) {
+    return Stream.concat(Stream.of(certificate), ancestors.stream())
+        .anyMatch(one -> Hex.of(Certificates.fingerprint(one)).equals(fingerprint));
   }
 
   /** A member's certificate, with all that prove it. */
