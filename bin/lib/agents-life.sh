@@ -154,10 +154,13 @@ restored() {
     hosts boot "$name" "$host"
     [ "$host" != n3 ] || continue
     on "$host" find /var/lib/baton -mindepth 1 -delete
-    run_agent "$host"
   done
+  stop_agent n5
   on n4 "$baton" restore "$work/backup" --data /var/lib/baton || return 1
-  run_agent n3
+  # n5 does not know the new controller, and must get no job.
+  is_kept_free() { on n4 sinfo -h -n n5 -o %E | grep 'restored controller'; }
+  until_true 60 is_kept_free || return 1
+  for host in n1 n2 n3 n5; do run_agent "$host"; done
   is_fenced() { status | grep 'from before a restore'; }
   until_true 120 is_fenced && on n3 find /var/lib/baton -mindepth 1 -delete && come_back n1 n2 n3 n4 n5 && until_true 60 on n4 timeout 20 srun -N5 true
 }
@@ -178,7 +181,7 @@ restored_again() {
   on n4 "$baton" agent set --conf-lines "$work/unusable" && until_true 30 on n5 grep 'would not do' /run/baton-agent/checks || return 1
   for host in n1 n2 n3 n4; do hosts cut "$name" "$host"; done
   on n5 "$baton" restore "$work/backup" --data /var/lib/baton || return 1
-  is_spared() { on n5 sinfo -h -n n5 -o %T | grep ^drain; }
+  is_spared() { on n5 sinfo -h -n n5 -o %E | grep -E '[0-9]{6}'; }
   until_true 120 is_spared && on n5 pgrep -fx 'sleep 777'
 }
 
@@ -206,6 +209,7 @@ runs_jobs() { until_true 90 on n4 timeout 20 srun -w "$1" true; }
 kill_slurmd() { on "$1" sh -c 'kill -9 "$(cat /run/slurmd.pid)"'; }
 # shellcheck disable=SC2016
 link_goes_down() { on n5 sh -c 'ip link set "$(wg show interfaces)" down' && runs_jobs n5; }
+socket_is_deleted() { on n5 rm /run/munge/munge.socket.2 && until_true 30 on n5 munge -n && runs_jobs n5; }
 conf_is_truncated() { on n5 truncate -s 0 /etc/slurm/slurm.conf && kill_slurmd n5 && runs_jobs n5; }
 
 hardware_probe_hangs() {
@@ -234,7 +238,10 @@ another_cluster() {
   until_true 60 on n6 sinfo || return 1
   on n6 "$baton" agent join --token-file "$work/token-n5" >"$work/refusal" 2>&1
   grep 'controller of another cluster' "$work/refusal" && on n6 "$baton" agent found --cluster site --roles controller &&
-    on n6 cmp "$work/site.conf" /etc/slurm/slurm.conf && hosts cut "$name" n6 && hosts wipe "$name" n6
+    on n6 sbatch -p main -H --wrap true && ! on n6 "$baton" agent set --conf group && on n6 cmp "$work/site.conf" /etc/slurm/slurm.conf &&
+    on n6 "$baton" agent roles n6 controller,node && on n6 "$baton" agent set --conf group --force &&
+    until_true 30 on n6 grep ^NodeName=n6 /etc/slurm/slurm.conf && on n6 grep -x ClusterName=site /etc/slurm/slurm.conf &&
+    hosts cut "$name" n6 && hosts wipe "$name" n6
 }
 
 repairs() {
@@ -242,6 +249,7 @@ repairs() {
   write_witness
   check "the mesh's link goes down" across "$all" '' link_goes_down
   check "slurm.conf is truncated" across "$all" '' conf_is_truncated
+  check "munge's socket is deleted" across "$all" '' socket_is_deleted
   check "slurmd -C hangs" across "$all" '' hardware_probe_hangs
   check "the founder leaves and rejoins" across "$all" '' founder_rejoins
   check "a host with another cluster" another_cluster

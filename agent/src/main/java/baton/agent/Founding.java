@@ -84,7 +84,7 @@ public final class Founding {
     writeConf(settings, host, address);
     SlurmctldGuard.shutOut();
     String door = Endpoint.of(address, ControllerKeeper.PORT);
-    ControllerKeeper.writeConf(host, host + "=" + door);
+    ControllerKeeper.writeConf(options.paths(), host, host + "=" + door);
     Daemon controller = ControllerKeeper.daemon(options.paths(), options.baton());
     if (!controller.isRunning()) {
       controller.start();

@@ -61,6 +61,7 @@ public final class Joining {
           "this machine belongs to another cluster, or has not heard that the controllers have"
               + " another authority. To join all the same: --anew");
     }
+    requireNoOtherGroup(options.paths().data(), token);
     HostFile.directory(state, "rwx------", null);
     // a disk that is full or read-only must not cost the token
     Files.delete(Files.write(state.resolve("probe"), new byte[1]));
@@ -93,7 +94,7 @@ public final class Joining {
   }
 
   /** With the mesh and munge's key, another group's controller would abort this cluster's jobs. */
-  public static void requireNoOtherGroup(Path data, MachineToken token)
+  private static void requireNoOtherGroup(Path data, MachineToken token)
       throws AgentRefused, IOException {
     if (MemberIdentity.load(data)
         .filter(member -> !member.authority().isOrWas(token.authority()))

@@ -113,7 +113,7 @@ public final class NodeAgent implements AutoCloseable {
     this.controller =
         new ControllerKeeper(
             options.paths(), options.baton(), conf::digest, () -> identity.controllers());
-    this.slurmd = new SlurmdKeeper(options.paths(), conf::digest);
+    this.slurmd = new SlurmdKeeper(options.paths(), conf::digestOnDisk);
     this.k3s = new K3sKeeper(options.paths(), mesh::device);
     this.keepers = List.of(mesh, munge, conf, controller, slurmd, new BackgroundKeeper(k3s));
   }

@@ -53,7 +53,7 @@ public final class Restoring {
 
   /** Whether that is the data directory of the controller on a machine with an agent. */
   public static boolean isFor(Path data, HostPaths paths) throws IOException {
-    return data.toAbsolutePath().normalize().equals(HostPaths.BATON_DATA)
+    return data.toAbsolutePath().normalize().equals(paths.data())
         && AgentIdentity.load(paths.state()).isPresent();
   }
 
@@ -172,7 +172,7 @@ public final class Restoring {
   public void configure(HostPaths paths) throws IOException {
     if (startsController()) {
       new ConfKeeper(paths).restore(roster());
-      ControllerKeeper.writeConf(member.id(), member.id() + "=" + member.address());
+      ControllerKeeper.writeConf(paths, member.id(), member.id() + "=" + member.address());
     }
   }
 

@@ -266,7 +266,10 @@ final class AgentCommand implements Runnable {
               paramLabel = "FILE",
               description = "The token of its servers, after baton restore.")
           Path token,
-      @Option(names = "--force", description = FORCE) boolean force) {
+      @Option(
+              names = "--force",
+              description = "Also if jobs may end, or Kubernetes may lose its data.")
+          boolean force) {
     Map<String, String> fields = new HashMap<>();
     fields.put(DoorField.OPERATION, MachineWire.SET);
     put(fields, MachineWire.SOURCE, source);

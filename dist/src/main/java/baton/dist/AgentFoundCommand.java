@@ -126,7 +126,7 @@ final class AgentFoundCommand implements Callable<Integer> {
     AgentCommand.put(settings, MachineWire.MESH6, mesh6);
     settings.put(MachineWire.PORT, Integer.toString(port));
     Collection<String> doors;
-    Path data = ServiceConf.installedData();
+    Path data = options.paths().data();
     if (Founding.hasController(data)) {
       doors = GroupClient.addresses(data);
       settings.put(MachineWire.SOURCE, "site");

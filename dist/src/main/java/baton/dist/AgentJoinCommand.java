@@ -71,7 +71,6 @@ final class AgentJoinCommand implements Callable<Integer> {
                         spec.commandLine(), "that is not a whole token of 'baton agent add'"));
     return host.run(
         say -> {
-          Joining.requireNoOtherGroup(ServiceConf.installedData(), token);
           AgentIdentity identity = new Joining(options, say).join(token, anew);
           host.rememberEndpoint();
           say.accept(identity.name() + " belongs to the cluster");

@@ -271,7 +271,7 @@ final class ControllerCommand implements Callable<Integer> {
       if (all.size() != 1
           || join != null
           || joinFile != null
-          || !ControllerKeeper.mayOnlyJoin(data.toAbsolutePath())) {
+          || !ControllerKeeper.mayOnlyJoin(data.toAbsolutePath(), ServiceConf.installedPaths())) {
         return all;
       }
     } catch (IOException e) {

@@ -4,7 +4,6 @@ import baton.agent.AgentOptions;
 import baton.agent.AgentRefused;
 import baton.agent.Restoring;
 import baton.agent.host.Daemon;
-import baton.agent.host.HostPaths;
 import baton.controller.command.RestoreCluster;
 import baton.controller.fault.ProcessFaultHandler;
 import baton.controller.journal.StateCodec;
@@ -113,7 +112,7 @@ final class RestoreCommand implements Callable<Integer> {
       try (InputStream in = backup.state()) {
         state = StateCodec.read(in);
       }
-      return Restoring.isFor(data, HostPaths.DEBIAN)
+      return Restoring.isFor(data, ServiceConf.installedPaths())
           ? restoreWithAgents(backup, state, err)
           : restoreAlone(backup, state, err);
     } catch (AgentRefused e) {
@@ -131,7 +130,7 @@ final class RestoreCommand implements Callable<Integer> {
       err.println(
           "warning: the cluster has agents, and they will not know this controller. To keep them,"
               + " restore into "
-              + HostPaths.BATON_DATA
+              + ServiceConf.installedPaths().data()
               + " on a machine that still has its agent");
       err.flush();
     }
@@ -154,8 +153,7 @@ final class RestoreCommand implements Callable<Integer> {
       long restores =
           RestoredMachines.restoresSince(
               state.machines().settings().version(), restoring.machines().settings());
-      restored =
-          plant(backup, amended, Optional.of(restoring.member()), skipIds * Math.max(1, restores));
+      restored = plant(backup, amended, Optional.of(restoring), skipIds * Math.max(1, restores));
       restoring.finish();
     } finally {
       agent.start();
@@ -171,8 +169,9 @@ final class RestoreCommand implements Callable<Integer> {
   }
 
   private ClusterState plant(
-      BackupFile backup, ClusterState state, Optional<MemberIdentity> member, long idsSkipped)
+      BackupFile backup, ClusterState state, Optional<Restoring> agents, long idsSkipped)
       throws StartRefused, IOException, InterruptedException {
+    Optional<MemberIdentity> member = agents.map(Restoring::member);
     String version = backup.slurmVersion();
     try (StoppedController controller =
         StoppedController.restore(
@@ -183,15 +182,15 @@ final class RestoreCommand implements Callable<Integer> {
             new ProcessFaultHandler())) {
       controller.configure();
       if (!nothingSince) {
-        Optional<String> refusal =
+        require(
             controller.carryOut(
                 RestoreCluster.builder()
                     .idsSkipped(idsSkipped)
                     .keepsMachines(member.isPresent())
-                    .build());
-        if (refusal.isPresent()) {
-          throw new IOException(refusal.get());
-        }
+                    .build()));
+      }
+      if (agents.filter(Restoring::startsController).isPresent()) {
+        require(controller.drainUntilInformed());
       }
       SlurmVersion.remember(data, version);
       controller.takeSnapshot();
@@ -199,6 +198,12 @@ final class RestoreCommand implements Callable<Integer> {
         member.get().save(data);
       }
       return controller.state();
+    }
+  }
+
+  private static void require(Optional<String> refusal) throws IOException {
+    if (refusal.isPresent()) {
+      throw new IOException(refusal.get());
     }
   }
 

@@ -99,11 +99,11 @@ final class ServiceConf {
         : Optional.empty();
   }
 
-  /** The data directory of this host's service. */
-  static Path installedData() throws IOException {
-    return Files.isReadable(INSTALLED)
-        ? read(INSTALLED).value(DATA).map(Path::of).orElse(HostPaths.BATON_DATA)
-        : HostPaths.BATON_DATA;
+  /** This host's paths, with the data directory of its service. */
+  static HostPaths installedPaths() throws IOException {
+    Optional<String> data =
+        Files.isReadable(INSTALLED) ? read(INSTALLED).value(DATA) : Optional.empty();
+    return data.map(Path::of).map(HostPaths.DEBIAN::withData).orElse(HostPaths.DEBIAN);
   }
 
   /** Reads a file. */

@@ -52,6 +52,10 @@ public final class MungeKeeper implements Keeper {
   private final Path nextKey;
   private final Path generationFile;
   private final Map<Long, Bytes> given = new HashMap<>();
+
+  /** A munged that the site has given another socket is not restarted for lack of this one. */
+  private boolean hadSocket;
+
   private KeyChange done = KeyStage.NOWHERE;
   private List<GroupSecret> wants = List.of();
 
@@ -132,7 +136,10 @@ public final class MungeKeeper implements Keeper {
     Daemon munged = Munged.service(paths.log());
     if (isThrough && !munged.isRunning()) {
       munged.start();
+    } else if (isThrough && hadSocket && !Files.exists(SOCKET)) {
+      munged.restart();
     }
+    hadSocket = Files.exists(SOCKET);
     if (isThrough && wanted.step() != KeyStep.SETTLED) {
       isThrough = keepNext(wanted, missing);
     }
@@ -296,7 +303,10 @@ public final class MungeKeeper implements Keeper {
 
   private MachineCheck look(KeyChange wanted, List<GroupSecret> missing) throws IOException {
     if (!missing.isEmpty()) {
-      return Checks.warning(name(), "waits for the cluster's key", "wait for a controller");
+      return Checks.warning(
+          name(),
+          "waits for the cluster's key",
+          "if no controller can start, copy " + HostPaths.MUNGE_KEY + " from another machine");
     }
     Programs.Result sealed = Programs.run("munge", "--no-input");
     return sealed.succeeded()

@@ -28,6 +28,7 @@ import java.util.Optional;
 public final class ConfKeeper implements Keeper {
   private final HostPaths paths;
   private String digest = "";
+  private String digestOnDisk = "";
   private SlurmConf checked;
   private Optional<MachineCheck> unguarded = Optional.empty();
 
@@ -45,10 +46,19 @@ public final class ConfKeeper implements Keeper {
     return digest;
   }
 
+  /**
+   * The same, also for an older text with new controllers. That may lack nodes, so it is for slurmd
+   * alone.
+   */
+  public String digestOnDisk() {
+    return digestOnDisk;
+  }
+
   @Override
   public List<MachineCheck> keep(Roster roster) throws IOException {
     if (roster.settings().source() != ConfSource.GROUP) {
       digest = "";
+      digestOnDisk = "";
       return List.of();
     }
     Map<String, String> files;
@@ -65,12 +75,18 @@ public final class ConfKeeper implements Keeper {
       if (!SlurmFiles.hasNodes(roster) && Files.exists(HostPaths.SLURM_CONF)) {
         return List.of(Checks.good(name(), "as it was, until a machine runs jobs"));
       }
-      checked = check(files);
+      try {
+        checked = check(files);
+      } catch (IOException unusable) {
+        updateControllers(files);
+        throw unusable;
+      }
       unguarded = guard(roster);
     }
     // in every round, since slurmd cannot start from a damaged file
     write(files, HostPaths.SLURM_CONF.getParent());
     digest = next;
+    digestOnDisk = next;
     if (unguarded.isPresent()) {
       unguarded = guard(roster);
     }
@@ -107,25 +123,39 @@ public final class ConfKeeper implements Keeper {
     }
   }
 
-  /**
-   * Writes the files for a restored controller. If the site's lines are unusable, the slurm.conf in
-   * place only gets the new controllers: nobody can correct those lines without a controller.
-   */
+  /** Writes the files for a restored controller. Nobody can correct unusable lines without one. */
   public void restore(Roster roster) throws IOException {
     Map<String, String> files = SlurmFiles.of(roster);
     try {
       checked = check(files);
     } catch (IOException unusable) {
-      String inPlace = Files.readString(HostPaths.SLURM_CONF);
-      files = Map.of("slurm.conf", SlurmFiles.withControllersOf(files.get("slurm.conf"), inPlace));
+      updateControllers(files);
+      return;
     }
     write(files, HostPaths.SLURM_CONF.getParent());
   }
 
-  /** Puts files into a directory, each under its name. */
+  /** While the site's lines are unusable, the old slurm.conf must still follow the controllers. */
+  private void updateControllers(Map<String, String> files) throws IOException {
+    String old = Files.exists(HostPaths.SLURM_CONF) ? Files.readString(HostPaths.SLURM_CONF) : "";
+    if (old.startsWith(SlurmFiles.HEAD)) {
+      String text = SlurmFiles.withControllersOf(files.get("slurm.conf"), old);
+      HostFile.write(HostPaths.SLURM_CONF, text, HostFile.PUBLIC);
+      digestOnDisk = Digests.sha256Hex(text.getBytes(StandardCharsets.UTF_8));
+    }
+  }
+
+  /** Puts files into a directory, each under its name. A file of the site is kept as a copy. */
   public static void write(Map<String, String> files, Path directory) throws IOException {
     for (Map.Entry<String, String> file : files.entrySet()) {
-      HostFile.write(directory.resolve(file.getKey()), file.getValue(), HostFile.PUBLIC);
+      Path path = directory.resolve(file.getKey());
+      Path copy = directory.resolve(file.getKey() + ".before-agent");
+      if (Files.exists(path)
+          && !Files.exists(copy)
+          && !Files.readString(path, StandardCharsets.ISO_8859_1).startsWith(SlurmFiles.HEAD)) {
+        Files.copy(path, copy);
+      }
+      HostFile.write(path, file.getValue(), HostFile.PUBLIC);
     }
   }
 

@@ -20,10 +20,13 @@ import baton.controller.model.machine.MachineRole;
 import baton.controller.replication.door.DoorField;
 import baton.controller.replication.door.GroupClient;
 import baton.controller.replication.identity.MemberIdentity;
+import baton.controller.replication.identity.PeerAddress;
 import baton.controller.replication.storage.DamagedDataException;
 import baton.protocol.type.Release;
 import java.io.IOException;
 import java.net.HttpURLConnection;
+import java.net.InetAddress;
+import java.net.NetworkInterface;
 import java.net.URL;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -42,11 +45,11 @@ public final class ControllerKeeper implements Keeper {
   public static final int PORT = 6900;
 
   private static final String HTTP = "127.0.0.1:8080";
-  private static final Path MEMBER = HostPaths.BATON_DATA.resolve("member");
   private static final String HEAD = "# Written by Baton's agent.";
   private static final int READY_MILLIS = 3000;
 
   private final HostPaths paths;
+  private final Path memberFile;
   private final List<String> baton;
   private final Supplier<String> confDigest;
   private final Supplier<List<String>> controllers;
@@ -66,6 +69,7 @@ public final class ControllerKeeper implements Keeper {
       Supplier<String> confDigest,
       Supplier<List<String>> controllers) {
     this.paths = paths;
+    this.memberFile = paths.data().resolve(MemberIdentity.FILE);
     this.baton = List.copyOf(baton);
     this.confDigest = confDigest;
     this.controllers = controllers;
@@ -92,7 +96,7 @@ public final class ControllerKeeper implements Keeper {
     if (SystemdUnit.isInCharge()) {
       new SystemdUnit("baton").keepDropIn(isGuarded ? conditions(mayJoin) : "");
     }
-    if (Files.exists(MEMBER)) {
+    if (Files.exists(memberFile)) {
       Files.deleteIfExists(mayJoin);
     }
     Optional<MemberIdentity> member = member();
@@ -101,9 +105,7 @@ public final class ControllerKeeper implements Keeper {
       retire();
       return List.of(
           Checks.failed(
-              name(),
-              "is stopped: its data is from before a restore",
-              "empty " + HostPaths.BATON_DATA));
+              name(), "is stopped: its data is from before a restore", "empty " + paths.data()));
     }
     if (isOurs && member.isPresent() && isRemoved(member.get(), roster)) {
       retire();
@@ -113,11 +115,12 @@ public final class ControllerKeeper implements Keeper {
                   name(),
                   "is stopped: it was removed from the group",
                   "take its role away (baton agent roles), or empty "
-                      + HostPaths.BATON_DATA
+                      + paths.data()
                       + " to let it join again"))
           : List.of();
     }
-    if (!roster.has(MachineRole.CONTROLLER) || !(isOurs || (isGuarded && !Files.exists(MEMBER)))) {
+    if (!roster.has(MachineRole.CONTROLLER)
+        || !(isOurs || (isGuarded && !Files.exists(memberFile)))) {
       return List.of();
     }
     Daemon controller = daemon(paths, baton);
@@ -125,13 +128,13 @@ public final class ControllerKeeper implements Keeper {
       if (!Files.exists(HostPaths.SLURM_CONF)) {
         return List.of(Checks.warning(name(), "waits for slurm.conf", null));
       }
-      if (!Files.exists(MEMBER)) {
+      if (!Files.exists(memberFile)) {
         if (roster.leader().isEmpty()) {
           return List.of(
               Checks.failed(
                   name(),
                   "has no data, and no other controller answers",
-                  "if all are lost: baton restore FILE --data " + HostPaths.BATON_DATA));
+                  "if all are lost: baton restore FILE --data " + paths.data()));
         }
         prepare(roster);
         HostFile.write(mayJoin, "", HostFile.SECRET);
@@ -143,6 +146,15 @@ public final class ControllerKeeper implements Keeper {
     if (leads && !digest.isEmpty() && !digest.equals(roster.settings().confInForce())) {
       controller.reload();
       read = digest;
+    }
+    if (member.isPresent() && hasLostAddress(member.get())) {
+      return List.of(
+          Checks.failed(
+              name(),
+              "this machine no longer has the controller's address " + member.get().address(),
+              "give it back, or run baton cluster remove "
+                  + member.get().id()
+                  + " on another controller"));
     }
     return List.of(
         isReady()
@@ -162,7 +174,7 @@ public final class ControllerKeeper implements Keeper {
         ConditionPathExists=|%s
         ConditionPathExists=|!%s
         """
-        .formatted(MEMBER, mayJoin, paths.state().resolve("identity"));
+        .formatted(memberFile, mayJoin, paths.state().resolve("identity"));
   }
 
   /**
@@ -215,7 +227,7 @@ public final class ControllerKeeper implements Keeper {
         peers.add(
             members.get("member." + i + ".id") + "=" + members.get("member." + i + ".address"));
       }
-      writeConf(own, peers.add(own + "=" + address).toString());
+      writeConf(paths, own, peers.add(own + "=" + address).toString());
     } catch (StartRefused refused) {
       throw new IOException(String.join("; ", refused.lines()), refused);
     }
@@ -226,10 +238,10 @@ public final class ControllerKeeper implements Keeper {
    *
    * @param peers as of {@code --peers}
    */
-  public static void writeConf(String id, String peers) throws IOException {
+  public static void writeConf(HostPaths paths, String id, String peers) throws IOException {
     StringBuilder text = new StringBuilder(256);
     text.append(HEAD + " Each key is an option of `baton controller`.\ndata: ")
-        .append(HostPaths.BATON_DATA)
+        .append(paths.data())
         .append("\nid: ")
         .append(id)
         .append("\npeers: ")
@@ -263,15 +275,22 @@ public final class ControllerKeeper implements Keeper {
    * Whether a controller with that data directory belongs to a cluster that exists already. It must
    * found no group then: an empty one would kill the jobs of all nodes.
    */
-  public static boolean mayOnlyJoin(Path data) throws IOException {
-    return data.normalize().equals(HostPaths.BATON_DATA)
-        && Files.exists(HostPaths.DEBIAN.state().resolve("identity"))
+  public static boolean mayOnlyJoin(Path data, HostPaths paths) throws IOException {
+    return data.normalize().equals(paths.data())
+        && Files.exists(paths.state().resolve("identity"))
         && hasWrittenConf();
   }
 
   private static boolean hasWrittenConf() throws IOException {
     return Files.exists(HostPaths.BATON_CONF)
         && Files.readString(HostPaths.BATON_CONF).startsWith(HEAD);
+  }
+
+  private static boolean hasLostAddress(MemberIdentity member) throws IOException {
+    InetAddress address = PeerAddress.resolve(member.address()).getAddress();
+    return address != null
+        && !address.isLoopbackAddress()
+        && NetworkInterface.getByInetAddress(address) == null;
   }
 
   private void retire() throws IOException {
@@ -307,9 +326,9 @@ public final class ControllerKeeper implements Keeper {
     }
   }
 
-  private static Optional<MemberIdentity> member() throws IOException {
+  private Optional<MemberIdentity> member() throws IOException {
     try {
-      return MemberIdentity.load(HostPaths.BATON_DATA);
+      return MemberIdentity.load(paths.data());
     } catch (DamagedDataException damaged) {
       return Optional.empty(); // the controller deals with that
     }

@@ -144,4 +144,16 @@ final class SlurmFilesTest {
         Files.readAllLines(file, StandardCharsets.ISO_8859_1)
             .containsAll(List.of("# Büro", "10.99.0.1 n1")));
   }
+
+  @Test
+  void onlyTheSitesOwnFilesAreKeptAsCopies(@TempDir Path directory) throws IOException {
+    Files.writeString(directory.resolve("slurm.conf"), "ClusterName=site");
+    Map<String, String> files =
+        SlurmFiles.of(Machinery.roster(Machinery.settings(), Machinery.machine(1, BOTH)));
+    ConfKeeper.write(files, directory);
+    ConfKeeper.write(files, directory);
+    assertEquals(
+        "ClusterName=site", Files.readString(directory.resolve("slurm.conf.before-agent")));
+    assertEquals(files.size() + 1, directory.toFile().list().length);
+  }
 }

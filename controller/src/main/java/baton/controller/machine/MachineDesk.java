@@ -141,7 +141,8 @@ public final class MachineDesk implements MachineHost {
   }
 
   private Map<String, String> set(Map<String, String> request) throws IOException {
-    Optional<String> harm = servers().refusalToSet(request);
+    Optional<String> harm =
+        servers().refusalToSet(request).or(() -> Wishes.refusalToRewrite(request, log.state()));
     return harm.isPresent() && !request.containsKey(MachineWire.FORCE)
         ? Answers.refused(harm.get())
         : commits.answer(Wishes.settings(request, log, vault));

@@ -50,7 +50,7 @@ public final class MachineKeeper implements Agent {
   private static final Pattern HARDWARE_REASON =
       Pattern.compile("gres/gpu count |Low (RealMemory|CPUs|socket)");
   private static final Duration RESUME_EVERY = Duration.ofSeconds(2);
-  private static final Caller ROOT =
+  static final Caller ROOT =
       Caller.builder().uid(Uid.ROOT).gid(Gid.of(0)).operator(true).superUser(true).build();
 
   private final ClusterLog log;
@@ -203,10 +203,9 @@ public final class MachineKeeper implements Agent {
       if (node.isEmpty()) {
         continue;
       }
-      boolean isDrained = (node.get().flags() & NodeFlag.DRAIN) != 0;
       if (withPods.contains(name) && mayDrain(node.get())) {
         toDrain.add(node.get().name());
-      } else if (!withPods.contains(name) && isDrained && POD_REASON.equals(node.get().reason())) {
+      } else if (!withPods.contains(name) && mayResume(node.get(), POD_REASON)) {
         toResume.add(node.get().name());
       }
     }
@@ -232,10 +231,9 @@ public final class MachineKeeper implements Agent {
       boolean lacks =
           machines.settings().source() == ConfSource.GROUP
               && HardwareFacts.lacksGpus(machine, heard.get().report().facts().gres());
-      boolean isDrained = (node.flags() & NodeFlag.DRAIN) != 0;
       if (lacks && mayDrain(node) && node.reason() == null) {
         toDrain.add(node.name());
-      } else if (!lacks && isDrained && GPU_REASON.equals(node.reason())) {
+      } else if (!lacks && mayResume(node, GPU_REASON)) {
         toResume.add(node.name());
       }
     }
@@ -247,6 +245,20 @@ public final class MachineKeeper implements Agent {
   /** A drain of a node that is powering up ends the job that waits for it. */
   static boolean mayDrain(Node node) {
     return (node.flags() & NodeFlag.DRAIN) == 0 && !NodeLifecycle.isOff(node);
+  }
+
+  /**
+   * A reboot adds to the reason, and one that was ordered ASAP needs the drain until it is over.
+   */
+  static boolean mayResume(Node node, String ownReason) {
+    long flags =
+        NodeFlag.DRAIN
+            | NodeFlag.INVALID_REGISTRATION
+            | NodeFlag.REBOOT_REQUESTED
+            | NodeFlag.REBOOT_ISSUED;
+    return (node.flags() & flags) == NodeFlag.DRAIN
+        && node.reason() != null
+        && node.reason().startsWith(ownReason);
   }
 
   /** An agent that has just started reports no pods, because it has not looked. */
@@ -281,7 +293,8 @@ public final class MachineKeeper implements Agent {
               && Objects.equals(node.reasonUid(), state.config().slurmUserUid())
               && HARDWARE_REASON.matcher(node.reason()).lookingAt();
       if (isValidAgain
-          || (POD_REASON.equals(node.reason()) && !exclusive.contains(node.name().value()))) {
+          || RestoredMachines.hasFoundController(node)
+          || (mayResume(node, POD_REASON) && !exclusive.contains(node.name().value()))) {
         nodes.add(node.name());
       }
     }

@@ -1,6 +1,11 @@
 package baton.controller.machine;
 
+import baton.controller.command.UpdateNodes;
+import baton.controller.model.ClusterState;
+import baton.controller.model.Node;
+import baton.controller.model.NodeName;
 import baton.controller.model.collection.SortedTable;
+import baton.controller.model.flag.NodeFlag;
 import baton.controller.model.machine.GroupSecret;
 import baton.controller.model.machine.KeyStep;
 import baton.controller.model.machine.Machine;
@@ -9,6 +14,7 @@ import baton.controller.model.machine.Machines;
 import baton.protocol.type.Bytes;
 import java.io.IOException;
 import java.security.PrivateKey;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
@@ -19,7 +25,38 @@ public final class RestoredMachines {
   /** Other agents may know of later changes than this one, and ask only for what is later still. */
   private static final long VERSIONS_SKIPPED = 1L << 32;
 
+  private static final String UNINFORMED = "has not found the restored controller yet";
+
   private RestoredMachines() {}
+
+  /**
+   * Keeps jobs off nodes whose slurm.conf lacks the restored controller. A job that started there
+   * could never report its end, and would be requeued.
+   */
+  public static Optional<UpdateNodes> drainUntilInformed(ClusterState state, Instant now) {
+    List<NodeName> nodes =
+        state.nodes().values().stream()
+            .filter(node -> MachineKeeper.mayDrain(node) && node.reason() == null)
+            .map(Node::name)
+            .toList();
+    return nodes.isEmpty()
+        ? Optional.empty()
+        : Optional.of(
+            UpdateNodes.builder()
+                .time(now)
+                .caller(MachineKeeper.ROOT)
+                .nodes(nodes)
+                .state(NodeFlag.DRAIN)
+                .reason(UNINFORMED)
+                .build());
+  }
+
+  /** slurmd sends a registration only to the controllers of its own slurm.conf. */
+  static boolean hasFoundController(Node node) {
+    return MachineKeeper.mayResume(node, UNINFORMED)
+        && node.registration().stream()
+            .anyMatch(said -> said.madeAt() != null && !said.madeAt().isBefore(node.reasonTime()));
+  }
 
   /** How often the cluster was restored between that version of its machines and these settings. */
   public static long restoresSince(long version, MachineSettings settings) {

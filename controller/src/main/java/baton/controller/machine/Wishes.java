@@ -2,6 +2,8 @@ package baton.controller.machine;
 
 import baton.controller.command.SetMachines;
 import baton.controller.journal.ClusterLog;
+import baton.controller.lifecycle.job.JobLifecycle;
+import baton.controller.model.ClusterState;
 import baton.controller.model.machine.ConfSource;
 import baton.controller.model.machine.GroupSecret;
 import baton.controller.model.machine.K3sSettings;
@@ -16,6 +18,7 @@ import java.util.Base64;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 
 /** What an administrator wishes for all machines, checked and made a command. */
 final class Wishes {
@@ -41,8 +44,10 @@ final class Wishes {
     if (conf != null && conf.length() > LONGEST_CONF) {
       throw new IOException("lines for slurm.conf: at most 32 KiB");
     }
+    // a cluster that got its agents later has its name only in the site's slurm.conf
+    String unrecordedName = now.clusterName() == null ? log.state().config().clusterName() : null;
     command
-        .clusterName(request.get(MachineWire.CLUSTER))
+        .clusterName(request.getOrDefault(MachineWire.CLUSTER, unrecordedName))
         .meshPort((int) number(request, MachineWire.PORT))
         .slurmConf(conf)
         .allocatesMemory(request.containsKey(MachineWire.MEMORY))
@@ -55,6 +60,20 @@ final class Wishes {
       command.k3s(List.of(k3s(request, now.k3s())));
     }
     return command.build();
+  }
+
+  /** Why the agents must not replace a slurm.conf of the site; empty if they may. */
+  static Optional<String> refusalToRewrite(Map<String, String> request, ClusterState state) {
+    boolean replaces =
+        ConfSource.GROUP.name().equalsIgnoreCase(request.get(MachineWire.SOURCE))
+            && state.machines().settings().source() != ConfSource.GROUP
+            && !state.machines().members().isEmpty();
+    return replaces
+            && state.jobs().values().stream().anyMatch(job -> !JobLifecycle.isCompleted(job))
+        ? Optional.of(
+            "the agents would replace slurm.conf. Jobs would end on nodes without an agent, and in"
+                + " partitions that --conf-lines lacks. Wait until the queue is empty, or: --force")
+        : Optional.empty();
   }
 
   private static String range(String text) throws IOException {

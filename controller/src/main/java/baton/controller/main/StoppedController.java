@@ -5,11 +5,13 @@ import baton.controller.apply.change.Reply;
 import baton.controller.clock.TimeSource;
 import baton.controller.command.Command;
 import baton.controller.command.Configure;
+import baton.controller.command.UpdateNodes;
 import baton.controller.conf.SlurmUser;
 import baton.controller.dispatch.credential.NameService;
 import baton.controller.fault.FaultHandler;
 import baton.controller.journal.ReplicatedCluster;
 import baton.controller.journal.ReplicatorLog;
+import baton.controller.machine.RestoredMachines;
 import baton.controller.model.BlobId;
 import baton.controller.model.ClusterState;
 import baton.controller.model.Format;
@@ -190,6 +192,12 @@ public final class StoppedController implements ClusterAccess {
   @Override
   public Optional<String> carryOut(Command command) throws IOException {
     return submit(ClusterAccess.at(log.now(), command));
+  }
+
+  /** Drains each node until it has found this controller; returns why that failed, if it did. */
+  public Optional<String> drainUntilInformed() throws IOException {
+    Optional<UpdateNodes> drain = RestoredMachines.drainUntilInformed(state(), log.now());
+    return drain.isPresent() ? submit(drain.get()) : Optional.empty();
   }
 
   private Optional<String> submit(Command command) throws IOException {

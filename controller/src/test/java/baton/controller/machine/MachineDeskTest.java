@@ -587,4 +587,11 @@ final class MachineDeskTest {
     assertTrue(MachineKeeper.mayDrain(node.build()));
     assertFalse(MachineKeeper.mayDrain(node.flags(NodeFlag.POWERING_UP).build()));
   }
+
+  @Test
+  void aDrainIsStillTheLeadersOwnAfterAReboot() {
+    Node.Builder node = Node.builder().name(NodeName.of("n2")).flags(NodeFlag.DRAIN);
+    assertTrue(MachineKeeper.mayResume(node.reason("pods : reboot issued").build(), "pods"));
+    assertFalse(MachineKeeper.mayResume(node.reason("fan").build(), "pods"));
+  }
 }
