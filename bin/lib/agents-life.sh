@@ -219,6 +219,11 @@ hardware_probe_hangs() {
     on n5 grep -q 'cannot read CPUs' /var/log/baton/agent.log && on n5 rm /usr/local/bin/slurmd
 }
 
+service_conf_is_unusable() {
+  on n5 sh -c 'mkdir -p /etc/baton && echo "typo: 1" >/etc/baton/baton.yaml' && stop_agent n5 && run_agent n5 && link_goes_down &&
+    on n5 rm /etc/baton/baton.yaml
+}
+
 # Its baton.yaml still lists it alone.
 founder_rejoins() {
   is_retired() { status | grep 'was removed from the group'; }
@@ -249,6 +254,7 @@ repairs() {
   write_witness
   check "the mesh's link goes down" across "$all" '' link_goes_down
   check "slurm.conf is truncated" across "$all" '' conf_is_truncated
+  check "baton.yaml is unusable" across "$all" '' service_conf_is_unusable
   check "munge's socket is deleted" across "$all" '' socket_is_deleted
   check "slurmd -C hangs" across "$all" '' hardware_probe_hangs
   check "the founder leaves and rejoins" across "$all" '' founder_rejoins

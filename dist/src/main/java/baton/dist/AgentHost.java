@@ -49,14 +49,8 @@ final class AgentHost {
       throw new ParameterException(spec.commandLine(), "only root can do that");
     }
     String command = System.getenv("BATON_COMMAND");
-    HostPaths paths;
-    try {
-      paths = ServiceConf.installedPaths();
-    } catch (IOException e) {
-      throw new ParameterException(spec.commandLine(), e.getMessage(), e);
-    }
     return new AgentOptions(
-        paths,
+        ServiceConf.installedPaths(),
         List.of(command == null ? "baton" : command),
         endpoint.or(AgentHost::rememberedEndpoint),
         spec.root().version()[0].replaceFirst("^baton ", ""));

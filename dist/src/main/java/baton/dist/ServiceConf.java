@@ -100,10 +100,14 @@ final class ServiceConf {
   }
 
   /** This host's paths, with the data directory of its service. */
-  static HostPaths installedPaths() throws IOException {
+  static HostPaths installedPaths() {
+    return HostPaths.DEBIAN.withData(ServiceConf::installedData);
+  }
+
+  private static Path installedData() throws IOException {
     Optional<String> data =
         Files.isReadable(INSTALLED) ? read(INSTALLED).value(DATA) : Optional.empty();
-    return data.map(Path::of).map(HostPaths.DEBIAN::withData).orElse(HostPaths.DEBIAN);
+    return data.map(Path::of).orElse(HostPaths.DEBIAN.data());
   }
 
   /** Reads a file. */

@@ -49,7 +49,6 @@ public final class ControllerKeeper implements Keeper {
   private static final int READY_MILLIS = 3000;
 
   private final HostPaths paths;
-  private final Path memberFile;
   private final List<String> baton;
   private final Supplier<String> confDigest;
   private final Supplier<List<String>> controllers;
@@ -69,7 +68,6 @@ public final class ControllerKeeper implements Keeper {
       Supplier<String> confDigest,
       Supplier<List<String>> controllers) {
     this.paths = paths;
-    this.memberFile = paths.data().resolve(MemberIdentity.FILE);
     this.baton = List.copyOf(baton);
     this.confDigest = confDigest;
     this.controllers = controllers;
@@ -88,13 +86,14 @@ public final class ControllerKeeper implements Keeper {
   @Override
   public List<MachineCheck> keep(Roster roster) throws IOException {
     read = null;
+    Path memberFile = paths.data().resolve(MemberIdentity.FILE);
     // where slurm.conf is the site's, so are the controllers
     boolean isOurs = roster.settings().source() == ConfSource.GROUP;
     // but one that the agent has set up would still found an empty cluster
     boolean isGuarded = isOurs || hasWrittenConf();
     Path mayJoin = paths.run().resolve("controller-may-join");
     if (SystemdUnit.isInCharge()) {
-      new SystemdUnit("baton").keepDropIn(isGuarded ? conditions(mayJoin) : "");
+      new SystemdUnit("baton").keepDropIn(isGuarded ? conditions(memberFile, mayJoin) : "");
     }
     if (Files.exists(memberFile)) {
       Files.deleteIfExists(mayJoin);
@@ -123,6 +122,19 @@ public final class ControllerKeeper implements Keeper {
         || !(isOurs || (isGuarded && !Files.exists(memberFile)))) {
       return List.of();
     }
+    if (member.isPresent() && hasLostAddress(member.get())) {
+      return List.of(
+          Checks.failed(
+              name(),
+              "this machine no longer has the controller's address " + member.get().address(),
+              "give it back, or run baton cluster remove "
+                  + member.get().id()
+                  + " on another controller"));
+    }
+    return run(roster, memberFile, mayJoin);
+  }
+
+  private List<MachineCheck> run(Roster roster, Path memberFile, Path mayJoin) throws IOException {
     Daemon controller = daemon(paths, baton);
     if (!controller.isRunning()) {
       if (!Files.exists(HostPaths.SLURM_CONF)) {
@@ -147,15 +159,6 @@ public final class ControllerKeeper implements Keeper {
       controller.reload();
       read = digest;
     }
-    if (member.isPresent() && hasLostAddress(member.get())) {
-      return List.of(
-          Checks.failed(
-              name(),
-              "this machine no longer has the controller's address " + member.get().address(),
-              "give it back, or run baton cluster remove "
-                  + member.get().id()
-                  + " on another controller"));
-    }
     return List.of(
         isReady()
             ? Checks.good(name(), leads ? "leads" : "follows")
@@ -166,7 +169,7 @@ public final class ControllerKeeper implements Keeper {
   /**
    * A controller that has lost its data must not found an empty cluster at boot: jobs would end.
    */
-  private String conditions(Path mayJoin) {
+  private String conditions(Path memberFile, Path mayJoin) {
     return """
         # Written by Baton's agent: without data, a controller starts only to join the others.
         [Unit]

@@ -11,6 +11,7 @@ import baton.controller.command.UpdateNodes;
 import baton.controller.fault.Quarantine;
 import baton.controller.journal.ClusterLog;
 import baton.controller.lifecycle.node.NodeLifecycle;
+import baton.controller.lifecycle.node.TemporaryDrain;
 import baton.controller.model.ClusterState;
 import baton.controller.model.Node;
 import baton.controller.model.NodeName;
@@ -45,8 +46,6 @@ import java.util.regex.Pattern;
  */
 public final class MachineKeeper implements Agent {
   private static final String TASK = "looking after";
-  private static final String POD_REASON = "runs pods of Kubernetes";
-  private static final String GPU_REASON = "lacks GPUs: see baton agent status";
   private static final Pattern HARDWARE_REASON =
       Pattern.compile("gres/gpu count |Low (RealMemory|CPUs|socket)");
   private static final Duration RESUME_EVERY = Duration.ofSeconds(2);
@@ -205,13 +204,13 @@ public final class MachineKeeper implements Agent {
       }
       if (withPods.contains(name) && mayDrain(node.get())) {
         toDrain.add(node.get().name());
-      } else if (!withPods.contains(name) && mayResume(node.get(), POD_REASON)) {
+      } else if (!withPods.contains(name) && mayResume(node.get(), TemporaryDrain.PODS)) {
         toResume.add(node.get().name());
       }
     }
     return toDrain.isEmpty()
         ? update(toResume, NodeFlag.UNDRAIN, null)
-        : update(toDrain, NodeFlag.DRAIN, POD_REASON);
+        : update(toDrain, NodeFlag.DRAIN, TemporaryDrain.PODS.reason());
   }
 
   /** slurmd counts its GPUs only when it starts. */
@@ -231,34 +230,32 @@ public final class MachineKeeper implements Agent {
       boolean lacks =
           machines.settings().source() == ConfSource.GROUP
               && HardwareFacts.lacksGpus(machine, heard.get().report().facts().gres());
-      if (lacks && mayDrain(node) && node.reason() == null) {
+      if (lacks && mayDrain(node) && !NodeLifecycle.isDown(node)) {
         toDrain.add(node.name());
-      } else if (!lacks && mayResume(node, GPU_REASON)) {
+      } else if (!lacks && mayResume(node, TemporaryDrain.GPUS)) {
         toResume.add(node.name());
       }
     }
     return toDrain.isEmpty()
         ? update(toResume, NodeFlag.UNDRAIN, null)
-        : update(toDrain, NodeFlag.DRAIN, GPU_REASON);
+        : update(toDrain, NodeFlag.DRAIN, TemporaryDrain.GPUS.reason());
   }
 
   /** A drain of a node that is powering up ends the job that waits for it. */
   static boolean mayDrain(Node node) {
-    return (node.flags() & NodeFlag.DRAIN) == 0 && !NodeLifecycle.isOff(node);
+    return (node.flags() & (NodeFlag.DRAIN | NodeFlag.FAIL)) == 0 && !NodeLifecycle.isOff(node);
   }
 
   /**
    * A reboot adds to the reason, and one that was ordered ASAP needs the drain until it is over.
    */
-  static boolean mayResume(Node node, String ownReason) {
+  static boolean mayResume(Node node, TemporaryDrain drain) {
     long flags =
         NodeFlag.DRAIN
             | NodeFlag.INVALID_REGISTRATION
             | NodeFlag.REBOOT_REQUESTED
             | NodeFlag.REBOOT_ISSUED;
-    return (node.flags() & flags) == NodeFlag.DRAIN
-        && node.reason() != null
-        && node.reason().startsWith(ownReason);
+    return (node.flags() & flags) == NodeFlag.DRAIN && drain.isReasonOf(node);
   }
 
   /** An agent that has just started reports no pods, because it has not looked. */
@@ -294,7 +291,7 @@ public final class MachineKeeper implements Agent {
               && HARDWARE_REASON.matcher(node.reason()).lookingAt();
       if (isValidAgain
           || RestoredMachines.hasFoundController(node)
-          || (mayResume(node, POD_REASON) && !exclusive.contains(node.name().value()))) {
+          || (mayResume(node, TemporaryDrain.PODS) && !exclusive.contains(node.name().value()))) {
         nodes.add(node.name());
       }
     }

@@ -1,6 +1,9 @@
 package baton.controller.machine;
 
+import baton.controller.apply.health.Draining;
 import baton.controller.command.UpdateNodes;
+import baton.controller.lifecycle.node.NodeLifecycle;
+import baton.controller.lifecycle.node.TemporaryDrain;
 import baton.controller.model.ClusterState;
 import baton.controller.model.Node;
 import baton.controller.model.NodeName;
@@ -25,8 +28,6 @@ public final class RestoredMachines {
   /** Other agents may know of later changes than this one, and ask only for what is later still. */
   private static final long VERSIONS_SKIPPED = 1L << 32;
 
-  private static final String UNINFORMED = "has not found the restored controller yet";
-
   private RestoredMachines() {}
 
   /**
@@ -36,7 +37,7 @@ public final class RestoredMachines {
   public static Optional<UpdateNodes> drainUntilInformed(ClusterState state, Instant now) {
     List<NodeName> nodes =
         state.nodes().values().stream()
-            .filter(node -> MachineKeeper.mayDrain(node) && node.reason() == null)
+            .filter(node -> MachineKeeper.mayDrain(node) && !isKeptDown(node))
             .map(Node::name)
             .toList();
     return nodes.isEmpty()
@@ -47,13 +48,18 @@ public final class RestoredMachines {
                 .caller(MachineKeeper.ROOT)
                 .nodes(nodes)
                 .state(NodeFlag.DRAIN)
-                .reason(UNINFORMED)
+                .reason(TemporaryDrain.RESTORE.reason())
                 .build());
+  }
+
+  /** A node that was only silent returns to service with one answered ping. */
+  private static boolean isKeptDown(Node node) {
+    return NodeLifecycle.isDown(node) && !Draining.NOT_RESPONDING.equals(node.reason());
   }
 
   /** slurmd sends a registration only to the controllers of its own slurm.conf. */
   static boolean hasFoundController(Node node) {
-    return MachineKeeper.mayResume(node, UNINFORMED)
+    return MachineKeeper.mayResume(node, TemporaryDrain.RESTORE)
         && node.registration().stream()
             .anyMatch(said -> said.madeAt() != null && !said.madeAt().isBefore(node.reasonTime()));
   }

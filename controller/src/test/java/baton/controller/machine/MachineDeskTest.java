@@ -11,6 +11,7 @@ import baton.controller.command.ChangeKeys;
 import baton.controller.dispatch.LocalLog;
 import baton.controller.fault.Quarantine;
 import baton.controller.fault.RecordingFaultHandler;
+import baton.controller.lifecycle.node.TemporaryDrain;
 import baton.controller.model.Node;
 import baton.controller.model.NodeName;
 import baton.controller.model.flag.NodeFlag;
@@ -591,7 +592,9 @@ final class MachineDeskTest {
   @Test
   void aDrainIsStillTheLeadersOwnAfterAReboot() {
     Node.Builder node = Node.builder().name(NodeName.of("n2")).flags(NodeFlag.DRAIN);
-    assertTrue(MachineKeeper.mayResume(node.reason("pods : reboot issued").build(), "pods"));
-    assertFalse(MachineKeeper.mayResume(node.reason("fan").build(), "pods"));
+    assertTrue(
+        MachineKeeper.mayResume(
+            node.reason("runs pods of Kubernetes : reboot issued").build(), TemporaryDrain.PODS));
+    assertFalse(MachineKeeper.mayResume(node.reason("fan").build(), TemporaryDrain.PODS));
   }
 }

@@ -80,7 +80,9 @@ public enum NodeRule implements Rule {
   ANSWERS_COUNT_TOGETHER(Format.V5),
 
   /** Nodes that go down in one command are all down before their jobs end, with one fence. */
-  NODES_FAIL_TOGETHER(Format.V5);
+  NODES_FAIL_TOGETHER(Format.V5),
+  /** A fault replaces the reason of a temporary drain, and that reason ends with its drain. */
+  TEMPORARY_DRAINS_HIDE_NO_FAULT(Format.V5);
 
   private final Format since;
 

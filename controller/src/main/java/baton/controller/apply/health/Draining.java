@@ -15,11 +15,14 @@ public final class Draining {
   /** Takes a node out of service for new work; what runs there runs on. */
   public static void drain(Change change, NodeName name, String reason) {
     Node node = change.node(name);
-    if (node == null || NodeLifecycle.has(node, NodeFlag.DRAIN)) {
+    if (node == null
+        || (NodeLifecycle.has(node, NodeFlag.DRAIN) && !NodeReasons.isTemporary(change, node))) {
       return;
     }
     Node.Builder next = node.toBuilder().flags(node.flags() | NodeFlag.DRAIN);
-    if (node.reason() == null || node.reason().startsWith(NOT_RESPONDING)) {
+    if (node.reason() == null
+        || node.reason().startsWith(NOT_RESPONDING)
+        || NodeReasons.isTemporary(change, node)) {
       next.reason(reason).reasonTime(change.now()).reasonUid(change.config().slurmUserUid());
     }
     change.put(next.build());

@@ -1,8 +1,10 @@
 package baton.controller.apply.health;
 
 import baton.controller.apply.change.Change;
+import baton.controller.apply.change.NodeRule;
 import baton.controller.lifecycle.Settings;
 import baton.controller.lifecycle.StandIn;
+import baton.controller.lifecycle.node.TemporaryDrain;
 import baton.controller.model.ClusterConfig;
 import baton.controller.model.Node;
 import baton.controller.model.NodeName;
@@ -28,7 +30,7 @@ public final class NodeReasons {
 
   /** Of a node that is up again. */
   public static Node.Builder up(Change change, Node.Builder next) {
-    return areKept(change.config()) ? next : cleared(next);
+    return areKept(change.config()) && !isTemporary(change, next.build()) ? next : cleared(next);
   }
 
   /** Of nodes that a job starts on. */
@@ -39,6 +41,11 @@ public final class NodeReasons {
         change.put(cleared(node.toBuilder()).build());
       }
     }
+  }
+
+  static boolean isTemporary(Change change, Node node) {
+    return change.follows(NodeRule.TEMPORARY_DRAINS_HIDE_NO_FAULT)
+        && TemporaryDrain.isAnyReasonOf(node);
   }
 
   private static Node.Builder cleared(Node.Builder next) {
