@@ -11,7 +11,7 @@ x-slurm: &slurm
   volumes:
     - munge:/munge
     - home:/home/alice
-    - ./config:/config:ro
+    - ${TRIAL_CONFIG:-./config}:/config:ro
     - ./jobs:/jobs:ro
     - ./scripts:/scripts:ro
 
@@ -25,17 +25,14 @@ x-baton: &baton
     - munge:/munge:ro
     - power:/power
     - state:/var/spool/slurmctld:ro
-    - ./config:/config:ro
-    - ./config/passwd:/etc/passwd:ro # a controller's host knows the users, as slurmctld's does
-    - ./config/group:/etc/group:ro
+    - ${TRIAL_CONFIG:-./config}:/config:ro
+    - ${TRIAL_CONFIG:-./config}/passwd:/etc/passwd:ro # a controller's host knows the users, as slurmctld's does
+    - ${TRIAL_CONFIG:-./config}/group:/etc/group:ro
     - ./scripts:/scripts:ro
 
 services:
   slurm-controller:
     <<: *slurm
-    build:
-      context: slurm
-      dockerfile: ${SLURM_RELEASE:-22.05}.Dockerfile
     hostname: slurm-controller
     command: slurmctld
     depends_on: [baton-controller, slurmdbd]
@@ -44,7 +41,7 @@ services:
       - home:/home/alice
       - state:/var/spool/slurmctld
       - program:/opt/baton
-      - ./config:/config:ro
+      - ${TRIAL_CONFIG:-./config}:/config:ro
       - ./scripts:/scripts:ro
     healthcheck: &answers
       test: ["CMD-SHELL", "scontrol ping | grep -q UP"]
@@ -93,6 +90,10 @@ services:
 
   slurmdbd:
     <<: *slurm
+    # The first service that needs an image must build it: docker-compose 1 would try to pull it for any other.
+    build:
+      context: slurm
+      dockerfile: ${SLURM_RELEASE:-22.05}.Dockerfile
     hostname: slurmdbd
     command: slurmdbd
     restart: on-failure # until the database is there
@@ -123,9 +124,9 @@ services:
       - munge:/munge:ro
       - power:/power
       - state:/var/spool/slurmctld:ro
-      - ./config:/config:ro
-      - ./config/passwd:/etc/passwd:ro
-      - ./config/group:/etc/group:ro
+      - ${TRIAL_CONFIG:-./config}:/config:ro
+      - ${TRIAL_CONFIG:-./config}/passwd:/etc/passwd:ro
+      - ${TRIAL_CONFIG:-./config}/group:/etc/group:ro
       - ./scripts:/scripts:ro
     networks:
       migration-net:
@@ -134,6 +135,7 @@ services:
   baton-controller-2:
     <<: *baton
     hostname: baton-controller-2
+    depends_on: [baton-controller] # which builds the image
     profiles: [three]
     networks:
       migration-net:
@@ -142,6 +144,7 @@ services:
   baton-controller-3:
     <<: *baton
     hostname: baton-controller-3
+    depends_on: [baton-controller] # which builds the image
     profiles: [three]
     networks:
       migration-net:
@@ -163,7 +166,7 @@ services:
     build: prometheus
     profiles: [monitoring]
     ports: ["127.0.0.1:9090:9090"]
-    volumes: ["./config:/config:ro"]
+    volumes: ["${TRIAL_CONFIG:-./config}:/config:ro"]
     networks:
       migration-net:
         ipv4_address: 172.30.0.40
@@ -178,7 +181,7 @@ services:
       - home:/home/alice
       - power:/power
       - results:/results
-      - ./config:/config:ro
+      - ${TRIAL_CONFIG:-./config}:/config:ro
       - ./jobs:/jobs:ro
       - ./scripts:/scripts:ro
     healthcheck: *answers

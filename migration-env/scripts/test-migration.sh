@@ -106,7 +106,7 @@ decides() {
   return 1
 }
 check "it has decided on the jobs that slurmctld started" soon decides
-relayed() { sed 's/^SlurmctldPort=.*/SlurmctldPort=6820/; /^SlurmctldHost=/d; /^ClusterName/a SlurmctldHost=baton-shadow' /etc/slurm/slurm.conf >/etc/slurm/relay.conf && is "$(squeue -h -j "$held")" "$(SLURM_CONF=/etc/slurm/relay.conf squeue -h -j "$held")"; }
+relayed() { sed 's/^SlurmctldPort=.*/SlurmctldPort=6820/; /^SlurmctldHost=/d; /^ClusterName/a SlurmctldHost=baton-shadow' /config/slurm.conf >/etc/slurm/relay.conf && is "$(squeue -h -j "$held")" "$(SLURM_CONF=/etc/slurm/relay.conf squeue -h -j "$held")"; }
 check "squeue through its relay says the same" relayed
 check "no difference is unexplained" is 0 "$(figure baton_shadow_unexplained)"
 

@@ -110,12 +110,10 @@ final class DocumentationTest {
         commands("README.md").limit(2).map(words -> words.get(0)).toList());
   }
 
-  /** docker-compose 1.29 tries to pull an image that another service of the file builds. */
+  /** MigrationIT begins there too, without images. */
   @Test
-  void theTrialBuildsItsImagesBeforeItStarts() throws IOException {
-    assertEquals(
-        List.of("build", "up"),
-        commands("migration-env/README.md").limit(2).map(words -> words.get(3)).toList());
+  void theTrialBeginsWithUp() throws IOException {
+    assertEquals("up", commands("migration-env/README.md").findFirst().orElseThrow().get(3));
   }
 
   private static Stream<List<String>> commands(String page) throws IOException {

@@ -5,13 +5,17 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import java.io.File;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 import org.testcontainers.containers.Container.ExecResult;
 import org.testcontainers.containers.ContainerState;
 import org.testcontainers.containers.DockerComposeContainer;
@@ -51,10 +55,12 @@ final class MigrationIT {
   }
 
   @Test
-  void theClusterMovesToBatonAndBack() throws IOException, InterruptedException {
+  void theClusterMovesToBatonAndBack(@TempDir Path directory)
+      throws IOException, InterruptedException {
+    Path config = copyOfConfig(directory);
     try (DockerComposeContainer<?> trial = new DockerComposeContainer<>("migration", COMPOSE)) {
       trial.withPull(false); // what it builds on is here
-      trial.withBuild(true); // an image of an earlier run holds an earlier Baton
+      trial.withEnv("TRIAL_CONFIG", config.toString());
       trial.waitingFor(RUNNER, Wait.forHealthcheck().withStartupTimeout(UP_WITHIN));
       trial.start();
       ContainerState runner = trial.getContainerByServiceName(RUNNER).orElseThrow();
@@ -63,6 +69,7 @@ final class MigrationIT {
       assertEquals(0, phases.getExitCode(), () -> phases.getStdout() + phases.getStderr());
       assertKeyIsMungedsAlone(trial.getContainerByServiceName(CONTROLLER).orElseThrow());
       assertPrometheusShowsTheController(runner);
+      assertAnEditTakesEffect(config.resolve("slurm.conf"), runner);
     }
   }
 
@@ -97,5 +104,28 @@ final class MigrationIT {
             + " setpriv --reuid slurm --regid slurm --clear-groups"
             + " find /munge /var/lib/munge -name '*key' -readable";
     assertEquals("slurm\n", controller.execInContainer("sh", "-c", owners).getStdout());
+  }
+
+  private static Path copyOfConfig(Path directory) throws IOException {
+    try (Stream<Path> files = Files.walk(Path.of("config"))) {
+      for (Path file : files.toList()) {
+        Files.copy(file, directory.resolve(file));
+      }
+    }
+    return directory.resolve("config");
+  }
+
+  private static void assertAnEditTakesEffect(Path slurmConf, ContainerState runner)
+      throws IOException, InterruptedException {
+    runner.execInContainer("sbatch", "--hold", "--job-name=before", "--wrap=true");
+    Files.writeString(slurmConf, "PartitionName=added Nodes=ALL\n", StandardOpenOption.APPEND);
+
+    ExecResult shown =
+        runner.execInContainer(
+            "sh",
+            "-c",
+            "scontrol reconfigure && sinfo -h -p added -o %R && squeue -h -n before -o %j");
+
+    assertEquals("added\nbefore\n", shown.getStdout(), shown::getStderr);
   }
 }
