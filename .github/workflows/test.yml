@@ -1,0 +1,22 @@
+name: test
+on:
+  push:
+    branches: [main]
+  pull_request:
+permissions:
+  contents: read
+concurrency:
+  group: test-${{ github.ref }}
+  cancel-in-progress: true
+jobs:
+  test:
+    runs-on: ubuntu-24.04
+    timeout-minutes: 90
+    steps:
+      - uses: actions/checkout@v4
+        with:
+          persist-credentials: false
+      # The tests need Debian 12's Slurm, namespaces, and a Docker engine of their own. A job with `container:` would get the runner's
+      # engine, which does not see the container's files.
+      - name: bin/test on Debian 12
+        run: docker run --rm --init --privileged --volume /var/lib/docker --volume "$PWD:/baton" debian:bookworm /baton/.ci/run
