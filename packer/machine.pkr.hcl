@@ -48,12 +48,19 @@ variable "accelerator" {
   description = "Or tcg, where there is no KVM: about ten times slower."
 }
 
+variable "architecture" {
+  type        = string
+  default     = "amd64"
+  description = "Or arm64, which needs `kernel`."
+}
+
 locals {
+  arm = var.architecture == "arm64"
   # Packer must say all of a kernel's options, or none.
   direct = [
     ["-kernel", var.kernel],
     ["-initrd", "${dirname(var.kernel)}/initrd.img"],
-    ["-append", "root=/dev/vda1 rw console=ttyS0 quiet mitigations=off random.trust_cpu=on"],
+    ["-append", "root=LABEL=machine rw console=${var.architecture == "arm64" ? "ttyAMA0" : "ttyS0"} quiet mitigations=off random.trust_cpu=on"],
   ]
 }
 
@@ -69,7 +76,8 @@ source "qemu" "machine" {
   vm_name              = "${var.distribution}.qcow2"
   output_directory     = var.output
   accelerator          = var.accelerator
-  machine_type         = "q35"
+  qemu_binary          = local.arm ? "qemu-system-aarch64" : "qemu-system-x86_64"
+  machine_type         = local.arm ? "virt" : "q35"
   cpus                 = 2
   memory               = 2048
   net_device           = "virtio-net"
@@ -85,7 +93,9 @@ source "qemu" "machine" {
   shutdown_timeout       = "10m"
   qemuargs = concat(var.kernel == "" ? [] : local.direct, [
     ["-cdrom", var.seed],
-    ["-cpu", "max"],
+    ["-cpu", local.arm ? "cortex-a72" : "max"],
+    # Replaces Packer's boot order, which ARM machines refuse.
+    ["-boot", "strict=off"],
     ["-device", "virtio-rng-pci"],
     ["-serial", "file:${var.output}.console"],
   ])
@@ -99,8 +109,8 @@ build {
       "set -eu",
       "mount -o ro /dev/disk/by-label/cidata /mnt",
       "/mnt/machine/provision",
-      # A distribution's own image has a boot loader.
-      "[ -d /boot/grub ] || machine-boot-loader /dev/vda",
+      # A distribution's own image has a boot loader. On ARM the seed is a disk too, and may come first.
+      var.kernel == "" ? "true" : "machine-boot-loader /dev/$(lsblk -no PKNAME $(findmnt -no SOURCE /))",
       # QEMU's DHCP names this server; the build host's must not be left in its place.
       "resolvectl dns | grep -qF 10.0.2.3 && [ -L /etc/resolv.conf ] || { echo 'the machine ignores the name server of DHCP' >&2; exit 1; }",
       "dpkg-query -W >/var/tmp/packages",

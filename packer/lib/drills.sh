@@ -130,7 +130,7 @@ drill_reboot_all() {
 move() {
   local at read write
   at=$(now_there)
-  if ! on n1 ". /etc/default/baton; export BATON_JAVA_OPTS BATON_ELECTION; baton $1" </dev/null >"$machines/$1.log" 2>&1; then
+  if ! baton_on n1 "$1" </dev/null >"$machines/$1.log" 2>&1; then
     tail -n 5 "$machines/$1.log"
     return 1
   fi

@@ -4,7 +4,7 @@
 # shellcheck disable=SC2154
 
 # saved_cluster IMAGE: where the state of such a cluster is kept. Another image, or other machines, are another cluster.
-saved_cluster() { echo "$BATON_CACHE/machines/$(stat -c '%Y %s' "$1" | cat - <(echo "$1 $count $controllers $memory$plain") | sha256sum | cut -c1-16)"; }
+saved_cluster() { echo "$BATON_CACHE/machines/$(stat -c '%Y %s' "$1" | cat - <(echo "$1 $count $controllers $memory $firmware plain=$plain agents=$agents") | sha256sum | cut -c1-16)"; }
 
 found_cluster() {
   local saved began=$SECONDS
@@ -17,6 +17,7 @@ found_cluster() {
   fi
   make_machines "$1"
   say "$count machines take commands after $((SECONDS - began)) s"
+  [ -z "$agents" ] || found_by_agents
   if [ -z "$plain" ]; then
     await_cluster 900
     say "they are one cluster after $((SECONDS - began)) s"
@@ -26,9 +27,9 @@ found_cluster() {
 
 make_machines() {
   local number name accelerator accounts=
-  accelerator=$(accelerator)
+  accelerator=$(accelerator "$architecture")
   # The last machine does the accounting, where the image has what that takes.
-  [ -n "$plain" ] || ! grep -qs '^slurmdbd' "${1%.qcow2}.packages" || ! grep -qs '^mariadb-server' "${1%.qcow2}.packages" || accounts=n$count
+  [ -n "$plain$agents" ] || ! grep -qs '^slurmdbd' "${1%.qcow2}.packages" || ! grep -qs '^mariadb-server' "${1%.qcow2}.packages" || accounts=n$count
   mkdir -p "$machines"
   ssh-keygen -q -t ed25519 -N '' -C machines -f "$machines/key"
   dd if=/dev/urandom of="$machines/munge.key" bs=128 count=1 2>/dev/null
@@ -38,7 +39,7 @@ make_machines() {
     name=n$number
     mkdir -p "$machines/$name/seed"
     # Two cores for those that run jobs: each costs a little, also when it has nothing to do.
-    echo "$memory $accelerator $((number > controllers || controllers == count ? 2 : 1))" >"$machines/$name/hardware"
+    echo "$memory $accelerator $((number > controllers || controllers == count ? 2 : 1)) $architecture $firmware" >"$machines/$name/hardware"
     qemu-img create -q -f qcow2 -F qcow2 -b "$1" "$machines/$name/disk.qcow2"
     seed "$name" "$accelerator"
     power_on "$name"
@@ -59,7 +60,7 @@ seed() {
 BATON_JAVA_OPTS="-XX:TieredStopAtLevel=1 -XX:+UseSerialGC -XX:ThreadPriorityPolicy=0"
 BATON_ELECTION=3000
 Y
-    if [ -z "$plain" ]; then
+    if [ -z "$plain$agents" ]; then
       seed_file /etc/munge/munge.key munge 0400 <"$machines/munge.key"
       seed_file /etc/slurm/slurm.conf < <(slurm_conf)
       printf 'ConstrainCores=yes\nConstrainRAMSpace=yes\n' | seed_file /etc/slurm/cgroup.conf
@@ -68,13 +69,13 @@ Y
     fi
     echo 'runcmd:'
     echo '  - [useradd, --uid, "2001", --create-home, --shell, /bin/bash, alice]'
-    echo "  - 'for i in \$(seq $count); do echo \"10.77.0.\$i n\$i\"; done >>/etc/hosts'"
+    [ -n "$agents" ] || echo "  - 'for i in \$(seq $count); do echo \"10.77.0.\$i n\$i\"; done >>/etc/hosts'"
     if [ "$1" = "$accounts" ]; then
       echo '  - [systemctl, enable, --now, mariadb]'
       echo '  - [mariadb, -e, "CREATE DATABASE slurm; CREATE USER slurm@localhost IDENTIFIED VIA unix_socket; GRANT ALL ON slurm.* TO slurm@localhost"]'
       echo '  - [systemctl, enable, --now, --no-block, slurmdbd]'
     fi
-    [ -n "$plain" ] || echo "  - [systemctl, enable, --now, --no-block, $service]"
+    [ -n "$plain$agents" ] || echo "  - [systemctl, enable, --now, --no-block, $service]"
     # Its work is done then, and takes half a minute of each start.
     echo '  - [touch, /etc/cloud/cloud-init.disabled]'
   } >"$home/seed/user-data"
@@ -92,6 +93,31 @@ ethernets:
     link-local: []
 Y
   xorriso -as mkisofs -quiet -V cidata -J -R -o "$home/seed.iso" "$home/seed" 2>/dev/null
+}
+
+# found_by_agents: with the commands of docs/admin/agents.md.
+found_by_agents() {
+  local name token k3s
+  for name in $(names); do on "$name" cloud-init status --wait </dev/null >/dev/null || true; done
+  k3s=$(on n1 'ls /usr/local/bin' </dev/null | sed -n 's/^k3s-//p')
+  printf '%s\n' MinJobAge=86400 DefMemPerCPU=50 'PartitionName=main Nodes=ALL Default=YES OverSubscribe=FORCE:4' | on n1 'cat >/root/lines'
+  baton_on n1 agent found --cluster machines --endpoint "$(address_of n1)" --conf-lines /root/lines </dev/null
+  for name in $(names | tail -n +2); do
+    token=$(baton_on n1 agent add "$name" --roles "$(roles_of "$name")" </dev/null | grep -oE 'batonm1[.][A-Za-z0-9_=-]+')
+    baton_on "$name" agent join --token-file - <<<"$token"
+  done
+  baton_on n1 agent roles n1 "$(roles_of n1)" </dev/null
+  [ -z "$k3s" ] || baton_on n1 agent set --k3s-version "$k3s" </dev/null
+}
+
+roles_of() {
+  if [ "${1#n}" -gt "$controllers" ]; then
+    echo "node${k3s:+,k3s-agent}"
+  elif [ "$controllers" -lt "$count" ]; then
+    echo "controller${k3s:+,k3s-server}"
+  else
+    echo "controller,node${k3s:+,k3s-server}"
+  fi
 }
 
 slurm_conf() {

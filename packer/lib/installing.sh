@@ -15,14 +15,14 @@ drill_install() (
 
 install_second() {
   local medium token began=$SECONDS
-  medium=$(find "$here/target" -maxdepth 1 -name 'baton-*.iso' -print -quit 2>/dev/null)
+  medium=$(find "$here/target" -maxdepth 1 -name 'baton-*.iso' -not -name '*-arm64.*' -print -quit 2>/dev/null)
   [ -n "$medium" ] || { echo "no installer: packer/build iso makes one"; return 1; }
   # srun of one release does not speak to each other one's slurmd: both are of the same
   "$here/cluster" start --machines 1 --controllers 1 --plain --image "${medium%.iso}.qcow2" || return 1
   # Whoever installs machines has addresses for them: here the first one gives them out.
   on n1 'file=$(networkctl status "$(ip -o -4 address | awk "/10.77.0.1/ { print \$2 }")" | sed -n "s/ *Network File: //p"); mkdir -p "/etc/systemd/network/${file##*/}.d"
     printf "[Network]\nDHCPServer=yes\n[DHCPServer]\nPoolOffset=100\nEmitRouter=no\n" >"/etc/systemd/network/${file##*/}.d/dhcp.conf"; networkctl reload' </dev/null || return 1
-  token=$(on n1 ". /etc/default/baton; export BATON_JAVA_OPTS BATON_ELECTION; baton agent found --endpoint 10.77.0.1 --machines n2" </dev/null | sed -n 's/^on n2: echo \(.*\) |.*/\1/p')
+  token=$(baton_on n1 agent found --endpoint 10.77.0.1 --machines n2 </dev/null | sed -n 's/^on n2: echo \(.*\) |.*/\1/p')
   [ -n "$token" ] || { echo "n1 founds no cluster"; return 1; }
   step "a cluster of one machine" "$began"
 
