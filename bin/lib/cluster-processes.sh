@@ -93,15 +93,6 @@ start_login() {
   die "no pod for clients of $1: $(tail -n 3 "$dir/log/login.out")"
 }
 
-# A process that has ended stays as a zombie where nobody reaps it; it counts as gone.
-# A killed JVM whose first thread is gone listens until the last one is.
-running() {
-  local status
-  read -r status 2>/dev/null <"/proc/$1/stat" || return 1
-  read -ra status <<<"${status##*) }" # from the state on; the threads are the 18th
-  [ "${status[0]}" != Z ] || [ "${status[17]}" -gt 1 ]
-}
-
 alive() {
   [ -s "$dir/run/$1.pid" ] && running "$(cat "$dir/run/$1.pid")"
 }

@@ -88,3 +88,12 @@ await_ready() {
 slurmctld_errors() {
   sed -nE '/High latency for [0-9]+ calls to gettimeofday/d; s/^\[[^]]*\] ((error|fatal):.*)/\1/p' "$1" | sort -u
 }
+
+# running PID: false once the process is gone, or a zombie without other threads. Only then are its ports closed:
+# the last thread of a killed JVM frees the heap first.
+running() {
+  local stat_fields
+  read -r stat_fields 2>/dev/null <"/proc/$1/stat" || return 1
+  read -ra stat_fields <<<"${stat_fields##*) }" # from the state on; the threads are the 18th
+  [ "${stat_fields[0]}" != Z ] || [ "${stat_fields[17]}" -gt 1 ]
+}

@@ -92,7 +92,7 @@ kill_noting() {
   at=$(date +%s%N)
   # Its port is closed with its last thread: who comes in between is cut off by the kill itself.
   for pid in "${pids[@]}"; do
-    while [ "$(ps -o nlwp= -p "$pid" || echo 0)" -gt 1 ]; do :; done
+    while running "$pid"; do :; done
   done
   echo "$at" >>"$file"
   for i in "$@"; do kill_controller "$i"; done
