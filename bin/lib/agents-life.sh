@@ -156,6 +156,7 @@ restored() {
     on "$host" find /var/lib/baton -mindepth 1 -delete
   done
   stop_agent n5
+  on n4 mkdir -p -m 700 /var/lib/baton/lost+found # a new disk
   on n4 "$baton" restore "$work/backup" --data /var/lib/baton || return 1
   # n5 does not know the new controller, and must get no job.
   is_kept_free() { on n4 sinfo -h -n n5 -o %E | grep 'restored controller'; }
@@ -233,19 +234,22 @@ founder_rejoins() {
   grep 'would kill' "$work/refusal" && run_agent n1 && come_back n1
 }
 
-# n6 plays a site whose controller keeps its data elsewhere.
+# n6 plays a site whose controller keeps its data elsewhere, and has an id that is not its host name.
 another_cluster() {
   hosts boot "$name" n6
   printf '%s\n' ClusterName=site SlurmctldHost=n6 SlurmUser=slurm NodeName=n7 'PartitionName=main Nodes=ALL' >"$work/site.conf"
   on n6 sh -ec "install -D -m 644 '$work/site.conf' /etc/slurm/slurm.conf; install -d -o munge /run/munge; mkdir -p /etc/baton
     runuser -u munge -- mungekey -f; runuser -u munge -- munged; echo 'data: /var/lib/slurm/site' >/etc/baton/baton.yaml
-    BATON_CONF=/etc/baton/baton.yaml setsid '$baton' controller --id n6 --peers n6=127.0.0.1:6900 >/var/log/site.log 2>&1 &"
+    BATON_CONF=/etc/baton/baton.yaml setsid '$baton' controller --id a --peers a=127.0.0.1:6900 >/var/log/site.log 2>&1 &
+    echo \$! >/run/baton-controller.pid"
   until_true 60 on n6 sinfo || return 1
   on n6 "$baton" agent join --token-file "$work/token-n5" >"$work/refusal" 2>&1
   grep 'controller of another cluster' "$work/refusal" && on n6 "$baton" agent found --cluster site --roles controller &&
     on n6 sbatch -p main -H --wrap true && ! on n6 "$baton" agent set --conf group && on n6 cmp "$work/site.conf" /etc/slurm/slurm.conf &&
     on n6 "$baton" agent roles n6 controller,node && on n6 "$baton" agent set --conf group --force &&
     until_true 30 on n6 grep ^NodeName=n6 /etc/slurm/slurm.conf && on n6 grep -x ClusterName=site /etc/slurm/slurm.conf &&
+    { on n6 "$baton" agent roles n6 node 2>&1 || true; } | grep 'baton cluster remove a' &&
+    until_true 60 on n6 scontrol show node n6 &&
     hosts cut "$name" n6 && hosts wipe "$name" n6
 }
 

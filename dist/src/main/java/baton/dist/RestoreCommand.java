@@ -98,7 +98,7 @@ final class RestoreCommand implements Callable<Integer> {
           spec.commandLine(),
           "--skip-ids must be 1 to " + MOST_IDS_SKIPPED + ", and is " + skipIds);
     }
-    String[] there = data.toFile().list();
+    String[] there = data.toFile().list((directory, name) -> !name.equals("lost+found"));
     if (there != null && there.length > 0) {
       return fail(
           err,

@@ -153,7 +153,8 @@ public final class ControllerKeeper implements Keeper {
       }
       controller.start();
     }
-    boolean leads = roster.leader().equals(roster.self().value());
+    boolean leads =
+        roster.leader().equals(member().map(MemberIdentity::id).orElse(roster.self().value()));
     String digest = confDigest.get();
     if (leads && !digest.isEmpty() && !digest.equals(roster.settings().confInForce())) {
       controller.reload();

@@ -1,5 +1,6 @@
 package baton.controller.machine;
 
+import baton.controller.model.machine.Machine;
 import java.security.PrivateKey;
 import java.util.List;
 import java.util.Optional;
@@ -24,6 +25,6 @@ public interface GroupFacts {
   /** The key of the authority before, while both count. */
   Optional<PrivateKey> formerKey();
 
-  /** Whether a controller of that id belongs to the group. */
-  boolean isMember(String id);
+  /** The id of the group's controller on that machine; empty if it has none. */
+  Optional<String> memberOn(Machine machine);
 }

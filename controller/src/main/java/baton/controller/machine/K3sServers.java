@@ -10,6 +10,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Predicate;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -133,9 +134,9 @@ final class K3sServers {
   /**
    * The server that others join through. It changes only to one that has the data already.
    *
-   * @param leader the id of the controller that leads
+   * @param hasLeader whether the leading controller runs on a machine
    */
-  Optional<MachineName> first(String leader) {
+  Optional<MachineName> first(Predicate<MachineName> hasLeader) {
     List<MachineName> servers = servers();
     Optional<MachineName> now = Optional.ofNullable(k3s.server()).filter(servers::contains);
     Optional<MachineName> alive =
@@ -143,7 +144,7 @@ final class K3sServers {
     Optional<MachineName> best =
         k3s.followsLeader()
             ? servers.stream()
-                .filter(one -> one.value().equals(leader))
+                .filter(hasLeader)
                 .findFirst()
                 .or(() -> alive)
                 .or(() -> servers.stream().filter(one -> report(one).isPresent()).findFirst())

@@ -174,7 +174,10 @@ public final class MachineKeeper implements Agent {
       return Optional.empty();
     }
     Optional<MachineName> place =
-        new K3sServers(machines, reports, time.monotonicNanos()).first(group.id());
+        new K3sServers(machines, reports, time.monotonicNanos())
+            .first(
+                name ->
+                    machines.get(name).flatMap(group::memberOn).equals(Optional.of(group.id())));
     if (place.isEmpty() || place.get().equals(k3s.server())) {
       return Optional.empty();
     }

@@ -159,8 +159,12 @@ final class MemberChanges {
   }
 
   private Optional<String> refusalOf(String name, MachineRoles roles) {
-    if (group.isMember(name) && !roles.has(MachineRole.CONTROLLER)) {
-      return Optional.of("a controller runs there. Before: baton cluster remove " + name);
+    MachineName machine = MachineName.of(name);
+    Optional<String> member =
+        group.memberOn(
+            machines().get(machine).orElseGet(() -> Machine.builder().name(machine).build()));
+    if (member.isPresent() && !roles.has(MachineRole.CONTROLLER)) {
+      return Optional.of("a controller runs there. Before: baton cluster remove " + member.get());
     }
     return runsJobs(name) && !roles.has(MachineRole.NODE)
         ? Optional.of(drainFirst(name))

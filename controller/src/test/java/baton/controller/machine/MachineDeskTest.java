@@ -109,8 +109,8 @@ final class MachineDeskTest {
     }
 
     @Override
-    public boolean isMember(String id) {
-      return id.equals("n1");
+    public Optional<String> memberOn(Machine machine) {
+      return Optional.of("n1").filter(machine.name().value()::equals);
     }
   }
 
