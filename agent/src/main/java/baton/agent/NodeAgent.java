@@ -10,16 +10,16 @@ import baton.agent.health.AgentMetrics;
 import baton.agent.health.MachineChanges;
 import baton.agent.health.MachineHealth;
 import baton.agent.host.HostFacts;
-import baton.agent.k3s.K3sKeeper;
-import baton.agent.keep.BackgroundKeeper;
-import baton.agent.keep.Checks;
-import baton.agent.keep.Keeper;
-import baton.agent.mesh.MeshKeeper;
+import baton.agent.k3s.K3sReconciler;
 import baton.agent.mesh.MeshKeys;
-import baton.agent.munge.MungeKeeper;
-import baton.agent.slurm.ConfKeeper;
-import baton.agent.slurm.ControllerKeeper;
-import baton.agent.slurm.SlurmdKeeper;
+import baton.agent.mesh.MeshReconciler;
+import baton.agent.munge.MungeReconciler;
+import baton.agent.reconcile.BackgroundReconciler;
+import baton.agent.reconcile.Checks;
+import baton.agent.reconcile.Reconciler;
+import baton.agent.slurm.ConfReconciler;
+import baton.agent.slurm.ControllerReconciler;
+import baton.agent.slurm.SlurmdReconciler;
 import baton.controller.machine.MachineWire;
 import baton.controller.machine.RestoredMachines;
 import baton.controller.machine.Secrets;
@@ -31,7 +31,7 @@ import baton.controller.model.machine.MachineOrders;
 import baton.controller.model.machine.MachineReport;
 import baton.controller.model.machine.MachineSettings;
 import baton.controller.model.machine.SealedSecret;
-import baton.controller.replication.door.DoorField;
+import baton.controller.replication.control.ControlField;
 import baton.protocol.type.Bytes;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -47,7 +47,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * The agent of one machine: tells the group how it stands, is told how things are to be, and lets
- * each keeper see to its part. What it starts runs on without it. For one thread.
+ * each reconciler see to its part. What it starts runs on without it. For one thread.
  */
 public final class NodeAgent implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(NodeAgent.class);
@@ -65,16 +65,16 @@ public final class NodeAgent implements AutoCloseable {
   private final Path state;
   private final String run = UUID.randomUUID().toString();
   private final GroupContact contact = new GroupContact();
-  private final GroupSearch search = new GroupSearch(ControllerKeeper.PORT);
+  private final GroupSearch search = new GroupSearch(ControllerReconciler.PORT);
   private final AgentMetrics metrics = new AgentMetrics();
   private final MeshKeys meshKeys;
-  private final MeshKeeper mesh;
-  private final MungeKeeper munge;
-  private final ConfKeeper conf;
-  private final ControllerKeeper controller;
-  private final SlurmdKeeper slurmd;
-  private final K3sKeeper k3s;
-  private final List<Keeper> keepers;
+  private final MeshReconciler mesh;
+  private final MungeReconciler munge;
+  private final ConfReconciler conf;
+  private final ControllerReconciler controller;
+  private final SlurmdReconciler slurmd;
+  private final K3sReconciler k3s;
+  private final List<Reconciler> reconcilers;
   private AgentIdentity identity;
   private AgentIdentity savedIdentity;
   private Roster roster;
@@ -105,17 +105,18 @@ public final class NodeAgent implements AutoCloseable {
     this.savedIdentity = identity;
     this.savedSettings = roster.isWhole() ? roster.settings() : null;
     this.meshKeys = MeshKeys.in(state);
-    this.mesh = new MeshKeeper(meshKeys, options.paths().run());
+    this.mesh = new MeshReconciler(meshKeys, options.paths().run());
     List<String> relay = new ArrayList<>(options.baton());
     relay.addAll(List.of("agent", "munge-relay"));
-    this.munge = new MungeKeeper(options.paths(), relay);
-    this.conf = new ConfKeeper(options.paths());
+    this.munge = new MungeReconciler(options.paths(), relay);
+    this.conf = new ConfReconciler(options.paths());
     this.controller =
-        new ControllerKeeper(
+        new ControllerReconciler(
             options.paths(), options.baton(), conf::digest, () -> identity.controllers());
-    this.slurmd = new SlurmdKeeper(options.paths(), conf::digestOnDisk);
-    this.k3s = new K3sKeeper(options.paths(), mesh::device);
-    this.keepers = List.of(mesh, munge, conf, controller, slurmd, new BackgroundKeeper(k3s));
+    this.slurmd = new SlurmdReconciler(options.paths(), conf::digestOnDisk);
+    this.k3s = new K3sReconciler(options.paths(), mesh::device);
+    this.reconcilers =
+        List.of(mesh, munge, conf, controller, slurmd, new BackgroundReconciler(k3s));
   }
 
   public AgentMetrics metrics() {
@@ -154,8 +155,8 @@ public final class NodeAgent implements AutoCloseable {
               "make room in " + state + " before a reboot"));
     }
     if (roster.isWhole() && (isConfirmed || isSameHardware())) {
-      for (Keeper keeper : keepers) {
-        found.addAll(keeper.attempt(roster));
+      for (Reconciler reconciler : reconcilers) {
+        found.addAll(reconciler.attempt(roster));
       }
       found.addAll(MachineChanges.look(roster, facts));
     }
@@ -214,9 +215,10 @@ public final class NodeAgent implements AutoCloseable {
     prepareRenewal();
     long began = System.currentTimeMillis();
     Map<String, String> answer = askOrSearch(report());
-    if (!DoorField.DONE.equals(answer.get(DoorField.OUTCOME))) {
+    if (!ControlField.DONE.equals(answer.get(ControlField.OUTCOME))) {
       throw new AgentRefused(
-          answer.getOrDefault(DoorField.WHY, "refused"), answer.containsKey(MachineWire.MAY_PASS));
+          answer.getOrDefault(ControlField.WHY, "refused"),
+          answer.containsKey(MachineWire.MAY_PASS));
     }
     if (identity.next().isPresent()) {
       identity = identity.renewed(Instant.now());
@@ -268,7 +270,7 @@ public final class NodeAgent implements AutoCloseable {
         throw silent;
       }
       Map<String, String> answer = ask(other, fields);
-      if (!DoorField.DONE.equals(answer.get(DoorField.OUTCOME))) {
+      if (!ControlField.DONE.equals(answer.get(ControlField.OUTCOME))) {
         throw silent;
       }
       MachineOrders orders =
@@ -291,7 +293,8 @@ public final class NodeAgent implements AutoCloseable {
             identity.authority(),
             identity.key().as(identity.name()),
             fields);
-    if (identity.next().isPresent() && DoorField.REFUSED.equals(answer.get(DoorField.OUTCOME))) {
+    if (identity.next().isPresent()
+        && ControlField.REFUSED.equals(answer.get(ControlField.OUTCOME))) {
       return contact.ask(
           identity.controllers(),
           identity.authority(),
@@ -318,7 +321,7 @@ public final class NodeAgent implements AutoCloseable {
             .checks(checks)
             .unreachable(mesh.unreachable().stream().limit(50).toList());
     return Map.of(
-        DoorField.OPERATION,
+        ControlField.OPERATION,
         MachineWire.REPORT,
         MachineWire.AUTHORITY,
         identity.authority(),
@@ -336,7 +339,7 @@ public final class NodeAgent implements AutoCloseable {
   private MachineFacts facts() throws IOException {
     long now = System.nanoTime();
     if (facts == null || now - factsAtNanos > LOOK_EVERY.toNanos()) {
-      facts = Joining.facts(options, meshKeys, contact, processors());
+      facts = ClusterJoin.facts(options, meshKeys, contact, processors());
       factsAtNanos = now;
     }
     String own = contact.ownAddress();
@@ -357,7 +360,9 @@ public final class NodeAgent implements AutoCloseable {
     return facts;
   }
 
-  /** {@code slurmd -C} hangs with a broken GPU driver, and the keepers must run all the same. */
+  /**
+   * {@code slurmd -C} hangs with a broken GPU driver, and the reconcilers must run all the same.
+   */
   private Optional<String> processors() {
     try {
       return HostFacts.processors();
@@ -373,6 +378,6 @@ public final class NodeAgent implements AutoCloseable {
 
   @Override
   public void close() {
-    keepers.forEach(Keeper::close);
+    reconcilers.forEach(Reconciler::close);
   }
 }

@@ -9,7 +9,7 @@ import baton.controller.model.machine.Machine;
 import baton.controller.model.machine.MachineFacts;
 import baton.controller.model.machine.MachineOrders;
 import baton.controller.model.machine.MachineReport;
-import baton.controller.replication.door.DoorField;
+import baton.controller.replication.control.ControlField;
 import baton.protocol.type.Bytes;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -87,7 +87,7 @@ public final class SimulatedMachines {
     Map<String, String> joined =
         ask(
             Map.of(
-                DoorField.OPERATION,
+                ControlField.OPERATION,
                 MachineWire.JOIN,
                 MachineWire.TOKEN,
                 token.secret(),
@@ -95,13 +95,13 @@ public final class SimulatedMachines {
                 base64(identity.key().publicKey()),
                 MachineWire.SEALING,
                 base64(identity.sealing().publicKey())));
-    if (!DoorField.DONE.equals(joined.get(DoorField.OUTCOME))) {
-      throw new IOException(token.name() + ": " + joined.get(DoorField.WHY));
+    if (!ControlField.DONE.equals(joined.get(ControlField.OUTCOME))) {
+      throw new IOException(token.name() + ": " + joined.get(ControlField.WHY));
     }
     for (int i = 0; i < rounds || !roster.isWhole(); i++) {
-      Map<String, String> answer = ask(Map.of(DoorField.OPERATION, MachineWire.REPORT));
-      if (!DoorField.DONE.equals(answer.get(DoorField.OUTCOME))) {
-        throw new IOException(token.name() + ": " + answer.get(DoorField.WHY));
+      Map<String, String> answer = ask(Map.of(ControlField.OPERATION, MachineWire.REPORT));
+      if (!ControlField.DONE.equals(answer.get(ControlField.OUTCOME))) {
+        throw new IOException(token.name() + ": " + answer.get(ControlField.WHY));
       }
       MachineOrders orders = MachineWire.orders(answer.get(MachineWire.BODY), contact.answered());
       roster = roster.with(orders);

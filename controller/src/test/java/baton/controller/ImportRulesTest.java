@@ -29,7 +29,7 @@ class ImportRulesTest {
   private static final String[] PURE = {
     "baton.controller.model..",
     "baton.controller.command..",
-    "baton.controller.lifecycle..",
+    "baton.controller.rules..",
     "baton.controller.apply..",
     "baton.controller.scheduler..",
     "baton.controller.query..",
@@ -145,12 +145,12 @@ class ImportRulesTest {
             .resideInAnyPackage(
                 "baton.controller.model..",
                 "baton.controller.command..",
-                "baton.controller.lifecycle..",
+                "baton.controller.rules..",
                 "baton.controller.apply..",
                 "baton.controller.scheduler..")
             .and()
             .resideOutsideOfPackages(
-                "baton.controller.lifecycle.accounting", "baton.controller.apply.accounting")
+                "baton.controller.rules.accounting", "baton.controller.apply.accounting")
             .should()
             .dependOnClassesThat()
             .resideInAnyPackage(
@@ -193,6 +193,9 @@ class ImportRulesTest {
             "baton.controller.report",
             "baton.controller.rpc",
             "baton.controller.dispatch",
+            "baton.controller.access",
+            "baton.controller.startup",
+            "baton.controller.monitoring",
             "baton.controller.main");
     check(
         ArchRuleDefinition.classes()

@@ -2,8 +2,8 @@ package baton.dist;
 
 import baton.agent.munge.MungeRelay;
 import baton.controller.machine.MachineWire;
-import baton.controller.replication.door.DoorField;
-import baton.controller.replication.group.Reason;
+import baton.controller.replication.control.ControlField;
+import baton.controller.replication.group.FailureText;
 import baton.dist.console.ExitCode;
 import baton.dist.console.Json;
 import java.io.IOException;
@@ -86,7 +86,7 @@ final class AgentCommand implements Runnable {
     int worst = ExitCode.DONE;
     for (String name : HostNames.expand(spec, names)) {
       Map<String, String> fields = new HashMap<>();
-      fields.put(DoorField.OPERATION, MachineWire.ADD);
+      fields.put(ControlField.OPERATION, MachineWire.ADD);
       fields.put(MachineWire.NAME, name);
       fields.put(MachineWire.ROLES, roles == null ? "node" : roles);
       flag(fields, MachineWire.KEEP_ROLES, roles == null);
@@ -210,7 +210,7 @@ final class AgentCommand implements Runnable {
               description = "Also if machines do not answer: they get the keys when they are back.")
           boolean withoutSilent) {
     Map<String, String> fields = new HashMap<>();
-    fields.put(DoorField.OPERATION, MachineWire.ROTATE);
+    fields.put(ControlField.OPERATION, MachineWire.ROTATE);
     fields.put(MachineWire.KEYS, keys);
     fields.put(MachineWire.LINGER, Integer.toString(linger));
     if (withoutSilent) {
@@ -271,7 +271,7 @@ final class AgentCommand implements Runnable {
               description = "Also if jobs may end, or Kubernetes may lose its data.")
           boolean force) {
     Map<String, String> fields = new HashMap<>();
-    fields.put(DoorField.OPERATION, MachineWire.SET);
+    fields.put(ControlField.OPERATION, MachineWire.SET);
     put(fields, MachineWire.SOURCE, source);
     put(fields, MachineWire.SLURM_CONF, lines == null ? null : text(lines));
     put(fields, MachineWire.PORT, port);
@@ -304,7 +304,7 @@ final class AgentCommand implements Runnable {
 
   private static Map<String, String> about(String operation, String name, boolean force) {
     Map<String, String> fields =
-        new HashMap<>(Map.of(DoorField.OPERATION, operation, MachineWire.NAME, name));
+        new HashMap<>(Map.of(ControlField.OPERATION, operation, MachineWire.NAME, name));
     flag(fields, MachineWire.FORCE, force);
     return fields;
   }
@@ -330,7 +330,7 @@ final class AgentCommand implements Runnable {
       return text.startsWith("\ufeff") ? text.substring(1) : text;
     } catch (IOException e) {
       throw new ParameterException(
-          spec.commandLine(), file + " cannot be read: " + Reason.of(e), e);
+          spec.commandLine(), file + " cannot be read: " + FailureText.of(e), e);
     }
   }
 

@@ -2,19 +2,19 @@ package baton.dist;
 
 import baton.agent.AgentOptions;
 import baton.agent.AgentRefused;
-import baton.agent.Founding;
-import baton.agent.Joining;
+import baton.agent.ClusterBootstrap;
+import baton.agent.ClusterJoin;
 import baton.agent.group.AgentIdentity;
 import baton.agent.host.HostFacts;
 import baton.agent.host.HostPaths;
+import baton.controller.host.StartRefused;
 import baton.controller.machine.MachineToken;
 import baton.controller.machine.MachineWire;
-import baton.controller.main.MungeTrust;
-import baton.controller.main.StartRefused;
 import baton.controller.model.machine.MachineSettings;
 import baton.controller.model.machine.MeshRange;
-import baton.controller.replication.door.DoorField;
-import baton.controller.replication.door.GroupClient;
+import baton.controller.replication.control.ControlField;
+import baton.controller.replication.control.GroupClient;
+import baton.controller.startup.MungeTrust;
 import baton.protocol.type.Release;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -121,14 +121,14 @@ final class AgentFoundCommand implements Callable<Integer> {
           "this machine belongs to a cluster already. baton agent add lets others in");
     }
     Map<String, String> settings = new HashMap<>();
-    settings.put(DoorField.OPERATION, MachineWire.SET);
+    settings.put(ControlField.OPERATION, MachineWire.SET);
     settings.put(MachineWire.MESH, mesh);
     AgentCommand.put(settings, MachineWire.MESH6, mesh6);
     settings.put(MachineWire.PORT, Integer.toString(port));
-    Collection<String> doors;
+    Collection<String> controls;
     Path data = options.paths().data();
-    if (Founding.hasController(data)) {
-      doors = GroupClient.addresses(data);
+    if (ClusterBootstrap.hasController(data)) {
+      controls = GroupClient.addresses(data);
       settings.put(MachineWire.SOURCE, "site");
     } else {
       String own = lines == null ? null : AgentCommand.fileText(spec, lines);
@@ -139,7 +139,7 @@ final class AgentFoundCommand implements Callable<Integer> {
               .slurmConf(own)
               .allocatesMemory(true)
               .build();
-      doors = List.of(new Founding(options, say).begin(known));
+      controls = List.of(new ClusterBootstrap(options, say).begin(known));
       settings.put(MachineWire.SOURCE, "group");
       settings.put(MachineWire.CLUSTER, cluster);
       settings.put(MachineWire.MEMORY, "1");
@@ -149,15 +149,16 @@ final class AgentFoundCommand implements Callable<Integer> {
         MachineWire.MUNGE_KEY, AgentCommand.base64(Files.readAllBytes(HostPaths.MUNGE_KEY)));
     int code;
     try (MungeTrust trust = MungeTrust.of(HostPaths.SLURM_CONF, Release.NEWEST)) {
-      ask(doors, settings, trust);
+      ask(controls, settings, trust);
       MachineToken own =
-          MachineToken.parse(token(doors, HostFacts.name(), roles, trust)).orElseThrow();
-      new Joining(options, say).join(own, true);
+          MachineToken.parse(token(controls, HostFacts.name(), roles, trust)).orElseThrow();
+      new ClusterJoin(options, say).join(own, true);
       host.rememberEndpoint();
       code = host.startAgent(options, say);
       for (String other : others) {
         String role = leading.contains(other) ? "controller,node" : "node";
-        say.accept("on " + other + ": " + AgentCommand.howToJoin(token(doors, other, role, trust)));
+        say.accept(
+            "on " + other + ": " + AgentCommand.howToJoin(token(controls, other, role, trust)));
       }
     }
     return code;
@@ -175,24 +176,25 @@ final class AgentFoundCommand implements Callable<Integer> {
   }
 
   private static Map<String, String> ask(
-      Collection<String> doors, Map<String, String> fields, MungeTrust trust)
+      Collection<String> controls, Map<String, String> fields, MungeTrust trust)
       throws AgentRefused, IOException, InterruptedException {
-    Map<String, String> answer = GroupClient.ask(doors, fields, trust);
-    for (int i = 0; i < TRIES && DoorField.WAIT.equals(answer.get(DoorField.OUTCOME)); i++) {
+    Map<String, String> answer = GroupClient.ask(controls, fields, trust);
+    for (int i = 0; i < TRIES && ControlField.WAIT.equals(answer.get(ControlField.OUTCOME)); i++) {
       Thread.sleep(PAUSE_MILLIS);
-      answer = GroupClient.ask(doors, fields, trust);
+      answer = GroupClient.ask(controls, fields, trust);
     }
-    if (!DoorField.DONE.equals(answer.get(DoorField.OUTCOME))) {
-      throw new AgentRefused(answer.getOrDefault(DoorField.WHY, "the group refuses"));
+    if (!ControlField.DONE.equals(answer.get(ControlField.OUTCOME))) {
+      throw new AgentRefused(answer.getOrDefault(ControlField.WHY, "the group refuses"));
     }
     return answer;
   }
 
-  private static String token(Collection<String> doors, String name, String roles, MungeTrust trust)
+  private static String token(
+      Collection<String> controls, String name, String roles, MungeTrust trust)
       throws AgentRefused, IOException, InterruptedException {
     Map<String, String> wish =
         Map.of(
-            DoorField.OPERATION,
+            ControlField.OPERATION,
             MachineWire.ADD,
             MachineWire.NAME,
             name,
@@ -200,6 +202,6 @@ final class AgentFoundCommand implements Callable<Integer> {
             roles,
             MachineWire.REPLACE,
             "1");
-    return ask(doors, wish, trust).get(MachineWire.TOKEN);
+    return ask(controls, wish, trust).get(MachineWire.TOKEN);
   }
 }

@@ -4,9 +4,9 @@ import baton.agent.AgentOptions;
 import baton.agent.AgentRefused;
 import baton.agent.host.Daemon;
 import baton.agent.host.HostPaths;
-import baton.agent.host.OwnDaemon;
+import baton.agent.host.PidFileDaemon;
 import baton.agent.host.SystemdUnit;
-import baton.controller.main.StartRefused;
+import baton.controller.host.StartRefused;
 import baton.dist.console.ExitCode;
 import com.sun.security.auth.module.UnixSystem;
 import java.io.IOException;
@@ -155,7 +155,7 @@ final class AgentHost {
   static Daemon agent(AgentOptions options) {
     return SystemdUnit.isInCharge()
         ? new SystemdUnit("baton-agent")
-        : new OwnDaemon(
+        : new PidFileDaemon(
             "agent",
             List.of(options.baton().get(0), "agent", "run"),
             Map.of(),

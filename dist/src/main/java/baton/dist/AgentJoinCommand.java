@@ -1,10 +1,10 @@
 package baton.dist;
 
 import baton.agent.AgentOptions;
-import baton.agent.Joining;
+import baton.agent.ClusterJoin;
 import baton.agent.group.AgentIdentity;
 import baton.controller.machine.MachineToken;
-import baton.controller.replication.group.Reason;
+import baton.controller.replication.group.FailureText;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
@@ -71,7 +71,7 @@ final class AgentJoinCommand implements Callable<Integer> {
                         spec.commandLine(), "that is not a whole token of 'baton agent add'"));
     return host.run(
         say -> {
-          AgentIdentity identity = new Joining(options, say).join(token, anew);
+          AgentIdentity identity = new ClusterJoin(options, say).join(token, anew);
           host.rememberEndpoint();
           say.accept(identity.name() + " belongs to the cluster");
           return host.startAgent(options, say);
@@ -88,7 +88,7 @@ final class AgentJoinCommand implements Callable<Integer> {
     } catch (IOException e) {
       throw new ParameterException(
           spec.commandLine(),
-          "--token-file: " + source.file + " cannot be read: " + Reason.of(e),
+          "--token-file: " + source.file + " cannot be read: " + FailureText.of(e),
           e);
     }
   }

@@ -10,7 +10,7 @@ import baton.controller.model.machine.MachineList;
 import baton.controller.model.machine.MachineSettings;
 import baton.controller.model.machine.MachineStatus;
 import baton.controller.model.machine.MeshRange;
-import baton.controller.replication.door.DoorField;
+import baton.controller.replication.control.ControlField;
 import baton.dist.console.Columns;
 import baton.dist.console.ExitCode;
 import baton.dist.console.Json;
@@ -50,7 +50,7 @@ final class AgentStatusCommand implements Callable<Integer> {
   public Integer call() {
     while (more) {
       Map<String, String> question = new HashMap<>();
-      question.put(DoorField.OPERATION, MachineWire.STATUS);
+      question.put(ControlField.OPERATION, MachineWire.STATUS);
       // controllers of every version know it, and it has all that is shown
       question.put(MachineWire.FORMAT, Long.toString(MachineWire.FIRST.value()));
       if (!machines.isEmpty()) {

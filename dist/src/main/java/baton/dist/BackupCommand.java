@@ -1,14 +1,14 @@
 package baton.dist;
 
+import baton.controller.access.RunningControllers;
+import baton.controller.host.StartRefused;
 import baton.controller.journal.ReplicatedCluster;
 import baton.controller.journal.StateCodec;
-import baton.controller.lifecycle.StandIn;
-import baton.controller.main.RunningControllers;
-import baton.controller.main.StartRefused;
 import baton.controller.model.BlobId;
 import baton.controller.model.ClusterState;
 import baton.controller.model.Job;
-import baton.controller.replication.group.Reason;
+import baton.controller.replication.group.FailureText;
+import baton.controller.rules.EmulatedRelease;
 import baton.controller.snapshot.BackupFile;
 import baton.dist.console.ExitCode;
 import baton.dist.console.Json;
@@ -76,7 +76,7 @@ final class BackupCommand implements Callable<Integer> {
       ClusterContents contents = new ClusterContents(controllers::blob);
       BackupFile.write(
           file.toAbsolutePath(),
-          StandIn.of(state.config()) + ".0",
+          EmulatedRelease.of(state.config()) + ".0",
           out -> StateCodec.write(state, out),
           names,
           id -> counter.count(id, contents));
@@ -88,7 +88,7 @@ final class BackupCommand implements Callable<Integer> {
       refused.lines().forEach(err::println);
       return ExitCode.USAGE;
     } catch (IOException e) {
-      err.println("no backup was made: " + Reason.of(e));
+      err.println("no backup was made: " + FailureText.of(e));
       return ExitCode.FAILED;
     } finally {
       err.flush();

@@ -1,6 +1,6 @@
 package baton.dist;
 
-import baton.controller.replication.group.Reason;
+import baton.controller.replication.group.FailureText;
 import baton.dist.console.ExitCode;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -98,7 +98,7 @@ public final class Baton implements Runnable {
     try {
       ServiceConf.apply(commandLine, named);
     } catch (IOException e) {
-      System.err.println(Reason.of(e));
+      System.err.println(FailureText.of(e));
       if (named.isPresent()) {
         System.exit(ExitCode.USAGE);
       }

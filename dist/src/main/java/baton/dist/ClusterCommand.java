@@ -1,6 +1,6 @@
 package baton.dist;
 
-import baton.controller.replication.door.DoorField;
+import baton.controller.replication.control.ControlField;
 import java.io.PrintWriter;
 import java.util.HashMap;
 import java.util.Map;
@@ -59,9 +59,16 @@ final class ClusterCommand implements Runnable {
       @Parameters(paramLabel = "HOST:PORT", description = "Where the others reach it.")
           String address) {
     return access.ask(
-        Map.of(DoorField.OPERATION, DoorField.ADD, DoorField.ID, id, DoorField.ADDRESS, address),
+        Map.of(
+            ControlField.OPERATION,
+            ControlField.ADD,
+            ControlField.ID,
+            id,
+            ControlField.ADDRESS,
+            address),
         (out, answer) ->
-            printToken(out, spec.commandLine().getErr(), answer.get(DoorField.TOKEN), id, address));
+            printToken(
+                out, spec.commandLine().getErr(), answer.get(ControlField.TOKEN), id, address));
   }
 
   /** What to do with it is said beside the token, which a script may keep. */
@@ -84,7 +91,7 @@ final class ClusterCommand implements Runnable {
       })
   int remove(@Mixin GroupAccess access, @Parameters(paramLabel = "ID") String id) {
     return access.ask(
-        Map.of(DoorField.OPERATION, DoorField.REMOVE, DoorField.ID, id),
+        Map.of(ControlField.OPERATION, ControlField.REMOVE, ControlField.ID, id),
         (out, answer) -> {
           out.println(id + " is removed");
           out.flush();
@@ -106,13 +113,13 @@ final class ClusterCommand implements Runnable {
   int transfer(
       @Mixin GroupAccess access, @Parameters(paramLabel = "ID", arity = "0..1") String id) {
     Map<String, String> fields = new HashMap<>();
-    fields.put(DoorField.OPERATION, DoorField.TRANSFER);
+    fields.put(ControlField.OPERATION, ControlField.TRANSFER);
     if (id != null) {
-      fields.put(DoorField.ID, id);
+      fields.put(ControlField.ID, id);
     }
     return access.ask(
         fields,
-        (out, answer) -> out.println(answer.getOrDefault(DoorField.ID, "another") + " leads"));
+        (out, answer) -> out.println(answer.getOrDefault(ControlField.ID, "another") + " leads"));
   }
 
   @Command(
@@ -134,11 +141,11 @@ final class ClusterCommand implements Runnable {
           boolean authority) {
     return authority
         ? access.ask(
-            Map.of(DoorField.OPERATION, DoorField.REPLACE_AUTHORITY),
+            Map.of(ControlField.OPERATION, ControlField.REPLACE_AUTHORITY),
             (out, answer) ->
                 out.println("the group has another authority; the old one counts no more"))
         : access.ask(
-            Map.of(DoorField.OPERATION, DoorField.ROTATE),
+            Map.of(ControlField.OPERATION, ControlField.ROTATE),
             (out, answer) -> out.println("all have new certificates"));
   }
 }

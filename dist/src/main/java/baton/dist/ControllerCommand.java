@@ -1,18 +1,18 @@
 package baton.dist;
 
-import baton.agent.slurm.ControllerKeeper;
+import baton.agent.slurm.ControllerReconciler;
 import baton.controller.conf.SlurmConf;
 import baton.controller.fault.ProcessFaultHandler;
+import baton.controller.host.StartRefused;
 import baton.controller.main.Controller;
-import baton.controller.main.ControllerOptions;
-import baton.controller.main.SeenController;
-import baton.controller.main.SlurmVersion;
-import baton.controller.main.StartRefused;
-import baton.controller.replication.group.Reason;
+import baton.controller.replication.group.FailureText;
 import baton.controller.replication.group.ReplicationSettings;
 import baton.controller.replication.identity.MemberName;
 import baton.controller.replication.identity.PeerAddress;
 import baton.controller.replication.membership.GroupOptions;
+import baton.controller.startup.ControllerOptions;
+import baton.controller.startup.SeenController;
+import baton.controller.startup.SlurmVersion;
 import baton.dist.console.ExitCode;
 import baton.dist.console.HostPort;
 import baton.dist.console.Journal;
@@ -166,7 +166,7 @@ final class ControllerCommand implements Callable<Integer> {
   private boolean check;
 
   /** Where that was found; null if it was told. */
-  private StoodInFor found;
+  private EmulatedReleaseProbe found;
 
   @Override
   public Integer call() throws InterruptedException {
@@ -271,11 +271,12 @@ final class ControllerCommand implements Callable<Integer> {
       if (all.size() != 1
           || join != null
           || joinFile != null
-          || !ControllerKeeper.mayOnlyJoin(data.toAbsolutePath(), ServiceConf.installedPaths())) {
+          || !ControllerReconciler.mayOnlyJoin(
+              data.toAbsolutePath(), ServiceConf.installedPaths())) {
         return all;
       }
     } catch (IOException e) {
-      throw new ParameterException(spec.commandLine(), Reason.of(e), e);
+      throw new ParameterException(spec.commandLine(), FailureText.of(e), e);
     }
     if (!GroupOptions.isMember(data)) {
       throw new ParameterException(
@@ -303,7 +304,9 @@ final class ControllerCommand implements Callable<Integer> {
       return Optional.of(new String(in.readAllBytes(), StandardCharsets.UTF_8).strip());
     } catch (IOException e) {
       throw new ParameterException(
-          spec.commandLine(), "--join-file: " + joinFile + " cannot be read: " + Reason.of(e), e);
+          spec.commandLine(),
+          "--join-file: " + joinFile + " cannot be read: " + FailureText.of(e),
+          e);
     }
   }
 
@@ -315,12 +318,12 @@ final class ControllerCommand implements Callable<Integer> {
   private String stoodInFor() {
     try {
       if (standby) {
-        found = new StoodInFor(data, slurmConf);
+        found = new EmulatedReleaseProbe(data, slurmConf);
         return found.version();
       }
       return SlurmVersion.rememberedIn(data).orElseGet(InstalledSlurm::version);
     } catch (IOException e) {
-      throw new ParameterException(spec.commandLine(), Reason.of(e));
+      throw new ParameterException(spec.commandLine(), FailureText.of(e));
     }
   }
 

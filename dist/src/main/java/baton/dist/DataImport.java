@@ -1,11 +1,11 @@
 package baton.dist;
 
+import baton.controller.access.StoppedController;
 import baton.controller.fault.ProcessFaultHandler;
-import baton.controller.main.ControllerOptions;
-import baton.controller.main.SlurmVersion;
-import baton.controller.main.StartRefused;
-import baton.controller.main.StoppedController;
+import baton.controller.host.StartRefused;
 import baton.controller.replication.group.ReplicationSettings;
+import baton.controller.startup.ControllerOptions;
+import baton.controller.startup.SlurmVersion;
 import baton.importer.read.StateSource;
 import baton.shadow.takeover.ClusterImport;
 import java.io.IOException;
@@ -17,10 +17,10 @@ import java.util.Optional;
 /** Makes a controller's data directory of what slurmctld saved. */
 final class DataImport {
   /** The data directory has jobs already. */
-  static final class Refused extends Exception {
+  static final class NotEmpty extends Exception {
     private static final long serialVersionUID = 1;
 
-    Refused(String why) {
+    NotEmpty(String why) {
       super(why);
     }
   }
@@ -35,12 +35,12 @@ final class DataImport {
    */
   static ClusterImport run(
       StateSource source, Path slurmConf, Path data, String slurmVersion, boolean withoutLost)
-      throws StartRefused, Refused, IOException, InterruptedException {
+      throws StartRefused, NotEmpty, IOException, InterruptedException {
     ControllerOptions options = options(slurmConf, data, slurmVersion);
     try (StoppedController target = StoppedController.open(options, new ProcessFaultHandler())) {
       Optional<String> obstacle = ClusterImport.obstacle(target.state());
       if (obstacle.isPresent()) {
-        throw new Refused(data + ": " + obstacle.get());
+        throw new NotEmpty(data + ": " + obstacle.get());
       }
       target.configure();
       ClusterImport made =

@@ -1,15 +1,15 @@
 package baton.dist;
 
+import baton.controller.access.ClusterAccess;
+import baton.controller.access.RunningControllers;
+import baton.controller.access.StoppedController;
 import baton.controller.fault.ProcessFaultHandler;
-import baton.controller.lifecycle.node.UnknownWork;
-import baton.controller.main.ClusterAccess;
-import baton.controller.main.RunningControllers;
-import baton.controller.main.StartRefused;
-import baton.controller.main.StoppedController;
+import baton.controller.host.StartRefused;
 import baton.controller.model.ClusterState;
 import baton.controller.model.Node;
 import baton.controller.model.Ownership;
-import baton.controller.replication.group.Reason;
+import baton.controller.replication.group.FailureText;
+import baton.controller.rules.node.UnknownWork;
 import baton.dist.console.ExitCode;
 import baton.importer.SavedFiles;
 import baton.importer.StateExporter;
@@ -127,7 +127,7 @@ final class ExportCommand implements Callable<Integer> {
       err.flush();
       return e.isWrongConfiguration() ? ExitCode.USAGE : ExitCode.FAILED;
     } catch (IOException e) {
-      return fail(err, ExitCode.FAILED, "nothing was written: " + Reason.of(e));
+      return fail(err, ExitCode.FAILED, "nothing was written: " + FailureText.of(e));
     }
   }
 

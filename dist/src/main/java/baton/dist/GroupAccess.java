@@ -2,15 +2,15 @@ package baton.dist;
 
 import baton.agent.group.AgentIdentity;
 import baton.agent.host.HostPaths;
+import baton.controller.host.StartRefused;
 import baton.controller.machine.MachineWire;
-import baton.controller.main.MungeTrust;
-import baton.controller.main.StartRefused;
-import baton.controller.replication.door.DoorField;
-import baton.controller.replication.door.GroupClient;
-import baton.controller.replication.group.Reason;
+import baton.controller.replication.control.ControlField;
+import baton.controller.replication.control.GroupClient;
+import baton.controller.replication.group.FailureText;
 import baton.controller.replication.identity.PeerAddress;
 import baton.controller.replication.identity.Trust;
 import baton.controller.replication.membership.GroupOptions;
+import baton.controller.startup.MungeTrust;
 import baton.dist.console.ExitCode;
 import baton.protocol.type.Release;
 import java.io.IOException;
@@ -67,7 +67,8 @@ final class GroupAccess {
    * @return the exit code
    */
   int report(BiConsumer<PrintWriter, Map<String, String>> people) {
-    return ask(Map.of(DoorField.OPERATION, DoorField.STATUS), json ? GroupReport::json : people);
+    return ask(
+        Map.of(ControlField.OPERATION, ControlField.STATUS), json ? GroupReport::json : people);
   }
 
   /**
@@ -81,9 +82,9 @@ final class GroupAccess {
     PrintWriter err = spec.commandLine().getErr();
     try (MungeTrust trust = MungeTrust.of(slurmConf.file(), Release.NEWEST)) {
       Map<String, String> answer = GroupClient.ask(addresses(), fields, trust);
-      String outcome = answer.getOrDefault(DoorField.OUTCOME, "");
-      if (outcome.equals(DoorField.DONE)) {
-        if (fields.containsValue(DoorField.STATUS)) {
+      String outcome = answer.getOrDefault(ControlField.OUTCOME, "");
+      if (outcome.equals(ControlField.DONE)) {
+        if (fields.containsValue(ControlField.STATUS)) {
           answer = withMissing(answer, trust);
         }
         print.accept(out, answer);
@@ -94,19 +95,19 @@ final class GroupAccess {
         out.flush();
         return ExitCode.DONE;
       }
-      err.println(answer.getOrDefault(DoorField.WHY, "no answer that is understood here"));
-      return outcome.equals(DoorField.REFUSED) ? ExitCode.UNSAFE : ExitCode.FAILED;
+      err.println(answer.getOrDefault(ControlField.WHY, "no answer that is understood here"));
+      return outcome.equals(ControlField.REFUSED) ? ExitCode.UNSAFE : ExitCode.FAILED;
     } catch (StartRefused refused) {
       refused.lines().forEach(err::println);
       return ExitCode.USAGE;
     } catch (AccessDeniedException denied) {
       err.println(
-          Reason.of(denied)
+          FailureText.of(denied)
               + ". Run this as root, or as SlurmUser with --controller HOST:PORT: nobody else is"
               + " answered");
       return ExitCode.FAILED;
     } catch (IOException e) {
-      err.println(Reason.of(e));
+      err.println(FailureText.of(e));
       return ExitCode.FAILED;
     } finally {
       err.flush();

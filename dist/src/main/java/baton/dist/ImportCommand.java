@@ -1,9 +1,9 @@
 package baton.dist;
 
 import baton.controller.conf.SlurmConf;
-import baton.controller.main.ControllerOptions;
-import baton.controller.main.StartRefused;
-import baton.controller.replication.group.Reason;
+import baton.controller.host.StartRefused;
+import baton.controller.replication.group.FailureText;
+import baton.controller.startup.ControllerOptions;
 import baton.dist.console.ExitCode;
 import baton.dist.console.Progress;
 import baton.importer.LeftBehind;
@@ -118,19 +118,19 @@ final class ImportCommand implements Callable<Integer> {
         DamagedState.refuse(state.get());
         String version = version(state.get().release());
         made = Optional.of(DataImport.run(source, slurmConf.file(), data, version, withoutLost));
-      } catch (DataImport.Refused e) {
+      } catch (DataImport.NotEmpty e) {
         return fail(err, ExitCode.UNSAFE, e.getMessage());
       } catch (StartRefused e) {
         return fail(
             err, e.isWrongConfiguration() ? ExitCode.USAGE : ExitCode.FAILED, e.getMessage());
       } catch (DamagedState | LeftBehind e) {
-        err.println("nothing was imported: " + Reason.of(e));
+        err.println("nothing was imported: " + FailureText.of(e));
         refused = true;
       } catch (IOException e) {
         return fail(
             err,
             ExitCode.FAILED,
-            "the import did not come to its end, run it again: " + Reason.of(e));
+            "the import did not come to its end, run it again: " + FailureText.of(e));
       }
     }
     List<Finding> differences =

@@ -1,12 +1,12 @@
 package baton.dist;
 
+import baton.controller.access.RunningControllers;
 import baton.controller.conf.SlurmConf;
-import baton.controller.main.MungeTrust;
-import baton.controller.main.Privileges;
-import baton.controller.main.RunningControllers;
-import baton.controller.main.StartRefused;
-import baton.controller.replication.door.GroupClient;
-import baton.controller.replication.group.Reason;
+import baton.controller.host.Privileges;
+import baton.controller.host.StartRefused;
+import baton.controller.replication.control.GroupClient;
+import baton.controller.replication.group.FailureText;
+import baton.controller.startup.MungeTrust;
 import baton.dist.console.ExitCode;
 import baton.dist.console.Json;
 import baton.dist.console.Signals;
@@ -17,8 +17,8 @@ import baton.protocol.type.Release;
 import baton.shadow.running.RunningController;
 import baton.shadow.takeover.Interruption;
 import baton.shadow.takeover.Interruption.Runner;
-import baton.shadow.takeover.Move;
-import baton.shadow.takeover.Refused;
+import baton.shadow.takeover.Migration;
+import baton.shadow.takeover.MigrationRefused;
 import baton.shadow.takeover.Rehearsal;
 import baton.shadow.takeover.Site;
 import baton.shadow.takeover.SlurmctldRelease;
@@ -86,7 +86,8 @@ final class MovedCluster {
   /** One of the two directions. */
   @FunctionalInterface
   interface Direction {
-    void go(Move move, boolean dryRun) throws IOException, Refused, InterruptedException;
+    void go(Migration move, boolean dryRun)
+        throws IOException, MigrationRefused, InterruptedException;
   }
 
   /** Moves it to the controllers; returns the exit code. */
@@ -178,10 +179,10 @@ final class MovedCluster {
   }
 
   private int move(Site site, Direction direction)
-      throws IOException, Refused, StartRefused, InterruptedException {
+      throws IOException, MigrationRefused, StartRefused, InterruptedException {
     try (RunningControllers controllers =
         RunningControllers.open(access.addresses(), access.slurmConf().file(), site.release())) {
-      Move move = new Move(controllers, site, this::tell);
+      Migration move = new Migration(controllers, site, this::tell);
       Interruption interruption = move.interruption();
       for (String signal : List.of("INT", "TERM", "HUP")) {
         Signals.on(signal, () -> interrupt(interruption));
@@ -223,18 +224,18 @@ final class MovedCluster {
   @FunctionalInterface
   private interface Work {
     int on(SlurmConf conf, Release release, Path directory)
-        throws IOException, Refused, StartRefused, InterruptedException;
+        throws IOException, MigrationRefused, StartRefused, InterruptedException;
   }
 
   /** Tells the release of slurmctld. */
   @FunctionalInterface
-  private interface Finding {
+  private interface Locator {
     Release release(SlurmConf conf, Optional<Release> told, Optional<Release> saved)
-        throws Refused, InterruptedException;
+        throws MigrationRefused, InterruptedException;
   }
 
   private Release running(SlurmConf conf, Optional<Release> told, Optional<Release> saved)
-      throws Refused {
+      throws MigrationRefused {
     Optional<Release> answering =
         RunningController.look(conf, saved.or(() -> told).orElse(Release.OLDEST))
             .release()
@@ -247,12 +248,12 @@ final class MovedCluster {
   }
 
   private Release started(SlurmConf conf, Optional<Release> told, Optional<Release> saved)
-      throws Refused, InterruptedException {
+      throws MigrationRefused, InterruptedException {
     Optional<Release> program = SlurmctldRelease.ofProgram(Optional.ofNullable(start));
     return SlurmctldRelease.toHandBack(told, program, saved);
   }
 
-  private int on(Finding finding, Work work) throws InterruptedException {
+  private int on(Locator finding, Work work) throws InterruptedException {
     PrintWriter err = spec.commandLine().getErr();
     Optional<Release> told = Optional.ofNullable(slurmRelease).map(this::release);
     // the newest release knows all keys
@@ -271,7 +272,7 @@ final class MovedCluster {
       Release release = finding.release(first.get(), told, saved);
       Optional<SlurmConf> conf = access.slurmConf().load(release);
       return conf.isEmpty() ? ExitCode.USAGE : work.on(conf.get(), release, place);
-    } catch (Refused refused) {
+    } catch (MigrationRefused refused) {
       return told(err, ExitCode.UNSAFE, refused);
     } catch (StartRefused refused) {
       return told(err, ExitCode.USAGE, refused);
@@ -298,7 +299,7 @@ final class MovedCluster {
   }
 
   private static int told(PrintWriter err, int code, Exception why) {
-    err.println(Reason.of(why));
+    err.println(FailureText.of(why));
     err.flush();
     return code;
   }

@@ -2,11 +2,11 @@ package baton.dist;
 
 import baton.controller.conf.SlurmConf;
 import baton.controller.conf.text.PlacedSetting;
-import baton.controller.main.MungeTrust;
-import baton.controller.main.StartRefused;
-import baton.controller.replication.door.DoorField;
-import baton.controller.replication.door.GroupClient;
+import baton.controller.host.StartRefused;
+import baton.controller.replication.control.ControlField;
+import baton.controller.replication.control.GroupClient;
 import baton.controller.replication.membership.GroupOptions;
+import baton.controller.startup.MungeTrust;
 import baton.dist.console.ExitCode;
 import baton.importer.read.StateDirectory;
 import baton.importer.read.StateSource;
@@ -14,12 +14,12 @@ import baton.protocol.auth.AuthInfo;
 import baton.protocol.type.Release;
 import baton.shadow.preflight.Check;
 import baton.shadow.preflight.ControllersCheck;
+import baton.shadow.preflight.DiskSpaceCheck;
 import baton.shadow.preflight.Finding;
 import baton.shadow.preflight.HostCheck;
 import baton.shadow.preflight.KeysCheck;
 import baton.shadow.preflight.MungeCheck;
 import baton.shadow.preflight.NodesCheck;
-import baton.shadow.preflight.RoomCheck;
 import baton.shadow.preflight.SettingsCheck;
 import baton.shadow.preflight.StateCheck;
 import baton.shadow.preflight.Verdict;
@@ -128,7 +128,7 @@ final class PreflightCommand implements Callable<Integer> {
                 new SettingsCheck(conf.placedSettings()),
                 new StateCheck(conf, state, written ? SAVED_WITHIN : Duration.ZERO)));
     if (data != null) {
-      checks.add(new RoomCheck(data));
+      checks.add(new DiskSpaceCheck(data));
       checks.add(this::outdatedCopies);
     }
     return checks;
@@ -142,7 +142,9 @@ final class PreflightCommand implements Callable<Integer> {
     try (MungeTrust trust = MungeTrust.of(slurmConf.file(), Release.NEWEST)) {
       Map<String, String> status =
           GroupClient.ask(
-              GroupClient.addresses(data), Map.of(DoorField.OPERATION, DoorField.STATUS), trust);
+              GroupClient.addresses(data),
+              Map.of(ControlField.OPERATION, ControlField.STATUS),
+              trust);
       return GroupReport.outdatedCopies(status).stream()
           .map(
               copy ->

@@ -2,20 +2,20 @@ package baton.dist;
 
 import baton.agent.AgentOptions;
 import baton.agent.AgentRefused;
-import baton.agent.Restoring;
+import baton.agent.ClusterRestore;
 import baton.agent.host.Daemon;
+import baton.controller.access.StoppedController;
 import baton.controller.command.RestoreCluster;
 import baton.controller.fault.ProcessFaultHandler;
+import baton.controller.host.StartRefused;
 import baton.controller.journal.StateCodec;
 import baton.controller.machine.RestoredMachines;
-import baton.controller.main.SlurmVersion;
-import baton.controller.main.StartRefused;
-import baton.controller.main.StoppedController;
 import baton.controller.model.ClusterState;
 import baton.controller.model.machine.Machines;
-import baton.controller.replication.group.Reason;
+import baton.controller.replication.group.FailureText;
 import baton.controller.replication.identity.MemberIdentity;
 import baton.controller.snapshot.BackupFile;
+import baton.controller.startup.SlurmVersion;
 import baton.dist.console.ExitCode;
 import baton.dist.console.Json;
 import java.io.IOException;
@@ -112,7 +112,7 @@ final class RestoreCommand implements Callable<Integer> {
       try (InputStream in = backup.state()) {
         state = StateCodec.read(in);
       }
-      return Restoring.isFor(data, ServiceConf.installedPaths())
+      return ClusterRestore.isFor(data, ServiceConf.installedPaths())
           ? restoreWithAgents(backup, state, err)
           : restoreAlone(backup, state, err);
     } catch (AgentRefused e) {
@@ -120,7 +120,7 @@ final class RestoreCommand implements Callable<Integer> {
     } catch (StartRefused e) {
       return fail(err, e.isWrongConfiguration() ? ExitCode.USAGE : ExitCode.FAILED, e.getMessage());
     } catch (IOException e) {
-      return fail(err, ExitCode.FAILED, "nothing was restored: " + Reason.of(e));
+      return fail(err, ExitCode.FAILED, "nothing was restored: " + FailureText.of(e));
     }
   }
 
@@ -142,7 +142,7 @@ final class RestoreCommand implements Callable<Integer> {
   private int restoreWithAgents(BackupFile backup, ClusterState state, PrintWriter err)
       throws AgentRefused, StartRefused, IOException, InterruptedException {
     AgentOptions options = AgentHost.options(spec, Optional.empty());
-    Restoring restoring = Restoring.of(options, state);
+    ClusterRestore restoring = ClusterRestore.of(options, state);
     Daemon agent = AgentHost.agent(options);
     agent.stop();
     ClusterState restored;
@@ -169,9 +169,9 @@ final class RestoreCommand implements Callable<Integer> {
   }
 
   private ClusterState plant(
-      BackupFile backup, ClusterState state, Optional<Restoring> agents, long idsSkipped)
+      BackupFile backup, ClusterState state, Optional<ClusterRestore> agents, long idsSkipped)
       throws StartRefused, IOException, InterruptedException {
-    Optional<MemberIdentity> member = agents.map(Restoring::member);
+    Optional<MemberIdentity> member = agents.map(ClusterRestore::member);
     String version = backup.slurmVersion();
     try (StoppedController controller =
         StoppedController.restore(
@@ -189,7 +189,7 @@ final class RestoreCommand implements Callable<Integer> {
                     .keepsMachines(member.isPresent())
                     .build()));
       }
-      if (agents.filter(Restoring::startsController).isPresent()) {
+      if (agents.filter(ClusterRestore::startsController).isPresent()) {
         require(controller.drainUntilInformed());
       }
       SlurmVersion.remember(data, version);

@@ -1,7 +1,7 @@
 package baton.dist;
 
 import baton.controller.model.JobState;
-import baton.importer.read.Contradictions;
+import baton.importer.read.ConsistencyCheck;
 import baton.importer.read.StateDirectory;
 import baton.importer.read.StateFile;
 import baton.importer.read.StateFiles;
@@ -57,7 +57,7 @@ final class SavedState {
     StateFiles files = StateFiles.read(state);
     Set<String> paths = state.paths();
     saved.cluster = files.clusterName().map(ClusterName::name).orElse("");
-    Contradictions check = new Contradictions(files, state.release(), paths);
+    ConsistencyCheck check = new ConsistencyCheck(files, state.release(), paths);
     StateFile<JobStateHeader, SavedJob> jobs =
         state.scan(
             StateFormats.JOBS,

@@ -1,6 +1,6 @@
 package baton.dist;
 
-import baton.controller.main.StartRefused;
+import baton.controller.host.StartRefused;
 import baton.dist.console.ExitCode;
 import baton.dist.console.HostPort;
 import baton.dist.console.Progress;

@@ -1,6 +1,6 @@
 package baton.dist;
 
-import baton.controller.replication.door.DoorField;
+import baton.controller.replication.control.ControlField;
 import baton.protocol.type.Release;
 import baton.shadow.running.RunningController;
 import java.util.Map;
@@ -22,7 +22,7 @@ final class StatusCommand implements Callable<Integer> {
   @Override
   public Integer call() {
     return access.ask(
-        Map.of(DoorField.OPERATION, DoorField.STATUS),
+        Map.of(ControlField.OPERATION, ControlField.STATUS),
         (out, answer) -> {
           Map<String, String> status = new TreeMap<>(answer);
           if (status.getOrDefault(GroupReport.PHASE, "").equals(GroupReport.STANDBY)) {
@@ -42,6 +42,6 @@ final class StatusCommand implements Callable<Integer> {
         .slurmConf()
         .load(Release.NEWEST)
         .flatMap(conf -> RunningController.look(conf, Release.OLDEST).live())
-        .map(RunningController.Answer::place);
+        .map(RunningController.Response::place);
   }
 }

@@ -1,8 +1,8 @@
 package baton.dist;
 
 import baton.controller.conf.ControllerHost;
-import baton.shadow.takeover.Move;
-import baton.shadow.takeover.Succession;
+import baton.shadow.takeover.Migration;
+import baton.shadow.takeover.StandbyTakeover;
 import baton.shadow.takeover.Takeover;
 import java.util.List;
 import java.util.concurrent.Callable;
@@ -76,12 +76,12 @@ final class TakeoverCommand implements Callable<Integer> {
           if (dryRun) {
             new Takeover(move, withoutLost).run(true);
           } else {
-            new Succession(move, index(move), whenSilent, withoutLost).run();
+            new StandbyTakeover(move, index(move), whenSilent, withoutLost).run();
           }
         });
   }
 
-  private int index(Move move) {
+  private int index(Migration move) {
     List<String> hosts =
         move.site().conf().controllers().stream().map(ControllerHost::name).toList();
     int index = hosts.indexOf(waitAt);

@@ -1,13 +1,13 @@
 package baton.importer;
 
-import baton.controller.lifecycle.AccountingSettings;
-import baton.controller.lifecycle.accounting.JobRecords;
-import baton.controller.lifecycle.accounting.PackedMessages;
 import baton.controller.model.ClusterState;
 import baton.controller.model.DbdMessage;
 import baton.controller.model.Job;
 import baton.controller.model.JobState;
 import baton.controller.model.flag.JobFlag;
+import baton.controller.rules.AccountingSettings;
+import baton.controller.rules.accounting.JobRecords;
+import baton.controller.rules.accounting.PackedMessages;
 import baton.importer.map.StateExport;
 import baton.importer.map.accounting.UsageMap;
 import baton.importer.state.DbdMessages;

@@ -3,12 +3,12 @@ package baton.importer;
 import baton.controller.conf.GroupMembers;
 import baton.controller.conf.NameServiceFailure;
 import baton.controller.conf.SystemGroups;
-import baton.controller.lifecycle.StandIn;
 import baton.controller.model.ClusterConfig;
 import baton.controller.model.ClusterState;
 import baton.controller.model.Partition;
 import baton.controller.model.PartitionName;
 import baton.controller.model.Reservation;
+import baton.controller.rules.EmulatedRelease;
 import baton.protocol.type.Longs;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -68,7 +68,7 @@ final class GroupUsers {
     for (Reservation one : state.reservations().values()) {
       Longs ids =
           GroupMembers.ofReservation(
-              members(one.groups()), config.slurmUserUid(), StandIn.of(config));
+              members(one.groups()), config.slurmUserUid(), EmulatedRelease.of(config));
       all.add(one.toBuilder().memberIds(ids).build());
     }
     return all;

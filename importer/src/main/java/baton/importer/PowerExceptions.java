@@ -1,7 +1,7 @@
 package baton.importer;
 
-import baton.controller.lifecycle.Settings;
 import baton.controller.model.ClusterConfig;
+import baton.controller.rules.Settings;
 import baton.importer.read.StateFile;
 import baton.importer.state.Fault;
 import baton.importer.state.StateFormats;

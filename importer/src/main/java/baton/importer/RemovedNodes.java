@@ -2,8 +2,6 @@ package baton.importer;
 
 import baton.controller.apply.StateMachine;
 import baton.controller.command.Configure;
-import baton.controller.lifecycle.job.HetGroups;
-import baton.controller.lifecycle.job.JobLifecycle;
 import baton.controller.model.Allocation;
 import baton.controller.model.ClusterState;
 import baton.controller.model.Job;
@@ -14,6 +12,8 @@ import baton.controller.model.Ownership;
 import baton.controller.model.Step;
 import baton.controller.model.StepKey;
 import baton.controller.model.collection.SortedTable;
+import baton.controller.rules.job.HetGroups;
+import baton.controller.rules.job.JobLifecycle;
 import baton.importer.state.Fault;
 import baton.importer.state.StateFormats;
 import baton.protocol.type.JobId;

@@ -5,7 +5,6 @@ import baton.controller.apply.change.Outcome;
 import baton.controller.apply.change.Reply;
 import baton.controller.command.Command;
 import baton.controller.command.Configure;
-import baton.controller.lifecycle.AccountingSettings;
 import baton.controller.model.ClusterConfig;
 import baton.controller.model.ClusterState;
 import baton.controller.model.Crontab;
@@ -16,6 +15,7 @@ import baton.controller.model.Reservation;
 import baton.controller.model.ReservationName;
 import baton.controller.model.collection.OrderedTable;
 import baton.controller.model.collection.SortedTable;
+import baton.controller.rules.AccountingSettings;
 import baton.importer.map.JobImport.Blobs;
 import baton.importer.map.StateImport;
 import baton.importer.read.StateDirectory;
@@ -60,7 +60,7 @@ public record SavedCluster(ClusterState state, List<Fault> faults) {
       ClusterConfig config,
       Optional<ClusterState> before,
       Function<JobId, Blobs> blobs,
-      Optional<ToldAccounting> told) {
+      Optional<QueriedAccounting> told) {
     StateFile<JobStateHeader, SavedJob> jobs = from.read(StateFormats.JOBS);
     StateFiles saved = StateFiles.read(from);
     StateFiles files = told.map(known -> known.in(saved)).orElse(saved);
@@ -117,7 +117,7 @@ public record SavedCluster(ClusterState state, List<Fault> faults) {
         apply(
             empty.with(empty.facts().toBuilder().format(Format.newest()).build()),
             Configure.builder().time(savedAt).config(config).start(true).build());
-    BesideJobs beside = BesideJobs.of(from, files, configured);
+    AuxiliaryState beside = AuxiliaryState.of(from, files, configured);
     return apply(
         configured,
         beside.counters().toBuilder()

@@ -1,14 +1,14 @@
 package baton.importer;
 
-import baton.controller.lifecycle.Settings;
-import baton.controller.lifecycle.job.JobLifecycle;
-import baton.controller.lifecycle.node.NodeLifecycle;
-import baton.controller.lifecycle.node.PowerSaving;
 import baton.controller.model.ClusterConfig;
 import baton.controller.model.ClusterState;
 import baton.controller.model.Job;
 import baton.controller.model.Node;
 import baton.controller.model.flag.NodeFlag;
+import baton.controller.rules.Settings;
+import baton.controller.rules.job.JobLifecycle;
+import baton.controller.rules.node.NodeLifecycle;
+import baton.controller.rules.node.PowerSaving;
 import baton.importer.state.Fault;
 import baton.importer.state.StateFormats;
 import baton.protocol.type.NoVal;

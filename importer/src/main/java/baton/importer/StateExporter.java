@@ -2,14 +2,14 @@ package baton.importer;
 
 import baton.controller.fault.Failure;
 import baton.controller.journal.JobText;
-import baton.controller.lifecycle.AccountingSettings;
-import baton.controller.lifecycle.job.Cron;
 import baton.controller.model.BlobId;
 import baton.controller.model.ClusterState;
 import baton.controller.model.Crontab;
 import baton.controller.model.Job;
 import baton.controller.model.JobRequest;
 import baton.controller.model.LineRange;
+import baton.controller.rules.AccountingSettings;
+import baton.controller.rules.job.Cron;
 import baton.importer.map.StateExport;
 import baton.importer.map.trigger.TriggerMap;
 import baton.importer.read.StateDirectory;
@@ -188,7 +188,7 @@ public final class StateExporter {
     if (state.facts().usageResetAt() != null) {
       own.addAll(accounting.usage());
     }
-    new KeptFiles(kept, release, target, aside)
+    new PassThroughFiles(kept, release, target, aside)
         .write(state.config().clusterName(), state.facts().clusterNumber(), isAccounted, own);
     aside.writeTo(target);
   }

@@ -1,7 +1,6 @@
 package baton.importer;
 
 import baton.controller.command.ImportState;
-import baton.controller.lifecycle.AccountingSettings;
 import baton.controller.model.BlobId;
 import baton.controller.model.ClusterState;
 import baton.controller.model.Crontab;
@@ -10,6 +9,7 @@ import baton.controller.model.JobRequest;
 import baton.controller.model.Node;
 import baton.controller.model.Step;
 import baton.controller.model.collection.SortedTable;
+import baton.controller.rules.AccountingSettings;
 import baton.importer.map.JobImport.Blobs;
 import baton.importer.map.PartitionFacts;
 import baton.importer.map.StateImport;
@@ -85,7 +85,7 @@ public final class StateImporter {
   private SlurmctldEnd end = SlurmctldEnd.UNKNOWN;
   private Optional<NodeInfoResponse> shown = Optional.empty();
   private LoggedRuns logged = LoggedRuns.NONE;
-  private BesideJobs beside;
+  private AuxiliaryState beside;
   private JobId lastOwner;
   private BlobId lastScript;
   private BlobId lastEnvironment;
@@ -211,7 +211,7 @@ public final class StateImporter {
    * @throws IOException as for {@link #run}
    */
   public ClusterState read(ClusterState configured) throws IOException {
-    beside = BesideJobs.of(directory, files, configured);
+    beside = AuxiliaryState.of(directory, files, configured);
     StateImport taken = withoutJobs(configured, files);
     JobStateHeader header = directory.header(StateFormats.JOBS).orElse(JobStateHeader.DEFAULT);
     StateImport.Jobs mapper = taken.jobs(header, qosNames(files), owner -> Blobs.NONE);
@@ -230,8 +230,8 @@ public final class StateImporter {
         LostScripts.of(removed.state(), before, directory, Instant.ofEpochSecond(header.savedAt()));
     changes.addAll(scripts.changes());
     losses.addAll(scripts.losses());
-    List<Fault> odd = OddNodes.lost(scripts.state());
-    changes.addAll(OddNodes.mapped(scripts.state()));
+    List<Fault> odd = UnsupportedNodes.lost(scripts.state());
+    changes.addAll(UnsupportedNodes.mapped(scripts.state()));
     changes.addAll(odd);
     losses.addAll(odd);
     List<Fault> rebooting = SavedReboots.awaited(scripts.state());
@@ -299,7 +299,7 @@ public final class StateImporter {
     long saved = files.nodes().header().map(NodeStateHeader::savedAt).orElse(0L);
     return shown
         .filter(nodes -> end == SlurmctldEnd.DIED && nodes.lastUpdate() >= saved)
-        .map(nodes -> ShownNodes.over(state, nodes.nodes()))
+        .map(nodes -> QueriedNodes.over(state, nodes.nodes()))
         .orElse(state);
   }
 

@@ -1,8 +1,8 @@
 package baton.importer;
 
-import baton.controller.lifecycle.fit.MemoryLimits;
 import baton.controller.model.ClusterState;
 import baton.controller.model.Partition;
+import baton.controller.rules.fit.MemoryLimits;
 import baton.importer.map.PartitionFacts;
 import java.util.ArrayList;
 import java.util.List;

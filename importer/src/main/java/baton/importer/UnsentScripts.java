@@ -1,10 +1,5 @@
 package baton.importer;
 
-import baton.controller.lifecycle.Settings;
-import baton.controller.lifecycle.job.DeferredLaunch;
-import baton.controller.lifecycle.job.HetGroups;
-import baton.controller.lifecycle.job.JobLifecycle;
-import baton.controller.lifecycle.node.NodeLifecycle;
 import baton.controller.model.ClusterState;
 import baton.controller.model.Holding;
 import baton.controller.model.Job;
@@ -13,6 +8,11 @@ import baton.controller.model.LaunchState;
 import baton.controller.model.NodeName;
 import baton.controller.model.flag.JobFlag;
 import baton.controller.model.flag.NodeFlag;
+import baton.controller.rules.Settings;
+import baton.controller.rules.job.DeferredLaunch;
+import baton.controller.rules.job.HetGroups;
+import baton.controller.rules.job.JobLifecycle;
+import baton.controller.rules.node.NodeLifecycle;
 import java.time.Duration;
 import java.time.Instant;
 

@@ -1,8 +1,8 @@
 package baton.importer;
 
 import baton.controller.conf.SystemUsers;
-import baton.controller.lifecycle.job.JobLifecycle;
 import baton.controller.model.Job;
+import baton.controller.rules.job.JobLifecycle;
 import baton.protocol.type.Uid;
 import java.time.Duration;
 import java.util.HashMap;

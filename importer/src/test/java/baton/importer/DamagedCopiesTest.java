@@ -3,7 +3,7 @@ package baton.importer;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import baton.importer.read.Contradictions;
+import baton.importer.read.ConsistencyCheck;
 import baton.importer.read.StateDirectory;
 import baton.importer.read.StateFile;
 import baton.importer.read.StateFiles;
@@ -209,7 +209,7 @@ class DamagedCopiesTest {
         path.equals("job_state") ? state.read(StateFormats.JOBS) : whole.jobs;
     StateFiles files = StateFiles.read(state);
     readOther(state, path);
-    Contradictions check = new Contradictions(files, state.release(), state.paths());
+    ConsistencyCheck check = new ConsistencyCheck(files, state.release(), state.paths());
     jobs.records().forEach(check::accept);
     List<Fault> faults = new ArrayList<>(state.faults());
     faults.addAll(check.end(jobs.header().orElse(JobStateHeader.DEFAULT)));

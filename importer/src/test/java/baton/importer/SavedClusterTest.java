@@ -78,8 +78,8 @@ class SavedClusterTest {
   void licencesOfSlurmdbdAreThoseThatWereTold() {
     LicenseInfo remote = LicenseInfo.builder().name("ans@db").total(5).remote(1).build();
     LicenseInfo local = LicenseInfo.builder().name("matlab").total(2).build();
-    ToldAccounting told =
-        new ToldAccounting(
+    QueriedAccounting told =
+        new QueriedAccounting(
             AssociationManagerResponse.builder().associations(List.of()).qos(List.of()).build(),
             LicenseInfoResponse.builder().recordCount(2).licenses(List.of(remote, local)).build());
     SavedCluster saved =
@@ -102,8 +102,8 @@ class SavedClusterTest {
         AssociationWithUsage.builder()
             .record(AssociationRecord.builder().id(2).user("alice").build())
             .build();
-    ToldAccounting told =
-        new ToldAccounting(
+    QueriedAccounting told =
+        new QueriedAccounting(
             AssociationManagerResponse.builder()
                 .associations(List.of(alice))
                 .qos(List.of())

@@ -2,10 +2,10 @@ package baton.shadow;
 
 import baton.protocol.buffer.WireException;
 import baton.protocol.net.frame.OverheardMessage;
-import baton.shadow.compare.Docket;
-import baton.shadow.compare.Exchange;
+import baton.shadow.compare.ComparisonQueue;
+import baton.shadow.compare.ObservedRpc;
 import baton.shadow.compare.OwnAnswers;
-import baton.shadow.relay.Overheard;
+import baton.shadow.relay.CapturedTraffic;
 import java.util.List;
 import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.ThreadPoolExecutor;
@@ -23,14 +23,14 @@ final class ClientAnswers implements AutoCloseable {
   private static final int MOST_WAITING = 1000;
 
   private final OwnAnswers own;
-  private final Docket docket;
+  private final ComparisonQueue queue;
   private final AtomicLong dropped = new AtomicLong();
   private final AtomicLong others = new AtomicLong();
   private final ThreadPoolExecutor reader;
 
-  ClientAnswers(OwnAnswers own, Docket docket) {
+  ClientAnswers(OwnAnswers own, ComparisonQueue queue) {
     this.own = own;
-    this.docket = docket;
+    this.queue = queue;
     this.reader =
         new ThreadPoolExecutor(
             1,
@@ -54,13 +54,13 @@ final class ClientAnswers implements AutoCloseable {
   }
 
   private final class Reading implements Runnable {
-    private final Overheard overheard;
+    private final CapturedTraffic overheard;
 
-    Reading(Overheard overheard) {
+    Reading(CapturedTraffic overheard) {
       this.overheard = overheard;
     }
 
-    Overheard overheard() {
+    CapturedTraffic overheard() {
       return overheard;
     }
 
@@ -81,11 +81,11 @@ final class ClientAnswers implements AutoCloseable {
   }
 
   /** Takes what was said on a connection. Never blocks. */
-  void heard(Overheard overheard) {
+  void heard(CapturedTraffic overheard) {
     reader.execute(new Reading(overheard));
   }
 
-  private void read(Overheard overheard) {
+  private void read(CapturedTraffic overheard) {
     List<OverheardMessage> questions = OverheardMessage.read(overheard.sent(), false, own::answers);
     if (questions.size() != 1 || !own.answers(questions.get(0).type())) {
       others.incrementAndGet(); // from a node, or about slurmctld itself
@@ -93,9 +93,9 @@ final class ClientAnswers implements AutoCloseable {
     }
     OverheardMessage question = questions.get(0);
     OverheardMessage answer = OverheardMessage.read(overheard.received(), true, any -> true).get(0);
-    docket.offer(
-        new Exchange(
-            Exchange.Origin.CLIENT,
+    queue.offer(
+        new ObservedRpc(
+            ObservedRpc.Origin.CLIENT,
             question.release(),
             question.type(),
             question.body(),

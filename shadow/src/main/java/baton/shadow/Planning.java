@@ -5,11 +5,11 @@ import baton.controller.model.ClusterState;
 import baton.controller.scheduler.Budget;
 import baton.protocol.type.Release;
 import baton.shadow.compare.Decisions;
-import baton.shadow.compare.Finding;
-import baton.shadow.compare.Findings;
+import baton.shadow.compare.DifferenceGroup;
+import baton.shadow.compare.DifferenceGroups;
 import baton.shadow.compare.Replay;
 import baton.shadow.compare.SameState;
-import baton.shadow.record.Chronicle;
+import baton.shadow.record.StateArchive;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
@@ -35,12 +35,12 @@ final class Planning {
   private static final int MOST_WAITING = 240;
 
   private final Deque<Seen> waiting = new ArrayDeque<>();
-  private final Findings findings;
+  private final DifferenceGroups findings;
   private final Release release;
   private final TimeSource time;
   private Replay replay;
   private SameState decided = new SameState();
-  private Optional<Chronicle> chronicle;
+  private Optional<StateArchive> chronicle;
   private volatile Decisions decisions;
 
   private record Seen(ClusterState state, Instant at) {}
@@ -50,10 +50,10 @@ final class Planning {
    */
   Planning(
       Replay replay,
-      Findings findings,
+      DifferenceGroups findings,
       Release release,
       TimeSource time,
-      Optional<Chronicle> chronicle) {
+      Optional<StateArchive> chronicle) {
     this.chronicle = chronicle;
     this.replay = replay;
     this.findings = findings;
@@ -124,7 +124,7 @@ final class Planning {
 
   private void failed(RuntimeException fault, Instant at) {
     LOG.error("Baton's scheduler failed; its comparison begins with the next state", fault);
-    findings.addFault(Finding.PLAN, fault, release, at);
+    findings.addFault(DifferenceGroup.PLAN, fault, release, at);
   }
 
   private void record(ClusterState state, Instant at) {

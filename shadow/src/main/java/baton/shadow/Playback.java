@@ -3,7 +3,7 @@ package baton.shadow;
 import baton.controller.scheduler.Budget;
 import baton.shadow.compare.Decisions;
 import baton.shadow.compare.Replay;
-import baton.shadow.record.Chronicle;
+import baton.shadow.record.StateArchive;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -30,12 +30,12 @@ public record Playback(long states, Instant from, Instant to, Decisions decision
   public static Playback of(Path data, Consumer<Duration> progress) throws IOException {
     Replay replay = new Replay(Decisions.NONE);
     // first all jobs, so that it is known how long each ran
-    Optional<Instant> end = Chronicle.readJobs(data, replay::learn);
+    Optional<Instant> end = StateArchive.readJobs(data, replay::learn);
     end.ifPresent(replay::recordingEndsAt);
     AtomicLong states = new AtomicLong();
     AtomicReference<Instant> from = new AtomicReference<>();
     AtomicReference<Instant> to = new AtomicReference<>();
-    Chronicle.read(
+    StateArchive.read(
         data,
         (state, at) -> {
           replay.skipGapBefore(at);

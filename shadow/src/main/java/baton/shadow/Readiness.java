@@ -1,10 +1,10 @@
 package baton.shadow;
 
+import baton.shadow.compare.Classification;
 import baton.shadow.compare.Decisions;
-import baton.shadow.compare.Finding;
-import baton.shadow.compare.Meaning;
+import baton.shadow.compare.DifferenceGroup;
 import baton.shadow.compare.Totals;
-import baton.shadow.compare.Verdict;
+import baton.shadow.compare.UserImpact;
 import com.fasterxml.jackson.annotation.JsonProperty;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -38,7 +38,7 @@ public record Readiness(@JsonProperty Stage stage, @JsonProperty String sentence
   private record Obstacle(String text, long count) {}
 
   static Readiness of(Report report) {
-    Map<Meaning, Set<String>> unexplained = unexplained(report);
+    Map<UserImpact, Set<String>> unexplained = unexplained(report);
     List<Obstacle> obstacles = obstacles(report, unexplained);
     if (!obstacles.isEmpty()) {
       long count = obstacles.stream().mapToLong(Obstacle::count).sum();
@@ -56,7 +56,7 @@ public record Readiness(@JsonProperty Stage stage, @JsonProperty String sentence
     if (!lacks.isEmpty()) {
       return new Readiness(Stage.NOT_KNOWN, "Not known yet: " + String.join("; ", lacks) + ".");
     }
-    int inJson = unexplained.getOrDefault(Meaning.JSON_VALUE, Set.of()).size();
+    int inJson = unexplained.getOrDefault(UserImpact.JSON_VALUE, Set.of()).size();
     return new Readiness(
         Stage.READY,
         "Ready to move"
@@ -70,15 +70,15 @@ public record Readiness(@JsonProperty Stage stage, @JsonProperty String sentence
   }
 
   /** The fields that differ without a reason, by what they mean; the worst first. */
-  private static Map<Meaning, Set<String>> unexplained(Report report) {
-    Map<Meaning, Set<String>> fields = new EnumMap<>(Meaning.class);
-    for (Finding finding : report.findings(Verdict.UNEXPLAINED)) {
+  private static Map<UserImpact, Set<String>> unexplained(Report report) {
+    Map<UserImpact, Set<String>> fields = new EnumMap<>(UserImpact.class);
+    for (DifferenceGroup finding : report.findings(Classification.UNEXPLAINED)) {
       fields.computeIfAbsent(finding.meaning(), any -> new HashSet<>()).add(finding.field());
     }
     return fields;
   }
 
-  private static List<Obstacle> obstacles(Report report, Map<Meaning, Set<String>> unexplained) {
+  private static List<Obstacle> obstacles(Report report, Map<UserImpact, Set<String>> unexplained) {
     List<Obstacle> all = new ArrayList<>();
     all.add(new Obstacle("Baton could not read all that slurmctld saved", report.problemCount()));
     unexplained.forEach(

@@ -1,9 +1,9 @@
 package baton.shadow;
 
+import baton.shadow.compare.Classification;
 import baton.shadow.compare.Comparison;
 import baton.shadow.compare.Decisions;
-import baton.shadow.compare.Finding;
-import baton.shadow.compare.Verdict;
+import baton.shadow.compare.DifferenceGroup;
 import com.fasterxml.jackson.annotation.JsonProperty;
 import java.time.Instant;
 import java.util.Comparator;
@@ -116,9 +116,9 @@ public record Report(
   }
 
   /** The kinds of differences of both comparisons, the worst first. */
-  List<Finding> findings(Verdict verdict) {
+  List<DifferenceGroup> findings(Classification verdict) {
     // the shadow's own questions and those of clients find the same
-    Map<List<String>, Finding> kinds = new LinkedHashMap<>();
+    Map<List<String>, DifferenceGroup> kinds = new LinkedHashMap<>();
     Stream.concat(state.findings().stream(), answers.findings().stream())
         .filter(one -> one.verdict() == verdict)
         .forEach(
@@ -126,8 +126,8 @@ public record Report(
                 kinds.merge(
                     List.of(one.field(), one.release(), one.reason()),
                     one,
-                    BinaryOperator.maxBy(Comparator.comparing(Finding::last))));
-    return kinds.values().stream().sorted(Comparator.comparing(Finding::meaning)).toList();
+                    BinaryOperator.maxBy(Comparator.comparing(DifferenceGroup::last))));
+    return kinds.values().stream().sorted(Comparator.comparing(DifferenceGroup::meaning)).toList();
   }
 
   /** How many problems there are, whether or not their texts are withheld. */

@@ -1,14 +1,14 @@
 package baton.shadow;
 
+import baton.shadow.compare.Classification;
 import baton.shadow.compare.Comparison;
 import baton.shadow.compare.Decisions;
 import baton.shadow.compare.Decisions.Decision;
 import baton.shadow.compare.Decisions.Group;
 import baton.shadow.compare.Decisions.Kind;
-import baton.shadow.compare.Finding;
-import baton.shadow.compare.Meaning;
+import baton.shadow.compare.DifferenceGroup;
 import baton.shadow.compare.Totals;
-import baton.shadow.compare.Verdict;
+import baton.shadow.compare.UserImpact;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
@@ -53,9 +53,9 @@ final class ReportLayout {
       layout.blocks.add(new Heading("Problems with what slurmctld saved"));
       report.problems().forEach(layout::say);
     }
-    layout.unexplained(report.findings(Verdict.UNEXPLAINED));
+    layout.unexplained(report.findings(Classification.UNEXPLAINED));
     layout.decisions(report.decisions());
-    layout.explained(report.findings(Verdict.EXPLAINED));
+    layout.explained(report.findings(Classification.EXPLAINED));
     layout.extent(report);
     return layout.blocks;
   }
@@ -90,9 +90,9 @@ final class ReportLayout {
     return "If it does not matter here: baton shadow --accept " + word + " --data DIR";
   }
 
-  private void unexplained(List<Finding> findings) {
-    Meaning section = null;
-    for (Finding finding : findings) {
+  private void unexplained(List<DifferenceGroup> findings) {
+    UserImpact section = null;
+    for (DifferenceGroup finding : findings) {
       if (finding.meaning() != section) {
         section = finding.meaning();
         blocks.add(new Heading("Unexplained: " + section.text()));
@@ -101,14 +101,14 @@ final class ReportLayout {
     }
   }
 
-  private void explained(List<Finding> findings) {
+  private void explained(List<DifferenceGroup> findings) {
     if (!findings.isEmpty()) {
       blocks.add(new Heading("Explained differences, which do not count against a move"));
       findings.forEach(finding -> blocks.add(item(finding, "Why: " + finding.reason())));
     }
   }
 
-  private static Item item(Finding finding, String last) {
+  private static Item item(DifferenceGroup finding, String last) {
     List<String> lines = new ArrayList<>();
     if (!finding.command().isEmpty()) {
       lines.add("Example:   " + finding.command());
@@ -118,7 +118,8 @@ final class ReportLayout {
       lines.add("Baton:     " + ShownValue.of(finding.field(), finding.ours()));
     }
     lines.add(last);
-    String where = finding.question().equals(Finding.PLAN) ? "" : ", client " + finding.release();
+    String where =
+        finding.question().equals(DifferenceGroup.PLAN) ? "" : ", client " + finding.release();
     return new Item(
         finding.field()
             + " in "

@@ -4,14 +4,14 @@ import baton.controller.clock.TimeSource;
 import baton.controller.conf.ControllerHost;
 import baton.controller.conf.SlurmConf;
 import baton.controller.dispatch.credential.NameService;
+import baton.controller.host.IdentityCache;
+import baton.controller.host.PrivateFiles;
+import baton.controller.host.Privileges;
+import baton.controller.host.StartRefused;
 import baton.controller.http.HttpEndpoint;
-import baton.controller.lifecycle.AccountingSettings;
-import baton.controller.lifecycle.SelectPlugin;
-import baton.controller.main.KeptIdentities;
-import baton.controller.main.LoadedConfiguration;
-import baton.controller.main.PrivateData;
-import baton.controller.main.Privileges;
-import baton.controller.main.StartRefused;
+import baton.controller.rules.AccountingSettings;
+import baton.controller.rules.SelectPlugin;
+import baton.controller.startup.LoadedConfiguration;
 import baton.protocol.auth.AuthInfo;
 import baton.protocol.auth.DigestPolicy;
 import baton.protocol.auth.MungeAuthenticator;
@@ -21,20 +21,20 @@ import baton.protocol.net.client.SlurmClient;
 import baton.protocol.net.server.ListenFailure;
 import baton.protocol.net.server.SlurmServer;
 import baton.protocol.type.Release;
+import baton.shadow.compare.AnswerVerifier;
 import baton.shadow.compare.Comparison;
+import baton.shadow.compare.ComparisonQueue;
 import baton.shadow.compare.Decisions;
-import baton.shadow.compare.Docket;
-import baton.shadow.compare.Findings;
-import baton.shadow.compare.Judge;
+import baton.shadow.compare.DifferenceGroups;
+import baton.shadow.compare.DifferenceRules;
 import baton.shadow.compare.OwnAnswers;
 import baton.shadow.compare.Replay;
-import baton.shadow.compare.Rules;
-import baton.shadow.follow.Questions;
+import baton.shadow.follow.RecentStates;
+import baton.shadow.follow.RecentStates.Asked;
 import baton.shadow.follow.SavedStates;
-import baton.shadow.follow.Sightings;
-import baton.shadow.follow.Sightings.Asked;
+import baton.shadow.follow.SlurmctldPoller;
 import baton.shadow.preflight.SettingsCheck;
-import baton.shadow.record.Chronicle;
+import baton.shadow.record.StateArchive;
 import baton.shadow.relay.Redirector;
 import baton.shadow.relay.Relay;
 import baton.shadow.takeover.Site;
@@ -79,12 +79,12 @@ public final class Shadow implements AutoCloseable {
   private Release release;
   private Path saveLocation;
   private volatile boolean ended;
-  private Follower follower;
+  private SlurmctldFollower follower;
   private Planning planning;
-  private Questions questions;
-  private Findings state;
-  private Findings answers;
-  private Docket docket;
+  private SlurmctldPoller poller;
+  private DifferenceGroups state;
+  private DifferenceGroups answers;
+  private ComparisonQueue queue;
   private ClientAnswers clients;
   private MungeAuthenticator authenticator;
   private EventLoops loops;
@@ -140,7 +140,7 @@ public final class Shadow implements AutoCloseable {
                             + " (StateSaveLocation) holds no file that can be read here: run this"
                             + " as SlurmUser, where slurmctld runs"));
     configuration = LoadedConfiguration.read(options.slurmConf(), release.label() + ".0");
-    PrivateData.keep(options.data());
+    PrivateFiles.keep(options.data());
     before = file.read().filter(this::isOfThisCluster).orElseGet(this::nothing);
     compare(saved);
     if (options.http().isPresent()) {
@@ -178,7 +178,7 @@ public final class Shadow implements AutoCloseable {
   private Redirector.Target redirection() {
     return new Redirector.Target(
         configuration.conf().clusterName(),
-        questions.inControl(),
+        poller.inControl(),
         SelectPlugin.idOf(configuration.config()));
   }
 
@@ -212,35 +212,37 @@ public final class Shadow implements AutoCloseable {
         new OwnAnswers(
             saved::script,
             configuration,
-            new KeptIdentities(
+            new IdentityCache(
                 new NameService(time),
                 time,
                 () -> configuration.conf().messageTimeout(),
                 background));
-    Rules rules = Rules.own();
-    state = new Findings(rules, before.state());
-    answers = new Findings(rules, before.answers());
+    DifferenceRules rules = DifferenceRules.own();
+    state = new DifferenceGroups(rules, before.state());
+    answers = new DifferenceGroups(rules, before.answers());
     boolean isAccounted = AccountingSettings.isOn(configuration.config());
-    Sightings sightings =
-        new Sightings(isAccounted ? EnumSet.allOf(Asked.class) : EnumSet.of(Asked.CONFIGURATION));
-    docket = new Docket(new Judge(own, state, answers), sightings);
-    clients = new ClientAnswers(own, docket);
+    RecentStates recentStates =
+        new RecentStates(
+            isAccounted ? EnumSet.allOf(Asked.class) : EnumSet.of(Asked.CONFIGURATION));
+    queue = new ComparisonQueue(new AnswerVerifier(own, state, answers), recentStates);
+    clients = new ClientAnswers(own, queue);
     toClose.push(clients);
-    Thread comparing = daemon(docket, "compare");
+    Thread comparing = daemon(queue, "compare");
     comparing.setPriority(Thread.MIN_PRIORITY);
     comparing.start();
     toClose.push(comparing::interrupt);
-    Optional<Chronicle> chronicle = Optional.empty();
+    Optional<StateArchive> chronicle = Optional.empty();
     if (options.recordedDays() > 0) {
-      Chronicle made = new Chronicle(options.data(), Duration.ofDays(options.recordedDays()));
+      StateArchive made = new StateArchive(options.data(), Duration.ofDays(options.recordedDays()));
       toClose.push(made);
       chronicle = Optional.of(made);
     }
     planning = new Planning(new Replay(before.decisions()), state, release, time, chronicle);
-    follower = new Follower(configuration, release, saved, sightings, docket, planning, time);
+    follower =
+        new SlurmctldFollower(configuration, release, saved, recentStates, queue, planning, time);
     controllers = controllers();
-    questions =
-        new Questions(
+    poller =
+        new SlurmctldPoller(
             client(),
             () -> controllers,
             options.questionsPerMinute(),
@@ -308,7 +310,7 @@ public final class Shadow implements AutoCloseable {
         stop.run();
         return;
       }
-      follower.follow(questions);
+      follower.follow(poller);
       Instant now = time.now();
       if (!now.isBefore(nextReport)) {
         nextReport = now.plus(REPORT_EVERY);
@@ -335,13 +337,13 @@ public final class Shadow implements AutoCloseable {
         release.label(),
         before.since(),
         time.now(),
-        before.load().plus(questions.asked(), questions.failed(), questions.waited().toMillis()),
+        before.load().plus(poller.asked(), poller.failed(), poller.waited().toMillis()),
         Report.Memory.now(),
         state.sum(),
         answers.sum(),
         planning.decisions(),
         before.dropped()
-            + docket.dropped()
+            + queue.dropped()
             + clients.dropped()
             + (relay == null ? 0 : relay.notRecorded()),
         follower.problems(),

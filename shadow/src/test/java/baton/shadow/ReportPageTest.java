@@ -5,12 +5,12 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import baton.shadow.Readiness.Stage;
+import baton.shadow.compare.Classification;
 import baton.shadow.compare.Comparison;
 import baton.shadow.compare.Decisions;
-import baton.shadow.compare.Finding;
-import baton.shadow.compare.Meaning;
+import baton.shadow.compare.DifferenceGroup;
 import baton.shadow.compare.Totals;
-import baton.shadow.compare.Verdict;
+import baton.shadow.compare.UserImpact;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -35,7 +35,7 @@ final class ReportPageTest {
   private List<IgnoredSetting> settings = List.of();
   @TempDir private Path data;
 
-  private Report report(Finding... findings) {
+  private Report report(DifferenceGroup... findings) {
     return new Report(
         "one",
         "24.11",
@@ -51,9 +51,9 @@ final class ReportPageTest {
         settings);
   }
 
-  private static Finding finding(String field, String example, String ours) {
-    return new Finding(
-        Verdict.UNEXPLAINED,
+  private static DifferenceGroup finding(String field, String example, String ours) {
+    return new DifferenceGroup(
+        Classification.UNEXPLAINED,
         "24.11",
         "REQUEST_JOB_INFO",
         field,
@@ -114,7 +114,7 @@ final class ReportPageTest {
     "REQUEST_UPDATE_JOB.returnCode, success, OTHER_RESULT",
     "JobInfo.associationId, 0, JSON_VALUE"
   })
-  void whatADifferenceMeans(String field, String ours, Meaning expected) {
+  void whatADifferenceMeans(String field, String ours, UserImpact expected) {
     assertEquals(expected, finding(field, "7", ours).meaning());
   }
 

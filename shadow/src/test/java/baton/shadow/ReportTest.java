@@ -4,11 +4,11 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
+import baton.shadow.compare.Classification;
 import baton.shadow.compare.Comparison;
 import baton.shadow.compare.Decisions;
-import baton.shadow.compare.Finding;
+import baton.shadow.compare.DifferenceGroup;
 import baton.shadow.compare.Totals;
-import baton.shadow.compare.Verdict;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import java.io.IOException;
@@ -28,9 +28,9 @@ final class ReportTest {
   private static final Totals ONE = new Totals(1, 5, 5, 0, 0, 0, 0, 0, 0, 0, 0);
 
   private static Report report() {
-    Finding finding =
-        new Finding(
-            Verdict.UNEXPLAINED,
+    DifferenceGroup finding =
+        new DifferenceGroup(
+            Classification.UNEXPLAINED,
             "24.11",
             "REQUEST_JOB_INFO",
             "JobInfo.comment",

@@ -19,7 +19,7 @@ import java.util.Properties;
  * Who this machine is: the file {@code identity}, for root alone.
  *
  * @param authority SHA-256 of the cluster's authority, in hex: only its controllers are believed
- * @param controllers where the door is, as it was heard last
+ * @param controllers where the control endpoint is, as it was heard last
  * @param next the key that takes the place of {@code key}, until the group is known to have it
  * @param since when {@code key} was made
  */

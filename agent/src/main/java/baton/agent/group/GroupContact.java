@@ -2,10 +2,10 @@ package baton.agent.group;
 
 import baton.controller.machine.MachineWire;
 import baton.controller.model.Format;
-import baton.controller.replication.door.DoorClient;
-import baton.controller.replication.door.DoorField;
-import baton.controller.replication.door.DoorWire;
-import baton.controller.replication.door.MachineSigner;
+import baton.controller.replication.control.ControlClient;
+import baton.controller.replication.control.ControlField;
+import baton.controller.replication.control.ControlMessage;
+import baton.controller.replication.control.MachineSigner;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -44,17 +44,17 @@ public final class GroupContact {
     StringBuilder reasons = new StringBuilder();
     for (String address : shuffled) {
       String why;
-      try (SSLSocket socket = DoorClient.connect(address, Optional.empty(), ANSWER_WITHIN)) {
+      try (SSLSocket socket = ControlClient.connect(address, Optional.empty(), ANSWER_WITHIN)) {
         ownAddress = socket.getLocalAddress().getHostAddress();
-        DoorWire answer = DoorClient.ask(socket, all, authority, machine);
-        if (!answer.get(DoorField.OUTCOME).equals(DoorField.WAIT)) {
+        ControlMessage answer = ControlClient.ask(socket, all, authority, machine);
+        if (!answer.get(ControlField.OUTCOME).equals(ControlField.WAIT)) {
           String format = answer.get(MachineWire.FORMAT);
           Format known = format.isEmpty() ? spoken : Format.upTo(Long.parseLong(format));
           answered = known.atLeast(spoken) ? spoken : known;
           spoken = known;
           return answer.fields();
         }
-        why = answer.get(DoorField.WHY);
+        why = answer.get(ControlField.WHY);
       } catch (IOException e) {
         why = e.getMessage() == null ? e.toString() : e.getMessage();
       }

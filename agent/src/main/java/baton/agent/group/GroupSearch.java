@@ -1,11 +1,11 @@
 package baton.agent.group;
 
 import baton.agent.host.HostPaths;
-import baton.controller.main.MungeTrust;
-import baton.controller.main.StartRefused;
-import baton.controller.replication.door.DoorClient;
-import baton.controller.replication.door.DoorField;
+import baton.controller.host.StartRefused;
+import baton.controller.replication.control.ControlClient;
+import baton.controller.replication.control.ControlField;
 import baton.controller.replication.identity.Trust;
+import baton.controller.startup.MungeTrust;
 import baton.protocol.type.Release;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -78,9 +78,9 @@ public final class GroupSearch {
 
   private static String authorityAt(String address, Trust trust) {
     try {
-      return DoorClient.ask(
-              address, Map.of(DoorField.OPERATION, DoorField.PROBE), trust, ANSWER_WITHIN)
-          .get(DoorField.AUTHORITY);
+      return ControlClient.ask(
+              address, Map.of(ControlField.OPERATION, ControlField.PROBE), trust, ANSWER_WITHIN)
+          .get(ControlField.AUTHORITY);
     } catch (IOException noController) {
       return "";
     }

@@ -1,7 +1,7 @@
 package baton.agent.health;
 
 import baton.agent.group.Roster;
-import baton.agent.keep.Checks;
+import baton.agent.reconcile.Checks;
 import baton.controller.machine.HardwareFacts;
 import baton.controller.model.machine.ConfSource;
 import baton.controller.model.machine.MachineCheck;

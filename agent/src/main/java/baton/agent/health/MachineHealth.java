@@ -1,6 +1,6 @@
 package baton.agent.health;
 
-import baton.agent.keep.Checks;
+import baton.agent.reconcile.Checks;
 import baton.controller.model.machine.MachineCheck;
 import java.io.IOException;
 import java.nio.file.FileStore;

@@ -103,7 +103,7 @@ public final class HostFacts {
    * @param state the agent's directory
    */
   public static String hardware(Path state) throws IOException {
-    return Hardware.read().id(state.resolve("hardware"), digest());
+    return HardwareId.read().id(state.resolve("hardware"), digest());
   }
 
   /** Earlier agents reported this, so an upgrade does not make a machine another. */

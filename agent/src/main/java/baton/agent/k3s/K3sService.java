@@ -3,7 +3,7 @@ package baton.agent.k3s;
 import baton.agent.host.Daemon;
 import baton.agent.host.HostFile;
 import baton.agent.host.HostPaths;
-import baton.agent.host.OwnDaemon;
+import baton.agent.host.PidFileDaemon;
 import baton.agent.host.Programs;
 import baton.agent.host.SystemdUnit;
 import java.io.IOException;
@@ -55,11 +55,11 @@ final class K3sService {
   }
 
   /** What was started last. */
-  Optional<Running> last() throws IOException {
-    return Running.read(runningFile);
+  Optional<K3sInstance> last() throws IOException {
+    return K3sInstance.read(runningFile);
   }
 
-  boolean isRunning(Running running) throws IOException {
+  boolean isRunning(K3sInstance running) throws IOException {
     return daemon(running).isRunning();
   }
 
@@ -85,13 +85,13 @@ final class K3sService {
     return Files.exists(CONFIG) ? Files.readString(CONFIG) : "";
   }
 
-  void configure(Running wanted, String conf) throws IOException {
+  void configure(K3sInstance wanted, String conf) throws IOException {
     HostFile.write(CONFIG, conf, HostFile.SECRET);
     HostFile.write(runningFile, wanted.text(), HostFile.SECRET);
   }
 
   /** Starts it, and does not wait until it is ready. */
-  void start(Running wanted, String conf, String token, String agentToken) throws IOException {
+  void start(K3sInstance wanted, String conf, String token, String agentToken) throws IOException {
     HostFile.directory(CONFIG.getParent(), "rwxr-xr-x", null);
     if (wanted.isServer()) {
       Files.deleteIfExists(PASSWORDS);
@@ -111,14 +111,14 @@ final class K3sService {
   }
 
   /** Starts it as it was configured, unless it runs. */
-  void resume(Running last) throws IOException {
+  void resume(K3sInstance last) throws IOException {
     if (!isRunning(last)) {
       Files.deleteIfExists(PASSWORDS);
       daemon(last).start();
     }
   }
 
-  void stop(Running running) throws IOException {
+  void stop(K3sInstance running) throws IOException {
     daemon(running).stop();
   }
 
@@ -130,14 +130,14 @@ final class K3sService {
     Files.deleteIfExists(runningFile);
   }
 
-  private Daemon daemon(Running running) throws IOException {
+  private Daemon daemon(K3sInstance running) throws IOException {
     if (SystemdUnit.isInCharge()) {
       if (HostFile.write(UNIT, running.unit(), HostFile.PUBLIC)) {
         Programs.require("systemctl", "daemon-reload");
       }
       return new SystemdUnit("k3s");
     }
-    return new OwnDaemon(
+    return new PidFileDaemon(
         "k3s",
         List.of(running.program(), running.mode()),
         Map.of(),

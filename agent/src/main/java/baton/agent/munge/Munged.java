@@ -3,7 +3,7 @@ package baton.agent.munge;
 import baton.agent.host.Daemon;
 import baton.agent.host.HostFile;
 import baton.agent.host.HostPaths;
-import baton.agent.host.OwnDaemon;
+import baton.agent.host.PidFileDaemon;
 import baton.agent.host.SystemdUnit;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -33,7 +33,7 @@ final class Munged {
     HostFile.directory(HostPaths.MUNGE_RUN, VISIBLE, USER);
     HostFile.directory(Path.of("/var/log/munge"), "rwx------", USER);
     HostFile.directory(Path.of("/var/lib/munge"), "rwx------", USER);
-    return new OwnDaemon(
+    return new PidFileDaemon(
         "munged",
         asMunge("--num-threads=10"),
         Map.of(),
@@ -44,7 +44,7 @@ final class Munged {
 
   /** One with another key, that clients do not see. */
   static Daemon aside(Path directory, Path key, Path log) {
-    return new OwnDaemon(
+    return new PidFileDaemon(
         "munged with the next key",
         asMunge(
             "--num-threads=10",

@@ -150,8 +150,8 @@ final class SlurmFilesTest {
     Files.writeString(directory.resolve("slurm.conf"), "ClusterName=site");
     Map<String, String> files =
         SlurmFiles.of(Machinery.roster(Machinery.settings(), Machinery.machine(1, BOTH)));
-    ConfKeeper.write(files, directory);
-    ConfKeeper.write(files, directory);
+    ConfReconciler.write(files, directory);
+    ConfReconciler.write(files, directory);
     assertEquals(
         "ClusterName=site", Files.readString(directory.resolve("slurm.conf.before-agent")));
     assertEquals(files.size() + 1, directory.toFile().list().length);

@@ -6,19 +6,17 @@ import baton.controller.apply.change.Change;
 import baton.controller.apply.change.JobRule;
 import baton.controller.apply.change.NodeRule;
 import baton.controller.apply.change.Reply;
+import baton.controller.apply.health.NodePowerUp;
 import baton.controller.apply.health.NodeReasons;
-import baton.controller.apply.health.Waking;
 import baton.controller.apply.job.Priorities;
 import baton.controller.apply.job.UnsavedWork;
-import baton.controller.apply.node.Clients;
 import baton.controller.apply.node.NodeDevices;
 import baton.controller.apply.node.NodeFailure;
+import baton.controller.apply.node.WaitingClients;
 import baton.controller.apply.notice.Triggers;
 import baton.controller.apply.reservation.ReservationTimes;
 import baton.controller.command.AdoptFormat;
 import baton.controller.command.Configure;
-import baton.controller.lifecycle.node.DynamicNodes;
-import baton.controller.lifecycle.node.NodeLifecycle;
 import baton.controller.model.ClusterConfig;
 import baton.controller.model.ClusterFacts;
 import baton.controller.model.Format;
@@ -28,6 +26,8 @@ import baton.controller.model.NodeName;
 import baton.controller.model.NodeState;
 import baton.controller.model.Partition;
 import baton.controller.model.flag.NodeFlag;
+import baton.controller.rules.node.DynamicNodes;
+import baton.controller.rules.node.NodeLifecycle;
 import baton.protocol.type.JobId;
 import baton.protocol.type.NoVal;
 import baton.protocol.type.Uid;
@@ -61,7 +61,7 @@ final class Configuration {
     ConfiguredPartitions.configure(change, command, before);
     DerivedTimeLimits.partitionsChanged(change, partitions);
     if (command.start()) {
-      Clients.listenAnew(change);
+      WaitingClients.listenAnew(change);
     } else {
       Triggers.reconfigured(change);
     }
@@ -83,7 +83,7 @@ final class Configuration {
     }
     change.put(next);
     ReservationTimes.reconfigured(change);
-    Waking.reconfigured(change);
+    NodePowerUp.reconfigured(change);
     Priorities.configured(change, before);
     return Reply.ACCEPTED;
   }

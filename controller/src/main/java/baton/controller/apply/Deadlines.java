@@ -8,7 +8,7 @@ import baton.controller.apply.change.Reply;
 import baton.controller.apply.change.Transitions;
 import baton.controller.apply.health.Draining;
 import baton.controller.apply.job.Dependents;
-import baton.controller.apply.job.Ending;
+import baton.controller.apply.job.JobEnd;
 import baton.controller.apply.job.Priorities;
 import baton.controller.apply.job.Requeueing;
 import baton.controller.apply.node.NodePower;
@@ -22,14 +22,6 @@ import baton.controller.apply.notice.Triggers;
 import baton.controller.apply.reservation.ReservationTimes;
 import baton.controller.apply.step.Steps;
 import baton.controller.command.TimePassed;
-import baton.controller.lifecycle.job.DeferredLaunch;
-import baton.controller.lifecycle.job.JobLifecycle;
-import baton.controller.lifecycle.job.LaunchLifecycle;
-import baton.controller.lifecycle.job.OverTimeLimit;
-import baton.controller.lifecycle.job.StartDeadline;
-import baton.controller.lifecycle.job.UnseenScript;
-import baton.controller.lifecycle.limit.SpentLimits;
-import baton.controller.lifecycle.node.NodeLifecycle;
 import baton.controller.model.ClusterConfig;
 import baton.controller.model.ClusterState;
 import baton.controller.model.Effect;
@@ -43,6 +35,14 @@ import baton.controller.model.NodeName;
 import baton.controller.model.Partition;
 import baton.controller.model.StepKey;
 import baton.controller.model.flag.NodeFlag;
+import baton.controller.rules.job.DeferredLaunch;
+import baton.controller.rules.job.JobLifecycle;
+import baton.controller.rules.job.LaunchLifecycle;
+import baton.controller.rules.job.OverTimeLimit;
+import baton.controller.rules.job.StartDeadline;
+import baton.controller.rules.job.UnseenScript;
+import baton.controller.rules.limit.SpentLimits;
+import baton.controller.rules.node.NodeLifecycle;
 import baton.protocol.type.NoVal;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -66,7 +66,7 @@ public final class Deadlines {
 
   /** What a bug keeps from being done is due still, and done with the next of these commands. */
   static Reply timePassed(Change change, TimePassed command) {
-    part(change, "unfinished jobs", Unfinished::timePassed);
+    part(change, "unfinished jobs", DeferredFollowUps::timePassed);
     part(change, "jobs", same -> jobs(change, command));
     if (!command.limitsHold()) {
       part(change, "limits on minutes", Deadlines::spentLimits);
@@ -255,7 +255,7 @@ public final class Deadlines {
       OldRecords.forget(change, job);
     } else if (isInactive(change.config(), partition, job, now)) {
       Job silent = job.toBuilder().reason(JobReason.INACTIVE_LIMIT).stateDescription(null).build();
-      Ending.end(change, silent, JobState.TIMEOUT, EffectKind.KILL_TIME_LIMIT);
+      JobEnd.end(change, silent, JobState.TIMEOUT, EffectKind.KILL_TIME_LIMIT);
     } else {
       if (ClientNotices.isWarningDue(job, now)) {
         ClientNotices.warn(change, job);
@@ -268,7 +268,7 @@ public final class Deadlines {
 
   private static void timeOut(Change change, Job job) {
     Job late = job.toBuilder().reason(JobReason.TIME_LIMIT).stateDescription(null).build();
-    Ending.end(change, late, JobState.TIMEOUT, EffectKind.KILL_TIME_LIMIT);
+    JobEnd.end(change, late, JobState.TIMEOUT, EffectKind.KILL_TIME_LIMIT);
   }
 
   private static void warn(Change change, Job job) {

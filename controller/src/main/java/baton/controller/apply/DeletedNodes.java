@@ -5,15 +5,15 @@ import baton.controller.apply.change.Reply;
 import baton.controller.apply.node.NodeFailure;
 import baton.controller.apply.reservation.ReservationTimes;
 import baton.controller.command.DeleteNodes;
-import baton.controller.lifecycle.access.Right;
-import baton.controller.lifecycle.node.DynamicNodes;
-import baton.controller.lifecycle.node.NodeLifecycle;
-import baton.controller.lifecycle.reservation.Reservations;
 import baton.controller.model.Node;
 import baton.controller.model.NodeName;
 import baton.controller.model.Reservation;
 import baton.controller.model.collection.LargeSets;
 import baton.controller.model.flag.NodeFlag;
+import baton.controller.rules.access.Permission;
+import baton.controller.rules.node.DynamicNodes;
+import baton.controller.rules.node.NodeLifecycle;
+import baton.controller.rules.reservation.Reservations;
 import baton.protocol.error.SlurmError;
 import java.util.HashSet;
 import java.util.List;
@@ -30,7 +30,7 @@ final class DeletedNodes {
   private DeletedNodes() {}
 
   static Reply delete(Change change, DeleteNodes command) {
-    if (!change.access(command.caller()).may(Right.ADMINISTER_CLUSTER)) {
+    if (!change.access(command.caller()).may(Permission.ADMINISTER_CLUSTER)) {
       return Reply.rejected(SlurmError.ESLURM_USER_ID_MISSING);
     }
     Set<NodeName> reserved = new HashSet<>();

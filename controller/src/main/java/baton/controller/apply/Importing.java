@@ -1,29 +1,25 @@
 package baton.controller.apply;
 
 import baton.controller.apply.accounting.AccountingLists;
-import baton.controller.apply.accounting.Records;
+import baton.controller.apply.accounting.DbdRecords;
 import baton.controller.apply.accounting.UsageCount;
 import baton.controller.apply.change.Change;
 import baton.controller.apply.change.ClusterRule;
 import baton.controller.apply.change.NodeRule;
 import baton.controller.apply.change.Reply;
 import baton.controller.apply.change.ReservationRule;
-import baton.controller.apply.health.Waking;
+import baton.controller.apply.health.NodePowerUp;
 import baton.controller.apply.job.Dependents;
-import baton.controller.apply.job.Ending;
+import baton.controller.apply.job.JobEnd;
 import baton.controller.apply.job.JobLaunch;
 import baton.controller.apply.job.Priorities;
 import baton.controller.apply.job.Requeueing;
 import baton.controller.apply.job.UnsavedWork;
-import baton.controller.apply.node.Clients;
 import baton.controller.apply.node.NodeFailure;
+import baton.controller.apply.node.WaitingClients;
 import baton.controller.apply.notice.ControllerScripts;
 import baton.controller.apply.notice.Triggers;
 import baton.controller.command.ImportState;
-import baton.controller.lifecycle.fit.PartitionMemory;
-import baton.controller.lifecycle.job.HetGroups;
-import baton.controller.lifecycle.job.JobLifecycle;
-import baton.controller.lifecycle.node.DynamicNodes;
 import baton.controller.model.Accounting;
 import baton.controller.model.AssociationUsage;
 import baton.controller.model.BlobId;
@@ -41,6 +37,10 @@ import baton.controller.model.Partition;
 import baton.controller.model.QosUsage;
 import baton.controller.model.SavedFile;
 import baton.controller.model.Usages;
+import baton.controller.rules.fit.PartitionMemory;
+import baton.controller.rules.job.HetGroups;
+import baton.controller.rules.job.JobLifecycle;
+import baton.controller.rules.node.DynamicNodes;
 import baton.protocol.error.SlurmError;
 import baton.protocol.type.JobId;
 import java.util.ArrayList;
@@ -57,7 +57,7 @@ final class Importing {
 
   static Reply take(Change change, ImportState part) {
     Optional<String> obstacle =
-        Moving.obstacle(change, part.move()).or(() -> obstacle(change, part));
+        MigrationLock.obstacle(change, part.move()).or(() -> obstacle(change, part));
     if (obstacle.isPresent()) {
       return new Reply.Rejected(SlurmError.ESLURM_DISABLED, obstacle.get());
     }
@@ -204,7 +204,7 @@ final class Importing {
       UnsavedWork.mayExist(change);
     }
     Priorities.imported(change);
-    Records.imported(change);
+    DbdRecords.imported(change);
     for (Job job : List.copyOf(change.jobs().values())) {
       cleanUp(change, withItsMemory(change, job));
     }
@@ -220,9 +220,9 @@ final class Importing {
       saved.forEach(job -> UnsavedWork.holdIfRequeued(change, job));
     }
     if (change.follows(ClusterRule.IMPORTED_JOBS_ARE_ASKED_FOR)) {
-      Clients.listenAnew(change);
+      WaitingClients.listenAnew(change);
     }
-    Waking.reconfigured(change);
+    NodePowerUp.reconfigured(change);
     Dependents.all(change);
   }
 
@@ -244,7 +244,7 @@ final class Importing {
   private static void cleanUp(Change change, Job job) {
     if (JobLifecycle.isCompleting(job)
         && change.follows(ClusterRule.IMPORTED_JOBS_COME_TO_THEIR_END)) {
-      Ending.endedElsewhere(change, job);
+      JobEnd.endedElsewhere(change, job);
     }
     if (JobLifecycle.isCompleting(job) && !job.completingNodes().isEmpty()) {
       change.owe(
@@ -273,7 +273,7 @@ final class Importing {
     if (JobLifecycle.isRunning(job) && JobLifecycle.isConfiguring(job)) {
       if (change.follows(ClusterRule.IMPORTED_JOBS_ARE_ASKED_FOR)) {
         // slurmctld wakes nodes seconds after the start of a job, and may have ended before
-        Waking.wake(
+        NodePowerUp.wake(
             change,
             job.id(),
             job.allocation().get(0).nodes().stream().map(NodeAllocation::node).toList());

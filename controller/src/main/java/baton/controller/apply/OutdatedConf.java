@@ -3,8 +3,8 @@ package baton.controller.apply;
 import baton.controller.apply.change.Change;
 import baton.controller.apply.change.ClusterRule;
 import baton.controller.command.Configure;
-import baton.controller.lifecycle.partition.MissingInUse;
 import baton.controller.model.ClusterFacts;
+import baton.controller.rules.partition.MissingInUse;
 import java.util.ArrayList;
 import java.util.List;
 

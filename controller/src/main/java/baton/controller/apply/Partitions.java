@@ -10,16 +10,16 @@ import baton.controller.apply.reservation.ReservationTimes;
 import baton.controller.command.DeletePartition;
 import baton.controller.command.PartitionChanges;
 import baton.controller.command.UpdatePartition;
-import baton.controller.lifecycle.StandIn;
-import baton.controller.lifecycle.access.Right;
-import baton.controller.lifecycle.job.JobDefaults;
-import baton.controller.lifecycle.job.JobLifecycle;
-import baton.controller.lifecycle.node.NodeSets;
-import baton.controller.lifecycle.priority.BillingWeights;
 import baton.controller.model.Job;
 import baton.controller.model.NodeName;
 import baton.controller.model.Partition;
 import baton.controller.model.PartitionName;
+import baton.controller.rules.EmulatedRelease;
+import baton.controller.rules.access.Permission;
+import baton.controller.rules.job.JobDefaults;
+import baton.controller.rules.job.JobLifecycle;
+import baton.controller.rules.node.NodeSets;
+import baton.controller.rules.priority.BillingWeights;
 import baton.protocol.error.SlurmError;
 import baton.protocol.type.Behaviour;
 import baton.protocol.type.HostList;
@@ -42,7 +42,7 @@ final class Partitions {
   private Partitions() {}
 
   static Reply update(Change change, UpdatePartition command) {
-    if (!change.access(command.caller()).may(Right.ADMINISTER_CLUSTER)) {
+    if (!change.access(command.caller()).may(Permission.ADMINISTER_CLUSTER)) {
       return Reply.rejected(SlurmError.ESLURM_USER_ID_MISSING);
     }
     PartitionChanges wanted = command.changes();
@@ -80,7 +80,7 @@ final class Partitions {
   }
 
   static Reply delete(Change change, DeletePartition command) {
-    if (!change.access(command.caller()).may(Right.ADMINISTER_CLUSTER)) {
+    if (!change.access(command.caller()).may(Permission.ADMINISTER_CLUSTER)) {
       return Reply.rejected(SlurmError.ESLURM_USER_ID_MISSING);
     }
     if (change.partition(command.name()) == null) {
@@ -206,7 +206,8 @@ final class Partitions {
     boolean isUnknownQos = isUnknownQos(change, wanted.qos());
     boolean isReported =
         wanted.nodes() == null
-            || Behaviour.UNKNOWN_QOS_ARE_REPORTED_BESIDE_NODES.in(StandIn.of(change.config()));
+            || Behaviour.UNKNOWN_QOS_ARE_REPORTED_BESIDE_NODES.in(
+                EmulatedRelease.of(change.config()));
     if (isUnknownQos && isReported) {
       return SlurmError.ESLURM_INVALID_QOS;
     }

@@ -2,28 +2,28 @@ package baton.controller.apply;
 
 import baton.controller.apply.accounting.AccountingLists;
 import baton.controller.apply.accounting.DbdQueue;
-import baton.controller.apply.accounting.Records;
+import baton.controller.apply.accounting.DbdRecords;
 import baton.controller.apply.accounting.UsageCount;
 import baton.controller.apply.change.Change;
 import baton.controller.apply.change.ClusterRule;
 import baton.controller.apply.change.JobRule;
 import baton.controller.apply.change.Outcome;
 import baton.controller.apply.change.Reply;
-import baton.controller.apply.job.Ageing;
+import baton.controller.apply.job.AgeAccrual;
 import baton.controller.apply.job.Completion;
 import baton.controller.apply.job.Dependents;
-import baton.controller.apply.job.Launching;
+import baton.controller.apply.job.JobStarts;
+import baton.controller.apply.job.LaunchResults;
 import baton.controller.apply.job.RestoredJobs;
-import baton.controller.apply.job.Starting;
 import baton.controller.apply.machine.MachineRules;
 import baton.controller.apply.machine.Membership;
-import baton.controller.apply.node.AnsweredDebts;
-import baton.controller.apply.node.Clients;
+import baton.controller.apply.node.EffectResponses;
 import baton.controller.apply.node.NodeHealth;
 import baton.controller.apply.node.NodeUpdates;
 import baton.controller.apply.node.Reboots;
 import baton.controller.apply.node.Registration;
 import baton.controller.apply.node.ScriptResults;
+import baton.controller.apply.node.WaitingClients;
 import baton.controller.apply.notice.ClientNotices;
 import baton.controller.apply.notice.Mail;
 import baton.controller.apply.notice.TriggerSetting;
@@ -116,7 +116,7 @@ import java.util.function.BiFunction;
  * same one on every replica: the state is as it was, and who asked is told so by {@link #failed}.
  */
 public final class StateMachine {
-  private static final Map<Class<? extends Command>, BiFunction<Change, Command, Reply>> FAMILIES =
+  private static final Map<Class<? extends Command>, BiFunction<Change, Command, Reply>> RULES =
       new HashMap<>();
 
   static {
@@ -125,12 +125,12 @@ public final class StateMachine {
     on(AccountingChanged.class, AccountingLists::changed);
     on(DbdAnswered.class, DbdQueue::answered);
     on(RelayStepRecord.class, DbdQueue::relay);
-    on(TellDbdAnew.class, Records::tellAnew);
+    on(TellDbdAnew.class, DbdRecords::tellAnew);
     on(ResetUsage.class, UsageCount::reset);
     on(ForgetUsage.class, UsageCount::forget);
     on(ImportState.class, Importing::take);
-    on(ChangeOwnership.class, Owning::change);
-    on(HoldMove.class, Moving::hold);
+    on(ChangeOwnership.class, OwnershipChanges::change);
+    on(HoldMove.class, MigrationLock::hold);
     on(RestoreCluster.class, RestoredJobs::restored);
     on(SubmitJob.class, Submission::submit);
     on(SubmitHetJob.class, HetJobs::submit);
@@ -142,24 +142,24 @@ public final class StateMachine {
     on(ScriptEnded.class, ScriptResults::ended);
     on(SuspendJob.class, ArrayCommands::suspend);
     on(TopJobs.class, TopOfQueue::move);
-    on(ApplyPlan.class, Starting::applyPlan);
-    on(LaunchesSending.class, Launching::sending);
-    on(LaunchDoubted.class, Launching::doubted);
-    on(KillRepeated.class, Launching::killRepeated);
-    on(LaunchLost.class, Launching::lost);
-    on(BatchLaunchAnswered.class, Launching::launchAnswered);
-    on(PrologCompleted.class, Launching::prologCompleted);
+    on(ApplyPlan.class, JobStarts::applyPlan);
+    on(LaunchesSending.class, LaunchResults::sending);
+    on(LaunchDoubted.class, LaunchResults::doubted);
+    on(KillRepeated.class, LaunchResults::killRepeated);
+    on(LaunchLost.class, LaunchResults::lost);
+    on(BatchLaunchAnswered.class, LaunchResults::launchAnswered);
+    on(PrologCompleted.class, LaunchResults::prologCompleted);
     on(BatchScriptCompleted.class, Completion::batchScriptCompleted);
     on(CreateStep.class, StepCreation::create);
     on(UpdateStep.class, Steps::update);
     on(StepCompleted.class, Steps::completed);
     on(EpilogCompleted.class, Completion::epilogCompleted);
     on(JobAllocationCompleted.class, Completion::allocationCompleted);
-    on(EffectAnswered.class, AnsweredDebts::effectAnswered);
-    on(NotifyJob.class, Clients::notify);
-    on(ClientsTold.class, Clients::told);
-    on(ClientsGone.class, Clients::gone);
-    on(ClientsSeen.class, Clients::seen);
+    on(EffectAnswered.class, EffectResponses::effectAnswered);
+    on(NotifyJob.class, WaitingClients::notify);
+    on(ClientsTold.class, WaitingClients::told);
+    on(ClientsGone.class, WaitingClients::gone);
+    on(ClientsSeen.class, WaitingClients::seen);
     on(NodeRegistered.class, Registration::registered);
     on(NodesResponded.class, NodeHealth::responded);
     on(NodesSilent.class, NodeHealth::silent);
@@ -191,15 +191,15 @@ public final class StateMachine {
    * @throws IllegalStateException if the state breaks an invariant
    */
   public static Outcome apply(ClusterState state, Command command) {
-    BiFunction<Change, Command, Reply> family = FAMILIES.get(command.getClass());
+    BiFunction<Change, Command, Reply> family = RULES.get(command.getClass());
     if (family == null) {
       throw new IllegalStateException("no rule for " + command.getClass().getSimpleName());
     }
     Change change = new Change(state, command.time());
-    if (!state.facts().ownership().runs() && !Owning.isForAll(command)) {
+    if (!state.facts().ownership().runs() && !OwnershipChanges.isForAll(command)) {
       return change.outcome(Reply.rejected(SlurmError.ESLURM_IN_STANDBY_MODE));
     }
-    if (change.follows(ClusterRule.RECORDS_HAVE_NAMES) && Nameless.isIn(command)) {
+    if (change.follows(ClusterRule.RECORDS_HAVE_NAMES) && UnnamedRecordCheck.isIn(command)) {
       return change.outcome(Reply.rejected(SlurmError.EINVAL));
     }
     Reply excess =
@@ -225,11 +225,11 @@ public final class StateMachine {
         && change.follows(JobRule.COMPONENTS_FOLLOW_IN_ANY_STATE)) {
       Dependents.update(change); // others may wait for the components that have just ended
     }
-    Ageing.update(change);
+    AgeAccrual.update(change);
     Mail.update(change);
     ClientNotices.update(change);
     Triggers.notice(change);
-    Records.update(change);
+    DbdRecords.update(change);
     UsageCount.update(change);
     return change.outcome(reply);
   }
@@ -255,6 +255,6 @@ public final class StateMachine {
   }
 
   private static <C extends Command> void on(Class<C> type, BiFunction<Change, C, Reply> rule) {
-    FAMILIES.put(type, (change, command) -> rule.apply(change, type.cast(command)));
+    RULES.put(type, (change, command) -> rule.apply(change, type.cast(command)));
   }
 }

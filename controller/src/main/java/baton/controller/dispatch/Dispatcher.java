@@ -1,20 +1,20 @@
 package baton.controller.dispatch;
 
 import baton.controller.apply.change.Delta;
-import baton.controller.clock.Agent;
-import baton.controller.clock.Doorbell;
 import baton.controller.clock.TimeSource;
+import baton.controller.clock.WakeSignal;
+import baton.controller.clock.Worker;
 import baton.controller.dispatch.client.ClientChannel;
-import baton.controller.dispatch.client.ClientDebts;
+import baton.controller.dispatch.client.ClientEffects;
 import baton.controller.dispatch.client.GuardedClientChannel;
 import baton.controller.dispatch.credential.JobOwners;
-import baton.controller.dispatch.debt.DebtGuard;
+import baton.controller.dispatch.effect.EffectGuard;
 import baton.controller.dispatch.node.GuardedNodeChannel;
 import baton.controller.dispatch.node.Launches;
 import baton.controller.dispatch.node.NodeChannel;
-import baton.controller.dispatch.node.NodeDebts;
+import baton.controller.dispatch.node.NodeEffects;
 import baton.controller.dispatch.node.NodeTargets;
-import baton.controller.dispatch.script.ScriptDebts;
+import baton.controller.dispatch.script.ScriptEffects;
 import baton.controller.dispatch.script.ScriptRunner;
 import baton.controller.fault.Quarantine;
 import baton.controller.journal.ClusterLog;
@@ -37,9 +37,10 @@ import java.util.function.Consumer;
  * Sends what the state owes to nodes and to waiting clients, on the leader alone. It holds nothing
  * that a new leader would need: what it must know stands in the state (decision 6).
  *
- * <p>As a follower of the state it learns which debts changed; its work is done on its own thread.
+ * <p>As a follower of the state it learns which effects changed; its work is done on its own
+ * thread.
  */
-public final class Dispatcher implements Agent, StateFollower<ClusterState, Delta> {
+public final class Dispatcher implements Worker, StateFollower<ClusterState, Delta> {
   private static final int UNKNOWN = -1;
   private static final long LOOK_MILLIS = 2;
 
@@ -48,13 +49,13 @@ public final class Dispatcher implements Agent, StateFollower<ClusterState, Delt
 
   private final ClusterLog log;
   private final TimeSource time;
-  private final Doorbell doorbell;
+  private final WakeSignal wakeSignal;
   private final Submitter submitter;
-  private final DebtGuard guard;
+  private final EffectGuard guard;
   private final Launches launches;
-  private final NodeDebts debts;
-  private final ClientDebts clients;
-  private final ScriptDebts scripts;
+  private final NodeEffects effects;
+  private final ClientEffects clients;
+  private final ScriptEffects scripts;
   private volatile int owed;
   private volatile int underWay;
 
@@ -89,22 +90,22 @@ public final class Dispatcher implements Agent, StateFollower<ClusterState, Delt
       JobOwners owners,
       ScriptRunner runner,
       TimeSource time,
-      Doorbell doorbell,
+      WakeSignal wakeSignal,
       Consumer<NodeName> askNode,
       Quarantine quarantine) {
     this.log = log;
     this.time = time;
-    this.doorbell = doorbell;
-    this.submitter = new Submitter(log, doorbell);
-    this.guard = new DebtGuard(quarantine, log::state, this::forget);
-    Fence fence = new Fence(() -> !deposed && log.isLeader() && log.mayAct(doorbell::ring));
+    this.wakeSignal = wakeSignal;
+    this.submitter = new Submitter(log, wakeSignal);
+    this.guard = new EffectGuard(quarantine, log::state, this::forget);
+    Fence fence = new Fence(() -> !deposed && log.isLeader() && log.mayAct(wakeSignal::ring));
     NodeChannel nodes = fence.before(new GuardedNodeChannel(channel, quarantine));
     this.launches =
         new Launches(log, submitter, nodes, targets, owners, time, askNode, guard, quarantine);
-    this.debts = new NodeDebts(log, submitter, nodes, targets, owners, time, askNode, guard);
+    this.effects = new NodeEffects(log, submitter, nodes, targets, owners, time, askNode, guard);
     ClientChannel toClients = fence.before(new GuardedClientChannel(clientChannel, quarantine));
-    this.clients = new ClientDebts(log, submitter, toClients, time, guard, quarantine);
-    this.scripts = new ScriptDebts(log, submitter, runner, time, guard, quarantine);
+    this.clients = new ClientEffects(log, submitter, toClients, time, guard, quarantine);
+    this.scripts = new ScriptEffects(log, submitter, runner, time, guard, quarantine);
   }
 
   @Override
@@ -120,7 +121,7 @@ public final class Dispatcher implements Agent, StateFollower<ClusterState, Delt
       leading = log.isLeader();
       loaded = false;
       launches.clear();
-      debts.clear();
+      effects.clear();
       clients.clear();
       scripts.clear(log.state());
       guard.clear();
@@ -132,7 +133,7 @@ public final class Dispatcher implements Agent, StateFollower<ClusterState, Delt
       return done;
     }
     // a process that was stopped may have been deposed meanwhile: it asks before it sends
-    if (!log.mayAct(doorbell::ring)) {
+    if (!log.mayAct(wakeSignal::ring)) {
       return done;
     }
     long now = time.monotonicNanos();
@@ -140,7 +141,7 @@ public final class Dispatcher implements Agent, StateFollower<ClusterState, Delt
     boolean resting = isResting(state, now);
     done += launches.work(state, resting, now);
     openLaunches = resting ? launches.open() : UNKNOWN;
-    done += debts.work(state, now);
+    done += effects.work(state, now);
     done += clients.work(state, now);
     done += scripts.work(state, now);
     count();
@@ -164,24 +165,24 @@ public final class Dispatcher implements Agent, StateFollower<ClusterState, Delt
     long end = time.monotonicNanos() + atMost.toNanos();
     openLaunches = UNKNOWN;
     restUntilNanos = end + LEAD_CHANGES_NANOS;
-    doorbell.ring();
+    wakeSignal.ring();
     while (openLaunches != 0 && time.monotonicNanos() - end < 0) {
       Thread.sleep(LOOK_MILLIS);
     }
   }
 
   private void count() {
-    owed = launches.owed() + debts.owed() + clients.owed() + scripts.owed() + guard.count();
-    underWay = launches.underWay() + debts.underWay() + clients.underWay();
+    owed = launches.owed() + effects.owed() + clients.owed() + scripts.owed() + guard.count();
+    underWay = launches.underWay() + effects.underWay() + clients.underWay();
   }
 
-  /** Who begins to lead looks at all debts anyway: in a year a follower hears of millions. */
+  /** Who begins to lead looks at all effects anyway: in a year a follower hears of millions. */
   private synchronized void forgetChanges() {
     changed.clear();
     heard.clear();
   }
 
-  /** Takes up which debts came, changed or went. */
+  /** Takes up which effects came, changed or went. */
   private ClusterState look(long now) {
     Set<EffectId> toSee;
     Set<NodeName> back;
@@ -200,7 +201,7 @@ public final class Dispatcher implements Agent, StateFollower<ClusterState, Delt
     if (everything) {
       toSee = new HashSet<>(state.effects().keys());
       toSee.addAll(launches.known());
-      toSee.addAll(debts.known());
+      toSee.addAll(effects.known());
       toSee.addAll(clients.known());
       toSee.addAll(scripts.known());
     }
@@ -217,12 +218,12 @@ public final class Dispatcher implements Agent, StateFollower<ClusterState, Delt
       guard.release(id);
       state.effects().get(id).ifPresent(effect -> see(state, effect, true, now));
     }
-    debts.heard(back, now);
+    effects.heard(back, now);
     return state;
   }
 
   /**
-   * A debt is there.
+   * An effect is there.
    *
    * @param old whether something may have been sent for it that this leader does not know of
    */
@@ -234,22 +235,22 @@ public final class Dispatcher implements Agent, StateFollower<ClusterState, Delt
             launches.see(state, effect, now);
           } else if (effect.kind().isToClient()) {
             clients.see(state, effect, !old, now);
-          } else if (ScriptDebts.pays(effect.kind())) {
+          } else if (ScriptEffects.pays(effect.kind())) {
             scripts.see(effect);
           } else {
-            debts.see(state, effect, old, now);
+            effects.see(state, effect, old, now);
           }
         });
   }
 
   private void forget(EffectId id) {
     launches.forget(id);
-    debts.forget(id);
+    effects.forget(id);
     clients.forget(id);
     scripts.forget(id);
   }
 
-  /** Debts that this leader works on; a gauge. */
+  /** Effects that this leader works on; a gauge. */
   public int owed() {
     return owed;
   }
@@ -264,7 +265,7 @@ public final class Dispatcher implements Agent, StateFollower<ClusterState, Delt
     synchronized (this) {
       all = true;
     }
-    doorbell.ring();
+    wakeSignal.ring();
   }
 
   @Override
@@ -280,18 +281,18 @@ public final class Dispatcher implements Agent, StateFollower<ClusterState, Delt
       }
     }
     if (any) {
-      doorbell.ring();
+      wakeSignal.ring();
     }
   }
 
   @Override
   public void leading(long term) {
-    doorbell.ring();
+    wakeSignal.ring();
   }
 
   @Override
   public void notLeading() {
     deposed = true;
-    doorbell.ring();
+    wakeSignal.ring();
   }
 }

@@ -11,7 +11,7 @@ import java.util.function.LongSupplier;
 
 /**
  * Keeps a bug to the record that it is about. Where something is done for many jobs, nodes or
- * debts, the one that makes the code throw is set aside: it is named once, with the stack trace,
+ * effects, the one that makes the code throw is set aside: it is named once, with the stack trace,
  * and tried again after a pause that grows, or as soon as its record is another. All others go on.
  *
  * <p>What is set aside is not done, and nothing else: whoever uses this must find the work again in

@@ -20,7 +20,6 @@ import baton.controller.journal.wire.QosUsageCodec;
 import baton.controller.journal.wire.StepCodec;
 import baton.controller.journal.wire.TresKindCodec;
 import baton.controller.journal.wire.WckeyCodec;
-import baton.controller.lifecycle.job.JobArrays;
 import baton.controller.model.Accounting;
 import baton.controller.model.AccountingUser;
 import baton.controller.model.Association;
@@ -55,6 +54,7 @@ import baton.controller.model.machine.Machine;
 import baton.controller.model.machine.MachineName;
 import baton.controller.model.machine.MachineSettings;
 import baton.controller.model.machine.Machines;
+import baton.controller.rules.job.JobArrays;
 import baton.protocol.buffer.WireException;
 import baton.protocol.buffer.WireReader;
 import baton.protocol.buffer.WireWriter;
@@ -102,7 +102,10 @@ public final class StateCodec {
   private static final int MACHINE_SETTINGS = 17;
   private static final int MACHINE = 18;
 
-  /** A record of another kind, which is named first, with {@link Misfits}. From format 5 on. */
+  /**
+   * A record of another kind, which is named first, with {@link OverflowedFields}. From format 5
+   * on.
+   */
   private static final int WITH_MISFITS = 19;
 
   private static final int MAX_RECORD_BYTES = 256 << 20;
@@ -212,7 +215,7 @@ public final class StateCodec {
         int layout = kind;
         if (kind == WITH_MISFITS) {
           layout = from.u8("kind");
-          from = Misfits.read(content, from).ofOwnRecords();
+          from = OverflowedFields.read(content, from).ofOwnRecords();
         }
         tables.add(layout, from, format);
         from.expectEnd("record");
@@ -409,7 +412,7 @@ public final class StateCodec {
       }
       buffer.clear();
       before.clear();
-      Misfits.Writer whole = new Misfits.Writer(buffer);
+      OverflowedFields.Writer whole = new OverflowedFields.Writer(buffer);
       try {
         layout.encode(record, whole, format);
       } catch (RuntimeException hopeless) {

@@ -1,7 +1,7 @@
 package baton.controller.journal;
 
 import baton.controller.apply.change.Reply;
-import baton.controller.clock.Doorbell;
+import baton.controller.clock.WakeSignal;
 import baton.controller.command.Command;
 import baton.controller.model.collection.LargeSets;
 import baton.controller.replication.proposal.CommitOutcome;
@@ -24,12 +24,12 @@ import java.util.function.Function;
  */
 public final class Submitter {
   private final ClusterLog log;
-  private final Doorbell doorbell;
+  private final WakeSignal wakeSignal;
   private final Queue<Runnable> inbox = new ConcurrentLinkedQueue<>();
 
-  public Submitter(ClusterLog log, Doorbell doorbell) {
+  public Submitter(ClusterLog log, WakeSignal wakeSignal) {
     this.log = log;
-    this.doorbell = doorbell;
+    this.wakeSignal = wakeSignal;
   }
 
   /** A command that a bug keeps from being carried out; the log of the replica has the cause. */
@@ -44,7 +44,7 @@ public final class Submitter {
   /** Runs something on the agent's thread, soon. */
   public void post(Runnable work) {
     inbox.add(work);
-    doorbell.ring();
+    wakeSignal.ring();
   }
 
   /**

@@ -1,7 +1,7 @@
 package baton.controller.leader;
 
-import baton.controller.clock.Agent;
 import baton.controller.clock.TimeSource;
+import baton.controller.clock.Worker;
 import baton.controller.command.Caller;
 import baton.controller.command.Command;
 import baton.controller.command.PartitionChanges;
@@ -15,11 +15,11 @@ import baton.controller.conf.KnownMembers;
 import baton.controller.conf.NameServiceFailure;
 import baton.controller.fault.Quarantine;
 import baton.controller.journal.ClusterLog;
-import baton.controller.lifecycle.StandIn;
 import baton.controller.model.ClusterState;
 import baton.controller.model.Format;
 import baton.controller.model.Partition;
 import baton.controller.model.Reservation;
+import baton.controller.rules.EmulatedRelease;
 import baton.protocol.type.Gid;
 import baton.protocol.type.Longs;
 import baton.protocol.type.Uid;
@@ -41,7 +41,7 @@ import org.slf4j.LoggerFactory;
  * leader alone: members are a fact of a host, so they are looked up here, every GroupUpdateTime,
  * and what has changed goes into the log.
  */
-public final class GroupWatch implements Agent {
+public final class GroupWatch implements Worker {
   private static final Logger LOG = LoggerFactory.getLogger(GroupWatch.class);
 
   /** When it is looked again for what could not be looked up. */
@@ -251,7 +251,7 @@ public final class GroupWatch implements Agent {
     ClusterState state = log.state();
     Longs users =
         GroupMembers.ofReservation(
-            found, state.config().slurmUserUid(), StandIn.of(state.config()));
+            found, state.config().slurmUserUid(), EmulatedRelease.of(state.config()));
     return state
         .reservations()
         .get(seen.name())

@@ -1,9 +1,9 @@
 package baton.controller.leader;
 
 import baton.controller.apply.change.Delta;
-import baton.controller.lifecycle.job.JobLifecycle;
 import baton.controller.model.ClusterState;
 import baton.controller.model.Job;
+import baton.controller.rules.job.JobLifecycle;
 import baton.protocol.type.JobId;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;

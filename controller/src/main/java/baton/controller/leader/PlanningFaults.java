@@ -1,7 +1,6 @@
 package baton.controller.leader;
 
 import baton.controller.fault.Quarantine;
-import baton.controller.lifecycle.job.JobLifecycle;
 import baton.controller.model.ClusterState;
 import baton.controller.model.Job;
 import baton.controller.model.JobRequest;
@@ -12,6 +11,7 @@ import baton.controller.model.NodeName;
 import baton.controller.model.Reservation;
 import baton.controller.model.collection.SortedTable;
 import baton.controller.model.flag.NodeFlag;
+import baton.controller.rules.job.JobLifecycle;
 import baton.protocol.type.JobId;
 import java.util.ArrayList;
 import java.util.Collection;

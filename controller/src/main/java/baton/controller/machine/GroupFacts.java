@@ -13,7 +13,7 @@ public interface GroupFacts {
   /** This controller's id. */
   String id();
 
-  /** Where the controllers' door is, host:port. */
+  /** Where the controllers' control endpoint is, host:port. */
   List<String> addresses();
 
   /** SHA-256 of the authority, in hex; while it is replaced, of the one before. */

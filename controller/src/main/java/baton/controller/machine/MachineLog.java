@@ -3,7 +3,7 @@ package baton.controller.machine;
 import baton.controller.apply.change.Reply;
 import baton.controller.command.Command;
 import baton.controller.journal.ClusterLog;
-import baton.controller.replication.door.Answers;
+import baton.controller.replication.control.ControlReplies;
 import baton.controller.replication.proposal.CommitOutcome;
 import java.io.IOException;
 import java.io.InterruptedIOException;
@@ -20,7 +20,7 @@ record MachineLog(ClusterLog log) {
 
   /** Commits a command, and answers with what became of it. */
   Map<String, String> answer(Command command) throws IOException {
-    return submit(command).map(Answers::refused).orElseGet(Answers::done);
+    return submit(command).map(ControlReplies::refused).orElseGet(ControlReplies::done);
   }
 
   /**

@@ -4,7 +4,6 @@ import baton.controller.clock.TimeSource;
 import baton.controller.command.Command;
 import baton.controller.command.UpdateMachine;
 import baton.controller.journal.ClusterLog;
-import baton.controller.lifecycle.Settings;
 import baton.controller.model.Format;
 import baton.controller.model.machine.GroupSecret;
 import baton.controller.model.machine.K3sSettings;
@@ -20,8 +19,9 @@ import baton.controller.model.machine.MachineSettings;
 import baton.controller.model.machine.MachineStatus;
 import baton.controller.model.machine.Machines;
 import baton.controller.model.machine.SealedSecret;
-import baton.controller.replication.door.Answers;
-import baton.controller.replication.door.DoorField;
+import baton.controller.replication.control.ControlField;
+import baton.controller.replication.control.ControlReplies;
+import baton.controller.rules.Settings;
 import baton.protocol.type.Bytes;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -32,7 +32,7 @@ import java.util.TreeMap;
 
 /** What a machine that reports is told, and what administrators are told of all. */
 final class MachineOrdering {
-  /** How many machines fit into an answer at the door. */
+  /** How many machines fit into an answer at the control endpoint. */
   private static final int MACHINES_AT_ONCE = 80;
 
   private static final int MOST_SILENT = 100;
@@ -122,7 +122,7 @@ final class MachineOrdering {
             .leader(group.id())
             .nowMillis(time.now().toEpochMilli())
             .againMillis(againMillis(machines))
-            .seenAt(request.getOrDefault(DoorField.SEEN_AT, ""))
+            .seenAt(request.getOrDefault(ControlField.SEEN_AT, ""))
             .silent(silent(machines))
             .changesK3s(
                 new K3sServers(machines, reports, time.monotonicNanos()).mayRestart(machine))
@@ -164,7 +164,7 @@ final class MachineOrdering {
   }
 
   private static Map<String, String> answer(String body) {
-    Map<String, String> answer = new TreeMap<>(Answers.done());
+    Map<String, String> answer = new TreeMap<>(ControlReplies.done());
     answer.put(MachineWire.BODY, body);
     answer.put(MachineWire.FORMAT, Long.toString(Format.newest().value()));
     return answer;

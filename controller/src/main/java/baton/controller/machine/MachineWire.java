@@ -17,8 +17,9 @@ import java.util.Base64;
 import java.util.function.Consumer;
 
 /**
- * The values that go through the door as text: their bytes are those of a format of the log, whose
- * number stands beside them, so that agents and controllers may be of different versions.
+ * The values that go through the control endpoint as text: their bytes are those of a format of the
+ * log, whose number stands beside them, so that agents and controllers may be of different
+ * versions.
  */
 public final class MachineWire {
   /** What machines ask. */

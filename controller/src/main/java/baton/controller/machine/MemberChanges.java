@@ -13,8 +13,8 @@ import baton.controller.model.machine.MachineName;
 import baton.controller.model.machine.MachineRole;
 import baton.controller.model.machine.MachineRoles;
 import baton.controller.model.machine.Machines;
-import baton.controller.replication.door.Answers;
-import baton.controller.replication.door.DoorField;
+import baton.controller.replication.control.ControlField;
+import baton.controller.replication.control.ControlReplies;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Map;
@@ -46,11 +46,12 @@ final class MemberChanges {
     String name = request.getOrDefault(MachineWire.NAME, "");
     Optional<MachineRoles> named = MachineRoles.parse(request.getOrDefault(MachineWire.ROLES, ""));
     if (!MachineName.isLegal(name) || named.isEmpty()) {
-      return Answers.refused(ROLES_WANTED);
+      return ControlReplies.refused(ROLES_WANTED);
     }
-    Duration life = Duration.ofSeconds(Wishes.number(request, MachineWire.VALID_SECONDS));
+    Duration life =
+        Duration.ofSeconds(MachineSettingsRequest.number(request, MachineWire.VALID_SECONDS));
     if (life.compareTo(LONGEST_TOKEN_LIFE) > 0) {
-      return Answers.refused("a token is valid for 30 days at most");
+      return ControlReplies.refused("a token is valid for 30 days at most");
     }
     MachineName machine = MachineName.of(name);
     Optional<Machine> known = machines().get(machine);
@@ -62,7 +63,7 @@ final class MemberChanges {
     if (known.filter(Machines::isMember).isPresent()) {
       if (reports.isHeard(machine, time.monotonicNanos())
           && !request.containsKey(MachineWire.REPLACE)) {
-        return Answers.refused(
+        return ControlReplies.refused(
             name
                 + " is a machine of the cluster, and answers. If another is to take its place:"
                 + " --replace");
@@ -76,7 +77,7 @@ final class MemberChanges {
                           .refusalToReplace(machine)
                           .filter(any -> !request.containsKey(MachineWire.FORCE)));
       if (loss.isPresent()) {
-        return Answers.refused(loss.get());
+        return ControlReplies.refused(loss.get());
       }
     }
     MachineToken token =
@@ -91,16 +92,16 @@ final class MemberChanges {
                 .invitation(MachineToken.digest(token.secret()))
                 .until(log.now().plus(life.isZero() ? TOKEN_LIFE : life))
                 .build())
-        .map(Answers::refused)
+        .map(ControlReplies::refused)
         .orElseGet(
-            () -> Map.of(DoorField.OUTCOME, DoorField.DONE, MachineWire.TOKEN, token.text()));
+            () -> Map.of(ControlField.OUTCOME, ControlField.DONE, MachineWire.TOKEN, token.text()));
   }
 
   Map<String, String> changeRoles(Map<String, String> request) throws IOException {
     String name = request.getOrDefault(MachineWire.NAME, "");
     Optional<MachineRoles> roles = MachineRoles.parse(request.getOrDefault(MachineWire.ROLES, ""));
     if (!MachineName.isLegal(name) || roles.isEmpty()) {
-      return Answers.refused(ROLES_WANTED);
+      return ControlReplies.refused(ROLES_WANTED);
     }
     MachineName machine = MachineName.of(name);
     Optional<String> loss =
@@ -110,7 +111,7 @@ final class MemberChanges {
                     dataLoss(machine, request)
                         .filter(any -> !roles.get().has(MachineRole.K3S_SERVER)));
     return loss.isPresent()
-        ? Answers.refused(loss.get())
+        ? ControlReplies.refused(loss.get())
         : commits.answer(
             ChangeRoles.builder().time(log.now()).name(machine).roles(roles.get()).build());
   }
@@ -118,15 +119,15 @@ final class MemberChanges {
   Map<String, String> remove(Map<String, String> request) throws IOException {
     String name = request.getOrDefault(MachineWire.NAME, "");
     if (!MachineName.isLegal(name)) {
-      return Answers.refused("no machine is called " + name);
+      return ControlReplies.refused("no machine is called " + name);
     }
     MachineName machine = MachineName.of(name);
     Optional<String> loss = refusalOf(name, MachineRoles.of()).or(() -> dataLoss(machine, request));
     if (loss.isPresent()) {
-      return Answers.refused(loss.get());
+      return ControlReplies.refused(loss.get());
     }
     if (servers().isNeededByEtcd(machine) && !request.containsKey(MachineWire.FORCE)) {
-      return Answers.refused(
+      return ControlReplies.refused(
           name
               + " must leave etcd while it is on the mesh. Take its role k3s-server away first"
               + " (baton agent roles), and wait until its server has stopped");
@@ -145,10 +146,10 @@ final class MemberChanges {
             .filter(one -> reports.isHeard(one, time.monotonicNanos()))
             .flatMap(reports::of);
     if (heard.isEmpty()) {
-      return Answers.refused("no agent reports from " + name + ": see baton agent status");
+      return ControlReplies.refused("no agent reports from " + name + ": see baton agent status");
     }
     if (runsJobs(name)) {
-      return Answers.refused(drainFirst(name));
+      return ControlReplies.refused(drainFirst(name));
     }
     return commits.answer(
         UpdateMachine.builder()

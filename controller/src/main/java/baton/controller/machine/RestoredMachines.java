@@ -2,8 +2,6 @@ package baton.controller.machine;
 
 import baton.controller.apply.health.Draining;
 import baton.controller.command.UpdateNodes;
-import baton.controller.lifecycle.node.NodeLifecycle;
-import baton.controller.lifecycle.node.TemporaryDrain;
 import baton.controller.model.ClusterState;
 import baton.controller.model.Node;
 import baton.controller.model.NodeName;
@@ -14,6 +12,8 @@ import baton.controller.model.machine.KeyStep;
 import baton.controller.model.machine.Machine;
 import baton.controller.model.machine.MachineSettings;
 import baton.controller.model.machine.Machines;
+import baton.controller.rules.node.NodeLifecycle;
+import baton.controller.rules.node.TemporaryDrain;
 import baton.protocol.type.Bytes;
 import java.io.IOException;
 import java.security.PrivateKey;
@@ -37,7 +37,7 @@ public final class RestoredMachines {
   public static Optional<UpdateNodes> drainUntilInformed(ClusterState state, Instant now) {
     List<NodeName> nodes =
         state.nodes().values().stream()
-            .filter(node -> MachineKeeper.mayDrain(node) && !isKeptDown(node))
+            .filter(node -> MachineReconciler.mayDrain(node) && !isKeptDown(node))
             .map(Node::name)
             .toList();
     return nodes.isEmpty()
@@ -45,7 +45,7 @@ public final class RestoredMachines {
         : Optional.of(
             UpdateNodes.builder()
                 .time(now)
-                .caller(MachineKeeper.ROOT)
+                .caller(MachineReconciler.ROOT)
                 .nodes(nodes)
                 .state(NodeFlag.DRAIN)
                 .reason(TemporaryDrain.RESTORE.reason())
@@ -59,7 +59,7 @@ public final class RestoredMachines {
 
   /** slurmd sends a registration only to the controllers of its own slurm.conf. */
   static boolean hasFoundController(Node node) {
-    return MachineKeeper.mayResume(node, TemporaryDrain.RESTORE)
+    return MachineReconciler.mayResume(node, TemporaryDrain.RESTORE)
         && node.registration().stream()
             .anyMatch(said -> said.madeAt() != null && !said.madeAt().isBefore(node.reasonTime()));
   }

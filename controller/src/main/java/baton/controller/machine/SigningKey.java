@@ -1,7 +1,7 @@
 package baton.controller.machine;
 
 import baton.controller.model.machine.MachineName;
-import baton.controller.replication.door.MachineSigner;
+import baton.controller.replication.control.MachineSigner;
 import baton.controller.replication.identity.Hex;
 import baton.protocol.type.Bytes;
 import java.security.SecureRandom;
@@ -37,7 +37,7 @@ public final class SigningKey {
     return Bytes.owning(key.generatePublicKey().getEncoded());
   }
 
-  /** Signs what a machine asks at the door. */
+  /** Signs what a machine asks at the control endpoint. */
   public MachineSigner as(MachineName machine) {
     return digest -> MachineSigner.PREFIX + machine + "." + Hex.of(sign(digest));
   }

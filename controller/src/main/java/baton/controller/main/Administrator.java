@@ -4,7 +4,9 @@ import baton.controller.model.ClusterConfig;
 import baton.controller.model.Job;
 import baton.controller.replication.membership.ControllerGroup;
 import baton.controller.rpc.handler.Administration;
-import baton.controller.scheduler.SchedulingFigures;
+import baton.controller.scheduler.SchedulerStatistics;
+import baton.controller.startup.Configurator;
+import baton.controller.startup.LoadedConfiguration;
 import baton.protocol.error.SlurmError;
 import java.time.Duration;
 import java.util.Optional;
@@ -20,7 +22,7 @@ final class Administrator implements Administration {
   private final LoadedConfiguration configuration;
   private final Configurator configurator;
   private final Optional<ControllerGroup> membership;
-  private final Agents agents;
+  private final LeaderWorkers workers;
   private final Runnable reconfigured;
   private final Runnable stop;
 
@@ -28,13 +30,13 @@ final class Administrator implements Administration {
       LoadedConfiguration configuration,
       Configurator configurator,
       Optional<ControllerGroup> membership,
-      Agents agents,
+      LeaderWorkers workers,
       Runnable reconfigured,
       Runnable stop) {
     this.configuration = configuration;
     this.configurator = configurator;
     this.membership = membership;
-    this.agents = agents;
+    this.workers = workers;
     this.reconfigured = reconfigured;
     this.stop = stop;
   }
@@ -58,7 +60,7 @@ final class Administrator implements Administration {
     long grace = (long) config.batchStartTimeoutSeconds() + config.messageTimeoutSeconds() + 1;
     LOG.warn("job {}: a node says that a launch of it failed", job.id());
     if (job.batchHost() != null) {
-      agents.watch().askLater(job.batchHost(), Duration.ofSeconds(grace));
+      workers.watch().askLater(job.batchHost(), Duration.ofSeconds(grace));
     }
   }
 
@@ -68,13 +70,13 @@ final class Administrator implements Administration {
   }
 
   @Override
-  public SchedulingFigures scheduling() {
-    return agents.scheduler().figures();
+  public SchedulerStatistics scheduling() {
+    return workers.scheduler().figures();
   }
 
   @Override
   public void resetScheduling() {
-    agents.scheduler().resetFigures();
+    workers.scheduler().resetFigures();
   }
 
   @Override

@@ -1,11 +1,12 @@
 package baton.controller.main;
 
+import baton.controller.access.AdministratorRequests;
 import baton.controller.apply.change.Delta;
 import baton.controller.apply.change.Reply;
-import baton.controller.clock.AgentRunner;
 import baton.controller.clock.Background;
 import baton.controller.clock.GroupTime;
 import baton.controller.clock.TimeSource;
+import baton.controller.clock.WorkerRunner;
 import baton.controller.conf.SlurmUser;
 import baton.controller.conf.SystemUsers;
 import baton.controller.dispatch.client.ClientChannel;
@@ -18,21 +19,28 @@ import baton.controller.dispatch.credential.StepCredentials;
 import baton.controller.dispatch.dbd.ConfiguredSlurmdbd;
 import baton.controller.dispatch.dbd.DbdAgent;
 import baton.controller.dispatch.dbd.OtherSlurmdbds;
-import baton.controller.dispatch.names.KeptAnswers;
 import baton.controller.dispatch.names.LookUps;
+import baton.controller.dispatch.names.LookupCache;
 import baton.controller.dispatch.node.NodeChannel;
 import baton.controller.dispatch.node.NodeTargets;
 import baton.controller.dispatch.node.SlurmNodeChannel;
 import baton.controller.fault.FaultHandler;
 import baton.controller.fault.Quarantine;
+import baton.controller.host.IdentityCache;
+import baton.controller.host.MungeWatch;
+import baton.controller.host.PrivateFiles;
+import baton.controller.host.Privileges;
+import baton.controller.host.StartRefused;
 import baton.controller.http.HttpEndpoint;
 import baton.controller.journal.ReplicatorLog;
-import baton.controller.leader.SightWatch;
-import baton.controller.machine.MachineDesk;
-import baton.controller.main.watch.MungeWatch;
+import baton.controller.leader.NodeReachabilityWatch;
+import baton.controller.machine.MachineService;
 import baton.controller.model.ClusterState;
 import baton.controller.model.Format;
 import baton.controller.model.Ownership;
+import baton.controller.monitoring.ControllerMetrics;
+import baton.controller.monitoring.ControllerPages;
+import baton.controller.monitoring.MemoryWatch;
 import baton.controller.replication.Replicator;
 import baton.controller.replication.group.GroupView;
 import baton.controller.replication.identity.MemberName;
@@ -44,14 +52,22 @@ import baton.controller.report.OwnershipFile;
 import baton.controller.report.StatusLine;
 import baton.controller.report.SystemdNotifier;
 import baton.controller.rpc.ClientHandlers;
-import baton.controller.rpc.cluster.AccountingPushes;
-import baton.controller.rpc.cluster.NodeAddressReads;
-import baton.controller.rpc.cluster.StatisticsReads;
+import baton.controller.rpc.cluster.AccountingUpdateHandlers;
+import baton.controller.rpc.cluster.NodeAddressHandlers;
+import baton.controller.rpc.cluster.StatisticsHandlers;
 import baton.controller.rpc.handler.Gate;
 import baton.controller.rpc.handler.HandlerTable;
+import baton.controller.rpc.handler.MemberGate;
 import baton.controller.rpc.handler.RpcContext;
-import baton.controller.rpc.job.StepRequests;
-import baton.controller.rpc.node.NodeHandlers;
+import baton.controller.rpc.job.StepHandlers;
+import baton.controller.rpc.node.SlurmdHandlers;
+import baton.controller.startup.Configurator;
+import baton.controller.startup.ControllerOptions;
+import baton.controller.startup.ForeignControllerWatch;
+import baton.controller.startup.ForeignControllers;
+import baton.controller.startup.FormatAdoption;
+import baton.controller.startup.LoadedConfiguration;
+import baton.controller.startup.MungeTrust;
 import baton.protocol.auth.Audience;
 import baton.protocol.auth.AuthInfo;
 import baton.protocol.auth.Authenticator;
@@ -122,10 +138,10 @@ public final class Controller implements AutoCloseable {
   private ClientChannel clientChannel;
   private NodeTargets targets;
   private final MemoryWatch memory = new MemoryWatch(time);
-  private Agents agents;
+  private LeaderWorkers workers;
   private PromptIdentities owners;
   private DbdAgent slurmdbd;
-  private AgentRunner slurmdbdRunner;
+  private WorkerRunner slurmdbdRunner;
   private ExecutorService background;
   private ServicePorts ports;
   private MungeWatch mungeWatch;
@@ -171,7 +187,7 @@ public final class Controller implements AutoCloseable {
     SlurmUser user = configuration.conf().slurmUser();
     long group = names.groupOf(user.uid()).map(Gid::value).orElse(0L);
     Privileges.become(user, group, options.data());
-    PrivateData.keep(options.data());
+    PrivateFiles.keep(options.data());
     options.http().ifPresent(this::servePages);
     Optional.ofNullable(System.getenv("NOTIFY_SOCKET")).ifPresent(this::tellSystemd);
     awaitMunge();
@@ -194,11 +210,11 @@ public final class Controller implements AutoCloseable {
     owners = new PromptIdentities(names, time, userLookUps);
     ExecutorService hostLookUps = LookUps.threads();
     toClose.push(hostLookUps::shutdownNow);
-    KeptAnswers<String, InetAddress> addresses =
-        new KeptAnswers<>(InetAddress::getByName, time, hostLookUps);
+    LookupCache<String, InetAddress> addresses =
+        new LookupCache<>(InetAddress::getByName, time, hostLookUps);
     targets = new NodeTargets(addresses);
-    Rivals rivals =
-        new Rivals(
+    ForeignControllers foreignControllers =
+        new ForeignControllers(
             () -> options.controllers().apply(configuration.conf()),
             log::state,
             membership.isPresent());
@@ -208,7 +224,7 @@ public final class Controller implements AutoCloseable {
             configuration,
             options.standby(),
             membership.isEmpty(),
-            rivals,
+            foreignControllers,
             log,
             formats,
             targets,
@@ -227,25 +243,26 @@ public final class Controller implements AutoCloseable {
     configurator.tellThrough(channel);
     clientChannel =
         new SlurmClientChannel(client, addresses, () -> configuration.conf().messageTimeout());
-    agents =
-        new Agents(configuration, log, channel, clientChannel, targets, owners, time, quarantine);
-    toClose.push(agents);
-    agents.run(formats);
-    agents.run(memory);
+    workers =
+        new LeaderWorkers(
+            configuration, log, channel, clientChannel, targets, owners, time, quarantine);
+    toClose.push(workers);
+    workers.run(formats);
+    workers.run(memory);
     if (membership.isPresent()) {
-      agents.run(new SightWatch(log, time, membership.get()::handOver));
-      agents.run(new ClockWatch(membership.get(), time));
+      workers.run(new NodeReachabilityWatch(log, time, membership.get()::handOver));
+      workers.run(new ClockWatch(membership.get(), time));
     }
     ConfiguredSlurmdbd connector =
         new ConfiguredSlurmdbd(() -> log.state().config(), authenticator);
     IntSupplier port = () -> addresses().get(0).getPort();
     Executor reads = Background.threads("slurmdbd-lists");
     slurmdbd = new DbdAgent(log, connector, new SystemUsers(), port, time, stop, reads, quarantine);
-    slurmdbdRunner = agents.run(slurmdbd);
-    agents.run(new OtherSlurmdbds(log, connector::open, port, time, quarantine));
-    replicator.follow(agents.dispatcher());
+    slurmdbdRunner = workers.run(slurmdbd);
+    workers.run(new OtherSlurmdbds(log, connector::open, port, time, quarantine));
+    replicator.follow(workers.dispatcher());
     replicator.group().beforeTransfer(this::settleLaunches);
-    replicator.follow(agents.scheduler());
+    replicator.follow(workers.scheduler());
     Executor lines = JobLog.writer();
     replicator.follow(new JobLog(log::leads, lines, time));
     replicator.follow(
@@ -254,7 +271,7 @@ public final class Controller implements AutoCloseable {
         new StepCredentials(
             owners, signer(munge, () -> configuration.conf().slurmdUser().uid().value()));
     serve(loops, munge, authenticator, client, names, userLookUps, credentials);
-    toClose.push(RivalWatch.start(rivals, log::isLeader, this::stepAside));
+    toClose.push(ForeignControllerWatch.start(foreignControllers, log::isLeader, this::stepAside));
   }
 
   private CompletionStage<Void> accountingChanged(List<AccountingUpdate> told) {
@@ -338,7 +355,7 @@ public final class Controller implements AutoCloseable {
       StepCredentials credentials)
       throws IOException {
     HandlerTable.Builder table = HandlerTable.builder();
-    new NodeHandlers(log, () -> configuration.conf().messageTimeout()).register(table);
+    new SlurmdHandlers(log, () -> configuration.conf().messageTimeout()).register(table);
     ClientCommands commands =
         new ClientCommands(replicator, log, () -> configuration.conf().messageTimeout());
     RpcContext context =
@@ -351,10 +368,10 @@ public final class Controller implements AutoCloseable {
                 configuration,
                 configurator,
                 membership,
-                agents,
+                workers,
                 this::usersChanged,
                 () -> background.execute(stop)),
-            new KeptIdentities(names, time, this::patienceWithNames, lookUps),
+            new IdentityCache(names, time, this::patienceWithNames, lookUps),
             time,
             quarantine);
     // at most half of the cores answer squeue and sinfo
@@ -362,13 +379,13 @@ public final class Controller implements AutoCloseable {
     new ClientHandlers(context)
         .register(
             table, Background.threads("reads", readers, ServerLimits.DEFAULT.maxConnections()));
-    new AccountingPushes(context, this::accountingChanged).register(table);
-    StatisticsReads statistics = new StatisticsReads(context, table.counters());
+    new AccountingUpdateHandlers(context, this::accountingChanged).register(table);
+    StatisticsHandlers statistics = new StatisticsHandlers(context, table.counters());
     statistics.register(table);
     membership.ifPresent(member -> answerOthers(member, statistics));
-    new StepRequests(context, credentials, targets).register(table);
+    new StepHandlers(context, credentials, targets).register(table);
     AddressCredentials addresses = new AddressCredentials(signer(munge, () -> MungeDecoded.ANYONE));
-    new NodeAddressReads(context, targets, addresses, lookUps).register(table);
+    new NodeAddressHandlers(context, targets, addresses, lookUps).register(table);
     HandlerTable handlers = table.build(gate(munge::execute), quarantine);
     // what is answered while they are closed may need the background thread
     ExecutorService opening = Executors.newSingleThreadExecutor(work -> daemon(work, "ports"));
@@ -388,8 +405,8 @@ public final class Controller implements AutoCloseable {
     ControllerMetrics metrics =
         new ControllerMetrics(
             replicator,
-            agents.dispatcher(),
-            agents.scheduler(),
+            workers.dispatcher(),
+            workers.scheduler(),
             ports.servers(),
             table.counters(),
             memory,
@@ -408,7 +425,7 @@ public final class Controller implements AutoCloseable {
             munge,
             time,
             away -> {
-              agents.clock().cutOff(away);
+              workers.clock().cutOff(away);
               ports.pause(away);
             },
             () -> membership.ifPresent(ControllerGroup::handOver));
@@ -443,19 +460,19 @@ public final class Controller implements AutoCloseable {
     }
   }
 
-  private void answerOthers(ControllerGroup member, StatisticsReads statistics) {
+  private void answerOthers(ControllerGroup member, StatisticsHandlers statistics) {
     member.answerMembers(statistics::answer);
-    AdministratorQuestions questions =
-        new AdministratorQuestions(
+    AdministratorRequests questions =
+        new AdministratorRequests(
             log, replicator::awaitCurrent, replicator::hasRoom, options.data());
     toClose.push(questions);
     member.answerAdministrators(questions::answer);
     member.tellOfCluster(this::clusterStatus);
     member.tellOfConfiguration(configurator::difference);
-    DoorFacts facts = new DoorFacts(member, replicator.group()::view);
-    MachineDesk machines = new MachineDesk(log, facts, time);
+    RaftGroupFacts facts = new RaftGroupFacts(member, replicator.group()::view);
+    MachineService machines = new MachineService(log, facts, time);
     member.answerMachines(machines);
-    agents.run(machines.keeper(log::leads, quarantine));
+    workers.run(machines.reconciler(log::leads, quarantine));
   }
 
   /** Who runs the cluster, and what nodes and clients are still to be told. */
@@ -487,7 +504,7 @@ public final class Controller implements AutoCloseable {
     return new MemberGate(
         replicator::awaitCurrent,
         configurator::isInForce,
-        agents.clock()::isRecoveringFromPause,
+        workers.clock()::isRecoveringFromPause,
         configuration::controllers,
         executor);
   }
@@ -632,11 +649,11 @@ public final class Controller implements AutoCloseable {
 
   /** Who leads next, or slurmctld, need not look for scripts of which the answer was lost. */
   private void settleLaunches() {
-    if (agents == null) {
+    if (workers == null) {
       return;
     }
     try {
-      agents.dispatcher().settleLaunches(ANSWERS_WITHIN);
+      workers.dispatcher().settleLaunches(ANSWERS_WITHIN);
     } catch (InterruptedException stopped) {
       Thread.currentThread().interrupt();
     }

@@ -29,7 +29,7 @@ import java.util.List;
  * @param machines those that run an agent
  * @param order the cluster's node order; derived from {@code config}
  * @param groups what nodes have together; derived from {@code config}, nodes and partitions
- * @param index what is derived from jobs, debts, nodes and accounts
+ * @param index what is derived from jobs, effects, nodes and accounts
  */
 public record ClusterState(
     ClusterConfig config,
@@ -102,7 +102,7 @@ public record ClusterState(
     return next.build();
   }
 
-  /** This state with a debt. */
+  /** This state with an effect. */
   public ClusterState with(Effect effect) {
     Builder next = toBuilder();
     next.effects = effects.with(effect.id(), effect);
@@ -161,7 +161,7 @@ public record ClusterState(
     return next.build();
   }
 
-  /** This state without a debt. */
+  /** This state without an effect. */
   public ClusterState without(EffectId id) {
     Builder next = toBuilder();
     next.effects = effects.without(id);
@@ -340,7 +340,7 @@ public record ClusterState(
     }
 
     /**
-     * Takes the jobs and debts of another state. Unlike {@link #jobs}, it does not index the jobs
+     * Takes the jobs and effects of another state. Unlike {@link #jobs}, it does not index the jobs
      * again.
      */
     @SuppressWarnings("ReferenceEquality") // a table that nobody changed is the same one

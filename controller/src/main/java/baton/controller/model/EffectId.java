@@ -1,6 +1,6 @@
 package baton.controller.model;
 
-/** The number of something owed; grows by one with each debt of the cluster, starting at 1. */
+/** The number of something owed; grows by one with each effect of the cluster, starting at 1. */
 public record EffectId(long value) implements Comparable<EffectId> {
   public static EffectId of(long value) {
     return new EffectId(value);

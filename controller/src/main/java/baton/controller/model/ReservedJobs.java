@@ -14,7 +14,7 @@ import java.util.Set;
  *
  * @param jobs each at its place below each reservation that it names
  */
-public record ReservedJobs(SortedTable<ReservedJobs.Place, JobId> jobs) {
+public record ReservedJobs(SortedTable<ReservedJobs.IndexKey, JobId> jobs) {
   static final ReservedJobs NONE = new ReservedJobs(SortedTable.empty());
 
   /** What a job does in its reservation. */
@@ -37,14 +37,14 @@ public record ReservedJobs(SortedTable<ReservedJobs.Place, JobId> jobs) {
    *
    * @param reservation as the job names it, whether there is such a one or not
    */
-  record Place(String reservation, Use use, JobId job) implements Comparable<Place> {
-    private static final Comparator<Place> ORDER =
-        Comparator.comparing(Place::reservation)
-            .thenComparing(Place::use)
-            .thenComparing(Place::job);
+  record IndexKey(String reservation, Use use, JobId job) implements Comparable<IndexKey> {
+    private static final Comparator<IndexKey> ORDER =
+        Comparator.comparing(IndexKey::reservation)
+            .thenComparing(IndexKey::use)
+            .thenComparing(IndexKey::job);
 
     @Override
-    public int compareTo(Place other) {
+    public int compareTo(IndexKey other) {
       return ORDER.compare(this, other);
     }
   }
@@ -59,28 +59,28 @@ public record ReservedJobs(SortedTable<ReservedJobs.Place, JobId> jobs) {
 
   /** The same once {@code next} has replaced {@code old}; null stands for no such job. */
   ReservedJobs with(Job old, Job next) {
-    Set<Place> before = places(old);
-    Set<Place> after = places(next);
+    Set<IndexKey> before = places(old);
+    Set<IndexKey> after = places(next);
     if (before.equals(after)) {
       return this;
     }
-    SortedTable<Place, JobId> table = jobs;
-    for (Place place : before) {
+    SortedTable<IndexKey, JobId> table = jobs;
+    for (IndexKey place : before) {
       table = table.without(place);
     }
-    for (Place place : after) {
+    for (IndexKey place : after) {
       table = table.with(place, place.job());
     }
     return new ReservedJobs(table);
   }
 
-  private static Set<Place> places(Job job) {
+  private static Set<IndexKey> places(Job job) {
     if (job == null || job.request().reservation() == null) {
       return Set.of();
     }
-    Set<Place> places = new HashSet<>();
+    Set<IndexKey> places = new HashSet<>();
     for (String name : namedBy(job.request())) {
-      places.add(new Place(name, Use.of(job), job.id()));
+      places.add(new IndexKey(name, Use.of(job), job.id()));
     }
     return places;
   }
@@ -110,13 +110,13 @@ public record ReservedJobs(SortedTable<ReservedJobs.Place, JobId> jobs) {
   /** All that name it, in the order of their ids. */
   public List<JobId> naming(ReservationName reservation) {
     String name = reservation.value();
-    Place first = new Place(name, Use.RUNS, JobId.of(0));
-    Place end = new Place(name, Use.IS_OVER, JobId.of(NoVal.NO_VAL));
+    IndexKey first = new IndexKey(name, Use.RUNS, JobId.of(0));
+    IndexKey end = new IndexKey(name, Use.IS_OVER, JobId.of(NoVal.NO_VAL));
     return jobs.range(first, end).values().stream().sorted().toList();
   }
 
-  private SortedTable<Place, JobId> between(ReservationName reservation, Use from, Use end) {
+  private SortedTable<IndexKey, JobId> between(ReservationName reservation, Use from, Use end) {
     String name = reservation.value();
-    return jobs.range(new Place(name, from, JobId.of(0)), new Place(name, end, JobId.of(0)));
+    return jobs.range(new IndexKey(name, from, JobId.of(0)), new IndexKey(name, end, JobId.of(0)));
   }
 }

@@ -21,12 +21,12 @@ import java.util.TreeMap;
 import java.util.function.ToIntFunction;
 
 /**
- * What follows from jobs, debts and nodes, kept for those who look for it: derived, and never
+ * What follows from jobs, effects and nodes, kept for those who look for it: derived, and never
  * stored.
  *
  * @param holdings who holds what on each node, in the order of job ids; absent for a node that
  *     nobody holds
- * @param effectsByJob which debts are about which job, oldest first
+ * @param effectsByJob which effects are about which job, oldest first
  * @param fences how many fences ({@link EffectKind#ABORT_JOB}) are owed to each node; absent for a
  *     node that is owed none
  * @param arrays which jobs are tasks of which array
@@ -170,7 +170,7 @@ public record StateIndex(
         isTimed(next) ? timed.with(next.name(), next.name()) : timed.without(old.name()));
   }
 
-  /** The index of the same jobs and debts with other nodes. */
+  /** The index of the same jobs and effects with other nodes. */
   StateIndex on(Iterable<Node> nodes) {
     return withTimed(timed(nodes));
   }
@@ -273,7 +273,7 @@ public record StateIndex(
     return state == JobState.PENDING || state == JobState.RUNNING || state == JobState.SUSPENDED;
   }
 
-  /** The index once {@code next} has replaced {@code old}; null stands for no such debt. */
+  /** The index once {@code next} has replaced {@code old}; null stands for no such effect. */
   StateIndex with(Effect old, Effect next) {
     Table<NodeName, Integer> counts = fences;
     // mostly a node has answered, and the others are owed what they were

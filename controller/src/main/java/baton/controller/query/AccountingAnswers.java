@@ -1,12 +1,6 @@
 package baton.controller.query;
 
 import baton.controller.fault.Failures;
-import baton.controller.lifecycle.AccountingSettings;
-import baton.controller.lifecycle.limit.LimitUse;
-import baton.controller.lifecycle.limit.Used;
-import baton.controller.lifecycle.priority.Multifactor;
-import baton.controller.lifecycle.share.Branch;
-import baton.controller.lifecycle.share.ShareTree;
 import baton.controller.model.Accounting;
 import baton.controller.model.AccountingUser;
 import baton.controller.model.Association;
@@ -16,6 +10,12 @@ import baton.controller.model.Usage;
 import baton.controller.model.Wckey;
 import baton.controller.model.accounting.QosId;
 import baton.controller.model.flag.PrivateDataFlag;
+import baton.controller.rules.AccountingSettings;
+import baton.controller.rules.limit.LimitUse;
+import baton.controller.rules.limit.RunningUsage;
+import baton.controller.rules.priority.Multifactor;
+import baton.controller.rules.share.ShareNode;
+import baton.controller.rules.share.ShareTree;
 import baton.protocol.message.AssociationManagerRequest;
 import baton.protocol.message.AssociationManagerResponse;
 import baton.protocol.message.AssociationRecord;
@@ -55,7 +55,7 @@ public final class AccountingAnswers {
 
   private final ClusterState state;
   private final Accounting accounting;
-  private final Asker asker;
+  private final Requester requester;
   private final AssociationManagerRequest asked;
   private final Failures failures;
   private final TresColumns columns;
@@ -63,23 +63,24 @@ public final class AccountingAnswers {
   private final JobCounts counts;
 
   private AccountingAnswers(
-      ClusterState state, Asker asker, AssociationManagerRequest asked, Failures failures) {
+      ClusterState state, Requester requester, AssociationManagerRequest asked, Failures failures) {
     this.state = state;
     this.accounting = state.accounting();
-    this.asker = asker;
+    this.requester = requester;
     this.asked = asked;
     this.failures = failures;
     this.columns = new TresColumns(accounting.tres());
     // slurmctld counts no jobs where no limit is held against them
     boolean counted = AccountingSettings.enforcesLimits(state.config());
-    this.use = counted ? LimitUse.of(state, asker.now()) : LimitUse.none(state, asker.now());
+    this.use =
+        counted ? LimitUse.of(state, requester.now()) : LimitUse.none(state, requester.now());
     this.counts = counted ? JobCounts.of(state) : JobCounts.none();
   }
 
   /** What was asked for; of others' an asker sees as much as of their shares. */
   public static AssociationManagerResponse of(
-      ClusterState state, Asker asker, AssociationManagerRequest asked, Failures failures) {
-    return new AccountingAnswers(state, asker, asked, failures).answer();
+      ClusterState state, Requester requester, AssociationManagerRequest asked, Failures failures) {
+    return new AccountingAnswers(state, requester, asked, failures).answer();
   }
 
   private AssociationManagerResponse answer() {
@@ -109,7 +110,7 @@ public final class AccountingAnswers {
   }
 
   private List<UserRecord> users() {
-    AskedNames names = new AskedNames(asked.users());
+    NameFilter names = new NameFilter(asked.users());
     Map<String, String> wckeys = new HashMap<>();
     for (Wckey key : accounting.wckeys().values()) {
       if (key.isDefault()) {
@@ -144,13 +145,14 @@ public final class AccountingAnswers {
   }
 
   private boolean maySee(Uid user) {
-    return asker.operator()
-        || asker.uid().equals(user)
+    return requester.operator()
+        || requester.uid().equals(user)
         || !PrivateDataFlag.has(state.config(), PrivateDataFlag.USERS);
   }
 
   private List<AssociationWithUsage> associations() {
-    ShownAssociations shown = new ShownAssociations(state, asker, asked.users(), asked.accounts());
+    ShownAssociations shown =
+        new ShownAssociations(state, requester, asked.users(), asked.accounts());
     List<AssociationWithUsage> all = new ArrayList<>();
     failures.each(
         "showing association",
@@ -164,9 +166,9 @@ public final class AccountingAnswers {
     return all;
   }
 
-  private AssociationWithUsage of(Branch branch) {
+  private AssociationWithUsage of(ShareNode branch) {
     Association one = branch.association();
-    Used used = use.of(one);
+    RunningUsage used = use.of(one);
     JobCounts.Count count = counts.of(one.id());
     return withShares(branch)
         .record(record(branch))
@@ -190,7 +192,7 @@ public final class AccountingAnswers {
   }
 
   /** Without priority/multifactor nothing is shared out, and slurmctld leaves these unset. */
-  private AssociationWithUsage.Builder withShares(Branch branch) {
+  private AssociationWithUsage.Builder withShares(ShareNode branch) {
     if (!Multifactor.isConfigured(state.config())) {
       return AssociationWithUsage.builder()
           .levelShares(NoVal.NO_VAL)
@@ -209,7 +211,7 @@ public final class AccountingAnswers {
         .levelFairShare(TresColumns.text(branch.level()));
   }
 
-  private AssociationRecord record(Branch branch) {
+  private AssociationRecord record(ShareNode branch) {
     Association one = branch.association();
     boolean hasParent = branch.parent() != null && !branch.isUser();
     return AssociationRecord.builder()
@@ -243,7 +245,7 @@ public final class AccountingAnswers {
 
   private QosWithUsage of(Qos one) {
     Usage usage = state.usages().of(one.id());
-    Used used = use.of(one);
+    RunningUsage used = use.of(one);
     JobCounts.OfQos jobs = counts.of(one.id());
     JobCounts.Count count = jobs.all();
     return QosWithUsage.builder()
@@ -283,7 +285,7 @@ public final class AccountingAnswers {
             .toList();
   }
 
-  private UsedLimits.Builder limits(Used used, JobCounts.Count count) {
+  private UsedLimits.Builder limits(RunningUsage used, JobCounts.Count count) {
     return UsedLimits.builder()
         .accrueCount(count.accruing())
         .jobs(used.jobs())

@@ -1,13 +1,5 @@
 package baton.controller.query;
 
-import baton.controller.lifecycle.SelectPlugin;
-import baton.controller.lifecycle.accounting.JobQos;
-import baton.controller.lifecycle.node.NodeAliases;
-import baton.controller.lifecycle.node.NodeLifecycle;
-import baton.controller.lifecycle.node.NodeLists;
-import baton.controller.lifecycle.node.ToldCpus;
-import baton.controller.lifecycle.reservation.Reservations;
-import baton.controller.lifecycle.step.TasksPerNode;
 import baton.controller.model.Allocation;
 import baton.controller.model.ClusterState;
 import baton.controller.model.Job;
@@ -15,11 +7,19 @@ import baton.controller.model.JobRequest;
 import baton.controller.model.Node;
 import baton.controller.model.NodeAllocation;
 import baton.controller.model.NodeName;
+import baton.controller.rules.SelectPlugin;
+import baton.controller.rules.accounting.JobQos;
+import baton.controller.rules.node.NodeAliases;
+import baton.controller.rules.node.NodeLifecycle;
+import baton.controller.rules.node.NodeLists;
+import baton.controller.rules.node.ReportedCpus;
+import baton.controller.rules.reservation.Reservations;
+import baton.controller.rules.step.TasksPerNode;
 import baton.protocol.error.SlurmError;
 import baton.protocol.message.ResourceAllocationResponse;
 import baton.protocol.type.Behaviour;
 import baton.protocol.type.Release;
-import baton.protocol.type.Runs;
+import baton.protocol.type.RunLengths;
 import java.util.List;
 
 /**
@@ -115,9 +115,9 @@ public final class AllocationAnswers {
       Job job,
       Allocation allocation,
       ResourceAllocationResponse.Builder answer) {
-    Runs cpus = new Runs();
+    RunLengths cpus = new RunLengths();
     List<NodeAllocation> shares = state.order().sorted(allocation.nodes());
-    shares.forEach(share -> cpus.add(ToldCpus.of(state.config(), job.request(), share)));
+    shares.forEach(share -> cpus.add(ReportedCpus.of(state.config(), job.request(), share)));
     List<NodeName> names = shares.stream().map(NodeAllocation::node).toList();
     answer
         .batchHost(job.batchHost() == null ? null : job.batchHost().value())

@@ -1,10 +1,10 @@
 package baton.controller.query;
 
 import baton.controller.fault.Failures;
-import baton.controller.lifecycle.job.HetGroups;
-import baton.controller.lifecycle.job.JobArrays;
 import baton.controller.model.ClusterState;
 import baton.controller.model.Job;
+import baton.controller.rules.job.HetGroups;
+import baton.controller.rules.job.JobArrays;
 import baton.protocol.message.JobState;
 import baton.protocol.message.JobStateQuery;
 import baton.protocol.message.JobStateResponse;
@@ -32,8 +32,8 @@ public final class JobAnswers {
    * True if it depends on who asks which jobs he is shown; if not, all operators are shown the
    * same, and so are all others.
    */
-  public static boolean arePersonal(ClusterState state, Asker asker) {
-    return new Visibility(state, asker).jobsArePersonal();
+  public static boolean arePersonal(ClusterState state, Requester requester) {
+    return new Visibility(state, requester).jobsArePersonal();
   }
 
   /**
@@ -42,12 +42,13 @@ public final class JobAnswers {
    * @param failures has those afterwards of which it could not be told whether he may see them: he
    *     does not
    */
-  public static List<Job> all(ClusterState state, Asker asker, Failures failures) {
-    return shown(state, asker, listed(state.jobs().values()), failures);
+  public static List<Job> all(ClusterState state, Requester requester, Failures failures) {
+    return shown(state, requester, listed(state.jobs().values()), failures);
   }
 
   /** Those of one user. */
-  public static List<Job> ofUser(ClusterState state, Asker asker, Uid user, Failures failures) {
+  public static List<Job> ofUser(
+      ClusterState state, Requester requester, Uid user, Failures failures) {
     List<Job> his = new ArrayList<>();
     failures.each(
         TASK,
@@ -58,12 +59,12 @@ public final class JobAnswers {
             his.add(job);
           }
         });
-    return shown(state, asker, listed(his), failures);
+    return shown(state, requester, listed(his), failures);
   }
 
   /** Those that are named. */
   public static List<Job> named(
-      ClusterState state, Asker asker, Collection<Long> ids, Failures failures) {
+      ClusterState state, Requester requester, Collection<Long> ids, Failures failures) {
     List<Job> named = new ArrayList<>();
     Set<Long> answered = new HashSet<>();
     for (long id : ids) {
@@ -71,12 +72,13 @@ public final class JobAnswers {
         state.jobs().get(JobId.of(id)).ifPresent(named::add);
       }
     }
-    return shown(state, asker, named, failures);
+    return shown(state, requester, named, failures);
   }
 
   /** A job by its id, or the tasks of an array; none means that the id is not known to him. */
-  public static List<Job> single(ClusterState state, Asker asker, JobId id, Failures failures) {
-    Visibility visibility = new Visibility(state, asker);
+  public static List<Job> single(
+      ClusterState state, Requester requester, JobId id, Failures failures) {
+    Visibility visibility = new Visibility(state, requester);
     List<Job> found = records(state, id);
     if (found.size() == 1 && HetGroups.isLeader(found.get(0))) {
       found = new ArrayList<>(HetGroups.of(state, found.get(0)));
@@ -142,7 +144,7 @@ public final class JobAnswers {
 
   /** The states alone: of the jobs asked for, or of all. */
   public static JobStateResponse states(
-      ClusterState state, Asker asker, List<JobStateQuery> asked, Failures failures) {
+      ClusterState state, Requester requester, List<JobStateQuery> asked, Failures failures) {
     List<Job> jobs = new ArrayList<>();
     if (asked.isEmpty()) {
       state.jobs().values().forEach(jobs::add);
@@ -164,7 +166,7 @@ public final class JobAnswers {
         jobs.addAll(records(state, query.jobId()));
       }
     }
-    Visibility visibility = new Visibility(state, asker);
+    Visibility visibility = new Visibility(state, requester);
     List<JobState> states = new ArrayList<>();
     failures.each(
         TASK,
@@ -196,8 +198,8 @@ public final class JobAnswers {
   }
 
   private static List<Job> shown(
-      ClusterState state, Asker asker, Iterable<Job> jobs, Failures failures) {
-    Visibility visibility = new Visibility(state, asker);
+      ClusterState state, Requester requester, Iterable<Job> jobs, Failures failures) {
+    Visibility visibility = new Visibility(state, requester);
     List<Job> shown = new ArrayList<>();
     failures.each(
         TASK,

@@ -1,7 +1,5 @@
 package baton.controller.query;
 
-import baton.controller.lifecycle.job.JobArrays;
-import baton.controller.lifecycle.job.JobLifecycle;
 import baton.controller.model.Accounting;
 import baton.controller.model.Association;
 import baton.controller.model.ClusterState;
@@ -11,6 +9,8 @@ import baton.controller.model.Partition;
 import baton.controller.model.PartitionName;
 import baton.controller.model.accounting.AssociationId;
 import baton.controller.model.accounting.QosId;
+import baton.controller.rules.job.JobArrays;
+import baton.controller.rules.job.JobLifecycle;
 import baton.protocol.type.Uid;
 import java.util.HashMap;
 import java.util.HashSet;

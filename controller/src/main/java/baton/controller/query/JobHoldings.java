@@ -1,10 +1,5 @@
 package baton.controller.query;
 
-import baton.controller.lifecycle.gres.GresRequest;
-import baton.controller.lifecycle.job.JobLifecycle;
-import baton.controller.lifecycle.node.NodeLists;
-import baton.controller.lifecycle.node.ToldCpus;
-import baton.controller.lifecycle.step.StepRoom;
 import baton.controller.model.Allocation;
 import baton.controller.model.ClusterState;
 import baton.controller.model.Job;
@@ -15,6 +10,11 @@ import baton.controller.model.NodeName;
 import baton.controller.model.NodeResources;
 import baton.controller.model.Step;
 import baton.controller.model.resource.Resources;
+import baton.controller.rules.gres.GresRequest;
+import baton.controller.rules.job.JobLifecycle;
+import baton.controller.rules.node.NodeLists;
+import baton.controller.rules.node.ReportedCpus;
+import baton.controller.rules.step.StepResources;
 import baton.protocol.message.JobResources;
 import baton.protocol.type.Behaviour;
 import baton.protocol.type.BitString;
@@ -22,7 +22,7 @@ import baton.protocol.type.Ints;
 import baton.protocol.type.Longs;
 import baton.protocol.type.NoVal;
 import baton.protocol.type.Release;
-import baton.protocol.type.Runs;
+import baton.protocol.type.RunLengths;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.Collection;
@@ -57,13 +57,13 @@ public final class JobHoldings {
       return JobResources.DEFAULT;
     }
     List<NodeName> names = shares.stream().map(NodeAllocation::node).toList();
-    Runs cpus = new Runs();
-    Runs sockets = new Runs();
+    RunLengths cpus = new RunLengths();
+    RunLengths sockets = new RunLengths();
     List<BitString> cores = new ArrayList<>();
     List<Resources> held = shares.stream().map(NodeResources::heldBy).toList();
     for (int i = 0; i < held.size(); i++) {
       NodeDefinition node = state.nodes().require(names.get(i)).definition();
-      cpus.add(ToldCpus.of(state.config(), job.request(), shares.get(i)));
+      cpus.add(ReportedCpus.of(state.config(), job.request(), shares.get(i)));
       sockets.add(node.sockets(), node.coresPerSocket());
       cores.add(cores(node, held.get(i)));
     }
@@ -103,8 +103,8 @@ public final class JobHoldings {
       return held;
     }
     List<NodeAllocation> shares = shares(state, job.allocation().get(0));
-    StepRoom room =
-        new StepRoom(
+    StepResources room =
+        new StepResources(
             job,
             JobLifecycle.isCompleted(job) ? List.of() : steps,
             name -> state.nodes().get(name).orElse(null),

@@ -1,16 +1,5 @@
 package baton.controller.query;
 
-import baton.controller.lifecycle.SelectPlugin;
-import baton.controller.lifecycle.StandIn;
-import baton.controller.lifecycle.fit.ImplicitNodes;
-import baton.controller.lifecycle.fit.NodeCounts;
-import baton.controller.lifecycle.gres.GpuDefaults;
-import baton.controller.lifecycle.gres.GresText;
-import baton.controller.lifecycle.job.JobLifecycle;
-import baton.controller.lifecycle.job.TaskCount;
-import baton.controller.lifecycle.node.NodeLists;
-import baton.controller.lifecycle.partition.PartitionLimits;
-import baton.controller.lifecycle.tres.JobTres;
 import baton.controller.model.Allocation;
 import baton.controller.model.ClusterState;
 import baton.controller.model.Job;
@@ -23,6 +12,17 @@ import baton.controller.model.NodeName;
 import baton.controller.model.NodeResources;
 import baton.controller.model.Partition;
 import baton.controller.model.flag.JobFlag;
+import baton.controller.rules.EmulatedRelease;
+import baton.controller.rules.SelectPlugin;
+import baton.controller.rules.fit.ImplicitNodes;
+import baton.controller.rules.fit.NodeCounts;
+import baton.controller.rules.gres.GpuDefaults;
+import baton.controller.rules.gres.GresText;
+import baton.controller.rules.job.JobLifecycle;
+import baton.controller.rules.job.TaskCount;
+import baton.controller.rules.node.NodeLists;
+import baton.controller.rules.partition.PartitionLimits;
+import baton.controller.rules.tres.JobTres;
 import baton.protocol.message.JobInfo;
 import baton.protocol.type.Behaviour;
 import baton.protocol.type.NoVal;
@@ -94,7 +94,7 @@ final class JobShape {
   private void resized(JobInfo.Builder info, boolean started) {
     if (!started
         || job.resizeTime() == null
-        || !Behaviour.RESIZED_JOBS_ASKED_FOR_IT.in(StandIn.of(state.config()))) {
+        || !Behaviour.RESIZED_JOBS_ASKED_FOR_IT.in(EmulatedRelease.of(state.config()))) {
       return;
     }
     if (job.givenAway()) {

@@ -1,8 +1,8 @@
 package baton.controller.query;
 
-import baton.controller.lifecycle.job.JobLifecycle;
 import baton.controller.model.Job;
 import baton.controller.model.Partition;
+import baton.controller.rules.job.JobLifecycle;
 import baton.protocol.message.JobInfo;
 import baton.protocol.type.NoVal;
 import baton.protocol.type.WireTimes;

@@ -1,16 +1,5 @@
 package baton.controller.query;
 
-import baton.controller.lifecycle.accounting.JobQos;
-import baton.controller.lifecycle.fit.Constraints;
-import baton.controller.lifecycle.fit.ImplicitNodes;
-import baton.controller.lifecycle.gres.GpuDefaults;
-import baton.controller.lifecycle.job.HetGroups;
-import baton.controller.lifecycle.job.JobArrays;
-import baton.controller.lifecycle.job.JobLifecycle;
-import baton.controller.lifecycle.job.MailAddress;
-import baton.controller.lifecycle.node.NodeLists;
-import baton.controller.lifecycle.partition.ShownSharing;
-import baton.controller.lifecycle.priority.Multifactor;
 import baton.controller.model.ClusterState;
 import baton.controller.model.Job;
 import baton.controller.model.JobReason;
@@ -21,6 +10,17 @@ import baton.controller.model.Partition;
 import baton.controller.model.PartitionName;
 import baton.controller.model.accounting.QosId;
 import baton.controller.model.flag.RequestFlag;
+import baton.controller.rules.accounting.JobQos;
+import baton.controller.rules.fit.Constraints;
+import baton.controller.rules.fit.ImplicitNodes;
+import baton.controller.rules.gres.GpuDefaults;
+import baton.controller.rules.job.HetGroups;
+import baton.controller.rules.job.JobArrays;
+import baton.controller.rules.job.JobLifecycle;
+import baton.controller.rules.job.MailAddress;
+import baton.controller.rules.node.NodeLists;
+import baton.controller.rules.partition.ShownSharing;
+import baton.controller.rules.priority.Multifactor;
 import baton.protocol.message.JobInfo;
 import baton.protocol.message.MultiCoreData;
 import baton.protocol.type.Behaviour;
@@ -46,35 +46,37 @@ public final class JobView {
   private final Job job;
   private final JobRequest request;
   private final Partition partition;
-  private final Asker asker;
+  private final Requester requester;
 
-  private JobView(ClusterState state, Job job, Asker asker) {
+  private JobView(ClusterState state, Job job, Requester requester) {
     this.state = state;
     this.job = job;
     this.partition = state.partitions().get(job.partition()).orElse(null);
     this.request = GpuDefaults.in(state.config(), partition, job.request());
-    this.asker = asker;
+    this.requester = requester;
   }
 
   /** How a job looks to an asker. */
-  public static JobInfo of(ClusterState state, Job job, Asker asker) {
-    return of(state, job, asker, new LargestNodes(state));
+  public static JobInfo of(ClusterState state, Job job, Requester requester) {
+    return of(state, job, requester, new LargestNodes(state));
   }
 
   /** How one job of many looks to an asker. */
-  public static JobInfo of(ClusterState state, Job job, Asker asker, LargestNodes largestNodes) {
-    JobView view = new JobView(state, job, asker);
+  public static JobInfo of(
+      ClusterState state, Job job, Requester requester, LargestNodes largestNodes) {
+    JobView view = new JobView(state, job, requester);
     JobInfo.Builder info = JobInfo.builder();
     view.identity(info);
     view.standing(info);
     view.reason(info);
-    new JobTimes(job, view.partition, asker.now()).fill(info);
+    new JobTimes(job, view.partition, requester.now()).fill(info);
     view.texts(info);
     view.paths(info);
     view.demands(info);
-    new JobShape(state, job, asker.release(), largestNodes).fill(info);
-    if (asker.detail()) {
-      info.jobResources(JobHoldings.used(state, job, JobHoldings.of(state, job, asker.release())));
+    new JobShape(state, job, requester.release(), largestNodes).fill(info);
+    if (requester.detail()) {
+      info.jobResources(
+          JobHoldings.used(state, job, JobHoldings.of(state, job, requester.release())));
     } else {
       info.gresDetail(JobInfo.DEFAULT.gresDetail());
     }
@@ -85,7 +87,7 @@ public final class JobView {
    * That a job is there, and in which state: for one of whom no more can be told. Programs that
    * wait for a job take it for ended when squeue does not show it.
    */
-  public static JobInfo brief(Job job, Asker asker) {
+  public static JobInfo brief(Job job, Requester requester) {
     return JobInfo.builder()
         .jobId(job.id())
         .arrayJobId(job.arrayJobId() == null ? JobId.of(0) : job.arrayJobId())
@@ -96,7 +98,7 @@ public final class JobView {
         .partition(job.partition() == null ? null : job.partition().value())
         .jobState(job.state().value() | job.stateFlags())
         .stateReason(job.reason().value())
-        .showFlags(asker.showFlags())
+        .showFlags(requester.showFlags())
         .build();
   }
 
@@ -120,7 +122,7 @@ public final class JobView {
         .allocNode(request.submitHost())
         .allocSid(request.submitSessionId())
         .startProtocolVersion(request.submitProtocolVersion())
-        .showFlags(asker.showFlags());
+        .showFlags(requester.showFlags());
   }
 
   /** None are left of an array whose pending tasks were cancelled one by one. */
@@ -154,7 +156,7 @@ public final class JobView {
     int signal = (int) (job.exitCode() & SIGNAL_OF_STATUS);
     boolean raised =
         job.state() == JobState.FAILED && job.reason() == JobReason.LAUNCH_FAILURE && signal != 0;
-    if (raised && Behaviour.RAISED_SIGNALS_ARE_REASONS.in(asker.release())) {
+    if (raised && Behaviour.RAISED_SIGNALS_ARE_REASONS.in(requester.release())) {
       info.stateReason(JobReason.RAISED_SIGNAL.value())
           .stateDescription("RaisedSignal:" + signal + "(" + SignalText.of(signal) + ")");
     } else {
@@ -164,7 +166,7 @@ public final class JobView {
 
   private long bitFlags() {
     long flags = request.bitFlags();
-    if (ImplicitNodes.areMeant(request) && Behaviour.TASKS_LIMIT_NODES.in(asker.release())) {
+    if (ImplicitNodes.areMeant(request) && Behaviour.TASKS_LIMIT_NODES.in(requester.release())) {
       flags |= RequestFlag.IMPLICIT_MAX_NODES;
     }
     if (!request.partitionGiven()) {
@@ -204,7 +206,7 @@ public final class JobView {
     Multifactor factors = Multifactor.of(state);
     boolean fixed = job.priority() == 0 || job.prioritySetByAdmin() || job.partition() == null;
     ToLongFunction<PartitionName> now =
-        name -> factors.priority(job, state.partitions().get(name).orElse(null), asker.now());
+        name -> factors.priority(job, state.partitions().get(name).orElse(null), requester.now());
     // once it has started its priority stands, and so do the distances between its partitions
     long since =
         fixed || JobLifecycle.isPending(job)
@@ -255,7 +257,7 @@ public final class JobView {
   private String qos(boolean isPending) {
     boolean shown =
         !job.qosId().equals(QosId.NONE)
-            || (isPending && Behaviour.ASKED_QOS_IS_SHOWN.in(asker.release()));
+            || (isPending && Behaviour.ASKED_QOS_IS_SHOWN.in(requester.release()));
     if (isPending && JobQos.isList(request.qos())) {
       return request.qos();
     }
@@ -266,7 +268,7 @@ public final class JobView {
     info.workDir(request.workDir())
         .standardError(request.standardError())
         .standardInput(request.standardInput())
-        .standardOutput(JobArrays.standardOutput(job, asker.release()))
+        .standardOutput(JobArrays.standardOutput(job, requester.release()))
         .submitLine(request.submitLine())
         .command(command());
   }
@@ -276,7 +278,7 @@ public final class JobView {
     if (request.arguments().isEmpty()) {
       return request.command();
     }
-    return Behaviour.ARGUMENTS_ARE_SHOWN.in(asker.release())
+    return Behaviour.ARGUMENTS_ARE_SHOWN.in(requester.release())
         ? String.join(" ", request.arguments())
         : request.arguments().get(0);
   }

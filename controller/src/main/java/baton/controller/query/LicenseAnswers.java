@@ -1,10 +1,10 @@
 package baton.controller.query;
 
 import baton.controller.fault.Failures;
-import baton.controller.lifecycle.license.ClusterLicenses;
-import baton.controller.lifecycle.license.LicenseRoom;
 import baton.controller.model.ClusterState;
 import baton.controller.model.RemoteLicense;
+import baton.controller.rules.license.ClusterLicenses;
+import baton.controller.rules.license.FreeLicenses;
 import baton.protocol.message.LicenseInfo;
 import baton.protocol.message.LicenseInfoResponse;
 import baton.protocol.type.WireTimes;
@@ -19,20 +19,21 @@ public final class LicenseAnswers {
   private LicenseAnswers() {}
 
   /** All licences, in the order of slurm.conf, and then those that slurmdbd keeps. */
-  public static LicenseInfoResponse all(ClusterState state, Asker asker, Failures failures) {
+  public static LicenseInfoResponse all(
+      ClusterState state, Requester requester, Failures failures) {
     List<LicenseInfo> licenses = new ArrayList<>();
     failures.each(
         TASK,
         ClusterLicenses.configured(state).counts().entrySet(),
         Map.Entry::getKey,
-        one -> licenses.add(described(state, asker, one.getKey(), one.getValue()).build()));
+        one -> licenses.add(described(state, requester, one.getKey(), one.getValue()).build()));
     failures.each(
         TASK,
         state.facts().remoteLicenses(),
         RemoteLicense::name,
         one ->
             licenses.add(
-                described(state, asker, one.name(), one.total())
+                described(state, requester, one.name(), one.total())
                     .remote(1)
                     .lastConsumed(one.lastConsumed())
                     .lastDeficit(one.deficit())
@@ -40,17 +41,17 @@ public final class LicenseAnswers {
                     .build()));
     return LicenseInfoResponse.builder()
         .recordCount(licenses.size())
-        .lastUpdate(asker.asOf().getEpochSecond())
+        .lastUpdate(requester.asOf().getEpochSecond())
         .licenses(licenses)
         .build();
   }
 
   private static LicenseInfo.Builder described(
-      ClusterState state, Asker asker, String name, long total) {
+      ClusterState state, Requester requester, String name, long total) {
     return LicenseInfo.builder()
         .name(name)
         .total(total)
         .inUse(state.index().licenses().get(name).orElse(0L))
-        .reserved(LicenseRoom.reserved(state, name, asker.now()));
+        .reserved(FreeLicenses.reserved(state, name, requester.now()));
   }
 }

@@ -1,15 +1,6 @@
 package baton.controller.query;
 
 import baton.controller.fault.Failures;
-import baton.controller.lifecycle.StandIn;
-import baton.controller.lifecycle.gres.GresCounts;
-import baton.controller.lifecycle.gres.GresInventory;
-import baton.controller.lifecycle.gres.GresText;
-import baton.controller.lifecycle.gres.RestrictedCores;
-import baton.controller.lifecycle.node.SystemCores;
-import baton.controller.lifecycle.tres.ConfiguredTres;
-import baton.controller.lifecycle.tres.NodeBilling;
-import baton.controller.lifecycle.tres.OtherTres;
 import baton.controller.model.ClusterConfig;
 import baton.controller.model.ClusterState;
 import baton.controller.model.Format;
@@ -28,6 +19,15 @@ import baton.controller.model.flag.NodeFlag;
 import baton.controller.model.flag.PrivateDataFlag;
 import baton.controller.model.resource.Gres;
 import baton.controller.model.resource.Tres;
+import baton.controller.rules.EmulatedRelease;
+import baton.controller.rules.gres.GresCounts;
+import baton.controller.rules.gres.GresInventory;
+import baton.controller.rules.gres.GresText;
+import baton.controller.rules.gres.RestrictedCores;
+import baton.controller.rules.node.SystemCores;
+import baton.controller.rules.tres.ConfiguredTres;
+import baton.controller.rules.tres.NodeBilling;
+import baton.controller.rules.tres.OtherTres;
 import baton.protocol.message.NodeInfo;
 import baton.protocol.message.NodeInfoResponse;
 import baton.protocol.type.Behaviour;
@@ -65,17 +65,17 @@ public final class NodeAnswers {
   private NodeAnswers() {}
 
   /** True if PrivateData withholds nodes from the asker. */
-  public static boolean denied(ClusterState state, Asker asker) {
-    return new Visibility(state, asker).nodesDenied();
+  public static boolean denied(ClusterState state, Requester requester) {
+    return new Visibility(state, requester).nodesDenied();
   }
 
   /** All places of the node table. */
-  public static NodeInfoResponse all(ClusterState state, Asker asker, Failures failures) {
-    Rows rows = new Rows(state, asker, failures);
+  public static NodeInfoResponse all(ClusterState state, Requester requester, Failures failures) {
+    Rows rows = new Rows(state, requester, failures);
     BitSet sent = rows.sent();
     return NodeInfoResponse.builder()
         .recordCount(state.order().size())
-        .lastUpdate(asker.asOf().getEpochSecond())
+        .lastUpdate(requester.asOf().getEpochSecond())
         .hiddenNodes(rows.hidden(sent))
         .nodes(sent.stream().mapToObj(rows::info).toList())
         .build();
@@ -112,25 +112,25 @@ public final class NodeAnswers {
   /** The node table row by row, for a caller that keeps the rows that have not changed. */
   public static final class Rows {
     private final ClusterState state;
-    private final Asker asker;
+    private final Requester requester;
     private final Failures failures;
     private final NodeMarks marks;
 
     /** By place; null where the asker sees none. */
     private final List<Node> nodes = new ArrayList<>();
 
-    public Rows(ClusterState state, Asker asker, Failures failures) {
+    public Rows(ClusterState state, Requester requester, Failures failures) {
       this.state = state;
-      this.asker = asker;
+      this.requester = requester;
       this.failures = failures;
       this.marks = NodeMarks.of(state, failures);
-      Visibility visibility = new Visibility(state, asker);
+      Visibility visibility = new Visibility(state, requester);
       for (NodeName name : state.order().names()) {
         Node node = state.nodes().get(name).orElse(null);
         boolean shows =
             node != null
                 && visibility.shows(name)
-                && isKnown(node, asker)
+                && isKnown(node, requester)
                 && !isHiddenCloud(state, node);
         nodes.add(shows ? node : null);
       }
@@ -138,7 +138,7 @@ public final class NodeAnswers {
 
     /** The places that have a row in the answer. */
     public BitSet sent() {
-      boolean blanks = Behaviour.NODE_TABLE_HAS_BLANKS.in(asker.release());
+      boolean blanks = Behaviour.NODE_TABLE_HAS_BLANKS.in(requester.release());
       BitSet sent = new BitSet(nodes.size());
       for (int place = 0; place < nodes.size(); place++) {
         sent.set(place, blanks || nodes.get(place) != null);
@@ -174,14 +174,14 @@ public final class NodeAnswers {
 
     public NodeInfo info(int place) {
       Node node = nodes.get(place);
-      return node == null ? BLANK : shown(state, node, asker, marks, place, failures);
+      return node == null ? BLANK : shown(state, node, requester, marks, place, failures);
     }
   }
 
   /** One node by name, the first without a name; no record if there is none to be seen. */
   public static NodeInfoResponse single(
-      ClusterState state, Asker asker, String name, Failures failures) {
-    Visibility visibility = new Visibility(state, asker);
+      ClusterState state, Requester requester, String name, Failures failures) {
+    Visibility visibility = new Visibility(state, requester);
     NodeName asked = null;
     if (name != null && !name.isEmpty()) {
       asked = NodeName.of(name);
@@ -190,34 +190,39 @@ public final class NodeAnswers {
     }
     Node node = asked == null ? null : state.nodes().get(asked).orElse(null);
     List<NodeInfo> shown = new ArrayList<>();
-    if (node != null && visibility.shows(asked) && isKnown(node, asker)) {
+    if (node != null && visibility.shows(asked) && isKnown(node, requester)) {
       NodeMarks marks = NodeMarks.of(state, failures);
-      shown.add(shown(state, node, asker, marks, state.order().indexOf(asked), failures));
+      shown.add(shown(state, node, requester, marks, state.order().indexOf(asked), failures));
     }
     return NodeInfoResponse.builder()
         .recordCount(shown.size())
-        .lastUpdate(asker.asOf().getEpochSecond())
+        .lastUpdate(requester.asOf().getEpochSecond())
         .nodes(shown)
         .build();
   }
 
-  private static boolean isKnown(Node node, Asker asker) {
-    return node.baseState() != NodeState.FUTURE || asker.future();
+  private static boolean isKnown(Node node, Requester requester) {
+    return node.baseState() != NodeState.FUTURE || requester.future();
   }
 
   /** Only slurmctld 22.05 hides nodes of the cloud that are off, and can be told not to. */
   private static boolean isHiddenCloud(ClusterState state, Node node) {
     long off = NodeFlag.CLOUD | NodeFlag.POWERED_DOWN;
     return (node.flags() & off) == off
-        && Behaviour.KNOWS_PRIVATE_CLOUD.in(StandIn.of(state.config()))
+        && Behaviour.KNOWS_PRIVATE_CLOUD.in(EmulatedRelease.of(state.config()))
         && !PrivateDataFlag.has(state.config(), PrivateDataFlag.CLOUD_NODES);
   }
 
   /** A node whose record makes this throw is shown with its name and its state alone. */
   private static NodeInfo shown(
-      ClusterState state, Node node, Asker asker, NodeMarks marks, int place, Failures failures) {
+      ClusterState state,
+      Node node,
+      Requester requester,
+      NodeMarks marks,
+      int place,
+      Failures failures) {
     try {
-      return of(state, node, asker, marks, place);
+      return of(state, node, requester, marks, place);
     } catch (RuntimeException | StackOverflowError cause) {
       failures.add("showing node", node.name(), node, cause);
       return BLANK.toBuilder()
@@ -230,7 +235,7 @@ public final class NodeAnswers {
   }
 
   private static NodeInfo of(
-      ClusterState state, Node node, Asker asker, NodeMarks marks, int place) {
+      ClusterState state, Node node, Requester requester, NodeMarks marks, int place) {
     NodeInfo.Builder info = NodeInfo.builder();
     defined(SystemCores.of(state.config()), node.definition(), info);
     restricted(node, info);
@@ -238,25 +243,26 @@ public final class NodeAnswers {
     standing(node, info);
     used(state, node, info);
     info.tres(configured(state, node.definition(), marks.billing()));
-    gres(state, node, asker, info);
+    gres(state, node, requester, info);
     info.suspendTime(marks.suspendTime(node.name()))
         .reservationName(marks.reservations().get(place));
-    NodeInfo shown = info.gresDrained(asker.detail() ? "N/A" : null).build();
-    boolean planned = marks.planned().get(place) && isPartlyFree(shown, asker);
+    NodeInfo shown = info.gresDrained(requester.detail() ? "N/A" : null).build();
+    boolean planned = marks.planned().get(place) && isPartlyFree(shown, requester);
     long flags = marks.flags(place) | (planned ? NodeFlag.PLANNED : 0);
     return flags == 0 ? shown : shown.toBuilder().nodeState(shown.nodeState() | flags).build();
   }
 
   /** What is in use is told with the details alone. */
-  private static void gres(ClusterState state, Node node, Asker asker, NodeInfo.Builder info) {
-    info.gres(GresText.ofNode(node.gres(), node.definition(), asker.release()));
+  private static void gres(
+      ClusterState state, Node node, Requester requester, NodeInfo.Builder info) {
+    info.gres(GresText.ofNode(node.gres(), node.definition(), requester.release()));
     List<String> names = GresInventory.names(state.config());
-    if (asker.detail() && !names.isEmpty()) {
+    if (requester.detail() && !names.isEmpty()) {
       Gres used = Gres.NONE;
       for (Holding holding : state.holdingsOn(node.name())) {
         used = used.plus(holding.held().gres());
       }
-      info.gresUsed(GresText.used(node.gres(), names, used, asker.release()));
+      info.gresUsed(GresText.used(node.gres(), names, used, requester.release()));
     }
   }
 
@@ -311,14 +317,14 @@ public final class NodeAnswers {
   }
 
   /** Up to 24.05 a node is planned for only as long as no job runs there. */
-  private static boolean isPartlyFree(NodeInfo node, Asker asker) {
+  private static boolean isPartlyFree(NodeInfo node, Requester requester) {
     long base = node.nodeState() & STATE_BASE;
     boolean idle = base == NodeState.IDLE.value();
     boolean mixed =
         base == NodeState.ALLOCATED.value()
             && node.allocatedCpus() > 0
             && node.allocatedCpus() < node.effectiveCpus();
-    return idle || (mixed && Behaviour.BUSY_NODES_MAY_BE_PLANNED.in(asker.release()));
+    return idle || (mixed && Behaviour.BUSY_NODES_MAY_BE_PLANNED.in(requester.release()));
   }
 
   private static void standing(Node node, NodeInfo.Builder info) {

@@ -1,15 +1,15 @@
 package baton.controller.query;
 
 import baton.controller.fault.Failures;
-import baton.controller.lifecycle.node.NodeLists;
-import baton.controller.lifecycle.node.PowerSaving;
-import baton.controller.lifecycle.tres.NodeBilling;
 import baton.controller.model.ClusterState;
 import baton.controller.model.Job;
 import baton.controller.model.NodeName;
 import baton.controller.model.Reservation;
 import baton.controller.model.flag.NodeFlag;
 import baton.controller.model.flag.ReservationFlag;
+import baton.controller.rules.node.NodeLists;
+import baton.controller.rules.node.PowerSaving;
+import baton.controller.rules.tres.NodeBilling;
 import baton.protocol.type.NoVal;
 import java.time.Duration;
 import java.time.Instant;

@@ -1,15 +1,15 @@
 package baton.controller.query;
 
 import baton.controller.fault.Failures;
-import baton.controller.lifecycle.job.JobDefaults;
-import baton.controller.lifecycle.tres.Billing;
-import baton.controller.lifecycle.tres.ConfiguredTres;
-import baton.controller.lifecycle.tres.OtherTres;
 import baton.controller.model.ClusterState;
 import baton.controller.model.NodeName;
 import baton.controller.model.Partition;
 import baton.controller.model.PartitionName;
 import baton.controller.model.resource.Tres;
+import baton.controller.rules.job.JobDefaults;
+import baton.controller.rules.tres.Billing;
+import baton.controller.rules.tres.ConfiguredTres;
+import baton.controller.rules.tres.OtherTres;
 import baton.protocol.message.JobDefault;
 import baton.protocol.message.PartitionInfo;
 import baton.protocol.message.PartitionInfoResponse;
@@ -34,24 +34,25 @@ public final class PartitionAnswers {
   private PartitionAnswers() {}
 
   /** All partitions that the asker may see, in the order of slurm.conf. */
-  public static PartitionInfoResponse all(ClusterState state, Asker asker, Failures failures) {
-    Visibility visibility = new Visibility(state, asker);
+  public static PartitionInfoResponse all(
+      ClusterState state, Requester requester, Failures failures) {
+    Visibility visibility = new Visibility(state, requester);
     List<PartitionInfo> shown = new ArrayList<>();
     for (Partition partition : inOrder(state)) {
       if (visibility.shows(partition)) {
-        shown.add(shown(state, partition, asker, failures));
+        shown.add(shown(state, partition, requester, failures));
       }
     }
     return PartitionInfoResponse.builder()
         .recordCount(shown.size())
-        .lastUpdate(asker.asOf().getEpochSecond())
+        .lastUpdate(requester.asOf().getEpochSecond())
         .partitions(shown)
         .build();
   }
 
   /** True if PrivateData withholds partitions from the asker. */
-  public static boolean denied(ClusterState state, Asker asker) {
-    return new Visibility(state, asker).partitionsDenied();
+  public static boolean denied(ClusterState state, Requester requester) {
+    return new Visibility(state, requester).partitionsDenied();
   }
 
   /** First those of slurm.conf, then those that were made since. */
@@ -68,9 +69,9 @@ public final class PartitionAnswers {
 
   /** One whose record makes this throw is shown with its name and its state alone. */
   private static PartitionInfo shown(
-      ClusterState state, Partition partition, Asker asker, Failures failures) {
+      ClusterState state, Partition partition, Requester requester, Failures failures) {
     try {
-      return of(state, partition, asker);
+      return of(state, partition, requester);
     } catch (RuntimeException | StackOverflowError cause) {
       failures.add("showing partition", partition.name(), partition, cause);
       return PartitionInfo.builder()
@@ -80,7 +81,7 @@ public final class PartitionAnswers {
     }
   }
 
-  private static PartitionInfo of(ClusterState state, Partition partition, Asker asker) {
+  private static PartitionInfo of(ClusterState state, Partition partition, Requester requester) {
     int nodes = partition.members().size();
     Tres tres = ConfiguredTres.ofPartition(state, partition.name()).onNodes(nodes);
     OtherTres others = OtherTres.ofPartition(state, partition.name());
@@ -91,7 +92,7 @@ public final class PartitionAnswers {
             .totalNodes(nodes)
             .totalCpus(state.totalsOf(partition.name()).tres().cpus())
             .nodes(partition.nodes())
-            .nodeSets(nodeSets(partition, asker))
+            .nodeSets(nodeSets(partition, requester))
             .nodeBitmap(state.groups().partitions().require(partition.name()).places())
             .tres(TresText.of(tres, others, billing))
             .billingWeights(partition.billingWeights())
@@ -117,13 +118,13 @@ public final class PartitionAnswers {
   /**
    * The nodes as typed, where they are more than a list of nodes; from 23.11 ALL counts as more.
    */
-  private static String nodeSets(Partition partition, Asker asker) {
+  private static String nodeSets(Partition partition, Requester requester) {
     String typed = partition.nodeSets();
     if (typed == null) {
       return null;
     }
     if (typed.equalsIgnoreCase("ALL")) {
-      return Behaviour.ALL_NODES_ARE_A_SET.in(asker.release()) ? "ALL" : null;
+      return Behaviour.ALL_NODES_ARE_A_SET.in(requester.release()) ? "ALL" : null;
     }
     if (typed.equals(partition.nodes())) {
       return null;

@@ -1,14 +1,14 @@
 package baton.controller.query;
 
 import baton.controller.fault.Failures;
-import baton.controller.lifecycle.accounting.JobQos;
-import baton.controller.lifecycle.job.JobLifecycle;
-import baton.controller.lifecycle.priority.Multifactor;
 import baton.controller.model.ClusterState;
 import baton.controller.model.CountedFor;
 import baton.controller.model.Job;
 import baton.controller.model.Partition;
 import baton.controller.model.PartitionName;
+import baton.controller.rules.accounting.JobQos;
+import baton.controller.rules.job.JobLifecycle;
+import baton.controller.rules.priority.Multifactor;
 import baton.protocol.message.JobPriority;
 import baton.protocol.message.PriorityFactorsRequest;
 import baton.protocol.message.PriorityFactorsResponse;
@@ -34,15 +34,15 @@ public final class PriorityAnswers {
    * @param failures takes jobs that cannot be shown
    */
   public static PriorityFactorsResponse of(
-      ClusterState state, Asker asker, PriorityFactorsRequest asked, Failures failures) {
+      ClusterState state, Requester requester, PriorityFactorsRequest asked, Failures failures) {
     boolean multifactor = Multifactor.isConfigured(state.config());
     if (!multifactor
-        && Behaviour.PRIORITIES_NEED_MULTIFACTOR.in(asker.release())
+        && Behaviour.PRIORITIES_NEED_MULTIFACTOR.in(requester.release())
         && asked != null) {
       return PriorityFactorsResponse.builder().jobs(null).build();
     }
     Multifactor factors = Multifactor.of(state);
-    Visibility visibility = new Visibility(state, asker);
+    Visibility visibility = new Visibility(state, requester);
     List<JobPriority> jobs = new ArrayList<>();
     failures.each(
         "showing the priority of job",
@@ -55,26 +55,26 @@ public final class PriorityAnswers {
           if (counts
               && job.priority() != 0
               && visibility.showsOwner(job)
-              && ((multifactor && factors.accruesAlways()) || isEligible(job, asker))) {
-            add(state, asker, asked, multifactor ? factors : null, job, jobs);
+              && ((multifactor && factors.accruesAlways()) || isEligible(job, requester))) {
+            add(state, requester, asked, multifactor ? factors : null, job, jobs);
           }
         });
     return PriorityFactorsResponse.builder().jobs(jobs.isEmpty() ? null : jobs).build();
   }
 
   /** A job that may not run yet has no priority to be seen. */
-  private static boolean isEligible(Job job, Asker asker) {
+  private static boolean isEligible(Job job, Requester requester) {
     if (!job.dependencySatisfied() && JobLifecycle.isPending(job)) {
       return false;
     }
     Instant begin = job.request().beginTime();
-    return begin == null || !begin.isAfter(asker.now());
+    return begin == null || !begin.isAfter(requester.now());
   }
 
   /** One record for each partition of the job, in the order of their tiers. */
   private static void add(
       ClusterState state,
-      Asker asker,
+      Requester requester,
       PriorityFactorsRequest asked,
       Multifactor factors,
       Job job,
@@ -93,7 +93,7 @@ public final class PriorityAnswers {
     for (PartitionName name : names) {
       if (wanted.isEmpty() || wanted.contains(name.value())) {
         Partition partition = state.partitions().get(name).orElse(null);
-        JobPriority priority = of(job, name, partition, factors, asker.now());
+        JobPriority priority = of(job, name, partition, factors, requester.now());
         jobs.add(priority.toBuilder().qos(JobQos.name(state, job)).build());
       }
     }

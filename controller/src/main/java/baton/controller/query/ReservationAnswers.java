@@ -1,16 +1,16 @@
 package baton.controller.query;
 
 import baton.controller.fault.Failures;
-import baton.controller.lifecycle.node.NodeLists;
-import baton.controller.lifecycle.reservation.ReservationAccess;
-import baton.controller.lifecycle.reservation.Reservations;
-import baton.controller.lifecycle.reservation.Reservations.Span;
-import baton.controller.lifecycle.tres.ReservedTres;
 import baton.controller.model.ClusterState;
 import baton.controller.model.NodeResources;
 import baton.controller.model.Reservation;
 import baton.controller.model.ReservedCores;
 import baton.controller.model.flag.PrivateDataFlag;
+import baton.controller.rules.node.NodeLists;
+import baton.controller.rules.reservation.ReservationAccess;
+import baton.controller.rules.reservation.Reservations;
+import baton.controller.rules.reservation.Reservations.Span;
+import baton.controller.rules.tres.ReservedTres;
 import baton.protocol.message.ReservationCoreSpec;
 import baton.protocol.message.ReservationInfo;
 import baton.protocol.message.ReservationInfoResponse;
@@ -28,8 +28,9 @@ public final class ReservationAnswers {
   private ReservationAnswers() {}
 
   /** True if PrivateData shows the asker those alone that he may use. */
-  public static boolean areWithheld(ClusterState state, Asker asker) {
-    return !asker.operator() && PrivateDataFlag.has(state.config(), PrivateDataFlag.RESERVATIONS);
+  public static boolean areWithheld(ClusterState state, Requester requester) {
+    return !requester.operator()
+        && PrivateDataFlag.has(state.config(), PrivateDataFlag.RESERVATIONS);
   }
 
   /**
@@ -38,30 +39,30 @@ public final class ReservationAnswers {
    * @param userName the asker's login name, needed where {@link #areWithheld}; null for none
    */
   public static ReservationInfoResponse all(
-      ClusterState state, Asker asker, String userName, Failures failures) {
-    boolean withheld = areWithheld(state, asker);
+      ClusterState state, Requester requester, String userName, Failures failures) {
+    boolean withheld = areWithheld(state, requester);
     List<ReservationInfo> shown = new ArrayList<>();
     failures.each(
         "looking whether to show reservation",
         state.reservations().values(),
         Reservation::name,
         reservation -> {
-          if (!withheld || ReservationAccess.isFor(state, reservation, asker.uid(), userName)) {
-            shown.add(shown(state, reservation, asker, failures));
+          if (!withheld || ReservationAccess.isFor(state, reservation, requester.uid(), userName)) {
+            shown.add(shown(state, reservation, requester, failures));
           }
         });
     return ReservationInfoResponse.builder()
         .recordCount(shown.size())
-        .lastUpdate(asker.asOf().getEpochSecond())
+        .lastUpdate(requester.asOf().getEpochSecond())
         .reservations(shown)
         .build();
   }
 
   /** One whose record makes this throw is shown with its name alone, so that it can be deleted. */
   private static ReservationInfo shown(
-      ClusterState state, Reservation reservation, Asker asker, Failures failures) {
+      ClusterState state, Reservation reservation, Requester requester, Failures failures) {
     try {
-      return of(state, reservation, asker);
+      return of(state, reservation, requester);
     } catch (RuntimeException | StackOverflowError cause) {
       failures.add("showing reservation", reservation.name(), reservation, cause);
       return ReservationInfo.builder()
@@ -71,8 +72,9 @@ public final class ReservationAnswers {
     }
   }
 
-  private static ReservationInfo of(ClusterState state, Reservation reservation, Asker asker) {
-    Span span = Reservations.span(reservation, asker.now());
+  private static ReservationInfo of(
+      ClusterState state, Reservation reservation, Requester requester) {
+    Span span = Reservations.span(reservation, requester.now());
     ReservationInfo.Builder info =
         ReservationInfo.builder()
             .name(reservation.name().value())

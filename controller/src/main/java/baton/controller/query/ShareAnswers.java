@@ -1,12 +1,12 @@
 package baton.controller.query;
 
 import baton.controller.fault.Failures;
-import baton.controller.lifecycle.AccountingSettings;
-import baton.controller.lifecycle.limit.LimitUse;
-import baton.controller.lifecycle.share.Branch;
-import baton.controller.lifecycle.share.ShareTree;
 import baton.controller.model.Association;
 import baton.controller.model.ClusterState;
+import baton.controller.rules.AccountingSettings;
+import baton.controller.rules.limit.LimitUse;
+import baton.controller.rules.share.ShareNode;
+import baton.controller.rules.share.ShareTree;
 import baton.protocol.message.AssociationShares;
 import baton.protocol.message.SharesRequest;
 import baton.protocol.message.SharesResponse;
@@ -24,21 +24,24 @@ public final class ShareAnswers {
   private final TresColumns columns;
   private final LimitUse use;
 
-  private ShareAnswers(ClusterState state, Asker asker) {
+  private ShareAnswers(ClusterState state, Requester requester) {
     this.state = state;
     this.columns = new TresColumns(state.accounting().tres());
     this.use =
-        AccountingSettings.enforcesLimits(state.config()) ? LimitUse.of(state, asker.now()) : null;
+        AccountingSettings.enforcesLimits(state.config())
+            ? LimitUse.of(state, requester.now())
+            : null;
   }
 
   /** {@code failures} takes associations that cannot be shown. */
   public static SharesResponse of(
-      ClusterState state, Asker asker, SharesRequest asked, Failures failures) {
+      ClusterState state, Requester requester, SharesRequest asked, Failures failures) {
     if (state.accounting().associations().isEmpty()) {
       return SharesResponse.builder().build();
     }
-    ShareAnswers answers = new ShareAnswers(state, asker);
-    ShownAssociations shown = new ShownAssociations(state, asker, asked.users(), asked.accounts());
+    ShareAnswers answers = new ShareAnswers(state, requester);
+    ShownAssociations shown =
+        new ShownAssociations(state, requester, asked.users(), asked.accounts());
     List<AssociationShares> shares = new ArrayList<>();
     failures.each(
         "showing the shares of association",
@@ -52,7 +55,7 @@ public final class ShareAnswers {
     return SharesResponse.builder().tresNames(answers.columns.names()).associations(shares).build();
   }
 
-  private AssociationShares of(Branch one) {
+  private AssociationShares of(ShareNode one) {
     Association association = one.association();
     boolean isRoot = one.parent() == null;
     return AssociationShares.builder()

@@ -10,19 +10,20 @@ import java.util.TreeSet;
 
 /** Which associations a client has asked for and may see. For one answer. */
 final class ShownAssociations {
-  private final Asker asker;
-  private final AskedNames users;
-  private final AskedNames accounts;
+  private final Requester requester;
+  private final NameFilter users;
+  private final NameFilter accounts;
   private final boolean isPrivate;
   private final Accounting accounting;
   private Set<String> coordinated;
 
-  ShownAssociations(ClusterState state, Asker asker, List<String> users, List<String> accounts) {
-    this.asker = asker;
-    this.users = new AskedNames(users);
-    this.accounts = new AskedNames(accounts);
+  ShownAssociations(
+      ClusterState state, Requester requester, List<String> users, List<String> accounts) {
+    this.requester = requester;
+    this.users = new NameFilter(users);
+    this.accounts = new NameFilter(accounts);
     this.isPrivate =
-        !asker.operator() && PrivateDataFlag.has(state.config(), PrivateDataFlag.USAGE);
+        !requester.operator() && PrivateDataFlag.has(state.config(), PrivateDataFlag.USAGE);
     this.accounting = state.accounting();
   }
 
@@ -31,7 +32,7 @@ final class ShownAssociations {
     return accounts.has(one.account())
         && (one.user() == null || users.has(one.user()))
         && (!isPrivate
-            || asker.uid().equals(one.userId())
+            || requester.uid().equals(one.userId())
             || coordinated().contains(one.account()));
   }
 
@@ -39,7 +40,7 @@ final class ShownAssociations {
   private Set<String> coordinated() {
     if (coordinated == null) {
       Set<String> all = new TreeSet<>(String.CASE_INSENSITIVE_ORDER);
-      accounting.coordinatedBy(asker.uid()).forEach(led -> all.add(led.account()));
+      accounting.coordinatedBy(requester.uid()).forEach(led -> all.add(led.account()));
       coordinated = all;
     }
     return coordinated;

@@ -1,17 +1,6 @@
 package baton.controller.query;
 
 import baton.controller.fault.Failures;
-import baton.controller.lifecycle.SelectPlugin;
-import baton.controller.lifecycle.gres.GresNeed;
-import baton.controller.lifecycle.gres.GresRequest;
-import baton.controller.lifecycle.gres.StepTres;
-import baton.controller.lifecycle.job.ExternalStep;
-import baton.controller.lifecycle.job.HetGroups;
-import baton.controller.lifecycle.job.JobArrays;
-import baton.controller.lifecycle.job.JobLifecycle;
-import baton.controller.lifecycle.node.NodeLists;
-import baton.controller.lifecycle.step.StepManagers;
-import baton.controller.lifecycle.tres.OtherTres;
 import baton.controller.model.Allocation;
 import baton.controller.model.ClusterState;
 import baton.controller.model.HeldGres;
@@ -28,6 +17,17 @@ import baton.controller.model.Step;
 import baton.controller.model.StepRequest;
 import baton.controller.model.StepShare;
 import baton.controller.model.resource.GresKind;
+import baton.controller.rules.SelectPlugin;
+import baton.controller.rules.gres.GresNeed;
+import baton.controller.rules.gres.GresRequest;
+import baton.controller.rules.gres.StepTres;
+import baton.controller.rules.job.ExternalStep;
+import baton.controller.rules.job.HetGroups;
+import baton.controller.rules.job.JobArrays;
+import baton.controller.rules.job.JobLifecycle;
+import baton.controller.rules.node.NodeLists;
+import baton.controller.rules.step.StepManagers;
+import baton.controller.rules.tres.OtherTres;
 import baton.protocol.message.JobStepInfo;
 import baton.protocol.message.JobStepInfoResponse;
 import baton.protocol.message.NodeTasks;
@@ -38,7 +38,7 @@ import baton.protocol.type.HostList;
 import baton.protocol.type.JobId;
 import baton.protocol.type.Longs;
 import baton.protocol.type.NoVal;
-import baton.protocol.type.Runs;
+import baton.protocol.type.RunLengths;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -72,8 +72,8 @@ public final class StepAnswers {
    * @return empty if the asker knows no such job
    */
   public static Optional<JobStepInfoResponse> of(
-      ClusterState state, Asker asker, JobId jobId, long stepId, Failures failures) {
-    Visibility visibility = new Visibility(state, asker);
+      ClusterState state, Requester requester, JobId jobId, long stepId, Failures failures) {
+    Visibility visibility = new Visibility(state, requester);
     boolean all = jobId.value() == NoVal.NO_VAL;
     boolean found = all || jobId.value() == 0;
     List<JobStepInfo> steps = new ArrayList<>();
@@ -87,7 +87,7 @@ public final class StepAnswers {
           }
           for (Step step : steps(state, job)) {
             if (stepId == NoVal.NO_VAL || stepId == step.stepId()) {
-              steps.add(info(state, asker, job, step));
+              steps.add(info(state, requester, job, step));
             }
           }
         }
@@ -99,7 +99,7 @@ public final class StepAnswers {
         ? Optional.of(
             JobStepInfoResponse.builder()
                 .stepCount(steps.size())
-                .lastUpdate(asker.asOf().getEpochSecond())
+                .lastUpdate(requester.asOf().getEpochSecond())
                 .steps(steps)
                 .stepManagerJobs(managed.isEmpty() ? null : managed)
                 .build())
@@ -188,7 +188,7 @@ public final class StepAnswers {
     return Math.max(0, passed - job.beforeSuspendSeconds());
   }
 
-  private static JobStepInfo info(ClusterState state, Asker asker, Job job, Step step) {
+  private static JobStepInfo info(ClusterState state, Requester requester, Job job, Step step) {
     StepRequest asked = step.request();
     boolean waits = step.state() == JobState.PENDING;
     // the script and the extern step have all of the job, and have asked for nothing
@@ -223,7 +223,7 @@ public final class StepAnswers {
         .state(step.state().value())
         .srunPid(asked.srunPid())
         .startTime(waits ? 0 : step.startTime().getEpochSecond())
-        .runTime(runTime(asker, job, step))
+        .runTime(runTime(requester, job, step))
         .cluster(state.config().clusterName())
         .container(asked.container())
         .containerId(asked.containerId())
@@ -262,12 +262,12 @@ public final class StepAnswers {
     return TresText.ofStep(NodeResources.heldBy(step), OtherTres.of(state.accounting(), step));
   }
 
-  private static long runTime(Asker asker, Job job, Step step) {
+  private static long runTime(Requester requester, Job job, Step step) {
     if (step.startTime() == null) {
       return 0;
     }
     boolean suspended = job.state() == JobState.SUSPENDED && job.suspendTime() != null;
-    Instant until = suspended ? job.suspendTime() : asker.now();
+    Instant until = suspended ? job.suspendTime() : requester.now();
     long seconds = until.getEpochSecond() - step.startTime().getEpochSecond();
     return Math.max(0, seconds - step.suspendedSeconds());
   }
@@ -294,7 +294,7 @@ public final class StepAnswers {
       names.add(share.node().value());
     }
     String nodes = step.nodeList();
-    Runs cpusPerTask = cpusOfDevices(step);
+    RunLengths cpusPerTask = cpusOfDevices(step);
     return StepLayout.builder()
         .present(1)
         .nodeList(nodes == null ? HostList.of(names).ranged() : nodes)
@@ -312,10 +312,10 @@ public final class StepAnswers {
    * CPUs of a task on each node, where they come with its GPUs. Empty for any other step: slurmd
    * prefers these numbers to srun's own, and binds the tasks by them.
    */
-  private static Runs cpusOfDevices(Step step) {
+  private static RunLengths cpusOfDevices(Step step) {
     List<GresNeed> needs = GresRequest.of(step.request()).orElse(GresRequest.NONE).needs();
     long each = needs.stream().mapToLong(GresNeed::cpusEach).max().orElse(0);
-    Runs runs = new Runs();
+    RunLengths runs = new RunLengths();
     if (each == 0 || step.cpusPerTask() != 0) {
       return runs;
     }

@@ -1,10 +1,10 @@
 package baton.controller.query;
 
-import baton.controller.lifecycle.share.UsageSums;
-import baton.controller.lifecycle.tres.OtherTres;
 import baton.controller.model.TresKind;
 import baton.controller.model.Usage;
 import baton.controller.model.accounting.TresAmounts;
+import baton.controller.rules.share.UsageSums;
+import baton.controller.rules.tres.OtherTres;
 import baton.protocol.type.Longs;
 import baton.protocol.type.NoVal;
 import java.util.List;

@@ -1,8 +1,8 @@
 package baton.controller.query;
 
-import baton.controller.lifecycle.tres.JobTres;
-import baton.controller.lifecycle.tres.OtherTres;
 import baton.controller.model.resource.Tres;
+import baton.controller.rules.tres.JobTres;
+import baton.controller.rules.tres.OtherTres;
 import java.util.Arrays;
 import java.util.Locale;
 import java.util.stream.Collectors;

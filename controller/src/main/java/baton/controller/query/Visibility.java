@@ -1,6 +1,5 @@
 package baton.controller.query;
 
-import baton.controller.lifecycle.partition.PartitionLimits;
 import baton.controller.model.ClusterState;
 import baton.controller.model.Job;
 import baton.controller.model.NodeName;
@@ -8,6 +7,7 @@ import baton.controller.model.Partition;
 import baton.controller.model.PartitionName;
 import baton.controller.model.flag.JobFlag;
 import baton.controller.model.flag.PrivateDataFlag;
+import baton.controller.rules.partition.PartitionLimits;
 import java.util.HashSet;
 import java.util.Set;
 
@@ -21,17 +21,17 @@ final class Visibility {
   private static final long HIDDEN_PARTITION = 0x2;
 
   private final ClusterState state;
-  private final Asker asker;
+  private final Requester requester;
   private final Set<PartitionName> hidden = new HashSet<>();
   private boolean anyGroups;
 
   /** Null until a node is asked about: most answers are about jobs. */
   private Set<NodeName> hiddenNodes;
 
-  Visibility(ClusterState state, Asker asker) {
+  Visibility(ClusterState state, Requester requester) {
     this.state = state;
-    this.asker = asker;
-    if (asker.operator() || asker.all()) {
+    this.requester = requester;
+    if (requester.operator() || requester.all()) {
       return;
     }
     for (Partition partition : state.partitions().values()) {
@@ -43,18 +43,18 @@ final class Visibility {
   }
 
   private boolean isHidden(Partition partition) {
-    boolean forHim = PartitionLimits.isFor(partition, asker.uid(), asker.gid());
+    boolean forHim = PartitionLimits.isFor(partition, requester.uid(), requester.gid());
     return (partition.flags() & HIDDEN_PARTITION) != 0 || !forHim;
   }
 
   /** True if all nodes are withheld from everybody but operators. */
   boolean nodesDenied() {
-    return !asker.operator() && PrivateDataFlag.has(state.config(), PrivateDataFlag.NODES);
+    return !requester.operator() && PrivateDataFlag.has(state.config(), PrivateDataFlag.NODES);
   }
 
   /** True if all partitions are withheld from everybody but operators. */
   boolean partitionsDenied() {
-    return !asker.operator() && PrivateDataFlag.has(state.config(), PrivateDataFlag.PARTITIONS);
+    return !requester.operator() && PrivateDataFlag.has(state.config(), PrivateDataFlag.PARTITIONS);
   }
 
   boolean shows(Partition partition) {
@@ -63,7 +63,7 @@ final class Visibility {
 
   /** True if the asker's own groups or jobs decide which jobs he may see. */
   boolean jobsArePersonal() {
-    return !asker.operator()
+    return !requester.operator()
         && (!hidden.isEmpty()
             || anyGroups
             || PrivateDataFlag.has(state.config(), PrivateDataFlag.JOBS));
@@ -84,23 +84,23 @@ final class Visibility {
   }
 
   boolean shows(Job job) {
-    return asker.operator() || (inShownPartition(job) && showsOwner(job));
+    return requester.operator() || (inShownPartition(job) && showsOwner(job));
   }
 
   /** As for a job that is asked for by its id: its partition does not matter. */
   boolean showsOwner(Job job) {
-    if (asker.operator()) {
+    if (requester.operator()) {
       return true;
     }
-    boolean revoked = (job.stateFlags() & JobFlag.REVOKED) != 0 && !asker.all();
-    boolean another = !job.request().userId().equals(asker.uid());
+    boolean revoked = (job.stateFlags() & JobFlag.REVOKED) != 0 && !requester.all();
+    boolean another = !job.request().userId().equals(requester.uid());
     boolean isPrivate = another && PrivateDataFlag.has(state.config(), PrivateDataFlag.JOBS);
     return !revoked && !(isPrivate && !leads(job));
   }
 
   private boolean leads(Job job) {
     String account = job.request().account();
-    return account != null && state.accounting().coordinates(asker.uid(), account);
+    return account != null && state.accounting().coordinates(requester.uid(), account);
   }
 
   private boolean inShownPartition(Job job) {

@@ -1,12 +1,12 @@
 package baton.controller.query;
 
 import baton.controller.command.JobStart;
-import baton.controller.lifecycle.node.NodeLists;
 import baton.controller.model.ClusterState;
 import baton.controller.model.Node;
 import baton.controller.model.NodeAllocation;
 import baton.controller.model.NodeResources;
 import baton.controller.model.NodeState;
+import baton.controller.rules.node.NodeLists;
 import baton.controller.scheduler.WillRun;
 import baton.protocol.message.JobWillRunResponse;
 import baton.protocol.type.Behaviour;

@@ -1,6 +1,5 @@
 package baton.controller.query;
 
-import baton.controller.lifecycle.gres.GresRequest;
 import baton.controller.model.Allocation;
 import baton.controller.model.HeldGres;
 import baton.controller.model.Job;
@@ -9,6 +8,7 @@ import baton.controller.model.Step;
 import baton.controller.model.StepShare;
 import baton.controller.model.resource.GresAmount;
 import baton.controller.model.resource.GresKind;
+import baton.controller.rules.gres.GresRequest;
 import baton.protocol.message.GresJobState;
 import baton.protocol.message.GresNodeBits;
 import baton.protocol.message.GresPerDevice;

@@ -1,9 +1,9 @@
 package baton.controller.replication;
 
+import baton.controller.replication.group.FailureText;
 import baton.controller.replication.group.GroupMember;
 import baton.controller.replication.group.GroupView;
-import baton.controller.replication.group.Reason;
-import baton.controller.replication.lead.Lead;
+import baton.controller.replication.leadership.Leadership;
 import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.time.Duration;
@@ -43,11 +43,14 @@ public final class GroupControl {
   private final RaftPeerId self;
   private final RaftServer server;
   private final RaftServer.Division division;
-  private final Supplier<Lead> lead;
+  private final Supplier<Leadership> lead;
   private volatile Runnable beforeTransfer = () -> {};
 
   GroupControl(
-      RaftGroupId groupId, RaftServer server, RaftServer.Division division, Supplier<Lead> lead) {
+      RaftGroupId groupId,
+      RaftServer server,
+      RaftServer.Division division,
+      Supplier<Leadership> lead) {
     this.groupId = groupId;
     this.self = division.getId();
     this.server = server;
@@ -57,7 +60,7 @@ public final class GroupControl {
 
   /** Returns what this member knows now. */
   public GroupView view() {
-    Lead now = lead.get();
+    Leadership now = lead.get();
     Map<RaftPeerId, GroupMember> members = new LinkedHashMap<>();
     long own = division.getRaftLog().getLastCommittedIndex();
     for (RaftPeer peer : division.getRaftConf().getCurrentPeers(RaftPeerRole.FOLLOWER)) {
@@ -145,7 +148,7 @@ public final class GroupControl {
                       clientId, self, groupId, CallId.getAndIncrement(), arguments))
               .get());
     } catch (ExecutionException e) {
-      throw new IOException(Reason.of(e.getCause()), e.getCause());
+      throw new IOException(FailureText.of(e.getCause()), e.getCause());
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
       throw new InterruptedIOException("waiting for a change of the group");
@@ -212,7 +215,7 @@ public final class GroupControl {
 
   private static void settle(RaftClientReply reply) throws IOException {
     if (!reply.isSuccess()) {
-      throw new IOException(Reason.of(reply.getException()), reply.getException());
+      throw new IOException(FailureText.of(reply.getException()), reply.getException());
     }
   }
 }

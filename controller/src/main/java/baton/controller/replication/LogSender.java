@@ -1,7 +1,7 @@
 package baton.controller.replication;
 
 import baton.controller.clock.Background;
-import baton.controller.replication.group.Reason;
+import baton.controller.replication.group.FailureText;
 import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.util.ArrayList;
@@ -42,8 +42,8 @@ import org.slf4j.LoggerFactory;
  * <ul>
  *   <li><b>Entries were appended:</b> the follower has the log up to the last entry <em>of that
  *       request</em> on its disk. It answers after the flush, and appends one request after the
- *       other ({@link baton.controller.replication.group.AppendTurn}), so that a repeat cannot be
- *       answered before the first is flushed. What the follower calls its next index does not
+ *       other ({@link baton.controller.replication.group.AppendSequencer}), so that a repeat cannot
+ *       be answered before the first is flushed. What the follower calls its next index does not
  *       count: it may have more entries, of another leader.
  *   <li><b>A heartbeat succeeded:</b> the follower was in this term and took this member for its
  *       leader. Nothing follows for the log. The entry that the heartbeat names as previous may
@@ -239,7 +239,7 @@ final class LogSender extends LogAppenderBase {
       LOG.debug("{} does not take the log", getFollowerId(), failure);
     } else {
       refused = true;
-      LOG.warn("{} does not take the log: {}", getFollowerId(), Reason.of(failure));
+      LOG.warn("{} does not take the log: {}", getFollowerId(), FailureText.of(failure));
     }
     if (isRunning()) {
       getServer().properties().rpcSleepTime().sleep();

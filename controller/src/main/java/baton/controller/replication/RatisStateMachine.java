@@ -4,11 +4,11 @@ import baton.controller.clock.Background;
 import baton.controller.fault.FaultHandler;
 import baton.controller.fault.Quarantine;
 import baton.controller.model.BlobId;
-import baton.controller.replication.group.LedReplica;
+import baton.controller.replication.group.FollowerReplica;
 import baton.controller.replication.group.ReplicationSettings;
-import baton.controller.replication.lead.AppliedIndex;
-import baton.controller.replication.lead.LeadProof;
-import baton.controller.replication.lead.Promises;
+import baton.controller.replication.leadership.AppliedIndex;
+import baton.controller.replication.leadership.LeadershipProof;
+import baton.controller.replication.leadership.Promises;
 import baton.controller.replication.proposal.LogFrame;
 import baton.controller.replication.proposal.LoggedEntries;
 import baton.controller.replication.proposal.PendingCommand;
@@ -76,7 +76,7 @@ final class RatisStateMachine<S, R, D>
         StateMachine.EventApi,
         StateMachine.LeaderEventApi,
         StateMachineStorage,
-        LedReplica {
+        FollowerReplica {
 
   private final ReplicationSettings settings;
   private final ReplicatedState<S, R, D> replicated;
@@ -672,13 +672,13 @@ final class RatisStateMachine<S, R, D>
 
   @Override
   public CompletableFuture<Message> query(Message request) {
-    return questions.committedIndex().thenApply(LeadProof::answer);
+    return questions.committedIndex().thenApply(LeadershipProof::answer);
   }
 
   @Override
   public CompletableFuture<Message> queryStale(Message request, long minIndex) {
     return request.size() == 0
-        ? questions.term().thenApply(LeadProof::answer)
+        ? questions.term().thenApply(LeadershipProof::answer)
         : questions.digest(ReplicaComparison.mark(request)).thenApply(ReplicaComparison::answer);
   }
 }

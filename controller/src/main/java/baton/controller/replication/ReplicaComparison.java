@@ -1,7 +1,7 @@
 package baton.controller.replication;
 
 import baton.controller.fault.FaultHandler;
-import baton.controller.replication.lead.LeaderLink;
+import baton.controller.replication.leadership.LeaderLink;
 import baton.controller.replication.proposal.CommitOutcome;
 import baton.controller.replication.proposal.LogFrame;
 import baton.controller.replication.state.DigestChecks;
@@ -70,7 +70,7 @@ final class ReplicaComparison {
    *     answered
    * @param byMember the digest of each member that said one
    */
-  record Finding(Optional<StateDigest> agreed, Map<String, StateDigest> byMember) {
+  record DigestVote(Optional<StateDigest> agreed, Map<String, StateDigest> byMember) {
     boolean allAgree() {
       return byMember.values().stream().distinct().count() == 1;
     }
@@ -115,7 +115,7 @@ final class ReplicaComparison {
     if (index <= lastIndex || !due || !underWay.compareAndSet(false, true)) {
       return;
     }
-    CompletionStage<Finding> unused =
+    CompletionStage<DigestVote> unused =
         run()
             .whenComplete(
                 (finding, failure) -> {
@@ -134,7 +134,7 @@ final class ReplicaComparison {
   }
 
   /** Compares; completes once members that differ have been told. */
-  CompletionStage<Finding> run() {
+  CompletionStage<DigestVote> run() {
     return log.apply(LogFrame.Kind.MARK, new byte[0])
         .thenCompose(this::digests)
         .thenCompose(this::judge);
@@ -164,7 +164,7 @@ final class ReplicaComparison {
       RaftPeerId member, LogPosition mark, int questions) {
     return others
         .send(question(member, mark))
-        .handle((reply, failure) -> failure == null ? answered(reply, mark) : Answer.LATER)
+        .handle((reply, failure) -> failure == null ? answered(reply, mark) : DigestResponse.LATER)
         .thenCompose(
             answer ->
                 answer.isFinal() || questions <= 1
@@ -177,22 +177,22 @@ final class ReplicaComparison {
   }
 
   /** What a member said; {@code isFinal} when asking again would bring nothing else. */
-  private record Answer(boolean isFinal, Optional<StateDigest> digest) {
-    static final Answer LATER = new Answer(false, Optional.empty());
-    static final Answer NONE = new Answer(true, Optional.empty());
+  private record DigestResponse(boolean isFinal, Optional<StateDigest> digest) {
+    static final DigestResponse LATER = new DigestResponse(false, Optional.empty());
+    static final DigestResponse NONE = new DigestResponse(true, Optional.empty());
   }
 
-  private static Answer answered(RaftClientReply reply, LogPosition mark) {
+  private static DigestResponse answered(RaftClientReply reply, LogPosition mark) {
     if (!reply.isSuccess()) {
-      return Answer.LATER;
+      return DigestResponse.LATER;
     }
     ByteString content = reply.getMessage().getContent();
     // a member of an earlier version takes this for another question, and answers its term
     return content.size() == Digests.SHA256_BYTES
-        ? new Answer(
+        ? new DigestResponse(
             true,
             Optional.of(new StateDigest(mark, HexFormat.of().formatHex(content.toByteArray()))))
-        : Answer.NONE;
+        : DigestResponse.NONE;
   }
 
   private RaftClientRequest question(RaftPeerId member, LogPosition mark) {
@@ -216,10 +216,10 @@ final class ReplicaComparison {
         UnsafeByteOperations.unsafeWrap(HexFormat.of().parseHex(digest.sha256())));
   }
 
-  private CompletionStage<Finding> judge(Map<String, StateDigest> said) {
+  private CompletionStage<DigestVote> judge(Map<String, StateDigest> said) {
     int members = division.getRaftConf().getCurrentPeers(RaftPeerRole.FOLLOWER).size();
     Optional<StateDigest> agreed = majority(said, members);
-    Finding finding = new Finding(agreed, said);
+    DigestVote finding = new DigestVote(agreed, said);
     if (finding.allAgree()) {
       if (said.size() == members) {
         compared.increment();

@@ -7,16 +7,16 @@ import baton.controller.model.BlobId;
 import baton.controller.model.machine.ControllerProcess;
 import baton.controller.replication.group.ElectionTimeouts;
 import baton.controller.replication.group.ReplicationSettings;
-import baton.controller.replication.lead.Lead;
-import baton.controller.replication.lead.LeadProof;
-import baton.controller.replication.lead.LeaderLink;
-import baton.controller.replication.lead.ReadBarrier;
+import baton.controller.replication.leadership.LeaderLink;
+import baton.controller.replication.leadership.Leadership;
+import baton.controller.replication.leadership.LeadershipProof;
+import baton.controller.replication.leadership.ReadBarrier;
 import baton.controller.replication.proposal.CommitOutcome;
 import baton.controller.replication.proposal.CommitOutcome.Refusal;
 import baton.controller.replication.proposal.LogFrame;
-import baton.controller.replication.proposal.Pace;
 import baton.controller.replication.proposal.PendingCommand.Reach;
 import baton.controller.replication.proposal.PendingCommands;
+import baton.controller.replication.proposal.ProposalTimer;
 import baton.controller.replication.proposal.Proposals;
 import baton.controller.replication.state.ChangeFeed;
 import baton.controller.replication.state.ReplicatedState;
@@ -25,7 +25,7 @@ import baton.controller.replication.state.StateFollower;
 import baton.controller.replication.storage.DamagedDataException;
 import baton.controller.replication.storage.DirectoryLock;
 import baton.controller.replication.storage.DiskSpace;
-import baton.controller.replication.storage.MarkKeeper;
+import baton.controller.replication.storage.LogMarkWriter;
 import baton.controller.replication.storage.ReceivedSnapshot;
 import baton.controller.replication.storage.StoredLog;
 import baton.controller.snapshot.LogPosition;
@@ -99,9 +99,9 @@ public final class Replicator<S, R, D> implements AutoCloseable {
   private final RaftServer.Division division;
   private final Proposals<R> proposals;
   private final GroupControl control;
-  private final LeadProof proof;
+  private final LeadershipProof proof;
   private final ReadBarrier barrier;
-  private final MarkKeeper mark;
+  private final LogMarkWriter mark;
   private final ReplicaWatch watch;
   private final ReplicaComparison comparison;
   private final CompletableFuture<Void> removal = new CompletableFuture<>();
@@ -206,9 +206,9 @@ public final class Replicator<S, R, D> implements AutoCloseable {
               this::lead,
               toItself(),
               others,
-              Pace.ofMachine("replication-timer"));
+              ProposalTimer.ofMachine("replication-timer"));
       this.control = new GroupControl(groupId, server, division, this::lead);
-      this.proof = new LeadProof(groupId, division, this::lead, others);
+      this.proof = new LeadershipProof(groupId, division, this::lead, others);
       this.barrier =
           new ReadBarrier(
               this::lead, proof, stateMachine.appliedIndex(), settings.maxOutstanding());
@@ -216,7 +216,7 @@ public final class Replicator<S, R, D> implements AutoCloseable {
       stateMachine.onRemoved(() -> answers.execute(this::leave));
       stateMachine.onQuestions(new Questions());
       this.mark =
-          new MarkKeeper(
+          new LogMarkWriter(
               root(),
               division.getRaftLog(),
               () -> division.getRaftConf().getLogEntryIndex(),
@@ -359,16 +359,16 @@ public final class Replicator<S, R, D> implements AutoCloseable {
   }
 
   /** Who leads, as far as is known here. */
-  private Lead lead() {
+  private Leadership lead() {
     DivisionInfo info = division.getInfo();
     if (isLeader()) {
       // should the lead be lost in between, this member takes nothing for the later term
-      return new Lead(selfId, info.getCurrentTerm(), true);
+      return new Leadership(selfId, info.getCurrentTerm(), true);
     }
     RaftPeerId leader = info.getLeaderId();
     return leader == null || leader.equals(selfId)
-        ? Lead.NONE
-        : new Lead(leader, info.getCurrentTerm(), false);
+        ? Leadership.NONE
+        : new Leadership(leader, info.getCurrentTerm(), false);
   }
 
   /** Returns the latest applied state. */

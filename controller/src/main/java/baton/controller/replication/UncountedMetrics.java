@@ -21,7 +21,7 @@ import org.apache.ratis.util.TimeDuration;
  * <p>Ratis finds this class by META-INF/services. Thread-safe.
  */
 public final class UncountedMetrics extends MetricRegistries {
-  private static final Timekeeper TIMEKEEPER = () -> () -> 0;
+  private static final Timekeeper TIMERECONCILER = () -> () -> 0;
 
   private static final LongCounter COUNTER =
       new LongCounter() {
@@ -43,7 +43,7 @@ public final class UncountedMetrics extends MetricRegistries {
   private record Registry(MetricRegistryInfo info) implements RatisMetricRegistry {
     @Override
     public Timekeeper timer(String name) {
-      return TIMEKEEPER;
+      return TIMERECONCILER;
     }
 
     @Override

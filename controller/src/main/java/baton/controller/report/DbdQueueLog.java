@@ -2,11 +2,11 @@ package baton.controller.report;
 
 import baton.controller.apply.change.Delta;
 import baton.controller.clock.TimeSource;
-import baton.controller.lifecycle.AccountingSettings;
 import baton.controller.model.ClusterState;
 import baton.controller.model.accounting.DbdMessageId;
 import baton.controller.replication.state.StateAt;
 import baton.controller.replication.state.StateFollower;
+import baton.controller.rules.AccountingSettings;
 import java.time.Duration;
 import java.util.List;
 import java.util.function.BooleanSupplier;

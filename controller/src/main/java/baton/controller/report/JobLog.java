@@ -81,7 +81,7 @@ public final class JobLog implements StateFollower<ClusterState, Delta> {
       before
           .jobs()
           .get(id)
-          .ifPresent(to -> JobStory.lines(from.orElse(null), to).forEach(this::write));
+          .ifPresent(to -> JobLogLines.lines(from.orElse(null), to).forEach(this::write));
     }
   }
 

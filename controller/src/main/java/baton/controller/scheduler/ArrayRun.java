@@ -1,9 +1,9 @@
 package baton.controller.scheduler;
 
-import baton.controller.lifecycle.job.JobArrays;
 import baton.controller.model.ClusterState;
 import baton.controller.model.Job;
 import baton.controller.model.JobReason;
+import baton.controller.rules.job.JobArrays;
 import baton.protocol.type.JobId;
 import baton.protocol.type.NoVal;
 import java.util.BitSet;

@@ -1,7 +1,5 @@
 package baton.controller.scheduler;
 
-import baton.controller.lifecycle.node.NodeLifecycle;
-import baton.controller.lifecycle.reservation.ReservedNodes;
 import baton.controller.model.ClusterState;
 import baton.controller.model.Holding;
 import baton.controller.model.Job;
@@ -11,6 +9,8 @@ import baton.controller.model.NodeResources;
 import baton.controller.model.Reservation;
 import baton.controller.model.ReservedCores;
 import baton.controller.model.resource.Resources;
+import baton.controller.rules.node.NodeLifecycle;
+import baton.controller.rules.reservation.ReservedNodes;
 import baton.protocol.type.BitString;
 import baton.protocol.type.Longs;
 import java.util.ArrayList;

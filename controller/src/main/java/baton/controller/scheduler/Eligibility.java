@@ -1,10 +1,10 @@
 package baton.controller.scheduler;
 
-import baton.controller.lifecycle.job.Dependencies;
-import baton.controller.lifecycle.job.JobLifecycle;
 import baton.controller.model.Job;
 import baton.controller.model.JobReason;
 import baton.controller.model.JobRequest;
+import baton.controller.rules.job.Dependencies;
+import baton.controller.rules.job.JobLifecycle;
 import java.time.Instant;
 
 /** Whether a waiting job may be considered at all. */
@@ -26,11 +26,11 @@ final class Eligibility {
               || job.reason() == JobReason.MAX_REQUEUE;
       return says ? job.reason() : JobReason.HELD_BY_ADMIN;
     }
-    Dependencies.Standing standing = Dependencies.standing(job);
-    if (standing == Dependencies.Standing.NEVER) {
+    Dependencies.Status standing = Dependencies.standing(job);
+    if (standing == Dependencies.Status.NEVER) {
       return JobReason.DEPENDENCY_NEVER_SATISFIED;
     }
-    if (standing == Dependencies.Standing.WAITING) {
+    if (standing == Dependencies.Status.WAITING) {
       return JobReason.DEPENDENCY;
     }
     Instant begin = job.request().beginTime();

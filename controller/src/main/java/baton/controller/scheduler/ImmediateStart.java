@@ -1,21 +1,21 @@
 package baton.controller.scheduler;
 
 import baton.controller.command.JobStart;
-import baton.controller.lifecycle.StandIn;
-import baton.controller.lifecycle.accounting.JobQos;
-import baton.controller.lifecycle.license.LicenseRoom;
-import baton.controller.lifecycle.limit.NodeLimit;
-import baton.controller.lifecycle.limit.StartLimits;
-import baton.controller.lifecycle.limit.WallLimits;
-import baton.controller.lifecycle.reservation.MagneticReservations;
 import baton.controller.model.ClusterState;
 import baton.controller.model.Job;
 import baton.controller.model.JobReason;
 import baton.controller.model.NodeName;
 import baton.controller.model.Partition;
 import baton.controller.model.PartitionName;
-import baton.controller.scheduler.select.Pool;
-import baton.controller.scheduler.select.Selection;
+import baton.controller.rules.EmulatedRelease;
+import baton.controller.rules.accounting.JobQos;
+import baton.controller.rules.license.FreeLicenses;
+import baton.controller.rules.limit.NodeLimit;
+import baton.controller.rules.limit.StartLimits;
+import baton.controller.rules.limit.WallLimits;
+import baton.controller.rules.reservation.MagneticReservations;
+import baton.controller.scheduler.select.NodePool;
+import baton.controller.scheduler.select.NodeSelector;
 import baton.protocol.error.SlurmError;
 import baton.protocol.type.Behaviour;
 import java.time.Instant;
@@ -49,10 +49,10 @@ public final class ImmediateStart {
    * @param start what it gets; null if it cannot start at once
    * @param hindrance why it cannot; null if it can, or may as soon as there is a plan
    */
-  public record Answer(JobStart start, SlurmError hindrance) {}
+  public record Decision(JobStart start, SlurmError hindrance) {}
 
   /** Looks for a place for a waiting job of the snapshot. */
-  public static Answer of(ClusterState snapshot, Job job, Instant now) {
+  public static Decision of(ClusterState snapshot, Job job, Instant now) {
     // a reservation may draw it in, which slurmctld leaves to its scheduler
     if (job.request().reservation() == null && !MagneticReservations.of(snapshot).isEmpty()) {
       return hindered(null);
@@ -64,57 +64,58 @@ public final class ImmediateStart {
     }
     Partition own = snapshot.partitions().get(job.partition()).orElse(null);
     boolean licensed = own != null && hasLicenses(snapshot, job, own, now);
-    if (!licensed && !Behaviour.LICENSES_ARE_NO_DEPENDENCY.in(StandIn.of(snapshot.config()))) {
+    if (!licensed
+        && !Behaviour.LICENSES_ARE_NO_DEPENDENCY.in(EmulatedRelease.of(snapshot.config()))) {
       return hindered(SlurmError.ESLURM_DEPENDENCY);
     }
     if (isDeferred(snapshot)) {
       return hindered(SlurmError.ESLURM_DEFER);
     }
-    Bars bars = new Bars(snapshot, now);
-    if (own == null || !isFirst(snapshot, bars, job, own, now)) {
+    PartitionFilter partitionFilter = new PartitionFilter(snapshot, now);
+    if (own == null || !isFirst(snapshot, partitionFilter, job, own, now)) {
       return hindered(SlurmError.ESLURM_NOT_TOP_PRIORITY);
     }
     if (!licensed) {
       return hindered(SlurmError.ESLURM_LICENSES_UNAVAILABLE);
     }
-    Pool pool = new Pool(snapshot, now);
-    StartLimits limits = new StartLimits(snapshot, now, new IdlePlaces(pool));
+    NodePool pool = new NodePool(snapshot, now);
+    StartLimits limits = new StartLimits(snapshot, now, new IdleClusterFit(pool));
     for (Job choice : JobQos.each(snapshot, job)) {
       Job one = WallLimits.under(snapshot, job, choice.qosId(), own.name());
       List<Partition> allowed =
-          Queue.byTier(snapshot, one).stream()
+          JobQueue.byTier(snapshot, one).stream()
               .filter(partition -> limits.of(one, partition.name()) == null)
               .toList();
       if (!allowed.isEmpty()) {
-        return choose(snapshot, pool, allowed, bars, limits, one, now);
+        return choose(snapshot, pool, allowed, partitionFilter, limits, one, now);
       }
     }
     return hindered(SlurmError.ESLURM_ACCOUNTING_POLICY);
   }
 
   private static boolean hasLicenses(ClusterState snapshot, Job job, Partition own, Instant now) {
-    return LicenseRoom.grant(snapshot, job, now, now.plus(Shape.time(job, own))) != null;
+    return FreeLicenses.grant(snapshot, job, now, now.plus(RequestShape.time(job, own))) != null;
   }
 
-  private static Answer choose(
+  private static Decision choose(
       ClusterState snapshot,
-      Pool pool,
+      NodePool pool,
       List<Partition> partitions,
-      Bars bars,
+      PartitionFilter partitionFilter,
       StartLimits limits,
       Job job,
       Instant now) {
     SlurmError hindrance = null;
     boolean prefers = job.request().prefer() != null;
-    Job asked = prefers ? Queue.preferring(job) : job;
+    Job asked = prefers ? JobQueue.preferring(job) : job;
     for (Partition partition : partitions) {
-      JobReason barred = bars.of(job, partition);
+      JobReason barred = partitionFilter.of(job, partition);
       if (barred == null && job.request().deadline() == null) {
-        Instant end = now.plus(Shape.time(job, partition));
+        Instant end = now.plus(RequestShape.time(job, partition));
         NodeLimit reached = limits.onNodes(job, partition);
-        Pool open = pool.during(now, end);
-        Selection.Answer answer =
-            Selection.choose(
+        NodePool open = pool.during(now, end);
+        NodeSelector.Selected answer =
+            NodeSelector.choose(
                 reached == null ? open : open.without(reached.others()), asked, partition);
         boolean limited =
             answer.allocation() == null
@@ -126,7 +127,7 @@ public final class ImmediateStart {
         }
         if (answer.allocation() != null) {
           pool.promise(job, partition, answer.allocation(), now, end);
-          return new Answer(
+          return new Decision(
               JobStart.builder()
                   .jobId(job.id())
                   .version(job.version())
@@ -165,13 +166,13 @@ public final class ImmediateStart {
     String parameters = given == null ? "" : given.toLowerCase(Locale.ROOT);
     boolean batchAlone =
         parameters.contains("defer_batch")
-            && Behaviour.KNOWS_DEFER_BATCH.in(StandIn.of(snapshot.config()));
+            && Behaviour.KNOWS_DEFER_BATCH.in(EmulatedRelease.of(snapshot.config()));
     return parameters.contains("defer") && !batchAlone;
   }
 
   /** False if a waiting job goes first, in this partition or in one that has nodes in common. */
   private static boolean isFirst(
-      ClusterState snapshot, Bars bars, Job job, Partition own, Instant now) {
+      ClusterState snapshot, PartitionFilter partitionFilter, Job job, Partition own, Instant now) {
     Set<PartitionName> higher = new HashSet<>();
     Set<PartitionName> equal = new HashSet<>(Set.of(own.name()));
     Set<NodeName> nodes = new HashSet<>();
@@ -195,7 +196,7 @@ public final class ImmediateStart {
       }
       boolean competes =
           higher.contains(other.partition()) || (first && equal.contains(other.partition()));
-      if (!competes || !isRival(snapshot, bars, other, job, now)) {
+      if (!competes || !isRival(snapshot, partitionFilter, other, job, now)) {
         continue;
       }
       if (other.reason() != JobReason.NONE) {
@@ -214,12 +215,12 @@ public final class ImmediateStart {
 
   /** True if another job wants the same nodes, and nothing is known that keeps it from them. */
   private static boolean isRival(
-      ClusterState snapshot, Bars bars, Job other, Job job, Instant now) {
+      ClusterState snapshot, PartitionFilter partitionFilter, Job other, Job job, Instant now) {
     return !other.id().equals(job.id())
         && Objects.equals(other.request().reservation(), job.request().reservation())
         && Eligibility.reason(other, now) == null
         && !isKeptBack(other.reason())
-        && bars.of(other, snapshot.partitions().require(other.partition())) == null;
+        && partitionFilter.of(other, snapshot.partitions().require(other.partition())) == null;
   }
 
   /** True if free nodes would not help a job that waits for this. */
@@ -227,7 +228,7 @@ public final class ImmediateStart {
     return reason.limit() != null || KEPT_BACK.contains(reason);
   }
 
-  private static Answer hindered(SlurmError error) {
-    return new Answer(null, error);
+  private static Decision hindered(SlurmError error) {
+    return new Decision(null, error);
   }
 }

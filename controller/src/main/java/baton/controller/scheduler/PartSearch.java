@@ -1,11 +1,6 @@
 package baton.controller.scheduler;
 
 import baton.controller.command.ReservationChanges;
-import baton.controller.lifecycle.StandIn;
-import baton.controller.lifecycle.node.NodeLists;
-import baton.controller.lifecycle.partition.DefaultPartition;
-import baton.controller.lifecycle.reservation.ReservationAccess;
-import baton.controller.lifecycle.reservation.ReservedNodes;
 import baton.controller.model.Allocation;
 import baton.controller.model.ClusterState;
 import baton.controller.model.Format;
@@ -21,8 +16,13 @@ import baton.controller.model.collection.SortedTable;
 import baton.controller.model.flag.RequestFlag;
 import baton.controller.model.flag.ReservationFlag;
 import baton.controller.model.resource.Resources;
-import baton.controller.scheduler.select.Pool;
-import baton.controller.scheduler.select.Selection;
+import baton.controller.rules.EmulatedRelease;
+import baton.controller.rules.node.NodeLists;
+import baton.controller.rules.partition.DefaultPartition;
+import baton.controller.rules.reservation.ReservationAccess;
+import baton.controller.rules.reservation.ReservedNodes;
+import baton.controller.scheduler.select.NodePool;
+import baton.controller.scheduler.select.NodeSelector;
 import baton.protocol.error.SlurmError;
 import baton.protocol.type.Behaviour;
 import baton.protocol.type.BitString;
@@ -107,7 +107,7 @@ public final class PartSearch {
       partition = partition.toBuilder().members(named).build();
     }
     long nodes = wanted.nodeCount() == NoVal.NO_VAL ? 0 : wanted.nodeCount();
-    boolean asJob = Behaviour.RESERVATIONS_CHOOSE_AS_JOBS.in(StandIn.of(state.config()));
+    boolean asJob = Behaviour.RESERVATIONS_CHOOSE_AS_JOBS.in(EmulatedRelease.of(state.config()));
     if (isCounted() && !isPossible(Math.max(nodes, named.size()), named, asJob)) {
       return Found.SENSELESS;
     }
@@ -147,12 +147,12 @@ public final class PartSearch {
       List<NodeName> among = named.isEmpty() ? partition.members() : named;
       return cores.find(among, nodes, coreCounts, has(ReservationFlag.FIRST_CORES));
     }
-    Pool pool = new Pool(seen, now).during(draft.start(), draft.end());
+    NodePool pool = new NodePool(seen, now).during(draft.start(), draft.end());
     JobRequest request = request(partition, named, nodes);
     Allocation found =
         isCounted()
-            ? Selection.find(pool, request, partition, reserved)
-            : Selection.find(
+            ? NodeSelector.find(pool, request, partition, reserved)
+            : NodeSelector.find(
                 pool,
                 request.toBuilder().excludedNodes(used(cores)).build(),
                 partition,
@@ -214,7 +214,7 @@ public final class PartSearch {
   }
 
   private boolean spreads() {
-    return Behaviour.RESERVATIONS_SPREAD.in(StandIn.of(state.config()));
+    return Behaviour.RESERVATIONS_SPREAD.in(EmulatedRelease.of(state.config()));
   }
 
   private boolean has(long flag) {

@@ -23,7 +23,7 @@ public final class Scheduler {
    *     sequel goes on
    */
   public static Plan plan(ClusterState snapshot, Instant now, Budget budget) {
-    return new Round(snapshot, now).goOn(budget);
+    return new SchedulingCycle(snapshot, now).goOn(budget);
   }
 
   /**
@@ -33,6 +33,6 @@ public final class Scheduler {
    * @param budget when it is used up, only the first starts are returned
    */
   public static List<JobStart> starts(ClusterState snapshot, Instant now, Budget budget) {
-    return new Round(snapshot, now).starts(budget);
+    return new SchedulingCycle(snapshot, now).starts(budget);
   }
 }

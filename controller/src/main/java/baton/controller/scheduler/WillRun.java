@@ -1,8 +1,6 @@
 package baton.controller.scheduler;
 
 import baton.controller.command.JobStart;
-import baton.controller.lifecycle.reservation.MagneticReservations;
-import baton.controller.lifecycle.reservation.Reservations;
 import baton.controller.model.ClusterState;
 import baton.controller.model.Job;
 import baton.controller.model.JobRequest;
@@ -10,6 +8,8 @@ import baton.controller.model.JobState;
 import baton.controller.model.Partition;
 import baton.controller.model.Reservation;
 import baton.controller.model.collection.SortedTable;
+import baton.controller.rules.reservation.MagneticReservations;
+import baton.controller.rules.reservation.Reservations;
 import baton.protocol.type.JobId;
 import java.time.Instant;
 import java.util.Collection;
@@ -43,7 +43,7 @@ public final class WillRun {
    * @return empty if none of the times that are tried suits
    */
   public static Optional<Expectation> of(ClusterState snapshot, Job wanted, Instant now) {
-    for (Partition partition : Queue.byTier(snapshot, wanted)) {
+    for (Partition partition : JobQueue.byTier(snapshot, wanted)) {
       JobRequest there = within(wanted.request(), partition);
       Optional<Expectation> found = at(snapshot, wanted.toBuilder().request(there).build(), now);
       if (found.isPresent()) {

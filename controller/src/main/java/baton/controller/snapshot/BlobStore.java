@@ -55,7 +55,7 @@ public final class BlobStore implements AutoCloseable {
   private final Condition changed = lock.newCondition();
 
   // guarded by lock
-  private final Map<BlobId, Place> places = new HashMap<>();
+  private final Map<BlobId, Location> places = new HashMap<>();
   private final Deque<BlobId> waiting = new ArrayDeque<>();
   private final List<PackFile> whole = new ArrayList<>();
   private long nextNumber;
@@ -89,7 +89,7 @@ public final class BlobStore implements AutoCloseable {
   }
 
   /** Where a blob is: in memory until it is written. Guarded by the store's lock. */
-  private static final class Place {
+  private static final class Location {
     private byte[] content;
     private PackFile pack;
     private long offset;
@@ -98,7 +98,7 @@ public final class BlobStore implements AutoCloseable {
     /** The last entry of the log that brought it, or snapshot that names it. */
     private long neededAt;
 
-    private Place(long neededAt) {
+    private Location(long neededAt) {
       this.neededAt = neededAt;
     }
 
@@ -146,13 +146,13 @@ public final class BlobStore implements AutoCloseable {
 
   private void readPack(Path file) throws IOException {
     PackFile pack = new PackFile(PackFile.numberOf(file), file);
-    Map<BlobId, Place> found = new HashMap<>();
+    Map<BlobId, Location> found = new HashMap<>();
     try {
       PackFile.readAll(
           file,
           longestEncoded(),
           (id, offset, encoded) -> {
-            Place place = new Place(LogPosition.BEFORE_FIRST.index());
+            Location place = new Location(LogPosition.BEFORE_FIRST.index());
             place.length = encoded.length;
             place.moveTo(pack, offset);
             found.put(id, place);
@@ -163,9 +163,9 @@ public final class BlobStore implements AutoCloseable {
       return;
     }
     pack.ended(Files.size(file));
-    for (Map.Entry<BlobId, Place> one : found.entrySet()) {
+    for (Map.Entry<BlobId, Location> one : found.entrySet()) {
       pack.need(one.getValue().bytes());
-      Place older = places.put(one.getKey(), one.getValue());
+      Location older = places.put(one.getKey(), one.getValue());
       if (older != null) { // who died had copied it, and not deleted the pack that it was in
         older.pack.need(-older.bytes());
       }
@@ -225,12 +225,12 @@ public final class BlobStore implements AutoCloseable {
       while (!places.containsKey(id) && waitingBytes > limits.maxPendingBytes() && !closed) {
         changed.awaitUninterruptibly();
       }
-      Place known = places.get(id);
+      Location known = places.get(id);
       if (known != null) {
         known.neededAt = Math.max(known.neededAt, index);
         return;
       }
-      Place place = new Place(index);
+      Location place = new Location(index);
       place.content = content;
       places.put(id, place);
       waiting.add(id);
@@ -266,7 +266,7 @@ public final class BlobStore implements AutoCloseable {
       int length;
       lock.lock();
       try {
-        Place place = places.get(id);
+        Location place = places.get(id);
         if (place == null || place.content != null) {
           return place == null ? Optional.empty() : Optional.of(place.content);
         }
@@ -296,7 +296,7 @@ public final class BlobStore implements AutoCloseable {
   public Path pathOf(BlobId id) {
     lock.lock();
     try {
-      Place place = places.get(id);
+      Location place = places.get(id);
       return place == null || place.pack == null ? directory : place.pack.path();
     } finally {
       lock.unlock();
@@ -364,7 +364,7 @@ public final class BlobStore implements AutoCloseable {
     lock.lock();
     try {
       for (BlobId id : ids) {
-        Place place = places.get(id);
+        Location place = places.get(id);
         if (place != null) {
           place.neededAt = Math.max(place.neededAt, snapshotIndex);
         }
@@ -400,8 +400,8 @@ public final class BlobStore implements AutoCloseable {
     lock.lock();
     try {
       int before = places.size();
-      for (Iterator<Place> all = places.values().iterator(); all.hasNext(); ) {
-        Place place = all.next();
+      for (Iterator<Location> all = places.values().iterator(); all.hasNext(); ) {
+        Location place = all.next();
         if (place.content == null && place.neededAt < oldestSnapshot) {
           place.pack.need(-place.bytes());
           all.remove();
@@ -468,7 +468,7 @@ public final class BlobStore implements AutoCloseable {
     lock.lock();
     try {
       for (Map.Entry<BlobId, Long> one : copied.entrySet()) {
-        Place place = places.get(one.getKey());
+        Location place = places.get(one.getKey());
         place.moveTo(copy.pack(), one.getValue());
         copy.pack().need(place.bytes());
       }
@@ -519,7 +519,7 @@ public final class BlobStore implements AutoCloseable {
   private boolean isAt(BlobId id, PackFile pack, long offset) {
     lock.lock();
     try {
-      Place place = places.get(id);
+      Location place = places.get(id);
       return place != null && place.pack == pack && place.offset == offset;
     } finally {
       lock.unlock();
@@ -663,7 +663,7 @@ public final class BlobStore implements AutoCloseable {
   private void written(BlobId id, PackFile pack, long offset, int length) {
     lock.lock();
     try {
-      Place place = places.get(id);
+      Location place = places.get(id);
       waitingBytes -= place.content.length;
       place.content = null;
       place.length = length;

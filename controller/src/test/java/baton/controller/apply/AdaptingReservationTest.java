@@ -10,7 +10,6 @@ import baton.controller.command.RequeueJob;
 import baton.controller.command.ReservationChanges;
 import baton.controller.command.SubmitJob;
 import baton.controller.command.UpdateReservation;
-import baton.controller.lifecycle.reservation.Reservations;
 import baton.controller.model.Format;
 import baton.controller.model.Job;
 import baton.controller.model.JobRequest;
@@ -19,6 +18,7 @@ import baton.controller.model.NodeName;
 import baton.controller.model.NodeState;
 import baton.controller.model.flag.RequestFlag;
 import baton.controller.model.flag.ReservationFlag;
+import baton.controller.rules.reservation.Reservations;
 import baton.controller.scheduler.ImmediateStart;
 import baton.protocol.error.SlurmError;
 import baton.protocol.type.JobId;
@@ -120,7 +120,7 @@ class AdaptingReservationTest {
   void anAllocationLeavesItAnotherNodeAtOnce() {
     made(wish(ReservationFlag.REPLACE).nodeCount(1));
     JobId id = cluster.accepted(whole("hers").batch(false).script(null));
-    ImmediateStart.Answer answer =
+    ImmediateStart.Decision answer =
         ImmediateStart.of(cluster.state(), cluster.job(id), cluster.now());
     assertEquals(List.of(NodeName.of("n2")), answer.start().replacements().get(0).coming());
   }

@@ -9,13 +9,13 @@ import baton.controller.command.RequeueJob;
 import baton.controller.command.SignalJob;
 import baton.controller.command.SubmitJob;
 import baton.controller.command.UpdateJob;
-import baton.controller.lifecycle.job.Dependencies;
-import baton.controller.lifecycle.job.JobArrays;
-import baton.controller.lifecycle.job.JobLifecycle;
 import baton.controller.model.Job;
 import baton.controller.model.JobRequest;
 import baton.controller.model.NodeName;
 import baton.controller.model.job.DependencyExpression;
+import baton.controller.rules.job.Dependencies;
+import baton.controller.rules.job.JobArrays;
+import baton.controller.rules.job.JobLifecycle;
 import baton.protocol.type.JobId;
 import baton.protocol.type.NoVal;
 import java.util.Arrays;
@@ -88,7 +88,7 @@ final class DependencyHistoryTest {
     }
     cluster.accepted(Fixture.batch().arrayIndexes("0-4").dependency("aftercorr:" + first));
 
-    Map<Long, Dependencies.Standing> tasks = new TreeMap<>();
+    Map<Long, Dependencies.Status> tasks = new TreeMap<>();
     for (Job job : cluster.state().pendingJobs()) {
       tasks.put(JobArrays.isUnsplit(job) ? 3 : job.arrayTaskId(), Dependencies.standing(job));
     }

@@ -17,7 +17,7 @@ class GoneNodesTest {
 
   private final Fixture cluster = Fixture.withNodes(4);
 
-  /** To end a job on the first node that is gone makes debts to the others. */
+  /** To end a job on the first node that is gone makes effects to the others. */
   @Test
   void nobodyIsOwedWhatCannotBePaid() {
     JobId ending = cluster.accepted(Fixture.batch().minNodes(2).requiredNodes("n[1,4]"));

@@ -2,10 +2,10 @@ package baton.controller.apply;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import baton.controller.lifecycle.tres.ConfiguredTres;
 import baton.controller.model.Format;
 import baton.controller.model.NodeDefinition;
 import baton.controller.model.PartitionName;
+import baton.controller.rules.tres.ConfiguredTres;
 import baton.protocol.type.JobId;
 import java.util.List;
 import org.junit.jupiter.api.Test;

@@ -6,14 +6,14 @@ import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import baton.controller.command.DbdAnswered;
-import baton.controller.lifecycle.accounting.JobRecords;
-import baton.controller.lifecycle.job.JobLifecycle;
 import baton.controller.model.ClusterState;
 import baton.controller.model.DbdMessage;
 import baton.controller.model.Job;
 import baton.controller.model.JobState;
 import baton.controller.model.accounting.DbdMessageId;
 import baton.controller.model.flag.JobFlag;
+import baton.controller.rules.accounting.JobRecords;
+import baton.controller.rules.job.JobLifecycle;
 import baton.protocol.message.DbdJobComplete;
 import baton.protocol.message.DbdJobStart;
 import baton.protocol.message.DbdJobSuspend;

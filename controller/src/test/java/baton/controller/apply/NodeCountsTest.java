@@ -9,8 +9,8 @@ import baton.controller.command.JobChanges;
 import baton.controller.model.Format;
 import baton.controller.model.JobRequest;
 import baton.controller.model.NodeAllocation;
-import baton.controller.query.Asker;
 import baton.controller.query.JobView;
+import baton.controller.query.Requester;
 import baton.protocol.error.SlurmError;
 import baton.protocol.type.BitString;
 import baton.protocol.type.Gid;
@@ -125,10 +125,11 @@ final class NodeCountsTest {
   @Test
   void itIsShown() {
     JobId id = cluster.accepted(job("2,4", 2, 4));
-    Asker asker = new Asker(Uid.ROOT, Gid.of(0), true, Release.NEWEST, 0, cluster.now());
+    Requester requester =
+        new Requester(Uid.ROOT, Gid.of(0), true, Release.NEWEST, 0, cluster.now());
     assertEquals(
         BitString.ofIndices(5, 2, 4),
-        JobView.of(cluster.state(), cluster.job(id), asker).jobSizes());
+        JobView.of(cluster.state(), cluster.job(id), requester).jobSizes());
   }
 
   @Test

@@ -28,8 +28,8 @@ import baton.controller.model.Step;
 import baton.controller.model.StepRequest;
 import baton.controller.model.StepShare;
 import baton.controller.model.flag.StepFlag;
-import baton.controller.query.Asker;
 import baton.controller.query.JobView;
+import baton.controller.query.Requester;
 import baton.protocol.error.SlurmError;
 import baton.protocol.message.JobResources;
 import baton.protocol.type.BitString;
@@ -174,8 +174,9 @@ class StepLifeTest {
   }
 
   private JobResources resources() {
-    Asker asker = new Asker(Uid.ROOT, Gid.of(0), true, Release.V22_05, SHOW_DETAIL, cluster.now());
-    return JobView.of(cluster.state(), cluster.job(job), asker).jobResources();
+    Requester requester =
+        new Requester(Uid.ROOT, Gid.of(0), true, Release.V22_05, SHOW_DETAIL, cluster.now());
+    return JobView.of(cluster.state(), cluster.job(job), requester).jobResources();
   }
 
   @Test
@@ -208,7 +209,9 @@ class StepLifeTest {
 
   private Effect owed(EffectKind kind) {
     List<Effect> found =
-        cluster.state().effects().values().stream().filter(debt -> debt.kind() == kind).toList();
+        cluster.state().effects().values().stream()
+            .filter(effect -> effect.kind() == kind)
+            .toList();
     assertEquals(1, found.size(), () -> kind + " among " + cluster.state().effects());
     return found.get(0);
   }
@@ -280,8 +283,8 @@ class StepLifeTest {
     for (String name : List.of("n1", "n2")) {
       assertEquals(1, cluster.state().stepsOf(job).size());
       cluster.register(NodeName.of(name), alive(BATCH));
-      Effect debt = owed(EffectKind.CLIENT_STEP_MISSING);
-      cluster.apply(ClientsTold.builder().time(cluster.now()).gone(List.of(debt.id())).build());
+      Effect effect = owed(EffectKind.CLIENT_STEP_MISSING);
+      cluster.apply(ClientsTold.builder().time(cluster.now()).gone(List.of(effect.id())).build());
     }
     assertTrue(cluster.state().stepsOf(job).isEmpty());
     assertEquals(0, cluster.job(job).derivedExitCode());
@@ -297,7 +300,7 @@ class StepLifeTest {
 
   private List<Effect> missing() {
     return cluster.state().effects().values().stream()
-        .filter(debt -> debt.kind() == EffectKind.CLIENT_STEP_MISSING)
+        .filter(effect -> effect.kind() == EffectKind.CLIENT_STEP_MISSING)
         .toList();
   }
 

@@ -2,9 +2,9 @@ package baton.controller.apply;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import baton.controller.lifecycle.fit.MemoryLimits;
 import baton.controller.model.JobRequest;
 import baton.controller.model.Partition;
+import baton.controller.rules.fit.MemoryLimits;
 import java.util.Optional;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;

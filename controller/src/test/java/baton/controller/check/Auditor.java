@@ -1,7 +1,6 @@
 package baton.controller.check;
 
 import baton.controller.apply.change.Reply;
-import baton.controller.lifecycle.license.ClusterLicenses;
 import baton.controller.model.ClusterState;
 import baton.controller.model.Effect;
 import baton.controller.model.EffectKind;
@@ -12,6 +11,7 @@ import baton.controller.model.Node;
 import baton.controller.model.NodeAllocation;
 import baton.controller.model.NodeName;
 import baton.controller.model.NodeState;
+import baton.controller.rules.license.ClusterLicenses;
 import baton.controller.snapshot.LogPosition;
 import baton.protocol.type.NoVal;
 import java.util.BitSet;

@@ -3,14 +3,14 @@ package baton.controller.dispatch;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import baton.controller.apply.change.Reply;
-import baton.controller.clock.Doorbell;
+import baton.controller.clock.WakeSignal;
 import baton.controller.command.BatchScriptCompleted;
 import baton.controller.command.Caller;
 import baton.controller.command.EpilogCompleted;
 import baton.controller.command.SubmitJob;
 import baton.controller.command.UpdateNodes;
 import baton.controller.dispatch.credential.Credentials;
-import baton.controller.dispatch.names.KeptAnswers;
+import baton.controller.dispatch.names.LookupCache;
 import baton.controller.dispatch.node.NodeTargets;
 import baton.controller.fault.Quarantine;
 import baton.controller.fault.RecordingFaultHandler;
@@ -78,7 +78,7 @@ public abstract class DispatcherScene {
             log,
             channel,
             clients,
-            new NodeTargets(new KeptAnswers<>(InetAddress::getByName, time, Runnable::run)),
+            new NodeTargets(new LookupCache<>(InetAddress::getByName, time, Runnable::run)),
             job ->
                 Identity.builder()
                     .userId(job.userId())
@@ -91,7 +91,7 @@ public abstract class DispatcherScene {
               return () -> {};
             },
             time,
-            new Doorbell(),
+            new WakeSignal(),
             asked::add,
             quarantine);
     log.follow(dispatcher);

@@ -3,7 +3,7 @@ package baton.controller.dispatch;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import baton.controller.clock.Doorbell;
+import baton.controller.clock.WakeSignal;
 import baton.controller.command.Command;
 import baton.controller.command.Configure;
 import baton.controller.command.LaunchesSending;
@@ -11,7 +11,7 @@ import baton.controller.command.ScriptEnded;
 import baton.controller.command.SignalJob;
 import baton.controller.command.SubmitJob;
 import baton.controller.conf.NameServiceFailure;
-import baton.controller.dispatch.names.KeptAnswers;
+import baton.controller.dispatch.names.LookupCache;
 import baton.controller.dispatch.node.NodeTargets;
 import baton.controller.model.ClusterConfig;
 import baton.controller.model.EffectId;
@@ -36,7 +36,7 @@ import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** A debt that makes the code throw holds up no other, is not lost, and is not paid twice. */
+/** An effect that makes the code throw holds up no other, is not lost, and is not paid twice. */
 final class FaultyDebtTest extends DispatcherScene {
   private static final Uid ODD = Uid.of(666);
   private static final String ODD_MAIL = "nobody";
@@ -70,7 +70,7 @@ final class FaultyDebtTest extends DispatcherScene {
             log,
             channel,
             this::toClient,
-            new NodeTargets(new KeptAnswers<>(InetAddress::getByName, time, Runnable::run)),
+            new NodeTargets(new LookupCache<>(InetAddress::getByName, time, Runnable::run)),
             job -> {
               if (fails && job.userId().equals(ODD)) {
                 throw lookUpFailure;
@@ -90,7 +90,7 @@ final class FaultyDebtTest extends DispatcherScene {
               return () -> {};
             },
             time,
-            new Doorbell(),
+            new WakeSignal(),
             asked::add,
             quarantine);
     log.follow(dispatcher);

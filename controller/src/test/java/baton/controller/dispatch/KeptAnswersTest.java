@@ -2,7 +2,7 @@ package baton.controller.dispatch;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import baton.controller.dispatch.names.KeptAnswers;
+import baton.controller.dispatch.names.LookupCache;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.time.Duration;
@@ -19,8 +19,8 @@ final class KeptAnswersTest {
   private final HandTime time = new HandTime();
   private final List<Runnable> asked = new ArrayList<>();
   private InetAddress there = ONE;
-  private final KeptAnswers<String, InetAddress> addresses =
-      new KeptAnswers<>(this::find, time, asked::add);
+  private final LookupCache<String, InetAddress> addresses =
+      new LookupCache<>(this::find, time, asked::add);
 
   private static InetAddress address(int last) {
     try {

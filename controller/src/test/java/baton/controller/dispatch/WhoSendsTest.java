@@ -7,7 +7,7 @@ import baton.controller.command.LaunchesSending;
 import baton.controller.command.SuspendJob;
 import baton.controller.model.JobState;
 import baton.controller.model.LaunchState;
-import baton.controller.replication.lead.ProvenLead;
+import baton.controller.replication.leadership.ProvenLeadership;
 import baton.protocol.message.MessageType;
 import baton.protocol.net.client.SendFailure.Reason;
 import baton.protocol.type.JobId;
@@ -203,7 +203,7 @@ final class WhoSendsTest extends DispatcherScene {
   @Test
   void whoseClockStoodStillSendsNothing() {
     TwoClocks clocks = new TwoClocks();
-    ProvenLead lead = new ProvenLead(clocks::monotonicNanos, clocks::now);
+    ProvenLeadership lead = new ProvenLeadership(clocks::monotonicNanos, clocks::now);
     log.prove(() -> lead.isFresh(1));
     lead.proven(1, lead.ask());
     JobId id = startJob();

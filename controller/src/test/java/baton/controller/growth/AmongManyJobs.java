@@ -18,7 +18,7 @@ import baton.controller.fault.Failures;
 import baton.controller.model.JobRequest;
 import baton.controller.model.NodeName;
 import baton.controller.model.NodeState;
-import baton.controller.query.Asker;
+import baton.controller.query.Requester;
 import baton.controller.query.StepAnswers;
 import baton.controller.scheduler.Budget;
 import baton.controller.scheduler.Scheduler;
@@ -186,7 +186,8 @@ final class AmongManyJobs {
             "the steps of one job are asked for",
             size -> {
               Fixture cluster = waiting(size);
-              Asker root = new Asker(Uid.ROOT, Gid.of(0), true, Release.NEWEST, 0, cluster.now());
+              Requester root =
+                  new Requester(Uid.ROOT, Gid.of(0), true, Release.NEWEST, 0, cluster.now());
               return () ->
                   assertTrue(
                       StepAnswers.of(

@@ -2,12 +2,12 @@ package baton.controller.growth;
 
 import baton.controller.apply.Fixture;
 import baton.controller.command.AccountingChanged;
-import baton.controller.lifecycle.accounting.ClusterRecords;
 import baton.controller.model.ClusterState;
 import baton.controller.model.JobRequest;
 import baton.controller.model.NodeDefinition;
 import baton.controller.model.PriorityConfig;
 import baton.controller.model.TresKind;
+import baton.controller.rules.accounting.ClusterRecords;
 import java.util.List;
 import java.util.function.UnaryOperator;
 

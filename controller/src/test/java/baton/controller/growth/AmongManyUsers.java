@@ -6,7 +6,6 @@ import baton.controller.apply.Fixture;
 import baton.controller.command.AccountingChanged;
 import baton.controller.command.SubmitJob;
 import baton.controller.command.TimePassed;
-import baton.controller.dispatch.dbd.AccountingDifference;
 import baton.controller.fault.Failures;
 import baton.controller.model.Accounting;
 import baton.controller.model.AccountingUser;
@@ -18,7 +17,8 @@ import baton.controller.model.accounting.AssociationId;
 import baton.controller.model.accounting.QosId;
 import baton.controller.model.accounting.WckeyId;
 import baton.controller.query.AccountingAnswers;
-import baton.controller.query.Asker;
+import baton.controller.query.Requester;
+import baton.controller.rules.accounting.AccountingDifference;
 import baton.protocol.message.AssociationManagerRequest;
 import baton.protocol.type.Gid;
 import baton.protocol.type.JobId;
@@ -100,11 +100,12 @@ final class AmongManyUsers {
             .flags(ALL_RECORDS)
             .users(users.stream().map(AccountingUser::name).toList())
             .build();
-    Asker asker = new Asker(Uid.ROOT, Gid.of(0), true, Release.NEWEST, 0, cluster.now());
+    Requester requester =
+        new Requester(Uid.ROOT, Gid.of(0), true, Release.NEWEST, 0, cluster.now());
     return () ->
         assertEquals(
             size,
-            AccountingAnswers.of(cluster.state(), asker, asked, new Failures()).users().size());
+            AccountingAnswers.of(cluster.state(), requester, asked, new Failures()).users().size());
   }
 
   private static Runnable part(int size) {

@@ -5,8 +5,6 @@ import baton.controller.command.Configure;
 import baton.controller.command.SetTriggers;
 import baton.controller.command.UpdateNodes;
 import baton.controller.fault.Failures;
-import baton.controller.lifecycle.TriggerEvent;
-import baton.controller.lifecycle.gres.GresFlag;
 import baton.controller.model.ClusterConfig;
 import baton.controller.model.ClusterState;
 import baton.controller.model.EventTrigger;
@@ -15,8 +13,10 @@ import baton.controller.model.NodeName;
 import baton.controller.model.NodeState;
 import baton.controller.model.Parameter;
 import baton.controller.model.Partition;
-import baton.controller.query.Asker;
 import baton.controller.query.NodeAnswers;
+import baton.controller.query.Requester;
+import baton.controller.rules.TriggerEvent;
+import baton.controller.rules.gres.GresFlag;
 import baton.controller.scheduler.Budget;
 import baton.controller.scheduler.Scheduler;
 import baton.protocol.type.Gid;
@@ -55,7 +55,8 @@ final class OfAllNodes {
                         List.of(main.toBuilder().billingWeights("CPU=2.0").build()));
                   });
               ClusterState state = cluster.state();
-              Asker root = new Asker(Uid.ROOT, Gid.of(0), true, Release.NEWEST, 0, cluster.now());
+              Requester root =
+                  new Requester(Uid.ROOT, Gid.of(0), true, Release.NEWEST, 0, cluster.now());
               return () -> NodeAnswers.all(state, root, new Failures());
             }),
         Event.ofAll(

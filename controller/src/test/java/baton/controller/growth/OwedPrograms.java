@@ -1,11 +1,11 @@
 package baton.controller.growth;
 
 import baton.controller.apply.Fixture;
-import baton.controller.clock.Doorbell;
+import baton.controller.clock.WakeSignal;
 import baton.controller.dispatch.HandTime;
 import baton.controller.dispatch.LocalLog;
-import baton.controller.dispatch.debt.DebtGuard;
-import baton.controller.dispatch.script.ScriptDebts;
+import baton.controller.dispatch.effect.EffectGuard;
+import baton.controller.dispatch.script.ScriptEffects;
 import baton.controller.fault.Quarantine;
 import baton.controller.fault.RecordingFaultHandler;
 import baton.controller.journal.Submitter;
@@ -27,26 +27,27 @@ final class OwedPrograms {
               ClusterState state = Fixture.withNodes(1).state();
               return () -> {
                 HandTime time = new HandTime();
-                ScriptDebts debts = debts(state, time);
+                ScriptEffects effects = effects(state, time);
                 for (int i = 1; i <= size; i++) {
-                  debts.see(Effect.builder().id(EffectId.of(i)).kind(EffectKind.SEND_MAIL).build());
+                  effects.see(
+                      Effect.builder().id(EffectId.of(i)).kind(EffectKind.SEND_MAIL).build());
                 }
                 for (int i = 1; i <= size; i++) {
-                  debts.forget(EffectId.of(i));
+                  effects.forget(EffectId.of(i));
                 }
               };
             }));
   }
 
-  private static ScriptDebts debts(ClusterState state, HandTime time) {
+  private static ScriptEffects effects(ClusterState state, HandTime time) {
     LocalLog log = new LocalLog(time);
     Quarantine quarantine = new Quarantine(new RecordingFaultHandler(), time::monotonicNanos);
-    return new ScriptDebts(
+    return new ScriptEffects(
         log,
-        new Submitter(log, new Doorbell()),
+        new Submitter(log, new WakeSignal()),
         (command, environment, limit, told) -> () -> {},
         time,
-        new DebtGuard(quarantine, () -> state, id -> {}),
+        new EffectGuard(quarantine, () -> state, id -> {}),
         quarantine);
   }
 }

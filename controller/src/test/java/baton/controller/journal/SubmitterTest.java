@@ -4,7 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import baton.controller.clock.Doorbell;
+import baton.controller.clock.WakeSignal;
 import baton.controller.command.Command;
 import baton.controller.command.NodeResponse;
 import baton.controller.command.NodesResponded;
@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Test;
 final class SubmitterTest {
   private final HandTime time = new HandTime();
   private final LocalLog log = new LocalLog(time);
-  private final Submitter submitter = new Submitter(log, new Doorbell());
+  private final Submitter submitter = new Submitter(log, new WakeSignal());
 
   private Command command(List<Integer> nodes) {
     return NodesResponded.builder()

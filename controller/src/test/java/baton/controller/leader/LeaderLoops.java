@@ -1,14 +1,14 @@
 package baton.controller.leader;
 
 import baton.controller.apply.change.Delta;
-import baton.controller.clock.Agent;
-import baton.controller.clock.Doorbell;
 import baton.controller.clock.TimeSource;
+import baton.controller.clock.WakeSignal;
+import baton.controller.clock.Worker;
 import baton.controller.conf.value.HealthCheck;
 import baton.controller.dispatch.Dispatcher;
 import baton.controller.dispatch.client.ClientChannel;
 import baton.controller.dispatch.client.ClientWatch;
-import baton.controller.dispatch.names.KeptAnswers;
+import baton.controller.dispatch.names.LookupCache;
 import baton.controller.dispatch.node.NodeChannel;
 import baton.controller.dispatch.node.NodeTargets;
 import baton.controller.dispatch.node.NodeWatch;
@@ -41,14 +41,14 @@ import java.util.function.Consumer;
 
 /** All that a controller does of itself, driven by hand, with nodes that do at once as told. */
 public final class LeaderLoops {
-  private final List<Agent> agents = new ArrayList<>();
+  private final List<Worker> agents = new ArrayList<>();
   private final Dispatcher dispatcher;
-  private final SchedulerAgent scheduler;
+  private final SchedulerWorker scheduler;
 
   public LeaderLoops(ClusterLog log, TimeSource time, Quarantine quarantine) {
     NodeTargets targets =
-        new NodeTargets(new KeptAnswers<>(InetAddress::getByName, time, Runnable::run));
-    Doorbell bell = new Doorbell();
+        new NodeTargets(new LookupCache<>(InetAddress::getByName, time, Runnable::run));
+    WakeSignal bell = new WakeSignal();
     ClientChannel clients =
         (host, port, release, message, reader, replyExpected, told) -> told.accept(new Delivered());
     HealthCheck none = new HealthCheck(null, Duration.ZERO, Set.of());
@@ -70,11 +70,11 @@ public final class LeaderLoops {
             bell,
             watch::ask,
             quarantine);
-    scheduler = new SchedulerAgent(log, Scheduler::plan, time, bell, quarantine);
+    scheduler = new SchedulerWorker(log, Scheduler::plan, time, bell, quarantine);
     agents.add(watch);
     agents.add(dispatcher);
     agents.add(scheduler);
-    agents.add(new ClockAgent(log, time, ZoneOffset.UTC, bell, quarantine));
+    agents.add(new TimerWorker(log, time, ZoneOffset.UTC, bell, quarantine));
     agents.add(new ClientWatch(log, clients, time, bell, quarantine));
   }
 
@@ -86,7 +86,7 @@ public final class LeaderLoops {
 
   /** Lets each do what is due; returns how much that was. */
   public int work() {
-    return agents.stream().mapToInt(Agent::doWork).sum();
+    return agents.stream().mapToInt(Worker::doWork).sum();
   }
 
   private static final class Nodes implements NodeChannel {

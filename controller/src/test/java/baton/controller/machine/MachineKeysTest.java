@@ -8,7 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import baton.controller.model.machine.GroupSecret;
 import baton.controller.model.machine.MachineName;
 import baton.controller.model.machine.SealedSecret;
-import baton.controller.replication.door.MachineSigner;
+import baton.controller.replication.control.MachineSigner;
 import baton.controller.replication.identity.Certificates;
 import baton.controller.replication.identity.Hex;
 import baton.protocol.type.Bytes;

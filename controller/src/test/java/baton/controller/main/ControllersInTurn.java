@@ -1,5 +1,7 @@
 package baton.controller.main;
 
+import baton.controller.startup.ControllerOptions;
+import baton.controller.host.StartRefused;
 import baton.controller.fault.ProcessFaultHandler;
 import baton.controller.replication.group.ReplicationSettings;
 import java.io.BufferedReader;

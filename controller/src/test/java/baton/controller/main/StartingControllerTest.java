@@ -2,13 +2,15 @@ package baton.controller.main;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import baton.controller.access.AdministratorWire;
+import baton.controller.access.RunningControllers;
 import baton.controller.command.HoldMove;
 import baton.controller.model.Format;
-import baton.controller.replication.door.Answers;
-import baton.controller.replication.door.DoorField;
-import baton.controller.replication.door.DoorWire;
-import baton.controller.replication.door.GroupClient;
-import baton.controller.replication.door.GroupDoor;
+import baton.controller.replication.control.AuthenticatingEndpoint;
+import baton.controller.replication.control.ControlField;
+import baton.controller.replication.control.ControlMessage;
+import baton.controller.replication.control.ControlReplies;
+import baton.controller.replication.control.GroupClient;
 import baton.controller.replication.identity.MemberIdentity;
 import baton.controller.replication.identity.TlsIdentity;
 import baton.controller.replication.identity.Trust;
@@ -32,20 +34,20 @@ import org.junit.jupiter.api.Test;
 /** A move begins though the first controller of the list is of no use at that moment. */
 final class StartingControllerTest {
   private static final Map<String, String> STARTING =
-      Answers.waitFor("this controller is starting");
+      ControlReplies.waitFor("this controller is starting");
   private static final Map<String, String> LED = status("b", Format.newest().value());
 
   private final Trust seal = new SharedSeal();
   private final List<PeerNetwork> servers = new ArrayList<>();
 
   @AfterEach
-  void closeDoors() {
+  void closeControls() {
     servers.forEach(PeerNetwork::close);
   }
 
   private static Map<String, String> status(String leader, long format) {
     return Map.of(
-        DoorField.OUTCOME, DoorField.DONE, "leader", leader, "format", Long.toString(format));
+        ControlField.OUTCOME, ControlField.DONE, "leader", leader, "format", Long.toString(format));
   }
 
   /**
@@ -55,16 +57,16 @@ final class StartingControllerTest {
    */
   private String controller(Supplier<Map<String, String>> status, byte[] toCommands)
       throws IOException {
-    GroupDoor door = new GroupDoor(seal);
-    door.open(
-        new GroupDoor.Host() {
+    AuthenticatingEndpoint control = new AuthenticatingEndpoint(seal);
+    control.open(
+        new AuthenticatingEndpoint.Host() {
           @Override
-          public Map<String, String> answer(Optional<String> member, DoorWire request) {
+          public Map<String, String> answer(Optional<String> member, ControlMessage request) {
             return status.get();
           }
         });
     InetSocketAddress anyPort = new InetSocketAddress(InetAddress.getLoopbackAddress(), 0);
-    PeerNetwork server = new PeerNetwork(anyPort, door, TlsIdentity.none());
+    PeerNetwork server = new PeerNetwork(anyPort, control, TlsIdentity.none());
     servers.add(server);
     server.become(
         MemberIdentity.found(UUID.randomUUID(), "a", Map.of("a", "127.0.0.1:1"), Instant.now()));
@@ -112,7 +114,7 @@ final class StartingControllerTest {
 
   @Test
   void aLeaderThatIsStartingIsWaitedFor() throws Exception {
-    Map<String, String> early = Map.of(DoorField.OUTCOME, DoorField.DONE, "leader", "a");
+    Map<String, String> early = Map.of(ControlField.OUTCOME, ControlField.DONE, "leader", "a");
     AtomicInteger asked = new AtomicInteger();
     assertMoveBegins(
         controller(() -> asked.getAndIncrement() < 3 ? early : LED, AdministratorWire.done()));
@@ -120,7 +122,7 @@ final class StartingControllerTest {
 
   @Test
   void theStatusIsOfWhoKnowsMost() throws Exception {
-    Map<String, String> question = Map.of(DoorField.OPERATION, DoorField.STATUS);
+    Map<String, String> question = Map.of(ControlField.OPERATION, ControlField.STATUS);
     String starting = controller(() -> STARTING, null);
     String cutOff = controller(() -> status("", 1), null);
     assertEquals("", GroupClient.ask(List.of(starting, cutOff), question, seal).get("leader"));

@@ -5,8 +5,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import baton.controller.apply.Fixture;
 import baton.controller.command.SignalJob;
-import baton.controller.lifecycle.job.Dependencies;
 import baton.controller.model.job.LongDependency;
+import baton.controller.rules.job.Dependencies;
 import baton.protocol.type.JobId;
 import java.util.ArrayList;
 import java.util.Collections;

@@ -119,8 +119,8 @@ class AnswersTest {
         .build();
   }
 
-  private static Asker asker(Release release, int flags) {
-    return new Asker(ALICE, Gid.of(100), false, release, flags, START.plusSeconds(10));
+  private static Requester asker(Release release, int flags) {
+    return new Requester(ALICE, Gid.of(100), false, release, flags, START.plusSeconds(10));
   }
 
   private static JobRequest.Builder request() {
@@ -362,10 +362,10 @@ class AnswersTest {
   void theScriptRunsInTheContainerOfItsJob() {
     Job job = running();
     add(job.toBuilder().request(job.request().toBuilder().container("/bundle").build()));
-    Asker asker = asker(Release.V24_11, 0);
+    Requester requester = asker(Release.V24_11, 0);
     assertEquals(
         "/bundle",
-        StepAnswers.of(state(), asker, job.id(), NoVal.NO_VAL, new Failures())
+        StepAnswers.of(state(), requester, job.id(), NoVal.NO_VAL, new Failures())
             .orElseThrow()
             .steps()
             .get(0)
@@ -373,8 +373,8 @@ class AnswersTest {
   }
 
   private long batchSteps(JobId asked) {
-    Asker asker = asker(Release.V22_05, 0);
-    return StepAnswers.of(state(), asker, asked, NoVal.NO_VAL, new Failures())
+    Requester requester = asker(Release.V22_05, 0);
+    return StepAnswers.of(state(), requester, asked, NoVal.NO_VAL, new Failures())
         .orElseThrow()
         .stepCount();
   }

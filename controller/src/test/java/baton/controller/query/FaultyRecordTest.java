@@ -32,7 +32,8 @@ import org.junit.jupiter.api.Test;
 /** A record that nobody expects is shown with little, or not; everybody else is shown. */
 final class FaultyRecordTest {
   private static final Instant NOW = Instant.ofEpochSecond(1_700_000_000);
-  private static final Asker ROOT = new Asker(Uid.ROOT, Gid.of(0), true, Release.V24_11, 0, NOW);
+  private static final Requester ROOT =
+      new Requester(Uid.ROOT, Gid.of(0), true, Release.V24_11, 0, NOW);
 
   private final HandTime time = new HandTime();
   private final LocalLog log = new LocalLog(time);
@@ -92,9 +93,9 @@ final class FaultyRecordTest {
   void aPartition() {
     Partition odd = Partition.builder().name(PartitionName.of("odd")).nodeSets("ALL").build();
     // without a release nobody can say how ALL is shown
-    Asker asker = new Asker(Uid.ROOT, Gid.of(0), true, null, 0, NOW);
+    Requester requester = new Requester(Uid.ROOT, Gid.of(0), true, null, 0, NOW);
     List<String> shown =
-        PartitionAnswers.all(state.with(odd), asker, failures).partitions().stream()
+        PartitionAnswers.all(state.with(odd), requester, failures).partitions().stream()
             .map(PartitionInfo::name)
             .toList();
     assertEquals(List.of("main", "odd"), shown);

@@ -83,8 +83,8 @@ final class OddRecordTest {
     }
   }
 
-  private Asker asker() {
-    return new Asker(ALICE, Gid.of(100), false, Release.V24_11, 0, state.facts().now());
+  private Requester asker() {
+    return new Requester(ALICE, Gid.of(100), false, Release.V24_11, 0, state.facts().now());
   }
 
   private static Association association(long id, Uid user, String name) {

@@ -50,7 +50,7 @@ final class PriorityAnswersTest {
             .request(request)
             .build();
     ClusterState state = log.state().toBuilder().config(config).build().with(job);
-    Asker root = new Asker(Uid.ROOT, Gid.of(0), true, Release.V24_11, 0, time.now());
+    Requester root = new Requester(Uid.ROOT, Gid.of(0), true, Release.V24_11, 0, time.now());
 
     assertEquals(
         flags == ACCRUE_ALWAYS,

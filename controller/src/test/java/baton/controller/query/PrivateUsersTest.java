@@ -29,7 +29,7 @@ class PrivateUsersTest {
             .build());
     return AccountingAnswers.of(
             cluster.state(),
-            new Asker(Uid.of(uid), Gid.of(100), operator, Release.V22_05, 0, cluster.now()),
+            new Requester(Uid.of(uid), Gid.of(100), operator, Release.V22_05, 0, cluster.now()),
             AssociationManagerRequest.builder().flags(USERS).build(),
             new Failures())
         .users()

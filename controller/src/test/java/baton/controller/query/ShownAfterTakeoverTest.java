@@ -31,8 +31,8 @@ final class ShownAfterTakeoverTest {
 
   private final Fixture cluster = Fixture.withNodes(2);
 
-  private Asker root() {
-    return new Asker(Uid.ROOT, Gid.of(0), true, Release.V24_11, 0, cluster.now());
+  private Requester root() {
+    return new Requester(Uid.ROOT, Gid.of(0), true, Release.V24_11, 0, cluster.now());
   }
 
   private NodeInfo node(int place) {

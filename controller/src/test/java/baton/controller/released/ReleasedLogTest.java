@@ -20,7 +20,8 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /**
  * What a released Baton acknowledged means the same for ever: its log leads to the states that it
- * led to then. A rule that is another one now is a {@code baton.controller.apply.change.Rule}.
+ * led to then. A rule that is another one now is a {@code
+ * baton.controller.apply.change.FormatRule}.
  */
 final class ReleasedLogTest {
   private static final Path RELEASED = Path.of("src", "test", "released");

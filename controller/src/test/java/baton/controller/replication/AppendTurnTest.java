@@ -3,8 +3,8 @@ package baton.controller.replication;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
-import baton.controller.replication.group.AppendTurn;
-import baton.controller.replication.lead.Promises;
+import baton.controller.replication.group.AppendSequencer;
+import baton.controller.replication.leadership.Promises;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.lang.reflect.Proxy;
@@ -40,7 +40,7 @@ final class AppendTurnTest {
               RaftGroupIdProto.newBuilder().setId(RaftGroupId.emptyGroupId().toByteString()))
           .build();
 
-  private final AppendTurn turn = new AppendTurn();
+  private final AppendSequencer turn = new AppendSequencer();
 
   /** Ratis answers nobody for as long as that takes. */
   @Test

@@ -7,13 +7,13 @@ import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import baton.controller.replication.door.Answers;
-import baton.controller.replication.door.DoorClient;
-import baton.controller.replication.door.DoorField;
-import baton.controller.replication.door.DoorWire;
-import baton.controller.replication.door.GroupClient;
-import baton.controller.replication.door.MachineSigner;
-import baton.controller.replication.identity.Authority;
+import baton.controller.replication.control.ControlClient;
+import baton.controller.replication.control.ControlField;
+import baton.controller.replication.control.ControlMessage;
+import baton.controller.replication.control.ControlReplies;
+import baton.controller.replication.control.GroupClient;
+import baton.controller.replication.control.MachineSigner;
+import baton.controller.replication.identity.CertificateAuthority;
 import baton.controller.replication.identity.Certificates;
 import baton.controller.replication.identity.MemberIdentity;
 import baton.controller.replication.peer.SharedSeal;
@@ -73,37 +73,37 @@ final class AuthorityTest {
   }
 
   private void knowsNoMachines(String id) throws Exception {
-    group.member(id).group().answerMachines(request -> Answers.done());
+    group.member(id).group().answerMachines(request -> ControlReplies.done());
   }
 
   private MemberIdentity record(String id) throws IOException {
     return MemberIdentity.load(group.data(id)).orElseThrow();
   }
 
-  private DoorWire ask(String at, Map<String, String> fields) throws Exception {
-    return DoorClient.ask(record(at).address(), fields, group.trust(), ANSWER_WITHIN);
+  private ControlMessage ask(String at, Map<String, String> fields) throws Exception {
+    return ControlClient.ask(record(at).address(), fields, group.trust(), ANSWER_WITHIN);
   }
 
-  private DoorWire replaceAuthority(String at) throws Exception {
-    return ask(at, Map.of(DoorField.OPERATION, DoorField.REPLACE_AUTHORITY));
+  private ControlMessage replaceAuthority(String at) throws Exception {
+    return ask(at, Map.of(ControlField.OPERATION, ControlField.REPLACE_AUTHORITY));
   }
 
   /** Asks for another authority until there is one. */
   private void awaitReplaced(String at) throws Exception {
     long end = System.nanoTime() + PATIENCE_NANOS;
-    DoorWire answer = replaceAuthority(at);
-    while (!answer.get(DoorField.OUTCOME).equals(DoorField.DONE)) {
-      assertTrue(System.nanoTime() - end < 0, answer.get(DoorField.WHY));
+    ControlMessage answer = replaceAuthority(at);
+    while (!answer.get(ControlField.OUTCOME).equals(ControlField.DONE)) {
+      assertTrue(System.nanoTime() - end < 0, answer.get(ControlField.WHY));
       Thread.sleep(100);
       answer = replaceAuthority(at);
     }
   }
 
   /** Returns the one that all have, and that counts alone. */
-  private Authority common(String... ids) throws IOException {
+  private CertificateAuthority common(String... ids) throws IOException {
     TreeSet<String> fingerprints = new TreeSet<>();
     for (String id : ids) {
-      Authority its = record(id).authority();
+      CertificateAuthority its = record(id).authority();
       assertFalse(its.isChanging(), id);
       fingerprints.add(its.fingerprint());
     }
@@ -113,10 +113,10 @@ final class AuthorityTest {
 
   private boolean isHeard(String at, MemberIdentity member) {
     try {
-      DoorWire unused =
-          DoorClient.ask(
+      ControlMessage unused =
+          ControlClient.ask(
               record(at).address(),
-              Map.of(DoorField.OPERATION, DoorField.STAND),
+              Map.of(ControlField.OPERATION, ControlField.STAND),
               member,
               ANSWER_WITHIN);
       return true;
@@ -128,15 +128,15 @@ final class AuthorityTest {
   /** As a machine with an agent does that knows an authority of some time. */
   private void assertBelieved(String at, String authority) throws IOException {
     try (SSLSocket socket =
-        DoorClient.connect(record(at).address(), Optional.empty(), ANSWER_WITHIN)) {
+        ControlClient.connect(record(at).address(), Optional.empty(), ANSWER_WITHIN)) {
       MachineSigner signer = digest -> MachineSigner.PREFIX + "n1." + "0".repeat(128);
-      DoorWire answer =
-          DoorClient.ask(
+      ControlMessage answer =
+          ControlClient.ask(
               socket,
-              Map.of(DoorField.OPERATION, DoorField.OF_MACHINE + "report"),
+              Map.of(ControlField.OPERATION, ControlField.OF_MACHINE + "report"),
               authority,
               signer);
-      assertEquals(DoorField.DONE, answer.get(DoorField.OUTCOME));
+      assertEquals(ControlField.DONE, answer.get(ControlField.OUTCOME));
     }
   }
 
@@ -148,7 +148,7 @@ final class AuthorityTest {
     MemberIdentity stolen = record(former);
     assertTrue(isHeard("a", stolen));
     awaitReplaced("a");
-    Authority next = common("a", "b", "c");
+    CertificateAuthority next = common("a", "b", "c");
     assertNotEquals(stolen.authority().fingerprint(), next.fingerprint());
     assertFalse(isHeard("a", stolen), "its certificate is of the old authority");
     assertFalse(isHeard("a", stolen.renewed(Instant.now())), "and so is any that it makes");
@@ -159,12 +159,13 @@ final class AuthorityTest {
 
     // machines that heard nothing of it learn who came after whom, and believe nobody else
     awaitReplaced("b");
-    Authority last = common("a", "b", "c");
+    CertificateAuthority last = common("a", "b", "c");
     // each attempt whose answer was lost has made one more, and only the last few are kept
     assertTrue(last.ancestors().size() >= 2);
     assertBelieved("c", last.fingerprint());
     for (X509Certificate earlier : last.ancestors()) {
-      Authority known = new Authority(earlier, Optional.empty(), List.of(), Optional.empty());
+      CertificateAuthority known =
+          new CertificateAuthority(earlier, Optional.empty(), List.of(), Optional.empty());
       assertBelieved("c", known.fingerprint());
     }
     IOException other = assertThrows(IOException.class, () -> assertBelieved("c", "0".repeat(64)));
@@ -210,9 +211,9 @@ final class AuthorityTest {
     String away = group.follower();
     group.end(away);
     String leader = group.leader();
-    DoorWire waits = replaceAuthority(leader);
-    assertEquals(DoorField.WAIT, waits.get(DoorField.OUTCOME));
-    assertTrue(waits.get(DoorField.WHY).contains(away + " ("), waits.get(DoorField.WHY));
+    ControlMessage waits = replaceAuthority(leader);
+    assertEquals(ControlField.WAIT, waits.get(ControlField.OUTCOME));
+    assertTrue(waits.get(ControlField.WHY).contains(away + " ("), waits.get(ControlField.WHY));
     assertEquals(old, record(leader).authority().fingerprint(), "nothing was begun");
 
     // as if it had gone away in the middle: all others have the new one
@@ -221,7 +222,7 @@ final class AuthorityTest {
         group.end(id);
       }
     }
-    Authority next = record(leader).authority().next(Instant.now());
+    CertificateAuthority next = record(leader).authority().next(Instant.now());
     for (String id : group.ids()) {
       if (!id.equals(away)) {
         record(id).under(next, Instant.now()).save(group.data(id));
@@ -242,7 +243,7 @@ final class AuthorityTest {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {DoorField.MACHINES_READY, DoorField.MACHINES_SEAL})
+  @ValueSource(strings = {ControlField.MACHINES_READY, ControlField.MACHINES_SEAL})
   void theCommandGoesOnWithTheNextLeader(String step) throws Exception {
     form("a", "b", "c");
     String old = record("a").authority().fingerprint();
@@ -254,10 +255,10 @@ final class AuthorityTest {
         .group()
         .answerMachines(
             request -> {
-              if (request.get(DoorField.OPERATION).equals(step) && !moved.getAndSet(true)) {
+              if (request.get(ControlField.OPERATION).equals(step) && !moved.getAndSet(true)) {
                 assertDoesNotThrow(() -> group.awaitLeads(next));
               }
-              return Answers.done();
+              return ControlReplies.done();
             });
     Map<String, String> answer;
     int attempts = 0;
@@ -265,11 +266,12 @@ final class AuthorityTest {
       answer =
           GroupClient.ask(
               List.of(record(first).address()),
-              Map.of(DoorField.OPERATION, DoorField.REPLACE_AUTHORITY),
+              Map.of(ControlField.OPERATION, ControlField.REPLACE_AUTHORITY),
               group.trust());
-    } while (answer.getOrDefault(DoorField.WHY, "").contains("does not answer") && ++attempts < 5);
+    } while (answer.getOrDefault(ControlField.WHY, "").contains("does not answer")
+        && ++attempts < 5);
     assertTrue(moved.get());
-    assertEquals(Answers.done(), answer);
+    assertEquals(ControlReplies.done(), answer);
     assertNotEquals(old, common("a", "b", "c").fingerprint());
   }
 
@@ -286,7 +288,7 @@ final class AuthorityTest {
     group.append();
     group.awaitSame();
     awaitReplaced(group.leader());
-    Authority now = common("a", "b", "c");
+    CertificateAuthority now = common("a", "b", "c");
     assertNotEquals(before.authority().fingerprint(), now.fingerprint());
   }
 
@@ -297,28 +299,30 @@ final class AuthorityTest {
     MemberIdentity removed = record("d");
     MemberIdentity down = record("c");
     group.awaitLeads("a");
-    DoorWire answer =
-        ask("a", Map.of(DoorField.OPERATION, DoorField.REMOVE, DoorField.ID, removed.id()));
-    assertEquals(DoorField.DONE, answer.get(DoorField.OUTCOME), answer.get(DoorField.WHY));
+    ControlMessage answer =
+        ask(
+            "a",
+            Map.of(ControlField.OPERATION, ControlField.REMOVE, ControlField.ID, removed.id()));
+    assertEquals(ControlField.DONE, answer.get(ControlField.OUTCOME), answer.get(ControlField.WHY));
     group.end("d");
     group.end("c");
     assertNotLetIn(removed, admission(removed));
     Map<String, String> asTheOther = new HashMap<>(admission(down));
-    asTheOther.put(DoorField.OPERATION, DoorField.REPLACE);
-    asTheOther.put(DoorField.ID, down.id());
-    asTheOther.put(DoorField.FORMERS, down.name());
-    asTheOther.put(DoorField.STATE, DoorField.MEMBER);
+    asTheOther.put(ControlField.OPERATION, ControlField.REPLACE);
+    asTheOther.put(ControlField.ID, down.id());
+    asTheOther.put(ControlField.FORMERS, down.name());
+    asTheOther.put(ControlField.STATE, ControlField.MEMBER);
     asTheOther.put(
-        DoorField.KEY,
+        ControlField.KEY,
         Base64.getEncoder().encodeToString(Certificates.newKeys().getPublic().getEncoded()));
     assertNotLetIn(removed, asTheOther);
-    asTheOther.put(DoorField.VOUCHED, "1");
+    asTheOther.put(ControlField.VOUCHED, "1");
     assertNotLetIn(removed, asTheOther);
     IOException wrongKey =
         assertThrows(
             IOException.class,
             () ->
-                DoorClient.ask(
+                ControlClient.ask(
                     record("a").address(),
                     asTheOther,
                     removed,
@@ -329,16 +333,18 @@ final class AuthorityTest {
   }
 
   private static Map<String, String> admission(MemberIdentity member) {
-    return Map.of(DoorField.OPERATION, DoorField.ADMIT, DoorField.ADDRESS, member.address());
+    return Map.of(
+        ControlField.OPERATION, ControlField.ADMIT, ControlField.ADDRESS, member.address());
   }
 
   private void assertNotLetIn(MemberIdentity removed, Map<String, String> request)
       throws Exception {
-    DoorWire answer;
+    ControlMessage answer;
     do {
-      answer = DoorClient.ask(record("a").address(), request, removed, ANSWER_WITHIN);
-    } while (answer.get(DoorField.WHY).contains("was heard a moment ago"));
-    assertEquals(DoorField.WAIT, answer.get(DoorField.OUTCOME));
-    assertTrue(answer.get(DoorField.WHY).contains("does not vouch"), answer.get(DoorField.WHY));
+      answer = ControlClient.ask(record("a").address(), request, removed, ANSWER_WITHIN);
+    } while (answer.get(ControlField.WHY).contains("was heard a moment ago"));
+    assertEquals(ControlField.WAIT, answer.get(ControlField.OUTCOME));
+    assertTrue(
+        answer.get(ControlField.WHY).contains("does not vouch"), answer.get(ControlField.WHY));
   }
 }

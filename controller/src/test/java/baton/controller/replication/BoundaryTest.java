@@ -18,7 +18,7 @@ final class BoundaryTest {
   private static final String[] ADAPTER = {
     "baton.controller.replication",
     "baton.controller.replication.group",
-    "baton.controller.replication.lead",
+    "baton.controller.replication.leadership",
     "baton.controller.replication.proposal",
     "baton.controller.replication.state",
     "baton.controller.replication.storage",
@@ -41,7 +41,7 @@ final class BoundaryTest {
       onlyIn(
               connections,
               "baton.controller.replication.peer",
-              "baton.controller.replication.door",
+              "baton.controller.replication.control",
               "baton.controller.replication.identity")
           .check(CONTROLLER);
     }
@@ -71,7 +71,7 @@ final class BoundaryTest {
         .resideInAnyPackage(
             "baton.controller.replication",
             "baton.controller.replication.group",
-            "baton.controller.replication.lead",
+            "baton.controller.replication.leadership",
             "baton.controller.replication.proposal",
             "baton.controller.replication.state",
             "baton.controller.replication.storage",

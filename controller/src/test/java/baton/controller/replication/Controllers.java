@@ -37,7 +37,10 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 
-/** Controllers of one group in this process, whole but for Slurm: doors, certificates, Ratis. */
+/**
+ * Controllers of one group in this process, whole but for Slurm: control endpoints, certificates,
+ * Ratis.
+ */
 public final class Controllers {
   /** Long enough to be in the middle of a pack that has nothing else. */
   static final String SCRIPT = "#!/bin/sh\nhostname; uptime; df -h; env | sort | head\nexit 0\n";

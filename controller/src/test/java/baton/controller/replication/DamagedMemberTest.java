@@ -34,8 +34,8 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 /**
  * A member whose data is damaged comes back as another one, with the state of the others; it never
- * votes for what it was. The controllers are whole but for Slurm: doors, certificates, Ratis'
- * files.
+ * votes for what it was. The controllers are whole but for Slurm: control endpoints, certificates,
+ * Ratis' files.
  */
 @Order(3)
 @Execution(ExecutionMode.CONCURRENT)

@@ -5,9 +5,9 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import baton.controller.fault.RecordingFaultHandler;
-import baton.controller.replication.group.AppendTurn;
+import baton.controller.replication.group.AppendSequencer;
 import baton.controller.replication.group.ReplicationSettings;
-import baton.controller.replication.lead.Promises;
+import baton.controller.replication.leadership.Promises;
 import baton.controller.replication.proposal.LogFrame;
 import java.io.IOException;
 import java.lang.reflect.Proxy;
@@ -153,8 +153,8 @@ final class FalseAcknowledgementTest {
   }
 
   /**
-   * {@link AppendTurn} lets Ratis have one append at a time. This is what Ratis does with several,
-   * by its settings alone.
+   * {@link AppendSequencer} lets Ratis have one append at a time. This is what Ratis does with
+   * several, by its settings alone.
    */
   @Test
   void anotherLeadersEntriesAreNoRepeatForRatisItself() throws Exception {
@@ -244,7 +244,7 @@ final class FalseAcknowledgementTest {
     await(() -> isWaitingForVotes(division));
     AppendEntriesRequestProto late = request("x", 2, at(1, 0), -1, entry(2, 1, "late"));
     Future<AppendEntriesReplyProto> answer =
-        calls.submit(() -> new AppendTurn().append(server, late, Promises.UNTOLD));
+        calls.submit(() -> new AppendSequencer().append(server, late, Promises.UNTOLD));
     await(() -> division.getInfo().isFollower());
     RequestVoteReplyProto vote =
         server.requestVote(

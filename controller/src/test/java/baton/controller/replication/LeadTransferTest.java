@@ -5,8 +5,8 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import baton.controller.replication.door.DoorField;
-import baton.controller.replication.door.GroupClient;
+import baton.controller.replication.control.ControlField;
+import baton.controller.replication.control.GroupClient;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -64,9 +64,9 @@ final class LeadTransferTest {
     Map<String, String> answer =
         GroupClient.ask(
             GroupClient.addresses(group.data(leader)),
-            Map.of(DoorField.OPERATION, DoorField.TRANSFER, DoorField.ID, leader),
+            Map.of(ControlField.OPERATION, ControlField.TRANSFER, ControlField.ID, leader),
             group.trust());
-    assertEquals(leader, answer.get(DoorField.ID), answer::toString);
+    assertEquals(leader, answer.get(ControlField.ID), answer::toString);
   }
 
   @Test

@@ -8,7 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import baton.controller.fault.RecordingFaultHandler;
 import baton.controller.replication.group.ReplicationSettings;
-import baton.controller.replication.lead.LeaderLink;
+import baton.controller.replication.leadership.LeaderLink;
 import baton.controller.replication.proposal.CommitOutcome;
 import baton.controller.replication.proposal.CommitOutcome.Refusal;
 import baton.controller.replication.proposal.LogFrame;

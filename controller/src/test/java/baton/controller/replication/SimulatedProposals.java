@@ -1,13 +1,13 @@
 package baton.controller.replication;
 
 import baton.controller.replication.group.ReplicationSettings;
-import baton.controller.replication.lead.Lead;
+import baton.controller.replication.leadership.Leadership;
 import baton.controller.replication.proposal.CommitOutcome;
 import baton.controller.replication.proposal.LogFrame;
-import baton.controller.replication.proposal.Pace;
 import baton.controller.replication.proposal.PendingCommand.Reach;
 import baton.controller.replication.proposal.PendingCommands;
 import baton.controller.replication.proposal.PendingEntry;
+import baton.controller.replication.proposal.ProposalTimer;
 import baton.controller.replication.proposal.Proposals;
 import baton.controller.snapshot.LogPosition;
 import java.time.Duration;
@@ -101,10 +101,10 @@ public final class SimulatedProposals<R> {
             new Timer(threads));
   }
 
-  private static Lead lead(LeaderNow now) {
+  private static Leadership lead(LeaderNow now) {
     return now.leader() == null
-        ? Lead.NONE
-        : new Lead(RaftPeerId.valueOf(now.leader()), now.term(), now.own());
+        ? Leadership.NONE
+        : new Leadership(RaftPeerId.valueOf(now.leader()), now.term(), now.own());
   }
 
   private CompletableFuture<RaftClientReply> send(
@@ -187,7 +187,7 @@ public final class SimulatedProposals<R> {
     pending.skippedTo(term);
   }
 
-  private record Timer(Threads threads) implements Pace {
+  private record Timer(Threads threads) implements ProposalTimer {
     @Override
     public long nanoTime() {
       return threads.nanoTime();

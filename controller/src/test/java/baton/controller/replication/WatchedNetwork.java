@@ -2,7 +2,7 @@ package baton.controller.replication;
 
 import baton.controller.replication.group.GroupNetwork;
 import baton.controller.replication.group.InProcessNetwork;
-import baton.controller.replication.lead.LeaderLink;
+import baton.controller.replication.leadership.LeaderLink;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Proxy;
 import org.apache.ratis.protocol.RaftPeerId;

@@ -32,7 +32,7 @@ final class JobLogTest {
   private List<String> story(JobId id) {
     Job from = before.jobs().get(id).orElse(null);
     before = cluster.state();
-    return JobStory.lines(from, cluster.job(id));
+    return JobLogLines.lines(from, cluster.job(id));
   }
 
   @Test

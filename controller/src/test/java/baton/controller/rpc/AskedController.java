@@ -11,7 +11,7 @@ import baton.controller.command.NodeRegistered;
 import baton.controller.dispatch.credential.AddressCredentials;
 import baton.controller.dispatch.credential.PromptIdentities;
 import baton.controller.dispatch.credential.StepCredentials;
-import baton.controller.dispatch.names.KeptAnswers;
+import baton.controller.dispatch.names.LookupCache;
 import baton.controller.dispatch.node.NodeTargets;
 import baton.controller.fault.FaultHandler;
 import baton.controller.fault.Quarantine;
@@ -28,10 +28,10 @@ import baton.controller.model.NodeRegistration;
 import baton.controller.model.Partition;
 import baton.controller.model.PartitionName;
 import baton.controller.model.machine.ControllerProcess;
-import baton.controller.query.Asker;
+import baton.controller.query.Requester;
 import baton.controller.replication.proposal.CommitOutcome;
-import baton.controller.rpc.cluster.NodeAddressReads;
-import baton.controller.rpc.cluster.StatisticsReads;
+import baton.controller.rpc.cluster.NodeAddressHandlers;
+import baton.controller.rpc.cluster.StatisticsHandlers;
 import baton.controller.rpc.handler.Administration;
 import baton.controller.rpc.handler.Gate;
 import baton.controller.rpc.handler.HandlerTable;
@@ -39,11 +39,11 @@ import baton.controller.rpc.handler.Identities;
 import baton.controller.rpc.handler.RpcContext;
 import baton.controller.rpc.handler.SharedConfiguration;
 import baton.controller.rpc.handler.TunedSetting;
-import baton.controller.rpc.job.StepRequests;
-import baton.controller.rpc.node.NodeHandlers;
+import baton.controller.rpc.job.StepHandlers;
+import baton.controller.rpc.node.SlurmdHandlers;
 import baton.controller.scheduler.Budget;
 import baton.controller.scheduler.Scheduler;
-import baton.controller.scheduler.SchedulingFigures;
+import baton.controller.scheduler.SchedulerStatistics;
 import baton.controller.snapshot.LogPosition;
 import baton.protocol.auth.Caller;
 import baton.protocol.error.SlurmError;
@@ -76,7 +76,7 @@ final class AskedController implements ClusterLog {
   private static final long WITHIN_SECONDS = 60;
 
   private final HandlerTable table;
-  private final StatisticsReads statistics;
+  private final StatisticsHandlers statistics;
   private ClusterState state = ClusterState.empty();
   private long index;
   private boolean planted;
@@ -119,7 +119,7 @@ final class AskedController implements ClusterLog {
       apply(NodeRegistered.builder().time(START).registration(said).build());
     }
     HandlerTable.Builder builder = HandlerTable.builder();
-    new NodeHandlers(this, () -> Duration.ZERO).register(builder);
+    new SlurmdHandlers(this, () -> Duration.ZERO).register(builder);
     Quarantine quarantine = new Quarantine(new NoFaults(), System::nanoTime);
     RpcContext context =
         new RpcContext(
@@ -132,7 +132,7 @@ final class AskedController implements ClusterLog {
             TimeSource.system(),
             quarantine);
     new ClientHandlers(context).register(builder, Runnable::run);
-    statistics = new StatisticsReads(context, builder.counters());
+    statistics = new StatisticsHandlers(context, builder.counters());
     statistics.register(builder);
     StepCredentials credentials =
         new StepCredentials(
@@ -149,9 +149,9 @@ final class AskedController implements ClusterLog {
                     Optional.of(HexFormat.of().formatHex(bytes.toByteArray()))));
     NodeTargets targets =
         new NodeTargets(
-            new KeptAnswers<>(AskedController::literal, TimeSource.system(), Runnable::run));
-    new StepRequests(context, credentials, targets).register(builder);
-    new NodeAddressReads(context, targets, plain, Runnable::run).register(builder);
+            new LookupCache<>(AskedController::literal, TimeSource.system(), Runnable::run));
+    new StepHandlers(context, credentials, targets).register(builder);
+    new NodeAddressHandlers(context, targets, plain, Runnable::run).register(builder);
     table = builder.build(Gate.OPEN, quarantine);
   }
 
@@ -311,11 +311,11 @@ final class AskedController implements ClusterLog {
     public void shutdown() {}
 
     @Override
-    public SchedulingFigures scheduling() {
+    public SchedulerStatistics scheduling() {
       if (planted) {
         throw new IllegalStateException("planted");
       }
-      return SchedulingFigures.NONE;
+      return SchedulerStatistics.NONE;
     }
 
     @Override
@@ -356,8 +356,8 @@ final class AskedController implements ClusterLog {
   /** A configuration that says nothing. */
   private static final class Files implements SharedConfiguration {
     @Override
-    public ClusterConfiguration shown(ClusterFacts facts, Asker asker) {
-      return ClusterConfiguration.builder().lastUpdate(asker.asOf().getEpochSecond()).build();
+    public ClusterConfiguration shown(ClusterFacts facts, Requester requester) {
+      return ClusterConfiguration.builder().lastUpdate(requester.asOf().getEpochSecond()).build();
     }
 
     @Override

@@ -9,12 +9,12 @@ import baton.controller.command.ReservationChanges;
 import baton.controller.command.SubmitJob;
 import baton.controller.command.UpdateJob;
 import baton.controller.fault.Failures;
-import baton.controller.lifecycle.tres.TresOption;
 import baton.controller.model.ClusterState;
 import baton.controller.model.JobRequest;
 import baton.controller.model.JobState;
-import baton.controller.query.Asker;
 import baton.controller.query.JobAnswers;
+import baton.controller.query.Requester;
+import baton.controller.rules.tres.TresOption;
 import baton.protocol.error.SlurmError;
 import baton.protocol.message.JobDescription;
 import baton.protocol.message.JobDescriptionList;
@@ -67,16 +67,18 @@ final class HugeRequestTest {
   @Test
   void aJobThatIsNamedAgainAndAgainIsNotShownAsOften() {
     submitArray();
-    Asker asker = new Asker(Uid.ROOT, Gid.of(0), true, Release.NEWEST, 0, controller.now());
+    Requester requester =
+        new Requester(Uid.ROOT, Gid.of(0), true, Release.NEWEST, 0, controller.now());
     JobStateQuery query = JobStateQuery.builder().jobId(ARRAY).arrayTaskId(NoVal.NO_VAL).build();
     ClusterState state = controller.state();
     assertEquals(
         200,
-        JobAnswers.states(state, asker, Collections.nCopies(1000, query), new Failures())
+        JobAnswers.states(state, requester, Collections.nCopies(1000, query), new Failures())
             .jobs()
             .size());
     assertEquals(
-        101, JobAnswers.named(state, asker, Collections.nCopies(1000, 1L), new Failures()).size());
+        101,
+        JobAnswers.named(state, requester, Collections.nCopies(1000, 1L), new Failures()).size());
   }
 
   @Test

@@ -94,7 +94,7 @@ class RpcCoverageTest {
   }
 
   private static String page() throws IOException {
-    Map<MessageType, HandlerTable.Standing> handled = new AskedController().table().standings();
+    Map<MessageType, HandlerTable.Support> handled = new AskedController().table().standings();
     Set<String> sent = sent();
     StringBuilder page = new StringBuilder();
     page.append("# Which messages Baton knows\n\n")
@@ -125,7 +125,7 @@ class RpcCoverageTest {
   }
 
   private static void summary(
-      StringBuilder page, List<Row> rows, Map<MessageType, HandlerTable.Standing> handled) {
+      StringBuilder page, List<Row> rows, Map<MessageType, HandlerTable.Support> handled) {
     for (String tier : List.of("1", "2", "3")) {
       Map<String, Integer> counts = new LinkedHashMap<>();
       List.of("yes", "unconfigured", "no").forEach(word -> counts.put(word, 0));
@@ -141,8 +141,8 @@ class RpcCoverageTest {
     page.append('\n');
   }
 
-  private static String standing(Row row, Map<MessageType, HandlerTable.Standing> handled) {
-    HandlerTable.Standing standing = null;
+  private static String standing(Row row, Map<MessageType, HandlerTable.Support> handled) {
+    HandlerTable.Support standing = null;
     for (MessageType type : MessageType.values()) {
       standing = type.name().equals(row.rpc()) ? handled.get(type) : standing;
     }

@@ -17,8 +17,8 @@ import baton.controller.model.NodeName;
 import baton.controller.model.Partition;
 import baton.controller.model.PartitionName;
 import baton.controller.model.flag.ReservationFlag;
-import baton.controller.query.Asker;
 import baton.controller.query.JobAnswers;
+import baton.controller.query.Requester;
 import baton.protocol.type.Gid;
 import baton.protocol.type.JobId;
 import baton.protocol.type.Release;
@@ -98,7 +98,7 @@ class HetBackfillTest {
   @Test
   void itsStatesNameTheLeader() {
     List<JobId> het = submitted(wholeNodes("main", 1, 10), wholeNodes("side", 1, 10));
-    Asker root = new Asker(Uid.ROOT, Gid.of(0), true, Release.NEWEST, 0, cluster.now());
+    Requester root = new Requester(Uid.ROOT, Gid.of(0), true, Release.NEWEST, 0, cluster.now());
     assertEquals(
         het.get(0),
         JobAnswers.states(cluster.state(), root, List.of(), new Failures())

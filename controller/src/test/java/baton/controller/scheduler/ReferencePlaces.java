@@ -1,9 +1,9 @@
 package baton.controller.scheduler;
 
-import baton.controller.lifecycle.SchedulerParameters;
 import baton.controller.model.Job;
 import baton.controller.model.Partition;
 import baton.controller.model.PartitionName;
+import baton.controller.rules.SchedulerParameters;
 import baton.protocol.type.Uid;
 import java.util.HashMap;
 import java.util.List;
@@ -37,7 +37,7 @@ final class ReferencePlaces {
   }
 
   /** The earliest place of a job in a partition, which is kept for it; null for none. */
-  Timetable.Place place(Job job, Partition partition) {
+  BackfillSchedule.PlannedStart place(Job job, Partition partition) {
     if (!allows(job, partition) || timetable.isHopeless(job, partition)) {
       return null;
     }
@@ -46,7 +46,7 @@ final class ReferencePlaces {
   }
 
   /** The earliest places of a heterogeneous job, which counts as one; null for none. */
-  Timetable.Together together(HetRun run, List<Job> components) {
+  BackfillSchedule.Together together(HetPlacement run, List<Job> components) {
     Job leader = components.get(0);
     Partition partition = run.partitionsOf(leader).get(0);
     if (!allows(leader, partition)) {

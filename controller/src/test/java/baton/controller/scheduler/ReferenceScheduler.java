@@ -2,17 +2,17 @@ package baton.controller.scheduler;
 
 import baton.controller.command.JobStart;
 import baton.controller.fault.Failures;
-import baton.controller.lifecycle.SchedulerParameters;
-import baton.controller.lifecycle.StandIn;
-import baton.controller.lifecycle.job.HetGroups;
-import baton.controller.lifecycle.job.JobArrays;
-import baton.controller.lifecycle.job.StartDeadline;
-import baton.controller.lifecycle.reservation.Reservations;
 import baton.controller.model.Allocation;
 import baton.controller.model.ClusterState;
 import baton.controller.model.Job;
 import baton.controller.model.JobReason;
 import baton.controller.model.Partition;
+import baton.controller.rules.EmulatedRelease;
+import baton.controller.rules.SchedulerParameters;
+import baton.controller.rules.job.HetGroups;
+import baton.controller.rules.job.JobArrays;
+import baton.controller.rules.job.StartDeadline;
+import baton.controller.rules.reservation.Reservations;
 import baton.controller.scheduler.select.ReferencePool;
 import baton.controller.scheduler.select.ReferenceSelection;
 import baton.protocol.type.Behaviour;
@@ -61,16 +61,16 @@ public final class ReferenceScheduler {
     private final ReferenceTimetable timetable;
     private final boolean backfill;
     private final ReferencePlaces places;
-    private final Bars bars;
-    private final Front front;
-    private final HetRun het;
-    private final Map<JobId, HetRun.Answer> answers = new HashMap<>();
-    private final Map<Shape, ReferenceSelection.Answer> failed = new HashMap<>();
+    private final PartitionFilter partitionFilter;
+    private final BlockedPartitions blocked;
+    private final HetPlacement het;
+    private final Map<JobId, HetPlacement.Attempt> answers = new HashMap<>();
+    private final Map<RequestShape, ReferenceSelection.Answer> failed = new HashMap<>();
     private final ArrayRun arrays;
     private final List<JobStart> starts = new ArrayList<>();
     private final Set<JobId> started = new HashSet<>();
-    private final Waits waits = new Waits();
-    private final Map<JobId, Waiting> waiting = new LinkedHashMap<>();
+    private final PendingReport pendingReport = new PendingReport();
+    private final Map<JobId, PendingJob> waiting = new LinkedHashMap<>();
     private final boolean preferringHoldsNobodyUp;
     private int tried;
 
@@ -81,21 +81,22 @@ public final class ReferenceScheduler {
       SchedulerParameters parameters = SchedulerParameters.of(snapshot.config());
       this.timetable = new ReferenceTimetable(snapshot, pool, now, parameters.backfillWindow());
       this.places = new ReferencePlaces(parameters, timetable);
-      this.bars = new Bars(snapshot, now);
-      this.het = new HetRun(snapshot, now, bars);
-      this.front = new Front(snapshot);
+      this.partitionFilter = new PartitionFilter(snapshot, now);
+      this.het = new HetPlacement(snapshot, now, partitionFilter);
+      this.blocked = new BlockedPartitions(snapshot);
       this.arrays = new ArrayRun(snapshot);
       this.backfill = snapshot.config().schedulerType().endsWith("backfill");
       // without what it prefers the job is looked at right after this
       this.preferringHoldsNobodyUp =
-          Behaviour.PREFERENCES_HOLD_NOBODY_UP.in(StandIn.of(snapshot.config()));
+          Behaviour.PREFERENCES_HOLD_NOBODY_UP.in(EmulatedRelease.of(snapshot.config()));
     }
 
     Plan run(Budget budget) {
       int examined = 0;
       boolean complete = true;
-      List<Queue.Entry> behind = new ArrayList<>();
-      for (Queue.Entry entry : Queue.of(snapshot, snapshot.jobs().values(), now, new Failures())) {
+      List<JobQueue.Entry> behind = new ArrayList<>();
+      for (JobQueue.Entry entry :
+          JobQueue.of(snapshot, snapshot.jobs().values(), now, new Failures())) {
         if (!budget.allowsAnother()) {
           complete = false;
           break;
@@ -114,15 +115,15 @@ public final class ReferenceScheduler {
         JobReason notYet = Eligibility.reason(job, now);
         if (notYet != null) {
           // what was said about a hold stays
-          waits.put(job, notYet, notYet == job.reason() ? job.stateDescription() : null);
+          pendingReport.put(job, notYet, notYet == job.reason() ? job.stateDescription() : null);
         } else {
           complete = consider(entry, budget);
           behind.add(entry);
         }
       }
       boolean inTime = backfill && complete;
-      for (Queue.Entry entry : behind) {
-        Waiting job = inTime ? waiting.get(entry.job().id()) : null;
+      for (JobQueue.Entry entry : behind) {
+        PendingJob job = inTime ? waiting.get(entry.job().id()) : null;
         if (inTime && HetGroups.isComponent(entry.job())) {
           settleTogether(answers.get(entry.job().hetJobId()));
         } else if (job != null && job.isOpenAt(entry)) {
@@ -137,7 +138,7 @@ public final class ReferenceScheduler {
       return new Plan(
           List.of(),
           starts,
-          waits.take(Integer.MAX_VALUE),
+          pendingReport.take(Integer.MAX_VALUE),
           examined,
           looks,
           complete,
@@ -148,14 +149,14 @@ public final class ReferenceScheduler {
 
     /** Starts all components of a heterogeneous job, or none; true if it waits for nodes. */
     private boolean considerTogether(Job component) {
-      HetRun.Answer answer = het.find(component, front::overlaps, this::find);
+      HetPlacement.Attempt answer = het.find(component, blocked::overlaps, this::find);
       answers.put(component.hetJobId(), answer);
       tried += answer.components().size();
       if (!answer.places().isEmpty()) {
         startTogether(answer.places());
         return false;
       }
-      front.block(answer);
+      blocked.block(answer);
       boolean again = backfill && !answer.open().isEmpty();
       if (!again) {
         tellTogether(answer);
@@ -163,40 +164,41 @@ public final class ReferenceScheduler {
       return again;
     }
 
-    private void settleTogether(HetRun.Answer answer) {
-      Timetable.Together found = places.together(het, answer.components());
+    private void settleTogether(HetPlacement.Attempt answer) {
+      BackfillSchedule.Together found = places.together(het, answer.components());
       if (found == null) {
         tellTogether(answer);
       } else if (found.start().equals(now)) {
         places.countStart();
         startTogether(found.places());
       } else {
-        for (HetRun.Place one : found.places()) {
+        for (HetPlacement.ComponentStart one : found.places()) {
           timetable.keep(one.job(), one.partition(), one.allocation(), found.start());
-          String nodes = Waits.nodes(one.allocation());
-          waits.put(one.job(), answer.reason(), null, found.start(), nodes, null);
+          String nodes = PendingReport.nodes(one.allocation());
+          pendingReport.put(one.job(), answer.reason(), null, found.start(), nodes, null);
         }
       }
     }
 
-    private void startTogether(List<HetRun.Place> found) {
-      for (HetRun.Place place : found) {
+    private void startTogether(List<HetPlacement.ComponentStart> found) {
+      for (HetPlacement.ComponentStart place : found) {
         timetable.started(place.job(), place.partition(), place.allocation());
         start(place.job(), place.partition(), place.allocation(), false);
       }
     }
 
-    private void tellTogether(HetRun.Answer answer) {
+    private void tellTogether(HetPlacement.Attempt answer) {
       for (Job job : answer.components()) {
         if (Eligibility.isWaiting(job) && answer.reason() != JobReason.NONE) {
-          waits.put(job, reasonOf(job, answer.reason()), null);
+          pendingReport.put(job, reasonOf(job, answer.reason()), null);
         }
       }
     }
 
     private Allocation find(Job job, Partition partition) {
-      Instant end = now.plus(Shape.time(job, partition));
-      return ReferenceSelection.find(pool.during(now, end).without(front.named()), job, partition);
+      Instant end = now.plus(RequestShape.time(job, partition));
+      return ReferenceSelection.find(
+          pool.during(now, end).without(blocked.named()), job, partition);
     }
 
     /** A component that could start, were it not for another, waits for what that one holds up. */
@@ -207,12 +209,12 @@ public final class ReferenceScheduler {
     }
 
     /** Starts a job, or as many tasks of an array as can be; false when the budget ends that. */
-    private boolean consider(Queue.Entry entry, Budget budget) {
+    private boolean consider(JobQueue.Entry entry, Budget budget) {
       Job job = entry.job();
       boolean more = true;
       while (more) {
         if (arrays.isFull(job)) {
-          waits.put(job, JobReason.ARRAY_TASK_LIMIT, null);
+          pendingReport.put(job, JobReason.ARRAY_TASK_LIMIT, null);
           return true;
         }
         more = startsNow(entry) && arrays.hasNext(job);
@@ -224,27 +226,27 @@ public final class ReferenceScheduler {
     }
 
     /** True if the job, or a task of it, was started. */
-    private boolean startsNow(Queue.Entry entry) {
+    private boolean startsNow(JobQueue.Entry entry) {
       Job job = entry.job();
       Partition partition = entry.partition();
-      if (bars.of(job, partition) != null) {
+      if (partitionFilter.of(job, partition) != null) {
         waitingFor(job);
         return false;
       }
-      Waiting known = null;
+      PendingJob known = null;
       boolean apart = job.request().reservation() != null;
       if (apart && Reservations.isTooSmall(snapshot.reservations(), job.request(), partition)) {
         return false; // slurmctld passes it over, and says nothing
       }
-      if (apart ? front.hasReservationOf(job.request()) : front.has(partition)) {
+      if (apart ? blocked.hasReservationOf(job.request()) : blocked.has(partition)) {
         waitingFor(job).behindOthers(entry);
         return false;
       }
       boolean down = ReferenceSelection.misses(pool, entry.asked(), partition) != null;
-      if (!apart && !down && job.request().minNodes() > front.nodesLeft(partition)) {
+      if (!apart && !down && job.request().minNodes() > blocked.nodesLeft(partition)) {
         known = waitingFor(job);
         known.refused(entry, JobReason.RESOURCES, NODES_NOT_LEFT);
-      } else if (!apart && front.overlaps(partition)) {
+      } else if (!apart && blocked.overlaps(partition)) {
         known = waitingFor(job);
         known.refused(entry, JobReason.RESOURCES, null);
       } else {
@@ -255,7 +257,7 @@ public final class ReferenceScheduler {
           return true;
         }
         known = waitingFor(job);
-        boolean never = bars.isImpossible(entry);
+        boolean never = partitionFilter.isImpossible(entry);
         known.refused(
             entry,
             never ? JobReason.BAD_CONSTRAINTS : answer.reason(),
@@ -266,24 +268,24 @@ public final class ReferenceScheduler {
       }
       boolean looksAgain = entry.prefers() && preferringHoldsNobodyUp;
       if (known.reason() == JobReason.RESOURCES && !looksAgain) {
-        front.block(job.request(), partition);
+        blocked.block(job.request(), partition);
       }
       return false;
     }
 
-    private Waiting waitingFor(Job job) {
-      return waiting.computeIfAbsent(job.id(), id -> bars.waiting(job));
+    private PendingJob waitingFor(Job job) {
+      return waiting.computeIfAbsent(job.id(), id -> partitionFilter.waiting(job));
     }
 
     /**
      * Gives a job that found nothing now a place in the timetable of one partition; of an array
      * several tasks get one, and the first that must wait tells for how long.
      */
-    private void settle(Waiting behind, Queue.Entry entry) {
+    private void settle(PendingJob behind, JobQueue.Entry entry) {
       Job job = behind.job();
       boolean more = !started.contains(job.id());
       while (more && !arrays.isFull(job)) {
-        Timetable.Place place = places.place(entry.asked(), entry.partition());
+        BackfillSchedule.PlannedStart place = places.place(entry.asked(), entry.partition());
         if (place == null) {
           return;
         }
@@ -302,20 +304,20 @@ public final class ReferenceScheduler {
      * Tells why a job waits, and for how long; without time for that, what was said before. Of one
      * that its partitions passed over in silence nothing is said.
      */
-    private void tell(Waiting behind) {
+    private void tell(PendingJob behind) {
       Job job = behind.job();
       if (started.contains(job.id()) || behind.reason() == null) {
         return;
       }
       JobReason reason = behind.reason();
       reason = JobArrays.isPart(job) ? arrays.refused(job, reason) : reason;
-      Timetable.Place later = behind.later();
+      BackfillSchedule.PlannedStart later = behind.later();
       if (later == null && arrays.isFull(job)) {
-        waits.put(job, JobReason.ARRAY_TASK_LIMIT, null);
+        pendingReport.put(job, JobReason.ARRAY_TASK_LIMIT, null);
       } else {
         Instant start = later == null ? null : later.start();
-        String nodes = later == null ? null : Waits.nodes(later.allocation());
-        waits.put(job, reason, behind.text(), start, nodes, behind.tried());
+        String nodes = later == null ? null : PendingReport.nodes(later.allocation());
+        pendingReport.put(job, reason, behind.text(), start, nodes, behind.tried());
       }
     }
 
@@ -328,7 +330,7 @@ public final class ReferenceScheduler {
     }
 
     private ReferenceSelection.Answer choose(Job job, Partition partition) {
-      Shape shape = Shape.of(job, partition);
+      RequestShape shape = RequestShape.of(job, partition);
       ReferenceSelection.Answer known =
           job.request().requiredNodes() == null ? failed.get(shape) : null;
       if (known != null) {
@@ -337,7 +339,7 @@ public final class ReferenceScheduler {
       tried++;
       Instant end = now.plusSeconds(shape.time().toSeconds());
       ReferenceSelection.Answer answer =
-          ReferenceSelection.choose(pool.during(now, end).without(front.named()), job, partition);
+          ReferenceSelection.choose(pool.during(now, end).without(blocked.named()), job, partition);
       if (answer.allocation() == null) {
         failed.put(shape, answer);
       }

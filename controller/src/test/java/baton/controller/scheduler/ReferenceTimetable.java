@@ -1,13 +1,13 @@
 package baton.controller.scheduler;
 
-import baton.controller.lifecycle.StandIn;
-import baton.controller.lifecycle.job.JobLifecycle;
-import baton.controller.lifecycle.reservation.Reservations;
 import baton.controller.model.Allocation;
 import baton.controller.model.ClusterState;
 import baton.controller.model.Job;
 import baton.controller.model.Partition;
 import baton.controller.model.Reservation;
+import baton.controller.rules.EmulatedRelease;
+import baton.controller.rules.job.JobLifecycle;
+import baton.controller.rules.reservation.Reservations;
 import baton.controller.scheduler.select.ReferencePool;
 import baton.controller.scheduler.select.ReferenceSelection;
 import baton.protocol.type.Behaviour;
@@ -37,7 +37,7 @@ final class ReferenceTimetable {
   private final TreeSet<Instant> changes = new TreeSet<>();
 
   /** No job of the shape can begin before this. */
-  private final Map<Shape, Instant> notBefore = new HashMap<>();
+  private final Map<RequestShape, Instant> notBefore = new HashMap<>();
 
   private int tried;
 
@@ -48,7 +48,8 @@ final class ReferenceTimetable {
     this.pool = pool;
     this.now = now;
     this.window = window;
-    this.freeNodesFirst = Behaviour.BACKFILL_PREFERS_FREE_NODES.in(StandIn.of(snapshot.config()));
+    this.freeNodesFirst =
+        Behaviour.BACKFILL_PREFERS_FREE_NODES.in(EmulatedRelease.of(snapshot.config()));
     for (Job job : snapshot.jobs().values()) {
       boolean holds =
           JobLifecycle.isRunning(job)
@@ -73,35 +74,35 @@ final class ReferenceTimetable {
   }
 
   void keep(Job job, Partition partition, Allocation allocation, Instant start) {
-    Instant end = start.plus(Shape.time(job, partition));
+    Instant end = start.plus(RequestShape.time(job, partition));
     pool.promise(job, partition, allocation, start, end);
     changes.add(end);
   }
 
   /** Tries each moment for all components of a heterogeneous job; null if none will do. */
-  Timetable.Together together(HetRun run, List<Job> components) {
+  BackfillSchedule.Together together(HetPlacement run, List<Job> components) {
     for (Instant moment = now;
         moment != null && !moment.isAfter(now.plus(window));
         moment = changes.higher(moment)) {
       Instant start = moment;
-      List<HetRun.Place> places =
+      List<HetPlacement.ComponentStart> places =
           run.places(
               components,
               (job, where) ->
                   ReferenceSelection.find(
-                      pool.during(start, start.plus(Shape.time(job, where))), job, where));
+                      pool.during(start, start.plus(RequestShape.time(job, where))), job, where));
       if (!places.isEmpty()) {
-        return new Timetable.Together(places, start);
+        return new BackfillSchedule.Together(places, start);
       }
     }
     return null;
   }
 
   /** The earliest place of a job in a partition, kept for it; null if there is none in sight. */
-  Timetable.Place place(Job job, Partition partition) {
-    Shape shape = Shape.of(job, partition);
+  BackfillSchedule.PlannedStart place(Job job, Partition partition) {
+    RequestShape shape = RequestShape.of(job, partition);
     Instant earliest = notBefore.getOrDefault(shape, now);
-    long seconds = Shape.time(job, partition).toSeconds();
+    long seconds = RequestShape.time(job, partition).toSeconds();
     int moments = 0;
     Instant moment = earliest;
     while (moment != null && moments < MOST_MOMENTS) {
@@ -114,7 +115,7 @@ final class ReferenceTimetable {
         notBefore.put(shape, moment);
         pool.promise(job, partition, allocation, moment, end);
         changes.add(end);
-        return new Timetable.Place(partition, allocation, moment);
+        return new BackfillSchedule.PlannedStart(partition, allocation, moment);
       }
       moment = changes.higher(moment);
       if (moment != null && moment.isAfter(now.plus(window))) {
@@ -146,7 +147,7 @@ final class ReferenceTimetable {
 
   /** True if a job of this shape cannot have a place in sight. */
   boolean isHopeless(Job job, Partition partition) {
-    Instant earliest = notBefore.get(Shape.of(job, partition));
+    Instant earliest = notBefore.get(RequestShape.of(job, partition));
     return earliest != null && earliest.isAfter(now.plus(window));
   }
 }

@@ -1,7 +1,7 @@
 package baton.controller.sim;
 
 import baton.controller.apply.change.Reply;
-import baton.controller.clock.Agent;
+import baton.controller.clock.Worker;
 import baton.controller.command.Command;
 import baton.controller.dispatch.dbd.DbdAgent;
 import baton.controller.dispatch.dbd.Slurmdbd;
@@ -17,7 +17,7 @@ import java.util.concurrent.CompletionStage;
  * is committed. Here it is told so at once, and is not called again before the log has answered. If
  * the log refuses, it loses its connection, as it does in production.
  */
-final class AccountingSender implements Agent {
+final class AccountingSender implements Worker {
   private final DbdAgent agent;
   private int outstanding;
 

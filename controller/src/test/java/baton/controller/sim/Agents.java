@@ -1,18 +1,18 @@
 package baton.controller.sim;
 
 import baton.controller.apply.change.Delta;
-import baton.controller.clock.Agent;
-import baton.controller.clock.Doorbell;
+import baton.controller.clock.WakeSignal;
+import baton.controller.clock.Worker;
 import baton.controller.conf.value.HealthCheck;
 import baton.controller.dispatch.Dispatcher;
 import baton.controller.dispatch.client.ClientWatch;
-import baton.controller.dispatch.names.KeptAnswers;
+import baton.controller.dispatch.names.LookupCache;
 import baton.controller.dispatch.node.NodeTargets;
 import baton.controller.dispatch.node.NodeWatch;
 import baton.controller.fault.Quarantine;
 import baton.controller.journal.ClusterLog;
-import baton.controller.leader.ClockAgent;
-import baton.controller.leader.SchedulerAgent;
+import baton.controller.leader.SchedulerWorker;
+import baton.controller.leader.TimerWorker;
 import baton.controller.model.ClusterState;
 import baton.controller.model.NodeName;
 import baton.controller.replication.state.StateFollower;
@@ -42,8 +42,8 @@ final class Agents {
     Quarantine quarantine = life.quarantine();
     ControllerMachine.World world = life.machine().world();
     NodeTargets targets =
-        new NodeTargets(new KeptAnswers<>(InetAddress::getByName, life.clock(), Runnable::run));
-    Doorbell watchBell = new Doorbell();
+        new NodeTargets(new LookupCache<>(InetAddress::getByName, life.clock(), Runnable::run));
+    WakeSignal watchBell = new WakeSignal();
     HealthCheck none = new HealthCheck(null, Duration.ZERO, Set.of());
     watch =
         new NodeWatch(
@@ -54,7 +54,7 @@ final class Agents {
             life.clock(),
             watchBell,
             quarantine);
-    Doorbell dispatchBell = new Doorbell();
+    WakeSignal dispatchBell = new WakeSignal();
     Dispatcher dispatcher =
         new Dispatcher(
             log,
@@ -76,21 +76,21 @@ final class Agents {
             dispatchBell,
             watch::ask,
             quarantine);
-    Doorbell scheduleBell = new Doorbell();
-    SchedulerAgent scheduler =
-        new SchedulerAgent(
+    WakeSignal scheduleBell = new WakeSignal();
+    SchedulerWorker scheduler =
+        new SchedulerWorker(
             new SlowPlans(log, life),
             world.plant().planner(Scheduler::plan),
             life.clock(),
             scheduleBell,
             quarantine);
-    Doorbell clockBell = new Doorbell();
-    Doorbell clientBell = new Doorbell();
+    WakeSignal clockBell = new WakeSignal();
+    WakeSignal clientBell = new WakeSignal();
     add(watch, watchBell);
     add(dispatcher, dispatchBell);
     add(scheduler, scheduleBell);
     ClusterLog clocks = world.plant().logOf("clock", log);
-    add(new ClockAgent(clocks, life.clock(), ZoneOffset.UTC, clockBell, quarantine), clockBell);
+    add(new TimerWorker(clocks, life.clock(), ZoneOffset.UTC, clockBell, quarantine), clockBell);
     add(
         new ClientWatch(log, world.clientChannel(life), life.clock(), clientBell, quarantine),
         clientBell);
@@ -98,13 +98,13 @@ final class Agents {
     world
         .plant()
         .slurmdbd()
-        .ifPresent(dbd -> add(new AccountingSender(life, records, dbd), new Doorbell()));
+        .ifPresent(dbd -> add(new AccountingSender(life, records, dbd), new WakeSignal()));
     follow.accept(dispatcher);
     follow.accept(scheduler);
   }
 
-  private void add(Agent agent, Doorbell bell) {
-    Runner runner = new Runner(agent);
+  private void add(Worker worker, WakeSignal bell) {
+    Runner runner = new Runner(worker);
     runners.add(runner);
     bell.connect(runner::ring);
   }
@@ -121,11 +121,11 @@ final class Agents {
 
   /** Calls one agent as long as it finds something to do. */
   private final class Runner {
-    private final Agent agent;
+    private final Worker worker;
     private boolean planned;
 
-    Runner(Agent agent) {
-      this.agent = agent;
+    Runner(Worker worker) {
+      this.worker = worker;
     }
 
     void ring() {
@@ -137,7 +137,7 @@ final class Agents {
 
     private void work() {
       planned = false;
-      if (agent.doWork() > 0) {
+      if (worker.doWork() > 0) {
         ring();
       }
     }

@@ -11,7 +11,7 @@ import baton.controller.command.EpilogCompleted;
 import baton.controller.command.JobStart;
 import baton.controller.command.SubmitJob;
 import baton.controller.journal.CommandCodec;
-import baton.controller.leader.SchedulerAgent.Planner;
+import baton.controller.leader.SchedulerWorker.Planner;
 import baton.controller.model.Allocation;
 import baton.controller.model.ClusterFacts;
 import baton.controller.model.ClusterState;

@@ -26,7 +26,7 @@ import baton.controller.replication.state.ReplicatedState;
 import baton.controller.replication.state.StateAt;
 import baton.controller.replication.state.StateFollower;
 import baton.controller.rpc.handler.HandlerTable;
-import baton.controller.rpc.node.NodeHandlers;
+import baton.controller.rpc.node.SlurmdHandlers;
 import baton.controller.sim.Timeline.Actor;
 import baton.controller.snapshot.LogPosition;
 import baton.protocol.net.client.SendFailure;
@@ -97,7 +97,7 @@ final class ControllerLife
     this.agents = new Agents(this, world.plant().log(this), followers::add);
     agents.start();
     HandlerTable.Builder table = HandlerTable.builder();
-    new NodeHandlers(this, () -> PATIENCE).register(table);
+    new SlurmdHandlers(this, () -> PATIENCE).register(table);
     this.handlers = table.build(this::pass, quarantine);
     this.starting = false;
     feed(() -> followers.forEach(follower -> follower.loaded(published)));

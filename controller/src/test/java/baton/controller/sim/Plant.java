@@ -8,7 +8,7 @@ import baton.controller.command.Command;
 import baton.controller.dispatch.dbd.Slurmdbd;
 import baton.controller.dispatch.node.NodeChannel;
 import baton.controller.journal.ClusterLog;
-import baton.controller.leader.SchedulerAgent.Planner;
+import baton.controller.leader.SchedulerWorker.Planner;
 import baton.controller.model.ClusterConfig;
 import baton.controller.model.ClusterState;
 import baton.controller.model.Effect;

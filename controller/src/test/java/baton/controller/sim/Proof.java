@@ -1,6 +1,6 @@
 package baton.controller.sim;
 
-import baton.controller.replication.lead.ProvenLead;
+import baton.controller.replication.leadership.ProvenLeadership;
 import baton.controller.sim.Network.Answered;
 
 /**
@@ -8,12 +8,12 @@ import baton.controller.sim.Network.Answered;
  */
 final class Proof {
   private final ControllerLife life;
-  private final ProvenLead provenLead;
+  private final ProvenLeadership provenLead;
   private boolean underWay;
 
   Proof(ControllerLife life) {
     this.life = life;
-    this.provenLead = new ProvenLead(life.clock()::monotonicNanos, life.clock()::now);
+    this.provenLead = new ProvenLeadership(life.clock()::monotonicNanos, life.clock()::now);
   }
 
   /** Whether the lead was proven a moment ago; if not, {@code then} is run when it has been. */
@@ -33,7 +33,7 @@ final class Proof {
   }
 
   private void prove(long term, Runnable then, int size) {
-    ProvenLead.Asked asked = provenLead.ask();
+    ProvenLeadership.Asked asked = provenLead.ask();
     int[] agree = {1};
     ControllerMachine.World world = life.machine().world();
     for (ControllerMachine other : world.controllers()) {
@@ -58,7 +58,7 @@ final class Proof {
     }
   }
 
-  private void proven(long term, ProvenLead.Asked asked) {
+  private void proven(long term, ProvenLeadership.Asked asked) {
     underWay = false;
     if (life.raft().leads() && life.raft().term() == term) {
       provenLead.proven(term, asked);

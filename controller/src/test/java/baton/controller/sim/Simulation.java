@@ -2,11 +2,11 @@ package baton.controller.sim;
 
 import baton.controller.check.Auditor;
 import baton.controller.check.Violation;
-import baton.controller.lifecycle.job.JobLifecycle;
-import baton.controller.lifecycle.node.NodeLifecycle;
 import baton.controller.model.ClusterState;
 import baton.controller.model.Job;
 import baton.controller.model.Node;
+import baton.controller.rules.job.JobLifecycle;
+import baton.controller.rules.node.NodeLifecycle;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.util.ArrayList;

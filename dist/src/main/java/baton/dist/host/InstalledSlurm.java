@@ -1,8 +1,8 @@
 package baton.dist.host;
 
 import baton.agent.host.Programs;
-import baton.controller.main.ControllerOptions;
-import baton.controller.main.SlurmVersion;
+import baton.controller.startup.ControllerOptions;
+import baton.controller.startup.SlurmVersion;
 import baton.protocol.type.Release;
 import java.io.IOException;
 import java.util.List;

@@ -1,8 +1,5 @@
 package baton.importer.map;
 
-import baton.controller.lifecycle.AccountingSettings;
-import baton.controller.lifecycle.job.JobLifecycle;
-import baton.controller.lifecycle.tres.JobTres;
 import baton.controller.model.Allocation;
 import baton.controller.model.ClusterState;
 import baton.controller.model.Job;
@@ -10,9 +7,12 @@ import baton.controller.model.NodeAllocation;
 import baton.controller.model.NodeName;
 import baton.controller.model.NodeResources;
 import baton.controller.model.flag.RequestFlag;
-import baton.controller.query.Asker;
 import baton.controller.query.JobHoldings;
 import baton.controller.query.JobView;
+import baton.controller.query.Requester;
+import baton.controller.rules.AccountingSettings;
+import baton.controller.rules.job.JobLifecycle;
+import baton.controller.rules.tres.JobTres;
 import baton.protocol.message.JobInfo;
 import baton.protocol.message.JobResources;
 import baton.protocol.state.SavedJob;
@@ -37,13 +37,14 @@ final class AllocationExport {
       RequestFlag.PARTITION_ASSIGNED | RequestFlag.DEPENDENT | RequestFlag.WAS_RUNNING;
 
   private final ClusterState state;
-  private final Asker asker;
-  private final TresNumbers tres;
+  private final Requester requester;
+  private final SavedTresIds tres;
   private final SavedGres gres;
 
-  AllocationExport(ClusterState state, Release release, TresNumbers tres) {
+  AllocationExport(ClusterState state, Release release, SavedTresIds tres) {
     this.state = state;
-    this.asker = new Asker(Uid.of(0), Gid.of(0), true, release, SHOW_ALL, state.facts().now());
+    this.requester =
+        new Requester(Uid.of(0), Gid.of(0), true, release, SHOW_ALL, state.facts().now());
     this.tres = tres;
     this.gres = new SavedGres(state.config());
   }
@@ -53,7 +54,7 @@ final class AllocationExport {
    * start, which may have come true.
    */
   static boolean isSameRun(Job now, SavedJob was) {
-    Instant start = Form.TIME.read(was.startTime());
+    Instant start = Conversion.TIME.read(was.startTime());
     return start != null
         && (JobLifecycle.isPending(now) || !JobFacts.isPending(was))
         && start.equals(now.startTime())
@@ -100,7 +101,7 @@ final class AllocationExport {
     if (!own && now.allocation().equals(before) && !isOnResizedNode(now)) {
       return;
     }
-    JobResources held = JobHoldings.of(state, now, asker.release());
+    JobResources held = JobHoldings.of(state, now, requester.release());
     boolean none = held.nodeCount() == NoVal.NO_VAL;
     saved
         .resources(held)
@@ -151,7 +152,7 @@ final class AllocationExport {
           tres.of(JobTres.asked(state, now), asksOthers ? null : was.tresRequested()));
     }
     if (elsewhere || recounted) {
-      JobInfo view = JobView.of(state, now, asker);
+      JobInfo view = JobView.of(state, now, requester);
       if (moved) {
         boolean none = saved.resources().nodeCount() == NoVal.NO_VAL;
         saved
@@ -187,7 +188,7 @@ final class AllocationExport {
     if (!Objects.equals(asked, saved.tresRequested())) {
       saved
           .tresRequested(asked)
-          .tresRequestedFormatted(JobView.of(state, now, asker).tresRequested());
+          .tresRequestedFormatted(JobView.of(state, now, requester).tresRequested());
     }
     if (now.allocation().isEmpty()) {
       return;
@@ -196,7 +197,7 @@ final class AllocationExport {
     if (!Objects.equals(held, saved.tresAllocated())) {
       saved
           .tresAllocated(held)
-          .tresAllocatedFormatted(JobView.of(state, now, asker).tresAllocated());
+          .tresAllocatedFormatted(JobView.of(state, now, requester).tresAllocated());
     }
   }
 
@@ -234,12 +235,12 @@ final class AllocationExport {
 
   /** Up to 25.11 slurmctld takes the first of these for the node that runs the script. */
   private static String withScriptFirst(Job now, String list) {
-    List<NodeName> nodes = new ArrayList<>(Form.nodes(list));
+    List<NodeName> nodes = new ArrayList<>(Conversion.nodes(list));
     if (!now.request().batch() || !nodes.remove(now.batchHost())) {
       return list;
     }
     nodes.add(0, now.batchHost());
-    return Form.ranged(nodes);
+    return Conversion.ranged(nodes);
   }
 
   private static long expectedEnd(Job now, long end) {

@@ -1,9 +1,9 @@
 package baton.importer.map;
 
 import baton.controller.fault.Failures;
-import baton.controller.lifecycle.job.JobArrays;
-import baton.controller.lifecycle.job.JobLifecycle;
 import baton.controller.model.Job;
+import baton.controller.rules.job.JobArrays;
+import baton.controller.rules.job.JobLifecycle;
 import baton.protocol.state.SavedArray;
 import baton.protocol.type.BitString;
 import baton.protocol.type.JobId;

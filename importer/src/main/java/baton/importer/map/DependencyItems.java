@@ -29,7 +29,7 @@ final class DependencyItems {
    */
   static String words(SavedJobDetails saved) {
     if (DependencyExpression.parse(saved.dependency()) != null) {
-      return Form.TEXT.read(saved.dependency());
+      return Conversion.TEXT.read(saved.dependency());
     }
     String words = ofItems(saved.dependencies());
     if (words == null || DependencyExpression.parse(words) == null) {

@@ -1,7 +1,7 @@
 package baton.importer.map;
 
-import baton.controller.lifecycle.fit.NodeCounts;
 import baton.controller.model.JobRequest;
+import baton.controller.rules.fit.NodeCounts;
 import baton.protocol.message.MultiCoreData;
 import baton.protocol.state.SavedJobDetails;
 import baton.protocol.type.BitString;
@@ -23,7 +23,7 @@ final class DetailFacts {
       TABLE =
           new FactTable<SavedJobDetails, SavedJobDetails.Builder, JobRequest, JobRequest.Builder>()
               .add(
-                  Form.TEXT,
+                  Conversion.TEXT,
                   SavedJobDetails::clusterFeatures,
                   SavedJobDetails.Builder::clusterFeatures,
                   JobRequest::clusterFeatures,
@@ -54,13 +54,13 @@ final class DetailFacts {
                   JobRequest::tasksPerNode,
                   JobRequest.Builder::tasksPerNode)
               .add(
-                  Form.FLAG,
+                  Conversion.FLAG,
                   SavedJobDetails::requeue,
                   SavedJobDetails.Builder::requeue,
                   JobRequest::requeue,
                   JobRequest.Builder::requeue)
               .add(
-                  Form.TEXT,
+                  Conversion.TEXT,
                   SavedJobDetails::workDirectory,
                   SavedJobDetails.Builder::workDirectory,
                   JobRequest::workDir,
@@ -86,7 +86,7 @@ final class DetailFacts {
                   NodeCounts::bits,
                   (request, bits) -> request.nodeCounts(bits == null ? null : bits.ranges()))
               .add(
-                  Form.FLAG,
+                  Conversion.FLAG,
                   SavedJobDetails::contiguous,
                   SavedJobDetails.Builder::contiguous,
                   JobRequest::contiguous,
@@ -102,13 +102,13 @@ final class DetailFacts {
                   JobRequest::taskDistribution,
                   JobRequest.Builder::taskDistribution)
               .add(
-                  Form.TEXT,
+                  Conversion.TEXT,
                   SavedJobDetails::accountingFrequency,
                   SavedJobDetails.Builder::accountingFrequency,
                   JobRequest::samplingIntervals,
                   JobRequest.Builder::samplingIntervals)
               .add(
-                  Form.TEXT,
+                  Conversion.TEXT,
                   SavedJobDetails::cpuBind,
                   SavedJobDetails.Builder::cpuBind,
                   JobRequest::cpuBind,
@@ -119,7 +119,7 @@ final class DetailFacts {
                   JobRequest::cpuBindType,
                   JobRequest.Builder::cpuBindType)
               .add(
-                  Form.TEXT,
+                  Conversion.TEXT,
                   SavedJobDetails::memoryBind,
                   SavedJobDetails.Builder::memoryBind,
                   JobRequest::memoryBind,
@@ -135,67 +135,67 @@ final class DetailFacts {
                   JobRequest::openMode,
                   JobRequest.Builder::openMode)
               .add(
-                  Form.FLAG,
+                  Conversion.FLAG,
                   SavedJobDetails::overcommit,
                   SavedJobDetails.Builder::overcommit,
                   JobRequest::overcommit,
                   JobRequest.Builder::overcommit)
               .add(
-                  Form.NONE_IS_ZERO,
+                  Conversion.NONE_IS_ZERO,
                   SavedJobDetails::minTmpDiskPerNode,
                   SavedJobDetails.Builder::minTmpDiskPerNode,
                   JobRequest::minTmpDiskMiB,
                   JobRequest.Builder::minTmpDiskMiB)
               .add(
-                  Form.TEXT,
+                  Conversion.TEXT,
                   SavedJobDetails::requiredNodes,
                   SavedJobDetails.Builder::requiredNodes,
                   JobRequest::requiredNodes,
                   JobRequest.Builder::requiredNodes)
               .add(
-                  Form.TEXT,
+                  Conversion.TEXT,
                   SavedJobDetails::excludedNodes,
                   SavedJobDetails.Builder::excludedNodes,
                   JobRequest::excludedNodes,
                   JobRequest.Builder::excludedNodes)
               .add(
-                  Form.TEXT,
+                  Conversion.TEXT,
                   SavedJobDetails::features,
                   SavedJobDetails.Builder::features,
                   JobRequest::features,
                   JobRequest.Builder::features)
               .add(
-                  Form.TEXT,
+                  Conversion.TEXT,
                   SavedJobDetails::prefer,
                   SavedJobDetails.Builder::prefer,
                   JobRequest::prefer,
                   JobRequest.Builder::prefer)
               .add(
-                  Form.TEXT,
+                  Conversion.TEXT,
                   SavedJobDetails::standardError,
                   SavedJobDetails.Builder::standardError,
                   JobRequest::standardError,
                   JobRequest.Builder::standardError)
               .add(
-                  Form.TEXT,
+                  Conversion.TEXT,
                   SavedJobDetails::standardInput,
                   SavedJobDetails.Builder::standardInput,
                   JobRequest::standardInput,
                   JobRequest.Builder::standardInput)
               .add(
-                  Form.TEXT,
+                  Conversion.TEXT,
                   SavedJobDetails::standardOutput,
                   SavedJobDetails.Builder::standardOutput,
                   JobRequest::standardOutput,
                   JobRequest.Builder::standardOutput)
               .add(
-                  Form.TEXT,
+                  Conversion.TEXT,
                   SavedJobDetails::submitLine,
                   SavedJobDetails.Builder::submitLine,
                   JobRequest::submitLine,
                   JobRequest.Builder::submitLine)
               .add(
-                  new Form<Long, Long>(
+                  new Conversion<Long, Long>(
                       cpus -> cpus == 0 ? NoVal.NO_VAL : cpus,
                       cpus -> cpus == NoVal.NO_VAL ? 0 : cpus),
                   SavedJobDetails::originalMaxCpus,
@@ -203,7 +203,7 @@ final class DetailFacts {
                   JobRequest::maxCpus,
                   JobRequest.Builder::maxCpus)
               .add(
-                  new Form<Long, Long>(
+                  new Conversion<Long, Long>(
                       tasks -> tasks == 0 ? NoVal.NO_VAL : tasks,
                       tasks -> tasks == NoVal.NO_VAL ? 0 : tasks),
                   SavedJobDetails::taskCount,
@@ -211,14 +211,14 @@ final class DetailFacts {
                   JobRequest::taskCount,
                   JobRequest.Builder::taskCount)
               .add(
-                  new Form<Integer, Integer>(
+                  new Conversion<Integer, Integer>(
                       cpus -> cpus == 0 ? NoVal.NO_VAL16 : cpus, cpus -> cpus),
                   SavedJobDetails::originalCpusPerTask,
                   SavedJobDetails.Builder::originalCpusPerTask,
                   JobRequest::cpusPerTask,
                   JobRequest.Builder::cpusPerTask)
               .add(
-                  new Form<Long, Integer>(
+                  new Conversion<Long, Integer>(
                       cpus -> (int) Math.min(NoVal.NO_VAL16 - 1, Math.max(1, cpus)),
                       Integer::longValue),
                   SavedJobDetails::originalMinCpusPerNode,

@@ -64,7 +64,7 @@ final class FactTable<S, B, M, N> {
 
   /** A fact whose saved form is another than the model's. */
   <V, T> FactTable<S, B, M, N> add(
-      Form<V, T> form,
+      Conversion<V, T> form,
       Function<S, V> saved,
       BiConsumer<B, V> save,
       Function<M, T> known,

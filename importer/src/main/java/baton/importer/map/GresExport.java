@@ -1,13 +1,13 @@
 package baton.importer.map;
 
-import baton.controller.lifecycle.gres.GresNeed;
-import baton.controller.lifecycle.gres.GresRequest;
-import baton.controller.lifecycle.gres.StepTres;
 import baton.controller.model.Allocation;
 import baton.controller.model.Job;
 import baton.controller.model.Step;
 import baton.controller.model.resource.GresAmount;
 import baton.controller.query.WireGres;
+import baton.controller.rules.gres.GresNeed;
+import baton.controller.rules.gres.GresRequest;
+import baton.controller.rules.gres.StepTres;
 import baton.protocol.message.GresJobState;
 import baton.protocol.message.GresNodeBits;
 import baton.protocol.message.GresPerDevice;

@@ -1,18 +1,6 @@
 package baton.importer.map;
 
 import baton.controller.fault.Failures;
-import baton.controller.lifecycle.AccountingSettings;
-import baton.controller.lifecycle.accounting.JobQos;
-import baton.controller.lifecycle.accounting.JobRecords;
-import baton.controller.lifecycle.fit.ArbitraryLayout;
-import baton.controller.lifecycle.fit.PartitionMemory;
-import baton.controller.lifecycle.job.HetGroups;
-import baton.controller.lifecycle.job.JobArrays;
-import baton.controller.lifecycle.job.JobLifecycle;
-import baton.controller.lifecycle.job.UnseenScript;
-import baton.controller.lifecycle.priority.Multifactor;
-import baton.controller.lifecycle.reservation.Reservations;
-import baton.controller.lifecycle.step.StepManagers;
 import baton.controller.model.ClusterState;
 import baton.controller.model.EffectKind;
 import baton.controller.model.Job;
@@ -28,6 +16,18 @@ import baton.controller.model.flag.JobFlag;
 import baton.controller.model.flag.RequestFlag;
 import baton.controller.model.flag.TaskDistribution;
 import baton.controller.query.JobHoldings;
+import baton.controller.rules.AccountingSettings;
+import baton.controller.rules.accounting.JobQos;
+import baton.controller.rules.accounting.JobRecords;
+import baton.controller.rules.fit.ArbitraryLayout;
+import baton.controller.rules.fit.PartitionMemory;
+import baton.controller.rules.job.HetGroups;
+import baton.controller.rules.job.JobArrays;
+import baton.controller.rules.job.JobLifecycle;
+import baton.controller.rules.job.UnseenScript;
+import baton.controller.rules.priority.Multifactor;
+import baton.controller.rules.reservation.Reservations;
+import baton.controller.rules.step.StepManagers;
 import baton.protocol.error.SlurmError;
 import baton.protocol.state.SavedArray;
 import baton.protocol.state.SavedJob;
@@ -67,7 +67,7 @@ final class JobExport {
 
   private final ClusterState state;
   private final Release release;
-  private final TresNumbers tres;
+  private final SavedTresIds tres;
   private final int clusterNumber;
   private final Map<String, Long> qosIds;
   private final UnseenJob unseen;
@@ -86,7 +86,7 @@ final class JobExport {
   JobExport(
       ClusterState state,
       Release release,
-      TresNumbers tres,
+      SavedTresIds tres,
       int clusterNumber,
       Map<String, Long> qosIds,
       Failures failures) {
@@ -261,7 +261,7 @@ final class JobExport {
   }
 
   private void reservation(Job now, SavedJob was, SavedJob.Builder saved, boolean own) {
-    if (!Objects.equals(now.request().reservation(), Form.TEXT.read(was.reservation()))) {
+    if (!Objects.equals(now.request().reservation(), Conversion.TEXT.read(was.reservation()))) {
       saved.reservationId(
           Reservations.find(state.reservations(), now.request().reservation())
               .map(Reservation::id)
@@ -302,7 +302,8 @@ final class JobExport {
     boolean sameRun = AllocationExport.isSameRun(now, was);
     List<SavedStep> before = sameRun && was.steps() != null ? was.steps() : List.of();
     List<SavedStep> after = steps.of(now, before);
-    if (now.suspendTime() != null && Form.TIME.write(now.suspendTime()) != was.suspendTime()) {
+    if (now.suspendTime() != null
+        && Conversion.TIME.write(now.suspendTime()) != was.suspendTime()) {
       after = after.stream().map(step -> StepExport.paused(now, step)).toList();
     }
     if (!after.equals(before) || !sameRun || !saved.resources().equals(was.resources())) {
@@ -369,7 +370,7 @@ final class JobExport {
   /** It has its own end again, or is another run: slurmctld would take its grace time for over. */
   private static void endPreemption(Job now, SavedJob was, SavedJob.Builder saved) {
     boolean runs = JobLifecycle.isRunning(now) || JobLifecycle.isSuspended(now);
-    long end = Form.TIME.write(now.endTime());
+    long end = Conversion.TIME.write(now.endTime());
     boolean again = now.restartCount() != was.restartCount();
     if (was.preemptTime() != 0 && (again || (runs && end > was.endTime()))) {
       saved.preemptTime(0);
@@ -385,7 +386,7 @@ final class JobExport {
       return;
     }
     saved.prologLaunchTime(
-        now.reason() == JobReason.PROLOG ? Form.TIME.write(now.launchTime()) : 0);
+        now.reason() == JobReason.PROLOG ? Conversion.TIME.write(now.launchTime()) : 0);
     boolean runs =
         state.effectsOf(now.id()).stream()
             .anyMatch(effect -> effect.kind() == EffectKind.RUN_PROLOG);

@@ -37,7 +37,7 @@ final class JobFacts {
   private static final FactTable<SavedJob, SavedJob.Builder, Job, Job.Builder> TABLE =
       new FactTable<SavedJob, SavedJob.Builder, Job, Job.Builder>()
           .add(
-              Form.JOB,
+              Conversion.JOB,
               SavedJob::arrayJobId,
               SavedJob.Builder::arrayJobId,
               Job::arrayJobId,
@@ -48,26 +48,26 @@ final class JobFacts {
               Job::arrayTaskId,
               Job.Builder::arrayTaskId)
           .add(
-              Form.TEXT,
+              Conversion.TEXT,
               SavedJob::stateDescription,
               SavedJob.Builder::stateDescription,
               Job::stateDescription,
               Job.Builder::stateDescription)
           .add(SavedJob::priority, SavedJob.Builder::priority, Job::priority, Job.Builder::priority)
           .add(
-              Form.FLAG,
+              Conversion.FLAG,
               SavedJob::directSetPriority,
               SavedJob.Builder::directSetPriority,
               Job::prioritySetByAdmin,
               Job.Builder::prioritySetByAdmin)
           .add(
-              Form.TIME,
+              Conversion.TIME,
               SavedJob::lastScheduleEvaluation,
               SavedJob.Builder::lastScheduleEvaluation,
               Job::lastScheduleTime,
               Job.Builder::lastScheduleTime)
           .add(
-              Form.TIME,
+              Conversion.TIME,
               SavedJob::suspendTime,
               SavedJob.Builder::suspendTime,
               Job::suspendTime,
@@ -94,13 +94,13 @@ final class JobFacts {
               Job::derivedExitCode,
               Job.Builder::derivedExitCode)
           .add(
-              Form.NODE,
+              Conversion.NODE,
               SavedJob::batchHost,
               SavedJob.Builder::batchHost,
               Job::batchHost,
               Job.Builder::batchHost)
           .add(
-              Form.NODE,
+              Conversion.NODE,
               SavedJob::failedNode,
               SavedJob.Builder::failedNode,
               Job::failedNode,
@@ -116,25 +116,25 @@ final class JobFacts {
               Job::nextStepId,
               Job.Builder::nextStepId)
           .add(
-              Form.JOB,
+              Conversion.JOB,
               SavedJob::hetJobId,
               SavedJob.Builder::hetJobId,
               Job::hetJobId,
               Job.Builder::hetJobId)
           .add(
-              Form.NONE_IS_ZERO,
+              Conversion.NONE_IS_ZERO,
               SavedJob::hetJobOffset,
               SavedJob.Builder::hetJobOffset,
               Job::hetOffset,
               Job.Builder::hetOffset)
           .add(
-              Form.TEXT,
+              Conversion.TEXT,
               SavedJob::hetJobIdSet,
               SavedJob.Builder::hetJobIdSet,
               Job::hetJobIds,
               Job.Builder::hetJobIds)
           .add(
-              Form.TIME,
+              Conversion.TIME,
               SavedJob::resizeTime,
               SavedJob.Builder::resizeTime,
               Job::resizeTime,
@@ -153,7 +153,7 @@ final class JobFacts {
               Job::warnSent,
               Job.Builder::warnSent)
           .add(
-              new Form<>(JobFacts::reason, JobReason::value),
+              new Conversion<>(JobFacts::reason, JobReason::value),
               SavedJob::stateReason,
               SavedJob.Builder::stateReason,
               Job::reason,
@@ -164,31 +164,31 @@ final class JobFacts {
               Job::batchFailures,
               Job.Builder::batchFailures)
           .add(
-              Form.NODES,
+              Conversion.NODES,
               SavedJob::nodesCompleting,
               SavedJob.Builder::nodesCompleting,
               Job::completingNodes,
               Job.Builder::completingNodes)
           .add(
-              Form.NODES,
+              Conversion.NODES,
               SavedJob::nodesInProlog,
               SavedJob.Builder::nodesInProlog,
               Job::prologNodes,
               Job.Builder::prologNodes)
           // of a job that waits the same place tells when it may start
           .add(
-              saved -> isPending(saved) ? Form.TIME.read(saved.startTime()) : null,
-              (saved, time) -> saved.startTime(Form.TIME.write(time)),
+              saved -> isPending(saved) ? Conversion.TIME.read(saved.startTime()) : null,
+              (saved, time) -> saved.startTime(Conversion.TIME.write(time)),
               Job::expectedStart,
               Job.Builder::expectedStart)
           .add(
-              saved -> isPending(saved) ? null : Form.TIME.read(saved.startTime()),
-              (saved, time) -> saved.startTime(Form.TIME.write(time)),
+              saved -> isPending(saved) ? null : Conversion.TIME.read(saved.startTime()),
+              (saved, time) -> saved.startTime(Conversion.TIME.write(time)),
               Job::startTime,
               Job.Builder::startTime)
           .add(
-              saved -> isPending(saved) ? null : Form.TIME.read(end(saved)),
-              (saved, time) -> saved.endTime(Form.TIME.write(time)),
+              saved -> isPending(saved) ? null : Conversion.TIME.read(end(saved)),
+              (saved, time) -> saved.endTime(Conversion.TIME.write(time)),
               Job::endTime,
               Job.Builder::endTime);
 
@@ -196,19 +196,19 @@ final class JobFacts {
       DETAILS =
           new FactTable<SavedJobDetails, SavedJobDetails.Builder, Job, Job.Builder>()
               .add(
-                  Form.TIME,
+                  Conversion.TIME,
                   SavedJobDetails::submitTime,
                   SavedJobDetails.Builder::submitTime,
                   Job::submitTime,
                   Job.Builder::submitTime)
               .add(
-                  Form.TIME,
+                  Conversion.TIME,
                   SavedJobDetails::accrueTime,
                   SavedJobDetails.Builder::accrueTime,
                   Job::accrueTime,
                   Job.Builder::accrueTime)
               .add(
-                  Form.TIME,
+                  Conversion.TIME,
                   SavedJobDetails::beginTime,
                   SavedJobDetails.Builder::beginTime,
                   JobFacts::begin,
@@ -273,13 +273,13 @@ final class JobFacts {
             .findFirst()
             .orElseThrow(() -> new Unmappable("is in no partition")));
     if (!isPending(saved)) {
-      Instant start = Form.TIME.read(saved.startTime());
+      Instant start = Conversion.TIME.read(saved.startTime());
       boolean told =
           saved.stateReason() == JobReason.PROLOG.value() && saved.prologLaunchTime() != 0;
       // slurmctld counts the time that it waited for PrologSlurmctld as suspended
       Instant launched =
-          start == null ? null : Form.TIME.read(saved.startTime() + saved.totalSuspendTime());
-      job.launchTime(told ? Form.TIME.read(saved.prologLaunchTime()) : start)
+          start == null ? null : Conversion.TIME.read(saved.startTime() + saved.totalSuspendTime());
+      job.launchTime(told ? Conversion.TIME.read(saved.prologLaunchTime()) : start)
           .launchAnswerTime(launched);
     }
   }

@@ -1,8 +1,5 @@
 package baton.importer.map;
 
-import baton.controller.lifecycle.accounting.JobQos;
-import baton.controller.lifecycle.gres.GresRequest;
-import baton.controller.lifecycle.job.Cron;
 import baton.controller.model.BlobId;
 import baton.controller.model.CronSchedule;
 import baton.controller.model.Job;
@@ -15,6 +12,9 @@ import baton.controller.model.accounting.QosId;
 import baton.controller.model.job.DependencyExpression;
 import baton.controller.model.job.DependencyTerm;
 import baton.controller.query.CronEntries;
+import baton.controller.rules.accounting.JobQos;
+import baton.controller.rules.gres.GresRequest;
+import baton.controller.rules.job.Cron;
 import baton.protocol.message.GresJobState;
 import baton.protocol.state.SavedJob;
 import baton.protocol.state.SavedJobDetails;
@@ -73,7 +73,7 @@ public final class JobImport {
         .liftedLimits(LimitFacts.lifted(saved.limitSet()))
         .timeLimitFollows(LimitFacts.follows(saved))
         .heldLicenses(waits ? null : licenses(saved))
-        .consumedJoules(waits ? NoVal.NO_VAL64 : TresNumbers.joules(saved.tresAllocated()))
+        .consumedJoules(waits ? NoVal.NO_VAL64 : SavedTresIds.joules(saved.tresAllocated()))
         .preferred(!waits && saved.details().featuresInUse() == PREFERRED)
         .dependencySatisfied(request.dependency() == null)
         .expands(expanded(request.dependency()))
@@ -84,8 +84,8 @@ public final class JobImport {
 
   /** Up to 24.11 a job holds just what it asked for. */
   static String licenses(SavedJob saved) {
-    String held = Form.TEXT.read(saved.licensesAllocated());
-    return held == null ? Form.TEXT.read(saved.licenses()) : held;
+    String held = Conversion.TEXT.read(saved.licensesAllocated());
+    return held == null ? Conversion.TEXT.read(saved.licenses()) : held;
   }
 
   private JobRequest request(SavedJob saved, Blobs blobs) {
@@ -101,7 +101,7 @@ public final class JobImport {
           .findFirst()
           .ifPresent(request::tasksPerGpu);
     }
-    Instant begin = Form.TIME.read(details.beginTime());
+    Instant begin = Conversion.TIME.read(details.beginTime());
     boolean later = begin != null && begin.isAfter(savedAt);
     List<CronSchedule> cron = cron(details);
     return request

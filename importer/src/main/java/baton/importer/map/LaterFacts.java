@@ -13,7 +13,7 @@ final class LaterFacts {
       TABLE =
           new FactTable<SavedJobDetails, SavedJobDetails.Builder, JobRequest, JobRequest.Builder>()
               .add(
-                  new Form<Integer, Integer>(
+                  new Conversion<Integer, Integer>(
                       tasks -> tasks == 0 ? NoVal.NO_VAL16 : tasks,
                       tasks -> tasks == NoVal.NO_VAL16 ? 0 : tasks),
                   SavedJobDetails::ntasksPerTres,
@@ -31,13 +31,13 @@ final class LaterFacts {
                   JobRequest::x11,
                   JobRequest.Builder::x11)
               .add(
-                  Form.TEXT,
+                  Conversion.TEXT,
                   SavedJobDetails::x11MagicCookie,
                   SavedJobDetails.Builder::x11MagicCookie,
                   JobRequest::x11MagicCookie,
                   JobRequest.Builder::x11MagicCookie)
               .add(
-                  Form.TEXT,
+                  Conversion.TEXT,
                   SavedJobDetails::x11Target,
                   SavedJobDetails.Builder::x11Target,
                   JobRequest::x11Target,

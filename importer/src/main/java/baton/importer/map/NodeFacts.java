@@ -1,13 +1,13 @@
 package baton.importer.map;
 
-import baton.controller.lifecycle.Settings;
-import baton.controller.lifecycle.gres.GresInventory;
 import baton.controller.model.ClusterConfig;
 import baton.controller.model.Node;
 import baton.controller.model.NodeDefinition;
 import baton.controller.model.NodeName;
 import baton.controller.model.NodeState;
 import baton.controller.model.flag.NodeFlag;
+import baton.controller.rules.Settings;
+import baton.controller.rules.gres.GresInventory;
 import baton.protocol.state.SavedNode;
 import baton.protocol.type.NoVal;
 import baton.protocol.type.Release;
@@ -50,49 +50,49 @@ final class NodeFacts {
               Node::flags,
               Node.Builder::flags)
           .add(
-              Form.TEXT,
+              Conversion.TEXT,
               SavedNode::reason,
               SavedNode.Builder::reason,
               Node::reason,
               Node.Builder::reason)
           .add(
-              Form.TIME,
+              Conversion.TIME,
               SavedNode::reasonTime,
               SavedNode.Builder::reasonTime,
               Node::reasonTime,
               Node.Builder::reasonTime)
           .add(
-              Form.UID,
+              Conversion.UID,
               SavedNode::reasonUserId,
               SavedNode.Builder::reasonUserId,
               Node::reasonUid,
               Node.Builder::reasonUid)
           .add(
-              Form.TEXT,
+              Conversion.TEXT,
               SavedNode::comment,
               SavedNode.Builder::comment,
               Node::comment,
               Node.Builder::comment)
           .add(
-              Form.TEXT,
+              Conversion.TEXT,
               SavedNode::extra,
               SavedNode.Builder::extra,
               Node::extra,
               Node.Builder::extra)
           .add(
-              Form.TEXT,
+              Conversion.TEXT,
               SavedNode::instanceId,
               SavedNode.Builder::instanceId,
               Node::instanceId,
               Node.Builder::instanceId)
           .add(
-              Form.TEXT,
+              Conversion.TEXT,
               SavedNode::instanceType,
               SavedNode.Builder::instanceType,
               Node::instanceType,
               Node.Builder::instanceType)
           .add(
-              Form.TIME,
+              Conversion.TIME,
               SavedNode::resumeAfter,
               SavedNode.Builder::resumeAfter,
               Node::resumeAfter,
@@ -104,25 +104,25 @@ final class NodeFacts {
               Node.Builder::nextState)
           .add(SavedNode::weight, SavedNode.Builder::weight, Node::weight, Node.Builder::weight)
           .add(
-              Form.TEXT,
+              Conversion.TEXT,
               SavedNode::featuresAvailable,
               SavedNode.Builder::featuresAvailable,
               Node::featuresAvailable,
               Node.Builder::featuresAvailable)
           .add(
-              Form.TEXT,
+              Conversion.TEXT,
               SavedNode::featuresActive,
               SavedNode.Builder::featuresActive,
               Node::featuresActive,
               Node.Builder::featuresActive)
           .add(
-              Form.TIME,
+              Conversion.TIME,
               SavedNode::lastBusy,
               SavedNode.Builder::lastBusy,
               Node::lastBusy,
               Node.Builder::lastBusy)
           .add(
-              Form.TIME,
+              Conversion.TIME,
               SavedNode::lastResponse,
               SavedNode.Builder::lastResponse,
               Node::lastResponse,
@@ -150,7 +150,8 @@ final class NodeFacts {
     node.flags(flags(node.baseState(), node.flags()));
     NodeDefinition.Builder definition =
         configured.definition().toBuilder().cpuBind(saved.cpuBind());
-    boolean told = Form.TEXT.read(saved.nodeAddress()) != null && saved.nodeHostname() != null;
+    boolean told =
+        Conversion.TEXT.read(saved.nodeAddress()) != null && saved.nodeHostname() != null;
     if (told && (saved.nodeState() & SAVES_ITS_ADDRESS) != 0) {
       definition.address(saved.nodeAddress()).hostName(saved.nodeHostname());
     }
@@ -198,13 +199,13 @@ final class NodeFacts {
             .coresPerSocket(saved.coresPerSocket())
             .threadsPerCore(saved.threadsPerCore())
             .coreSpecCount(saved.coreSpecCount())
-            .cpuSpecList(Form.TEXT.read(saved.cpuSpecList()))
+            .cpuSpecList(Conversion.TEXT.read(saved.cpuSpecList()))
             .memorySpecLimitMiB(saved.memSpecLimit())
             .realMemoryMiB(saved.realMemory())
             .tmpDiskMiB(saved.tmpDisk())
             .weight(saved.weight())
-            .features(Form.TEXT.read(saved.featuresAvailable()))
-            .gres(Form.TEXT.read(saved.gres()))
+            .features(Conversion.TEXT.read(saved.featuresAvailable()))
+            .gres(Conversion.TEXT.read(saved.gres()))
             .cpuBind(saved.cpuBind())
             .restrictedCoresPerGpu(saved.restrictedCoresPerGpu())
             .state(NodeState.IDLE.value() | (saved.nodeState() & KIND))
@@ -217,10 +218,10 @@ final class NodeFacts {
   /** Since when it has been powered up or down, or has rebooted; null if it does not. */
   private static Instant powerTime(SavedNode saved) {
     if ((saved.nodeState() & BOOTING) != 0) {
-      return Form.TIME.read(saved.bootRequestTime());
+      return Conversion.TIME.read(saved.bootRequestTime());
     }
     boolean down = (saved.nodeState() & NodeFlag.POWERING_DOWN) != 0;
-    return down ? Form.TIME.read(saved.powerSaveRequestTime()) : null;
+    return down ? Conversion.TIME.read(saved.powerSaveRequestTime()) : null;
   }
 
   /**
@@ -237,7 +238,7 @@ final class NodeFacts {
     }
     if (!Objects.equals(now.powerTime(), powerTime(was))) {
       boolean up = (now.flags() & BOOTING) != 0;
-      long since = Form.TIME.write(now.powerTime());
+      long since = Conversion.TIME.write(now.powerTime());
       saved.bootRequestTime(up ? since : 0).powerSaveRequestTime(up ? 0 : since);
     }
     if ((now.flags() & NodeFlag.REBOOT_ISSUED) != 0) {

@@ -1,8 +1,5 @@
 package baton.importer.map;
 
-import baton.controller.lifecycle.Settings;
-import baton.controller.lifecycle.job.JobLifecycle;
-import baton.controller.lifecycle.node.DynamicNodes;
 import baton.controller.model.Allocation;
 import baton.controller.model.ClusterConfig;
 import baton.controller.model.ClusterState;
@@ -12,6 +9,9 @@ import baton.controller.model.NodeDefinition;
 import baton.controller.model.NodeName;
 import baton.controller.model.NodeOrder;
 import baton.controller.model.collection.SortedTable;
+import baton.controller.rules.Settings;
+import baton.controller.rules.job.JobLifecycle;
+import baton.controller.rules.node.DynamicNodes;
 import baton.protocol.state.SavedNode;
 import baton.protocol.type.Behaviour;
 import baton.protocol.type.JobId;
@@ -39,7 +39,7 @@ public final class NodeTable {
    * @throws Unmappable if it is none
    */
   static List<NodeName> nodes(String list, NodeOrder order) {
-    List<NodeName> nodes = Form.nodes(list);
+    List<NodeName> nodes = Conversion.nodes(list);
     boolean known = nodes.stream().allMatch(node -> order.indexOf(node) >= 0);
     return nodes.stream()
         .sorted(

@@ -1,13 +1,13 @@
 package baton.importer.map;
 
-import baton.controller.lifecycle.node.HostListFunctions;
-import baton.controller.lifecycle.node.NodeSets;
 import baton.controller.model.ClusterConfig;
 import baton.controller.model.ClusterState;
 import baton.controller.model.NodeName;
 import baton.controller.model.NodeOrder;
 import baton.controller.model.Partition;
 import baton.controller.model.PartitionName;
+import baton.controller.rules.node.HostListFunctions;
+import baton.controller.rules.node.NodeSets;
 import baton.protocol.message.JobDefault;
 import baton.protocol.message.PartitionInfo;
 import baton.protocol.state.SavedPartition;
@@ -112,49 +112,49 @@ public final class PartitionFacts {
                   Partition::crType,
                   Partition.Builder::crType)
               .add(
-                  Form.TEXT,
+                  Conversion.TEXT,
                   SavedPartition::allowAccounts,
                   SavedPartition.Builder::allowAccounts,
                   Partition::allowAccounts,
                   Partition.Builder::allowAccounts)
               .add(
-                  Form.TEXT,
+                  Conversion.TEXT,
                   SavedPartition::allowGroups,
                   SavedPartition.Builder::allowGroups,
                   Partition::allowGroups,
                   Partition.Builder::allowGroups)
               .add(
-                  Form.TEXT,
+                  Conversion.TEXT,
                   SavedPartition::allowQos,
                   SavedPartition.Builder::allowQos,
                   Partition::allowQos,
                   Partition.Builder::allowQos)
               .add(
-                  Form.TEXT,
+                  Conversion.TEXT,
                   SavedPartition::qos,
                   SavedPartition.Builder::qos,
                   Partition::qos,
                   Partition.Builder::qos)
               .add(
-                  Form.TEXT,
+                  Conversion.TEXT,
                   SavedPartition::allowAllocNodes,
                   SavedPartition.Builder::allowAllocNodes,
                   Partition::allocNodes,
                   Partition.Builder::allocNodes)
               .add(
-                  Form.TEXT,
+                  Conversion.TEXT,
                   SavedPartition::alternate,
                   SavedPartition.Builder::alternate,
                   Partition::alternate,
                   Partition.Builder::alternate)
               .add(
-                  Form.TEXT,
+                  Conversion.TEXT,
                   SavedPartition::denyAccounts,
                   SavedPartition.Builder::denyAccounts,
                   Partition::denyAccounts,
                   Partition.Builder::denyAccounts)
               .add(
-                  Form.TEXT,
+                  Conversion.TEXT,
                   SavedPartition::denyQos,
                   SavedPartition.Builder::denyQos,
                   Partition::denyQos,
@@ -176,9 +176,9 @@ public final class PartitionFacts {
     if (configured.nodeSets() == null || !configured.nodeSets().equals(saved.nodes())) {
       List<NodeName> members = among.members(saved.nodes());
       if (!members.equals(configured.members())) {
-        String listed = among.namesSets(saved.nodes()) ? Form.ranged(members) : saved.nodes();
+        String listed = among.namesSets(saved.nodes()) ? Conversion.ranged(members) : saved.nodes();
         partition
-            .nodes(Form.TEXT.read(listed))
+            .nodes(Conversion.TEXT.read(listed))
             .nodeSets(ALL.equalsIgnoreCase(listed) ? ALL : null)
             .members(members);
       }
@@ -214,7 +214,7 @@ public final class PartitionFacts {
         .defaultMemoryPerCpu((told.defaultMemoryPerCpu() & PER_CPU) != 0)
         .maxMemoryMiB(told.maxMemoryPerCpu() & ~PER_CPU)
         .maxMemoryPerCpu((told.maxMemoryPerCpu() & PER_CPU) != 0)
-        .billingWeights(Form.TEXT.read(told.billingWeights()))
+        .billingWeights(Conversion.TEXT.read(told.billingWeights()))
         .jobDefaults(jobDefaults(told.jobDefaults()))
         .resumeTimeoutSeconds(told.resumeTimeout())
         .suspendTimeoutSeconds(told.suspendTimeout())
@@ -229,7 +229,7 @@ public final class PartitionFacts {
                 .filter(one -> one.type() > 0 && one.type() <= JOB_DEFAULTS.size())
                 .map(one -> JOB_DEFAULTS.get(one.type() - 1) + "=" + one.value())
                 .collect(Collectors.joining(","));
-    return Form.TEXT.read(text);
+    return Conversion.TEXT.read(text);
   }
 
   /**
@@ -249,7 +249,7 @@ public final class PartitionFacts {
       String told = now.nodeSets() == null ? now.nodes() : now.nodeSets();
       boolean fits =
           among.areKnown(told) && Set.copyOf(among.members(told)).equals(Set.copyOf(now.members()));
-      saved.nodes(fits ? told : Form.ranged(now.members()));
+      saved.nodes(fits ? told : Conversion.ranged(now.members()));
     }
     return saved.build();
   }
@@ -258,7 +258,7 @@ public final class PartitionFacts {
   static SavedPartition bare(Partition now) {
     return SavedPartition.builder()
         .name(now.name().value())
-        .nodes(Form.ranged(now.members()))
+        .nodes(Conversion.ranged(now.members()))
         .state(now.stateUp())
         .build();
   }
@@ -294,7 +294,7 @@ public final class PartitionFacts {
         throw new Unmappable(
             "names its nodes by a function of the topology, " + typed + ": list them instead");
       }
-      return Form.nodes(typed).stream()
+      return Conversion.nodes(typed).stream()
           .flatMap(name -> NodeSets.members(config, name.value()).orElse(List.of(name)).stream())
           .distinct()
           .filter(this::isNode)
@@ -303,13 +303,13 @@ public final class PartitionFacts {
     }
 
     boolean namesSets(String typed) {
-      return Form.nodes(typed).stream().anyMatch(this::isSet);
+      return Conversion.nodes(typed).stream().anyMatch(this::isSet);
     }
 
     /** slurmctld does not start if a partition names something that slurm.conf has lost. */
     boolean areKnown(String typed) {
       return ALL.equalsIgnoreCase(typed)
-          || Form.nodes(typed).stream().allMatch(name -> isNode(name) || isSet(name));
+          || Conversion.nodes(typed).stream().allMatch(name -> isNode(name) || isSet(name));
     }
 
     private boolean isSet(NodeName name) {

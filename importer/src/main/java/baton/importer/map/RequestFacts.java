@@ -23,7 +23,7 @@ final class RequestFacts {
   private static final FactTable<SavedJob, SavedJob.Builder, JobRequest, JobRequest.Builder> TABLE =
       new FactTable<SavedJob, SavedJob.Builder, JobRequest, JobRequest.Builder>()
           .add(
-              Form.TEXT,
+              Conversion.TEXT,
               SavedJob::name,
               SavedJob.Builder::name,
               JobRequest::name,
@@ -39,92 +39,92 @@ final class RequestFacts {
               JobRequest::groupId,
               JobRequest.Builder::groupId)
           .add(
-              Form.TEXT,
+              Conversion.TEXT,
               SavedJob::userName,
               SavedJob.Builder::userName,
               JobRequest::userName,
               JobRequest.Builder::userName)
           .add(
-              Form.TEXT,
+              Conversion.TEXT,
               SavedJob::account,
               SavedJob.Builder::account,
               JobRequest::account,
               JobRequest.Builder::account)
           .add(
-              Form.TEXT,
+              Conversion.TEXT,
               SavedJob::wckey,
               SavedJob.Builder::wckey,
               JobRequest::wckey,
               JobRequest.Builder::wckey)
           .add(
-              Form.TEXT,
+              Conversion.TEXT,
               SavedJob::comment,
               SavedJob.Builder::comment,
               JobRequest::comment,
               JobRequest.Builder::comment)
           .add(
-              Form.TEXT,
+              Conversion.TEXT,
               SavedJob::adminComment,
               SavedJob.Builder::adminComment,
               JobRequest::adminComment,
               JobRequest.Builder::adminComment)
           .add(
-              Form.TEXT,
+              Conversion.TEXT,
               SavedJob::extra,
               SavedJob.Builder::extra,
               JobRequest::extra,
               JobRequest.Builder::extra)
           .add(
-              Form.TEXT,
+              Conversion.TEXT,
               SavedJob::batchFeatures,
               SavedJob.Builder::batchFeatures,
               JobRequest::batchFeatures,
               JobRequest.Builder::batchFeatures)
           .add(
-              Form.TEXT,
+              Conversion.TEXT,
               SavedJob::licenses,
               // slurmctld works them out anew from those asked for when a job's tasks change
               (saved, licenses) -> saved.licenses(licenses).licensesRequested(licenses),
               JobRequest::licenses,
               JobRequest.Builder::licenses)
           .add(
-              Form.TEXT,
+              Conversion.TEXT,
               SavedJob::reservation,
               SavedJob.Builder::reservation,
               JobRequest::reservation,
               JobRequest.Builder::reservation)
           .add(
-              Form.TEXT,
+              Conversion.TEXT,
               SavedJob::network,
               SavedJob.Builder::network,
               JobRequest::network,
               JobRequest.Builder::network)
           .add(
-              Form.TEXT,
+              Conversion.TEXT,
               SavedJob::mcsLabel,
               SavedJob.Builder::mcsLabel,
               JobRequest::mcsLabel,
               JobRequest.Builder::mcsLabel)
           .add(
-              Form.TEXT,
+              Conversion.TEXT,
               SavedJob::burstBuffer,
               SavedJob.Builder::burstBuffer,
               JobRequest::burstBuffer,
               JobRequest.Builder::burstBuffer)
           .add(
-              Form.TEXT,
+              Conversion.TEXT,
               SavedJob::container,
               SavedJob.Builder::container,
               JobRequest::container,
               JobRequest.Builder::container)
           .add(
-              Form.TEXT,
+              Conversion.TEXT,
               SavedJob::containerId,
               SavedJob.Builder::containerId,
               JobRequest::containerId,
               JobRequest.Builder::containerId)
           .add(
-              Form.TEXT,
+              Conversion.TEXT,
               SavedJob::allocationNode,
               SavedJob.Builder::allocationNode,
               JobRequest::submitHost,
@@ -135,13 +135,13 @@ final class RequestFacts {
               JobRequest::submitSessionId,
               JobRequest.Builder::submitSessionId)
           .add(
-              Form.FLAG,
+              Conversion.FLAG,
               SavedJob::reboot,
               SavedJob.Builder::reboot,
               JobRequest::reboot,
               JobRequest.Builder::reboot)
           .add(
-              Form.FLAG,
+              Conversion.FLAG,
               SavedJob::killOnNodeFail,
               SavedJob.Builder::killOnNodeFail,
               JobRequest::killOnNodeFail,
@@ -162,67 +162,67 @@ final class RequestFacts {
               JobRequest::waitForSwitchesSeconds,
               JobRequest.Builder::waitForSwitchesSeconds)
           .add(
-              Form.TEXT,
+              Conversion.TEXT,
               SavedJob::tresPerJob,
               SavedJob.Builder::tresPerJob,
               JobRequest::tresPerJob,
               JobRequest.Builder::tresPerJob)
           .add(
-              Form.TEXT,
+              Conversion.TEXT,
               SavedJob::tresPerNode,
               SavedJob.Builder::tresPerNode,
               JobRequest::tresPerNode,
               JobRequest.Builder::tresPerNode)
           .add(
-              Form.TEXT,
+              Conversion.TEXT,
               SavedJob::tresPerSocket,
               SavedJob.Builder::tresPerSocket,
               JobRequest::tresPerSocket,
               JobRequest.Builder::tresPerSocket)
           .add(
-              Form.TEXT,
+              Conversion.TEXT,
               SavedJob::tresPerTask,
               SavedJob.Builder::tresPerTask,
               JobRequest::tresPerTask,
               JobRequest.Builder::tresPerTask)
           .add(
-              Form.TEXT,
+              Conversion.TEXT,
               SavedGres::cpusAsked,
               SavedJob.Builder::cpusPerTres,
               JobRequest::cpusPerTres,
               JobRequest.Builder::cpusPerTres)
           .add(
-              Form.TEXT,
+              Conversion.TEXT,
               SavedGres::memoryAsked,
               SavedJob.Builder::memoryPerTres,
               JobRequest::memoryPerTres,
               JobRequest.Builder::memoryPerTres)
           .add(
-              Form.TEXT,
+              Conversion.TEXT,
               SavedJob::tresBind,
               SavedJob.Builder::tresBind,
               JobRequest::tresBind,
               JobRequest.Builder::tresBind)
           .add(
-              Form.TEXT,
+              Conversion.TEXT,
               SavedJob::tresFrequency,
               SavedJob.Builder::tresFrequency,
               JobRequest::tresFrequency,
               JobRequest.Builder::tresFrequency)
           .add(
-              Form.NONE_IS_ZERO,
+              Conversion.NONE_IS_ZERO,
               SavedJob::timeMin,
               SavedJob.Builder::timeMin,
               JobRequest::timeMinMinutes,
               JobRequest.Builder::timeMinMinutes)
           .add(
-              Form.TIME,
+              Conversion.TIME,
               SavedJob::deadline,
               SavedJob.Builder::deadline,
               JobRequest::deadline,
               JobRequest.Builder::deadline)
           .add(
-              Form.NONE_IS_ZERO,
+              Conversion.NONE_IS_ZERO,
               SavedJob::delayBoot,
               SavedJob.Builder::delayBoot,
               JobRequest::delayBootSeconds,
@@ -258,7 +258,7 @@ final class RequestFacts {
               JobRequest::spankEnvironment,
               JobRequest.Builder::spankEnvironment)
           .add(
-              Form.TEXT,
+              Conversion.TEXT,
               SavedJob::responseHost,
               SavedJob.Builder::responseHost,
               JobRequest::responseHost,
@@ -274,7 +274,7 @@ final class RequestFacts {
               JobRequest::otherPort,
               JobRequest.Builder::otherPort)
           .add(
-              Form.TEXT,
+              Conversion.TEXT,
               SavedJob::originCluster,
               SavedJob.Builder::originCluster,
               JobRequest::originCluster,
@@ -285,19 +285,19 @@ final class RequestFacts {
               JobRequest::submitProtocolVersion,
               JobRequest.Builder::submitProtocolVersion)
           .add(
-              Form.TEXT,
+              Conversion.TEXT,
               SavedJob::selinuxContext,
               SavedJob.Builder::selinuxContext,
               JobRequest::selinuxContext,
               JobRequest.Builder::selinuxContext)
           .add(
-              new Form<>(RequestFacts::partitions, RequestFacts::text),
+              new Conversion<>(RequestFacts::partitions, RequestFacts::text),
               SavedJob::partition,
               SavedJob.Builder::partition,
               JobRequest::partitions,
               JobRequest.Builder::partitions)
           .add(
-              new Form<Long, Long>(
+              new Conversion<Long, Long>(
                   factor -> factor == NoVal.NO_VAL ? NICE_OFFSET : factor, factor -> factor),
               SavedJob::siteFactor,
               SavedJob.Builder::siteFactor,

@@ -1,8 +1,5 @@
 package baton.importer.map;
 
-import baton.controller.lifecycle.accounting.ClusterRecords;
-import baton.controller.lifecycle.reservation.AllowedNames;
-import baton.controller.lifecycle.tres.ReservedTres;
 import baton.controller.model.ClusterState;
 import baton.controller.model.NodeName;
 import baton.controller.model.NodeOrder;
@@ -10,6 +7,9 @@ import baton.controller.model.PartitionName;
 import baton.controller.model.Reservation;
 import baton.controller.model.ReservationName;
 import baton.controller.model.flag.ReservationFlag;
+import baton.controller.rules.accounting.ClusterRecords;
+import baton.controller.rules.reservation.AllowedNames;
+import baton.controller.rules.tres.ReservedTres;
 import baton.protocol.state.SavedReservation;
 import baton.protocol.type.Longs;
 import java.time.Instant;
@@ -43,21 +43,21 @@ final class ReservationFacts {
         .floatsBySeconds(floats ? saved.startTime() : 0)
         .durationMinutes(saved.duration())
         .flags(saved.flags())
-        .nodes(known(Form.nodes(saved.nodeList()), order))
+        .nodes(known(Conversion.nodes(saved.nodeList()), order))
         .cores(ReservedParts.take(saved, order, gres))
         .partition(isSet(saved.partition()) ? PartitionName.of(saved.partition()) : null)
-        .users(Form.TEXT.read(saved.users()))
-        .groups(Form.TEXT.read(saved.groups()))
-        .accounts(Form.TEXT.read(saved.accounts()))
-        .features(Form.TEXT.read(saved.features()))
-        .comment(Form.TEXT.read(saved.comment()))
-        .licenses(Form.TEXT.read(saved.licenses()))
-        .burstBuffer(Form.TEXT.read(saved.burstBuffer()))
-        .qos(Form.TEXT.read(saved.qos()))
-        .allowedPartitions(Form.TEXT.read(saved.allowedPartitions()))
+        .users(Conversion.TEXT.read(saved.users()))
+        .groups(Conversion.TEXT.read(saved.groups()))
+        .accounts(Conversion.TEXT.read(saved.accounts()))
+        .features(Conversion.TEXT.read(saved.features()))
+        .comment(Conversion.TEXT.read(saved.comment()))
+        .licenses(Conversion.TEXT.read(saved.licenses()))
+        .burstBuffer(Conversion.TEXT.read(saved.burstBuffer()))
+        .qos(Conversion.TEXT.read(saved.qos()))
+        .allowedPartitions(Conversion.TEXT.read(saved.allowedPartitions()))
         .maxStartDelaySeconds(saved.maxStartDelay())
         .purgeAfterSeconds(saved.purgeCompTime())
-        .idleSince(isPurged(saved.flags()) ? Form.TIME.read(saved.idleStartTime()) : null)
+        .idleSince(isPurged(saved.flags()) ? Conversion.TIME.read(saved.idleStartTime()) : null)
         .recordStart(
             floats || saved.startTime() == saved.startTimeFirst()
                 ? null
@@ -116,7 +116,7 @@ final class ReservationFacts {
             .allowedPartitions(now.allowedPartitions())
             .maxStartDelay(now.maxStartDelaySeconds())
             .purgeCompTime(now.purgeAfterSeconds())
-            .idleStartTime(Form.TIME.write(now.idleSince()));
+            .idleStartTime(Conversion.TIME.write(now.idleSince()));
     if (before == null || !isForTheSame(now, before)) {
       saved.associations(null); // slurmctld finds them anew
     }
@@ -175,7 +175,7 @@ final class ReservationFacts {
   private static void nodes(ClusterState state, Reservation now, SavedReservation.Builder saved) {
     ReservedTres tres = ReservedTres.of(state, now);
     saved
-        .nodeList(Form.NODES.write(now.nodes()))
+        .nodeList(Conversion.NODES.write(now.nodes()))
         .nodeCount(now.nodes().size())
         .coreCount(tres.cores())
         // slurmctld confines jobs to saved cores, whatever the flag says

@@ -1,8 +1,5 @@
 package baton.importer.map;
 
-import baton.controller.lifecycle.Settings;
-import baton.controller.lifecycle.StandIn;
-import baton.controller.lifecycle.tres.ReservedTres;
 import baton.controller.model.Allocation;
 import baton.controller.model.ClusterState;
 import baton.controller.model.Job;
@@ -16,6 +13,9 @@ import baton.controller.model.ReservedCores;
 import baton.controller.model.resource.Resources;
 import baton.controller.query.JobHoldings;
 import baton.controller.query.WireGres;
+import baton.controller.rules.EmulatedRelease;
+import baton.controller.rules.Settings;
+import baton.controller.rules.tres.ReservedTres;
 import baton.protocol.message.GresJobState;
 import baton.protocol.message.JobResources;
 import baton.protocol.state.SavedReservation;
@@ -115,7 +115,7 @@ final class ReservedParts {
     ReservedTres tres = ReservedTres.of(state, now);
     saved
         .coreCount(tres.cores())
-        .cores(JobHoldings.of(state, likeIt, StandIn.of(state.config())))
+        .cores(JobHoldings.of(state, likeIt, EmulatedRelease.of(state.config())))
         .gresAllocated(WireGres.ofJob(Allocation.builder().nodes(everywhere).build()))
         .tres(tres.byNumber())
         .tresFormatted(tres.byName())

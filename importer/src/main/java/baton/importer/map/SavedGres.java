@@ -1,14 +1,14 @@
 package baton.importer.map;
 
-import baton.controller.lifecycle.gres.ChangedGres;
-import baton.controller.lifecycle.gres.GresInventory;
-import baton.controller.lifecycle.node.NodeLifecycle;
 import baton.controller.model.ClusterConfig;
 import baton.controller.model.HeldGres;
 import baton.controller.model.Node;
 import baton.controller.model.NodeAllocation;
 import baton.controller.model.resource.GresKind;
 import baton.controller.query.WireGres;
+import baton.controller.rules.gres.ChangedGres;
+import baton.controller.rules.gres.GresInventory;
+import baton.controller.rules.node.NodeLifecycle;
 import baton.protocol.message.GresJobState;
 import baton.protocol.message.GresNodeBits;
 import baton.protocol.message.GresPerDevice;

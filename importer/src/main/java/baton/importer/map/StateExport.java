@@ -2,9 +2,6 @@ package baton.importer.map;
 
 import baton.controller.fault.Failure;
 import baton.controller.fault.Failures;
-import baton.controller.lifecycle.job.JobArrays;
-import baton.controller.lifecycle.node.HostListFunctions;
-import baton.controller.lifecycle.reservation.Reservations;
 import baton.controller.model.ClusterState;
 import baton.controller.model.Holding;
 import baton.controller.model.Job;
@@ -20,8 +17,11 @@ import baton.controller.model.Sluid;
 import baton.controller.model.collection.OrderedTable;
 import baton.controller.model.flag.NodeFlag;
 import baton.controller.model.flag.ReservationFlag;
-import baton.controller.query.Asker;
 import baton.controller.query.JobAnswers;
+import baton.controller.query.Requester;
+import baton.controller.rules.job.JobArrays;
+import baton.controller.rules.node.HostListFunctions;
+import baton.controller.rules.reservation.Reservations;
 import baton.importer.map.accounting.CountedTres;
 import baton.importer.map.device.UnsavedDevices;
 import baton.importer.state.Fault;
@@ -102,7 +102,7 @@ public final class StateExport {
         new JobExport(
             state,
             release,
-            new TresNumbers(tres),
+            new SavedTresIds(tres),
             background
                 .cluster()
                 .orElseGet(() -> Sluid.clusterNumber(state.config(), state.facts())),
@@ -315,7 +315,7 @@ public final class StateExport {
     JobRequest request = now.request();
     return request.userId().equals(was.userId())
         && request.submitSessionId() == was.allocationSessionId()
-        && Objects.equals(request.submitHost(), Form.TEXT.read(was.allocationNode()));
+        && Objects.equals(request.submitHost(), Conversion.TEXT.read(was.allocationNode()));
   }
 
   /**
@@ -361,7 +361,8 @@ public final class StateExport {
 
   /** The jobs that slurmctld never saw, in the order in which they are listed. */
   public Iterable<Job> others() {
-    Asker all = new Asker(Uid.of(0), Gid.of(0), true, release, SHOW_ALL, state.facts().now());
+    Requester all =
+        new Requester(Uid.of(0), Gid.of(0), true, release, SHOW_ALL, state.facts().now());
     Failures unlisted = new Failures();
     List<Job> listed = new ArrayList<>(JobAnswers.all(state, all, unlisted));
     unlisted.all().forEach(one -> listed.add((Job) one.record()));

@@ -1,11 +1,5 @@
 package baton.importer.map;
 
-import baton.controller.lifecycle.SelectPlugin;
-import baton.controller.lifecycle.job.JobLifecycle;
-import baton.controller.lifecycle.node.DynamicNodes;
-import baton.controller.lifecycle.node.HostListFunctions;
-import baton.controller.lifecycle.reservation.Reservations;
-import baton.controller.lifecycle.step.StepManagers;
 import baton.controller.model.ClusterConfig;
 import baton.controller.model.ClusterFacts;
 import baton.controller.model.ClusterState;
@@ -26,6 +20,12 @@ import baton.controller.model.collection.OrderedTable;
 import baton.controller.model.collection.SortedTable;
 import baton.controller.model.flag.JobFlag;
 import baton.controller.model.flag.NodeFlag;
+import baton.controller.rules.SelectPlugin;
+import baton.controller.rules.job.JobLifecycle;
+import baton.controller.rules.node.DynamicNodes;
+import baton.controller.rules.node.HostListFunctions;
+import baton.controller.rules.reservation.Reservations;
+import baton.controller.rules.step.StepManagers;
 import baton.importer.state.Fault;
 import baton.importer.state.StateFormats;
 import baton.protocol.state.JobStateHeader;
@@ -296,8 +296,8 @@ public final class StateImport {
     }
     JobRequest.Builder named =
         asked.toBuilder()
-            .requiredNodes(Form.TEXT.read(withNodeNames(asked.requiredNodes())))
-            .excludedNodes(Form.TEXT.read(withNodeNames(asked.excludedNodes())));
+            .requiredNodes(Conversion.TEXT.read(withNodeNames(asked.requiredNodes())))
+            .excludedNodes(Conversion.TEXT.read(withNodeNames(asked.excludedNodes())));
     return job.toBuilder().request(named.build()).build();
   }
 

@@ -1,14 +1,6 @@
 package baton.importer.map;
 
 import baton.controller.fault.Failures;
-import baton.controller.lifecycle.SelectPlugin;
-import baton.controller.lifecycle.accounting.StepUsages;
-import baton.controller.lifecycle.gres.StepTres;
-import baton.controller.lifecycle.job.HetGroups;
-import baton.controller.lifecycle.job.JobLifecycle;
-import baton.controller.lifecycle.job.LaunchLifecycle;
-import baton.controller.lifecycle.node.NodeCapacity;
-import baton.controller.lifecycle.tres.OtherTres;
 import baton.controller.model.ClusterState;
 import baton.controller.model.Job;
 import baton.controller.model.JobState;
@@ -25,6 +17,14 @@ import baton.controller.model.resource.Tres;
 import baton.controller.query.StepAnswers;
 import baton.controller.query.TresText;
 import baton.controller.query.WireGres;
+import baton.controller.rules.SelectPlugin;
+import baton.controller.rules.accounting.StepUsages;
+import baton.controller.rules.gres.StepTres;
+import baton.controller.rules.job.HetGroups;
+import baton.controller.rules.job.JobLifecycle;
+import baton.controller.rules.job.LaunchLifecycle;
+import baton.controller.rules.node.NodeCapacity;
+import baton.controller.rules.tres.OtherTres;
 import baton.protocol.message.NodeTasks;
 import baton.protocol.message.StepLayout;
 import baton.protocol.state.SavedStep;
@@ -34,7 +34,7 @@ import baton.protocol.type.HostList;
 import baton.protocol.type.Longs;
 import baton.protocol.type.NoVal;
 import baton.protocol.type.Release;
-import baton.protocol.type.Runs;
+import baton.protocol.type.RunLengths;
 import baton.protocol.type.StepId;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -84,14 +84,14 @@ final class StepExport {
 
   private final ClusterState state;
   private final Release release;
-  private final TresNumbers tres;
+  private final SavedTresIds tres;
   private final Failures failures;
   private final StepImport mapper;
 
   /**
    * @param failures is told of steps that are not written whole
    */
-  StepExport(ClusterState state, Release release, TresNumbers tres, Failures failures) {
+  StepExport(ClusterState state, Release release, SavedTresIds tres, Failures failures) {
     this.state = state;
     this.release = release;
     this.tres = tres;
@@ -166,7 +166,7 @@ final class StepExport {
     long before =
         isWholeRun
             ? job.beforeSuspendSeconds()
-            : Form.TIME.write(job.suspendTime()) - step.startTime() - step.totalSuspendTime();
+            : Conversion.TIME.write(job.suspendTime()) - step.startTime() - step.totalSuspendTime();
     return step.toBuilder().preSuspendTime(Math.max(0, before)).build();
   }
 
@@ -304,7 +304,7 @@ final class StepExport {
   }
 
   private void cpus(Step step, SavedStep.Builder saved) {
-    Runs cpus = new Runs();
+    RunLengths cpus = new RunLengths();
     held(step).forEachOrdered(share -> cpus.add(share.cpus()));
     saved.cpuAllocationValues(cpus.ints(0)).cpuAllocationRepetitions(cpus.repetitions());
   }
@@ -325,7 +325,7 @@ final class StepExport {
         .cpuFrequencyMin(0)
         .cpuFrequencyMax(0)
         .cpuFrequencyGovernor(0)
-        .startTime(Form.TIME.write(job.startTime()))
+        .startTime(Conversion.TIME.write(job.startTime()))
         .preSuspendTime(job.beforeSuspendSeconds())
         .name(name)
         .layout(
@@ -344,7 +344,9 @@ final class StepExport {
 
   /** slurmctld gives the ports of a step to others unless it finds their number too. */
   private static int portCount(Step step) {
-    return step.reservedPorts() == null ? 0 : Form.nodes("p[" + step.reservedPorts() + "]").size();
+    return step.reservedPorts() == null
+        ? 0
+        : Conversion.nodes("p[" + step.reservedPorts() + "]").size();
   }
 
   private SavedStep made(Job job, Step step) {
@@ -372,7 +374,7 @@ final class StepExport {
             .cpuFrequencyMin(asked.cpuFrequencyMin())
             .cpuFrequencyMax(asked.cpuFrequencyMax())
             .cpuFrequencyGovernor(asked.cpuFrequencyGovernor())
-            .startTime(Form.TIME.write(step.startTime()))
+            .startTime(Conversion.TIME.write(step.startTime()))
             .totalSuspendTime(step.suspendedSeconds())
             .host(asked.host())
             .reservedPorts(step.reservedPorts())

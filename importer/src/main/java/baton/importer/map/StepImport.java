@@ -1,11 +1,5 @@
 package baton.importer.map;
 
-import baton.controller.lifecycle.accounting.StepUsages;
-import baton.controller.lifecycle.fit.BatchFeatures;
-import baton.controller.lifecycle.job.ExternalStep;
-import baton.controller.lifecycle.job.HetGroups;
-import baton.controller.lifecycle.job.JobLifecycle;
-import baton.controller.lifecycle.node.NodeLifecycle;
 import baton.controller.model.ClusterConfig;
 import baton.controller.model.Job;
 import baton.controller.model.JobState;
@@ -20,6 +14,12 @@ import baton.controller.model.StepShare;
 import baton.controller.model.StepUsage;
 import baton.controller.model.flag.StepFlag;
 import baton.controller.model.resource.Resources;
+import baton.controller.rules.accounting.StepUsages;
+import baton.controller.rules.fit.BatchFeatures;
+import baton.controller.rules.job.ExternalStep;
+import baton.controller.rules.job.HetGroups;
+import baton.controller.rules.job.JobLifecycle;
+import baton.controller.rules.node.NodeLifecycle;
 import baton.protocol.message.StepLayout;
 import baton.protocol.state.SavedStep;
 import baton.protocol.type.BitString;
@@ -76,9 +76,9 @@ final class StepImport {
         .hetComponent(saved.stepHetComponent())
         .request(request(job, saved))
         .state(state(saved))
-        .name(Form.TEXT.read(saved.name()))
-        .network(Form.TEXT.read(saved.network()))
-        .startTime(Form.TIME.read(saved.startTime()))
+        .name(Conversion.TEXT.read(saved.name()))
+        .network(Conversion.TEXT.read(saved.network()))
+        .startTime(Conversion.TIME.read(saved.startTime()))
         .timeLimitMinutes(saved.timeLimit())
         .shares(shares(job, saved))
         .nodeList(layout.nodeList())
@@ -96,7 +96,7 @@ final class StepImport {
         .suspendedSeconds(saved.totalSuspendTime())
         // its srun may have been heard just then
         .lastActive(savedAt)
-        .reservedPorts(Form.TEXT.read(saved.reservedPorts()))
+        .reservedPorts(Conversion.TEXT.read(saved.reservedPorts()))
         .build();
   }
 
@@ -183,30 +183,30 @@ final class StepImport {
         .timeLimitMinutes(saved.timeLimit())
         .taskDistribution(saved.layout().taskDistribution())
         .port(saved.port())
-        .host(Form.TEXT.read(saved.host()))
+        .host(Conversion.TEXT.read(saved.host()))
         .srunPid(saved.srunPid())
         .reservedPortCount(saved.reservedPortCount())
         .flags(flags(saved))
-        .name(Form.TEXT.read(saved.name()))
-        .network(Form.TEXT.read(saved.network()))
-        .container(Form.TEXT.read(saved.container()))
-        .containerId(Form.TEXT.read(saved.containerId()))
+        .name(Conversion.TEXT.read(saved.name()))
+        .network(Conversion.TEXT.read(saved.network()))
+        .container(Conversion.TEXT.read(saved.container()))
+        .containerId(Conversion.TEXT.read(saved.containerId()))
         .cpuFrequencyMin(saved.cpuFrequencyMin())
         .cpuFrequencyMax(saved.cpuFrequencyMax())
         .cpuFrequencyGovernor(saved.cpuFrequencyGovernor())
-        .cpusPerTres(Form.TEXT.read(saved.cpusPerTres()))
-        .memoryPerTres(Form.TEXT.read(saved.memoryPerTres()))
-        .tresBind(Form.TEXT.read(saved.tresBind()))
-        .tresFrequency(Form.TEXT.read(saved.tresFrequency()))
-        .tresPerStep(Form.TEXT.read(saved.tresPerStep()))
-        .tresPerNode(Form.TEXT.read(saved.tresPerNode()))
-        .tresPerSocket(Form.TEXT.read(saved.tresPerSocket()))
-        .tresPerTask(Form.TEXT.read(saved.tresPerTask()))
-        .submitLine(Form.TEXT.read(saved.submitLine()))
-        .workDir(Form.TEXT.read(saved.workDirectory()))
-        .standardError(Form.TEXT.read(saved.standardError()))
-        .standardInput(Form.TEXT.read(saved.standardInput()))
-        .standardOutput(Form.TEXT.read(saved.standardOutput()))
+        .cpusPerTres(Conversion.TEXT.read(saved.cpusPerTres()))
+        .memoryPerTres(Conversion.TEXT.read(saved.memoryPerTres()))
+        .tresBind(Conversion.TEXT.read(saved.tresBind()))
+        .tresFrequency(Conversion.TEXT.read(saved.tresFrequency()))
+        .tresPerStep(Conversion.TEXT.read(saved.tresPerStep()))
+        .tresPerNode(Conversion.TEXT.read(saved.tresPerNode()))
+        .tresPerSocket(Conversion.TEXT.read(saved.tresPerSocket()))
+        .tresPerTask(Conversion.TEXT.read(saved.tresPerTask()))
+        .submitLine(Conversion.TEXT.read(saved.submitLine()))
+        .workDir(Conversion.TEXT.read(saved.workDirectory()))
+        .standardError(Conversion.TEXT.read(saved.standardError()))
+        .standardInput(Conversion.TEXT.read(saved.standardInput()))
+        .standardOutput(Conversion.TEXT.read(saved.standardOutput()))
         .build();
   }
 
@@ -223,7 +223,7 @@ final class StepImport {
    */
   List<StepShare> shares(Job job, SavedStep saved) {
     StepLayout layout = saved.layout();
-    List<NodeName> names = Form.nodes(layout.nodeList());
+    List<NodeName> names = Conversion.nodes(layout.nodeList());
     if (names.size() != layout.tasks().size() || job.allocation().isEmpty()) {
       throw new Unmappable(
           "has step " + saved.stepId() + " with tasks on other nodes than it names");

@@ -1,7 +1,5 @@
 package baton.importer.map;
 
-import baton.controller.lifecycle.SelectPlugin;
-import baton.controller.lifecycle.gres.GresCounts;
 import baton.controller.model.ClusterState;
 import baton.controller.model.Node;
 import baton.controller.model.NodeDefinition;
@@ -9,6 +7,8 @@ import baton.controller.model.NodeName;
 import baton.controller.model.NodeTotals;
 import baton.controller.model.resource.GresKind;
 import baton.controller.query.WireGres;
+import baton.controller.rules.SelectPlugin;
+import baton.controller.rules.gres.GresCounts;
 import baton.protocol.message.GresJobState;
 import baton.protocol.message.GresPerDevice;
 import baton.protocol.message.GresStepState;
@@ -66,7 +66,7 @@ final class Translation {
             .gresAllocated(saved.gresAllocated().stream().map(Translation::of).toList())
             .steps(stepsOf(saved).stream().map(this::of).toList());
     if (!Behaviour.JOBS_SAVE_THEIR_NODES.in(from)) {
-      List<NodeName> nodes = Form.nodes(saved.nodes());
+      List<NodeName> nodes = Conversion.nodes(saved.nodes());
       job.nodeCount(nodes.size())
           .nodeBitmap(nodes.isEmpty() ? null : bits(nodes))
           .reservedPortCount(NoVal.NO_VAL16);
@@ -74,7 +74,7 @@ final class Translation {
     if (held && saved.resources().nodeBitmap() == null) {
       JobResources resources = saved.resources();
       job.resources(
-          resources.toBuilder().nodeBitmap(bits(Form.nodes(resources.nodeList()))).build());
+          resources.toBuilder().nodeBitmap(bits(Conversion.nodes(resources.nodeList()))).build());
     }
     if (!Behaviour.SLUIDS_ARE_SAVED_APART.in(from)) {
       job.sluid(saved.databaseIndex());
@@ -171,7 +171,7 @@ final class Translation {
    * its node's. It counts them anew where none are told.
    */
   private static SavedNode withGres(NodeDefinition now, SavedNode was) {
-    NodeDefinition before = now.toBuilder().gres(Form.TEXT.read(was.gres())).build();
+    NodeDefinition before = now.toBuilder().gres(Conversion.TEXT.read(was.gres())).build();
     Map<GresKind, Long> configured = gres(now);
     Map<GresKind, Long> told = gres(before);
     if (configured.equals(told)) {

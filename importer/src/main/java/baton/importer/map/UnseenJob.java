@@ -1,11 +1,11 @@
 package baton.importer.map;
 
-import baton.controller.lifecycle.SelectPlugin;
-import baton.controller.lifecycle.job.JobArrays;
 import baton.controller.model.ClusterState;
 import baton.controller.model.Job;
 import baton.controller.model.JobRequest;
 import baton.controller.query.CronEntries;
+import baton.controller.rules.SelectPlugin;
+import baton.controller.rules.job.JobArrays;
 import baton.protocol.message.MultiCoreData;
 import baton.protocol.state.SavedJob;
 import baton.protocol.state.SavedJobDetails;

@@ -32,11 +32,11 @@ final class JobGroups {
     private final Set<Long> offsets = new HashSet<>();
   }
 
-  private final Findings findings;
+  private final Inconsistencies findings;
   private final Map<JobId, Tasks> arrays = new HashMap<>();
   private final Map<JobId, Components> leaders = new HashMap<>();
 
-  JobGroups(Findings findings) {
+  JobGroups(Inconsistencies findings) {
     this.findings = findings;
   }
 

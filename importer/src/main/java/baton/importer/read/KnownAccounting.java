@@ -27,7 +27,7 @@ final class KnownAccounting {
   /** Of a sluid, the bits above the time are the cluster's number. */
   private static final int CLUSTER_SHIFT = 52;
 
-  private final Findings findings;
+  private final Inconsistencies findings;
   private final Optional<ClusterName> cluster;
   private final boolean numbersCluster;
   private final Map<Long, AssociationRecord> associations = new HashMap<>();
@@ -42,7 +42,7 @@ final class KnownAccounting {
    *
    * @param numbersCluster whether the release writes the cluster's number into ids of jobs
    */
-  KnownAccounting(StateFiles files, boolean numbersCluster, Findings findings) {
+  KnownAccounting(StateFiles files, boolean numbersCluster, Inconsistencies findings) {
     this.findings = findings;
     this.cluster = files.clusterName();
     this.numbersCluster = numbersCluster;

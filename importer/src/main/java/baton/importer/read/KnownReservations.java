@@ -14,7 +14,7 @@ import java.util.Set;
  */
 final class KnownReservations {
 
-  private final Findings findings;
+  private final Inconsistencies findings;
   private final Map<String, Long> idByName = new HashMap<>();
   private final Set<Long> ids = new HashSet<>();
 
@@ -23,7 +23,7 @@ final class KnownReservations {
       Set<String> nodes,
       Set<String> partitions,
       KnownAccounting accounting,
-      Findings findings) {
+      Inconsistencies findings) {
     this.findings = findings;
     String path = file.path();
     for (SavedReservation reservation : file.records()) {

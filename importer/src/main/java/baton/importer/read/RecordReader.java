@@ -22,7 +22,7 @@ public final class RecordReader<H, R> implements AutoCloseable {
   private final StateFormat<H, R> format;
   private final String path;
   private final InputStream in;
-  private Window window;
+  private ReadWindow window;
   private Release release;
   private H header;
   private Fault fault;
@@ -39,7 +39,7 @@ public final class RecordReader<H, R> implements AutoCloseable {
     this.path = path;
     this.in = in;
     try {
-      window = new Window(in);
+      window = new ReadWindow(in);
       release = opening(usual);
       if (release != null) {
         header = window.next(format.header().decoder(), release);

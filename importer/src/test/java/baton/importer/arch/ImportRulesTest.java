@@ -53,7 +53,7 @@ class ImportRulesTest {
         "baton.importer.map..",
         "baton.importer.state..",
         "baton.controller.model..",
-        "baton.controller.lifecycle..",
+        "baton.controller.rules..",
         "baton.controller.query..",
         "baton.controller.fault..", // what queries leave out, as values
         "baton.protocol.message..",

@@ -7,8 +7,6 @@ import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import baton.controller.lifecycle.accounting.AccountingRecords;
-import baton.controller.lifecycle.accounting.JobRecords;
 import baton.controller.model.ClusterState;
 import baton.controller.model.DbdMessage;
 import baton.controller.model.Job;
@@ -19,6 +17,8 @@ import baton.controller.model.Sluid;
 import baton.controller.model.TresKind;
 import baton.controller.model.accounting.DbdMessageId;
 import baton.controller.model.flag.JobFlag;
+import baton.controller.rules.accounting.AccountingRecords;
+import baton.controller.rules.accounting.JobRecords;
 import baton.importer.Fixture;
 import baton.importer.StateExporter;
 import baton.importer.WrittenScripts;

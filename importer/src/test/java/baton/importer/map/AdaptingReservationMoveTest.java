@@ -2,7 +2,6 @@ package baton.importer.map;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import baton.controller.lifecycle.reservation.MagneticReservations;
 import baton.controller.model.ClusterState;
 import baton.controller.model.Job;
 import baton.controller.model.JobRequest;
@@ -10,6 +9,7 @@ import baton.controller.model.NodeName;
 import baton.controller.model.Reservation;
 import baton.controller.model.ReservationName;
 import baton.controller.model.flag.ReservationFlag;
+import baton.controller.rules.reservation.MagneticReservations;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;

@@ -3,7 +3,6 @@ package baton.importer.map;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import baton.controller.dispatch.node.NodeTargets;
-import baton.controller.lifecycle.node.DynamicNodes;
 import baton.controller.model.Allocation;
 import baton.controller.model.ClusterConfig;
 import baton.controller.model.ClusterState;
@@ -26,6 +25,7 @@ import baton.controller.model.StepRequest;
 import baton.controller.model.StepShare;
 import baton.controller.model.flag.NodeFlag;
 import baton.controller.model.resource.Resources;
+import baton.controller.rules.node.DynamicNodes;
 import baton.protocol.state.JobStateHeader;
 import baton.protocol.state.SavedJob;
 import baton.protocol.state.SavedNode;

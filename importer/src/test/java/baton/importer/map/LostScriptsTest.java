@@ -5,11 +5,11 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import baton.controller.lifecycle.job.Cron;
 import baton.controller.model.ClusterState;
 import baton.controller.model.Job;
 import baton.controller.model.JobState;
 import baton.controller.model.flag.RequestFlag;
+import baton.controller.rules.job.Cron;
 import baton.importer.Fixture;
 import baton.importer.ImportAhead;
 import baton.importer.LeftBehind;

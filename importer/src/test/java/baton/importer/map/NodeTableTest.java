@@ -3,7 +3,6 @@ package baton.importer.map;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import baton.controller.lifecycle.job.HetGroups;
 import baton.controller.model.Allocation;
 import baton.controller.model.ClusterConfig;
 import baton.controller.model.ClusterState;
@@ -17,6 +16,7 @@ import baton.controller.model.NodeDefinition;
 import baton.controller.model.NodeName;
 import baton.controller.model.Parameter;
 import baton.controller.model.collection.SortedTable;
+import baton.controller.rules.job.HetGroups;
 import baton.importer.Fixture;
 import baton.importer.ImportAhead;
 import baton.importer.StateImporter;

@@ -4,11 +4,11 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import baton.controller.lifecycle.node.DynamicNodes;
 import baton.controller.model.ClusterState;
 import baton.controller.model.NodeName;
 import baton.controller.model.Partition;
 import baton.controller.model.PartitionName;
+import baton.controller.rules.node.DynamicNodes;
 import baton.importer.Fixture;
 import baton.protocol.state.SavedPartition;
 import java.io.IOException;
@@ -72,7 +72,8 @@ final class PartitionFactsTest {
   void nodeSetsAreResolvedAndGoBackByName(String name, String typed, String members) {
     SavedPartition saved = saved(name, typed);
     ClusterState state = taken(saved);
-    assertEquals(Form.nodes(members), state.partitions().require(PartitionName.of(name)).members());
+    assertEquals(
+        Conversion.nodes(members), state.partitions().require(PartitionName.of(name)).members());
     assertEquals(typed, exported(state, saved));
   }
 

@@ -4,7 +4,6 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import baton.controller.lifecycle.node.NodeLifecycle;
 import baton.controller.model.ClusterConfig;
 import baton.controller.model.ClusterState;
 import baton.controller.model.Job;
@@ -14,6 +13,7 @@ import baton.controller.model.NodeName;
 import baton.controller.model.Parameter;
 import baton.controller.model.flag.JobFlag;
 import baton.controller.model.flag.NodeFlag;
+import baton.controller.rules.node.NodeLifecycle;
 import baton.importer.ImportAhead;
 import baton.importer.LeftBehind;
 import baton.importer.SlurmctldEnd;

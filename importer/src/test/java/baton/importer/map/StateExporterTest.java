@@ -6,13 +6,13 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import baton.controller.lifecycle.job.HetGroups;
-import baton.controller.lifecycle.job.JobArrays;
 import baton.controller.model.ClusterState;
 import baton.controller.model.Job;
 import baton.controller.model.JobRequest;
 import baton.controller.model.JobState;
 import baton.controller.model.Parameter;
+import baton.controller.rules.job.HetGroups;
+import baton.controller.rules.job.JobArrays;
 import baton.importer.Fixture;
 import baton.importer.StateExporter;
 import baton.importer.UnreadableContent;

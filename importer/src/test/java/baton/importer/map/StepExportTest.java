@@ -3,8 +3,6 @@ package baton.importer.map;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
 
-import baton.controller.lifecycle.accounting.StepUsages;
-import baton.controller.lifecycle.step.StepRoom;
 import baton.controller.model.Allocation;
 import baton.controller.model.ClusterState;
 import baton.controller.model.HeldGres;
@@ -24,6 +22,8 @@ import baton.controller.model.flag.JobFlag;
 import baton.controller.model.flag.StepFlag;
 import baton.controller.model.resource.GresAmount;
 import baton.controller.model.resource.Resources;
+import baton.controller.rules.accounting.StepUsages;
+import baton.controller.rules.step.StepResources;
 import baton.importer.map.accounting.CountedTres;
 import baton.protocol.message.GresJobState;
 import baton.protocol.message.JobAccounting;
@@ -209,7 +209,7 @@ class StepExportTest {
     return new StepExport(
             state.with(job),
             Release.V24_11,
-            new TresNumbers(new CountedTres(state, List.of())),
+            new SavedTresIds(new CountedTres(state, List.of())),
             null)
         .of(job, was);
   }
@@ -295,7 +295,8 @@ class StepExportTest {
     ClusterState state = fixture.state();
     SavedStep saved = last(savedWith(0, StepFlag.EXTERNAL_LAUNCHER));
     Step taken = new StepImport(new SavedGres(state.config()), now).of(job, saved);
-    StepRoom room = new StepRoom(job, List.of(taken), state.nodes()::require, state.config());
+    StepResources room =
+        new StepResources(job, List.of(taken), state.nodes()::require, state.config());
     assertEquals(0, room.used(0).cpus());
   }
 }

@@ -3,10 +3,10 @@ package baton.importer.map;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import baton.controller.lifecycle.TriggerEvent;
 import baton.controller.model.ClusterState;
 import baton.controller.model.EventTrigger;
 import baton.controller.model.TriggerId;
+import baton.controller.rules.TriggerEvent;
 import baton.importer.Fixture;
 import baton.importer.StateExporter;
 import baton.importer.WrittenScripts;

@@ -62,9 +62,9 @@ final class AnswerComparison {
   record Result(List<Difference> differences, long records, long moving) {}
 
   /** Where in the answer something stands. */
-  private record Place(String record, String key, String path, boolean moving, Object holder) {
-    Place field(String name) {
-      return new Place(record, key, path.isEmpty() ? name : path + "." + name, moving, holder);
+  private record FieldPath(String record, String key, String path, boolean moving, Object holder) {
+    FieldPath field(String name) {
+      return new FieldPath(record, key, path.isEmpty() ? name : path + "." + name, moving, holder);
     }
   }
 
@@ -83,11 +83,11 @@ final class AnswerComparison {
       String question, Object theirs, List<?> ours, Predicate<Object> motion, boolean moving) {
     AnswerComparison comparison = new AnswerComparison(motion);
     comparison.records = 1;
-    comparison.value(new Place(question, "", "", moving, theirs), theirs, ours);
+    comparison.value(new FieldPath(question, "", "", moving, theirs), theirs, ours);
     return new Result(comparison.differences, comparison.records, comparison.moving);
   }
 
-  private void value(Place place, Object theirs, List<?> ours) {
+  private void value(FieldPath place, Object theirs, List<?> ours) {
     if (RecordFields.isRecord(theirs) && areLike(theirs, ours)) {
       for (Property property : RecordFields.of(theirs.getClass())) {
         Object told = property.of(theirs);
@@ -108,7 +108,7 @@ final class AnswerComparison {
   }
 
   /** An error is told by its number and name; a few numbers have had two. */
-  private static String text(Place place, Object value) {
+  private static String text(FieldPath place, Object value) {
     boolean isAnswer =
         place.key().isEmpty() && place.path().isEmpty() && RecordFields.isRecord(value);
     Object code =
@@ -122,7 +122,7 @@ final class AnswerComparison {
     return isAnswer || code != null ? Difference.SUCCESS : RecordFields.text(value);
   }
 
-  private void differ(Place place, String ours, String theirs, List<?> all) {
+  private void differ(FieldPath place, String ours, String theirs, List<?> all) {
     String field = place.path().isEmpty() ? Difference.WHOLE : place.path();
     differences.add(
         new Difference(
@@ -162,7 +162,7 @@ final class AnswerComparison {
   }
 
   /** Lists of records without a name: the same length, and each like its counterpart. */
-  private boolean isSamePlaceByPlace(Place place, Object theirs, List<?> ours) {
+  private boolean isSamePlaceByPlace(FieldPath place, Object theirs, List<?> ours) {
     boolean comparable =
         theirs instanceof List<?> list
             && !list.isEmpty()
@@ -180,7 +180,7 @@ final class AnswerComparison {
     return true;
   }
 
-  private void records(Place place, List<?> theirs, List<?> ours) {
+  private void records(FieldPath place, List<?> theirs, List<?> ours) {
     Map<String, Object> told = byKey(theirs);
     List<Map<String, Object>> own = new ArrayList<>();
     Set<String> ownKeys = new HashSet<>();
@@ -222,7 +222,7 @@ final class AnswerComparison {
       differences.add(
           new Difference(type, key, Difference.WHOLE, "not there", "there", moves, theirs));
     } else {
-      value(new Place(type, key, "", moves, theirs), theirs, ours);
+      value(new FieldPath(type, key, "", moves, theirs), theirs, ours);
     }
   }
 

@@ -1,9 +1,9 @@
 package baton.shadow.compare;
 
-import baton.controller.lifecycle.job.JobArrays;
-import baton.controller.lifecycle.job.JobLifecycle;
 import baton.controller.model.Job;
 import baton.controller.model.job.ArrayTask;
+import baton.controller.rules.job.JobArrays;
+import baton.controller.rules.job.JobLifecycle;
 import baton.protocol.type.JobId;
 import java.util.BitSet;
 import java.util.Collection;

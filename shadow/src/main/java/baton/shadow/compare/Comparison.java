@@ -16,7 +16,7 @@ import java.util.Set;
  * @param findings the kinds of differences, unexplained ones first
  */
 public record Comparison(
-    long answers, long submissions, long records, long moving, List<Finding> findings) {
+    long answers, long submissions, long records, long moving, List<DifferenceGroup> findings) {
   /** Before anything was compared. */
   public static final Comparison NONE = new Comparison(0, 0, 0, 0, List.of());
 
@@ -27,13 +27,13 @@ public record Comparison(
   /** In how many records something differs that nobody has explained: the figure of readiness. */
   @JsonProperty
   public long unexplained() {
-    return sum(Verdict.UNEXPLAINED);
+    return sum(Classification.UNEXPLAINED);
   }
 
   /** In how many records something differs for a reason that is known. */
   @JsonProperty
   public long explained() {
-    return sum(Verdict.EXPLAINED);
+    return sum(Classification.EXPLAINED);
   }
 
   /** The same, where unexplained differences in these fields have a reason. */
@@ -42,7 +42,7 @@ public record Comparison(
         findings.stream()
             .map(
                 one ->
-                    one.verdict() == Verdict.UNEXPLAINED && fields.contains(one.field())
+                    one.verdict() == Classification.UNEXPLAINED && fields.contains(one.field())
                         ? one.explained(reason)
                         : one)
             .toList());
@@ -53,19 +53,19 @@ public record Comparison(
     return with(findings.stream().filter(one -> !one.last().isBefore(day)).toList());
   }
 
-  private Comparison with(List<Finding> others) {
+  private Comparison with(List<DifferenceGroup> others) {
     return new Comparison(answers, submissions, records, moving, others);
   }
 
   /** The same without what tells of a single record. */
   public Comparison withoutRecords() {
-    return with(findings.stream().map(Finding::withoutRecords).toList());
+    return with(findings.stream().map(DifferenceGroup::withoutRecords).toList());
   }
 
-  private long sum(Verdict verdict) {
+  private long sum(Classification verdict) {
     return findings.stream()
         .filter(finding -> finding.verdict() == verdict)
-        .mapToLong(Finding::records)
+        .mapToLong(DifferenceGroup::records)
         .sum();
   }
 }

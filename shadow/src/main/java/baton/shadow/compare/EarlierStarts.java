@@ -4,12 +4,6 @@ import baton.controller.apply.StateMachine;
 import baton.controller.command.ApplyPlan;
 import baton.controller.command.JobStart;
 import baton.controller.command.JobWait;
-import baton.controller.lifecycle.Settings;
-import baton.controller.lifecycle.job.HetGroups;
-import baton.controller.lifecycle.job.JobArrays;
-import baton.controller.lifecycle.job.JobLifecycle;
-import baton.controller.lifecycle.node.NodeLifecycle;
-import baton.controller.lifecycle.reservation.Reservations;
 import baton.controller.model.ClusterState;
 import baton.controller.model.Job;
 import baton.controller.model.JobReason;
@@ -20,12 +14,18 @@ import baton.controller.model.PartitionName;
 import baton.controller.model.collection.SortedTable;
 import baton.controller.model.flag.NodeFlag;
 import baton.controller.model.flag.ReservationFlag;
+import baton.controller.rules.Settings;
+import baton.controller.rules.job.HetGroups;
+import baton.controller.rules.job.JobArrays;
+import baton.controller.rules.job.JobLifecycle;
+import baton.controller.rules.node.NodeLifecycle;
+import baton.controller.rules.reservation.Reservations;
 import baton.controller.scheduler.Budget;
 import baton.controller.scheduler.Plan;
 import baton.controller.scheduler.Scheduler;
 import baton.protocol.type.JobId;
 import baton.protocol.type.Uid;
-import baton.shadow.compare.estimate.Lengths;
+import baton.shadow.compare.estimate.RuntimeEstimates;
 import java.time.Instant;
 import java.util.Arrays;
 import java.util.Comparator;
@@ -164,7 +164,7 @@ final class EarlierStarts {
 
   /** Whether a job without a reservation would run into one of whole nodes. */
   private boolean entersReservation(Job job) {
-    Instant end = now.plusSeconds(Math.max(1, Lengths.limit(job)));
+    Instant end = now.plusSeconds(Math.max(1, RuntimeEstimates.limit(job)));
     return job.request().reservation() == null
         && real.reservations().values().stream()
             .filter(

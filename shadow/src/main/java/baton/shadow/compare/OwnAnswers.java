@@ -7,7 +7,6 @@ import baton.controller.clock.TimeSource;
 import baton.controller.command.Command;
 import baton.controller.fault.ProcessFaultHandler;
 import baton.controller.fault.Quarantine;
-import baton.controller.lifecycle.reservation.Reservations;
 import baton.controller.model.ClusterState;
 import baton.controller.model.Job;
 import baton.controller.model.Reservation;
@@ -20,7 +19,8 @@ import baton.controller.rpc.handler.Identities;
 import baton.controller.rpc.handler.RpcContext;
 import baton.controller.rpc.handler.SharedConfiguration;
 import baton.controller.rpc.job.SubmitHosts;
-import baton.controller.scheduler.SchedulingFigures;
+import baton.controller.rules.reservation.Reservations;
+import baton.controller.scheduler.SchedulerStatistics;
 import baton.protocol.auth.Caller;
 import baton.protocol.error.SlurmError;
 import baton.protocol.message.MessageType;
@@ -99,7 +99,7 @@ public final class OwnAnswers {
    * @return the answer as the asker would read it; empty if the connection is closed without one
    */
   Optional<OverheardMessage> answer(
-      ClusterState state, Exchange exchange, Caller asker, String host)
+      ClusterState state, ObservedRpc exchange, Caller asker, String host)
       throws InterruptedException {
     Request request =
         new Request(
@@ -169,7 +169,7 @@ public final class OwnAnswers {
   private record WithoutAnybody(Identities host) implements Identities {
     @Override
     public CompletionStage<Optional<Identity>> of(Uid uid, Gid gid) {
-      return uid.equals(Askers.ANYBODY_ID)
+      return uid.equals(PossibleRequesters.ANYBODY_ID)
           ? CompletableFuture.completedStage(Optional.empty())
           : host.of(uid, gid);
     }
@@ -214,8 +214,8 @@ public final class OwnAnswers {
     }
 
     @Override
-    public SchedulingFigures scheduling() {
-      return SchedulingFigures.NONE;
+    public SchedulerStatistics scheduling() {
+      return SchedulerStatistics.NONE;
     }
 
     @Override

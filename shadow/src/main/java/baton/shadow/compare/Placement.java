@@ -1,11 +1,11 @@
 package baton.shadow.compare;
 
-import baton.controller.lifecycle.node.NodeLists;
 import baton.controller.model.ClusterState;
 import baton.controller.model.Job;
 import baton.controller.model.Node;
 import baton.controller.model.NodeAllocation;
 import baton.controller.model.NodeResources;
+import baton.controller.rules.node.NodeLists;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;

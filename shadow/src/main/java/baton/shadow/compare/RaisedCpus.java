@@ -1,8 +1,8 @@
 package baton.shadow.compare;
 
-import baton.controller.lifecycle.fit.MemoryLimits;
 import baton.controller.model.ClusterState;
 import baton.controller.model.Job;
+import baton.controller.rules.fit.MemoryLimits;
 import baton.protocol.message.JobInfo;
 import java.util.Set;
 

@@ -3,8 +3,6 @@ package baton.shadow.compare;
 import baton.controller.apply.StateMachine;
 import baton.controller.command.ApplyPlan;
 import baton.controller.command.JobStart;
-import baton.controller.lifecycle.gres.GresInventory;
-import baton.controller.lifecycle.job.JobLifecycle;
 import baton.controller.model.ClusterState;
 import baton.controller.model.Effect;
 import baton.controller.model.Job;
@@ -17,12 +15,14 @@ import baton.controller.model.NodeResources;
 import baton.controller.model.Reservation;
 import baton.controller.model.collection.SortedTable;
 import baton.controller.model.flag.JobFlag;
+import baton.controller.rules.gres.GresInventory;
+import baton.controller.rules.job.JobLifecycle;
 import baton.controller.scheduler.Budget;
 import baton.controller.scheduler.Scheduler;
 import baton.protocol.type.JobId;
 import baton.shadow.compare.estimate.ChangedRun;
-import baton.shadow.compare.estimate.Cycle;
-import baton.shadow.compare.estimate.Lengths;
+import baton.shadow.compare.estimate.RuntimeEstimates;
+import baton.shadow.compare.estimate.SchedulerLatency;
 import baton.shadow.compare.estimate.Turnover;
 import java.time.Duration;
 import java.time.Instant;
@@ -47,8 +47,8 @@ import java.util.function.Supplier;
  *
  * <p>How long a job runs is known once it has really ended. So states are played some time after
  * they were learnt. A job that starts here before slurmctld is known to have started it runs as
- * long as others like it do ({@link Lengths}). Its nodes are free as soon after its end as they are
- * under slurmctld ({@link Turnover}). For one thread.
+ * long as others like it do ({@link RuntimeEstimates}). Its nodes are free as soon after its end as
+ * they are under slurmctld ({@link Turnover}). For one thread.
  */
 public final class Replay {
   /** Jobs that still wait here after slurmctld has forgotten them must not fill the memory. */
@@ -57,9 +57,9 @@ public final class Replay {
   /** slurmctld saves its jobs every five minutes, also when nothing changes. */
   private static final Duration LONGEST_SAVE_INTERVAL = Duration.ofMinutes(6);
 
-  private final Map<JobId, Track> tracks = new HashMap<>();
+  private final Map<JobId, ReplayedJob> tracks = new HashMap<>();
   private final ArrayTasks tasks = new ArrayTasks();
-  private final Lengths lengths = new Lengths();
+  private final RuntimeEstimates lengths = new RuntimeEstimates();
   private final Turnover turnover = new Turnover();
   private final StartOrder order = new StartOrder();
   private final Owners owners = new Owners();
@@ -99,7 +99,7 @@ public final class Replay {
     List<Job> started = new ArrayList<>();
     for (Job job : real) {
       if (!JobLifecycle.isPending(job)) {
-        Track track = track(tasks.idOf(job));
+        ReplayedJob track = track(tasks.idOf(job));
         boolean hadStarted = track.hasStarted(job);
         Duration ran = track.learn(job);
         if (ran != null && !job.allocation().isEmpty()) {
@@ -208,8 +208,8 @@ public final class Replay {
         && one.reservations().equals(other.reservations());
   }
 
-  private Track track(JobId id) {
-    return tracks.computeIfAbsent(id, any -> new Track());
+  private ReplayedJob track(JobId id) {
+    return tracks.computeIfAbsent(id, any -> new ReplayedJob());
   }
 
   /** A state of these jobs, to which nobody owes anything. */
@@ -297,7 +297,7 @@ public final class Replay {
     for (Map.Entry<JobId, Job> one : real.entrySet()) {
       JobId id = one.getKey();
       Job job = one.getValue();
-      Track track = track(id);
+      ReplayedJob track = track(id);
       // a requeue ends the run on both sides
       Job own = track.isRequeued(job) ? null : world.jobs().get(id).orElse(null);
       if (own != null && holds(own)) {
@@ -361,8 +361,8 @@ public final class Replay {
   }
 
   /** From when on it could start, between the state before and this one. */
-  private Instant arrival(Job job, Track track, boolean isReleased, Instant now) {
-    Instant eligible = Track.eligible(job);
+  private Instant arrival(Job job, ReplayedJob track, boolean isReleased, Instant now) {
+    Instant eligible = ReplayedJob.eligible(job);
     Instant when = eligible.isAfter(job.submitTime()) ? eligible : job.submitTime();
     if (isReleased && !when.isAfter(last)) {
       when = now;
@@ -383,7 +383,7 @@ public final class Replay {
     // slurmctld may forget at the start since when a job has aged
     boolean isForgotten = job.accrueTime() == null && !JobLifecycle.isPending(job);
     return priorities.of(
-        isForgotten ? before.toBuilder().accrueTime(Track.eligible(job)).build() : before);
+        isForgotten ? before.toBuilder().accrueTime(ReplayedJob.eligible(job)).build() : before);
   }
 
   /** A job as it was before slurmctld started it. */
@@ -498,7 +498,7 @@ public final class Replay {
     for (JobStart start : starts) {
       Job job = world.jobs().get(start.jobId()).filter(Replay::holds).orElse(null);
       if (job != null) {
-        Track track = track(job.id());
+        ReplayedJob track = track(job.id());
         track.starts(job, now, lengths, turnover.next());
         compare(job, track);
         endLater(job.id(), now);
@@ -506,11 +506,13 @@ public final class Replay {
     }
   }
 
-  private void compare(Job job, Track track) {
+  private void compare(Job job, ReplayedJob track) {
     track.settleGuess(job, lengths);
     Decisions.Decision both = track.decision(job);
     if (both != null) {
-      decisions = decisions.and(both, order.add(track.arrival(), both), Cycle.of(world.config()));
+      decisions =
+          decisions.and(
+              both, order.add(track.arrival(), both), SchedulerLatency.of(world.config()));
     }
   }
 

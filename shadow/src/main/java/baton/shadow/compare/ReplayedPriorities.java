@@ -1,8 +1,5 @@
 package baton.shadow.compare;
 
-import baton.controller.lifecycle.priority.Multifactor;
-import baton.controller.lifecycle.share.ShareTree;
-import baton.controller.lifecycle.tres.JobTres;
 import baton.controller.model.AssociationUsage;
 import baton.controller.model.ClusterState;
 import baton.controller.model.Job;
@@ -11,6 +8,9 @@ import baton.controller.model.Qos;
 import baton.controller.model.Usage;
 import baton.controller.model.Usages;
 import baton.controller.model.accounting.AssociationId;
+import baton.controller.rules.priority.Multifactor;
+import baton.controller.rules.share.ShareTree;
+import baton.controller.rules.tres.JobTres;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.HashMap;

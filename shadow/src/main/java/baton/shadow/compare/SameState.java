@@ -3,20 +3,20 @@ package baton.shadow.compare;
 import baton.controller.apply.StateMachine;
 import baton.controller.command.JobStart;
 import baton.controller.command.JobWait;
-import baton.controller.lifecycle.job.HetGroups;
-import baton.controller.lifecycle.job.JobLifecycle;
-import baton.controller.lifecycle.node.NodeLifecycle;
 import baton.controller.model.ClusterState;
 import baton.controller.model.Job;
 import baton.controller.model.JobReason;
 import baton.controller.model.JobRequest;
 import baton.controller.model.Node;
 import baton.controller.model.collection.SortedTable;
+import baton.controller.rules.job.HetGroups;
+import baton.controller.rules.job.JobLifecycle;
+import baton.controller.rules.node.NodeLifecycle;
 import baton.controller.scheduler.Budget;
 import baton.controller.scheduler.Plan;
 import baton.controller.scheduler.Scheduler;
 import baton.protocol.type.JobId;
-import baton.shadow.compare.estimate.Cycle;
+import baton.shadow.compare.estimate.SchedulerLatency;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
@@ -274,7 +274,7 @@ public final class SameState {
               EarlierStarts.isByDesign(kinds.get(start.jobId()))));
     }
     startable.keySet().retainAll(tasks);
-    Duration patience = Cycle.of(real.config()).multipliedBy(CYCLES).plus(PATIENCE);
+    Duration patience = SchedulerLatency.of(real.config()).multipliedBy(CYCLES).plus(PATIENCE);
     Set<JobId> told = new HashSet<>();
     for (Task task : tasks) {
       Instant since = startable.computeIfAbsent(task, any -> now);

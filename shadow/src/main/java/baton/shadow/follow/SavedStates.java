@@ -1,14 +1,14 @@
 package baton.shadow.follow;
 
-import baton.controller.lifecycle.Settings;
 import baton.controller.model.BlobId;
 import baton.controller.model.ClusterConfig;
 import baton.controller.model.ClusterState;
 import baton.controller.model.Node;
 import baton.controller.model.NodeState;
 import baton.controller.model.collection.SortedTable;
+import baton.controller.rules.Settings;
+import baton.importer.QueriedAccounting;
 import baton.importer.SavedCluster;
-import baton.importer.ToldAccounting;
 import baton.importer.map.JobImport;
 import baton.importer.map.PartitionFacts;
 import baton.importer.read.StateDirectory;
@@ -76,7 +76,7 @@ public final class SavedStates {
   private boolean isForgotten;
   private Object configured;
   private ClusterState last;
-  private Optional<ToldAccounting> accounting = Optional.empty();
+  private Optional<QueriedAccounting> accounting = Optional.empty();
   private List<PartitionInfo> toldPartitions = List.of();
 
   /**
@@ -121,7 +121,7 @@ public final class SavedStates {
   }
 
   /** Takes what slurmctld has told of accounting, which it saves some minutes later. */
-  public void know(ToldAccounting told) {
+  public void know(QueriedAccounting told) {
     accounting = Optional.of(told);
     forget();
   }

@@ -1,7 +1,6 @@
 package baton.shadow.forecast;
 
 import baton.controller.command.JobWait;
-import baton.controller.lifecycle.job.HetGroups;
 import baton.controller.model.ClusterState;
 import baton.controller.model.Job;
 import baton.controller.model.JobReason;
@@ -13,11 +12,12 @@ import baton.controller.model.Reservation;
 import baton.controller.model.collection.OrderedTable;
 import baton.controller.model.collection.SortedTable;
 import baton.controller.model.flag.JobFlag;
+import baton.controller.rules.job.HetGroups;
 import baton.controller.scheduler.Budget;
 import baton.controller.scheduler.Plan;
 import baton.controller.scheduler.Scheduler;
-import baton.controller.scheduler.select.Pool;
-import baton.controller.scheduler.select.Selection;
+import baton.controller.scheduler.select.NodePool;
+import baton.controller.scheduler.select.NodeSelector;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.EnumSet;
@@ -61,15 +61,15 @@ final class UnstartedJobs {
   /** The first state without jobs and reservations, and with all nodes in service. */
   private final ClusterState empty;
 
-  private final Pool inService;
-  private final Pool repaired;
+  private final NodePool inService;
+  private final NodePool repaired;
 
   UnstartedJobs(ClusterState first, Instant from, ClusterState last, Instant until) {
     this.first = first;
     this.from = from;
     this.empty = repair(withoutJobs(first)).toBuilder().reservations(OrderedTable.empty()).build();
-    this.inService = new Pool(withoutJobs(last), until);
-    this.repaired = new Pool(repair(withoutJobs(last)), until);
+    this.inService = new NodePool(withoutJobs(last), until);
+    this.repaired = new NodePool(repair(withoutJobs(last)), until);
   }
 
   private static ClusterState withoutJobs(ClusterState state) {
@@ -159,8 +159,8 @@ final class UnstartedJobs {
             .toList();
     boolean lacksNodes =
         WAITS_FOR_TURN.contains(job.reason())
-            && partitions.stream().noneMatch(one -> Selection.find(inService, job, one) != null)
-            && partitions.stream().anyMatch(one -> Selection.find(repaired, job, one) != null);
+            && partitions.stream().noneMatch(one -> NodeSelector.find(inService, job, one) != null)
+            && partitions.stream().anyMatch(one -> NodeSelector.find(repaired, job, one) != null);
     return lacksNodes ? JobReason.NODE_NOT_AVAILABLE : job.reason();
   }
 }

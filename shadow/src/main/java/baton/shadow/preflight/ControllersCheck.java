@@ -2,13 +2,13 @@ package baton.shadow.preflight;
 
 import baton.controller.conf.ControllerHost;
 import baton.controller.conf.SlurmConf;
-import baton.controller.main.ControllerOptions;
+import baton.controller.startup.ControllerOptions;
 import baton.protocol.message.ClusterConfiguration;
 import baton.protocol.net.client.SendFailure;
 import baton.protocol.type.NoVal;
 import baton.protocol.type.Release;
 import baton.shadow.running.RunningController;
-import baton.shadow.running.RunningController.Answer;
+import baton.shadow.running.RunningController.Response;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -34,7 +34,7 @@ public final class ControllersCheck implements Check {
   public List<Finding> look() {
     List<Finding> findings = new ArrayList<>();
     if (running.live().isPresent()) {
-      Answer live = running.live().get();
+      Response live = running.live().get();
       ClusterConfiguration configuration = live.configuration().orElseThrow();
       findings.add(release(live.place(), configuration.version()));
       findings.add(sameFile(configuration));
@@ -99,7 +99,7 @@ public final class ControllersCheck implements Check {
             "Let NTP set the clocks of all hosts.");
   }
 
-  private static Finding silent(Answer answer) {
+  private static Finding silent(Response answer) {
     SendFailure why = answer.silence().orElseThrow();
     String found = "none answers at " + answer.place() + ": " + why.detail();
     return why.reason().mayHaveArrived()

@@ -1,6 +1,6 @@
 package baton.shadow.preflight;
 
-import baton.controller.conf.text.KeyReception;
+import baton.controller.conf.text.KeySupport;
 import baton.controller.conf.text.PlacedSetting;
 import baton.protocol.type.Release;
 import java.util.ArrayList;
@@ -31,10 +31,10 @@ public final class KeysCheck implements Check {
   public List<Finding> look() {
     List<Finding> findings = new ArrayList<>();
     for (PlacedSetting setting : settings) {
-      List<KeyReception> receptions =
-          releases.stream().map(release -> KeyReception.of(setting, release)).toList();
+      List<KeySupport> receptions =
+          releases.stream().map(release -> KeySupport.of(setting, release)).toList();
       boolean refused =
-          receptions.stream().allMatch(one -> one.outcome() == KeyReception.Outcome.REFUSED);
+          receptions.stream().allMatch(one -> one.outcome() == KeySupport.Treatment.REFUSED);
       if (refused) {
         findings.add(
             Finding.noGo(

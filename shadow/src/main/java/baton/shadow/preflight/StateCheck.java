@@ -2,7 +2,7 @@ package baton.shadow.preflight;
 
 import baton.controller.conf.SlurmConf;
 import baton.importer.map.trigger.TriggerMap;
-import baton.importer.read.Contradictions;
+import baton.importer.read.ConsistencyCheck;
 import baton.importer.read.StateDirectory;
 import baton.importer.read.StateFile;
 import baton.importer.read.StateFiles;
@@ -109,7 +109,7 @@ public final class StateCheck implements Check {
             state -> {
               StateFiles files = StateFiles.read(state);
               JobNeeds needs = new JobNeeds(conf);
-              Contradictions check = new Contradictions(files, state.release(), state.paths());
+              ConsistencyCheck check = new ConsistencyCheck(files, state.release(), state.paths());
               StateFile<JobStateHeader, SavedJob> jobs =
                   state.scan(
                       StateFormats.JOBS,

@@ -69,7 +69,7 @@ final class Recording {
    * All that was said; empty if there was no room for it, no question and answer, or it was given
    * out already. Its bytes count until it is forgotten.
    */
-  Optional<Overheard> end() {
+  Optional<CapturedTraffic> end() {
     if (givenUp || ended) {
       return Optional.empty();
     }
@@ -80,7 +80,7 @@ final class Recording {
       return Optional.empty();
     }
     return Optional.of(
-        new Overheard(
+        new CapturedTraffic(
             Bytes.owning(sent.toByteArray()),
             Bytes.owning(received.toByteArray()),
             asked,

@@ -45,7 +45,7 @@ public final class Relay implements AutoCloseable {
   private final Supplier<List<InetSocketAddress>> controllers;
   private final InetSocketAddress redirector;
   private final Supplier<Duration> patience;
-  private final Consumer<Overheard> heard;
+  private final Consumer<CapturedTraffic> heard;
   private final AtomicLong budget = new AtomicLong(MOST_RECORDED_BYTES);
   private final AtomicLong connections = new AtomicLong();
   private final AtomicLong notRecorded = new AtomicLong();
@@ -55,7 +55,7 @@ public final class Relay implements AutoCloseable {
       Supplier<List<InetSocketAddress>> controllers,
       InetSocketAddress redirector,
       Supplier<Duration> patience,
-      Consumer<Overheard> heard) {
+      Consumer<CapturedTraffic> heard) {
     this.controllers = controllers;
     this.redirector = redirector;
     this.patience = patience;
@@ -77,7 +77,7 @@ public final class Relay implements AutoCloseable {
       Supplier<List<InetSocketAddress>> controllers,
       InetSocketAddress redirector,
       Supplier<Duration> patience,
-      Consumer<Overheard> heard)
+      Consumer<CapturedTraffic> heard)
       throws IOException {
     Relay relay = new Relay(controllers, redirector, patience, heard);
     ChannelFuture bound =

@@ -2,9 +2,9 @@ package baton.shadow.running;
 
 import baton.controller.conf.ControllerHost;
 import baton.controller.conf.SlurmConf;
-import baton.controller.main.ControllerOptions;
-import baton.controller.main.SeenController;
-import baton.controller.main.SeenController.Standing;
+import baton.controller.startup.ControllerOptions;
+import baton.controller.startup.SeenController;
+import baton.controller.startup.SeenController.Role;
 import baton.protocol.auth.Audience;
 import baton.protocol.auth.AuthInfo;
 import baton.protocol.auth.Authenticator;
@@ -56,7 +56,7 @@ import java.util.function.Supplier;
  * @param nodes the nodes as that controller knows them; empty if it did not tell, or was not asked
  */
 public record RunningController(
-    Instant askedAt, Instant answeredAt, List<Answer> answers, Optional<NodeInfoResponse> nodes) {
+    Instant askedAt, Instant answeredAt, List<Response> answers, Optional<NodeInfoResponse> nodes) {
   private static final Duration PATIENCE = Duration.ofSeconds(10);
 
   /**
@@ -80,7 +80,7 @@ public record RunningController(
    * @param silence why not
    * @param standsBy whether it is there to take over from another
    */
-  public record Answer(
+  public record Response(
       String place,
       InetSocketAddress address,
       Release spoken,
@@ -104,15 +104,12 @@ public record RunningController(
         long boot = configuration.get().bootTime();
         return Optional.of(
             new SeenController(
-                place,
-                Standing.IN_CHARGE,
-                boot,
-                () -> ControllerProof.isGiven(conf, address, spoken)));
+                place, Role.IN_CHARGE, boot, () -> ControllerProof.isGiven(conf, address, spoken)));
       }
       SendFailure.Reason reason = silence.map(SendFailure::reason).orElseThrow();
       boolean absent =
           reason == SendFailure.Reason.REFUSED || reason == SendFailure.Reason.UNREACHABLE;
-      Standing standing = standsBy ? Standing.STANDS_BY : Standing.SILENT;
+      Role standing = standsBy ? Role.STANDS_BY : Role.SILENT;
       return absent
           ? Optional.empty()
           : Optional.of(new SeenController(place, standing, 0, () -> false));
@@ -120,14 +117,14 @@ public record RunningController(
   }
 
   /** The first controller that told its configuration. */
-  public Optional<Answer> live() {
+  public Optional<Response> live() {
     return answers.stream().filter(answer -> answer.configuration().isPresent()).findFirst();
   }
 
   /** The release of that one; empty if there is none, or Baton does not know its release. */
   public Optional<Release> release() {
     return live()
-        .flatMap(Answer::configuration)
+        .flatMap(Response::configuration)
         .map(ClusterConfiguration::version)
         .flatMap(ControllerOptions::releaseOf);
   }
@@ -144,7 +141,7 @@ public record RunningController(
 
   /** Where slurmctld stands by: it would take the cluster when the others are gone. */
   public List<String> standbys() {
-    return answers.stream().filter(Answer::standsBy).map(Answer::place).toList();
+    return answers.stream().filter(Response::standsBy).map(Response::place).toList();
   }
 
   /** What each is, for a controller that must not be the second one. */
@@ -175,7 +172,7 @@ public record RunningController(
         conf,
         List.copyOf(releases),
         asking -> {
-          List<Answer> answers = asking.all(conf);
+          List<Response> answers = asking.all(conf);
           RunningController all =
               new RunningController(begun, Instant.now(), answers, Optional.empty());
           if (!withNodes) {
@@ -188,12 +185,12 @@ public record RunningController(
   }
 
   /** All partitions as a controller that runs shows them; none if it does not tell. Blocks. */
-  public static List<PartitionInfo> partitions(SlurmConf conf, Answer live) {
+  public static List<PartitionInfo> partitions(SlurmConf conf, Response live) {
     return asking(conf, List.of(live.spoken()), asking -> asking.partitions(live), () -> List.of());
   }
 
   /** What sdiag would show of a controller that runs; empty if it does not tell. Blocks. */
-  public static Optional<SchedulingStatistics> statistics(SlurmConf conf, Answer live) {
+  public static Optional<SchedulingStatistics> statistics(SlurmConf conf, Response live) {
     return asking(conf, List.of(live.spoken()), asking -> asking.statistics(live), Optional::empty);
   }
 
@@ -215,14 +212,14 @@ public record RunningController(
   }
 
   /** Where a controller may listen. */
-  private record Place(String name, InetSocketAddress address) {
-    static List<Place> of(SlurmConf conf) {
-      List<Place> places = new ArrayList<>();
+  private record ListenAddress(String name, InetSocketAddress address) {
+    static List<ListenAddress> of(SlurmConf conf) {
+      List<ListenAddress> places = new ArrayList<>();
       for (ControllerHost host : conf.controllers()) {
         for (int i = 0; i < conf.slurmctldPortCount(); i++) {
           int port = conf.slurmctldPort() + i;
           for (InetSocketAddress address : addresses(host.address(), port)) {
-            places.add(new Place(host.name() + ":" + port, address));
+            places.add(new ListenAddress(host.name() + ":" + port, address));
           }
         }
       }
@@ -245,22 +242,22 @@ public record RunningController(
   /** One round of questions. */
   private record Asking(SlurmClient client, List<Release> releases) {
     /** All at once: who does not answer holds up no other. */
-    List<Answer> all(SlurmConf conf) {
-      List<CompletableFuture<Answer>> answers = new ArrayList<>();
-      for (Place place : Place.of(conf)) {
+    List<Response> all(SlurmConf conf) {
+      List<CompletableFuture<Response>> answers = new ArrayList<>();
+      for (ListenAddress place : ListenAddress.of(conf)) {
         answers.add(one(place, 0).toCompletableFuture());
       }
       return answers.stream().map(CompletableFuture::join).toList();
     }
 
     /** Asks in one release after the other, until one is understood. */
-    private CompletionStage<Answer> one(Place place, int next) {
+    private CompletionStage<Response> one(ListenAddress place, int next) {
       Release release = releases.get(next);
       return send(
               place.address(), release, MessageType.REQUEST_BUILD_INFO, BuildInfoRequest.DEFAULT)
           .thenCompose(
               outcome -> {
-                Answer answer = answer(place, release, outcome);
+                Response answer = answer(place, release, outcome);
                 return isOtherwiseAsked(answer) && next + 1 < releases.size()
                     ? one(place, next + 1)
                     : CompletableFuture.completedStage(answer);
@@ -268,7 +265,7 @@ public record RunningController(
     }
 
     /** Who has no time for one question has none for the next. */
-    private static boolean isOtherwiseAsked(Answer answer) {
+    private static boolean isOtherwiseAsked(Response answer) {
       return !answer.standsBy()
           && answer
               .silence()
@@ -277,10 +274,10 @@ public record RunningController(
               .isPresent();
     }
 
-    private static Answer answer(Place place, Release release, SendOutcome outcome) {
+    private static Response answer(ListenAddress place, Release release, SendOutcome outcome) {
       if (outcome instanceof Replied reply
           && reply.body() instanceof ClusterConfiguration configuration) {
-        return new Answer(
+        return new Response(
             place.name(),
             place.address(),
             release,
@@ -288,7 +285,7 @@ public record RunningController(
             Optional.empty(),
             false);
       }
-      return new Answer(
+      return new Response(
           place.name(),
           place.address(),
           release,
@@ -297,25 +294,25 @@ public record RunningController(
           standsBy(outcome));
     }
 
-    private Optional<NodeInfoResponse> nodes(Answer live) {
+    private Optional<NodeInfoResponse> nodes(Response live) {
       NodeInfoRequest all = NodeInfoRequest.builder().showFlags(ALL_PARTITIONS).build();
       return ask(live, MessageType.REQUEST_NODE_INFO, all, NodeInfoResponse.class);
     }
 
-    private List<PartitionInfo> partitions(Answer live) {
+    private List<PartitionInfo> partitions(Response live) {
       PartitionInfoRequest all = PartitionInfoRequest.builder().showFlags(ALL_PARTITIONS).build();
       return ask(live, MessageType.REQUEST_PARTITION_INFO, all, PartitionInfoResponse.class)
           .map(PartitionInfoResponse::partitions)
           .orElse(List.of());
     }
 
-    private Optional<SchedulingStatistics> statistics(Answer live) {
+    private Optional<SchedulingStatistics> statistics(Response live) {
       StatisticsRequest get = StatisticsRequest.builder().command(GET_STATISTICS).build();
       return ask(live, MessageType.REQUEST_STATS_INFO, get, StatisticsResponse.class)
           .map(StatisticsResponse::scheduling);
     }
 
-    private <T> Optional<T> ask(Answer live, MessageType type, Object question, Class<T> answer) {
+    private <T> Optional<T> ask(Response live, MessageType type, Object question, Class<T> answer) {
       SendOutcome outcome =
           send(live.address(), live.spoken(), type, question).toCompletableFuture().join();
       return outcome instanceof Replied reply && answer.isInstance(reply.body())

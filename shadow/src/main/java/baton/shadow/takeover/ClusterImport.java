@@ -1,6 +1,6 @@
 package baton.shadow.takeover;
 
-import baton.controller.main.ClusterAccess;
+import baton.controller.access.ClusterAccess;
 import baton.controller.model.ClusterState;
 import baton.importer.ImportAhead;
 import baton.importer.JobReview;
@@ -122,7 +122,7 @@ public record ClusterImport(int jobs, List<Fault> left, List<Fault> changes, Lis
     try {
       int jobs = sender.untilDone(() -> importer.run(configured, manner.beforeStart()));
       return new ClusterImport(jobs, importer.faults(), importer.changes(), importer.notes());
-    } catch (PartSender.Refused refusal) {
+    } catch (PartSender.PartRefused refusal) {
       if (before.parts() == 0) {
         throw refusal;
       }

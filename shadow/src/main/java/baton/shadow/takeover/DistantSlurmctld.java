@@ -63,7 +63,7 @@ final class DistantSlurmctld {
    * @return false if it has saved all but its queue for slurmdbd
    * @throws IOException if it is not certain that it has saved its state
    */
-  boolean end(RunningController.Answer live) throws IOException, InterruptedException {
+  boolean end(RunningController.Response live) throws IOException, InterruptedException {
     boolean hasQueue =
         live.configuration()
             .map(ClusterConfiguration::accountingStorageType)
@@ -151,7 +151,7 @@ final class DistantSlurmctld {
     return versions;
   }
 
-  void ask(RunningController.Answer live) throws IOException {
+  void ask(RunningController.Response live) throws IOException {
     ShutdownRequest alone = ShutdownRequest.builder().options(THE_CONTROLLER_ALONE).build();
     SendOutcome outcome =
         RootMessages.send(

@@ -3,13 +3,13 @@ package baton.shadow.takeover;
 import baton.controller.apply.reservation.NameList;
 import baton.controller.conf.SlurmConf;
 import baton.controller.conf.node.PartitionLine;
-import baton.controller.lifecycle.job.JobLifecycle;
 import baton.controller.model.ClusterState;
 import baton.controller.model.Job;
 import baton.controller.model.JobState;
 import baton.controller.model.PartitionName;
 import baton.controller.model.Reservation;
 import baton.controller.model.flag.JobFlag;
+import baton.controller.rules.job.JobLifecycle;
 import baton.importer.read.StateDirectory;
 import baton.importer.read.StateSource;
 import baton.importer.state.StateFormats;
@@ -100,7 +100,7 @@ record HandMadePartitions(List<String> names, List<String> jobs, List<String> re
   }
 
   /** What the site's start of slurmctld would cost, and what to do; empty if it costs nothing. */
-  Optional<String> lossAtStart(Move move) throws InterruptedException {
+  Optional<String> lossAtStart(Migration move) throws InterruptedException {
     if (!areUsed() || areKeptBy(move.site().conf()) || move.slurmctld().keepsAll()) {
       return Optional.empty();
     }

@@ -1,10 +1,10 @@
 package baton.shadow.takeover;
 
-import baton.controller.lifecycle.node.UnknownWork;
 import baton.controller.model.ClusterState;
 import baton.controller.model.Node;
 import baton.controller.model.Ownership;
-import baton.controller.replication.group.Reason;
+import baton.controller.replication.group.FailureText;
+import baton.controller.rules.node.UnknownWork;
 import baton.importer.SavedFiles;
 import baton.importer.StateExporter;
 import baton.importer.WrittenScripts;
@@ -37,19 +37,19 @@ public final class Handback {
   /** For requests that were under way when the ports were closed. */
   private static final long ANSWERED_MILLIS = 300;
 
-  private final Move move;
+  private final Migration move;
   private final boolean withoutSlurmdbd;
   private final WrittenScripts written = new WrittenScripts();
   private boolean hasNodes = true;
 
-  public Handback(Move move) {
+  public Handback(Migration move) {
     this(move, false);
   }
 
   /**
    * @param withoutSlurmdbd whether to go on where an outage of slurmdbd would cost usage
    */
-  public Handback(Move move, boolean withoutSlurmdbd) {
+  public Handback(Migration move, boolean withoutSlurmdbd) {
     this.withoutSlurmdbd = withoutSlurmdbd;
     this.move = move;
   }
@@ -66,7 +66,7 @@ public final class Handback {
    * @param dryRun only looks, and says what would be done
    * @throws IOException when it failed; the message says who runs the cluster
    */
-  public void run(boolean dryRun) throws IOException, Refused, InterruptedException {
+  public void run(boolean dryRun) throws IOException, MigrationRefused, InterruptedException {
     if (dryRun) {
       steps(true);
     } else {
@@ -74,7 +74,7 @@ public final class Handback {
     }
   }
 
-  private void steps(boolean dryRun) throws IOException, Refused, InterruptedException {
+  private void steps(boolean dryRun) throws IOException, MigrationRefused, InterruptedException {
     Slurmctld.requireAddress(move.slurmctld().look());
     ClusterState before = move.controllers().state();
     Ownership owner = before.facts().ownership();
@@ -88,7 +88,7 @@ public final class Handback {
       return;
     }
     if (!owner.runs() && owner != Ownership.HANDED_BACK) {
-      throw new Refused(
+      throw new MigrationRefused(
           "the controllers do not have the cluster: "
               + (owner == Ownership.STANDBY
                   ? "they stand by, and slurmctld does not answer. Start it, or run baton takeover."
@@ -150,30 +150,30 @@ public final class Handback {
     } catch (IOException silent) {
       throw new IOException(
           "the cluster is slurmctld's, but the controllers were not told to stand by: "
-              + Reason.of(silent)
+              + FailureText.of(silent)
               + "\nRun this again when they answer; baton status is wrong until then.",
           silent);
     }
   }
 
   /** slurmctld fails the jobs of partitions that it does not have. */
-  private void requireKept(HandMadePartitions made) throws Refused, InterruptedException {
+  private void requireKept(HandMadePartitions made) throws MigrationRefused, InterruptedException {
     Optional<String> loss = made.lossAtStart(move);
     if (loss.isPresent()) {
-      throw new Refused(loss.get());
+      throw new MigrationRefused(loss.get());
     }
   }
 
   /** A controller that hangs or is cut off from the others would not hear of the handback. */
-  private void requireFreeablePort() throws Refused {
+  private void requireFreeablePort() throws MigrationRefused {
     String primary = move.site().conf().controllers().get(0).name() + ":";
-    for (RunningController.Answer one : move.slurmctld().look().answers()) {
+    for (RunningController.Response one : move.slurmctld().look().answers()) {
       if (!one.isStuck()) {
         continue;
       }
       String stuck = "the controller at " + one.place() + " hangs or is cut off from the others";
       if (one.place().startsWith(primary)) {
-        throw new Refused(
+        throw new MigrationRefused(
             stuck
                 + ", and would keep its port from slurmctld: stop it (systemctl stop baton), and run this again with --controller naming another one");
       }
@@ -181,7 +181,7 @@ public final class Handback {
     }
   }
 
-  private void checkUsage(ClusterState state) throws IOException, Refused {
+  private void checkUsage(ClusterState state) throws IOException, MigrationRefused {
     try (FetchedBlobs blobs = new FetchedBlobs(move.controllers()::blob)) {
       SavedFiles kept = new SavedFiles(state.facts().savedFiles(), blobs);
       Danger loss = NewerAccounts.of(state, kept, move.site().release()).orElse(null);
@@ -195,7 +195,7 @@ public final class Handback {
       }
       String text = "slurmdbd is not available; " + loss.reason();
       if (!withoutSlurmdbd) {
-        throw new Refused(
+        throw new MigrationRefused(
             "%s: %s, or accept that with --without-slurmdbd".formatted(text, loss.remedy()));
       }
       move.say("%s", text);
@@ -205,10 +205,10 @@ public final class Handback {
   }
 
   /** slurmctld has nodes kill what it does not know. */
-  private static void requireKnown(ClusterState before) throws Refused {
+  private static void requireKnown(ClusterState before) throws MigrationRefused {
     for (Node node : before.nodes().values()) {
       if (UnknownWork.isOn(node)) {
-        throw new Refused(
+        throw new MigrationRefused(
             "node %s %s: slurmctld would kill it. Wait until it has ended, then run scontrol update nodename=%1$s state=resume, or give it a new reason if it is to stay drained"
                 .formatted(node.name(), node.reason()));
       }
@@ -230,7 +230,7 @@ public final class Handback {
    * happened, and scripts need neither be fetched nor written while nobody serves.
    */
   private List<Fault> export(ClusterState state, FetchedBlobs blobs, StateSwap swap)
-      throws IOException, Refused {
+      throws IOException, MigrationRefused {
     SavedFiles kept = new SavedFiles(state.facts().savedFiles(), blobs);
     try {
       requireScriptsFound(state, kept);
@@ -251,10 +251,10 @@ public final class Handback {
   }
 
   /** Also asked of the last state: such a job may start while the first one is written. */
-  private void requireScriptsFound(ClusterState state, SavedFiles kept) throws Refused {
+  private void requireScriptsFound(ClusterState state, SavedFiles kept) throws MigrationRefused {
     Danger lost = DisplacedScripts.of(state, kept, move.site().release()).orElse(null);
     if (lost != null) {
-      throw new Refused(
+      throw new MigrationRefused(
           "%s: %s; %s"
               .formatted(
                   HandMadePartitions.list("job", lost.jobs()), lost.reason(), lost.remedy()));
@@ -262,7 +262,7 @@ public final class Handback {
   }
 
   /** Only looks what slurmctld could be given. */
-  private void exportAhead(ClusterState state) throws IOException, Refused {
+  private void exportAhead(ClusterState state) throws IOException, MigrationRefused {
     StateSwap ahead = move.site().swap();
     try (FetchedBlobs blobs = new FetchedBlobs(move.controllers()::blob)) {
       tellAhead(export(state, blobs, ahead));
@@ -276,7 +276,7 @@ public final class Handback {
     try {
       swap.abandon();
     } catch (IOException stays) {
-      move.say("%s is not needed, and cannot be deleted: %s", swap.next(), Reason.of(stays));
+      move.say("%s is not needed, and cannot be deleted: %s", swap.next(), FailureText.of(stays));
     }
   }
 
@@ -297,12 +297,12 @@ public final class Handback {
       move.own(Ownership.HANDED_BACK);
     } catch (IOException silent) {
       throw new IOException(
-          Reason.of(silent)
+          FailureText.of(silent)
               + "\nIt is not known whether the controllers still serve. Run this again, or baton"
               + " takeover to let them go on.",
           silent);
     }
-    move.say("the controllers serve no more: %d ms", Move.millisSince(began));
+    move.say("the controllers serve no more: %d ms", Migration.millisSince(began));
     try {
       ClusterState last = move.controllers().state();
       List<Fault> behind = export(last, blobs, swap);
@@ -311,7 +311,7 @@ public final class Handback {
       swap.commit();
       move.say(
           "%d jobs are in %s: %d ms",
-          last.jobs().size(), move.site().state(), Move.millisSince(began));
+          last.jobs().size(), move.site().state(), Migration.millisSince(began));
       move.tell("stays behind", behind.stream().filter(one -> !told.contains(one)).toList());
       start(began);
       if (hasNodes) {
@@ -321,10 +321,10 @@ public final class Handback {
       return last;
     } catch (IOException failure) {
       throw takeBack(swap, failure);
-    } catch (Refused late) {
+    } catch (MigrationRefused late) {
       throw takeBack(swap, new IOException(late.getMessage(), late));
     } catch (RuntimeException | OutOfMemoryError | StackOverflowError thrown) {
-      throw takeBack(swap, Move.failure(thrown));
+      throw takeBack(swap, Migration.failure(thrown));
     }
   }
 
@@ -347,7 +347,7 @@ public final class Handback {
     }
     move.interruption().check(); // whoever interrupted it was told that the cluster goes back
     move.interruption().arrives(Runner.SLURMCTLD);
-    move.say("slurmctld answers: %d ms after the controllers ended", Move.millisSince(began));
+    move.say("slurmctld answers: %d ms after the controllers ended", Migration.millisSince(began));
   }
 
   /** Whether slurmctld has saved something since that can be taken over. */
@@ -397,7 +397,7 @@ public final class Handback {
       move.own(Ownership.ACTIVE);
       return;
     }
-    SavedAnew saved = new SavedAnew(move.site().state());
+    FinalSaveCheck saved = new FinalSaveCheck(move.site().state());
     move.slurmctld().stopStarting();
     if (hasRunOn()) {
       new Takeover(move, true).takeBack(saved.end());

@@ -47,7 +47,7 @@ final class LastSaved {
    * Reads it, and a second time if it is damaged: slurmctld may just have been replacing a file. A
    * new slurmctld that has not saved its first jobs yet is given the time to do so.
    */
-  <T> T read(Reading<T> reading) throws Refused, InterruptedException {
+  <T> T read(Reading<T> reading) throws MigrationRefused, InterruptedException {
     long end = System.nanoTime() + FIRST_SAVE_WITHIN.toNanos();
     StateSource saved = StateSource.of(state);
     try {
@@ -67,7 +67,7 @@ final class LastSaved {
         return reading.of(saved);
       }
     } catch (IOException e) {
-      throw new Refused(state + " cannot be taken over: " + e.getMessage());
+      throw new MigrationRefused(state + " cannot be taken over: " + e.getMessage());
     }
   }
 

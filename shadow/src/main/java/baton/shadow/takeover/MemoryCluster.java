@@ -1,5 +1,6 @@
 package baton.shadow.takeover;
 
+import baton.controller.access.ClusterAccess;
 import baton.controller.apply.StateMachine;
 import baton.controller.apply.change.Outcome;
 import baton.controller.apply.change.Reply;
@@ -9,7 +10,6 @@ import baton.controller.command.Configure;
 import baton.controller.conf.ClusterConfigs;
 import baton.controller.conf.SlurmConf;
 import baton.controller.conf.SystemGroups;
-import baton.controller.main.ClusterAccess;
 import baton.controller.model.BlobId;
 import baton.controller.model.ClusterState;
 import baton.controller.model.Format;

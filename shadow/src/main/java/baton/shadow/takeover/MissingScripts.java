@@ -1,13 +1,13 @@
 package baton.shadow.takeover;
 
 import baton.controller.dispatch.node.NodeTargets;
-import baton.controller.lifecycle.job.JobLifecycle;
-import baton.controller.lifecycle.job.UnseenScript;
 import baton.controller.model.ClusterState;
 import baton.controller.model.Job;
 import baton.controller.model.LaunchState;
 import baton.controller.model.Node;
 import baton.controller.model.NodeName;
+import baton.controller.rules.job.JobLifecycle;
+import baton.controller.rules.job.UnseenScript;
 import baton.protocol.message.MessageType;
 import baton.protocol.net.client.Replied;
 import baton.protocol.net.frame.Message;
@@ -42,7 +42,7 @@ final class MissingScripts {
     boolean ask(Node node);
   }
 
-  private final Move move;
+  private final Migration move;
   private final Set<NodeName> open = new TreeSet<>();
   private final List<String> jobs = new ArrayList<>();
 
@@ -54,7 +54,7 @@ final class MissingScripts {
   /**
    * @param last the state that slurmctld was given
    */
-  MissingScripts(Move move, ClusterState last) {
+  MissingScripts(Migration move, ClusterState last) {
     this.move = move;
     this.state = last;
     for (Job job : last.jobs().values()) {

@@ -1,7 +1,7 @@
 package baton.shadow.takeover;
 
+import baton.controller.access.ClusterAccess;
 import baton.controller.command.Command;
-import baton.controller.main.ClusterAccess;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.Optional;
@@ -65,10 +65,10 @@ final class PartSender {
   }
 
   /** The cluster is not ready for that part. */
-  static final class Refused extends IOException {
+  static final class PartRefused extends IOException {
     private static final long serialVersionUID = 1;
 
-    private Refused(String why) {
+    private PartRefused(String why) {
       super("a part was refused: " + why);
     }
   }
@@ -83,7 +83,7 @@ final class PartSender {
     try {
       Optional<String> refusal = target.carryOut(part);
       if (refusal.isPresent()) {
-        throw new Refused(refusal.get());
+        throw new PartRefused(refusal.get());
       }
     } catch (IOException e) {
       throw new UncheckedIOException(e);

@@ -2,8 +2,8 @@ package baton.shadow.takeover;
 
 import baton.controller.conf.ControllerHost;
 import baton.controller.conf.text.ConfReader;
-import baton.controller.lifecycle.job.JobLifecycle;
 import baton.controller.model.Job;
+import baton.controller.rules.job.JobLifecycle;
 import baton.controller.scheduler.Budget;
 import baton.controller.snapshot.DurableFile;
 import baton.importer.read.SlurmctldFile;
@@ -109,9 +109,9 @@ public final class Rehearsal {
    * Plays it; what happens is told on standard output.
    *
    * @return 0 if every job came through, and would start and end some day
-   * @throws Refused if what slurmctld saved is damaged
+   * @throws MigrationRefused if what slurmctld saved is damaged
    */
-  public int run() throws IOException, Refused, InterruptedException {
+  public int run() throws IOException, MigrationRefused, InterruptedException {
     requireNamespaces(NAMESPACES);
     new LastSaved(site.state(), () -> true).read(LastSaved::whole);
     requireAccounts();
@@ -140,12 +140,12 @@ public final class Rehearsal {
   }
 
   /** The copy reaches no slurmdbd, and slurmctld does not start without knowing the accounts. */
-  private void requireAccounts() throws Refused {
+  private void requireAccounts() throws MigrationRefused {
     String storage = site.conf().values().text("AccountingStorageType", site.release());
     if (storage != null
         && storage.toLowerCase(Locale.ROOT).endsWith("slurmdbd")
         && !Files.exists(site.state().resolve(StateFormats.ASSOCIATIONS.fileName()))) {
-      throw new Refused(
+      throw new MigrationRefused(
           "slurmctld has not saved its accounts yet, and a rehearsal reaches no slurmdbd: try again"
               + " in five minutes. Nothing was changed");
     }
@@ -167,7 +167,7 @@ public final class Rehearsal {
 
   /** Most containers have no right to make them, and root without it is told so by nobody else. */
   static void requireNamespaces(List<String> unshare)
-      throws IOException, Refused, InterruptedException {
+      throws IOException, MigrationRefused, InterruptedException {
     List<String> command = new ArrayList<>(unshare);
     command.addAll(List.of("ip", "link", "add", "rehearsal", "type", "bridge"));
     Process probe =
@@ -176,7 +176,7 @@ public final class Rehearsal {
             .redirectOutput(ProcessBuilder.Redirect.DISCARD)
             .start();
     if (probe.waitFor() != 0) {
-      throw new Refused(
+      throw new MigrationRefused(
           "a rehearsal needs the right to make network and mount namespaces, which most containers"
               + " lack: run it as root on a host or in a virtual machine, with iproute2."
               + " Nothing was changed");

@@ -84,13 +84,13 @@ public record Site(
    *
    * @param running where one answers; empty for the first SlurmctldHost, whose it is to run
    */
-  void requireOwnHost(Optional<InetAddress> running) throws Refused {
+  void requireOwnHost(Optional<InetAddress> running) throws MigrationRefused {
     if (!ownUnits || conf.controllers().isEmpty()) {
       return;
     }
     ControllerHost first = conf.controllers().get(0);
     if (running.isPresent() ? !isHere(running.get()) : !isHere(first.address())) {
-      throw new Refused(
+      throw new MigrationRefused(
           "slurmctld "
               + running.map(place -> "runs at " + place.getHostAddress()).orElse("belongs on ")
               + (running.isPresent() ? "" : first.name())

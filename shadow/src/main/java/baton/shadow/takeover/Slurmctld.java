@@ -42,7 +42,7 @@ final class Slurmctld {
   private final Site site;
   private final Supplier<RunningController> answers;
   private final Supplier<RunningController> withNodes;
-  private final Function<RunningController.Answer, Optional<SchedulingStatistics>> statistics;
+  private final Function<RunningController.Response, Optional<SchedulingStatistics>> statistics;
   private final Interruption interruption = new Interruption();
   private boolean dead;
 
@@ -65,7 +65,7 @@ final class Slurmctld {
       Site site,
       Supplier<RunningController> answers,
       Supplier<RunningController> withNodes,
-      Function<RunningController.Answer, Optional<SchedulingStatistics>> statistics) {
+      Function<RunningController.Response, Optional<SchedulingStatistics>> statistics) {
     this.statistics = statistics;
     this.site = site;
     this.answers = answers;
@@ -111,7 +111,7 @@ final class Slurmctld {
       }
       awaitEnd(process);
     } else {
-      Optional<RunningController.Answer> live = look().live();
+      Optional<RunningController.Response> live = look().live();
       if (live.isPresent()) {
         whole = new DistantSlurmctld(site).end(live.get());
       } else if (!dead) {
@@ -137,7 +137,7 @@ final class Slurmctld {
   /** Asks a slurmctld that answers to end. */
   @FunctionalInterface
   interface Shutdown {
-    void ask(RunningController.Answer live) throws IOException;
+    void ask(RunningController.Response live) throws IOException;
   }
 
   void stopStarting(Shutdown shutdown) throws IOException, InterruptedException {
@@ -160,7 +160,7 @@ final class Slurmctld {
   private void askUntil(AtomicBoolean stopped, Shutdown shutdown) {
     while (!stopped.get()) {
       try {
-        Optional<RunningController.Answer> live = look().live();
+        Optional<RunningController.Response> live = look().live();
         if (live.isPresent()) {
           shutdown.ask(live.get());
           return;
@@ -173,7 +173,7 @@ final class Slurmctld {
   }
 
   private static void stop(String command) throws IOException, InterruptedException {
-    Optional<SystemdUnit> unit = SystemdUnit.of(command, "systemctl", SystemdUnit.DROP_INS);
+    Optional<SlurmctldUnit> unit = SlurmctldUnit.of(command, "systemctl", SlurmctldUnit.DROP_INS);
     if (unit.isPresent()) {
       unit.get().stop(Slurmctld::run);
     } else {
@@ -275,7 +275,7 @@ final class Slurmctld {
 
   /** Where a controller of slurm.conf answers; empty if none does. */
   Optional<String> answering() {
-    return look().live().map(RunningController.Answer::place);
+    return look().live().map(RunningController.Response::place);
   }
 
   /** What all controllers of slurm.conf answer. */
@@ -284,7 +284,7 @@ final class Slurmctld {
   }
 
   /** What sdiag would show; empty if it does not tell. */
-  Optional<SchedulingStatistics> statistics(RunningController.Answer live) {
+  Optional<SchedulingStatistics> statistics(RunningController.Response live) {
     return statistics.apply(live);
   }
 
@@ -335,14 +335,14 @@ final class Slurmctld {
   }
 
   /** Without the first host's address a controller that runs there would seem to be silent. */
-  static void requireAddress(RunningController seen) throws Refused {
+  static void requireAddress(RunningController seen) throws MigrationRefused {
     requireAddresses(seen.answers().stream().limit(1).toList());
   }
 
-  static void requireAddresses(List<RunningController.Answer> hosts) throws Refused {
-    for (RunningController.Answer host : hosts) {
+  static void requireAddresses(List<RunningController.Response> hosts) throws MigrationRefused {
+    for (RunningController.Response host : hosts) {
       if (host.address().isUnresolved()) {
-        throw new Refused(
+        throw new MigrationRefused(
             "this host cannot look up SlurmctldHost "
                 + host.address().getHostString()
                 + ", so it cannot tell what runs there: check DNS or /etc/hosts, or take a host that is gone out of slurm.conf, and run this again");

@@ -26,13 +26,14 @@ public final class SlurmctldRelease {
    * @param told what the administrator says
    * @param running that of the slurmctld that answers
    * @param saved that of what stands in StateSaveLocation
-   * @throws Refused if they do not agree, or none is known
+   * @throws MigrationRefused if they do not agree, or none is known
    */
   public static Release toTakeOver(
-      Optional<Release> told, Optional<Release> running, Optional<Release> saved) throws Refused {
+      Optional<Release> told, Optional<Release> running, Optional<Release> saved)
+      throws MigrationRefused {
     Optional<Release> found = running.or(() -> saved);
     if (told.isPresent() && found.isPresent() && !told.equals(found)) {
-      throw new Refused(
+      throw new MigrationRefused(
           "--slurm-release says %s, but %s %s: leave the option out"
               .formatted(
                   told.get(),
@@ -49,13 +50,14 @@ public final class SlurmctldRelease {
    *
    * @param program that of the slurmctld that will be started, if it is known
    * @param saved that of what slurmctld saved last
-   * @throws Refused if that slurmctld could not read it, as far as can be told
+   * @throws MigrationRefused if that slurmctld could not read it, as far as can be told
    */
   public static Release toHandBack(
-      Optional<Release> told, Optional<Release> program, Optional<Release> saved) throws Refused {
+      Optional<Release> told, Optional<Release> program, Optional<Release> saved)
+      throws MigrationRefused {
     if (program.isPresent()) {
       if (told.isPresent() && !program.get().knows(told.get())) {
-        throw new Refused(
+        throw new MigrationRefused(
             "the slurmctld that would be started is of %s, and cannot read a state of %s: leave"
                     .formatted(program.get(), told.get())
                 + " --slurm-release out");
@@ -63,7 +65,7 @@ public final class SlurmctldRelease {
       return told.orElse(program.get());
     }
     if (told.isPresent() && saved.isPresent() && !told.equals(saved)) {
-      throw new Refused(
+      throw new MigrationRefused(
           "--slurm-release says %s, but the last slurmctld here was of %s. Leave the option out:"
                   .formatted(told.get(), saved.get())
               + " a newer slurmctld reads that state too. If it is much newer, name the program in"
@@ -72,8 +74,9 @@ public final class SlurmctldRelease {
     return told.or(() -> saved).orElseThrow(SlurmctldRelease::unknown);
   }
 
-  private static Refused unknown() {
-    return new Refused("nothing here tells the release of slurmctld: --slurm-release is needed");
+  private static MigrationRefused unknown() {
+    return new MigrationRefused(
+        "nothing here tells the release of slurmctld: --slurm-release is needed");
   }
 
   /**

@@ -33,17 +33,17 @@ final class StartCommand {
   }
 
   private final String command;
-  private final Optional<SystemdUnit> unit;
+  private final Optional<SlurmctldUnit> unit;
   private final Shell shell;
 
   /**
    * @param command of the shell
    */
   StartCommand(String command, Shell shell) throws InterruptedException {
-    this(command, SystemdUnit.of(command, "systemctl", SystemdUnit.DROP_INS), shell);
+    this(command, SlurmctldUnit.of(command, "systemctl", SlurmctldUnit.DROP_INS), shell);
   }
 
-  StartCommand(String command, Optional<SystemdUnit> unit, Shell shell) {
+  StartCommand(String command, Optional<SlurmctldUnit> unit, Shell shell) {
     this.command = command;
     this.unit = unit;
     this.shell = shell;

@@ -1,16 +1,16 @@
 package baton.shadow.takeover;
 
 import baton.controller.conf.SlurmConf;
-import baton.controller.lifecycle.gres.GresInventory;
-import baton.controller.lifecycle.job.JobLifecycle;
-import baton.controller.lifecycle.node.DynamicNodes;
-import baton.controller.lifecycle.node.HostListFunctions;
 import baton.controller.model.ClusterState;
 import baton.controller.model.HeldGres;
 import baton.controller.model.Job;
 import baton.controller.model.Node;
 import baton.controller.model.NodeAllocation;
 import baton.controller.model.PartitionName;
+import baton.controller.rules.gres.GresInventory;
+import baton.controller.rules.job.JobLifecycle;
+import baton.controller.rules.node.DynamicNodes;
+import baton.controller.rules.node.HostListFunctions;
 import baton.protocol.type.HostList;
 import baton.protocol.type.HostListException;
 import baton.shadow.takeover.danger.Danger;
@@ -57,10 +57,10 @@ public final class StrandedJobs {
    *
    * @param conf as slurmctld would read it now
    */
-  static void requireNone(ClusterState state, SlurmConf conf) throws Refused {
+  static void requireNone(ClusterState state, SlurmConf conf) throws MigrationRefused {
     Map<String, List<String>> jobsByLack = new StrandedJobs(state, conf).jobsByLack();
     if (!jobsByLack.isEmpty()) {
-      throw new Refused(
+      throw new MigrationRefused(
           jobsByLack.entrySet().stream()
                   .limit(MOST_NAMED)
                   .map(one -> line(one.getValue(), one.getKey()))
@@ -71,7 +71,7 @@ public final class StrandedJobs {
     }
     List<Danger> dropped = DroppedRecords.of(state, conf);
     if (!dropped.isEmpty()) {
-      throw new Refused(
+      throw new MigrationRefused(
           dropped.stream()
               .limit(MOST_NAMED)
               .map(one -> one.reason() + "; " + one.remedy())

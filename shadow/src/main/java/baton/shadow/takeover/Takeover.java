@@ -5,12 +5,12 @@ import baton.controller.conf.KnownMembers;
 import baton.controller.conf.SlurmConf;
 import baton.controller.conf.SystemGroups;
 import baton.controller.conf.node.ConfiguredNode;
-import baton.controller.lifecycle.node.DynamicNodes;
 import baton.controller.model.ClusterConfig;
 import baton.controller.model.ClusterState;
 import baton.controller.model.NodeName;
 import baton.controller.model.Ownership;
 import baton.controller.report.ConfDifference;
+import baton.controller.rules.node.DynamicNodes;
 import baton.importer.ImportAhead;
 import baton.importer.JobReview;
 import baton.importer.SlurmctldEnd;
@@ -36,28 +36,28 @@ public final class Takeover {
   private static final Duration ANSWER_WITHIN = Duration.ofMinutes(1);
   private static final long LOOK_MILLIS = 20;
 
-  private final Move move;
-  private final Function<RunningController.Answer, List<PartitionInfo>> partitions;
+  private final Migration move;
+  private final Function<RunningController.Response, List<PartitionInfo>> partitions;
   private final Runnable owned;
   private ClusterImport.Manner manner;
   private ImportAhead ahead = ClusterImport.nothingAhead();
 
   /** Of jobs none may be left behind, and slurmctld is not asked for its partitions. */
-  Takeover(Move move) {
+  Takeover(Migration move) {
     this(move, false, live -> List.of(), () -> {});
   }
 
   /**
    * @param withoutLost whether to go on without jobs and reservations that cannot be taken over
    */
-  public Takeover(Move move, boolean withoutLost) {
+  public Takeover(Migration move, boolean withoutLost) {
     this(move, withoutLost, () -> {});
   }
 
   /**
    * @param owned done as soon as the cluster is the controllers', before they are waited for
    */
-  Takeover(Move move, boolean withoutLost, Runnable owned) {
+  Takeover(Migration move, boolean withoutLost, Runnable owned) {
     this(move, withoutLost, live -> RunningController.partitions(move.site().conf(), live), owned);
   }
 
@@ -65,9 +65,9 @@ public final class Takeover {
    * @param partitions asks a slurmctld that runs
    */
   Takeover(
-      Move move,
+      Migration move,
       boolean withoutLost,
-      Function<RunningController.Answer, List<PartitionInfo>> partitions,
+      Function<RunningController.Response, List<PartitionInfo>> partitions,
       Runnable owned) {
     this.move = move;
     this.manner = new ClusterImport.Manner(false, withoutLost);
@@ -81,7 +81,7 @@ public final class Takeover {
    * @param dryRun only looks, and says what would be done
    * @throws IOException when it failed; the message says who runs the cluster
    */
-  public void run(boolean dryRun) throws IOException, Refused, InterruptedException {
+  public void run(boolean dryRun) throws IOException, MigrationRefused, InterruptedException {
     if (dryRun) {
       steps(true);
     } else {
@@ -89,7 +89,7 @@ public final class Takeover {
     }
   }
 
-  private void steps(boolean dryRun) throws IOException, Refused, InterruptedException {
+  private void steps(boolean dryRun) throws IOException, MigrationRefused, InterruptedException {
     ClusterState configured = move.controllers().state();
     if (isTheirs(configured, dryRun)) {
       return;
@@ -103,7 +103,7 @@ public final class Takeover {
       requireNodes(configured);
     }
     requireItsConf(configured, seen.live().isPresent());
-    Optional<String> running = seen.live().map(RunningController.Answer::place);
+    Optional<String> running = seen.live().map(RunningController.Response::place);
     move.say("the controllers stand by for %d nodes", configured.nodes().size());
     move.say("slurmctld %s", running.map(place -> "answers at " + place).orElse("does not answer"));
     List<PartitionInfo> told = seen.live().map(partitions).orElse(List.of());
@@ -118,7 +118,7 @@ public final class Takeover {
       return;
     }
     if (running.isPresent()) {
-      SavedAnew.requireRoom(move.site().state());
+      FinalSaveCheck.requireRoom(move.site().state());
     }
     prepare(configured);
     lossAtStart()
@@ -135,7 +135,7 @@ public final class Takeover {
       move.say(
           "slurmctld has ended without saving its state: its log says why. The nodes are asked what they run. Jobs that may have run are held: look for them with squeue");
     } else if (running.isPresent()) {
-      move.say("slurmctld has saved its state and ended: %d ms", Move.millisSince(began));
+      move.say("slurmctld has saved its state and ended: %d ms", Migration.millisSince(began));
     }
     boolean mayHaveDied = running.isEmpty() || manner.end() == SlurmctldEnd.DIED;
     if (mayHaveDied && SlurmctldLog.isMissing(move.site().conf(), move.site().release())) {
@@ -145,7 +145,7 @@ public final class Takeover {
     take(configured, began);
   }
 
-  private void awaitLaunches(RunningController.Answer live) throws InterruptedException {
+  private void awaitLaunches(RunningController.Response live) throws InterruptedException {
     long seconds = LaunchBurst.LONGEST_WAIT.toSeconds();
     if (!LaunchBurst.awaitEnd(
         () -> move.slurmctld().statistics(live),
@@ -161,14 +161,14 @@ public final class Takeover {
    * A slurmctld that stands by looks at its StateSaveLocation only when it starts: nothing there
    * would keep it from taking the cluster when no controller answers it for a while.
    */
-  private void refuseBackups(RunningController seen) throws Refused {
+  private void refuseBackups(RunningController seen) throws MigrationRefused {
     if (seen.live().isPresent()) {
       // otherwise a refusal would leave the cluster to nobody
       Slurmctld.requireAddresses(seen.answers());
     }
     List<String> backups = seen.standbys().stream().filter(place -> !move.isPost(place)).toList();
     if (!backups.isEmpty()) {
-      throw new Refused(
+      throw new MigrationRefused(
           "slurmctld stands by at "
               + String.join(", ", backups)
               + ", and would run the cluster too some day: stop it there first, for good");
@@ -176,14 +176,14 @@ public final class Takeover {
   }
 
   /** Controllers that stand by know the slurm.conf of their start. */
-  private void requireNodes(ClusterState configured) throws Refused {
+  private void requireNodes(ClusterState configured) throws MigrationRefused {
     List<String> unknown =
         move.site().conf().nodes().stream()
             .map(ConfiguredNode::name)
             .filter(name -> !configured.nodes().contains(NodeName.of(name)))
             .toList();
     if (!unknown.isEmpty()) {
-      throw new Refused(
+      throw new MigrationRefused(
           "the controllers stand by with an older slurm.conf, which lacks %d nodes, such as %s: start them anew (systemctl restart baton), and run this again"
               .formatted(unknown.size(), unknown.get(0)));
     }
@@ -195,7 +195,7 @@ public final class Takeover {
    *
    * @param runs whether slurmctld does: otherwise a refusal would leave the cluster to nobody
    */
-  private void requireItsConf(ClusterState configured, boolean runs) throws Refused {
+  private void requireItsConf(ClusterState configured, boolean runs) throws MigrationRefused {
     SlurmConf conf = move.site().conf();
     String digest = configured.facts().confDigest();
     if (digest == null || digest.equals(conf.digest())) {
@@ -210,7 +210,7 @@ public final class Takeover {
         "the controllers stand by with another slurm.conf, which differs in: "
             + ConfDifference.of(theirs, now);
     if (runs) {
-      throw new Refused(
+      throw new MigrationRefused(
           differs
               + ". Copy this one to their hosts, let them read it (systemctl reload baton), and run"
               + " this again");
@@ -219,16 +219,16 @@ public final class Takeover {
   }
 
   /** It saves its state where slurm.conf said when it started, and not where that says now. */
-  private void requireItsPlace(RunningController seen) throws Refused {
+  private void requireItsPlace(RunningController seen) throws MigrationRefused {
     SlurmConf conf = move.site().conf();
     String now = conf.values().text("StateSaveLocation", move.site().release());
     Optional<String> its =
         seen.live()
-            .flatMap(RunningController.Answer::configuration)
+            .flatMap(RunningController.Response::configuration)
             .map(ClusterConfiguration::stateSaveLocation)
             .filter(place -> now != null && !Path.of(place).equals(Path.of(now)));
     if (its.isPresent()) {
-      throw new Refused(
+      throw new MigrationRefused(
           "slurmctld saves its state in "
               + its.get()
               + ", and slurm.conf says "
@@ -238,7 +238,8 @@ public final class Takeover {
   }
 
   /** Tells whether there is nothing to take over, because the controllers have the latest state. */
-  private boolean isTheirs(ClusterState state, boolean dryRun) throws IOException, Refused {
+  private boolean isTheirs(ClusterState state, boolean dryRun)
+      throws IOException, MigrationRefused {
     Ownership owner = state.facts().ownership();
     boolean marked = move.mark().reason().filter(ClusterMark.Reason.ELSEWHERE::equals).isPresent();
     int jobs = state.jobs().size();
@@ -259,12 +260,12 @@ public final class Takeover {
       return true;
     }
     if (owner.runs()) {
-      throw new Refused(
+      throw new MigrationRefused(
           "the controllers do not stand by, but serve a cluster without jobs: start them with"
               + " --standby and empty data directories");
     }
     if (owner == Ownership.STANDBY && marked) {
-      throw new Refused(
+      throw new MigrationRefused(
           move.site().state()
               + " says that Baton runs the cluster, and these controllers do not: find those that"
               + " do. If there are none, take .runs-on-baton out of the file clustername there.");
@@ -276,7 +277,7 @@ public final class Takeover {
    * Gives the controllers what slurmctld saved last, while it runs on: what cannot be read is found
    * before anything has happened, most of it is there when clients wait, and the code is warm.
    */
-  private void prepare(ClusterState configured) throws Refused, InterruptedException {
+  private void prepare(ClusterState configured) throws MigrationRefused, InterruptedException {
     ahead =
         lastSaved()
             .read(
@@ -293,7 +294,7 @@ public final class Takeover {
   }
 
   private JobReview review() {
-    return manner.withoutLost() ? JobReview.NONE : new Obstacles(move.site().conf());
+    return manner.withoutLost() ? JobReview.NONE : new UnsupportedJobs(move.site().conf());
   }
 
   private LastSaved lastSaved() {
@@ -315,7 +316,7 @@ public final class Takeover {
   private void stop(boolean ran) throws IOException, InterruptedException {
     move.requireAlone();
     try {
-      SavedAnew saved = new SavedAnew(move.site().state());
+      FinalSaveCheck saved = new FinalSaveCheck(move.site().state());
       move.interruption().leaves("slurmctld");
       move.mark(ClusterMark.Reason.MOVING);
       if (!move.slurmctld().stop()) {
@@ -331,7 +332,7 @@ public final class Takeover {
     } catch (IOException failure) {
       giveUp(failure, ran);
     } catch (RuntimeException | OutOfMemoryError | StackOverflowError thrown) {
-      giveUp(Move.failure(thrown), ran);
+      giveUp(Migration.failure(thrown), ran);
     }
   }
 
@@ -443,16 +444,16 @@ public final class Takeover {
       move.interruption().arrives(Runner.CONTROLLERS);
       move.say(
           "the cluster is the controllers', with %d jobs: %d ms",
-          made.jobs(), Move.millisSince(began));
+          made.jobs(), Migration.millisSince(began));
       tell(made);
     } catch (IOException failure) {
       abort(failure);
     } catch (RuntimeException | OutOfMemoryError | StackOverflowError thrown) {
-      abort(Move.failure(thrown));
+      abort(Migration.failure(thrown));
     }
     owned.run();
     awaitControllers();
-    move.say("they answer: %d ms after slurmctld was asked to end", Move.millisSince(began));
+    move.say("they answer: %d ms after slurmctld was asked to end", Migration.millisSince(began));
   }
 
   /**

@@ -1,12 +1,12 @@
 package baton.shadow.takeover;
 
-import baton.controller.lifecycle.job.DeferredLaunch;
-import baton.controller.lifecycle.job.JobLifecycle;
-import baton.controller.lifecycle.job.UnseenScript;
 import baton.controller.model.ClusterState;
 import baton.controller.model.EffectKind;
 import baton.controller.model.Job;
 import baton.controller.model.LaunchState;
+import baton.controller.rules.job.DeferredLaunch;
+import baton.controller.rules.job.JobLifecycle;
+import baton.controller.rules.job.UnseenScript;
 import baton.protocol.type.JobId;
 import java.io.IOException;
 import java.time.Duration;
@@ -32,9 +32,9 @@ final class UncertainLaunches {
 
   private static final long LOOK_MILLIS = 500;
 
-  private final Move move;
+  private final Migration move;
 
-  UncertainLaunches(Move move) {
+  UncertainLaunches(Migration move) {
     this.move = move;
   }
 

@@ -33,7 +33,7 @@ import org.junit.jupiter.params.provider.CsvSource;
  * state says, which is the same to who compares; {@code bin/lib/shadow-faults} plants real ones.
  */
 class FaultsTest {
-  private final Findings findings = new Findings(Rules.own(), Comparison.NONE);
+  private final DifferenceGroups findings = new DifferenceGroups(DifferenceRules.own(), Comparison.NONE);
   private final SameState decided = new SameState();
 
   @TempDir private Path directory;
@@ -45,7 +45,7 @@ class FaultsTest {
 
   private List<String> found() {
     return findings.sum().findings().stream()
-        .filter(one -> one.verdict() == Verdict.UNEXPLAINED)
+        .filter(one -> one.verdict() == Classification.UNEXPLAINED)
         .map(one -> one.meaning().text() + ": " + one.field() + ", " + one.command())
         .toList();
   }
@@ -128,9 +128,9 @@ class FaultsTest {
   private void compare(List<JobInfo> theirs, List<JobInfo> ours) {
     for (int second = 0; second <= 60; second += 60) {
       Instant at = at(second);
-      Exchange exchange =
-          new Exchange(
-              Exchange.Origin.SHADOW,
+      ObservedRpc exchange =
+          new ObservedRpc(
+              ObservedRpc.Origin.SHADOW,
               Release.V24_11,
               MessageType.REQUEST_JOB_INFO,
               null,
@@ -172,7 +172,7 @@ class FaultsTest {
   void whatIsGoneAMomentLaterIsNone() {
     JobInfo job = JobInfo.builder().jobId(JobId.of(7)).numTasks(2).build();
     Difference difference = new Difference("JobInfo", "7", "numTasks", "3", "2", false, job);
-    Passing passing = new Passing();
+    TransientDifferences passing = new TransientDifferences();
     assertFalse(passing.lasts(difference, at(0)));
     assertFalse(passing.lasts(difference, at(0)));
     assertTrue(passing.lasts(difference, at(5)));

@@ -10,7 +10,7 @@ import baton.protocol.net.client.SendFailure;
 import baton.protocol.type.NoVal;
 import baton.protocol.type.Release;
 import baton.shadow.running.RunningController;
-import baton.shadow.running.RunningController.Answer;
+import baton.shadow.running.RunningController.Response;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.time.Instant;
@@ -25,27 +25,27 @@ final class ControllersCheckTest {
 
   @TempDir Path directory;
 
-  private static Answer answer(
+  private static Response answer(
       Optional<ClusterConfiguration> told, Optional<SendFailure> silence, boolean standsBy) {
     InetSocketAddress address = InetSocketAddress.createUnresolved("ctl", 6817);
-    return new Answer("ctl:6817", address, Release.V24_11, told, silence, standsBy);
+    return new Response("ctl:6817", address, Release.V24_11, told, silence, standsBy);
   }
 
-  private static Answer runs(String version, long hash) {
+  private static Response runs(String version, long hash) {
     ClusterConfiguration told =
         ClusterConfiguration.builder().version(version).hashValue(hash).build();
     return answer(Optional.of(told), Optional.empty(), false);
   }
 
-  private static Answer silent(SendFailure.Reason reason) {
+  private static Response silent(SendFailure.Reason reason) {
     return answer(Optional.empty(), Optional.of(new SendFailure(reason, "nothing")), false);
   }
 
-  private List<Finding> look(Answer answer, long secondsAhead, String... conf) throws Exception {
+  private List<Finding> look(Response answer, long secondsAhead, String... conf) throws Exception {
     return look(answer, secondsAhead, 0, conf);
   }
 
-  private List<Finding> look(Answer answer, long secondsAhead, long secondsAsked, String... conf)
+  private List<Finding> look(Response answer, long secondsAhead, long secondsAsked, String... conf)
       throws Exception {
     NodeInfoResponse nodes =
         NodeInfoResponse.builder().lastUpdate(NOW.getEpochSecond() + secondsAhead).build();
@@ -81,7 +81,7 @@ final class ControllersCheckTest {
 
   @Test
   void clocksThatDifferAreTold() throws Exception {
-    Answer running = runs("24.11.5", NoVal.NO_VAL);
+    Response running = runs("24.11.5", NoVal.NO_VAL);
     says(Verdict.WARN, "60 s ahead of", look(running, 60).get(2));
     says(Verdict.WARN, "7 s behind", look(running, -7).get(2));
     says(Verdict.GO, "agree", look(running, 5).get(2));
@@ -90,7 +90,7 @@ final class ControllersCheckTest {
   /** A host that does much else answers late, and its clock is right all the same. */
   @Test
   void aLateAnswerIsNoOtherClock() throws Exception {
-    Answer running = runs("24.11.5", NoVal.NO_VAL);
+    Response running = runs("24.11.5", NoVal.NO_VAL);
     says(Verdict.GO, "agree", look(running, 13, 14).get(2));
     says(Verdict.WARN, "46 s ahead of", look(running, 60, 14).get(2));
     says(Verdict.WARN, "7 s behind", look(running, -7, 14).get(2));

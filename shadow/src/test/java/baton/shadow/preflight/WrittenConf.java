@@ -1,8 +1,8 @@
 package baton.shadow.preflight;
 
 import baton.controller.conf.SlurmConf;
-import baton.controller.main.LoadedConfiguration;
-import baton.controller.main.StartRefused;
+import baton.controller.host.StartRefused;
+import baton.controller.startup.LoadedConfiguration;
 import baton.protocol.type.Release;
 import java.io.IOException;
 import java.nio.file.Files;

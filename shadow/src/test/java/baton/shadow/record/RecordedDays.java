@@ -111,7 +111,7 @@ public final class RecordedDays {
   }
 
   private void play(Duration time) throws IOException {
-    try (Chronicle chronicle = new Chronicle(data, time.multipliedBy(2))) {
+    try (StateArchive archive = new StateArchive(data, time.multipliedBy(2))) {
       boolean changed = true;
       for (long second = 0; second <= time.toSeconds(); second++) {
         Instant now = BEGIN.plusSeconds(second);
@@ -122,7 +122,7 @@ public final class RecordedDays {
         }
         changed |= matters;
         if (changed && second % SAVED_EVERY_SECONDS == 0) {
-          chronicle.add(state, now);
+          archive.add(state, now);
           changed = false;
         }
       }

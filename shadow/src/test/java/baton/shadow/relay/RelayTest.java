@@ -34,7 +34,7 @@ class RelayTest {
   /** Of a service that nobody has. */
   private static final int UNUSED_PORT = 1;
 
-  private final BlockingQueue<Overheard> heard = new LinkedBlockingQueue<>();
+  private final BlockingQueue<CapturedTraffic> heard = new LinkedBlockingQueue<>();
   private ServerSocket controller;
   private ServerSocket redirector;
   private volatile List<InetSocketAddress> controllers;
@@ -85,7 +85,7 @@ class RelayTest {
       }
       assertArrayEquals(answer, client.getInputStream().readAllBytes());
     }
-    Overheard overheard = heard.take();
+    CapturedTraffic overheard = heard.take();
     assertArrayEquals(question, overheard.sent().toByteArray());
     assertArrayEquals(answer, overheard.received().toByteArray());
     overheard.forgotten().run();

@@ -59,7 +59,7 @@ final class DamagedTakeoverTest {
   /** Refused, and slurmctld was not asked to end. */
   private void refuses(String place) throws IOException {
     site.stop = "touch '" + directory.resolve("stopped") + "'; " + site.stop;
-    String refusal = assertThrows(Refused.class, this::takeOver).getMessage();
+    String refusal = assertThrows(MigrationRefused.class, this::takeOver).getMessage();
     assertTrue(refusal.startsWith(site.state + " cannot be taken over: " + place), refusal);
     assertFalse(Files.exists(directory.resolve("stopped")));
     staysWithSlurmctld();
@@ -102,7 +102,8 @@ final class DamagedTakeoverTest {
   void aDryRunTellsIt() throws IOException {
     cut(JOBS);
     String refusal =
-        assertThrows(Refused.class, () -> new Takeover(site.move()).run(true)).getMessage();
+        assertThrows(MigrationRefused.class, () -> new Takeover(site.move()).run(true))
+            .getMessage();
     assertTrue(refusal.contains("job_state at byte "), refusal);
     staysWithSlurmctld();
   }

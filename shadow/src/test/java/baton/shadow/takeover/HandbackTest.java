@@ -5,7 +5,6 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import baton.controller.lifecycle.job.JobLifecycle;
 import baton.controller.model.Allocation;
 import baton.controller.model.AssociationUsage;
 import baton.controller.model.BlobId;
@@ -23,6 +22,7 @@ import baton.controller.model.Usage;
 import baton.controller.model.Usages;
 import baton.controller.model.accounting.AssociationId;
 import baton.controller.model.flag.NodeFlag;
+import baton.controller.rules.job.JobLifecycle;
 import baton.controller.snapshot.BlobStore;
 import baton.protocol.net.client.SendFailure;
 import baton.protocol.type.BitString;
@@ -99,7 +99,7 @@ final class HandbackTest {
     new Takeover(site.move()).run(false);
     String primary = site.move().site().conf().controllers().get(0).name() + ":6817";
     site.hanging = List.of(primary);
-    String refusal = assertThrows(Refused.class, this::handBack).getMessage();
+    String refusal = assertThrows(MigrationRefused.class, this::handBack).getMessage();
     assertTrue(refusal.startsWith("the controller at " + primary + " hangs"), refusal);
     assertEquals(Ownership.ACTIVE, site.ownership());
     site.hanging = List.of("other:6817");
@@ -182,7 +182,7 @@ final class HandbackTest {
           return state.with(
               node.toBuilder().flags(NodeFlag.DRAIN).reason("runs job 9, which is gone").build());
         };
-    String refusal = assertThrows(Refused.class, this::handBack).getMessage();
+    String refusal = assertThrows(MigrationRefused.class, this::handBack).getMessage();
     assertTrue(refusal.contains("runs job 9, which is gone"), refusal);
     assertEquals(Ownership.ACTIVE, site.ownership());
   }
@@ -196,7 +196,7 @@ final class HandbackTest {
       site.start = "true";
       site.stop = "true";
     }
-    Move move = site.move();
+    Migration move = site.move();
     assertTrue(move.interruption().signal().ends(), "nothing has happened yet");
     List<Interruption.Reply> replies = new ArrayList<>();
     site.heard =
@@ -405,12 +405,12 @@ final class HandbackTest {
   @Test
   void nothingMovesWhileSlurmctldHostCannotBeLookedUp() throws Exception {
     site.dnsIsDown = true;
-    assertThrows(Refused.class, () -> new Takeover(site.move()).run(false));
+    assertThrows(MigrationRefused.class, () -> new Takeover(site.move()).run(false));
     assertTrue(site.isRunning());
     site.dnsIsDown = false;
     new Takeover(site.move()).run(false);
     site.dnsIsDown = true;
-    Refused refused = assertThrows(Refused.class, this::handBack);
+    MigrationRefused refused = assertThrows(MigrationRefused.class, this::handBack);
     assertTrue(
         refused.getMessage().contains("cannot look up SlurmctldHost ctl"), refused::getMessage);
     assertEquals(Ownership.ACTIVE, site.ownership());
@@ -421,7 +421,7 @@ final class HandbackTest {
   void partitionsMadeByHandAreKeptOrNothingHappens() throws Exception {
     new Takeover(site.move()).run(false);
     site.view = PlayedSite::withPartitionByHand;
-    Refused refused = assertThrows(Refused.class, this::handBack);
+    MigrationRefused refused = assertThrows(MigrationRefused.class, this::handBack);
     String message = refused.getMessage();
     assertTrue(message.startsWith("slurmctld would lose partition byhand, with job "), message);
     assertTrue(message.contains("$SLURMCTLD_OPTIONS"), message);
@@ -438,7 +438,7 @@ final class HandbackTest {
   void aNodeThatIsMissingInSlurmConfIsNamed() throws Exception {
     new Takeover(site.move()).run(false);
     site.view = PlayedSite::withJobOnRemovedNode;
-    Refused refused = assertThrows(Refused.class, this::handBack);
+    MigrationRefused refused = assertThrows(MigrationRefused.class, this::handBack);
     assertTrue(refused.getMessage().contains("does not have node n99"), refused.getMessage());
     assertFalse(site.isRunning());
   }
@@ -507,7 +507,7 @@ final class HandbackTest {
       throws IOException {
     Job job = change.apply(first(state));
     site.view = all -> all.with(job);
-    String said = assertThrows(Refused.class, this::handBack).getMessage();
+    String said = assertThrows(MigrationRefused.class, this::handBack).getMessage();
     assertTrue(said.contains("job " + job.id() + ": slurm.conf does not have " + lack), said);
     assertEquals(Ownership.ACTIVE, site.ownership());
   }
@@ -534,7 +534,7 @@ final class HandbackTest {
   @Test
   void whoStandsByHasNothingToGive() throws Exception {
     Files.delete(directory.resolve("running"));
-    Refused refused = assertThrows(Refused.class, this::handBack);
+    MigrationRefused refused = assertThrows(MigrationRefused.class, this::handBack);
     assertTrue(refused.getMessage().startsWith("the controllers do not have the cluster"));
     assertFalse(site.isRunning());
   }
@@ -557,7 +557,7 @@ final class HandbackTest {
     try (ServerSocket slurmdbd = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
       new Thread(() -> hangUpOnAll(slurmdbd)).start();
       site.view = state -> withNewerUsage(state, slurmdbd.getLocalPort());
-      String refusal = assertThrows(Refused.class, this::handBack).getMessage();
+      String refusal = assertThrows(MigrationRefused.class, this::handBack).getMessage();
       assertTrue(refusal.contains("(associations: 1, QOS: 0): start slurmdbd"), refusal);
       assertEquals(Ownership.ACTIVE, site.ownership());
 

@@ -3,11 +3,11 @@ package baton.shadow.takeover;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import baton.controller.lifecycle.job.JobLifecycle;
 import baton.controller.model.ClusterState;
 import baton.controller.model.Job;
 import baton.controller.model.LaunchState;
 import baton.controller.model.NodeName;
+import baton.controller.rules.job.JobLifecycle;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;

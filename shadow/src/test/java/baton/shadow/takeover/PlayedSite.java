@@ -1,15 +1,11 @@
 package baton.shadow.takeover;
 
+import baton.controller.access.ClusterAccess;
+import baton.controller.access.StoppedController;
 import baton.controller.command.ChangeOwnership;
 import baton.controller.command.Command;
 import baton.controller.conf.SlurmConf;
 import baton.controller.fault.ProcessFaultHandler;
-import baton.controller.lifecycle.job.JobLifecycle;
-import baton.controller.lifecycle.job.UnseenScript;
-import baton.controller.main.ClusterAccess;
-import baton.controller.main.ControllerOptions;
-import baton.controller.main.LoadedConfiguration;
-import baton.controller.main.StoppedController;
 import baton.controller.model.Allocation;
 import baton.controller.model.BlobId;
 import baton.controller.model.ClusterState;
@@ -22,6 +18,10 @@ import baton.controller.model.Ownership;
 import baton.controller.model.Partition;
 import baton.controller.model.PartitionName;
 import baton.controller.replication.group.ReplicationSettings;
+import baton.controller.rules.job.JobLifecycle;
+import baton.controller.rules.job.UnseenScript;
+import baton.controller.startup.ControllerOptions;
+import baton.controller.startup.LoadedConfiguration;
 import baton.protocol.message.ClusterConfiguration;
 import baton.protocol.message.NodeInfo;
 import baton.protocol.message.NodeInfoResponse;
@@ -29,7 +29,7 @@ import baton.protocol.message.SchedulingStatistics;
 import baton.protocol.net.client.SendFailure;
 import baton.protocol.type.Release;
 import baton.shadow.running.RunningController;
-import baton.shadow.running.RunningController.Answer;
+import baton.shadow.running.RunningController.Response;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -151,9 +151,9 @@ final class PlayedSite implements AutoCloseable {
   }
 
   /** A new command: it knows what stands on disk and what the controllers have committed. */
-  Move move() {
+  Migration move() {
     Site site = new Site(conf, RELEASE, state, Optional.of(stop), Optional.of(start), false);
-    return new Move(
+    return new Migration(
         new Seen(controllers, state -> view.apply(scriptsShown(state)), damaged),
         site,
         new Slurmctld(site, this::answers, this::answers, live -> statistics.get()),
@@ -240,9 +240,9 @@ final class PlayedSite implements AutoCloseable {
     return savesElsewhere ? "/elsewhere" : conf.values().text("StateSaveLocation", RELEASE);
   }
 
-  private static Answer unresolved(String host) {
+  private static Response unresolved(String host) {
     SendFailure silence = new SendFailure(SendFailure.Reason.UNREACHABLE, "unresolved");
-    return new Answer(
+    return new Response(
         host + ":6817",
         InetSocketAddress.createUnresolved(host, 6817),
         RELEASE,
@@ -252,7 +252,7 @@ final class PlayedSite implements AutoCloseable {
   }
 
   private RunningController answers() {
-    List<Answer> answers = new ArrayList<>();
+    List<Response> answers = new ArrayList<>();
     if (dnsIsDown) {
       answers.add(unresolved("ctl"));
     } else if (isRunning() || ownership() == Ownership.ACTIVE) {
@@ -265,7 +265,7 @@ final class PlayedSite implements AutoCloseable {
     for (String place : hanging) {
       SendFailure silence = new SendFailure(hangsWith, "no configuration");
       answers.add(
-          new Answer(
+          new Response(
               place,
               new InetSocketAddress(0),
               RELEASE,
@@ -279,9 +279,9 @@ final class PlayedSite implements AutoCloseable {
     return new RunningController(now, now, answers, Optional.of(shown));
   }
 
-  private static Answer answer(Optional<ClusterConfiguration> configuration, boolean standsBy) {
+  private static Response answer(Optional<ClusterConfiguration> configuration, boolean standsBy) {
     InetSocketAddress address = new InetSocketAddress(InetAddress.getLoopbackAddress(), 6817);
-    return new Answer(PLACE, address, RELEASE, configuration, Optional.empty(), standsBy);
+    return new Response(PLACE, address, RELEASE, configuration, Optional.empty(), standsBy);
   }
 
   /** Whether slurmctld runs. */

@@ -18,7 +18,7 @@ final class RehearsalTest {
   @Test
   void itSaysWhichRightItLacks() {
     String why =
-        assertThrows(Refused.class, () -> Rehearsal.requireNamespaces(List.of("false")))
+        assertThrows(MigrationRefused.class, () -> Rehearsal.requireNamespaces(List.of("false")))
             .getMessage();
     assertTrue(why.contains("needs the right to make network and mount namespaces"), why);
     assertDoesNotThrow(() -> Rehearsal.requireNamespaces(List.of("true")));

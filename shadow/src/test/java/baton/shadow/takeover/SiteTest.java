@@ -63,9 +63,10 @@ final class SiteTest {
     InetAddress running = InetAddress.getByName(ELSEWHERE);
     Site own = site("127.0.0.1", true);
     assertDoesNotThrow(() -> own.requireOwnHost(Optional.empty()));
-    assertThrows(Refused.class, () -> own.requireOwnHost(Optional.of(running)));
+    assertThrows(MigrationRefused.class, () -> own.requireOwnHost(Optional.of(running)));
     Site other = site(ELSEWHERE, true);
-    Refused refusal = assertThrows(Refused.class, () -> other.requireOwnHost(Optional.empty()));
+    MigrationRefused refusal =
+        assertThrows(MigrationRefused.class, () -> other.requireOwnHost(Optional.empty()));
     assertTrue(refusal.getMessage().contains("belongs on ctl"), refusal.getMessage());
     Site byHand = site(ELSEWHERE, false);
     assertDoesNotThrow(() -> byHand.requireOwnHost(Optional.of(running)));

@@ -18,27 +18,27 @@ final class SlurmctldReleaseTest {
   private static final Optional<Release> NEW = Optional.of(Release.V24_11);
 
   @Test
-  void aTakeoverIsFromTheOneThatRuns() throws Refused {
+  void aTakeoverIsFromTheOneThatRuns() throws MigrationRefused {
     assertEquals(Release.V24_11, SlurmctldRelease.toTakeOver(NONE, NEW, OLD));
     assertEquals(Release.V24_11, SlurmctldRelease.toTakeOver(NEW, NEW, OLD));
     assertEquals(Release.V22_05, SlurmctldRelease.toTakeOver(NONE, NONE, OLD));
     assertEquals(Release.V22_05, SlurmctldRelease.toTakeOver(OLD, NONE, NONE));
-    assertThrows(Refused.class, () -> SlurmctldRelease.toTakeOver(OLD, NEW, OLD));
-    assertThrows(Refused.class, () -> SlurmctldRelease.toTakeOver(NEW, NONE, OLD));
-    assertThrows(Refused.class, () -> SlurmctldRelease.toTakeOver(NONE, NONE, NONE));
+    assertThrows(MigrationRefused.class, () -> SlurmctldRelease.toTakeOver(OLD, NEW, OLD));
+    assertThrows(MigrationRefused.class, () -> SlurmctldRelease.toTakeOver(NEW, NONE, OLD));
+    assertThrows(MigrationRefused.class, () -> SlurmctldRelease.toTakeOver(NONE, NONE, NONE));
   }
 
   @Test
-  void aHandbackIsForTheOneThatWillBeStarted() throws Refused {
+  void aHandbackIsForTheOneThatWillBeStarted() throws MigrationRefused {
     assertEquals(Release.V24_11, SlurmctldRelease.toHandBack(NONE, NEW, OLD));
     assertEquals(Release.V22_05, SlurmctldRelease.toHandBack(NONE, NONE, OLD));
-    assertThrows(Refused.class, () -> SlurmctldRelease.toHandBack(NEW, OLD, NEW));
-    assertThrows(Refused.class, () -> SlurmctldRelease.toHandBack(NEW, NONE, OLD));
-    assertThrows(Refused.class, () -> SlurmctldRelease.toHandBack(NONE, NONE, NONE));
+    assertThrows(MigrationRefused.class, () -> SlurmctldRelease.toHandBack(NEW, OLD, NEW));
+    assertThrows(MigrationRefused.class, () -> SlurmctldRelease.toHandBack(NEW, NONE, OLD));
+    assertThrows(MigrationRefused.class, () -> SlurmctldRelease.toHandBack(NONE, NONE, NONE));
   }
 
   @Test
-  void whatIsToldMayBeOlderThanTheProgram() throws Refused {
+  void whatIsToldMayBeOlderThanTheProgram() throws MigrationRefused {
     assertEquals(
         Release.V23_11, SlurmctldRelease.toHandBack(Optional.of(Release.V23_11), NEW, OLD));
   }

@@ -128,8 +128,8 @@ final class SlurmctldTest {
         "touch '%1$s'; for i in $(seq 600); do [ -e '%1$s' ] || break; sleep 0.1; done"
             .formatted(up);
     InetSocketAddress address = new InetSocketAddress(InetAddress.getLoopbackAddress(), 6817);
-    RunningController.Answer live =
-        new RunningController.Answer(
+    RunningController.Response live =
+        new RunningController.Response(
             "ctl:6817",
             address,
             Release.V24_11,

@@ -58,7 +58,7 @@ class StartCommandTest {
   }
 
   /** A systemctl that tells what it is asked, and shows the drop-in that is there then. */
-  private Optional<SystemdUnit> unit(String command, String file) throws Exception {
+  private Optional<SlurmctldUnit> unit(String command, String file) throws Exception {
     Path unit = Files.writeString(directory.resolve("unit"), file);
     Path systemctl =
         TestProgram.write(
@@ -70,12 +70,12 @@ class StartCommandTest {
         [ "$1" = daemon-reload ] || cat '%2$s/'*.service.d/* >>'%2$s/asked'
         """
                 .formatted(unit, directory));
-    return SystemdUnit.of(command, systemctl.toString(), directory);
+    return SlurmctldUnit.of(command, systemctl.toString(), directory);
   }
 
   @Test
   void aUnitIsGivenTheOptionForOneStart() throws Exception {
-    Optional<SystemdUnit> unit =
+    Optional<SlurmctldUnit> unit =
         unit(
             "systemctl start slurmctld",
             """
@@ -111,7 +111,7 @@ class StartCommandTest {
   /** ResumeProgram runs on when slurmctld ends, and systemd would kill it. */
   @Test
   void aUnitIsStoppedWithoutWhatItHasStarted() throws Exception {
-    Optional<SystemdUnit> unit =
+    Optional<SlurmctldUnit> unit =
         unit("systemctl stop slurmctld", "[Service]\nExecStart=/usr/sbin/slurmctld -D\n");
     unit.orElseThrow().stop(process -> assertEquals(0, process.start().waitFor()));
     assertEquals(

@@ -8,8 +8,6 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import baton.controller.lifecycle.job.JobLifecycle;
-import baton.controller.lifecycle.node.NodeLifecycle;
 import baton.controller.model.ClusterConfig;
 import baton.controller.model.ClusterState;
 import baton.controller.model.Holding;
@@ -21,6 +19,8 @@ import baton.controller.model.Ownership;
 import baton.controller.model.Partition;
 import baton.controller.model.PartitionName;
 import baton.controller.model.flag.NodeFlag;
+import baton.controller.rules.job.JobLifecycle;
+import baton.controller.rules.node.NodeLifecycle;
 import baton.protocol.message.NodeInfo;
 import baton.protocol.message.PartitionInfo;
 import baton.protocol.message.SchedulingStatistics;
@@ -71,7 +71,7 @@ final class TakeoverTest {
   }
 
   private String refusal() {
-    return assertThrows(Refused.class, this::takeOver).getMessage();
+    return assertThrows(MigrationRefused.class, this::takeOver).getMessage();
   }
 
   @Test
@@ -139,7 +139,7 @@ final class TakeoverTest {
     site.view = TakeoverTest::withoutNode;
     assertTrue(refusal().contains("lacks 1 nodes, such as n1"), this::refusal);
     staysWithSlurmctld();
-    assertThrows(Refused.class, () -> new Takeover(site.move()).run(true));
+    assertThrows(MigrationRefused.class, () -> new Takeover(site.move()).run(true));
     withoutLost().run(true);
     assertTrue(site.said().contains("otherwise from now on:"), site::said);
     staysWithSlurmctld();
@@ -192,7 +192,8 @@ final class TakeoverTest {
     assertFalse(site.isRunning());
     assertEquals(Optional.of(ClusterMark.Reason.MOVING), site.mark(), "nor does a reboot");
     Files.write(site.state.resolve("job_state"), whole);
-    Refused refused = assertThrows(Refused.class, () -> new Handback(site.move()).run(false));
+    MigrationRefused refused =
+        assertThrows(MigrationRefused.class, () -> new Handback(site.move()).run(false));
     assertTrue(refused.getMessage().contains("would lose partition main"), refused::getMessage);
     site.start += " # $SLURMCTLD_OPTIONS";
     new Handback(site.move()).run(false);
@@ -334,7 +335,7 @@ final class TakeoverTest {
   /** {@code takeover --wait} would compare the controllers' slurm.conf with its own old copy. */
   @Test
   void whoHasWaitedReadsSlurmConfAgain() throws Exception {
-    Move waiting = site.move();
+    Migration waiting = site.move();
     Files.writeString(
         waiting.site().conf().file(), "\nMessageTimeout=33\n", StandardOpenOption.APPEND);
     assertEquals(
@@ -401,7 +402,8 @@ final class TakeoverTest {
   void aBackupThatCannotBeLookedUpMayBeStandingBy() {
     site.hasBackup = true;
     site.backupResolves = false;
-    Refused refused = assertThrows(Refused.class, () -> new Takeover(site.move()).run(false));
+    MigrationRefused refused =
+        assertThrows(MigrationRefused.class, () -> new Takeover(site.move()).run(false));
     assertTrue(refused.getMessage().contains("look up SlurmctldHost ctl2"), refused::getMessage);
     assertTrue(site.isRunning());
   }

@@ -6,13 +6,13 @@ import baton.controller.apply.change.Reply;
 import baton.controller.command.DbdAnswered;
 import baton.controller.command.JobRecordIndex;
 import baton.controller.command.RelayStepRecord;
-import baton.controller.lifecycle.AccountingSettings;
-import baton.controller.lifecycle.StandIn;
-import baton.controller.lifecycle.accounting.PackedMessages;
 import baton.controller.model.ClusterFacts;
 import baton.controller.model.DbdMessage;
 import baton.controller.model.Job;
 import baton.controller.model.accounting.DbdMessageId;
+import baton.controller.rules.AccountingSettings;
+import baton.controller.rules.EmulatedRelease;
+import baton.controller.rules.accounting.PackedMessages;
 import baton.protocol.buffer.WireException;
 import baton.protocol.error.SlurmError;
 import baton.protocol.message.MessageType;
@@ -37,7 +37,7 @@ public final class DbdQueue {
         return;
       }
     }
-    Release release = StandIn.of(change.config());
+    Release release = EmulatedRelease.of(change.config());
     try {
       change.tellDbd(
           release.protocolVersion(), PersistentMessage.encode(new Message(type, body), release));

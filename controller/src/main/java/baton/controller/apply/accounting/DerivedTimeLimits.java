@@ -2,12 +2,12 @@ package baton.controller.apply.accounting;
 
 import baton.controller.apply.change.AccountingRule;
 import baton.controller.apply.change.Change;
-import baton.controller.lifecycle.StandIn;
-import baton.controller.lifecycle.job.JobLifecycle;
-import baton.controller.lifecycle.limit.WallLimits;
 import baton.controller.model.Job;
 import baton.controller.model.JobRequest;
 import baton.controller.model.Partition;
+import baton.controller.rules.EmulatedRelease;
+import baton.controller.rules.job.JobLifecycle;
+import baton.controller.rules.limit.WallLimits;
 import baton.protocol.type.Behaviour;
 import baton.protocol.type.NoVal;
 import java.util.List;
@@ -43,7 +43,7 @@ public final class DerivedTimeLimits {
     if (change.follows(AccountingRule.DERIVED_LIMITS_STAY_CURRENT) && job.timeLimitFollows()) {
       long minutes = WallLimits.left(change.state(), job, change.now());
       if (minutes < job.timeLimitMinutes()
-          || Behaviour.MOVED_JOBS_HAVE_NEW_TIME_LIMITS.in(StandIn.of(change.config()))) {
+          || Behaviour.MOVED_JOBS_HAVE_NEW_TIME_LIMITS.in(EmulatedRelease.of(change.config()))) {
         set(next, minutes);
       }
     }

@@ -2,11 +2,11 @@ package baton.controller.apply.accounting;
 
 import baton.controller.apply.change.AccountingRule;
 import baton.controller.apply.change.Change;
-import baton.controller.lifecycle.StandIn;
-import baton.controller.lifecycle.accounting.ClusterRecords;
 import baton.controller.model.Reservation;
 import baton.controller.model.ReservationName;
 import baton.controller.model.flag.ReservationFlag;
+import baton.controller.rules.EmulatedRelease;
+import baton.controller.rules.accounting.ClusterRecords;
 import baton.protocol.message.DbdReservation;
 import baton.protocol.message.MessageType;
 import baton.protocol.type.Behaviour;
@@ -33,7 +33,7 @@ final class ReservationRecords {
     Reservation now = change.reservations().get(name).orElse(null);
     boolean silent =
         isReplacement(before, now)
-            && !Behaviour.REPLACED_NODES_ARE_TOLD.in(StandIn.of(change.config()));
+            && !Behaviour.REPLACED_NODES_ARE_TOLD.in(EmulatedRelease.of(change.config()));
     if (isFloating(before) || isFloating(now) || silent) {
       return;
     }

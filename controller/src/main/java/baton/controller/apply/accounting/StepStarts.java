@@ -1,18 +1,18 @@
 package baton.controller.apply.accounting;
 
 import baton.controller.apply.change.Change;
-import baton.controller.lifecycle.AccountingSettings;
-import baton.controller.lifecycle.accounting.StepRecords;
-import baton.controller.lifecycle.job.ExternalStep;
-import baton.controller.lifecycle.job.HetGroups;
-import baton.controller.lifecycle.job.JobLifecycle;
-import baton.controller.lifecycle.node.NodeLifecycle;
 import baton.controller.model.Job;
 import baton.controller.model.JobState;
 import baton.controller.model.LaunchState;
 import baton.controller.model.Step;
 import baton.controller.model.StepKey;
 import baton.controller.model.flag.NodeFlag;
+import baton.controller.rules.AccountingSettings;
+import baton.controller.rules.accounting.StepRecords;
+import baton.controller.rules.job.ExternalStep;
+import baton.controller.rules.job.HetGroups;
+import baton.controller.rules.job.JobLifecycle;
+import baton.controller.rules.node.NodeLifecycle;
 import baton.protocol.message.MessageType;
 
 /** Tells slurmdbd that steps have begun. It drops the end of a step that it has no record of. */

@@ -1,8 +1,8 @@
 package baton.controller.apply.array;
 
 import baton.controller.apply.change.Change;
-import baton.controller.lifecycle.job.JobArrays;
 import baton.controller.model.Job;
+import baton.controller.rules.job.JobArrays;
 import baton.protocol.type.JobId;
 import java.util.ArrayList;
 import java.util.BitSet;

@@ -3,7 +3,7 @@ package baton.controller.apply.change;
 import baton.controller.model.Format;
 
 /** Rules of records for slurmdbd, of usage, limits and rights. */
-public enum AccountingRule implements Rule {
+public enum AccountingRule implements FormatRule {
   /** TRESBillingWeights below nothing are taken. */
   WEIGHTS_MAY_BE_NEGATIVE(Format.V2),
 

@@ -1,8 +1,6 @@
 package baton.controller.apply.change;
 
 import baton.controller.fault.Failure;
-import baton.controller.lifecycle.job.JobArrays;
-import baton.controller.lifecycle.job.JobLifecycle;
 import baton.controller.model.ClusterState;
 import baton.controller.model.Effect;
 import baton.controller.model.EffectId;
@@ -14,6 +12,8 @@ import baton.controller.model.ReservationName;
 import baton.controller.model.Sluid;
 import baton.controller.model.StepKey;
 import baton.controller.model.collection.SortedTable;
+import baton.controller.rules.job.JobArrays;
+import baton.controller.rules.job.JobLifecycle;
 import baton.protocol.type.JobId;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -56,7 +56,7 @@ public final class Change extends ChangingState {
   }
 
   /** Whether a rule holds for this command: not for one of a format that was before the rule. */
-  public boolean follows(Rule rule) {
+  public boolean follows(FormatRule rule) {
     return before.facts().format().atLeast(rule.since());
   }
 
@@ -284,9 +284,9 @@ public final class Change extends ChangingState {
             .build();
   }
 
-  // --- debts ---
+  // --- effects ---
 
-  /** Records a debt; its number and time are given here. */
+  /** Records an effect; its number and time are given here. */
   public Effect owe(Effect.Builder builder) {
     EffectId id = facts().nextEffectId();
     put(facts().toBuilder().nextEffectId(id.next()));
@@ -295,13 +295,13 @@ public final class Change extends ChangingState {
     return effect;
   }
 
-  /** Replaces a debt by what is left of it. */
+  /** Replaces an effect by what is left of it. */
   public void put(Effect effect) {
     state = state.with(effect);
     touched.effect(effect.id());
   }
 
-  /** Strikes a debt out, if it still stands. */
+  /** Strikes an effect out, if it still stands. */
   public void settle(EffectId id) {
     if (effect(id) != null) {
       state = state.without(id);

@@ -1,6 +1,5 @@
 package baton.controller.apply.change;
 
-import baton.controller.lifecycle.node.NodeLifecycle;
 import baton.controller.model.Accounting;
 import baton.controller.model.ClusterConfig;
 import baton.controller.model.ClusterFacts;
@@ -20,16 +19,17 @@ import baton.controller.model.TriggerId;
 import baton.controller.model.Usages;
 import baton.controller.model.accounting.DbdMessageId;
 import baton.controller.model.machine.Machines;
+import baton.controller.rules.node.NodeLifecycle;
 import baton.protocol.type.Bytes;
 import baton.protocol.type.Uid;
 import java.util.List;
 
 /**
- * A state that takes replacements of its records, and knows which: all but jobs and debts, from
+ * A state that takes replacements of its records, and knows which: all but jobs and effects, from
  * which more follows.
  */
 abstract class ChangingState extends StateView {
-  final Touched touched = new Touched();
+  final ChangedKeys touched = new ChangedKeys();
   ClusterState state;
 
   ChangingState(ClusterState state) {

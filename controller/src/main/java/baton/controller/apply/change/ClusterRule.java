@@ -3,7 +3,7 @@ package baton.controller.apply.change;
 import baton.controller.model.Format;
 
 /** Rules of the cluster as a whole: starts, imports, partitions, and what holds for any command. */
-public enum ClusterRule implements Rule {
+public enum ClusterRule implements FormatRule {
   /** A job that loses a node to a reconfiguration, but not its script's, is queued again. */
   REMOVED_NODES_REQUEUE(Format.V2),
 

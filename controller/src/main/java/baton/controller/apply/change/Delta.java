@@ -19,7 +19,7 @@ import java.util.Set;
  * @param jobs jobs
  * @param nodes nodes; what jobs hold there is told by the jobs
  * @param partitions partitions
- * @param effects debts
+ * @param effects effects
  * @param steps steps
  * @param crontabs crontabs, by user
  * @param reservations reservations

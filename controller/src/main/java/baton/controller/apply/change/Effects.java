@@ -6,11 +6,11 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Set;
 
-/** Finding and settling debts. */
+/** Finding and settling effects. */
 public final class Effects {
   private Effects() {}
 
-  /** One node has answered; the debt ends when all have. */
+  /** One node has answered; the effect ends when all have. */
   public static void answeredBy(Change change, Effect effect, NodeName node) {
     answeredBy(change, effect, Collections.singleton(node));
   }

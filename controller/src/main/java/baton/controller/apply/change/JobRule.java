@@ -3,7 +3,7 @@ package baton.controller.apply.change;
 import baton.controller.model.Format;
 
 /** Rules of jobs, from submission to end. */
-public enum JobRule implements Rule {
+public enum JobRule implements FormatRule {
   /** Each job has an SLUID from its submission on, and another one each time it is requeued. */
   JOBS_HAVE_SLUIDS(Format.V2),
 

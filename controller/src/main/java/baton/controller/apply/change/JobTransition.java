@@ -1,9 +1,9 @@
 package baton.controller.apply.change;
 
-import baton.controller.lifecycle.job.JobLifecycle;
 import baton.controller.model.Job;
 import baton.controller.model.JobReason;
 import baton.controller.model.JobState;
+import baton.controller.rules.job.JobLifecycle;
 
 /**
  * A job that came to another state, or waits for another reason now. {@link Change} notes each, so

@@ -3,7 +3,7 @@ package baton.controller.apply.change;
 import baton.controller.model.Format;
 
 /** Rules of nodes: their health, power and addresses. */
-public enum NodeRule implements Rule {
+public enum NodeRule implements FormatRule {
   /** From 23.11 on drained and maintained nodes may reboot without being taken down for it. */
   DRAINED_NODES_MAY_REBOOT(Format.V2),
 

@@ -3,7 +3,7 @@ package baton.controller.apply.change;
 import baton.controller.model.Format;
 
 /** Rules of reservations. */
-public enum ReservationRule implements Rule {
+public enum ReservationRule implements FormatRule {
   /** A reservation keeps the flag that lets its users delete it. */
   RESERVATIONS_CAN_BE_THEIR_USERS(Format.V2),
 

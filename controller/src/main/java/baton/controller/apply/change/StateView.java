@@ -1,8 +1,6 @@
 package baton.controller.apply.change;
 
 import baton.controller.command.Caller;
-import baton.controller.lifecycle.access.Access;
-import baton.controller.lifecycle.fit.Feasibility;
 import baton.controller.model.Accounting;
 import baton.controller.model.ArrayIndex;
 import baton.controller.model.ClusterConfig;
@@ -31,6 +29,8 @@ import baton.controller.model.collection.OrderedTable;
 import baton.controller.model.collection.SortedTable;
 import baton.controller.model.collection.Table;
 import baton.controller.model.machine.Machines;
+import baton.controller.rules.access.Access;
+import baton.controller.rules.fit.Feasibility;
 import baton.protocol.type.JobId;
 import baton.protocol.type.Uid;
 import java.util.List;

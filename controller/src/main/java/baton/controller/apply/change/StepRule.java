@@ -3,7 +3,7 @@ package baton.controller.apply.change;
 import baton.controller.model.Format;
 
 /** Rules of job steps. */
-public enum StepRule implements Rule {
+public enum StepRule implements FormatRule {
   /** A step may repeat the --nodelist that its job got only a part of. */
   STEPS_MAY_REPEAT_A_CHOICE_OF_NODES(Format.V5),
 

@@ -1,11 +1,11 @@
 package baton.controller.apply.change;
 
-import baton.controller.lifecycle.job.JobConsequence;
-import baton.controller.lifecycle.job.JobLifecycle;
 import baton.controller.model.Job;
 import baton.controller.model.JobState;
 import baton.controller.model.LaunchState;
 import baton.controller.model.flag.JobFlag;
+import baton.controller.rules.job.JobConsequence;
+import baton.controller.rules.job.JobLifecycle;
 
 /** Brings jobs from state to state. */
 public final class Transitions {

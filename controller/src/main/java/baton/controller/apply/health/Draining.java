@@ -1,10 +1,10 @@
 package baton.controller.apply.health;
 
 import baton.controller.apply.change.Change;
-import baton.controller.lifecycle.node.NodeLifecycle;
 import baton.controller.model.Node;
 import baton.controller.model.NodeName;
 import baton.controller.model.flag.NodeFlag;
+import baton.controller.rules.node.NodeLifecycle;
 
 /** Nodes that are to get no new work. */
 public final class Draining {

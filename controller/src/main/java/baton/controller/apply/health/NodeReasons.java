@@ -2,12 +2,12 @@ package baton.controller.apply.health;
 
 import baton.controller.apply.change.Change;
 import baton.controller.apply.change.NodeRule;
-import baton.controller.lifecycle.Settings;
-import baton.controller.lifecycle.StandIn;
-import baton.controller.lifecycle.node.TemporaryDrain;
 import baton.controller.model.ClusterConfig;
 import baton.controller.model.Node;
 import baton.controller.model.NodeName;
+import baton.controller.rules.EmulatedRelease;
+import baton.controller.rules.Settings;
+import baton.controller.rules.node.TemporaryDrain;
 import baton.protocol.type.Behaviour;
 import baton.protocol.type.NoVal;
 import baton.protocol.type.Uid;
@@ -25,7 +25,7 @@ public final class NodeReasons {
   public static boolean areKept(ClusterConfig config) {
     String storage = Settings.value(config, "AccountingStorageType");
     boolean none = storage.isEmpty() || storage.endsWith("none");
-    return none && Behaviour.NODES_KEEP_REASONS.in(StandIn.of(config));
+    return none && Behaviour.NODES_KEEP_REASONS.in(EmulatedRelease.of(config));
   }
 
   /** Of a node that is up again. */

@@ -3,14 +3,14 @@ package baton.controller.apply.job;
 import baton.controller.apply.change.Change;
 import baton.controller.apply.change.ReservationRule;
 import baton.controller.command.JobStart;
-import baton.controller.lifecycle.limit.WallLimits;
-import baton.controller.lifecycle.reservation.MagneticReservations;
-import baton.controller.lifecycle.reservation.Reservations;
-import baton.controller.lifecycle.reservation.ReservedNodes;
 import baton.controller.model.Job;
 import baton.controller.model.Partition;
 import baton.controller.model.PartitionName;
 import baton.controller.model.accounting.QosId;
+import baton.controller.rules.limit.WallLimits;
+import baton.controller.rules.reservation.MagneticReservations;
+import baton.controller.rules.reservation.Reservations;
+import baton.controller.rules.reservation.ReservedNodes;
 import java.util.ArrayList;
 import java.util.List;
 

@@ -11,16 +11,16 @@ import baton.controller.apply.health.NodeFault;
 import baton.controller.command.BatchScriptCompleted;
 import baton.controller.command.EpilogCompleted;
 import baton.controller.command.JobAllocationCompleted;
-import baton.controller.lifecycle.access.Right;
-import baton.controller.lifecycle.job.JobLifecycle;
-import baton.controller.lifecycle.job.LaunchLifecycle;
-import baton.controller.lifecycle.job.OverTimeLimit;
 import baton.controller.model.EffectKind;
 import baton.controller.model.Job;
 import baton.controller.model.JobReason;
 import baton.controller.model.JobState;
 import baton.controller.model.LaunchState;
 import baton.controller.model.NodeName;
+import baton.controller.rules.access.Permission;
+import baton.controller.rules.job.JobLifecycle;
+import baton.controller.rules.job.LaunchLifecycle;
+import baton.controller.rules.job.OverTimeLimit;
 import baton.protocol.error.SlurmError;
 import baton.protocol.type.NoVal;
 import baton.protocol.type.Uid;
@@ -35,7 +35,7 @@ public final class Completion {
   private Completion() {}
 
   public static Reply batchScriptCompleted(Change change, BatchScriptCompleted command) {
-    if (!change.access(command.caller()).may(Right.ACT_FOR_NODES)) {
+    if (!change.access(command.caller()).may(Permission.ACT_FOR_NODES)) {
       return Reply.rejected(SlurmError.ESLURM_USER_ID_MISSING);
     }
     Job job = change.job(command.jobId());
@@ -90,7 +90,7 @@ public final class Completion {
     if (job == null) {
       return Reply.rejected(SlurmError.ESLURM_INVALID_JOB_ID);
     }
-    if (!change.access(command.caller()).may(Right.END_ALLOCATION, job)) {
+    if (!change.access(command.caller()).may(Permission.END_ALLOCATION, job)) {
       return Reply.rejected(SlurmError.ESLURM_USER_ID_MISSING);
     }
     return complete(change, job, command.caller().uid(), false, command.waitStatus());
@@ -110,7 +110,7 @@ public final class Completion {
     }
     Set<NodeName> nodes = new HashSet<>(command.moreNodes());
     nodes.add(command.node());
-    Ending.cleanedUp(change, job, nodes);
+    JobEnd.cleanedUp(change, job, nodes);
     return Reply.ACCEPTED;
   }
 
@@ -148,7 +148,7 @@ public final class Completion {
     }
     Job.Builder next = job.toBuilder();
     JobState state = verdict(change, job, uid, waitStatus, next);
-    Ending.end(change, next.build(), state, EffectKind.TERMINATE_JOB);
+    JobEnd.end(change, next.build(), state, EffectKind.TERMINATE_JOB);
     return Reply.ACCEPTED;
   }
 

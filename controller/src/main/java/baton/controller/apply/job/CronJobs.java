@@ -2,8 +2,6 @@ package baton.controller.apply.job;
 
 import baton.controller.apply.change.Change;
 import baton.controller.apply.change.Transitions;
-import baton.controller.lifecycle.job.Cron;
-import baton.controller.lifecycle.job.JobLifecycle;
 import baton.controller.model.CronSchedule;
 import baton.controller.model.Crontab;
 import baton.controller.model.Job;
@@ -11,11 +9,13 @@ import baton.controller.model.JobRequest;
 import baton.controller.model.JobState;
 import baton.controller.model.LineRange;
 import baton.controller.model.flag.RequestFlag;
+import baton.controller.rules.job.Cron;
+import baton.controller.rules.job.JobLifecycle;
 import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Jobs of scrontab, each of which is requeued for its next time whenever it ends. {@link Ending}
+ * Jobs of scrontab, each of which is requeued for its next time whenever it ends. {@link JobEnd}
  * asks for that when nodes have cleaned up, which is the only way out of a run: {@code
  * JobLifecycle} has all that held nodes clean up, and nothing else takes their COMPLETING away. One
  * that ends without a run is over.

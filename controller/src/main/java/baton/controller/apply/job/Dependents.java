@@ -4,12 +4,6 @@ import baton.controller.apply.change.Change;
 import baton.controller.apply.change.JobRule;
 import baton.controller.apply.change.Transitions;
 import baton.controller.apply.notice.MailOfV1;
-import baton.controller.lifecycle.Settings;
-import baton.controller.lifecycle.StandIn;
-import baton.controller.lifecycle.job.BackedUpRuns;
-import baton.controller.lifecycle.job.Dependencies;
-import baton.controller.lifecycle.job.JobArrays;
-import baton.controller.lifecycle.job.JobLifecycle;
 import baton.controller.model.ClusterState;
 import baton.controller.model.Job;
 import baton.controller.model.JobReason;
@@ -18,6 +12,12 @@ import baton.controller.model.JobState;
 import baton.controller.model.PartitionName;
 import baton.controller.model.StateIndex;
 import baton.controller.model.job.LongDependency;
+import baton.controller.rules.EmulatedRelease;
+import baton.controller.rules.Settings;
+import baton.controller.rules.job.BackedUpRuns;
+import baton.controller.rules.job.Dependencies;
+import baton.controller.rules.job.JobArrays;
+import baton.controller.rules.job.JobLifecycle;
 import baton.protocol.type.Behaviour;
 import baton.protocol.type.JobId;
 import baton.protocol.type.Release;
@@ -57,7 +57,7 @@ public final class Dependents {
     }
     boolean mayExpand =
         Settings.has(change.config(), "SchedulerParameters", "permit_job_expansion");
-    Release release = StandIn.of(change.config());
+    Release release = EmulatedRelease.of(change.config());
     Dependencies.Rules rules =
         new Dependencies.Rules(
             mayExpand,

@@ -4,9 +4,6 @@ import baton.controller.apply.change.Change;
 import baton.controller.apply.change.JobRule;
 import baton.controller.apply.change.Reply;
 import baton.controller.command.RequeueJob;
-import baton.controller.lifecycle.Settings;
-import baton.controller.lifecycle.job.HetGroups;
-import baton.controller.lifecycle.job.JobLifecycle;
 import baton.controller.model.EffectKind;
 import baton.controller.model.Job;
 import baton.controller.model.JobReason;
@@ -14,6 +11,9 @@ import baton.controller.model.JobState;
 import baton.controller.model.NodeName;
 import baton.controller.model.NodeRegistration;
 import baton.controller.model.flag.JobFlag;
+import baton.controller.rules.Settings;
+import baton.controller.rules.job.HetGroups;
+import baton.controller.rules.job.JobLifecycle;
 import baton.protocol.error.SlurmError;
 import java.time.Instant;
 
@@ -105,7 +105,7 @@ public final class FailedLaunch {
   public static void confirmed(Change change, Job job, NodeRegistration said) {
     // after slurmctld's death this run may have ended unheard, and the node mean an earlier one
     if (wasSlurmctlds(change, job) && change.facts().unsavedAt() == null) {
-      Ending.end(
+      JobEnd.end(
           change, NextRun.again(change, job).build(), JobState.PENDING, EffectKind.TERMINATE_JOB);
       return;
     }
@@ -129,11 +129,11 @@ public final class FailedLaunch {
 
   private static void giveUp(Change change, Job job, boolean withoutEnvironment) {
     if (!job.request().requeue() && !isForced(change)) {
-      Ending.end(change, job, JobState.CANCELLED, EffectKind.TERMINATE_JOB);
+      JobEnd.end(change, job, JobState.CANCELLED, EffectKind.TERMINATE_JOB);
       return;
     }
     Job.Builder next = NextRun.again(change, job);
     hold(change, next, withoutEnvironment);
-    Ending.end(change, next.build(), JobState.PENDING, EffectKind.TERMINATE_JOB);
+    JobEnd.end(change, next.build(), JobState.PENDING, EffectKind.TERMINATE_JOB);
   }
 }

@@ -3,12 +3,9 @@ package baton.controller.apply.job;
 import baton.controller.apply.change.Change;
 import baton.controller.apply.change.ClusterRule;
 import baton.controller.apply.change.JobRule;
-import baton.controller.apply.health.Waking;
+import baton.controller.apply.health.NodePowerUp;
 import baton.controller.apply.notice.ClientNotices;
 import baton.controller.apply.notice.ControllerScripts;
-import baton.controller.lifecycle.job.DeferredLaunch;
-import baton.controller.lifecycle.job.HetGroups;
-import baton.controller.lifecycle.job.JobLifecycle;
 import baton.controller.model.Effect;
 import baton.controller.model.EffectKind;
 import baton.controller.model.Job;
@@ -17,6 +14,9 @@ import baton.controller.model.LaunchState;
 import baton.controller.model.NodeAllocation;
 import baton.controller.model.NodeName;
 import baton.controller.model.flag.JobFlag;
+import baton.controller.rules.job.DeferredLaunch;
+import baton.controller.rules.job.HetGroups;
+import baton.controller.rules.job.JobLifecycle;
 import baton.protocol.type.JobId;
 import baton.protocol.type.NoVal;
 import java.time.Duration;
@@ -41,7 +41,7 @@ public final class JobLaunch {
     boolean prologRuns =
         change.effectsOf(job.id()).stream()
             .anyMatch(effect -> effect.kind() == EffectKind.RUN_PROLOG);
-    if (prologRuns || !Waking.areUp(change, job)) {
+    if (prologRuns || !NodePowerUp.areUp(change, job)) {
       return;
     }
     boolean booted = (job.stateFlags() & JobFlag.POWER_UP_NODE) != 0;

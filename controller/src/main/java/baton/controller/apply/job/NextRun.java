@@ -6,14 +6,6 @@ import baton.controller.apply.change.Change;
 import baton.controller.apply.change.JobRule;
 import baton.controller.apply.change.ReservationRule;
 import baton.controller.apply.change.Transitions;
-import baton.controller.lifecycle.AccountingSettings;
-import baton.controller.lifecycle.Settings;
-import baton.controller.lifecycle.StandIn;
-import baton.controller.lifecycle.accounting.JobQos;
-import baton.controller.lifecycle.job.Cron;
-import baton.controller.lifecycle.job.JobLifecycle;
-import baton.controller.lifecycle.job.LateLaunch;
-import baton.controller.lifecycle.reservation.MagneticReservations;
 import baton.controller.model.ClusterConfig;
 import baton.controller.model.EffectKind;
 import baton.controller.model.Job;
@@ -23,6 +15,14 @@ import baton.controller.model.JobState;
 import baton.controller.model.LaunchState;
 import baton.controller.model.Sluid;
 import baton.controller.model.flag.JobFlag;
+import baton.controller.rules.AccountingSettings;
+import baton.controller.rules.EmulatedRelease;
+import baton.controller.rules.Settings;
+import baton.controller.rules.accounting.JobQos;
+import baton.controller.rules.job.Cron;
+import baton.controller.rules.job.JobLifecycle;
+import baton.controller.rules.job.LateLaunch;
+import baton.controller.rules.reservation.MagneticReservations;
 import baton.protocol.type.Behaviour;
 import baton.protocol.type.Longs;
 import baton.protocol.type.NoVal;
@@ -118,7 +118,8 @@ public final class NextRun {
     if (draft.priority() != 0) {
       boolean isFixed =
           draft.prioritySetByAdmin() && change.follows(JobRule.SETTINGS_BY_HAND_SURVIVE_REQUEUES);
-      if (!isFixed && Behaviour.REQUEUED_JOBS_HAVE_NEW_PRIORITIES.in(StandIn.of(change.config()))) {
+      if (!isFixed
+          && Behaviour.REQUEUED_JOBS_HAVE_NEW_PRIORITIES.in(EmulatedRelease.of(change.config()))) {
         next.priority(Priorities.fresh(change, next.build()));
       }
       next.reason(JobReason.NONE).stateDescription(null);
@@ -151,7 +152,7 @@ public final class NextRun {
     boolean forbidden =
         !job.request().requeue()
             && change.follows(JobRule.EXIT_CODES_HEED_NO_REQUEUE)
-            && Behaviour.NO_REQUEUE_OUTRANKS_EXIT_CODES.in(StandIn.of(change.config()));
+            && Behaviour.NO_REQUEUE_OUTRANKS_EXIT_CODES.in(EmulatedRelease.of(change.config()));
     if (!ended || forbidden || (!again && !held)) {
       return false;
     }

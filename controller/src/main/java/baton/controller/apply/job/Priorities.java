@@ -5,15 +5,15 @@ import baton.controller.apply.change.AccountingRule;
 import baton.controller.apply.change.Change;
 import baton.controller.apply.change.ClusterRule;
 import baton.controller.apply.change.ReservationRule;
-import baton.controller.lifecycle.job.JobLifecycle;
-import baton.controller.lifecycle.priority.Multifactor;
-import baton.controller.lifecycle.reservation.Reservations;
 import baton.controller.model.ClusterConfig;
 import baton.controller.model.ClusterFacts;
 import baton.controller.model.CountedFor;
 import baton.controller.model.Job;
 import baton.controller.model.JobRequest;
 import baton.controller.model.job.Nice;
+import baton.controller.rules.job.JobLifecycle;
+import baton.controller.rules.priority.Multifactor;
+import baton.controller.rules.reservation.Reservations;
 import baton.protocol.type.NoVal;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -58,7 +58,7 @@ public final class Priorities {
 
   public static void computeAnew(Change change) {
     UsageCount.timePassed(change);
-    Ageing.timePassed(change);
+    AgeAccrual.timePassed(change);
     change.put(change.facts().toBuilder().prioritiesAt(change.now()));
     weigh(change);
   }

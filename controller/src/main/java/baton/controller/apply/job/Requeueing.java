@@ -6,10 +6,6 @@ import baton.controller.apply.change.Reply;
 import baton.controller.apply.change.Transitions;
 import baton.controller.apply.notice.MailOfV1;
 import baton.controller.command.RequeueJob;
-import baton.controller.lifecycle.access.Access;
-import baton.controller.lifecycle.access.Right;
-import baton.controller.lifecycle.job.HetGroups;
-import baton.controller.lifecycle.job.JobLifecycle;
 import baton.controller.model.EffectKind;
 import baton.controller.model.Holding;
 import baton.controller.model.Job;
@@ -17,6 +13,10 @@ import baton.controller.model.JobReason;
 import baton.controller.model.JobState;
 import baton.controller.model.LaunchState;
 import baton.controller.model.flag.JobFlag;
+import baton.controller.rules.access.Access;
+import baton.controller.rules.access.Permission;
+import baton.controller.rules.job.HetGroups;
+import baton.controller.rules.job.JobLifecycle;
 import baton.protocol.error.SlurmError;
 
 /** Putting a batch job back into the queue. */
@@ -52,7 +52,7 @@ public final class Requeueing {
       }
     }
     if (holding) {
-      Ending.end(change, next.build(), JobState.PENDING, EffectKind.TERMINATE_JOB);
+      JobEnd.end(change, next.build(), JobState.PENDING, EffectKind.TERMINATE_JOB);
     } else {
       afterEnd(change, job, next);
     }
@@ -100,12 +100,12 @@ public final class Requeueing {
 
   /** A job whose node failed under it goes back into the queue once its nodes have cleaned up. */
   public static void afterNodeFault(Change change, Job job) {
-    Ending.requeue(change, NextRun.counted(change, job).build(), JobState.NODE_FAIL);
+    JobEnd.requeue(change, NextRun.counted(change, job).build(), JobState.NODE_FAIL);
   }
 
   /** One whose controller's prolog failed goes back too; that is no failure of its run. */
   public static void afterFailedProlog(Change change, Job job) {
-    Ending.requeue(change, NextRun.counted(change, job).build(), JobState.PENDING);
+    JobEnd.requeue(change, NextRun.counted(change, job).build(), JobState.PENDING);
   }
 
   /** The same for a script that was lost or could not end; held when that happens too often. */
@@ -131,7 +131,7 @@ public final class Requeueing {
       afterScriptFault(change, job.toBuilder().exitCode(1).build());
     } else if (!UnsavedWork.holdIfUnsent(change, job)) {
       Job failed = job.toBuilder().exitCode(1).launchState(LaunchState.ENDED).build();
-      Ending.end(change, failed, JobState.NODE_FAIL, EffectKind.TERMINATE_JOB);
+      JobEnd.end(change, failed, JobState.NODE_FAIL, EffectKind.TERMINATE_JOB);
     }
   }
 
@@ -143,7 +143,7 @@ public final class Requeueing {
       return SlurmError.ESLURM_NOT_HET_JOB_LEADER;
     }
     Access caller = change.access(command.caller());
-    if (!caller.may(Right.MANAGE_JOB, job)) {
+    if (!caller.may(Permission.MANAGE_JOB, job)) {
       return SlurmError.ESLURM_ACCESS_DENIED;
     }
     boolean onlyRunning = (command.flags() & JobFlag.BASE_STATE) == JobState.RUNNING.value();

@@ -4,15 +4,15 @@ import baton.controller.apply.accounting.StepEnds;
 import baton.controller.apply.change.Change;
 import baton.controller.apply.change.StepRule;
 import baton.controller.apply.step.Steps;
-import baton.controller.lifecycle.Settings;
-import baton.controller.lifecycle.job.Expansion;
-import baton.controller.lifecycle.job.ExternalStep;
-import baton.controller.lifecycle.tres.JobTres;
 import baton.controller.model.Allocation;
 import baton.controller.model.Job;
 import baton.controller.model.JobReason;
 import baton.controller.model.NodeAllocation;
 import baton.controller.model.NodeName;
+import baton.controller.rules.Settings;
+import baton.controller.rules.job.Expansion;
+import baton.controller.rules.job.ExternalStep;
+import baton.controller.rules.tres.JobTres;
 import baton.protocol.error.SlurmError;
 import baton.protocol.type.HostList;
 import baton.protocol.type.HostListException;
@@ -63,7 +63,7 @@ public final class Resizing {
       return permitted ? SlurmError.ESLURM_INVALID_NODE_COUNT : SlurmError.ESLURM_NOT_SUPPORTED;
     }
     if (count == 0 && expands) {
-      return Merging.intoExpanded(change, job, next);
+      return JobMerge.intoExpanded(change, job, next);
     }
     if (count == 0 || expands) {
       return SlurmError.ESLURM_INVALID_NODE_COUNT;
@@ -121,7 +121,7 @@ public final class Resizing {
     } else {
       gone.forEach(node -> Steps.nodesLost(change, job, Set.of(node), failed));
     }
-    Ending.fence(change, job, gone);
+    JobEnd.fence(change, job, gone);
   }
 
   private static boolean mayShrink(Change change) {

@@ -7,10 +7,6 @@ import baton.controller.apply.change.Transitions;
 import baton.controller.apply.notice.MailOfV1;
 import baton.controller.apply.step.StepSignals;
 import baton.controller.command.SignalJob;
-import baton.controller.lifecycle.access.Right;
-import baton.controller.lifecycle.job.Cron;
-import baton.controller.lifecycle.job.HetGroups;
-import baton.controller.lifecycle.job.JobLifecycle;
 import baton.controller.model.Effect;
 import baton.controller.model.EffectKind;
 import baton.controller.model.Job;
@@ -18,6 +14,10 @@ import baton.controller.model.JobState;
 import baton.controller.model.NodeAllocation;
 import baton.controller.model.NodeName;
 import baton.controller.model.flag.JobFlag;
+import baton.controller.rules.access.Permission;
+import baton.controller.rules.job.Cron;
+import baton.controller.rules.job.HetGroups;
+import baton.controller.rules.job.JobLifecycle;
 import baton.protocol.error.SlurmError;
 import baton.protocol.type.NoVal;
 import java.util.List;
@@ -47,7 +47,7 @@ public final class Signalling {
     if (job == null) {
       return Reply.rejected(SlurmError.ESLURM_INVALID_JOB_ID);
     }
-    if (!change.access(command.caller()).may(Right.MANAGE_JOB, job)) {
+    if (!change.access(command.caller()).may(Permission.MANAGE_JOB, job)) {
       return Reply.rejected(SlurmError.ESLURM_ACCESS_DENIED);
     }
     if (JobLifecycle.isFinished(job)) {
@@ -100,7 +100,7 @@ public final class Signalling {
   private static Reply cancel(Change change, SignalJob command, Job job) {
     Job.Builder next = job.toBuilder().requesterUid(command.caller().uid());
     if (!JobLifecycle.isPending(job)) {
-      Ending.end(change, next.build(), JobState.CANCELLED, EffectKind.TERMINATE_JOB);
+      JobEnd.end(change, next.build(), JobState.CANCELLED, EffectKind.TERMINATE_JOB);
       return Reply.ACCEPTED;
     }
     change.put(Transitions.bring(change, next, JobState.CANCELLED));

@@ -5,9 +5,6 @@ import baton.controller.apply.change.JobRule;
 import baton.controller.apply.change.Reply;
 import baton.controller.apply.change.Transitions;
 import baton.controller.command.SuspendJob;
-import baton.controller.lifecycle.access.Right;
-import baton.controller.lifecycle.job.JobLifecycle;
-import baton.controller.lifecycle.node.NodeLifecycle;
 import baton.controller.model.Effect;
 import baton.controller.model.EffectKind;
 import baton.controller.model.Job;
@@ -16,6 +13,9 @@ import baton.controller.model.Node;
 import baton.controller.model.NodeAllocation;
 import baton.controller.model.NodeName;
 import baton.controller.model.Step;
+import baton.controller.rules.access.Permission;
+import baton.controller.rules.job.JobLifecycle;
+import baton.controller.rules.node.NodeLifecycle;
 import baton.protocol.error.SlurmError;
 import baton.protocol.type.NoVal;
 import java.time.Duration;
@@ -35,7 +35,7 @@ public final class Suspension {
     if (job == null) {
       return Reply.rejected(SlurmError.ESLURM_INVALID_JOB_ID);
     }
-    if (!change.access(command.caller()).may(Right.SUSPEND_JOB, job)) {
+    if (!change.access(command.caller()).may(Permission.SUSPEND_JOB, job)) {
       return Reply.rejected(SlurmError.ESLURM_ACCESS_DENIED);
     }
     if (JobLifecycle.isPending(job)) {

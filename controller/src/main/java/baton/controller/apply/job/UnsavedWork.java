@@ -2,10 +2,6 @@ package baton.controller.apply.job;
 
 import baton.controller.apply.change.Change;
 import baton.controller.apply.change.ClusterRule;
-import baton.controller.lifecycle.job.Cron;
-import baton.controller.lifecycle.job.JobArrays;
-import baton.controller.lifecycle.job.JobLifecycle;
-import baton.controller.lifecycle.node.NodeLifecycle;
 import baton.controller.model.ClusterFacts;
 import baton.controller.model.Job;
 import baton.controller.model.JobReason;
@@ -14,6 +10,10 @@ import baton.controller.model.LaunchState;
 import baton.controller.model.Node;
 import baton.controller.model.NodeRegistration;
 import baton.controller.model.flag.NodeFlag;
+import baton.controller.rules.job.Cron;
+import baton.controller.rules.job.JobArrays;
+import baton.controller.rules.job.JobLifecycle;
+import baton.controller.rules.node.NodeLifecycle;
 import baton.protocol.type.JobId;
 import baton.protocol.type.NoVal;
 import baton.protocol.type.StepId;
@@ -188,7 +188,7 @@ public final class UnsavedWork {
             .reason(JobReason.HELD_BY_USER)
             .stateDescription(UNSENT)
             .accrueTime(null);
-    Ending.requeue(change, held.build(), JobState.NODE_FAIL);
+    JobEnd.requeue(change, held.build(), JobState.NODE_FAIL);
     return true;
   }
 

@@ -3,13 +3,13 @@ package baton.controller.apply.node;
 import baton.controller.apply.change.Change;
 import baton.controller.apply.change.NodeRule;
 import baton.controller.command.NodeRegistered;
-import baton.controller.lifecycle.Settings;
-import baton.controller.lifecycle.StandIn;
-import baton.controller.lifecycle.node.NodeAliases;
-import baton.controller.lifecycle.node.NodeLifecycle;
 import baton.controller.model.Node;
 import baton.controller.model.NodeDefinition;
 import baton.controller.model.flag.NodeFlag;
+import baton.controller.rules.EmulatedRelease;
+import baton.controller.rules.Settings;
+import baton.controller.rules.node.NodeAliases;
+import baton.controller.rules.node.NodeLifecycle;
 import baton.protocol.type.Behaviour;
 
 /**
@@ -80,13 +80,13 @@ final class NodeAddresses {
     }
     boolean dynamic =
         NodeLifecycle.has(node, NodeFlag.DYNAMIC_NORM)
-            && Behaviour.DYNAMIC_NODES_TELL_ADDRESSES.in(StandIn.of(change.config()));
+            && Behaviour.DYNAMIC_NODES_TELL_ADDRESSES.in(EmulatedRelease.of(change.config()));
     return (dynamic || NodeLifecycle.has(node, NodeFlag.CLOUD))
         && Settings.has(change.config(), "SlurmctldParameters", "cloud_reg_addrs");
   }
 
   private static boolean isAlwaysTold(Change change) {
-    return Behaviour.REGISTRATIONS_ALWAYS_TELL_ADDRESSES.in(StandIn.of(change.config()));
+    return Behaviour.REGISTRATIONS_ALWAYS_TELL_ADDRESSES.in(EmulatedRelease.of(change.config()));
   }
 
   /**

@@ -2,10 +2,10 @@ package baton.controller.apply.node;
 
 import baton.controller.apply.change.Change;
 import baton.controller.apply.change.NodeRule;
-import baton.controller.lifecycle.gres.GresInventory;
 import baton.controller.model.ClusterConfig;
 import baton.controller.model.Holding;
 import baton.controller.model.Node;
+import baton.controller.rules.gres.GresInventory;
 import java.util.List;
 
 /** Counts a node's generic resources between its registrations. */

@@ -6,18 +6,13 @@ import baton.controller.apply.change.ClusterRule;
 import baton.controller.apply.change.Effects;
 import baton.controller.apply.change.JobRule;
 import baton.controller.apply.change.NodeRule;
-import baton.controller.apply.job.Ending;
+import baton.controller.apply.job.JobEnd;
 import baton.controller.apply.job.Requeueing;
 import baton.controller.apply.job.Resizing;
 import baton.controller.apply.notice.ClientNotices;
 import baton.controller.apply.notice.MailOfV1;
 import baton.controller.apply.step.StepSignals;
 import baton.controller.apply.submission.HetJobs;
-import baton.controller.lifecycle.Settings;
-import baton.controller.lifecycle.StandIn;
-import baton.controller.lifecycle.job.HetGroups;
-import baton.controller.lifecycle.job.JobLifecycle;
-import baton.controller.lifecycle.node.NodeLifecycle;
 import baton.controller.model.EffectKind;
 import baton.controller.model.Holding;
 import baton.controller.model.Job;
@@ -26,6 +21,11 @@ import baton.controller.model.JobState;
 import baton.controller.model.Node;
 import baton.controller.model.NodeName;
 import baton.controller.model.flag.NodeFlag;
+import baton.controller.rules.EmulatedRelease;
+import baton.controller.rules.Settings;
+import baton.controller.rules.job.HetGroups;
+import baton.controller.rules.job.JobLifecycle;
+import baton.controller.rules.node.NodeLifecycle;
 import baton.protocol.type.Behaviour;
 import baton.protocol.type.JobId;
 import java.util.ArrayList;
@@ -67,10 +67,10 @@ public final class NodeFailure {
     } else {
       failed.reason(JobReason.FAIL_DOWN_NODE).stateDescription(null);
       if (change.follows(AccountingRule.SLURMDBD_IS_TOLD)
-          && Behaviour.FAILED_NODES_ARE_EXIT_CODES.in(StandIn.of(change.config()))) {
+          && Behaviour.FAILED_NODES_ARE_EXIT_CODES.in(EmulatedRelease.of(change.config()))) {
         failed.exitCode(1);
       }
-      Ending.end(change, failed.build(), JobState.NODE_FAIL, EffectKind.TERMINATE_JOB);
+      JobEnd.end(change, failed.build(), JobState.NODE_FAIL, EffectKind.TERMINATE_JOB);
     }
   }
 
@@ -99,18 +99,18 @@ public final class NodeFailure {
    * it still runs there.
    */
   public static void gone(Change change, List<NodeName> names) {
-    DebtsToNodes debts = new DebtsToNodes(change, names);
-    names.forEach(name -> gone(change, name, debts));
+    EffectsByNode effects = new EffectsByNode(change, names);
+    names.forEach(name -> gone(change, name, effects));
   }
 
-  private static void gone(Change change, NodeName name, DebtsToNodes debts) {
+  private static void gone(Change change, NodeName name, EffectsByNode effects) {
     boolean all =
         change.eachUntilDone(
             TASK, change.holdingsOn(name), Holding::jobId, held -> takeGone(change, held, name));
     if (!all) {
       return; // it stays as long as a job has it
     }
-    debts.to(name).forEach(effect -> Effects.answeredBy(change, effect, name));
+    effects.to(name).forEach(effect -> Effects.answeredBy(change, effect, name));
     change.removeNode(name);
   }
 
@@ -119,7 +119,7 @@ public final class NodeFailure {
     if (!JobLifecycle.isCompleting(job)) {
       failWhole(change, job, name, any -> canEndScriptOf(change, any));
     }
-    Ending.cleanedUp(change, change.job(job.id()), name);
+    JobEnd.cleanedUp(change, change.job(job.id()), name);
   }
 
   /** A bug has kept a job before from being taken nodes that had failed, or were gone. */
@@ -206,9 +206,9 @@ public final class NodeFailure {
     for (NodeName name : shrink(change, change.job(id), names)) {
       Job job = change.job(id);
       if (JobLifecycle.isCompleting(job)) {
-        Ending.fence(
+        JobEnd.fence(
             change, job, job.completingNodes().stream().filter(givenUp::contains).toList());
-        Ending.cleanedUp(change, job, givenUp);
+        JobEnd.cleanedUp(change, job, givenUp);
         return;
       }
       // what became of another node or component may have ended the job
@@ -226,8 +226,8 @@ public final class NodeFailure {
     StepSignals.nodesFailed(change, job, Set.of(name));
     ClientNotices.nodeFailed(change, job, name);
     if (JobLifecycle.isCompleting(job)) {
-      Ending.fence(change, job, List.of(name));
-      Ending.cleanedUp(change, job, name);
+      JobEnd.fence(change, job, List.of(name));
+      JobEnd.cleanedUp(change, job, name);
     } else if (Resizing.survives(job, name) && !JobLifecycle.isConfiguring(job)) {
       Resizing.lost(change, job, List.of(name));
     } else {

@@ -4,17 +4,17 @@ import baton.controller.apply.change.Change;
 import baton.controller.apply.change.NodeRule;
 import baton.controller.apply.change.Reply;
 import baton.controller.apply.health.Draining;
+import baton.controller.apply.health.NodePowerUp;
 import baton.controller.apply.health.NodeReasons;
-import baton.controller.apply.health.Waking;
 import baton.controller.command.NodeResponse;
 import baton.controller.command.NodeSilence;
 import baton.controller.command.NodesResponded;
 import baton.controller.command.NodesSilent;
-import baton.controller.lifecycle.node.NodeLifecycle;
 import baton.controller.model.Node;
 import baton.controller.model.NodeName;
 import baton.controller.model.NodeState;
 import baton.controller.model.flag.NodeFlag;
+import baton.controller.rules.node.NodeLifecycle;
 import baton.protocol.type.NoVal;
 import java.time.Instant;
 
@@ -104,7 +104,7 @@ public final class NodeHealth {
 
   /** It was asked before it was powered down. */
   private static boolean isOff(Change change, Node node) {
-    return NodeLifecycle.has(node, Waking.OFF)
+    return NodeLifecycle.has(node, NodePowerUp.OFF)
         && change.follows(NodeRule.POWER_AND_REBOOT_STATES_END);
   }
 

@@ -3,12 +3,8 @@ package baton.controller.apply.node;
 import baton.controller.apply.change.Change;
 import baton.controller.apply.change.NodeRule;
 import baton.controller.apply.health.Draining;
-import baton.controller.apply.health.Waking;
+import baton.controller.apply.health.NodePowerUp;
 import baton.controller.apply.job.JobLaunch;
-import baton.controller.lifecycle.Settings;
-import baton.controller.lifecycle.job.JobLifecycle;
-import baton.controller.lifecycle.node.NodeLifecycle;
-import baton.controller.lifecycle.node.PowerSaving;
 import baton.controller.model.ClusterState;
 import baton.controller.model.Holding;
 import baton.controller.model.Job;
@@ -16,6 +12,10 @@ import baton.controller.model.Node;
 import baton.controller.model.NodeName;
 import baton.controller.model.NodeState;
 import baton.controller.model.flag.NodeFlag;
+import baton.controller.rules.Settings;
+import baton.controller.rules.job.JobLifecycle;
+import baton.controller.rules.node.NodeLifecycle;
+import baton.controller.rules.node.PowerSaving;
 import baton.protocol.error.SlurmError;
 import java.time.Duration;
 import java.time.Instant;
@@ -35,7 +35,7 @@ import java.util.function.Function;
  */
 public final class NodePower {
   private static final long IN_MOTION =
-      Waking.OFF
+      NodePowerUp.OFF
           | NodeFlag.POWERING_UP
           | NodeFlag.REBOOT_ISSUED
           | NodeFlag.REBOOT_REQUESTED
@@ -151,11 +151,14 @@ public final class NodePower {
     change.each("powering down node", due.off(), Node::name, node -> isOff(change, node));
     change.each("giving up node", due.late(), Node::name, node -> isLate(change, node));
     due.idle().forEach(node -> goDown(change, node));
-    due.asked().forEach(node -> change.put(Waking.comingUp(node, change.now())));
-    Waking.owe(change, "ResumeFailProgram", names(due.late()), null);
-    Waking.owe(change, "SuspendProgram", names(due.idle()), null);
-    Waking.owe(
-        change, "ResumeProgram", names(due.asked()), Waking.resumeFile(names(due.asked()), null));
+    due.asked().forEach(node -> change.put(NodePowerUp.comingUp(node, change.now())));
+    NodePowerUp.owe(change, "ResumeFailProgram", names(due.late()), null);
+    NodePowerUp.owe(change, "SuspendProgram", names(due.idle()), null);
+    NodePowerUp.owe(
+        change,
+        "ResumeProgram",
+        names(due.asked()),
+        NodePowerUp.resumeFile(names(due.asked()), null));
   }
 
   static void isOff(Change change, Node node) {

@@ -2,12 +2,12 @@ package baton.controller.apply.node;
 
 import baton.controller.apply.change.Change;
 import baton.controller.apply.change.NodeRule;
-import baton.controller.lifecycle.node.NodeConsequence;
-import baton.controller.lifecycle.node.NodeLifecycle;
 import baton.controller.model.Node;
 import baton.controller.model.NodeName;
 import baton.controller.model.NodeState;
 import baton.controller.model.flag.NodeFlag;
+import baton.controller.rules.node.NodeConsequence;
+import baton.controller.rules.node.NodeLifecycle;
 import java.util.List;
 
 /** Nodes that come to another state, and what follows. */

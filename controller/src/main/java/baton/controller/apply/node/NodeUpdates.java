@@ -6,20 +6,20 @@ import baton.controller.apply.change.NamedNodes;
 import baton.controller.apply.change.NodeRule;
 import baton.controller.apply.change.Reply;
 import baton.controller.apply.health.NodeReasons;
-import baton.controller.apply.job.Impossible;
+import baton.controller.apply.job.BadConstraintsHold;
 import baton.controller.apply.notice.Triggers;
 import baton.controller.command.UpdateNodes;
-import baton.controller.lifecycle.StandIn;
-import baton.controller.lifecycle.access.Right;
-import baton.controller.lifecycle.gres.GresInventory;
-import baton.controller.lifecycle.node.NodeLifecycle;
-import baton.controller.lifecycle.node.PowerSaving;
-import baton.controller.lifecycle.node.UnknownWork;
 import baton.controller.model.Node;
 import baton.controller.model.NodeDefinition;
 import baton.controller.model.NodeName;
 import baton.controller.model.NodeState;
 import baton.controller.model.flag.NodeFlag;
+import baton.controller.rules.EmulatedRelease;
+import baton.controller.rules.access.Permission;
+import baton.controller.rules.gres.GresInventory;
+import baton.controller.rules.node.NodeLifecycle;
+import baton.controller.rules.node.PowerSaving;
+import baton.controller.rules.node.UnknownWork;
 import baton.protocol.error.SlurmError;
 import baton.protocol.type.Behaviour;
 import baton.protocol.type.HostList;
@@ -39,7 +39,7 @@ public final class NodeUpdates {
   private NodeUpdates() {}
 
   public static Reply update(Change change, UpdateNodes command) {
-    if (!change.access(command.caller()).may(Right.ADMINISTER_CLUSTER)) {
+    if (!change.access(command.caller()).may(Permission.ADMINISTER_CLUSTER)) {
       return Reply.rejected(SlurmError.ESLURM_USER_ID_MISSING);
     }
     for (NodeName name : command.nodes()) {
@@ -95,7 +95,7 @@ public final class NodeUpdates {
       note = gresAndWeight(change, command);
     }
     if (command.features() != null || command.featuresActive() != null) {
-      Impossible.releaseAll(change);
+      BadConstraintsHold.releaseAll(change);
     }
     return note == null ? Reply.ACCEPTED : new Reply.Accepted(note);
   }
@@ -266,11 +266,11 @@ public final class NodeUpdates {
       return refusal;
     }
     if ((command.state() & POWER) != 0) {
-      return Behaviour.POWER_ACTIONS_HAVE_THEIR_ERROR.in(StandIn.of(change.config()))
+      return Behaviour.POWER_ACTIONS_HAVE_THEIR_ERROR.in(EmulatedRelease.of(change.config()))
           ? SlurmError.ESLURM_INVALID_POWER_ACTION
           : refusal;
     }
-    return Behaviour.NODE_TRANSITIONS_HAVE_THEIR_ERROR.in(StandIn.of(change.config()))
+    return Behaviour.NODE_TRANSITIONS_HAVE_THEIR_ERROR.in(EmulatedRelease.of(change.config()))
         ? SlurmError.ESLURM_INVALID_NODE_STATE_TRANSITION
         : refusal;
   }

@@ -4,10 +4,6 @@ import baton.controller.apply.change.Change;
 import baton.controller.apply.change.NodeRule;
 import baton.controller.apply.change.Reply;
 import baton.controller.command.RebootNodes;
-import baton.controller.lifecycle.StandIn;
-import baton.controller.lifecycle.access.Right;
-import baton.controller.lifecycle.node.NodeLifecycle;
-import baton.controller.lifecycle.node.PowerSaving;
 import baton.controller.model.ClusterConfig;
 import baton.controller.model.ClusterState;
 import baton.controller.model.Effect;
@@ -16,6 +12,10 @@ import baton.controller.model.Node;
 import baton.controller.model.NodeName;
 import baton.controller.model.NodeState;
 import baton.controller.model.flag.NodeFlag;
+import baton.controller.rules.EmulatedRelease;
+import baton.controller.rules.access.Permission;
+import baton.controller.rules.node.NodeLifecycle;
+import baton.controller.rules.node.PowerSaving;
 import baton.protocol.error.SlurmError;
 import baton.protocol.type.Behaviour;
 import baton.protocol.type.JobId;
@@ -47,7 +47,7 @@ public final class Reboots {
   }
 
   public static Reply request(Change change, RebootNodes command) {
-    if (!change.access(command.caller()).may(Right.ADMINISTER_CLUSTER)) {
+    if (!change.access(command.caller()).may(Permission.ADMINISTER_CLUSTER)) {
       return Reply.rejected(SlurmError.EACCES);
     }
     for (NodeName name : command.nodes()) {
@@ -184,7 +184,7 @@ public final class Reboots {
   static Node happenedAnyway(Change change, Node node) {
     if (NodeLifecycle.has(node, NodeFlag.REBOOT_REQUESTED)
         && change.follows(NodeRule.POWER_AND_REBOOT_STATES_END)
-        && Behaviour.UNEXPECTED_REBOOTS_CANCEL_REQUESTS.in(StandIn.of(change.config()))) {
+        && Behaviour.UNEXPECTED_REBOOTS_CANCEL_REQUESTS.in(EmulatedRelease.of(change.config()))) {
       cancel(change, node);
       return change.node(node.name()).toBuilder().reason(null).build();
     }

@@ -5,17 +5,11 @@ import baton.controller.apply.change.JobRule;
 import baton.controller.apply.change.NodeRule;
 import baton.controller.apply.change.Reply;
 import baton.controller.apply.health.Draining;
+import baton.controller.apply.health.NodePowerUp;
 import baton.controller.apply.health.NodeReasons;
-import baton.controller.apply.health.Waking;
 import baton.controller.apply.job.RestoredJobs;
 import baton.controller.apply.job.UnsavedWork;
 import baton.controller.command.NodeRegistered;
-import baton.controller.lifecycle.Settings;
-import baton.controller.lifecycle.StandIn;
-import baton.controller.lifecycle.gres.GresInventory;
-import baton.controller.lifecycle.node.NodeLifecycle;
-import baton.controller.lifecycle.node.UnknownWork;
-import baton.controller.lifecycle.reservation.Reservations;
 import baton.controller.model.ClusterConfig;
 import baton.controller.model.Node;
 import baton.controller.model.NodeDefinition;
@@ -25,6 +19,12 @@ import baton.controller.model.NodeState;
 import baton.controller.model.RunningStep;
 import baton.controller.model.flag.NodeFlag;
 import baton.controller.model.flag.ReservationFlag;
+import baton.controller.rules.EmulatedRelease;
+import baton.controller.rules.Settings;
+import baton.controller.rules.gres.GresInventory;
+import baton.controller.rules.node.NodeLifecycle;
+import baton.controller.rules.node.UnknownWork;
+import baton.controller.rules.reservation.Reservations;
 import baton.protocol.error.SlurmError;
 import baton.protocol.type.Behaviour;
 import java.time.Instant;
@@ -51,7 +51,7 @@ public final class Registration {
     if (node == null) {
       return Reply.rejected(SlurmError.ENOENT);
     }
-    if (Waking.isOutdated(node, said.bootTime())) {
+    if (NodePowerUp.isOutdated(node, said.bootTime())) {
       return Reply.ACCEPTED;
     }
     boolean askedAgain = ReportedWork.compare(change, node, said);
@@ -89,7 +89,7 @@ public final class Registration {
     if (fault != null) {
       if (NodeLifecycle.isOff(node)
           && change.follows(NodeRule.POWER_AND_REBOOT_STATES_END)
-          && Behaviour.INVALID_NODES_LOSE_WAITING_JOBS.in(StandIn.of(change.config()))) {
+          && Behaviour.INVALID_NODES_LOSE_WAITING_JOBS.in(EmulatedRelease.of(change.config()))) {
         NodeFailure.endJobsOn(change, node.name());
       }
       refuse(change, node.name(), fault);
@@ -188,7 +188,7 @@ public final class Registration {
   /** Whether nobody minds its reboot: that of a drained or maintained node. */
   private static boolean mayBeRebooted(Change change, Node node) {
     if (!change.follows(NodeRule.DRAINED_NODES_MAY_REBOOT)
-        || !Behaviour.DRAINED_NODES_MAY_REBOOT.in(StandIn.of(change.config()))) {
+        || !Behaviour.DRAINED_NODES_MAY_REBOOT.in(EmulatedRelease.of(change.config()))) {
       return false;
     }
     boolean drained =

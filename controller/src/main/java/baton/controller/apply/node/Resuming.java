@@ -2,12 +2,12 @@ package baton.controller.apply.node;
 
 import baton.controller.apply.change.Change;
 import baton.controller.apply.change.NodeRule;
+import baton.controller.apply.health.NodePowerUp;
 import baton.controller.apply.health.NodeReasons;
-import baton.controller.apply.health.Waking;
-import baton.controller.lifecycle.node.NodeLifecycle;
 import baton.controller.model.Node;
 import baton.controller.model.NodeState;
 import baton.controller.model.flag.NodeFlag;
+import baton.controller.rules.node.NodeLifecycle;
 import baton.protocol.error.SlurmError;
 import baton.protocol.type.NoVal;
 
@@ -85,7 +85,8 @@ public final class Resuming {
 
   /** A powered-down node answers only after a job has woken it, so no job may wait for that. */
   private static long unlessOff(Change change, long flags) {
-    boolean off = (flags & Waking.OFF) != 0 && change.follows(NodeRule.POWERED_DOWN_NODES_RESUME);
+    boolean off =
+        (flags & NodePowerUp.OFF) != 0 && change.follows(NodeRule.POWERED_DOWN_NODES_RESUME);
     return off ? flags & ~NodeFlag.NO_RESPOND : flags;
   }
 }

@@ -3,17 +3,17 @@ package baton.controller.apply.node;
 import baton.controller.apply.change.Change;
 import baton.controller.apply.change.JobRule;
 import baton.controller.apply.change.Reply;
-import baton.controller.apply.job.Ending;
+import baton.controller.apply.job.JobEnd;
 import baton.controller.apply.job.JobLaunch;
 import baton.controller.apply.job.Requeueing;
 import baton.controller.apply.notice.ClientNotices;
 import baton.controller.command.ScriptEnded;
-import baton.controller.lifecycle.job.HetGroups;
-import baton.controller.lifecycle.job.JobLifecycle;
 import baton.controller.model.Effect;
 import baton.controller.model.EffectKind;
 import baton.controller.model.Job;
 import baton.controller.model.JobState;
+import baton.controller.rules.job.HetGroups;
+import baton.controller.rules.job.JobLifecycle;
 import baton.protocol.type.Uid;
 
 /** What became of PrologSlurmctld and EpilogSlurmctld. */
@@ -31,7 +31,7 @@ public final class ScriptResults {
       return Reply.ACCEPTED;
     }
     if (effect.kind() == EffectKind.RUN_EPILOG) {
-      Ending.epilogRan(change, job);
+      JobEnd.epilogRan(change, job);
     }
     boolean waits =
         effect.kind() == EffectKind.RUN_PROLOG
@@ -69,6 +69,6 @@ public final class ScriptResults {
           Effect.builder().text("PrologSlurmctld failed, job killed"));
     }
     Job cancelled = job.toBuilder().requesterUid(Uid.ROOT).build();
-    Ending.end(change, cancelled, JobState.CANCELLED, EffectKind.TERMINATE_JOB);
+    JobEnd.end(change, cancelled, JobState.CANCELLED, EffectKind.TERMINATE_JOB);
   }
 }

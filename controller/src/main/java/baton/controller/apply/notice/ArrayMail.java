@@ -4,11 +4,11 @@ import baton.controller.apply.array.ArrayRecords;
 import baton.controller.apply.change.Change;
 import baton.controller.apply.change.JobRule;
 import baton.controller.apply.change.JobTransition;
-import baton.controller.lifecycle.job.JobArrays;
-import baton.controller.lifecycle.job.JobLifecycle;
 import baton.controller.model.ArrayIndex;
 import baton.controller.model.ClusterState;
 import baton.controller.model.Job;
+import baton.controller.rules.job.JobArrays;
+import baton.controller.rules.job.JobLifecycle;
 import baton.protocol.type.JobId;
 import java.util.ArrayList;
 import java.util.List;
@@ -31,7 +31,7 @@ final class ArrayMail {
       transitions.stream()
           .filter(JobTransition::starts)
           .findFirst()
-          .ifPresent(first -> Mail.send(change, first.to(), Letter.Type.BEGIN));
+          .ifPresent(first -> Mail.send(change, first.to(), MailMessage.Type.BEGIN));
     }
     if (transitions.stream().anyMatch(JobTransition::ends)) {
       ended(change, array);
@@ -70,23 +70,26 @@ final class ArrayMail {
     long lowest = statuses.stream().mapToLong(Long::longValue).min().orElse(0);
     long highest = statuses.stream().mapToLong(Long::longValue).max().orElse(0);
     boolean failed = signal(highest) == 0 && exitCode(highest) != 0;
-    Letter.Type type =
-        failed && Letter.Type.FAIL.isWanted(head) ? Letter.Type.FAIL : Letter.Type.END;
+    MailMessage.Type type =
+        failed && MailMessage.Type.FAIL.isWanted(head)
+            ? MailMessage.Type.FAIL
+            : MailMessage.Type.END;
     if (type.isWanted(head)) {
       tell(change, head, type, lowest, highest);
     }
   }
 
-  private static void tell(Change change, Job head, Letter.Type type, long lowest, long highest) {
-    List<String> environment = Letter.environment(change, head, type, true);
+  private static void tell(
+      Change change, Job head, MailMessage.Type type, long lowest, long highest) {
+    List<String> environment = MailMessage.environment(change, head, type, true);
     if (change.follows(JobRule.SCRIPTS_KNOW_ALL_OF_A_JOB)) {
       // the subject of an array has no time
-      Letter.time(change, head, type, environment);
+      MailMessage.time(change, head, type, environment);
     }
     String how;
     if (signal(lowest) == 0 && signal(highest) == 0) {
       boolean mixed = exitCode(lowest) == 0 && exitCode(highest) > 0;
-      String state = mixed ? "Mixed" : Letter.stateName(head.state());
+      String state = mixed ? "Mixed" : MailMessage.stateName(head.state());
       how = state + ", ExitCode [" + exitCode(lowest) + "-" + exitCode(highest) + "]";
       environment.add("SLURM_JOB_EXIT_CODE_MIN=" + exitCode(lowest));
       environment.add("SLURM_JOB_EXIT_CODE_MAX=" + exitCode(highest));
@@ -98,7 +101,7 @@ final class ArrayMail {
       environment.add("SLURM_JOB_EXIT_CODE_MAX=" + exitCode(highest));
     }
     String subject = who(head) + " " + type.words() + ", " + how;
-    Letter.owe(change, head, subject, environment);
+    MailMessage.owe(change, head, subject, environment);
   }
 
   /** How a mail names the whole array that a record is part of. */

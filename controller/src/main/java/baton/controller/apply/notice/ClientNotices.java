@@ -1,13 +1,13 @@
 package baton.controller.apply.notice;
 
 import baton.controller.apply.change.Change;
-import baton.controller.lifecycle.job.HetGroups;
-import baton.controller.lifecycle.job.JobLifecycle;
 import baton.controller.model.Effect;
 import baton.controller.model.EffectKind;
 import baton.controller.model.Job;
 import baton.controller.model.JobRequest;
 import baton.controller.model.NodeName;
+import baton.controller.rules.job.HetGroups;
+import baton.controller.rules.job.JobLifecycle;
 import java.time.Instant;
 import java.util.List;
 

@@ -1,10 +1,10 @@
 package baton.controller.apply.notice;
 
 import baton.controller.apply.change.Change;
-import baton.controller.lifecycle.Settings;
 import baton.controller.model.Effect;
 import baton.controller.model.EffectKind;
 import baton.controller.model.Job;
+import baton.controller.rules.Settings;
 import java.util.ArrayList;
 import java.util.List;
 

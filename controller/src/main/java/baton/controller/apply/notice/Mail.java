@@ -3,12 +3,12 @@ package baton.controller.apply.notice;
 import baton.controller.apply.change.Change;
 import baton.controller.apply.change.JobRule;
 import baton.controller.apply.change.JobTransition;
-import baton.controller.lifecycle.StandIn;
-import baton.controller.lifecycle.job.HetGroups;
-import baton.controller.lifecycle.job.JobLifecycle;
 import baton.controller.model.Job;
 import baton.controller.model.JobRequest;
 import baton.controller.model.JobState;
+import baton.controller.rules.EmulatedRelease;
+import baton.controller.rules.job.HetGroups;
+import baton.controller.rules.job.JobLifecycle;
 import baton.protocol.type.Behaviour;
 import baton.protocol.type.JobId;
 import baton.protocol.type.NoVal;
@@ -52,7 +52,7 @@ public final class Mail {
       return;
     }
     if (transition.losesHope()) {
-      send(change, job, Letter.Type.INVALID_DEPENDENCY);
+      send(change, job, MailMessage.Type.INVALID_DEPENDENCY);
     }
     if (ArrayMail.isOfWhole(job)) {
       arrays.computeIfAbsent(job.arrayJobId(), id -> new ArrayList<>()).add(transition);
@@ -71,7 +71,7 @@ public final class Mail {
   /** Nobody is told of a job that ends as it gives its nodes to another. */
   private static void tell(Change change, JobTransition transition) {
     if (transition.starts()) {
-      send(change, transition.to(), Letter.Type.BEGIN);
+      send(change, transition.to(), MailMessage.Type.BEGIN);
     } else if (transition.ends() && !transition.to().givenAway()) {
       ended(change, transition.to());
     } else if (transition.requeues()) {
@@ -82,9 +82,9 @@ public final class Mail {
   private static void ended(Change change, Job job) {
     boolean well = job.state() == JobState.COMPLETE || job.state() == JobState.CANCELLED;
     boolean asEnd =
-        !Letter.Type.FAIL.isWanted(job)
-            && Behaviour.FAILURES_ARE_MAILED_AS_ENDS.in(StandIn.of(change.config()));
-    send(change, job, well || asEnd ? Letter.Type.END : Letter.Type.FAIL);
+        !MailMessage.Type.FAIL.isWanted(job)
+            && Behaviour.FAILURES_ARE_MAILED_AS_ENDS.in(EmulatedRelease.of(change.config()));
+    send(change, job, well || asEnd ? MailMessage.Type.END : MailMessage.Type.FAIL);
   }
 
   private static void requeued(Change change, JobTransition transition) {
@@ -93,7 +93,8 @@ public final class Mail {
     // for its exit code or its crontab, once nodes have cleaned up
     boolean byItself =
         JobLifecycle.isCompleting(from) && !JobLifecycle.isCompleting(transition.to());
-    boolean silent = Behaviour.ENDED_JOBS_ARE_REQUEUED_SILENTLY.in(StandIn.of(change.config()));
+    boolean silent =
+        Behaviour.ENDED_JOBS_ARE_REQUEUED_SILENTLY.in(EmulatedRelease.of(change.config()));
     if (hadEnded && (byItself || silent)) {
       return;
     }
@@ -103,7 +104,7 @@ public final class Mail {
     if (transition.outcome() != JobState.PENDING) {
       ended(change, run.toBuilder().state(transition.outcome()).build());
     }
-    send(change, run.toBuilder().state(JobState.PENDING).build(), Letter.Type.REQUEUE);
+    send(change, run.toBuilder().state(JobState.PENDING).build(), MailMessage.Type.REQUEUE);
   }
 
   /** True if a share of the time limit is used up that is to be told. */
@@ -112,7 +113,7 @@ public final class Mail {
       return false;
     }
     // asked of every job every second
-    for (Letter.Type type : Letter.OF_TIME) {
+    for (MailMessage.Type type : MailMessage.OF_TIME) {
       if (isDue(job, type, now)) {
         return true;
       }
@@ -122,7 +123,7 @@ public final class Mail {
 
   /** Tells of the shares of the time limit that are used up, each once. */
   public static void timePassed(Change change, Job job) {
-    for (Letter.Type type : Letter.OF_TIME) {
+    for (MailMessage.Type type : MailMessage.OF_TIME) {
       Job current = change.job(job.id());
       if (isDue(current, type, change.now())) {
         send(change, current, type);
@@ -133,7 +134,7 @@ public final class Mail {
     }
   }
 
-  private static boolean isDue(Job job, Letter.Type type, Instant now) {
+  private static boolean isDue(Job job, MailMessage.Type type, Instant now) {
     if (!type.isWanted(job)
         || !JobLifecycle.isRunning(job)
         || job.timeLimitMinutes() == NoVal.INFINITE
@@ -153,20 +154,20 @@ public final class Mail {
     return !now.plusSeconds(leftSeconds).isBefore(job.endTime());
   }
 
-  static void send(Change change, Job job, Letter.Type type) {
+  static void send(Change change, Job job, MailMessage.Type type) {
     if (!type.isWanted(job)) {
       return;
     }
-    boolean ended = type == Letter.Type.END || type == Letter.Type.FAIL;
-    List<String> environment = Letter.environment(change, job, type, ended);
-    String time = Letter.time(change, job, type, environment);
+    boolean ended = type == MailMessage.Type.END || type == MailMessage.Type.FAIL;
+    List<String> environment = MailMessage.environment(change, job, type, ended);
+    String time = MailMessage.time(change, job, type, environment);
     String subject =
         ArrayMail.isOfWhole(job)
             ? ArrayMail.who(job) + " " + type.words()
-            : Letter.who(job) + " " + type.words() + time;
+            : MailMessage.who(job) + " " + type.words() + time;
     if (ended) {
-      subject += Letter.how(job, environment);
+      subject += MailMessage.how(job, environment);
     }
-    Letter.owe(change, job, subject, environment);
+    MailMessage.owe(change, job, subject, environment);
   }
 }

@@ -3,9 +3,9 @@ package baton.controller.apply.notice;
 import baton.controller.apply.array.ArrayRecords;
 import baton.controller.apply.change.Change;
 import baton.controller.apply.change.JobRule;
-import baton.controller.lifecycle.job.JobLifecycle;
 import baton.controller.model.Job;
 import baton.controller.model.JobState;
+import baton.controller.rules.job.JobLifecycle;
 import baton.protocol.type.JobId;
 
 /**
@@ -23,7 +23,7 @@ public final class MailOfV1 {
   /** Of an array the first start alone is told, unless each task is asked for. */
   public static void began(Change change, Job job) {
     if (isInForce(change) && (!ArrayMail.isOfWhole(job) || isFirst(change, job))) {
-      Mail.send(change, job, Letter.Type.BEGIN);
+      Mail.send(change, job, MailMessage.Type.BEGIN);
     }
   }
 
@@ -49,11 +49,11 @@ public final class MailOfV1 {
     }
     JobState state = job.state();
     if (state == JobState.PENDING) {
-      Mail.send(change, job, Letter.Type.REQUEUE);
+      Mail.send(change, job, MailMessage.Type.REQUEUE);
     } else if (state == JobState.COMPLETE || state == JobState.CANCELLED) {
-      Mail.send(change, job, Letter.Type.END);
+      Mail.send(change, job, MailMessage.Type.END);
     } else {
-      Mail.send(change, job, Letter.Type.FAIL);
+      Mail.send(change, job, MailMessage.Type.FAIL);
     }
   }
 
@@ -61,13 +61,13 @@ public final class MailOfV1 {
   public static void failed(Change change, Job job, JobState state) {
     if (isInForce(change)) {
       Job run = job.toBuilder().state(state).endTime(change.now()).build();
-      Mail.send(change, run, Letter.Type.FAIL);
+      Mail.send(change, run, MailMessage.Type.FAIL);
     }
   }
 
   public static void hopeless(Change change, Job job) {
     if (isInForce(change)) {
-      Mail.send(change, job, Letter.Type.INVALID_DEPENDENCY);
+      Mail.send(change, job, MailMessage.Type.INVALID_DEPENDENCY);
     }
   }
 }

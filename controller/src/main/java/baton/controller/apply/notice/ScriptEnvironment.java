@@ -2,17 +2,17 @@ package baton.controller.apply.notice;
 
 import baton.controller.apply.change.Change;
 import baton.controller.apply.change.JobRule;
-import baton.controller.lifecycle.fit.Constraints;
-import baton.controller.lifecycle.node.ToldCpus;
 import baton.controller.model.Allocation;
 import baton.controller.model.ClusterConfig;
 import baton.controller.model.Job;
 import baton.controller.model.JobRequest;
 import baton.controller.model.NodeAllocation;
 import baton.controller.model.NodeResources;
+import baton.controller.rules.fit.Constraints;
+import baton.controller.rules.node.ReportedCpus;
 import baton.protocol.type.HostList;
 import baton.protocol.type.NoVal;
-import baton.protocol.type.Runs;
+import baton.protocol.type.RunLengths;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -109,11 +109,11 @@ final class ScriptEnvironment {
   /** Runs of equal counts, such as {@code 4(x2),2}. */
   private static String cpus(Change change, JobRequest request, List<NodeAllocation> nodes) {
     boolean usable = change.follows(JobRule.SCRIPTS_ARE_TOLD_USABLE_CPUS);
-    Runs cpus = new Runs();
+    RunLengths cpus = new RunLengths();
     for (NodeAllocation share : nodes) {
       cpus.add(
           usable
-              ? ToldCpus.of(change.config(), request, share)
+              ? ReportedCpus.of(change.config(), request, share)
               : NodeResources.heldBy(share).cpus());
     }
     return cpus.text();

@@ -2,14 +2,14 @@ package baton.controller.apply.notice;
 
 import baton.controller.apply.change.Change;
 import baton.controller.apply.change.JobRule;
-import baton.controller.lifecycle.StandIn;
-import baton.controller.lifecycle.job.HetGroups;
-import baton.controller.lifecycle.job.JobArrays;
-import baton.controller.lifecycle.partition.ShownSharing;
-import baton.controller.lifecycle.reservation.Reservations;
 import baton.controller.model.Job;
 import baton.controller.model.JobRequest;
 import baton.controller.model.NodeAllocation;
+import baton.controller.rules.EmulatedRelease;
+import baton.controller.rules.job.HetGroups;
+import baton.controller.rules.job.JobArrays;
+import baton.controller.rules.partition.ShownSharing;
+import baton.controller.rules.reservation.Reservations;
 import baton.protocol.type.Behaviour;
 import baton.protocol.type.HostList;
 import baton.protocol.type.NoVal;
@@ -47,7 +47,7 @@ final class ScriptVariables {
     }
     if (change.follows(JobRule.SCRIPTS_KNOW_QOS_AND_RESERVATION)) {
       put(variables, "SLURM_JOB_RESERVATION", Reservations.nameHolding(change.reservations(), job));
-      if (Behaviour.SCRIPTS_KNOW_SLUIDS.in(StandIn.of(change.config()))) {
+      if (Behaviour.SCRIPTS_KNOW_SLUIDS.in(EmulatedRelease.of(change.config()))) {
         change
             .accounting()
             .qos()
@@ -58,13 +58,13 @@ final class ScriptVariables {
     if (HetGroups.isComponent(job)) {
       heterogeneous(variables);
     }
-    if (Behaviour.SCRIPTS_KNOW_TIMES.in(StandIn.of(change.config()))) {
+    if (Behaviour.SCRIPTS_KNOW_TIMES.in(EmulatedRelease.of(change.config()))) {
       put(variables, "SLURM_JOB_END_TIME", seconds(job.endTime()));
       put(variables, "SLURM_JOB_EXTRA", request.extra());
       put(variables, "SLURM_JOB_START_TIME", seconds(job.startTime()));
       sharing(variables);
     }
-    if (Behaviour.SCRIPTS_KNOW_SLUIDS.in(StandIn.of(change.config()))) {
+    if (Behaviour.SCRIPTS_KNOW_SLUIDS.in(EmulatedRelease.of(change.config()))) {
       put(variables, "SLURM_JOB_SELINUX_CONTEXT", request.selinuxContext());
       if (!job.sluid().isNone()) {
         put(variables, "SLURM_JOB_SLUID", job.sluid().text());
@@ -102,7 +102,7 @@ final class ScriptVariables {
 
   private void sharing(Map<String, String> variables) {
     ShownSharing sharing = new ShownSharing(request, change.partition(job.partition()));
-    boolean apart = Behaviour.EXCLUSIVE_IS_NOT_SHARING.in(StandIn.of(change.config()));
+    boolean apart = Behaviour.EXCLUSIVE_IS_NOT_SHARING.in(EmulatedRelease.of(change.config()));
     put(
         variables,
         "SLURM_JOB_OVERSUBSCRIBE",

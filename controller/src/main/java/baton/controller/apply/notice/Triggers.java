@@ -1,9 +1,6 @@
 package baton.controller.apply.notice;
 
 import baton.controller.apply.change.Change;
-import baton.controller.lifecycle.TriggerEvent;
-import baton.controller.lifecycle.job.JobLifecycle;
-import baton.controller.lifecycle.node.NodeLifecycle;
 import baton.controller.model.ClusterFacts;
 import baton.controller.model.ClusterState;
 import baton.controller.model.Effect;
@@ -16,6 +13,9 @@ import baton.controller.model.NodeName;
 import baton.controller.model.NodeState;
 import baton.controller.model.TriggerId;
 import baton.controller.model.flag.NodeFlag;
+import baton.controller.rules.TriggerEvent;
+import baton.controller.rules.job.JobLifecycle;
+import baton.controller.rules.node.NodeLifecycle;
 import baton.protocol.type.HostList;
 import baton.protocol.type.HostListException;
 import baton.protocol.type.JobId;

@@ -1,6 +1,6 @@
 package baton.controller.apply.reservation;
 
-import baton.controller.lifecycle.reservation.AllowedNames;
+import baton.controller.rules.reservation.AllowedNames;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Arrays;

@@ -3,10 +3,10 @@ package baton.controller.apply.reservation;
 import baton.controller.apply.change.Change;
 import baton.controller.apply.change.Reply;
 import baton.controller.apply.change.ReservationRule;
-import baton.controller.lifecycle.StandIn;
-import baton.controller.lifecycle.reservation.Reservations;
 import baton.controller.model.Reservation;
 import baton.controller.model.flag.ReservationFlag;
+import baton.controller.rules.EmulatedRelease;
+import baton.controller.rules.reservation.Reservations;
 import baton.protocol.error.SlurmError;
 import baton.protocol.type.Behaviour;
 
@@ -48,7 +48,8 @@ final class RepeatFlags {
     }
     long kept = before.flags() & ReservationFlag.REPEATING & ~(asked >> 1);
     boolean again =
-        kept == wanted && Behaviour.REPEATING_MAY_BE_SAID_AGAIN.in(StandIn.of(change.config()));
+        kept == wanted
+            && Behaviour.REPEATING_MAY_BE_SAID_AGAIN.in(EmulatedRelease.of(change.config()));
     return (kept != 0 && !again) || Long.bitCount(wanted) > 1
         ? refused("Cannot update reservation to have" + ONE)
         : null;
@@ -56,7 +57,7 @@ final class RepeatFlags {
 
   private static boolean areChecked(Change change) {
     return change.follows(ReservationRule.RESERVATIONS_ARE_CHECKED_IN_FULL)
-        && Behaviour.RESERVATIONS_REPEAT_IN_ONE_WAY.in(StandIn.of(change.config()));
+        && Behaviour.RESERVATIONS_REPEAT_IN_ONE_WAY.in(EmulatedRelease.of(change.config()));
   }
 
   private static Reply refused(String text) {

@@ -9,10 +9,6 @@ import baton.controller.apply.reservation.nodes.StoredReservations;
 import baton.controller.apply.submission.PartitionChoice;
 import baton.controller.apply.submission.SubmissionCheck;
 import baton.controller.command.ReservationChanges;
-import baton.controller.lifecycle.StandIn;
-import baton.controller.lifecycle.fit.Constraints;
-import baton.controller.lifecycle.reservation.ReservationAccess;
-import baton.controller.lifecycle.reservation.Reservations;
 import baton.controller.model.ClusterFacts;
 import baton.controller.model.NodeName;
 import baton.controller.model.PartitionName;
@@ -20,6 +16,10 @@ import baton.controller.model.Reservation;
 import baton.controller.model.ReservationName;
 import baton.controller.model.flag.ReservationFlag;
 import baton.controller.model.resource.Counts;
+import baton.controller.rules.EmulatedRelease;
+import baton.controller.rules.fit.Constraints;
+import baton.controller.rules.reservation.ReservationAccess;
+import baton.controller.rules.reservation.Reservations;
 import baton.protocol.error.SlurmError;
 import baton.protocol.type.NoVal;
 import baton.protocol.type.Release;
@@ -222,7 +222,7 @@ final class ReservationCreation {
         || !change.follows(ReservationRule.RESERVED_FEATURES_ARE_CHECKED)) {
       return Constraints.isReadable(text);
     }
-    Release release = StandIn.of(change.config());
+    Release release = EmulatedRelease.of(change.config());
     return Constraints.refusal(text, SubmissionCheck.features(change), release) == null
         && !Constraints.of(text).wantsOneOfAll();
   }

@@ -5,14 +5,14 @@ import baton.controller.apply.change.Reply;
 import baton.controller.apply.change.ReservationRule;
 import baton.controller.apply.reservation.nodes.ReservationNodes;
 import baton.controller.command.ReservationChanges;
-import baton.controller.lifecycle.SelectPlugin;
-import baton.controller.lifecycle.StandIn;
-import baton.controller.lifecycle.reservation.Reservations;
-import baton.controller.lifecycle.reservation.ReservedNodes;
-import baton.controller.lifecycle.tres.TresOption;
 import baton.controller.model.Reservation;
 import baton.controller.model.ReservedCores;
 import baton.controller.model.flag.ReservationFlag;
+import baton.controller.rules.EmulatedRelease;
+import baton.controller.rules.SelectPlugin;
+import baton.controller.rules.reservation.Reservations;
+import baton.controller.rules.reservation.ReservedNodes;
+import baton.controller.rules.tres.TresOption;
 import baton.protocol.error.SlurmError;
 import baton.protocol.type.Behaviour;
 import baton.protocol.type.NoVal;
@@ -32,7 +32,7 @@ final class ReservationParts {
         wanted.coreCount() != NoVal.NO_VAL
             && SelectPlugin.isLinear(change.config())
             && change.follows(ReservationRule.RESERVATIONS_ARE_CHECKED_IN_FULL)
-            && Behaviour.RESERVED_CORES_NEED_CONS_TRES.in(StandIn.of(change.config()));
+            && Behaviour.RESERVED_CORES_NEED_CONS_TRES.in(EmulatedRelease.of(change.config()));
     return refused
         ? new Reply.Rejected(
             SlurmError.ESLURM_NOT_SUPPORTED, "CoreCnt only supported with cons_tres.")

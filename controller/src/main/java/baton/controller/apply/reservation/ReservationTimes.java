@@ -4,16 +4,11 @@ import baton.controller.apply.change.Change;
 import baton.controller.apply.change.JobRule;
 import baton.controller.apply.change.Reply;
 import baton.controller.apply.change.ReservationRule;
-import baton.controller.apply.job.Ending;
+import baton.controller.apply.job.JobEnd;
 import baton.controller.apply.reservation.nodes.StoredReservations;
 import baton.controller.command.DeleteReservation;
 import baton.controller.command.Occurrence;
 import baton.controller.command.RepeatReservations;
-import baton.controller.lifecycle.Settings;
-import baton.controller.lifecycle.access.Right;
-import baton.controller.lifecycle.job.JobLifecycle;
-import baton.controller.lifecycle.reservation.Reservations;
-import baton.controller.lifecycle.reservation.ReservedNodes;
 import baton.controller.model.ClusterConfig;
 import baton.controller.model.ClusterState;
 import baton.controller.model.EffectKind;
@@ -25,6 +20,11 @@ import baton.controller.model.Partition;
 import baton.controller.model.Reservation;
 import baton.controller.model.flag.JobFlag;
 import baton.controller.model.flag.ReservationFlag;
+import baton.controller.rules.Settings;
+import baton.controller.rules.access.Permission;
+import baton.controller.rules.job.JobLifecycle;
+import baton.controller.rules.reservation.Reservations;
+import baton.controller.rules.reservation.ReservedNodes;
 import baton.protocol.error.SlurmError;
 import baton.protocol.type.JobId;
 import java.time.Instant;
@@ -52,7 +52,7 @@ public final class ReservationTimes {
         users
             && known != null
             && Reservations.isOpenTo(known, command.caller().uid().value(), command.userName());
-    if (!change.access(command.caller()).may(Right.MANAGE_RESERVATIONS) && !theirs) {
+    if (!change.access(command.caller()).may(Permission.MANAGE_RESERVATIONS) && !theirs) {
       return Reply.rejected(SlurmError.ESLURM_USER_ID_MISSING);
     }
     if (known == null) {
@@ -277,7 +277,7 @@ public final class ReservationTimes {
             job -> {
               Job late =
                   job.toBuilder().reason(JobReason.TIME_LIMIT).stateDescription(null).build();
-              Ending.end(change, late, JobState.TIMEOUT, EffectKind.KILL_TIME_LIMIT);
+              JobEnd.end(change, late, JobState.TIMEOUT, EffectKind.KILL_TIME_LIMIT);
             });
     return ended && !isNeeded;
   }

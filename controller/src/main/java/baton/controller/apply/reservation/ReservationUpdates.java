@@ -8,15 +8,15 @@ import baton.controller.apply.reservation.nodes.ReservationNodes;
 import baton.controller.apply.reservation.nodes.StoredReservations;
 import baton.controller.command.ReservationChanges;
 import baton.controller.command.UpdateReservation;
-import baton.controller.lifecycle.StandIn;
-import baton.controller.lifecycle.access.Right;
-import baton.controller.lifecycle.reservation.ReservationAccess;
-import baton.controller.lifecycle.reservation.Reservations;
 import baton.controller.model.Job;
 import baton.controller.model.NodeName;
 import baton.controller.model.PartitionName;
 import baton.controller.model.Reservation;
 import baton.controller.model.flag.ReservationFlag;
+import baton.controller.rules.EmulatedRelease;
+import baton.controller.rules.access.Permission;
+import baton.controller.rules.reservation.ReservationAccess;
+import baton.controller.rules.reservation.Reservations;
 import baton.protocol.error.SlurmError;
 import baton.protocol.type.Behaviour;
 import baton.protocol.type.NoVal;
@@ -63,7 +63,7 @@ public final class ReservationUpdates {
   private ReservationUpdates() {}
 
   public static Reply update(Change change, UpdateReservation command) {
-    if (!change.access(command.caller()).may(Right.MANAGE_RESERVATIONS)) {
+    if (!change.access(command.caller()).may(Permission.MANAGE_RESERVATIONS)) {
       return Reply.rejected(SlurmError.ESLURM_USER_ID_MISSING);
     }
     ReservationChanges wanted = command.changes();
@@ -122,7 +122,8 @@ public final class ReservationUpdates {
     boolean moves = ReservationNodes.isChanged(wanted) || (inFull && wanted.nodeCount() == 0);
     boolean ofParts = !before.cores().isEmpty() && moves;
     if (ofParts || ReservationNodes.isGiven(wanted.coreCount())) {
-      boolean says = Behaviour.CORE_RESERVATIONS_SAY_WHAT_STAYS.in(StandIn.of(change.config()));
+      boolean says =
+          Behaviour.CORE_RESERVATIONS_SAY_WHAT_STAYS.in(EmulatedRelease.of(change.config()));
       return new Reply.Rejected(
           SlurmError.ESLURM_CORE_RESERVATION_UPDATE,
           says ? "Updating core/node TRES not supported for core-based reservations" : null);
@@ -147,7 +148,7 @@ public final class ReservationUpdates {
     }
     if (inFull
         && "".equals(wanted.partition())
-        && Behaviour.RESERVATIONS_KEEP_THEIR_PARTITION.in(StandIn.of(change.config()))) {
+        && Behaviour.RESERVATIONS_KEEP_THEIR_PARTITION.in(EmulatedRelease.of(change.config()))) {
       return new Reply.Rejected(
           SlurmError.ESLURM_INVALID_PARTITION_NAME, "Reservation partition cannot be removed");
     }
@@ -161,7 +162,7 @@ public final class ReservationUpdates {
       refusal = SlurmError.ESLURM_NOT_SUPPORTED;
     }
     if (refusal == null) {
-      refusal = ChangedPeople.take(change, wanted, next);
+      refusal = ChangedAccessLists.take(change, wanted, next);
     }
     if (refusal == null) {
       refusal = ChangedTimes.take(change, wanted, asked, next);
@@ -225,7 +226,7 @@ public final class ReservationUpdates {
     if (!change.follows(ReservationRule.PARTS_ARE_RESERVED)) {
       return 0;
     }
-    return Behaviour.RESERVATIONS_CHOOSE_AS_JOBS.in(StandIn.of(change.config()))
+    return Behaviour.RESERVATIONS_CHOOSE_AS_JOBS.in(EmulatedRelease.of(change.config()))
         ? ReservationFlag.PER_NODE
         : ReservationFlag.FIRST_CORES;
   }
@@ -234,7 +235,7 @@ public final class ReservationUpdates {
   private static long userDelete(Change change) {
     boolean known =
         change.follows(ReservationRule.RESERVATIONS_CAN_BE_THEIR_USERS)
-            && Behaviour.USERS_MAY_DELETE_RESERVATIONS.in(StandIn.of(change.config()));
+            && Behaviour.USERS_MAY_DELETE_RESERVATIONS.in(EmulatedRelease.of(change.config()));
     return known ? ReservationFlag.USER_DELETE : 0;
   }
 

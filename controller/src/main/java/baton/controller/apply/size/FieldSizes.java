@@ -10,11 +10,11 @@ import baton.controller.command.SetTriggers;
 import baton.controller.command.UpdateNodes;
 import baton.controller.command.UpdatePartition;
 import baton.controller.command.UpdateReservation;
-import baton.controller.lifecycle.Settings;
 import baton.controller.model.ClusterConfig;
 import baton.controller.model.ClusterState;
 import baton.controller.model.JobRequest;
 import baton.controller.model.StepRequest;
+import baton.controller.rules.Settings;
 import baton.protocol.type.HostList;
 import java.util.regex.Pattern;
 

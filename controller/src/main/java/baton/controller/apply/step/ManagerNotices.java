@@ -2,14 +2,14 @@ package baton.controller.apply.step;
 
 import baton.controller.apply.change.Change;
 import baton.controller.command.SignalJob;
-import baton.controller.lifecycle.StandIn;
-import baton.controller.lifecycle.node.NodeLifecycle;
-import baton.controller.lifecycle.step.StepManagers;
 import baton.controller.model.Effect;
 import baton.controller.model.EffectKind;
 import baton.controller.model.Job;
 import baton.controller.model.Node;
 import baton.controller.model.NodeName;
+import baton.controller.rules.EmulatedRelease;
+import baton.controller.rules.node.NodeLifecycle;
+import baton.controller.rules.step.StepManagers;
 import baton.protocol.type.Uid;
 
 /**
@@ -45,7 +45,7 @@ final class ManagerNotices {
     if (node == null) {
       return;
     }
-    int usual = StandIn.of(change.config()).protocolVersion();
+    int usual = EmulatedRelease.of(change.config()).protocolVersion();
     change.owe(
         notice
             .jobId(job.id())

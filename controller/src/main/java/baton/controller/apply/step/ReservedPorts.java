@@ -1,11 +1,11 @@
 package baton.controller.apply.step;
 
 import baton.controller.apply.change.Change;
-import baton.controller.lifecycle.Settings;
 import baton.controller.model.NodeName;
 import baton.controller.model.Step;
 import baton.controller.model.StepRequest;
 import baton.controller.model.StepShare;
+import baton.controller.rules.Settings;
 import baton.protocol.error.SlurmError;
 import baton.protocol.type.NoVal;
 import java.util.ArrayList;
@@ -34,26 +34,26 @@ final class ReservedPorts {
    * @param last the port to go on from; 0 if none was given out
    * @param refusal why it gets none that it needs; null if all is well
    */
-  record Answer(String text, long last, SlurmError refusal) {
-    private static final Answer NONE = new Answer(null, 0, null);
+  record Assignment(String text, long last, SlurmError refusal) {
+    private static final Assignment NONE = new Assignment(null, 0, null);
   }
 
   /** The ports of a step that is to run on these nodes. */
-  static Answer of(Change change, StepRequest request, List<StepShare> shares) {
+  static Assignment of(Change change, StepRequest request, List<StepShare> shares) {
     String parameters = Settings.value(change.config(), "MpiParams");
     long count = request.reservedPortCount();
     if (count == NoVal.NO_VAL16) {
       count = parameters.isEmpty() ? 0 : 1 + mostTasks(shares);
     }
     if (count == 0) {
-      return Answer.NONE;
+      return Assignment.NONE;
     }
     Matcher range = RANGE.matcher(parameters);
     boolean found = range.find();
     int first = found ? Integer.parseInt(range.group(1)) : 1;
     int last = found ? Math.min(MOST, Integer.parseInt(range.group(2))) : 0;
     if (first < 1 || count > last - first + 1) {
-      return new Answer(null, 0, SlurmError.ESLURM_PORTS_INVALID);
+      return new Assignment(null, 0, SlurmError.ESLURM_PORTS_INVALID);
     }
     BitSet taken = taken(change, shares);
     List<Integer> ports = new ArrayList<>();
@@ -66,9 +66,9 @@ final class ReservedPorts {
       }
     }
     if (ports.size() < count) {
-      return new Answer(null, 0, SlurmError.ESLURM_PORTS_BUSY);
+      return new Assignment(null, 0, SlurmError.ESLURM_PORTS_BUSY);
     }
-    return new Answer(text(ports), port, null);
+    return new Assignment(text(ports), port, null);
   }
 
   private static int mostTasks(List<StepShare> shares) {

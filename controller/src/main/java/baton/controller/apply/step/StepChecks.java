@@ -4,14 +4,14 @@ import baton.controller.apply.change.Change;
 import baton.controller.apply.change.JobRule;
 import baton.controller.apply.change.StepRule;
 import baton.controller.command.CreateStep;
-import baton.controller.lifecycle.access.Right;
-import baton.controller.lifecycle.job.GenericResources;
-import baton.controller.lifecycle.job.JobLifecycle;
-import baton.controller.lifecycle.job.OverTimeLimit;
 import baton.controller.model.EffectKind;
 import baton.controller.model.Job;
 import baton.controller.model.StepRequest;
 import baton.controller.model.flag.TaskDistribution;
+import baton.controller.rules.access.Permission;
+import baton.controller.rules.job.GenericResources;
+import baton.controller.rules.job.JobLifecycle;
+import baton.controller.rules.job.OverTimeLimit;
 import baton.protocol.error.SlurmError;
 import baton.protocol.type.NoVal;
 import java.time.Instant;
@@ -28,7 +28,7 @@ final class StepChecks {
       return SlurmError.ESLURM_INVALID_JOB_ID;
     }
     boolean forOther = !command.caller().uid().equals(request.userId());
-    if (forOther && !change.access(command.caller()).may(Right.CREATE_STEP_FOR_OTHERS)) {
+    if (forOther && !change.access(command.caller()).may(Permission.CREATE_STEP_FOR_OTHERS)) {
       return SlurmError.ESLURM_USER_ID_MISSING;
     }
     if (!request.userId().equals(job.request().userId())) {

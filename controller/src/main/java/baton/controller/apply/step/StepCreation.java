@@ -5,15 +5,6 @@ import baton.controller.apply.change.JobRule;
 import baton.controller.apply.change.Reply;
 import baton.controller.apply.change.StepRule;
 import baton.controller.command.CreateStep;
-import baton.controller.lifecycle.StandIn;
-import baton.controller.lifecycle.fit.RequiredNodes;
-import baton.controller.lifecycle.gres.GresRequest;
-import baton.controller.lifecycle.gres.StepGresCheck;
-import baton.controller.lifecycle.gres.StepTres;
-import baton.controller.lifecycle.node.NodeLifecycle;
-import baton.controller.lifecycle.step.OpenTaskCount;
-import baton.controller.lifecycle.step.StepPlacement;
-import baton.controller.lifecycle.step.StepRoom;
 import baton.controller.model.Allocation;
 import baton.controller.model.ClusterConfig;
 import baton.controller.model.Job;
@@ -29,6 +20,15 @@ import baton.controller.model.StepRequest;
 import baton.controller.model.StepShare;
 import baton.controller.model.flag.StepFlag;
 import baton.controller.model.flag.TaskDistribution;
+import baton.controller.rules.EmulatedRelease;
+import baton.controller.rules.fit.RequiredNodes;
+import baton.controller.rules.gres.GresRequest;
+import baton.controller.rules.gres.StepGresCheck;
+import baton.controller.rules.gres.StepTres;
+import baton.controller.rules.node.NodeLifecycle;
+import baton.controller.rules.step.OpenTaskCount;
+import baton.controller.rules.step.StepPlacement;
+import baton.controller.rules.step.StepResources;
 import baton.protocol.error.SlurmError;
 import baton.protocol.type.Behaviour;
 import baton.protocol.type.Longs;
@@ -68,7 +68,8 @@ public final class StepCreation {
     if (refusal != null) {
       return Reply.rejected(refusal);
     }
-    StepRoom room = new StepRoom(job, inTheWay(change, job), change::node, configFor(change, job));
+    StepResources room =
+        new StepResources(job, inTheWay(change, job), change::node, configFor(change, job));
     OpenTaskCount counted =
         change.follows(StepRule.OPEN_TASK_COUNTS_ARE_FILLED)
             ? OpenTaskCount.of(room, command.request())
@@ -83,13 +84,13 @@ public final class StepCreation {
     StepRequest request = withoutChoiceOfNodes(change, job, checked.request());
     boolean sharesCores =
         change.follows(StepRule.TASKS_OF_A_STEP_SHARE_CORES)
-            && Behaviour.TASKS_SHARE_CORES.in(StandIn.of(change.config()));
-    StepPlacement.Place place =
+            && Behaviour.TASKS_SHARE_CORES.in(EmulatedRelease.of(change.config()));
+    StepPlacement.OnNode place =
         StepPlacement.of(room, request, checked.gres(), sharesCores, name -> isNode(change, name));
     if (place.refusal() != null) {
       return refused(change, job, command, place.nextNode(), place.refusal());
     }
-    ReservedPorts.Answer ports = ReservedPorts.of(change, request, place.shares());
+    ReservedPorts.Assignment ports = ReservedPorts.of(change, request, place.shares());
     if (ports.refusal() != null) {
       return refused(change, job, command, place.nextNode(), ports.refusal());
     }
@@ -108,7 +109,7 @@ public final class StepCreation {
     if (!change.follows(JobRule.GRES_ARE_COUNTED)) {
       return new StepGresCheck.Checked(asked, GresRequest.NONE);
     }
-    StepRequest inForm = StepTres.inForm(StandIn.of(change.config()), asked);
+    StepRequest inForm = StepTres.inForm(EmulatedRelease.of(change.config()), asked);
     StepRequest inForce = StepTres.inForce(job.request(), inForm);
     if (change.follows(StepRule.STEPS_INHERIT_NO_UNKNOWN_GRES)) {
       inForce = StepTres.withoutZeros(inForce);
@@ -187,8 +188,8 @@ public final class StepCreation {
       Job job,
       CreateStep command,
       StepRequest request,
-      StepPlacement.Place place,
-      ReservedPorts.Answer ports) {
+      StepPlacement.OnNode place,
+      ReservedPorts.Assignment ports) {
     Partition partition = change.partition(job.partition());
     long limit = request.timeLimitMinutes();
     boolean limited = limit != NoVal.NO_VAL && limit != NoVal.INFINITE && limit != 0;

@@ -2,10 +2,10 @@ package baton.controller.apply.step;
 
 import baton.controller.apply.change.Change;
 import baton.controller.apply.change.StepRule;
-import baton.controller.lifecycle.job.HetGroups;
 import baton.controller.model.Job;
 import baton.controller.model.StepRequest;
 import baton.controller.model.resource.Counts;
+import baton.controller.rules.job.HetGroups;
 import baton.protocol.type.NoVal;
 
 /** The numbers of a job's steps: one count for all components of a heterogeneous job. */

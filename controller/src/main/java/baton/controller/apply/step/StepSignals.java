@@ -4,10 +4,6 @@ import baton.controller.apply.change.Change;
 import baton.controller.apply.change.Reply;
 import baton.controller.apply.change.StepRule;
 import baton.controller.command.SignalJob;
-import baton.controller.lifecycle.Settings;
-import baton.controller.lifecycle.StandIn;
-import baton.controller.lifecycle.access.Right;
-import baton.controller.lifecycle.job.JobLifecycle;
 import baton.controller.model.Effect;
 import baton.controller.model.EffectKind;
 import baton.controller.model.Job;
@@ -19,6 +15,10 @@ import baton.controller.model.Step;
 import baton.controller.model.StepKey;
 import baton.controller.model.StepShare;
 import baton.controller.model.flag.StepFlag;
+import baton.controller.rules.EmulatedRelease;
+import baton.controller.rules.Settings;
+import baton.controller.rules.access.Permission;
+import baton.controller.rules.job.JobLifecycle;
 import baton.protocol.error.SlurmError;
 import baton.protocol.type.Behaviour;
 import baton.protocol.type.JobId;
@@ -62,9 +62,9 @@ public final class StepSignals {
     if (job == null) {
       return Reply.rejected(SlurmError.ESLURM_INVALID_JOB_ID);
     }
-    if (!change.access(command.caller()).may(Right.SIGNAL_STEP, job)) {
+    if (!change.access(command.caller()).may(Permission.SIGNAL_STEP, job)) {
       return Reply.rejected(
-          Behaviour.STEPS_ARE_SIGNALLED_LIKE_JOBS.in(StandIn.of(change.config()))
+          Behaviour.STEPS_ARE_SIGNALLED_LIKE_JOBS.in(EmulatedRelease.of(change.config()))
               ? SlurmError.ESLURM_ACCESS_DENIED
               : SlurmError.ESLURM_USER_ID_MISSING);
     }

@@ -6,9 +6,6 @@ import baton.controller.apply.change.Reply;
 import baton.controller.apply.change.StepRule;
 import baton.controller.command.StepCompleted;
 import baton.controller.command.UpdateStep;
-import baton.controller.lifecycle.access.Right;
-import baton.controller.lifecycle.accounting.StepUsages;
-import baton.controller.lifecycle.job.JobLifecycle;
 import baton.controller.model.Effect;
 import baton.controller.model.EffectKind;
 import baton.controller.model.Holding;
@@ -20,6 +17,9 @@ import baton.controller.model.Step;
 import baton.controller.model.StepKey;
 import baton.controller.model.StepShare;
 import baton.controller.model.flag.StepFlag;
+import baton.controller.rules.access.Permission;
+import baton.controller.rules.accounting.StepUsages;
+import baton.controller.rules.job.JobLifecycle;
 import baton.protocol.error.SlurmError;
 import baton.protocol.type.BitString;
 import baton.protocol.type.NoVal;
@@ -120,7 +120,7 @@ public final class Steps {
     if (job == null) {
       return Reply.rejected(SlurmError.ESLURM_INVALID_JOB_ID);
     }
-    if (!change.access(command.caller()).may(Right.CHANGE_STEP, job)) {
+    if (!change.access(command.caller()).may(Permission.CHANGE_STEP, job)) {
       return Reply.rejected(SlurmError.ESLURM_USER_ID_MISSING);
     }
     boolean all = command.stepId() == NoVal.NO_VAL;

@@ -4,17 +4,17 @@ import baton.controller.apply.change.Change;
 import baton.controller.apply.change.JobRule;
 import baton.controller.apply.change.NamedNodes;
 import baton.controller.apply.change.StepRule;
-import baton.controller.lifecycle.StandIn;
-import baton.controller.lifecycle.access.Access;
-import baton.controller.lifecycle.access.Right;
-import baton.controller.lifecycle.fit.ArbitraryLayout;
-import baton.controller.lifecycle.fit.Constraints;
-import baton.controller.lifecycle.fit.PartitionMemory;
-import baton.controller.lifecycle.step.StepManagers;
 import baton.controller.model.JobRequest;
 import baton.controller.model.Partition;
 import baton.controller.model.PartitionName;
 import baton.controller.model.flag.RequestFlag;
+import baton.controller.rules.EmulatedRelease;
+import baton.controller.rules.access.Access;
+import baton.controller.rules.access.Permission;
+import baton.controller.rules.fit.ArbitraryLayout;
+import baton.controller.rules.fit.Constraints;
+import baton.controller.rules.fit.PartitionMemory;
+import baton.controller.rules.step.StepManagers;
 import baton.protocol.type.Behaviour;
 import baton.protocol.type.NoVal;
 import java.util.List;
@@ -37,13 +37,13 @@ final class Defaults {
     full.partitionGiven(!asked.partitions().isEmpty());
     long notTheirs = RequestFlag.CONTROLLERS | (asked.cron().isEmpty() ? RequestFlag.CRON_JOB : 0);
     if (change.follows(StepRule.STEP_MANAGERS_ARE_KEPT)
-        && StepManagers.arePossible(change.config(), StandIn.of(change.config()))) {
+        && StepManagers.arePossible(change.config(), EmulatedRelease.of(change.config()))) {
       notTheirs &= ~RequestFlag.STEPS_MADE_ON_NODE;
     }
     long flags = asked.bitFlags() & ~notTheirs;
     boolean memoryGiven = asked.memoryMiB() != NoVal.NO_VAL64;
     boolean tasksGiven =
-        hasTasks && Behaviour.GIVEN_TASKS_ARE_FLAGGED.in(StandIn.of(change.config()));
+        hasTasks && Behaviour.GIVEN_TASKS_ARE_FLAGGED.in(EmulatedRelease.of(change.config()));
     flags |= memoryGiven ? RequestFlag.MEMORY_GIVEN : 0;
     full.bitFlags(flags | (tasksGiven ? RequestFlag.TASKS_GIVEN : 0));
     if (!memoryGiven) {
@@ -68,7 +68,7 @@ final class Defaults {
     if (spreads && asked.maxNodes() == 0 && !none) {
       full.maxNodes(Math.min(change.nodes().size(), asked.taskCount()));
     }
-    if (!caller.may(Right.FAVOUR_JOBS) && asked.priorityAsked() != 0) {
+    if (!caller.may(Permission.FAVOUR_JOBS) && asked.priorityAsked() != 0) {
       full.priorityAsked(NoVal.NO_VAL);
     }
     // none and an empty one mean the same, and are shown as they were given

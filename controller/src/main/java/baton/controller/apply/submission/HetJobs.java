@@ -4,18 +4,18 @@ import baton.controller.apply.change.Change;
 import baton.controller.apply.change.JobRule;
 import baton.controller.apply.change.Reply;
 import baton.controller.apply.change.Transitions;
-import baton.controller.apply.job.Ending;
+import baton.controller.apply.job.JobEnd;
 import baton.controller.apply.job.JobLaunch;
 import baton.controller.apply.job.NextRun;
 import baton.controller.apply.job.Requeueing;
 import baton.controller.command.SubmitHetJob;
 import baton.controller.command.SubmitJob;
-import baton.controller.lifecycle.job.HetGroups;
-import baton.controller.lifecycle.job.JobLifecycle;
-import baton.controller.lifecycle.limit.SubmitLimits;
 import baton.controller.model.EffectKind;
 import baton.controller.model.Job;
 import baton.controller.model.JobReason;
+import baton.controller.rules.job.HetGroups;
+import baton.controller.rules.job.JobLifecycle;
+import baton.controller.rules.limit.SubmitLimits;
 import baton.protocol.error.SlurmError;
 import baton.protocol.type.HostList;
 import baton.protocol.type.JobId;
@@ -180,7 +180,7 @@ public final class HetJobs {
       next.warnSent(component.warnSent() && !inAnyState);
       next.restartCount(NextRun.nextCount(change, component));
     }
-    Ending.end(change, next.build(), leader.state(), EffectKind.TERMINATE_JOB);
+    JobEnd.end(change, next.build(), leader.state(), EffectKind.TERMINATE_JOB);
   }
 
   public static boolean isWhole(Change change, JobId id) {

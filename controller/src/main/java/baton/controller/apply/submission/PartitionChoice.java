@@ -2,12 +2,12 @@ package baton.controller.apply.submission;
 
 import baton.controller.apply.change.Change;
 import baton.controller.apply.change.ClusterRule;
-import baton.controller.lifecycle.partition.DefaultPartition;
-import baton.controller.lifecycle.reservation.Reservations;
 import baton.controller.model.JobRequest;
 import baton.controller.model.Partition;
 import baton.controller.model.PartitionName;
 import baton.controller.model.Reservation;
+import baton.controller.rules.partition.DefaultPartition;
+import baton.controller.rules.reservation.Reservations;
 import baton.protocol.error.SlurmError;
 import java.util.ArrayList;
 import java.util.HashSet;

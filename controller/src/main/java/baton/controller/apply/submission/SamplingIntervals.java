@@ -1,8 +1,8 @@
 package baton.controller.apply.submission;
 
-import baton.controller.lifecycle.Settings;
 import baton.controller.model.ClusterConfig;
 import baton.controller.model.JobRequest;
+import baton.controller.rules.Settings;
 import baton.protocol.type.NoVal;
 import java.util.OptionalLong;
 import java.util.regex.Matcher;

@@ -1,6 +1,6 @@
 package baton.controller.apply.submission;
 
-import baton.controller.apply.accounting.Standing;
+import baton.controller.apply.accounting.JobAssociation;
 import baton.controller.apply.change.AccountingRule;
 import baton.controller.apply.change.Change;
 import baton.controller.apply.change.JobIds;
@@ -8,23 +8,10 @@ import baton.controller.apply.change.JobRule;
 import baton.controller.apply.change.Reply;
 import baton.controller.apply.change.ReservationRule;
 import baton.controller.apply.job.Dependents;
+import baton.controller.apply.job.JobStarts;
 import baton.controller.apply.job.PartitionOrder;
 import baton.controller.apply.job.Priorities;
-import baton.controller.apply.job.Starting;
 import baton.controller.command.SubmitJob;
-import baton.controller.lifecycle.access.Access;
-import baton.controller.lifecycle.access.Right;
-import baton.controller.lifecycle.fit.Feasibility;
-import baton.controller.lifecycle.gres.GresCheck;
-import baton.controller.lifecycle.job.Dependencies;
-import baton.controller.lifecycle.job.Expansion;
-import baton.controller.lifecycle.job.JobArrays;
-import baton.controller.lifecycle.job.JobLifecycle;
-import baton.controller.lifecycle.limit.MinuteLimits;
-import baton.controller.lifecycle.limit.SubmitLimits;
-import baton.controller.lifecycle.limit.WallLimits;
-import baton.controller.lifecycle.partition.PartitionAdmission;
-import baton.controller.lifecycle.reservation.Reservations;
 import baton.controller.model.ClusterFacts;
 import baton.controller.model.CountedFor;
 import baton.controller.model.Job;
@@ -32,6 +19,19 @@ import baton.controller.model.JobReason;
 import baton.controller.model.JobRequest;
 import baton.controller.model.JobState;
 import baton.controller.model.job.Nice;
+import baton.controller.rules.access.Access;
+import baton.controller.rules.access.Permission;
+import baton.controller.rules.fit.Feasibility;
+import baton.controller.rules.gres.GresCheck;
+import baton.controller.rules.job.Dependencies;
+import baton.controller.rules.job.Expansion;
+import baton.controller.rules.job.JobArrays;
+import baton.controller.rules.job.JobLifecycle;
+import baton.controller.rules.limit.MinuteLimits;
+import baton.controller.rules.limit.SubmitLimits;
+import baton.controller.rules.limit.WallLimits;
+import baton.controller.rules.partition.PartitionAdmission;
+import baton.controller.rules.reservation.Reservations;
 import baton.protocol.error.SlurmError;
 import baton.protocol.type.BitString;
 import baton.protocol.type.Gid;
@@ -72,8 +72,9 @@ public final class Submission {
       return new Reply.Rejected(choice.refusal(), choice.text());
     }
     boolean anyQos =
-        caller.may(Right.FAVOUR_JOBS) && !change.follows(AccountingRule.RIGHTS_STAND_IN_ONE_TABLE);
-    Standing standing = Standing.of(change, asked, choice.names(), anyQos);
+        caller.may(Permission.FAVOUR_JOBS)
+            && !change.follows(AccountingRule.RIGHTS_STAND_IN_ONE_TABLE);
+    JobAssociation standing = JobAssociation.of(change, asked, choice.names(), anyQos);
     if (standing.refusal() != null) {
       return Reply.rejected(standing.refusal());
     }
@@ -93,15 +94,15 @@ public final class Submission {
     JobRequest open =
         Defaults.completed(change, caller, standing.request(), choice.names(), hasTasks);
     JobRequest full = withinWallLimits(change, open, standing);
-    if (!Prospects.mayHaveMemory(change, full)) {
+    if (!RunnableCheck.mayHaveMemory(change, full)) {
       return Reply.rejected(SlurmError.ESLURM_INVALID_TASK_MEMORY);
     }
-    JobRequest request = Prospects.shaped(change, full, whose);
+    JobRequest request = RunnableCheck.shaped(change, full, whose);
     refusal = SubmissionCheck.after(change, request);
     if (refusal != null) {
       return Reply.rejected(refusal);
     }
-    request = AskedNodeCounts.kept(change, request);
+    request = RequestedNodeCounts.kept(change, request);
     if (request == null) {
       return Reply.rejected(SlurmError.ESLURM_INVALID_NODE_COUNT);
     }
@@ -129,7 +130,7 @@ public final class Submission {
     }
     boolean isDerived =
         asked.timeLimitMinutes() == NoVal.NO_VAL && full.timeLimitMinutes() != NoVal.NO_VAL;
-    if (isDerived && !Prospects.mayHaveTime(change, request, whose)) {
+    if (isDerived && !RunnableCheck.mayHaveTime(change, request, whose)) {
       return Reply.rejected(SlurmError.ESLURM_REQUESTED_PART_CONFIG_UNAVAILABLE);
     }
     Reply reply = accept(change, request, follows, dependency, standing);
@@ -145,7 +146,7 @@ public final class Submission {
   private static Reply allocation(Change change, SubmitJob command, Reply.JobAccepted accepted) {
     Job job = change.job(accepted.jobId());
     if (!command.starts().isEmpty()) {
-      return Starting.startSubmitted(change, job, command.starts().get(0))
+      return JobStarts.startSubmitted(change, job, command.starts().get(0))
           ? new Reply.JobStarted(change.job(job.id()))
           : new Reply.Outrun();
     }
@@ -176,7 +177,8 @@ public final class Submission {
   }
 
   /** A job without a time limit gets that of its QOS or association. */
-  private static JobRequest withinWallLimits(Change change, JobRequest request, Standing standing) {
+  private static JobRequest withinWallLimits(
+      Change change, JobRequest request, JobAssociation standing) {
     return request.timeLimitMinutes() != NoVal.NO_VAL
         ? request
         : request.toBuilder()
@@ -191,17 +193,18 @@ public final class Submission {
   }
 
   private static SlurmError callerMay(Access caller, Gid group, JobRequest asked) {
-    boolean forOthers = caller.may(Right.SUBMIT_FOR_OTHERS);
+    boolean forOthers = caller.may(Permission.SUBMIT_FOR_OTHERS);
     if (!forOthers && !caller.uid().equals(asked.userId())) {
       return SlurmError.ESLURM_USER_ID_MISSING;
     }
     if (!forOthers && !group.equals(asked.groupId())) {
       return SlurmError.ESLURM_GROUP_ID_MISSING;
     }
-    if (!caller.may(Right.FAVOUR_JOBS) && asked.nice() < Nice.OFFSET) {
+    if (!caller.may(Permission.FAVOUR_JOBS) && asked.nice() < Nice.OFFSET) {
       return SlurmError.ESLURM_INVALID_NICE;
     }
-    if (!caller.may(Right.ADMINISTER_JOBS) && (asked.adminComment() != null || asked.reboot())) {
+    if (!caller.may(Permission.ADMINISTER_JOBS)
+        && (asked.adminComment() != null || asked.reboot())) {
       return SlurmError.ESLURM_ACCESS_DENIED;
     }
     return null;
@@ -215,7 +218,7 @@ public final class Submission {
       JobRequest request,
       boolean follows,
       Dependencies.Parsed dependency,
-      Standing standing) {
+      JobAssociation standing) {
     Optional<JobId> given = JobIds.next(change);
     if (given.isEmpty()) {
       return Reply.rejected(SlurmError.SLURM_ERROR);
@@ -233,7 +236,7 @@ public final class Submission {
             .partitions(
                 held
                     ? request.partitions()
-                    : PartitionOrder.of(change, Prospects.judgedFor(request)))
+                    : PartitionOrder.of(change, RunnableCheck.judgedFor(request)))
             .build();
     Job.Builder job =
         Job.builder()
@@ -264,20 +267,21 @@ public final class Submission {
     ClusterFacts facts = change.facts();
     int count = Math.max(1, tasks.cardinality());
     change.put(facts.toBuilder().submitted(facts.submitted() + count));
-    PartitionAdmission.Bar bar =
-        Prospects.bar(change, request, new CountedFor(standing.association(), standing.qos()));
+    PartitionAdmission.Denial bar =
+        RunnableCheck.bar(change, request, new CountedFor(standing.association(), standing.qos()));
     boolean isForOthers = bar != null && bar.isForOthers();
     JobReason limit = bar == null || isForOthers ? null : bar.reason();
-    String stranger = Prospects.strangerText(change, request);
+    String stranger = RunnableCheck.strangerText(change, request);
     boolean judged =
         !held
             && stranger == null
             && !isForOthers
-            && (limit == null || Prospects.isJudged(change, limit));
-    Feasibility.Verdict verdict = judged ? Prospects.verdict(change, request, job.build()) : null;
+            && (limit == null || RunnableCheck.isJudged(change, limit));
+    Feasibility.Infeasible verdict =
+        judged ? RunnableCheck.verdict(change, request, job.build()) : null;
     if (verdict != null
         && verdict.text() == null
-        && Prospects.isWiderThanAllowed(change, request, standing.qos())) {
+        && RunnableCheck.isWiderThanAllowed(change, request, standing.qos())) {
       verdict = null;
     }
     if (verdict != null) {
@@ -293,7 +297,7 @@ public final class Submission {
       return new Reply.JobFailed(id, verdict.error(), verdict.text());
     }
     waiting(change, job.stateDescription(held ? null : stranger), held, limit, dependency);
-    boolean note = isForOthers || Prospects.isWorthTelling(change, request, limit);
+    boolean note = isForOthers || RunnableCheck.isWorthTelling(change, request, limit);
     return new Reply.JobAccepted(
         id,
         held

@@ -1,31 +1,31 @@
 package baton.controller.apply.submission;
 
-import baton.controller.apply.accounting.Standing;
+import baton.controller.apply.accounting.JobAssociation;
 import baton.controller.apply.change.Change;
 import baton.controller.apply.change.JobRule;
 import baton.controller.apply.change.NamedNodes;
-import baton.controller.lifecycle.Settings;
-import baton.controller.lifecycle.StandIn;
-import baton.controller.lifecycle.access.Access;
-import baton.controller.lifecycle.access.Right;
-import baton.controller.lifecycle.accounting.JobQos;
-import baton.controller.lifecycle.fit.ArbitraryLayout;
-import baton.controller.lifecycle.fit.BatchFeatures;
-import baton.controller.lifecycle.fit.Constraints;
-import baton.controller.lifecycle.fit.RequiredNodes;
-import baton.controller.lifecycle.gres.GresCheck;
-import baton.controller.lifecycle.job.GenericResources;
-import baton.controller.lifecycle.job.JobArrays;
-import baton.controller.lifecycle.license.ClusterLicenses;
-import baton.controller.lifecycle.partition.JobsPartition;
-import baton.controller.lifecycle.partition.PartitionAdmission;
-import baton.controller.lifecycle.reservation.ReservationAccess;
 import baton.controller.model.CountedFor;
 import baton.controller.model.JobRequest;
 import baton.controller.model.Partition;
 import baton.controller.model.PartitionName;
 import baton.controller.model.accounting.QosId;
 import baton.controller.model.resource.Counts;
+import baton.controller.rules.EmulatedRelease;
+import baton.controller.rules.Settings;
+import baton.controller.rules.access.Access;
+import baton.controller.rules.access.Permission;
+import baton.controller.rules.accounting.JobQos;
+import baton.controller.rules.fit.ArbitraryLayout;
+import baton.controller.rules.fit.BatchFeatures;
+import baton.controller.rules.fit.Constraints;
+import baton.controller.rules.fit.RequiredNodes;
+import baton.controller.rules.gres.GresCheck;
+import baton.controller.rules.job.GenericResources;
+import baton.controller.rules.job.JobArrays;
+import baton.controller.rules.license.ClusterLicenses;
+import baton.controller.rules.partition.JobsPartition;
+import baton.controller.rules.partition.PartitionAdmission;
+import baton.controller.rules.reservation.ReservationAccess;
 import baton.protocol.error.SlurmError;
 import baton.protocol.type.Behaviour;
 import baton.protocol.type.NoVal;
@@ -88,7 +88,7 @@ public final class SubmissionCheck {
   /** The request with the counts that follow from others. */
   static JobRequest sized(Change change, JobRequest asked) {
     JobRequest.Builder full = asked.toBuilder();
-    boolean mayChoose = Behaviour.NAMED_NODES_ARE_A_CHOICE.in(StandIn.of(change.config()));
+    boolean mayChoose = Behaviour.NAMED_NODES_ARE_A_CHOICE.in(EmulatedRelease.of(change.config()));
     int named =
         asked.requiredNodes() == null || (mayChoose && asked.minNodes() != NoVal.NO_VAL)
             ? 0
@@ -109,7 +109,7 @@ public final class SubmissionCheck {
     }
     return full.minNodes(minNodes)
         .minCpus(minNodes == 0 ? minCpus : Math.max(minCpus, 1))
-        .taskCount(AskedNodeCounts.leaveTasksOpen(change, asked) ? asked.taskCount() : tasks)
+        .taskCount(RequestedNodeCounts.leaveTasksOpen(change, asked) ? asked.taskCount() : tasks)
         .minCpusPerNode(Math.max(perNode, cpusPerTask))
         .build();
   }
@@ -169,9 +169,12 @@ public final class SubmissionCheck {
 
   private static SlurmError refusal(
       Change change, Access caller, JobRequest request, CountedFor whose, PartitionName name) {
-    PartitionAdmission.Applicant job =
-        new PartitionAdmission.Applicant(
-            request, request.timeLimitMinutes(), whose, caller.may(Right.USE_ROOT_ONLY_PARTITIONS));
+    PartitionAdmission.Candidate job =
+        new PartitionAdmission.Candidate(
+            request,
+            request.timeLimitMinutes(),
+            whose,
+            caller.may(Permission.USE_ROOT_ONLY_PARTITIONS));
     Partition partition =
         JobsPartition.of(change.state(), request, whose.qos(), change.partition(name));
     return new PartitionAdmission(change.state())
@@ -183,14 +186,14 @@ public final class SubmissionCheck {
     return refusal == SlurmError.ESLURM_ACCESS_DENIED
         || refusal == SlurmError.ESLURM_USER_ID_MISSING
         || (refusal == SlurmError.ESLURM_JOB_MISSING_REQUIRED_PARTITION_GROUP
-            && !Behaviour.STRANGERS_MAY_QUEUE.in(StandIn.of(change.config())));
+            && !Behaviour.STRANGERS_MAY_QUEUE.in(EmulatedRelease.of(change.config())));
   }
 
   /**
    * How submissions were refused whose account or QOS partitions do not let in, before that was
    * asked of each partition with all else ({@link JobRule#PARTITIONS_ADMIT_ALIKE}).
    */
-  static SlurmError guest(Change change, Standing standing, List<PartitionName> names) {
+  static SlurmError guest(Change change, JobAssociation standing, List<PartitionName> names) {
     int enforced = change.config().enforcePartLimits();
     if (enforced == 0 || change.follows(JobRule.PARTITIONS_ADMIT_ALIKE)) {
       return null;
@@ -200,7 +203,7 @@ public final class SubmissionCheck {
     SlurmError last = null;
     int out = 0;
     for (PartitionName name : names) {
-      PartitionAdmission.Bar bar = admission.guests(whose, change.partition(name));
+      PartitionAdmission.Denial bar = admission.guests(whose, change.partition(name));
       out += bar == null ? 0 : 1;
       last = bar == null ? last : bar.error();
     }
@@ -222,7 +225,7 @@ public final class SubmissionCheck {
     boolean yields = (request.warnFlags() & WARN_RESERVATION) != 0;
     if (yields
         && change.follows(JobRule.YIELDING_JOBS_WANT_PREEMPTION)
-        && Behaviour.YIELDING_JOBS_WANT_PREEMPTION.in(StandIn.of(change.config()))
+        && Behaviour.YIELDING_JOBS_WANT_PREEMPTION.in(EmulatedRelease.of(change.config()))
         && change.config().preemptMode() == 0) {
       return SlurmError.ESLURM_PREEMPTION_REQUIRED;
     }
@@ -282,7 +285,7 @@ public final class SubmissionCheck {
       return null;
     }
     Set<String> known = features(change);
-    Release release = StandIn.of(change.config());
+    Release release = EmulatedRelease.of(change.config());
     SlurmError refusal = Constraints.refusal(request.features(), known, release);
     if (refusal != null) {
       return refusal;

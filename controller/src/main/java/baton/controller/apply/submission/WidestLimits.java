@@ -2,12 +2,12 @@ package baton.controller.apply.submission;
 
 import baton.controller.apply.change.Change;
 import baton.controller.apply.change.JobRule;
-import baton.controller.lifecycle.StandIn;
-import baton.controller.lifecycle.partition.JobsPartition;
 import baton.controller.model.JobRequest;
 import baton.controller.model.Partition;
 import baton.controller.model.PartitionName;
 import baton.controller.model.accounting.QosId;
+import baton.controller.rules.EmulatedRelease;
+import baton.controller.rules.partition.JobsPartition;
 import baton.protocol.error.SlurmError;
 import baton.protocol.type.Behaviour;
 import baton.protocol.type.NoVal;
@@ -70,7 +70,7 @@ final class WidestLimits {
     long limit = request.timeLimitMinutes();
     boolean judged = least == 0 && limit != NoVal.NO_VAL;
     return judged
-            && Behaviour.TIME_LIMITS_MEET_DEADLINES.in(StandIn.of(change.config()))
+            && Behaviour.TIME_LIMITS_MEET_DEADLINES.in(EmulatedRelease.of(change.config()))
             && request
                 .deadline()
                 .isBefore(earliest(request, now).plusSeconds(limit * SECONDS_PER_MINUTE))

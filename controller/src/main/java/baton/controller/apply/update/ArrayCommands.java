@@ -14,12 +14,12 @@ import baton.controller.command.RequeueJob;
 import baton.controller.command.SignalJob;
 import baton.controller.command.SuspendJob;
 import baton.controller.command.UpdateJob;
-import baton.controller.lifecycle.access.Right;
-import baton.controller.lifecycle.job.HetGroups;
-import baton.controller.lifecycle.job.JobArrays;
-import baton.controller.lifecycle.job.JobLifecycle;
 import baton.controller.model.Job;
 import baton.controller.model.JobState;
+import baton.controller.rules.access.Permission;
+import baton.controller.rules.job.HetGroups;
+import baton.controller.rules.job.JobArrays;
+import baton.controller.rules.job.JobLifecycle;
 import baton.protocol.error.SlurmError;
 import baton.protocol.type.BitString;
 import baton.protocol.type.JobId;
@@ -76,7 +76,7 @@ public final class ArrayCommands {
       return Reply.rejected(SlurmError.ESLURM_INVALID_JOB_ID);
     }
     Job any = ArrayRecords.first(change, id);
-    if (!change.access(command.caller()).may(Right.MANAGE_JOB, any)) {
+    if (!change.access(command.caller()).may(Permission.MANAGE_JOB, any)) {
       return Reply.rejected(SlurmError.ESLURM_ACCESS_DENIED);
     }
     SlurmError worst = SlurmError.SLURM_SUCCESS;
@@ -173,7 +173,7 @@ public final class ArrayCommands {
         outcomes.add(head, ArrayOutcomes.error(one.apply(id)));
         tasks.andNot(waiting);
       } else if (!meant.isEmpty()) {
-        if (!change.access(command.caller()).may(Right.MANAGE_JOB, head)) {
+        if (!change.access(command.caller()).may(Permission.MANAGE_JOB, head)) {
           outcomes.add(meant, SlurmError.ESLURM_USER_ID_MISSING);
           tasks.andNot(meant);
         } else {
@@ -259,7 +259,7 @@ public final class ArrayCommands {
     if (throttle == NoVal.NO_VAL || head == null || !JobArrays.isHead(head)) {
       return null;
     }
-    if (!change.access(command.caller()).may(Right.MANAGE_JOB, head)) {
+    if (!change.access(command.caller()).may(Permission.MANAGE_JOB, head)) {
       return Reply.rejected(SlurmError.ESLURM_USER_ID_MISSING);
     }
     if (throttle == NoVal.INFINITE) {

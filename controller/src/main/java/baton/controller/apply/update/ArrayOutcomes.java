@@ -2,9 +2,9 @@ package baton.controller.apply.update;
 
 import baton.controller.apply.change.Change;
 import baton.controller.apply.change.Reply;
-import baton.controller.lifecycle.StandIn;
-import baton.controller.lifecycle.job.JobArrays;
 import baton.controller.model.Job;
+import baton.controller.rules.EmulatedRelease;
+import baton.controller.rules.job.JobArrays;
 import baton.protocol.error.SlurmError;
 import baton.protocol.type.Behaviour;
 import baton.protocol.type.JobId;
@@ -26,7 +26,7 @@ final class ArrayOutcomes {
 
   ArrayOutcomes(Change change, JobId array) {
     this.array = array;
-    this.brackets = Behaviour.ARRAY_OUTCOMES_HAVE_BRACKETS.in(StandIn.of(change.config()));
+    this.brackets = Behaviour.ARRAY_OUTCOMES_HAVE_BRACKETS.in(EmulatedRelease.of(change.config()));
   }
 
   /** The error of a reply, or what it notes; SLURM_SUCCESS for neither. */

@@ -5,17 +5,17 @@ import baton.controller.apply.change.JobRule;
 import baton.controller.apply.change.NamedNodes;
 import baton.controller.apply.job.Resizing;
 import baton.controller.command.JobChanges;
-import baton.controller.lifecycle.StandIn;
-import baton.controller.lifecycle.access.Access;
-import baton.controller.lifecycle.fit.ArbitraryLayout;
-import baton.controller.lifecycle.job.JobLifecycle;
-import baton.controller.lifecycle.node.NodeCapacity;
-import baton.controller.lifecycle.tres.TresPerTask;
 import baton.controller.model.Job;
 import baton.controller.model.JobReason;
 import baton.controller.model.JobRequest;
 import baton.controller.model.flag.RequestFlag;
 import baton.controller.model.resource.Counts;
+import baton.controller.rules.EmulatedRelease;
+import baton.controller.rules.access.Access;
+import baton.controller.rules.fit.ArbitraryLayout;
+import baton.controller.rules.job.JobLifecycle;
+import baton.controller.rules.node.NodeCapacity;
+import baton.controller.rules.tres.TresPerTask;
 import baton.protocol.error.SlurmError;
 import baton.protocol.type.Behaviour;
 import baton.protocol.type.NoVal;
@@ -97,7 +97,7 @@ final class JobFields {
   private static boolean breaksArbitraryLayout(Change change, JobRequest asked, JobChanges wanted) {
     return change.follows(JobRule.ARBITRARY_LISTS_ARE_KEPT)
         && ArbitraryLayout.isAskedBy(asked)
-        && Behaviour.ARBITRARY_LISTS_ARE_BINDING.in(StandIn.of(change.config()))
+        && Behaviour.ARBITRARY_LISTS_ARE_BINDING.in(EmulatedRelease.of(change.config()))
         && (wanted.minNodes() != NoVal.NO_VAL
             || JobSettings.isChanged(wanted.requiredNodes(), asked.requiredNodes()));
   }
@@ -135,7 +135,7 @@ final class JobFields {
     boolean nodes = wanted.minNodes() != NoVal.NO_VAL || wanted.maxNodes() != NoVal.NO_VAL;
     boolean tasksGetCpus =
         change.follows(JobRule.NEW_TASKS_GET_CPUS)
-            && Behaviour.NEW_TASKS_GET_CPUS.in(StandIn.of(change.config()));
+            && Behaviour.NEW_TASKS_GET_CPUS.in(EmulatedRelease.of(change.config()));
     boolean asked =
         nodes
             || (tasksGetCpus
@@ -153,7 +153,7 @@ final class JobFields {
       // A client may name the one size as least and most.
       boolean sameSize =
           wanted.maxNodes() == wanted.minNodes()
-              && Behaviour.NEW_SIZE_MAY_BE_NAMED_TWICE.in(StandIn.of(change.config()));
+              && Behaviour.NEW_SIZE_MAY_BE_NAMED_TWICE.in(EmulatedRelease.of(change.config()));
       boolean more =
           (wanted.maxNodes() != NoVal.NO_VAL && !sameSize)
               || wanted.minCpus() != NoVal.NO_VAL
@@ -172,7 +172,7 @@ final class JobFields {
     }
     if (wanted.taskCount() != NoVal.NO_VAL
         && change.follows(JobRule.DERIVED_TASKS_ARE_NOT_GIVEN)
-        && Behaviour.GIVEN_TASKS_ARE_FLAGGED.in(StandIn.of(change.config()))) {
+        && Behaviour.GIVEN_TASKS_ARE_FLAGGED.in(EmulatedRelease.of(change.config()))) {
       request.bitFlags(request.bitFlags() | RequestFlag.TASKS_GIVEN);
     }
     if (tasksGetCpus) {

@@ -5,17 +5,17 @@ import baton.controller.apply.change.JobRule;
 import baton.controller.apply.job.Dependents;
 import baton.controller.apply.submission.SubmissionCheck;
 import baton.controller.command.JobChanges;
-import baton.controller.lifecycle.StandIn;
-import baton.controller.lifecycle.access.Access;
-import baton.controller.lifecycle.access.Right;
-import baton.controller.lifecycle.fit.Constraints;
-import baton.controller.lifecycle.job.Dependencies;
-import baton.controller.lifecycle.job.Expansion;
-import baton.controller.lifecycle.job.JobLifecycle;
-import baton.controller.lifecycle.node.SystemCores;
 import baton.controller.model.Job;
 import baton.controller.model.JobRequest;
 import baton.controller.model.flag.ShareMode;
+import baton.controller.rules.EmulatedRelease;
+import baton.controller.rules.access.Access;
+import baton.controller.rules.access.Permission;
+import baton.controller.rules.fit.Constraints;
+import baton.controller.rules.job.Dependencies;
+import baton.controller.rules.job.Expansion;
+import baton.controller.rules.job.JobLifecycle;
+import baton.controller.rules.node.SystemCores;
 import baton.protocol.error.SlurmError;
 import baton.protocol.type.NoVal;
 import baton.protocol.type.Release;
@@ -53,7 +53,7 @@ final class JobPlacement {
       refusal = SlurmError.ESLURM_JOB_NOT_PENDING;
     }
     if (refusal == null && wanted.tasksPerNode() != NoVal.NO_VAL16) {
-      refusal = allowed(job, caller.may(Right.FAVOUR_JOBS));
+      refusal = allowed(job, caller.may(Permission.FAVOUR_JOBS));
       request.tasksPerNode(wanted.tasksPerNode());
     }
     if (refusal == null) {
@@ -112,7 +112,7 @@ final class JobPlacement {
   private static SlurmError sharing(
       Change change, Access caller, Job job, JobChanges wanted, JobRequest.Builder request) {
     if (wanted.shareMode() != NoVal.NO_VAL16) {
-      SlurmError refusal = allowed(job, caller.may(Right.FAVOUR_JOBS));
+      SlurmError refusal = allowed(job, caller.may(Permission.FAVOUR_JOBS));
       if (refusal != null) {
         return refusal;
       }
@@ -120,7 +120,7 @@ final class JobPlacement {
     }
     if (wanted.contiguous() != NoVal.NO_VAL16) {
       boolean easier = job.request().contiguous() && wanted.contiguous() == 0;
-      SlurmError refusal = allowed(job, caller.may(Right.FAVOUR_JOBS) || easier);
+      SlurmError refusal = allowed(job, caller.may(Permission.FAVOUR_JOBS) || easier);
       if (refusal != null) {
         return refusal;
       }
@@ -135,7 +135,7 @@ final class JobPlacement {
   private static SlurmError systemCores(
       Change change, Access caller, Job job, JobChanges wanted, JobRequest.Builder request) {
     boolean may =
-        caller.may(Right.FAVOUR_JOBS)
+        caller.may(Permission.FAVOUR_JOBS)
             && SystemCores.mayBeAsked(change.config())
             && change.follows(JobRule.CORES_ARE_KEPT_FOR_THE_SYSTEM);
     SlurmError refusal = allowed(job, may);
@@ -160,7 +160,7 @@ final class JobPlacement {
       return SlurmError.ESLURM_JOB_NOT_PENDING;
     }
     request.features(features);
-    Release release = StandIn.of(change.config());
+    Release release = EmulatedRelease.of(change.config());
     return Constraints.refusal(features, SubmissionCheck.features(change), release);
   }
 
@@ -176,7 +176,7 @@ final class JobPlacement {
     request.prefer(prefer);
     Set<String> known =
         SubmissionCheck.ignoresPreference(change) ? null : SubmissionCheck.features(change);
-    SlurmError refusal = Constraints.refusal(prefer, known, StandIn.of(change.config()));
+    SlurmError refusal = Constraints.refusal(prefer, known, EmulatedRelease.of(change.config()));
     return refusal == null ? null : SlurmError.ESLURM_INVALID_PREFER;
   }
 

@@ -3,15 +3,15 @@ package baton.controller.apply.update;
 import baton.controller.apply.change.Change;
 import baton.controller.apply.change.JobRule;
 import baton.controller.command.JobChanges;
-import baton.controller.lifecycle.access.Access;
-import baton.controller.lifecycle.access.Right;
-import baton.controller.lifecycle.gres.GresCheck;
-import baton.controller.lifecycle.job.GenericResources;
-import baton.controller.lifecycle.job.JobLifecycle;
-import baton.controller.lifecycle.license.ClusterLicenses;
-import baton.controller.lifecycle.reservation.ReservationAccess;
 import baton.controller.model.Job;
 import baton.controller.model.JobRequest;
+import baton.controller.rules.access.Access;
+import baton.controller.rules.access.Permission;
+import baton.controller.rules.gres.GresCheck;
+import baton.controller.rules.job.GenericResources;
+import baton.controller.rules.job.JobLifecycle;
+import baton.controller.rules.license.ClusterLicenses;
+import baton.controller.rules.reservation.ReservationAccess;
 import baton.protocol.error.SlurmError;
 import baton.protocol.type.NoVal;
 import java.util.Arrays;
@@ -58,7 +58,7 @@ final class JobSettings {
   private static SlurmError privileged(
       Access caller, Job job, JobChanges wanted, JobRequest.Builder request) {
     if (wanted.reboot() != NO_VAL8) {
-      if (!caller.may(Right.ADMINISTER_JOBS)) {
+      if (!caller.may(Permission.ADMINISTER_JOBS)) {
         return SlurmError.ESLURM_ACCESS_DENIED;
       }
       if (!JobLifecycle.isPending(job)) {
@@ -67,7 +67,7 @@ final class JobSettings {
       request.reboot(wanted.reboot() != 0);
     }
     if (wanted.siteFactor() != NoVal.NO_VAL) {
-      if (!caller.may(Right.FAVOUR_JOBS)) {
+      if (!caller.may(Permission.FAVOUR_JOBS)) {
         return SlurmError.ESLURM_ACCESS_DENIED;
       }
       request.siteFactor(wanted.siteFactor());
@@ -149,7 +149,7 @@ final class JobSettings {
     if (!pending && !JobLifecycle.isRunning(job)) {
       return SlurmError.ESLURM_JOB_NOT_PENDING_NOR_RUNNING;
     }
-    if (!pending && !none && !caller.may(Right.FAVOUR_JOBS)) {
+    if (!pending && !none && !caller.may(Permission.FAVOUR_JOBS)) {
       return SlurmError.ESLURM_ACCESS_DENIED;
     }
     request.licenses(none ? null : wanted);

@@ -4,22 +4,22 @@ import baton.controller.apply.change.AccountingRule;
 import baton.controller.apply.change.Change;
 import baton.controller.apply.change.JobRule;
 import baton.controller.apply.change.Reply;
-import baton.controller.apply.job.Impossible;
+import baton.controller.apply.job.BadConstraintsHold;
 import baton.controller.apply.job.Priorities;
 import baton.controller.command.JobChanges;
 import baton.controller.command.UpdateJob;
-import baton.controller.lifecycle.AccountingSettings;
-import baton.controller.lifecycle.StandIn;
-import baton.controller.lifecycle.access.Access;
-import baton.controller.lifecycle.access.Right;
-import baton.controller.lifecycle.job.Cron;
-import baton.controller.lifecycle.job.JobLifecycle;
-import baton.controller.lifecycle.priority.Multifactor;
 import baton.controller.model.Job;
 import baton.controller.model.JobReason;
 import baton.controller.model.JobRequest;
 import baton.controller.model.flag.JobFlag;
 import baton.controller.model.job.Nice;
+import baton.controller.rules.AccountingSettings;
+import baton.controller.rules.EmulatedRelease;
+import baton.controller.rules.access.Access;
+import baton.controller.rules.access.Permission;
+import baton.controller.rules.job.Cron;
+import baton.controller.rules.job.JobLifecycle;
+import baton.controller.rules.priority.Multifactor;
 import baton.protocol.error.SlurmError;
 import baton.protocol.type.Behaviour;
 import baton.protocol.type.NoVal;
@@ -48,7 +48,7 @@ final class JobUpdates {
       refusal = NewPartitions.change(change, caller, job, wanted, next, request);
     }
     if (refusal == null && change.follows(JobRule.UPDATES_ARE_JUDGED_AS_A_WHOLE)) {
-      refusal = NewStanding.first(change, caller, job, wanted, next, request);
+      refusal = NewAssociation.first(change, caller, job, wanted, next, request);
     }
     if (refusal == null) {
       refusal = JobFields.beforePriority(change, caller, job, wanted, next, request);
@@ -63,9 +63,9 @@ final class JobUpdates {
       boolean lowered = refusal == SlurmError.ESLURM_PRIO_RESET_FAIL;
       note = lowered ? refusal : null;
       refusal = lowered ? null : refusal;
-    } else if (Impossible.isHeld(job)) {
+    } else if (BadConstraintsHold.isHeld(job)) {
       // Whatever is changed of it, it may have become possible.
-      Impossible.release(change, next);
+      BadConstraintsHold.release(change, next);
     }
     if (refusal == null) {
       request = next.build().request().toBuilder();
@@ -79,11 +79,11 @@ final class JobUpdates {
     }
     Job updated = next.request(request.build()).build();
     if (change.follows(JobRule.UPDATES_ARE_JUDGED_AS_A_WHOLE)) {
-      refusal = NewStanding.last(change, caller, job, wanted, next);
+      refusal = NewAssociation.last(change, caller, job, wanted, next);
       refusal = refusal == null ? NewPartitions.barred(change, job, next.build()) : refusal;
     } else if (AccountingSettings.isOn(change.config())) {
-      updated = NewStanding.named(job, wanted, next);
-      refusal = NewStanding.anew(change, caller, job, next);
+      updated = NewAssociation.named(job, wanted, next);
+      refusal = NewAssociation.anew(change, caller, job, next);
     }
     if (refusal != null) {
       return Reply.rejected(refusal);
@@ -91,15 +91,15 @@ final class JobUpdates {
     if (change.follows(AccountingRule.OPERATORS_LIFT_LIMITS)) {
       LiftedLimits.change(change, caller, job, wanted, next);
     }
-    NewStanding.limitTime(change, job, next);
+    NewAssociation.limitTime(change, job, next);
     change.put(next.priority(Priorities.now(change, updated)));
     return note == null ? Reply.ACCEPTED : new Reply.Accepted(note);
   }
 
   private static SlurmError mayChange(Change change, Access caller, Job job, JobChanges wanted) {
     boolean stranger =
-        !caller.may(Right.MANAGE_JOB, job) || !mayMove(change, caller, job, wanted.account());
-    if (stranger && Behaviour.STRANGERS_CHANGE_NOTHING.in(StandIn.of(change.config()))) {
+        !caller.may(Permission.MANAGE_JOB, job) || !mayMove(change, caller, job, wanted.account());
+    if (stranger && Behaviour.STRANGERS_CHANGE_NOTHING.in(EmulatedRelease.of(change.config()))) {
       return SlurmError.ESLURM_USER_ID_MISSING;
     }
     if (wanted.burstBuffer() != null) {
@@ -111,7 +111,7 @@ final class JobUpdates {
     if (JobLifecycle.isFinished(job)) {
       return SlurmError.ESLURM_JOB_FINISHED;
     }
-    if (wanted.adminComment() != null && !caller.may(Right.ADMINISTER_JOBS)) {
+    if (wanted.adminComment() != null && !caller.may(Permission.ADMINISTER_JOBS)) {
       return SlurmError.ESLURM_ACCESS_DENIED;
     }
     return stranger ? SlurmError.ESLURM_USER_ID_MISSING : null;
@@ -120,7 +120,7 @@ final class JobUpdates {
   /** Who only coordinates a job's account moves it to accounts alone that he coordinates too. */
   private static boolean mayMove(Change change, Access caller, Job job, String account) {
     return account == null
-        || caller.may(Right.MANAGE_JOB, job.request().userId())
+        || caller.may(Permission.MANAGE_JOB, job.request().userId())
         || caller.coordinates(account)
         || !change.follows(AccountingRule.RIGHTS_STAND_IN_ONE_TABLE);
   }
@@ -131,7 +131,7 @@ final class JobUpdates {
     long asked = wanted.priority();
     boolean named = wanted.hold() == USER_HOLD;
     if (job.priority() == asked) {
-      if (asked == 0 && caller.may(Right.FAVOUR_JOBS)) {
+      if (asked == 0 && caller.may(Permission.FAVOUR_JOBS)) {
         next.reason(named ? JobReason.HELD_BY_USER : JobReason.HELD_BY_ADMIN);
       }
       return null;
@@ -142,20 +142,20 @@ final class JobUpdates {
                 && change.follows(AccountingRule.RIGHTS_STAND_IN_ONE_TABLE));
     if (job.priority() == 0
         && asked == NoVal.INFINITE
-        && (caller.may(Right.FAVOUR_JOBS) || ownerMay)) {
+        && (caller.may(Permission.FAVOUR_JOBS) || ownerMay)) {
       release(change, job, next);
       return null;
     }
     if (job.priority() == 0 && asked != NoVal.INFINITE) {
       return SlurmError.ESLURM_JOB_HELD;
     }
-    if (!caller.may(Right.FAVOUR_JOBS) && job.priority() <= asked) {
+    if (!caller.may(Permission.FAVOUR_JOBS) && job.priority() <= asked) {
       // Only a job that is not held can be released again to no effect.
       boolean again = job.priority() != 0 && asked == NoVal.INFINITE;
       return again ? null : SlurmError.ESLURM_ACCESS_DENIED;
     }
     if (asked == 0) {
-      boolean byUser = named || !caller.may(Right.FAVOUR_JOBS);
+      boolean byUser = named || !caller.may(Permission.FAVOUR_JOBS);
       next.priority(0)
           .prioritySetByAdmin(true)
           .reason(byUser ? JobReason.HELD_BY_USER : JobReason.HELD_BY_ADMIN)
@@ -174,8 +174,8 @@ final class JobUpdates {
       return null;
     }
     next.priority(asked)
-        .prioritySetByAdmin(caller.may(Right.FAVOUR_JOBS) || job.prioritySetByAdmin());
-    return caller.may(Right.FAVOUR_JOBS) ? null : SlurmError.ESLURM_PRIO_RESET_FAIL;
+        .prioritySetByAdmin(caller.may(Permission.FAVOUR_JOBS) || job.prioritySetByAdmin());
+    return caller.may(Permission.FAVOUR_JOBS) ? null : SlurmError.ESLURM_PRIO_RESET_FAIL;
   }
 
   private static void release(Change change, Job job, Job.Builder next) {
@@ -220,7 +220,7 @@ final class JobUpdates {
     if (wanted.nice() == NoVal.NO_VAL || wanted.nice() == before || fixed) {
       return null;
     }
-    if (!caller.may(Right.FAVOUR_JOBS) && wanted.nice() < Nice.OFFSET) {
+    if (!caller.may(Permission.FAVOUR_JOBS) && wanted.nice() < Nice.OFFSET) {
       return SlurmError.ESLURM_ACCESS_DENIED;
     }
     if (!Multifactor.isConfigured(change.config()) || !change.follows(JobRule.NICE_ENDS_NO_HOLDS)) {

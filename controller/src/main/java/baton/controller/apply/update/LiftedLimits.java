@@ -3,12 +3,12 @@ package baton.controller.apply.update;
 import baton.controller.apply.change.Change;
 import baton.controller.apply.change.JobRule;
 import baton.controller.command.JobChanges;
-import baton.controller.lifecycle.access.Access;
-import baton.controller.lifecycle.access.Right;
-import baton.controller.lifecycle.accounting.JobQos;
 import baton.controller.model.Job;
 import baton.controller.model.JobRequest;
 import baton.controller.model.flag.LiftedLimit;
+import baton.controller.rules.access.Access;
+import baton.controller.rules.access.Permission;
+import baton.controller.rules.accounting.JobQos;
 
 /**
  * What an operator changes of a job holds whatever limits say; what its owner changes is held to
@@ -32,7 +32,7 @@ final class LiftedLimits {
     // A list may begin with the QOS that the job has, and still bring others. An operator may name
     // the job's own, which its association has lost.
     boolean named =
-        JobQos.isList(wanted.qos()) || (wanted.qos() != null && caller.may(Right.FAVOUR_JOBS));
+        JobQos.isList(wanted.qos()) || (wanted.qos() != null && caller.may(Permission.FAVOUR_JOBS));
     boolean qos =
         !now.qosId().equals(before.qosId())
             || (named && change.follows(JobRule.UPDATES_ARE_JUDGED_AS_A_WHOLE));
@@ -43,7 +43,7 @@ final class LiftedLimits {
             | (asked.memoryMiB() == was.memoryMiB() ? 0 : LiftedLimit.MEMORY)
             | (nodes ? LiftedLimit.NODES : 0);
     int kept = before.liftedLimits() & ~touched;
-    next.liftedLimits(caller.may(Right.FAVOUR_JOBS) ? kept | touched : kept)
+    next.liftedLimits(caller.may(Permission.FAVOUR_JOBS) ? kept | touched : kept)
         .timeLimitFollows(before.timeLimitFollows() && !time);
   }
 }

@@ -1,10 +1,10 @@
 package baton.controller.apply.update;
 
 import baton.controller.command.JobChanges;
-import baton.controller.lifecycle.fit.NodeCounts;
-import baton.controller.lifecycle.job.JobLifecycle;
 import baton.controller.model.Job;
 import baton.controller.model.JobRequest;
+import baton.controller.rules.fit.NodeCounts;
+import baton.controller.rules.job.JobLifecycle;
 import baton.protocol.error.SlurmError;
 import java.util.Optional;
 

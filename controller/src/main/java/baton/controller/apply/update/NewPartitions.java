@@ -6,20 +6,20 @@ import baton.controller.apply.job.PartitionOrder;
 import baton.controller.apply.submission.PartitionChoice;
 import baton.controller.apply.submission.SubmissionCheck;
 import baton.controller.command.JobChanges;
-import baton.controller.lifecycle.AccountingSettings;
-import baton.controller.lifecycle.StandIn;
-import baton.controller.lifecycle.access.Access;
-import baton.controller.lifecycle.access.Right;
-import baton.controller.lifecycle.job.JobLifecycle;
-import baton.controller.lifecycle.partition.JobsPartition;
-import baton.controller.lifecycle.partition.PartitionAdmission;
-import baton.controller.lifecycle.partition.PartitionLimits;
 import baton.controller.model.CountedFor;
 import baton.controller.model.Job;
 import baton.controller.model.JobReason;
 import baton.controller.model.JobRequest;
 import baton.controller.model.Partition;
 import baton.controller.model.PartitionName;
+import baton.controller.rules.AccountingSettings;
+import baton.controller.rules.EmulatedRelease;
+import baton.controller.rules.access.Access;
+import baton.controller.rules.access.Permission;
+import baton.controller.rules.job.JobLifecycle;
+import baton.controller.rules.partition.JobsPartition;
+import baton.controller.rules.partition.PartitionAdmission;
+import baton.controller.rules.partition.PartitionLimits;
 import baton.protocol.error.SlurmError;
 import baton.protocol.type.Behaviour;
 import baton.protocol.type.NoVal;
@@ -83,9 +83,9 @@ final class NewPartitions {
   static SlurmError admitted(
       Change change, Access caller, Job job, JobChanges wanted, Job next, JobRequest sized) {
     if (!change.follows(JobRule.UPDATES_ARE_JUDGED_AS_A_WHOLE)
-        || caller.may(Right.FAVOUR_JOBS)
+        || caller.may(Permission.FAVOUR_JOBS)
         || !AccountingSettings.enforcesLimits(change.config())
-        || !NewStanding.isMoved(job, next.toBuilder().request(sized).build())) {
+        || !NewAssociation.isMoved(job, next.toBuilder().request(sized).build())) {
       return null;
     }
     JobRequest.Builder request =
@@ -115,19 +115,19 @@ final class NewPartitions {
   /** True if a partition does not take a job that is moved there; too long a job may wait. */
   private static boolean isBarred(Change change, Job job, PartitionName name) {
     Partition partition = JobsPartition.of(change.state(), job, change.partition(name));
-    PartitionAdmission.Bar bar =
+    PartitionAdmission.Denial bar =
         new PartitionAdmission(change.state())
-            .limits(PartitionAdmission.Applicant.of(change.state(), job), partition);
+            .limits(PartitionAdmission.Candidate.of(change.state(), job), partition);
     // An owner who is not in the groups of a partition may be no bar to naming it.
     boolean strangerWaits =
-        Behaviour.STRANGERS_MAY_QUEUE.in(StandIn.of(change.config()))
+        Behaviour.STRANGERS_MAY_QUEUE.in(EmulatedRelease.of(change.config()))
             && PartitionLimits.isStranger(job.request(), partition);
     return bar != null && bar.reason() == JobReason.PARTITION_CONFIG && !strangerWaits;
   }
 
   /** A change may put them in the order in which they are tried: by PriorityTier. */
   private static List<PartitionName> ordered(Change change, List<PartitionName> names) {
-    return Behaviour.CHANGED_PARTITIONS_ARE_ORDERED.in(StandIn.of(change.config()))
+    return Behaviour.CHANGED_PARTITIONS_ARE_ORDERED.in(EmulatedRelease.of(change.config()))
         ? PartitionOrder.byTier(change, names)
         : names;
   }

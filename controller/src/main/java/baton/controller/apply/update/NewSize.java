@@ -3,9 +3,9 @@ package baton.controller.apply.update;
 import static baton.controller.apply.update.JobFields.or;
 
 import baton.controller.command.JobChanges;
-import baton.controller.lifecycle.node.NodeCapacity;
 import baton.controller.model.JobRequest;
 import baton.controller.model.resource.Counts;
+import baton.controller.rules.node.NodeCapacity;
 import baton.protocol.error.SlurmError;
 import baton.protocol.type.NoVal;
 

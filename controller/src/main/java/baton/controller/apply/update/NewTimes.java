@@ -5,12 +5,12 @@ import static baton.controller.apply.update.JobFields.or;
 import baton.controller.apply.change.Change;
 import baton.controller.apply.change.JobRule;
 import baton.controller.command.JobChanges;
-import baton.controller.lifecycle.access.Access;
-import baton.controller.lifecycle.access.Right;
-import baton.controller.lifecycle.job.JobLifecycle;
 import baton.controller.model.Job;
 import baton.controller.model.JobRequest;
 import baton.controller.model.Partition;
+import baton.controller.rules.access.Access;
+import baton.controller.rules.access.Permission;
+import baton.controller.rules.job.JobLifecycle;
 import baton.protocol.error.SlurmError;
 import baton.protocol.type.NoVal;
 import java.time.Instant;
@@ -45,7 +45,7 @@ final class NewTimes {
       Partition partition = change.partition(there.partition());
       boolean within =
           JobLifecycle.isPending(job) && partition != null && partition.maxTimeMinutes() >= asked;
-      if (!caller.may(Right.FAVOUR_JOBS) && job.timeLimitMinutes() <= asked && !within) {
+      if (!caller.may(Permission.FAVOUR_JOBS) && job.timeLimitMinutes() <= asked && !within) {
         return SlurmError.ESLURM_ACCESS_DENIED;
       }
       if (asked < Math.max(request.build().timeMinMinutes(), or(wanted.timeMinMinutes(), 0))) {
@@ -90,7 +90,7 @@ final class NewTimes {
       if (wanted.endTime().isBefore(change.now())) {
         return SlurmError.ESLURM_INVALID_TIME_VALUE;
       }
-      if (!caller.may(Right.FAVOUR_JOBS) && !job.endTime().isAfter(wanted.endTime())) {
+      if (!caller.may(Permission.FAVOUR_JOBS) && !job.endTime().isAfter(wanted.endTime())) {
         return SlurmError.ESLURM_ACCESS_DENIED;
       }
       long seconds = wanted.endTime().getEpochSecond() - job.endTime().getEpochSecond();
@@ -107,7 +107,7 @@ final class NewTimes {
       if (wanted.deadline().isBefore(change.now())) {
         return SlurmError.ESLURM_INVALID_TIME_VALUE;
       }
-      if (!caller.may(Right.FAVOUR_JOBS)) {
+      if (!caller.may(Permission.FAVOUR_JOBS)) {
         return SlurmError.ESLURM_ACCESS_DENIED;
       }
       request.deadline(wanted.deadline());

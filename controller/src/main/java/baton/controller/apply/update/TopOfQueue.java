@@ -5,13 +5,13 @@ import baton.controller.apply.change.Change;
 import baton.controller.apply.change.JobRule;
 import baton.controller.apply.change.Reply;
 import baton.controller.command.TopJobs;
-import baton.controller.lifecycle.Settings;
-import baton.controller.lifecycle.access.Access;
-import baton.controller.lifecycle.access.Right;
-import baton.controller.lifecycle.job.JobLifecycle;
 import baton.controller.model.Job;
 import baton.controller.model.JobRequest;
 import baton.controller.model.job.Nice;
+import baton.controller.rules.Settings;
+import baton.controller.rules.access.Access;
+import baton.controller.rules.access.Permission;
+import baton.controller.rules.job.JobLifecycle;
 import baton.protocol.error.SlurmError;
 import baton.protocol.type.JobId;
 import baton.protocol.type.NoVal;
@@ -39,7 +39,7 @@ public final class TopOfQueue {
   public static Reply move(Change change, TopJobs command) {
     Access caller = change.access(command.caller());
     boolean allowed = Settings.has(change.config(), "SchedulerParameters", "enable_user_top");
-    if (!caller.may(Right.FAVOUR_JOBS) && !allowed) {
+    if (!caller.may(Permission.FAVOUR_JOBS) && !allowed) {
       return Reply.rejected(SlurmError.ESLURM_ACCESS_DENIED);
     }
     List<Job> asked = new ArrayList<>();
@@ -60,7 +60,7 @@ public final class TopOfQueue {
     Map<JobId, Job> named = new LinkedHashMap<>();
     SlurmError passedOver = null;
     for (Job job : asked) {
-      if (!caller.may(Right.FAVOUR_JOBS) && !caller.uid().equals(job.request().userId())) {
+      if (!caller.may(Permission.FAVOUR_JOBS) && !caller.uid().equals(job.request().userId())) {
         return Reply.rejected(SlurmError.ESLURM_ACCESS_DENIED);
       }
       if (!JobLifecycle.isPending(job)) {

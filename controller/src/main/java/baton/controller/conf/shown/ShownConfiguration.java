@@ -7,7 +7,7 @@ import baton.controller.conf.text.Words;
 import baton.controller.conf.value.ConfBits;
 import baton.controller.conf.value.ConfFlags;
 import baton.controller.conf.value.DebugFlags;
-import baton.controller.lifecycle.tres.TresId;
+import baton.controller.rules.tres.TresId;
 import baton.protocol.message.ClusterConfiguration;
 import baton.protocol.message.JobDefault;
 import baton.protocol.type.Behaviour;

@@ -56,8 +56,8 @@ public final class ConfKeys {
   public Optional<ConfKey> nearest(ConfSection section, String name) {
     return all.stream()
         .filter(key -> key.section() == section)
-        .filter(key -> Misspelling.distance(name, key.name()) <= MOST_WRONG_LETTERS)
-        .min(Comparator.comparingInt(key -> Misspelling.distance(name, key.name())));
+        .filter(key -> EditDistance.distance(name, key.name()) <= MOST_WRONG_LETTERS)
+        .min(Comparator.comparingInt(key -> EditDistance.distance(name, key.name())));
   }
 
   private static String mapKey(ConfSection section, String name) {

@@ -1,10 +1,10 @@
 package baton.controller.dispatch.client;
 
-import baton.controller.lifecycle.job.HetGroups;
 import baton.controller.model.ClusterState;
 import baton.controller.model.Effect;
 import baton.controller.model.Job;
 import baton.controller.query.AllocationAnswers;
+import baton.controller.rules.job.HetGroups;
 import baton.protocol.message.JobStepKill;
 import baton.protocol.message.MessageType;
 import baton.protocol.message.ResourceAllocationList;
@@ -31,7 +31,7 @@ final class ClientMessages {
   private ClientMessages() {}
 
   /**
-   * What pays a debt.
+   * What pays an effect.
    *
    * @param job the job as it stands; null if it is forgotten, which no grant is sent for
    */

@@ -1,11 +1,11 @@
 package baton.controller.dispatch.client;
 
 import baton.controller.fault.Quarantine;
-import baton.controller.lifecycle.job.HetGroups;
-import baton.controller.lifecycle.job.JobLifecycle;
 import baton.controller.model.ClusterState;
 import baton.controller.model.Job;
 import baton.controller.model.JobRequest;
+import baton.controller.rules.job.HetGroups;
+import baton.controller.rules.job.JobLifecycle;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;

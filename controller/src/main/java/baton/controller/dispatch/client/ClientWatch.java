@@ -1,16 +1,16 @@
 package baton.controller.dispatch.client;
 
-import baton.controller.clock.Agent;
-import baton.controller.clock.Doorbell;
 import baton.controller.clock.TimeSource;
+import baton.controller.clock.WakeSignal;
+import baton.controller.clock.Worker;
 import baton.controller.command.ClientsSeen;
 import baton.controller.fault.Quarantine;
 import baton.controller.journal.ClusterLog;
 import baton.controller.journal.Submitter;
-import baton.controller.lifecycle.job.JobLifecycle;
 import baton.controller.model.ClusterState;
 import baton.controller.model.Job;
 import baton.controller.model.JobRequest;
+import baton.controller.rules.job.JobLifecycle;
 import baton.protocol.message.MessageType;
 import baton.protocol.net.client.SendFailure;
 import baton.protocol.net.client.SendOutcome;
@@ -29,7 +29,7 @@ import java.util.Optional;
  * who was heard of late is left in peace. Those who went away while there was no controller are
  * looked for in any case ({@link LostClients}).
  */
-public final class ClientWatch implements Agent {
+public final class ClientWatch implements Worker {
   private static final String TASK = "asking for the client of job";
   private static final long ASKED_AGAIN_NANOS = Duration.ofSeconds(2).toNanos();
   private static final long REPORT_NANOS = Duration.ofSeconds(1).toNanos();
@@ -49,13 +49,13 @@ public final class ClientWatch implements Agent {
       ClusterLog log,
       ClientChannel channel,
       TimeSource time,
-      Doorbell doorbell,
+      WakeSignal wakeSignal,
       Quarantine quarantine) {
     this.log = log;
     this.channel = new GuardedClientChannel(channel, quarantine);
     this.time = time;
     this.quarantine = quarantine;
-    this.submitter = new Submitter(log, doorbell);
+    this.submitter = new Submitter(log, wakeSignal);
     this.lostClients = new LostClients(log, this.channel, time, submitter, quarantine);
     this.roundNanos = time.monotonicNanos();
     this.reportNanos = roundNanos;

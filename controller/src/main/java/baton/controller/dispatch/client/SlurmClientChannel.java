@@ -1,6 +1,6 @@
 package baton.controller.dispatch.client;
 
-import baton.controller.dispatch.names.KeptAnswers;
+import baton.controller.dispatch.names.LookupCache;
 import baton.protocol.auth.Audience;
 import baton.protocol.auth.DigestType;
 import baton.protocol.net.client.SendFailure;
@@ -23,14 +23,14 @@ import java.util.function.Supplier;
  */
 public final class SlurmClientChannel implements ClientChannel {
   private final SlurmClient client;
-  private final KeptAnswers<String, InetAddress> addresses;
+  private final LookupCache<String, InetAddress> addresses;
   private final Supplier<Duration> timeout;
 
   /**
    * @param timeout MessageTimeout, asked for each message
    */
   public SlurmClientChannel(
-      SlurmClient client, KeptAnswers<String, InetAddress> addresses, Supplier<Duration> timeout) {
+      SlurmClient client, LookupCache<String, InetAddress> addresses, Supplier<Duration> timeout) {
     this.addresses = addresses;
     this.client = client;
     this.timeout = timeout;

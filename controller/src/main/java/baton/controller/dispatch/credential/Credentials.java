@@ -1,12 +1,5 @@
 package baton.controller.dispatch.credential;
 
-import baton.controller.lifecycle.accounting.JobQos;
-import baton.controller.lifecycle.fit.Constraints;
-import baton.controller.lifecycle.job.TaskCount;
-import baton.controller.lifecycle.node.NodeAliases;
-import baton.controller.lifecycle.node.ToldCpus;
-import baton.controller.lifecycle.partition.ShownSharing;
-import baton.controller.lifecycle.reservation.Reservations;
 import baton.controller.model.Allocation;
 import baton.controller.model.ClusterState;
 import baton.controller.model.Job;
@@ -20,6 +13,13 @@ import baton.controller.model.StepShare;
 import baton.controller.model.resource.Resources;
 import baton.controller.query.StepAnswers;
 import baton.controller.query.WireGres;
+import baton.controller.rules.accounting.JobQos;
+import baton.controller.rules.fit.Constraints;
+import baton.controller.rules.job.TaskCount;
+import baton.controller.rules.node.NodeAliases;
+import baton.controller.rules.node.ReportedCpus;
+import baton.controller.rules.partition.ShownSharing;
+import baton.controller.rules.reservation.Reservations;
 import baton.protocol.message.Identity;
 import baton.protocol.message.JobCredential;
 import baton.protocol.message.JobCredentialBody;
@@ -31,7 +31,7 @@ import baton.protocol.type.JobId;
 import baton.protocol.type.Longs;
 import baton.protocol.type.NoVal;
 import baton.protocol.type.Release;
-import baton.protocol.type.Runs;
+import baton.protocol.type.RunLengths;
 import baton.protocol.type.WireTimes;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -41,7 +41,8 @@ import java.util.Map;
 
 /**
  * Job credentials. All that is in one comes from the state and from who the user is, so that the
- * same debt always makes the same credential: a node must be able to refuse an old one by its time.
+ * same effect always makes the same credential: a node must be able to refuse an old one by its
+ * time.
  *
  * <p>Source: slurm_cred.c, cred_common.c and job_scheduler.c of 22.05 to 26.05; unsigned, as
  * slurmctld sends it with launches and kills.
@@ -72,7 +73,7 @@ public final class Credentials {
   /** For the prolog on all nodes. */
   public static JobCredential prolog(
       ClusterState state, Job job, Identity identity, Release release) {
-    Runs memory = new Runs();
+    RunLengths memory = new RunLengths();
     for (NodeAllocation share : allocation(job).nodes()) {
       memory.add(NodeResources.heldBy(share).memoryMiB());
     }
@@ -91,7 +92,7 @@ public final class Credentials {
   /** For the tasks of a step, to be signed. */
   public static JobCredentialBody step(
       ClusterState state, Job job, Step step, Identity identity, Release release) {
-    Runs jobMemory = new Runs();
+    RunLengths jobMemory = new RunLengths();
     Map<NodeName, StepShare> shares = new HashMap<>();
     step.shares().forEach(share -> shares.put(share.node(), share));
     List<BitString> cores = new ArrayList<>();
@@ -102,7 +103,7 @@ public final class Credentials {
       jobMemory.add(held.memoryMiB());
       cores.add(used.cores().part(0, held.cores().size()));
     }
-    Runs stepMemory = new Runs();
+    RunLengths stepMemory = new RunLengths();
     step.shares().forEach(share -> stepMemory.add(NodeResources.heldBy(share).memoryMiB()));
     return common(state, job, identity, release, step.lastActive())
         .stepId(
@@ -168,12 +169,12 @@ public final class Credentials {
       ClusterState state, Job job, Identity identity, Release release, Instant made) {
     JobRequest request = job.request();
     List<NodeAllocation> shares = allocation(job).nodes();
-    Runs sockets = new Runs();
-    Runs cpus = new Runs();
+    RunLengths sockets = new RunLengths();
+    RunLengths cpus = new RunLengths();
     for (NodeAllocation share : shares) {
       NodeDefinition definition = definition(state, share);
       sockets.add(definition.coresPerSocket(), definition.sockets());
-      cpus.add(ToldCpus.of(state.config(), request, share));
+      cpus.add(ReportedCpus.of(state.config(), request, share));
     }
     BitString cores = cores(job);
     ShownSharing sharing = ShownSharing.of(state, job);

@@ -2,7 +2,7 @@ package baton.controller.dispatch.credential;
 
 import baton.controller.clock.TimeSource;
 import baton.controller.conf.NameServiceFailure;
-import baton.controller.dispatch.names.KeptAnswers;
+import baton.controller.dispatch.names.LookupCache;
 import baton.controller.model.JobRequest;
 import baton.protocol.message.Identity;
 import baton.protocol.type.Gid;
@@ -20,7 +20,7 @@ public final class PromptIdentities implements JobOwners {
   private static final Duration STEP_WAITS = Duration.ofSeconds(4);
 
   private final IdentitySource users;
-  private final KeptAnswers<Owner, Identity> known;
+  private final LookupCache<Owner, Identity> known;
 
   /** Whose job it is. */
   private record Owner(Uid user, Gid group) {}
@@ -31,7 +31,7 @@ public final class PromptIdentities implements JobOwners {
   public PromptIdentities(IdentitySource users, TimeSource time, Executor executor) {
     this.users = users;
     this.known =
-        new KeptAnswers<>(
+        new LookupCache<>(
             owner -> users.identity(owner.user(), owner.group()),
             // an outage may show a user with his login group alone
             found -> NameService.isFound(found) && found.groupIds().size() > 1,

@@ -1,9 +1,9 @@
 package baton.controller.dispatch.credential;
 
-import baton.controller.lifecycle.job.HetGroups;
 import baton.controller.model.ClusterState;
 import baton.controller.model.Job;
 import baton.controller.model.Step;
+import baton.controller.rules.job.HetGroups;
 import baton.protocol.buffer.WireWriter;
 import baton.protocol.message.Address;
 import baton.protocol.message.Identity;

@@ -1,8 +1,8 @@
 package baton.controller.dispatch.dbd;
 
-import baton.controller.lifecycle.Settings;
-import baton.controller.lifecycle.StandIn;
 import baton.controller.model.ClusterConfig;
+import baton.controller.rules.EmulatedRelease;
+import baton.controller.rules.Settings;
 import baton.protocol.auth.Authenticator;
 import baton.protocol.net.client.DbdConnection;
 import baton.protocol.type.Bytes;
@@ -108,7 +108,7 @@ public final class ConfiguredSlurmdbd implements Slurmdbd {
       return new Session(
           DbdConnection.open(
               new InetSocketAddress(host, port),
-              StandIn.of(now),
+              EmulatedRelease.of(now),
               now.clusterName(),
               authenticator,
               within));

@@ -1,16 +1,14 @@
 package baton.controller.dispatch.dbd;
 
 import baton.controller.apply.change.Reply;
-import baton.controller.clock.Agent;
 import baton.controller.clock.TimeSource;
+import baton.controller.clock.Worker;
 import baton.controller.command.AccountingChanged;
 import baton.controller.command.Command;
 import baton.controller.command.TellDbdAnew;
 import baton.controller.conf.UserLookup;
 import baton.controller.fault.Quarantine;
 import baton.controller.journal.ClusterLog;
-import baton.controller.lifecycle.AccountingSettings;
-import baton.controller.lifecycle.accounting.ClusterRecords;
 import baton.controller.model.ClusterConfig;
 import baton.controller.model.ClusterState;
 import baton.controller.model.Partition;
@@ -19,6 +17,8 @@ import baton.controller.model.RemoteLicense;
 import baton.controller.model.TresKind;
 import baton.controller.model.collection.SortedTable;
 import baton.controller.replication.proposal.CommitOutcome;
+import baton.controller.rules.AccountingSettings;
+import baton.controller.rules.accounting.ClusterRecords;
 import baton.protocol.error.SlurmError;
 import baton.protocol.message.AccountingUpdate;
 import baton.protocol.message.DbdClusterTres;
@@ -46,7 +46,7 @@ import org.slf4j.LoggerFactory;
  * it what the state has for it, from the first message that was not answered (ADR 0054). Its calls
  * wait for answers, so it has a thread for itself.
  */
-public final class DbdAgent implements Agent {
+public final class DbdAgent implements Worker {
   private static final Logger LOG = LoggerFactory.getLogger(DbdAgent.class);
   private static final String ROLE = "slurmdbd";
   private static final String READING = "reading what is kept by";
@@ -257,7 +257,7 @@ public final class DbdAgent implements Agent {
 
   private long register(ClusterState state) throws IOException {
     long code =
-        returnCode(MessageType.DBD_REGISTER_CTLD, Registrations.own(state, port.getAsInt()));
+        returnCode(MessageType.DBD_REGISTER_CTLD, DbdRegistration.own(state, port.getAsInt()));
     return (code & HAS_NUMBER) != 0 ? code & ~HAS_NUMBER : 0;
   }
 
@@ -267,7 +267,7 @@ public final class DbdAgent implements Agent {
       return PROOF_NANOS;
     }
     if (session == null) {
-      return Agent.super.restNanos();
+      return Worker.super.restNanos();
     }
     long named = quarantine.holds(READING, ROLE, null) ? Long.MAX_VALUE : lists.nanosUntilNamed();
     long all = quarantine.holds(READING_ALL, ROLE, null) ? Long.MAX_VALUE : lists.nanosUntilAll();

@@ -1,8 +1,8 @@
 package baton.controller.dispatch.dbd;
 
-import baton.controller.lifecycle.accounting.AccountingRecords;
 import baton.controller.model.RemoteLicense;
 import baton.controller.model.TresKind;
+import baton.controller.rules.accounting.AccountingRecords;
 import baton.protocol.message.AssociationCondition;
 import baton.protocol.message.AssociationRecord;
 import baton.protocol.message.DbdAssociationList;

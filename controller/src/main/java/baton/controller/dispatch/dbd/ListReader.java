@@ -9,6 +9,7 @@ import baton.controller.fault.Quarantine;
 import baton.controller.journal.ClusterLog;
 import baton.controller.model.Accounting;
 import baton.controller.model.ClusterState;
+import baton.controller.rules.accounting.AccountingDifference;
 import baton.protocol.message.AccountingUpdate;
 import java.io.IOException;
 import java.time.Duration;
@@ -223,9 +224,8 @@ final class ListReader {
         unread.addAll();
         return false;
       }
-      differences =
-          new AccountingLists(queries, ids, quarantine).changes(state, log.now(), all, asked);
-    } catch (Removals.IncompleteList doubt) {
+      differences = new DbdLists(queries, ids, quarantine).changes(state, log.now(), all, asked);
+    } catch (RemovalConfirmation.IncompleteList doubt) {
       // Only a full read follows: a quick one could fail for ever on what is stale in the state.
       LOG.warn(
           "slurmdbd: {}, and all is read again. Its log may name a failed query.",
@@ -241,7 +241,7 @@ final class ListReader {
 
   /** To take over an empty database would erase all usage for good. */
   private boolean trusts(DbdQueries queries, Accounting known) throws IOException {
-    isTrusted = isTrusted || !Removals.isDatabaseEmpty(queries, known);
+    isTrusted = isTrusted || !RemovalConfirmation.isDatabaseEmpty(queries, known);
     if (!isTrusted && !wasEmpty) {
       wasEmpty = true;
       LOG.error(

@@ -2,7 +2,7 @@ package baton.controller.dispatch.dbd;
 
 import baton.controller.clock.TimeSource;
 import baton.controller.conf.UserLookup;
-import baton.controller.lifecycle.accounting.AccountingRecords;
+import baton.controller.rules.accounting.AccountingRecords;
 import baton.protocol.type.Uid;
 import java.time.Duration;
 import java.util.HashMap;

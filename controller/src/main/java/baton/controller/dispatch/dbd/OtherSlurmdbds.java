@@ -1,12 +1,12 @@
 package baton.controller.dispatch.dbd;
 
-import baton.controller.clock.Agent;
 import baton.controller.clock.TimeSource;
+import baton.controller.clock.Worker;
 import baton.controller.fault.Quarantine;
 import baton.controller.journal.ClusterLog;
-import baton.controller.lifecycle.AccountingSettings;
-import baton.controller.lifecycle.Settings;
 import baton.controller.model.ClusterConfig;
+import baton.controller.rules.AccountingSettings;
+import baton.controller.rules.Settings;
 import baton.protocol.message.MessageType;
 import baton.protocol.message.PersistReturnCode;
 import baton.protocol.net.frame.Message;
@@ -27,7 +27,7 @@ import org.slf4j.LoggerFactory;
  * clients of their clusters find this one with {@code -M}. They are told nothing else. Connecting
  * waits, so this has a thread for itself.
  */
-public final class OtherSlurmdbds implements Agent {
+public final class OtherSlurmdbds implements Worker {
   /** Opens connections. */
   @FunctionalInterface
   public interface Opener {
@@ -113,7 +113,7 @@ public final class OtherSlurmdbds implements Agent {
           session.call(
               new Message(
                   MessageType.DBD_REGISTER_CTLD,
-                  Registrations.elsewhere(log.state(), port.getAsInt())));
+                  DbdRegistration.elsewhere(log.state(), port.getAsInt())));
       if (!(answer.body() instanceof PersistReturnCode told)) {
         throw DbdSession.refusal(MessageType.DBD_REGISTER_CTLD, answer);
       }

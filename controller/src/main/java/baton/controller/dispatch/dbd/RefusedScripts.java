@@ -22,10 +22,10 @@ final class RefusedScripts {
   private static final long RETRY_NANOS = Duration.ofSeconds(10).toNanos();
   private static final long MOST_BYTES = 64 << 20;
 
-  private record Refused(JobId job, Message content, int bytes) {}
+  private record RefusedScript(JobId job, Message content, int bytes) {}
 
   private final TimeSource time;
-  private final Deque<Refused> waiting = new ArrayDeque<>();
+  private final Deque<RefusedScript> waiting = new ArrayDeque<>();
   private long bytes;
   private long triedNanos;
 
@@ -42,10 +42,10 @@ final class RefusedScripts {
     }
     LOG.warn("slurmdbd cannot store the script or environment of job {} now", job);
     triedNanos = time.monotonicNanos();
-    waiting.add(new Refused(job, content, packed.length()));
+    waiting.add(new RefusedScript(job, content, packed.length()));
     bytes += packed.length();
     while (bytes > MOST_BYTES) {
-      Refused oldest = waiting.remove();
+      RefusedScript oldest = waiting.remove();
       bytes -= oldest.bytes();
       LOG.error("The script or environment of job {} is not stored: too many wait", oldest.job());
     }

@@ -1,7 +1,7 @@
 package baton.controller.dispatch.dbd;
 
-import baton.controller.lifecycle.accounting.PackedMessages;
 import baton.controller.model.DbdMessage;
+import baton.controller.rules.accounting.PackedMessages;
 import baton.protocol.message.DbdJobStart;
 import baton.protocol.message.DbdStepComplete;
 import baton.protocol.message.DbdStepStart;

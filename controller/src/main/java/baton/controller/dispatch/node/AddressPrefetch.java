@@ -1,9 +1,9 @@
 package baton.controller.dispatch.node;
 
-import baton.controller.lifecycle.node.NodeLifecycle;
 import baton.controller.model.ClusterState;
 import baton.controller.model.Node;
 import baton.controller.model.NodeState;
+import baton.controller.rules.node.NodeLifecycle;
 import java.util.Collections;
 import java.util.Iterator;
 

@@ -1,14 +1,14 @@
 package baton.controller.dispatch.node;
 
 import baton.controller.dispatch.credential.Credentials;
-import baton.controller.lifecycle.job.JobArrays;
-import baton.controller.lifecycle.partition.ShownSharing;
-import baton.controller.lifecycle.step.StepManagers;
-import baton.controller.lifecycle.step.TasksPerNode;
 import baton.controller.model.ClusterState;
 import baton.controller.model.Job;
 import baton.controller.model.JobRequest;
 import baton.controller.model.NodeAllocation;
+import baton.controller.rules.job.JobArrays;
+import baton.controller.rules.partition.ShownSharing;
+import baton.controller.rules.step.StepManagers;
+import baton.controller.rules.step.TasksPerNode;
 import baton.protocol.type.Behaviour;
 import baton.protocol.type.Release;
 import java.util.ArrayList;

@@ -1,6 +1,6 @@
 package baton.controller.dispatch.node;
 
-import baton.controller.dispatch.debt.SingleOutcome;
+import baton.controller.dispatch.effect.SingleOutcome;
 import baton.controller.fault.Quarantine;
 import baton.protocol.net.client.NodeTarget;
 import baton.protocol.net.client.SendFailure;

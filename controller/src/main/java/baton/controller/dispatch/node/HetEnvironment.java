@@ -1,19 +1,19 @@
 package baton.controller.dispatch.node;
 
 import baton.controller.dispatch.credential.Credentials;
-import baton.controller.lifecycle.StandIn;
-import baton.controller.lifecycle.gres.GpuDefaults;
-import baton.controller.lifecycle.node.NodeAliases;
-import baton.controller.lifecycle.node.ToldCpus;
-import baton.controller.lifecycle.step.TasksPerNode;
 import baton.controller.model.ClusterState;
 import baton.controller.model.Job;
 import baton.controller.model.JobRequest;
 import baton.controller.model.NodeAllocation;
 import baton.controller.model.Qos;
+import baton.controller.rules.EmulatedRelease;
+import baton.controller.rules.gres.GpuDefaults;
+import baton.controller.rules.node.NodeAliases;
+import baton.controller.rules.node.ReportedCpus;
+import baton.controller.rules.step.TasksPerNode;
 import baton.protocol.type.Behaviour;
 import baton.protocol.type.Release;
-import baton.protocol.type.Runs;
+import baton.protocol.type.RunLengths;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.ToIntFunction;
@@ -48,7 +48,7 @@ final class HetEnvironment {
     set(
         variables,
         "SLURM_JOB_CPUS_PER_NODE" + suffix,
-        each(job, share -> ToldCpus.of(state.config(), request, share)));
+        each(job, share -> ReportedCpus.of(state.config(), request, share)));
     set(variables, "SLURM_JOB_ID" + suffix, job.id().toString());
     set(variables, "SLURM_JOB_NAME" + suffix, request.name());
     set(variables, "SLURM_JOB_NODELIST" + suffix, Credentials.hosts(job));
@@ -77,7 +77,7 @@ final class HetEnvironment {
       return null;
     }
     boolean described =
-        Behaviour.HET_JOBS_HAVE_DESCRIBED_QOS.in(StandIn.of(state.config()))
+        Behaviour.HET_JOBS_HAVE_DESCRIBED_QOS.in(EmulatedRelease.of(state.config()))
             && !USUAL_QOS.equals(qos.description());
     return described ? qos.description() : qos.name();
   }
@@ -90,7 +90,7 @@ final class HetEnvironment {
 
   /** A number of each node, equal neighbours counted: {@code 2,1(x3)}. */
   private static String each(Job job, ToIntFunction<NodeAllocation> number) {
-    Runs runs = new Runs();
+    RunLengths runs = new RunLengths();
     Credentials.allocation(job).nodes().forEach(share -> runs.add(number.applyAsInt(share)));
     return runs.text();
   }

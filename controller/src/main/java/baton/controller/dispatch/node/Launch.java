@@ -43,13 +43,13 @@ final class Launch {
 
   Stage stage;
   long dueNanos;
-  Inquiries.Inquiry inquiry;
+  LaunchRecovery.Inquiry inquiry;
   int failures;
   int unmade;
   long answer;
 
   private final Consumer<NodeName> askNode;
-  private Absence earlier;
+  private JobGoneCheck earlier;
 
   Launch(Effect effect, Consumer<NodeName> askNode, Stage stage) {
     this.effectId = effect.id();
@@ -79,7 +79,7 @@ final class Launch {
       return false;
     }
     if (earlier == null) {
-      earlier = Absence.ofScript(jobId, node, askNode);
+      earlier = JobGoneCheck.ofScript(jobId, node, askNode);
     }
     return !earlier.isTold(state, now);
   }

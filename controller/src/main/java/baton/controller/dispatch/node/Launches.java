@@ -2,11 +2,10 @@ package baton.controller.dispatch.node;
 
 import baton.controller.clock.TimeSource;
 import baton.controller.dispatch.credential.JobOwners;
-import baton.controller.dispatch.debt.DebtGuard;
+import baton.controller.dispatch.effect.EffectGuard;
 import baton.controller.fault.Quarantine;
 import baton.controller.journal.ClusterLog;
 import baton.controller.journal.Submitter;
-import baton.controller.lifecycle.job.JobLifecycle;
 import baton.controller.model.ClusterState;
 import baton.controller.model.Effect;
 import baton.controller.model.EffectId;
@@ -14,6 +13,7 @@ import baton.controller.model.Job;
 import baton.controller.model.LaunchState;
 import baton.controller.model.NodeName;
 import baton.controller.model.collection.LargeSets;
+import baton.controller.rules.job.JobLifecycle;
 import baton.protocol.error.SlurmError;
 import baton.protocol.net.client.NodeTarget;
 import baton.protocol.net.client.Replied;
@@ -71,10 +71,10 @@ public final class Launches {
   private final LaunchMessages messages;
   private final TimeSource time;
   private final Consumer<NodeName> askNode;
-  private final Marks marks;
-  private final Inquiries inquiries;
-  private final Verdicts verdicts;
-  private final DebtGuard guard;
+  private final LaunchMarker marker;
+  private final LaunchRecovery recovery;
+  private final LaunchReporter reporter;
+  private final EffectGuard guard;
   private final Quarantine quarantine;
   private final Map<EffectId, Launch> launches = new HashMap<>();
   private final PriorityQueue<Launch> timers =
@@ -89,7 +89,7 @@ public final class Launches {
       JobOwners owners,
       TimeSource time,
       Consumer<NodeName> askNode,
-      DebtGuard guard,
+      EffectGuard guard,
       Quarantine quarantine) {
     this.log = log;
     this.submitter = submitter;
@@ -98,19 +98,19 @@ public final class Launches {
     this.messages = new LaunchMessages(log, owners);
     this.time = time;
     this.askNode = askNode;
-    this.marks = new Marks(log, submitter, guard, this::isKnown, this::at, this::marked);
+    this.marker = new LaunchMarker(log, submitter, guard, this::isKnown, this::at, this::marked);
     this.guard = guard;
     this.quarantine = quarantine;
-    this.inquiries = new Inquiries(log, submitter, channel, targets, time, askNode, quarantine);
-    this.verdicts = new Verdicts(log, submitter);
+    this.recovery = new LaunchRecovery(log, submitter, channel, targets, time, askNode, quarantine);
+    this.reporter = new LaunchReporter(log, submitter);
   }
 
   /** Forgets everything: another leads, or did. */
   public void clear() {
     launches.clear();
-    marks.clear();
+    marker.clear();
     timers.clear();
-    inquiries.clear();
+    recovery.clear();
   }
 
   /** A launch is owed, or owed still. */
@@ -132,7 +132,7 @@ public final class Launches {
           launch.node);
       wonder(state, launch, false, now);
     } else {
-      marks.add(launch);
+      marker.add(launch);
     }
   }
 
@@ -153,7 +153,7 @@ public final class Launches {
   }
 
   public int underWay() {
-    return underWay + marks.underWay();
+    return underWay + marker.underWay();
   }
 
   private boolean isKnown(Launch launch) {
@@ -170,7 +170,7 @@ public final class Launches {
    * any, a new leader would be in doubt.
    */
   public int open() {
-    int open = marks.underWay();
+    int open = marker.underWay();
     for (Launch launch : launches.values()) {
       open += launch.isOpen() ? 1 : 0;
     }
@@ -192,7 +192,7 @@ public final class Launches {
       }
     }
     // what is marked is in doubt if this leader ends, so no more is while some waits to be sent
-    return resting || isDue(now) ? done : done + marks.mark(state, MAX_UNDER_WAY - underWay, now);
+    return resting || isDue(now) ? done : done + marker.mark(state, MAX_UNDER_WAY - underWay, now);
   }
 
   private boolean isDue(long now) {
@@ -213,7 +213,7 @@ public final class Launches {
       if (launch.isUnanswered(state, now)) {
         giveUp(launch, "no word of its last run");
       } else {
-        marks.add(launch);
+        marker.add(launch);
       }
       return;
     }
@@ -320,12 +320,12 @@ public final class Launches {
   }
 
   private void wonder(ClusterState state, Launch launch, boolean own, long now) {
-    launch.inquiry = inquiries.begin(state, launch, own, now);
+    launch.inquiry = recovery.begin(state, launch, own, now);
     at(launch, now);
   }
 
   private void inquire(ClusterState state, Launch launch, long now) {
-    switch (inquiries.look(state, launch, now)) {
+    switch (recovery.look(state, launch, now)) {
       case THERE -> {
         LOG.info("job {}: its script is on {}", launch.jobId, launch.node);
         launch.answer = 0;
@@ -338,7 +338,7 @@ public final class Launches {
 
   private void tell(Launch launch) {
     launch.stage = Launch.Stage.TOLD;
-    verdicts.answered(
+    reporter.answered(
         launch, () -> tellAgain(launch, Launch.Stage.ANSWERED), why -> failed(launch, why));
   }
 
@@ -346,7 +346,7 @@ public final class Launches {
     LOG.warn("job {}: {} on {}; fencing it there", launch.jobId, why, launch.node);
     Launch.Stage before = launch.stage;
     launch.stage = Launch.Stage.TOLD;
-    verdicts.lost(launch, () -> tellAgain(launch, before), cause -> failed(launch, cause));
+    reporter.lost(launch, () -> tellAgain(launch, before), cause -> failed(launch, cause));
   }
 
   /** It was not committed. */

@@ -1,12 +1,12 @@
 package baton.controller.dispatch.node;
 
 import baton.controller.clock.Pause;
-import baton.controller.lifecycle.node.NodeLifecycle;
 import baton.controller.model.ClusterState;
 import baton.controller.model.EffectKind;
 import baton.controller.model.Job;
 import baton.controller.model.LaunchState;
 import baton.controller.model.flag.NodeFlag;
+import baton.controller.rules.node.NodeLifecycle;
 import java.io.InterruptedIOException;
 import java.time.Duration;
 import java.util.function.LongSupplier;

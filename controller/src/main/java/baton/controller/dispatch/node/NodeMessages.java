@@ -2,15 +2,6 @@ package baton.controller.dispatch.node;
 
 import baton.controller.dispatch.credential.Credentials;
 import baton.controller.journal.JobText;
-import baton.controller.lifecycle.SelectPlugin;
-import baton.controller.lifecycle.Settings;
-import baton.controller.lifecycle.accounting.JobQos;
-import baton.controller.lifecycle.gres.GpuDefaults;
-import baton.controller.lifecycle.job.HetGroups;
-import baton.controller.lifecycle.job.TaskCount;
-import baton.controller.lifecycle.node.NodeAliases;
-import baton.controller.lifecycle.node.ToldCpus;
-import baton.controller.lifecycle.reservation.Reservations;
 import baton.controller.model.Allocation;
 import baton.controller.model.ClusterState;
 import baton.controller.model.Effect;
@@ -20,6 +11,15 @@ import baton.controller.model.JobRequest;
 import baton.controller.model.NodeAllocation;
 import baton.controller.model.NodeName;
 import baton.controller.query.WireGres;
+import baton.controller.rules.SelectPlugin;
+import baton.controller.rules.Settings;
+import baton.controller.rules.accounting.JobQos;
+import baton.controller.rules.gres.GpuDefaults;
+import baton.controller.rules.job.HetGroups;
+import baton.controller.rules.job.TaskCount;
+import baton.controller.rules.node.NodeAliases;
+import baton.controller.rules.node.ReportedCpus;
+import baton.controller.rules.reservation.Reservations;
 import baton.protocol.message.BatchJobLaunch;
 import baton.protocol.message.Identity;
 import baton.protocol.message.JobNotify;
@@ -35,14 +35,14 @@ import baton.protocol.type.HostList;
 import baton.protocol.type.JobId;
 import baton.protocol.type.NoVal;
 import baton.protocol.type.Release;
-import baton.protocol.type.Runs;
+import baton.protocol.type.RunLengths;
 import baton.protocol.type.WireTimes;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 
 /**
- * The messages that pay debts, made from the state alone. Sources: job_scheduler.c,
+ * The messages that pay effects, made from the state alone. Sources: job_scheduler.c,
  * node_scheduler.c and job_mgr.c of slurmctld, 22.05 to 26.05.
  */
 final class NodeMessages {
@@ -65,9 +65,9 @@ final class NodeMessages {
     JobRequest request = job.request();
     long memory = minMemory(GpuDefaults.of(state, job));
     Allocation allocation = Credentials.allocation(job);
-    Runs cpus = new Runs();
+    RunLengths cpus = new RunLengths();
     for (NodeAllocation share : allocation.nodes()) {
-      cpus.add(ToldCpus.of(state.config(), request, share));
+      cpus.add(ReportedCpus.of(state.config(), request, share));
     }
     List<String> variables =
         new ArrayList<>(
@@ -164,7 +164,7 @@ final class NodeMessages {
   }
 
   /**
-   * REQUEST_TERMINATE_JOB and its kin. The time is that of the debt: what was launched up to then
+   * REQUEST_TERMINATE_JOB and its kin. The time is that of the effect: what was launched up to then
    * will not start, however late this arrives.
    */
   static Message kill(

@@ -1,14 +1,14 @@
 package baton.controller.dispatch.node;
 
 import baton.controller.dispatch.credential.JobOwners;
-import baton.controller.lifecycle.job.DeferredLaunch;
-import baton.controller.lifecycle.job.JobLifecycle;
 import baton.controller.model.ClusterConfig;
 import baton.controller.model.ClusterState;
 import baton.controller.model.Effect;
 import baton.controller.model.EffectKind;
 import baton.controller.model.Job;
 import baton.controller.model.LaunchState;
+import baton.controller.rules.job.DeferredLaunch;
+import baton.controller.rules.job.JobLifecycle;
 import baton.protocol.message.Address;
 import baton.protocol.message.JobCredential;
 import baton.protocol.message.JobCredentialBody;
@@ -22,7 +22,10 @@ import java.util.EnumSet;
 import java.util.List;
 import java.util.Set;
 
-/** What a node is told so that it pays a debt, and when it may be told: by the kind of the debt. */
+/**
+ * What a node is told so that it pays an effect, and when it may be told: by the kind of the
+ * effect.
+ */
 final class NodeOrders {
   /** They end a job on its nodes, and are repeated until its epilog is told. */
   private static final Set<EffectKind> KILLS =
@@ -100,7 +103,7 @@ final class NodeOrders {
   }
 
   /**
-   * What pays a debt of this kind.
+   * What pays an effect of this kind.
    *
    * @param release the lowest of those nodes that it goes to
    * @param heard whether all of them have answered it once

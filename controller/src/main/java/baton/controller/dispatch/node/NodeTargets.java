@@ -2,14 +2,14 @@ package baton.controller.dispatch.node;
 
 import baton.controller.dispatch.credential.AddressCredentials;
 import baton.controller.dispatch.credential.Credentials;
-import baton.controller.dispatch.names.KeptAnswers;
-import baton.controller.lifecycle.node.NodeAliases;
-import baton.controller.lifecycle.node.NodeLifecycle;
+import baton.controller.dispatch.names.LookupCache;
 import baton.controller.model.ClusterState;
 import baton.controller.model.Job;
 import baton.controller.model.Node;
 import baton.controller.model.NodeDefinition;
 import baton.controller.model.NodeName;
+import baton.controller.rules.node.NodeAliases;
+import baton.controller.rules.node.NodeLifecycle;
 import baton.protocol.message.Address;
 import baton.protocol.net.client.NodeTarget;
 import baton.protocol.type.Release;
@@ -22,9 +22,9 @@ import java.util.concurrent.CompletableFuture;
 
 /** Where nodes are and what they speak. Thread-safe. */
 public final class NodeTargets {
-  private final KeptAnswers<String, InetAddress> addresses;
+  private final LookupCache<String, InetAddress> addresses;
 
-  public NodeTargets(KeptAnswers<String, InetAddress> addresses) {
+  public NodeTargets(LookupCache<String, InetAddress> addresses) {
     this.addresses = addresses;
   }
 

@@ -1,8 +1,8 @@
 package baton.controller.dispatch.node;
 
-import baton.controller.clock.Agent;
-import baton.controller.clock.Doorbell;
 import baton.controller.clock.TimeSource;
+import baton.controller.clock.WakeSignal;
+import baton.controller.clock.Worker;
 import baton.controller.command.NodeResponse;
 import baton.controller.command.NodeSilence;
 import baton.controller.command.NodesResponded;
@@ -11,7 +11,6 @@ import baton.controller.conf.value.HealthCheck;
 import baton.controller.fault.Quarantine;
 import baton.controller.journal.ClusterLog;
 import baton.controller.journal.Submitter;
-import baton.controller.lifecycle.node.NodeLifecycle;
 import baton.controller.model.ClusterConfig;
 import baton.controller.model.ClusterState;
 import baton.controller.model.Holding;
@@ -22,6 +21,7 @@ import baton.controller.model.NodeState;
 import baton.controller.model.Ownership;
 import baton.controller.model.StepKey;
 import baton.controller.model.flag.NodeFlag;
+import baton.controller.rules.node.NodeLifecycle;
 import baton.protocol.message.MessageType;
 import baton.protocol.message.PingSlurmdResponse;
 import baton.protocol.net.client.NodeTarget;
@@ -48,7 +48,7 @@ import org.slf4j.LoggerFactory;
  * pings those that were not heard for a third of SlurmdTimeout, as slurmctld does. What is seen
  * becomes commands, one for many nodes.
  */
-public final class NodeWatch implements Agent {
+public final class NodeWatch implements Worker {
   private static final Logger LOG = LoggerFactory.getLogger(NodeWatch.class);
   private static final String TASK = "watching node";
   private static final long ROUND_NANOS = Duration.ofSeconds(1).toNanos();
@@ -88,7 +88,7 @@ public final class NodeWatch implements Agent {
   private final AddressPrefetch prefetch;
   private final TimeSource time;
   private final Supplier<HealthCheck> healthCheck;
-  private final Doorbell doorbell;
+  private final WakeSignal wakeSignal;
   private final Quarantine quarantine;
   private final Submitter submitter;
   private final Map<NodeName, Sight> sights = new HashMap<>();
@@ -114,7 +114,7 @@ public final class NodeWatch implements Agent {
       NodeTargets targets,
       Supplier<HealthCheck> healthCheck,
       TimeSource time,
-      Doorbell doorbell,
+      WakeSignal wakeSignal,
       Quarantine quarantine) {
     this.log = log;
     this.channel = new GuardedNodeChannel(channel, quarantine);
@@ -123,8 +123,8 @@ public final class NodeWatch implements Agent {
     this.prefetch = new AddressPrefetch(targets);
     this.healthCheck = healthCheck;
     this.time = time;
-    this.doorbell = doorbell;
-    this.submitter = new Submitter(log, doorbell);
+    this.wakeSignal = wakeSignal;
+    this.submitter = new Submitter(log, wakeSignal);
     this.roundNanos = time.monotonicNanos();
     this.healthNanos = time.monotonicNanos();
   }
@@ -132,7 +132,7 @@ public final class NodeWatch implements Agent {
   /** Asks a node to register soon, whatever is known of it. Any thread. */
   public void ask(NodeName node) {
     if (asked.add(node)) {
-      doorbell.ring();
+      wakeSignal.ring();
     }
   }
 

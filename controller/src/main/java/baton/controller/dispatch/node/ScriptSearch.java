@@ -26,7 +26,7 @@ import java.util.Set;
  */
 final class ScriptSearch {
   /** What is known by now. */
-  enum Finding {
+  enum Evidence {
     OPEN,
     THERE,
     NOWHERE
@@ -60,7 +60,7 @@ final class ScriptSearch {
   private final Submitter submitter;
   private final TimeSource time;
   private final long startsNanos;
-  private Finding finding = Finding.OPEN;
+  private Evidence finding = Evidence.OPEN;
   private boolean underWay;
   private boolean heard;
   private int missed;
@@ -91,8 +91,8 @@ final class ScriptSearch {
   }
 
   /** Returns what is known, and asks on if that is not enough. */
-  Finding look(ClusterState state, long now) {
-    if (finding != Finding.OPEN || underWay || dueNanos - now > 0) {
+  Evidence look(ClusterState state, long now) {
+    if (finding != Evidence.OPEN || underWay || dueNanos - now > 0) {
       return finding;
     }
     NodeTarget target = targets.target(state, node).orElse(null);
@@ -128,11 +128,11 @@ final class ScriptSearch {
 
   private void answered(OptionalLong code, long now, long took) {
     if (code.isPresent() && THERE.contains(code.getAsLong())) {
-      finding = Finding.THERE;
+      finding = Evidence.THERE;
     } else if (code.isPresent()
         && code.getAsLong() == SlurmError.ESLURM_INVALID_JOB_ID.wireNumber()) {
       missed++;
-      finding = missed < LOOKS ? Finding.OPEN : Finding.NOWHERE;
+      finding = missed < LOOKS ? Evidence.OPEN : Evidence.NOWHERE;
       dueNanos = now + Math.max(BETWEEN_NANOS, ANSWERS * took);
     } else {
       dueNanos = now + AGAIN_NANOS;

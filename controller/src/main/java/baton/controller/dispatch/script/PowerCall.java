@@ -1,14 +1,14 @@
 package baton.controller.dispatch.script;
 
-import baton.controller.lifecycle.StandIn;
-import baton.controller.lifecycle.fit.Constraints;
-import baton.controller.lifecycle.node.NodeLists;
-import baton.controller.lifecycle.partition.ShownSharing;
 import baton.controller.model.ClusterState;
 import baton.controller.model.Effect;
 import baton.controller.model.Job;
 import baton.controller.model.NodeAllocation;
 import baton.controller.model.NodeName;
+import baton.controller.rules.EmulatedRelease;
+import baton.controller.rules.fit.Constraints;
+import baton.controller.rules.node.NodeLists;
+import baton.controller.rules.partition.ShownSharing;
 import baton.protocol.type.Behaviour;
 import baton.protocol.type.HostList;
 import baton.protocol.type.HostListException;
@@ -23,7 +23,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * One run of a power program for many debts. Each job that wakes nodes owes a run of its own, but
+ * One run of a power program for many effects. Each job that wakes nodes owes a run of its own, but
  * an array of a thousand tasks must not start a thousand clients of a cloud's API.
  *
  * <p>Source of the behaviour: 22.05-26.05 src/slurmctld/power_save.c.
@@ -31,13 +31,13 @@ import java.util.regex.Pattern;
 final class PowerCall {
   private static final String RESUME_FILE = "SLURM_RESUME_FILE=";
 
-  /** A debt names its job only in its resume file. */
+  /** An effect names its job only in its resume file. */
   private static final Pattern JOB = Pattern.compile("\"job_id\":([0-9]{1,10})");
 
   private PowerCall() {}
 
   /**
-   * Returns one debt with the nodes of all.
+   * Returns one effect with the nodes of all.
    *
    * @param owed at least one, all for the same program
    */
@@ -87,7 +87,7 @@ final class PowerCall {
     List<NodeName> held =
         job.allocation().get(0).nodes().stream().map(NodeAllocation::node).toList();
     ShownSharing sharing = ShownSharing.of(state, job);
-    boolean apart = Behaviour.EXCLUSIVE_IS_NOT_SHARING.in(StandIn.of(state.config()));
+    boolean apart = Behaviour.EXCLUSIVE_IS_NOT_SHARING.in(EmulatedRelease.of(state.config()));
     entry
         .put("job_id", job.id().value())
         .put("nodes", woken)

@@ -1,13 +1,13 @@
 package baton.controller.dispatch.script;
 
-import baton.controller.dispatch.debt.DebtGuard;
+import baton.controller.dispatch.effect.EffectGuard;
 import baton.controller.journal.Submitter;
-import baton.controller.lifecycle.Settings;
-import baton.controller.lifecycle.node.PowerSaving;
 import baton.controller.model.ClusterState;
 import baton.controller.model.Effect;
 import baton.controller.model.EffectId;
 import baton.controller.model.EffectKind;
+import baton.controller.rules.Settings;
+import baton.controller.rules.node.PowerSaving;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -26,30 +26,30 @@ import java.util.function.BiConsumer;
 final class PowerPrograms {
   private static final int MOST_AT_ONCE = 1000;
 
-  /** Debts for one run: their nodes must fit into one argument. */
+  /** Effects for one run: their nodes must fit into one argument. */
   private static final int MOST_MERGED = 1000;
 
   private static final long ROUND_NANOS = Duration.ofSeconds(1).toNanos();
 
   private final Submitter submitter;
   private final ScriptRunner runner;
-  private final DebtGuard guard;
+  private final EffectGuard guard;
   private final BiConsumer<EffectId, Boolean> ended;
   private final Set<EffectId> waiting = new LinkedHashSet<>();
 
-  /** By the debts that each pays. */
+  /** By the effects that each pays. */
   private final Map<EffectId, ScriptRunner.Script> running = new HashMap<>();
 
   private int processes;
   private long roundNanos;
 
   /**
-   * @param ended is told of each debt whose program has ended, and whether that went well
+   * @param ended is told of each effect whose program has ended, and whether that went well
    */
   PowerPrograms(
       Submitter submitter,
       ScriptRunner runner,
-      DebtGuard guard,
+      EffectGuard guard,
       BiConsumer<EffectId, Boolean> ended,
       long now) {
     this.submitter = submitter;
@@ -69,7 +69,7 @@ final class PowerPrograms {
     }
   }
 
-  /** Its program runs on: it may pay other debts too. */
+  /** Its program runs on: it may pay other effects too. */
   void forget(EffectId id) {
     waiting.remove(id);
     running.remove(id);
@@ -108,7 +108,7 @@ final class PowerPrograms {
     waiting.clear();
   }
 
-  /** Runs each power program once, for the oldest debts that wait. */
+  /** Runs each power program once, for the oldest effects that wait. */
   private void startOldest(ClusterState state) {
     Map<String, List<Effect>> byProgram = new LinkedHashMap<>();
     for (EffectId id : waiting.stream().limit(MOST_MERGED).toList()) {
@@ -123,7 +123,7 @@ final class PowerPrograms {
       try {
         start(state, owed);
       } catch (RuntimeException | StackOverflowError cause) {
-        // the fault may be of one debt alone
+        // the fault may be of one effect alone
         owed.forEach(one -> guard.run(one.id(), () -> start(state, List.of(one))));
       }
     }

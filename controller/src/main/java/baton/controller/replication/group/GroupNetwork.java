@@ -1,8 +1,8 @@
 package baton.controller.replication.group;
 
 import baton.controller.model.machine.ControllerProcess;
-import baton.controller.replication.lead.LeaderLink;
-import baton.controller.replication.lead.Promises;
+import baton.controller.replication.leadership.LeaderLink;
+import baton.controller.replication.leadership.Promises;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.apache.ratis.protocol.RaftPeerId;

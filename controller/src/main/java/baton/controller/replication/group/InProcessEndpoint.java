@@ -1,7 +1,7 @@
 package baton.controller.replication.group;
 
 import baton.controller.clock.Background;
-import baton.controller.replication.lead.Promises;
+import baton.controller.replication.leadership.Promises;
 import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.net.InetSocketAddress;

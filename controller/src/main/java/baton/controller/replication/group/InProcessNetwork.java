@@ -1,6 +1,6 @@
 package baton.controller.replication.group;
 
-import baton.controller.replication.lead.LeaderLink;
+import baton.controller.replication.leadership.LeaderLink;
 import java.io.IOException;
 import java.util.Map;
 import java.util.Set;
@@ -23,7 +23,7 @@ public final class InProcessNetwork implements GroupNetwork {
   private final Set<RaftPeerId> cutOff = ConcurrentHashMap.newKeySet();
 
   /** A member that runs. */
-  record Reached(RaftServer server, AppendTurn appends) {}
+  record Reached(RaftServer server, AppendSequencer appends) {}
 
   /** Lets no message of this member through any more, in either direction. */
   public void cut(String member) {
@@ -36,7 +36,7 @@ public final class InProcessNetwork implements GroupNetwork {
   }
 
   void add(RaftServer server) {
-    servers.put(server.getId(), new Reached(server, new AppendTurn()));
+    servers.put(server.getId(), new Reached(server, new AppendSequencer()));
   }
 
   void remove(RaftServer server) {

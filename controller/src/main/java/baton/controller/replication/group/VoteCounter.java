@@ -105,7 +105,7 @@ public final class VoteCounter implements RaftServerRpc {
     try {
       return calls.submit(() -> ask(request)).get();
     } catch (ExecutionException e) {
-      throw new IOException(Reason.of(e.getCause()), e.getCause());
+      throw new IOException(FailureText.of(e.getCause()), e.getCause());
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
       throw new InterruptedIOException("the round has ended");

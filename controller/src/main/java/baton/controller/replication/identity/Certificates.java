@@ -190,7 +190,7 @@ public final class Certificates {
   /**
    * Reads a private key from its stored text.
    *
-   * @throws IOException when it is not the text of a key as the door gives it
+   * @throws IOException when it is not the text of a key as the control endpoint gives it
    */
   public static PrivateKey privateKey(String base64) throws IOException {
     try {

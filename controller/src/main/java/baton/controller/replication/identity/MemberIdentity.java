@@ -39,7 +39,7 @@ import java.util.UUID;
  * @param admitted whether the group has taken this member in
  * @param peers addresses by id, this member's among them
  * @param formers names that this member had before in the group, and may have in it still; see
- *     {@link baton.controller.replication.membership.Replacement}
+ *     {@link baton.controller.replication.membership.MemberReplacement}
  * @param voters ids of those that the group was last known to have; none before that
  * @param authority the cluster's authority
  * @param certificate this member's certificate
@@ -54,7 +54,7 @@ public record MemberIdentity(
     Map<String, String> peers,
     List<String> formers,
     List<String> voters,
-    Authority authority,
+    CertificateAuthority authority,
     X509Certificate certificate,
     PrivateKey key) {
 
@@ -72,7 +72,7 @@ public record MemberIdentity(
   public static MemberIdentity found(
       UUID group, String name, Map<String, String> peers, Instant now) {
     String cluster = UUID.randomUUID().toString();
-    Authority authority = Authority.found(cluster, now);
+    CertificateAuthority authority = CertificateAuthority.found(cluster, now);
     KeyPair keys = Certificates.newKeys();
     X509Certificate certificate = certificate(authority, name, keys, now);
     return new MemberIdentity(
@@ -90,12 +90,12 @@ public record MemberIdentity(
   }
 
   private static X509Certificate certificate(
-      Authority authority, String name, KeyPair keys, Instant now) {
+      CertificateAuthority authority, String name, KeyPair keys, Instant now) {
     return Certificates.member(
         authority.key().orElseThrow(), authority.certificate(), name, keys.getPublic(), now);
   }
 
-  /** The key of the authority; see {@link Authority#key}. */
+  /** The key of the authority; see {@link CertificateAuthority#key}. */
   public Optional<PrivateKey> authorityKey() {
     return authority.key();
   }
@@ -127,13 +127,13 @@ public record MemberIdentity(
   }
 
   /** With another authority, and a certificate of that; it must have its key. */
-  public MemberIdentity under(Authority other, Instant now) {
+  public MemberIdentity under(CertificateAuthority other, Instant now) {
     KeyPair keys = Certificates.newKeys();
     return holding(other, certificate(other, name, keys, now), keys.getPrivate());
   }
 
   /** With what another member has of the authority; a certificate of the same one stays. */
-  public MemberIdentity taking(Authority given, Instant now) {
+  public MemberIdentity taking(CertificateAuthority given, Instant now) {
     return given.certificate().equals(authority.certificate())
         ? holding(given, certificate, key)
         : under(given, now);
@@ -144,7 +144,8 @@ public record MemberIdentity(
     return holding(authority.settled(), certificate, key);
   }
 
-  private MemberIdentity holding(Authority whose, X509Certificate shown, PrivateKey own) {
+  private MemberIdentity holding(
+      CertificateAuthority whose, X509Certificate shown, PrivateKey own) {
     return new MemberIdentity(
         cluster, group, name, founder, admitted, peers, formers, voters, whose, shown, own);
   }
@@ -210,7 +211,7 @@ public record MemberIdentity(
             .orElseThrow(() -> new IllegalArgumentException("peers")),
         words(all, "formers"),
         words(all, "voters"),
-        Authority.of(names(all)),
+        CertificateAuthority.of(names(all)),
         Certificates.parse(bytes(all, "certificate")),
         Certificates.privateKey(bytes(all, "key")));
   }

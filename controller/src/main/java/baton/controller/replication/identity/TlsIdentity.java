@@ -45,7 +45,7 @@ public record TlsIdentity(Optional<MemberIdentity> member, SslContext server, Ss
     KeyPair keys = Certificates.newKeys();
     X509Certificate certificate = Certificates.selfSigned(keys, "none", Instant.now());
     try {
-      SSLContext own = context(new OwnKey(keys.getPrivate(), certificate), NOBODY);
+      SSLContext own = context(new SingleKeyManager(keys.getPrivate(), certificate), NOBODY);
       return new TlsIdentity(Optional.empty(), side(own, false, ClientAuth.NONE), null);
     } catch (GeneralSecurityException e) {
       throw new IllegalStateException(e);
@@ -54,7 +54,7 @@ public record TlsIdentity(Optional<MemberIdentity> member, SslContext server, Ss
 
   public static TlsIdentity of(MemberIdentity member) {
     try {
-      SSLContext own = context(OwnKey.of(member), onlyBy(member.authority().trusted()));
+      SSLContext own = context(SingleKeyManager.of(member), onlyBy(member.authority().trusted()));
       return new TlsIdentity(
           Optional.of(member),
           side(own, false, ClientAuth.OPTIONAL),
@@ -80,7 +80,7 @@ public record TlsIdentity(Optional<MemberIdentity> member, SslContext server, Ss
     }
   }
 
-  private static SSLContext context(OwnKey key, TrustManager[] trust)
+  private static SSLContext context(SingleKeyManager key, TrustManager[] trust)
       throws GeneralSecurityException {
     SSLContext context = SSLContext.getInstance(VERSION);
     context.init(new KeyManager[] {key}, trust, null);

@@ -30,7 +30,7 @@ public interface Trust {
   /** The user that controllers run as. */
   long slurmUser();
 
-  /** Tells whether a user may ask at the door. */
+  /** Tells whether a user may ask at the control endpoint. */
   default boolean isAdministrator(long uid) {
     return uid == 0 || uid == slurmUser();
   }

@@ -1,11 +1,11 @@
 package baton.controller.replication.membership;
 
 import baton.controller.clock.Pause;
-import baton.controller.replication.door.Answers;
-import baton.controller.replication.door.DoorField;
+import baton.controller.replication.control.ControlField;
+import baton.controller.replication.control.ControlReplies;
+import baton.controller.replication.group.FailureText;
 import baton.controller.replication.group.GroupView;
-import baton.controller.replication.group.Reason;
-import baton.controller.replication.identity.Authority;
+import baton.controller.replication.identity.CertificateAuthority;
 import baton.controller.replication.identity.MemberName;
 import java.io.IOException;
 import java.io.InterruptedIOException;
@@ -51,12 +51,12 @@ final class AuthorityChange {
     long term = view().term();
     try {
       Map<String, String> answer = finishAndReplace();
-      return isDone(answer) || leadsIn(term) ? answer : Answers.leaderless();
+      return isDone(answer) || leadsIn(term) ? answer : ControlReplies.leaderless();
     } catch (IOException e) {
       if (e instanceof InterruptedIOException || leadsIn(term)) {
         throw e;
       }
-      return Answers.leaderless();
+      return ControlReplies.leaderless();
     }
   }
 
@@ -75,7 +75,7 @@ final class AuthorityChange {
       return ended;
     }
     Map<String, String> ready =
-        group.machines().answer(Map.of(DoorField.OPERATION, DoorField.MACHINES_READY));
+        group.machines().answer(Map.of(ControlField.OPERATION, ControlField.MACHINES_READY));
     if (!isDone(ready)) {
       return ready;
     }
@@ -96,9 +96,9 @@ final class AuthorityChange {
         return;
       }
       Map<String, String> ended = finish();
-      now = isDone(ended) ? "the group has one authority again" : ended.get(DoorField.WHY);
+      now = isDone(ended) ? "the group has one authority again" : ended.get(ControlField.WHY);
     } catch (IOException | RuntimeException e) {
-      now = Reason.of(e);
+      now = FailureText.of(e);
     }
     if (!now.equals(said)) {
       said = now;
@@ -107,22 +107,22 @@ final class AuthorityChange {
   }
 
   private static boolean isDone(Map<String, String> answer) {
-    return DoorField.DONE.equals(answer.get(DoorField.OUTCOME));
+    return ControlField.DONE.equals(answer.get(ControlField.OUTCOME));
   }
 
   /** What a member says of its authority. */
-  static String told(Authority authority) {
-    return authority.fingerprint() + (authority.isChanging() ? DoorField.CHANGING : "");
+  static String told(CertificateAuthority authority) {
+    return authority.fingerprint() + (authority.isChanging() ? ControlField.CHANGING : "");
   }
 
   private boolean isOpen() {
-    Authority own = group.identity().authority();
+    CertificateAuthority own = group.identity().authority();
     return own.isChanging() || group.others().stream().anyMatch(member -> isOther(member, own));
   }
 
-  private boolean isOther(String member, Authority own) {
+  private boolean isOther(String member, CertificateAuthority own) {
     try {
-      String its = group.probe(member, DoorField.AUTHORITY);
+      String its = group.probe(member, ControlField.AUTHORITY);
       return !its.isEmpty() && !its.equals(told(own));
     } catch (IOException away) {
       return false;
@@ -132,7 +132,7 @@ final class AuthorityChange {
   private Map<String, String> finish() throws IOException {
     Map<String, String> taken =
         tellOthers(
-            DoorField.TAKE_AUTHORITY,
+            ControlField.TAKE_AUTHORITY,
             lacking ->
                 "all controllers must take part, and these do not: "
                     + lacking
@@ -143,21 +143,21 @@ final class AuthorityChange {
     }
     if (group.identity().authority().isChanging()) {
       Map<String, String> sealed =
-          group.machines().answer(Map.of(DoorField.OPERATION, DoorField.MACHINES_SEAL));
+          group.machines().answer(Map.of(ControlField.OPERATION, ControlField.MACHINES_SEAL));
       if (!isDone(sealed)) {
         return sealed;
       }
     }
     Map<String, String> settled =
         tellOthers(
-            DoorField.SETTLE_AUTHORITY,
+            ControlField.SETTLE_AUTHORITY,
             behind -> "these accept the old authority still: " + behind + ". It goes on by itself");
     if (!isDone(settled)) {
       return settled;
     }
     return group.settleAuthority(group.identity().authority().fingerprint())
-        ? Answers.done()
-        : Answers.waitFor("the authority has changed again");
+        ? ControlReplies.done()
+        : ControlReplies.waitFor("the authority has changed again");
   }
 
   /**
@@ -170,9 +170,9 @@ final class AuthorityChange {
       throws IOException {
     Map<String, String> request =
         Map.of(
-            DoorField.OPERATION,
+            ControlField.OPERATION,
             operation,
-            DoorField.AUTHORITY,
+            ControlField.AUTHORITY,
             group.identity().authority().fingerprint());
     List<String> failed = new ArrayList<>();
     boolean isDoubted = false;
@@ -180,24 +180,24 @@ final class AuthorityChange {
       String why;
       try {
         Map<String, String> answer = askTwice(member, request);
-        if (Answers.isLeaderless(answer)) {
+        if (ControlReplies.isLeaderless(answer)) {
           isDoubted = true;
           continue;
         }
-        why = isDone(answer) ? "" : answer.getOrDefault(DoorField.WHY, "no answer");
+        why = isDone(answer) ? "" : answer.getOrDefault(ControlField.WHY, "no answer");
       } catch (InterruptedIOException stopped) {
         throw stopped;
       } catch (IOException e) {
-        why = Reason.of(e);
+        why = FailureText.of(e);
       }
       if (!why.isEmpty()) {
         failed.add(MemberName.id(member) + " (" + why + ")");
       }
     }
     if (!failed.isEmpty()) {
-      return Answers.waitFor(complaint.apply(String.join(", ", failed)));
+      return ControlReplies.waitFor(complaint.apply(String.join(", ", failed)));
     }
-    return isDoubted ? Answers.leaderless() : Answers.done();
+    return isDoubted ? ControlReplies.leaderless() : ControlReplies.done();
   }
 
   /** A second of silence ends a connection, and that is no reason to call a member lost. */

@@ -1,8 +1,8 @@
 package baton.controller.replication.membership;
 
-import baton.controller.clock.Agent;
 import baton.controller.clock.GroupTime;
-import baton.controller.replication.door.DoorField;
+import baton.controller.clock.Worker;
+import baton.controller.replication.control.ControlField;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
@@ -12,7 +12,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Asks the other members for their time once a second, and tells when this machine's is wrong. */
-public final class ClockWatch implements Agent {
+public final class ClockWatch implements Worker {
   private static final Logger LOG = LoggerFactory.getLogger(ClockWatch.class);
   private static final long ROUND_NANOS = Duration.ofSeconds(1).toNanos();
 
@@ -54,7 +54,7 @@ public final class ClockWatch implements Agent {
       try {
         Instant own = time.ownTime();
         long asked = time.monotonicNanos();
-        String said = group.probe(member, DoorField.TIME);
+        String said = group.probe(member, ControlField.TIME);
         if (!said.isEmpty()) { // one of an earlier version does not tell
           long half = (time.monotonicNanos() - asked) / 2;
           Instant its = Instant.ofEpochMilli(Long.parseLong(said));

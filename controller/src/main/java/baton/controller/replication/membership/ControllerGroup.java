@@ -4,18 +4,18 @@ import baton.controller.clock.Background;
 import baton.controller.fault.FaultHandler;
 import baton.controller.model.Format;
 import baton.controller.replication.Replicator;
-import baton.controller.replication.door.Answers;
-import baton.controller.replication.door.DoorClient;
-import baton.controller.replication.door.DoorField;
-import baton.controller.replication.door.DoorWire;
-import baton.controller.replication.door.Frame;
-import baton.controller.replication.door.GroupDoor;
-import baton.controller.replication.door.MachineHost;
+import baton.controller.replication.control.AuthenticatingEndpoint;
+import baton.controller.replication.control.ControlClient;
+import baton.controller.replication.control.ControlField;
+import baton.controller.replication.control.ControlMessage;
+import baton.controller.replication.control.ControlReplies;
+import baton.controller.replication.control.Frame;
+import baton.controller.replication.control.MachineHost;
+import baton.controller.replication.group.FailureText;
 import baton.controller.replication.group.GroupMember;
 import baton.controller.replication.group.GroupView;
-import baton.controller.replication.group.Reason;
 import baton.controller.replication.group.ReplicationSettings;
-import baton.controller.replication.identity.Authority;
+import baton.controller.replication.identity.CertificateAuthority;
 import baton.controller.replication.identity.Certificates;
 import baton.controller.replication.identity.MemberIdentity;
 import baton.controller.replication.identity.MemberName;
@@ -50,8 +50,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A controller's place in its group: its port, its certificate, and what is asked at the door (ADR
- * 0033). Made before the replica, whose network it is; {@link #begin} when that runs.
+ * A controller's place in its group: its port, its certificate, and what is asked at the control
+ * endpoint (ADR 0033). Made before the replica, whose network it is; {@link #begin} when that runs.
  *
  * <p>Thread-safe.
  */
@@ -71,7 +71,7 @@ public final class ControllerGroup implements AutoCloseable {
 
   private final GroupOptions options;
   private final Trust trust;
-  private final GroupDoor door;
+  private final AuthenticatingEndpoint control;
   private final PeerNetwork network;
   private final Consumer<String> say;
   private final ScheduledExecutorService timer = Background.timer("group-member");
@@ -89,7 +89,8 @@ public final class ControllerGroup implements AutoCloseable {
   /** What other members said last of their slurm.conf, by name. */
   private final Map<String, String> confDifferences = new ConcurrentHashMap<>();
 
-  private volatile MachineHost machines = request -> Answers.waitFor("this controller is starting");
+  private volatile MachineHost machines =
+      request -> ControlReplies.waitFor("this controller is starting");
 
   /** The replica, and what it can be asked to change. */
   record Running(Replicator<?, ?, ?> replicator, GroupOperations operations) {}
@@ -97,12 +98,12 @@ public final class ControllerGroup implements AutoCloseable {
   private ControllerGroup(
       GroupOptions options,
       Trust trust,
-      GroupDoor door,
+      AuthenticatingEndpoint control,
       PeerNetwork network,
       Consumer<String> say) {
     this.options = options;
     this.trust = trust;
-    this.door = door;
+    this.control = control;
     this.network = network;
     this.say = say;
   }
@@ -118,13 +119,13 @@ public final class ControllerGroup implements AutoCloseable {
   public static ControllerGroup enter(GroupOptions options, Trust trust, Consumer<String> say)
       throws GroupRefused, IOException, InterruptedException {
     GroupEntry entry = GroupEntry.read(options, trust, say);
-    GroupDoor door = new GroupDoor(trust);
+    AuthenticatingEndpoint control = new AuthenticatingEndpoint(trust);
     PeerNetwork network =
-        new PeerNetwork(PeerAddress.resolve(entry.address()), door, entry.certificate());
-    ControllerGroup group = new ControllerGroup(options, trust, door, network, say);
+        new PeerNetwork(PeerAddress.resolve(entry.address()), control, entry.certificate());
+    ControllerGroup group = new ControllerGroup(options, trust, control, network, say);
     boolean entered = false;
     try {
-      group.become(entry.enter(door));
+      group.become(entry.enter(control));
       network.requests().knowing(entry.told());
       entered = true;
       return group;
@@ -139,7 +140,7 @@ public final class ControllerGroup implements AutoCloseable {
   private void become(MemberIdentity next) {
     identity = next;
     network.become(next);
-    door.open(new MemberDoor(this));
+    control.open(new MemberEndpoint(this));
   }
 
   /**
@@ -155,7 +156,9 @@ public final class ControllerGroup implements AutoCloseable {
       return Replicator.start(settings(base), replicated, faults);
     } catch (DamagedDataException damage) {
       MemberIdentity own = identity;
-      become(new Replacement(options, own.id(), Optional.of(own), trust, damage, say).await(door));
+      become(
+          new MemberReplacement(options, own.id(), Optional.of(own), trust, damage, say)
+              .await(control));
       return Replicator.start(settings(base), replicated, faults);
     }
   }
@@ -254,7 +257,7 @@ public final class ControllerGroup implements AutoCloseable {
 
   private boolean hasRoom(String member) {
     try {
-      return Boolean.parseBoolean(probe(member, DoorField.ROOM));
+      return Boolean.parseBoolean(probe(member, ControlField.ROOM));
     } catch (IOException e) {
       LOG.debug("{} does not say whether it has room", member, e);
       return false;
@@ -282,11 +285,11 @@ public final class ControllerGroup implements AutoCloseable {
     MemberIdentity own = identity;
     Map<String, String> request =
         Map.of(
-            DoorField.OPERATION,
-            DoorField.ADMIT,
-            DoorField.ADDRESS,
+            ControlField.OPERATION,
+            ControlField.ADMIT,
+            ControlField.ADDRESS,
             own.address(),
-            DoorField.FORMERS,
+            ControlField.FORMERS,
             String.join(",", own.formers()));
     if (askOthers(request, ADMIT_WITHIN).isPresent()) {
       keep(MemberIdentity::asAdmitted);
@@ -296,20 +299,20 @@ public final class ControllerGroup implements AutoCloseable {
 
   /** Any member has it, and gives it to another. */
   private void askAuthorityKey() throws IOException {
-    Map<String, String> request = Map.of(DoorField.OPERATION, DoorField.AUTHORITY_KEY);
-    Optional<DoorWire> answer = askOthers(request, QUESTION_WITHIN);
+    Map<String, String> request = Map.of(ControlField.OPERATION, ControlField.AUTHORITY_KEY);
+    Optional<ControlMessage> answer = askOthers(request, QUESTION_WITHIN);
     if (answer.isPresent()) {
       take(answer.get());
     }
   }
 
   /** Takes the authority that another member has, with its key. */
-  private void take(DoorWire answer) throws IOException {
+  private void take(ControlMessage answer) throws IOException {
     try {
       Map<String, String> fields = new TreeMap<>(answer.fields());
       // one of an earlier version tells the key alone
       fields.putIfAbsent("authority", identity.authority().fields().get("authority"));
-      Authority given = Authority.of(fields);
+      CertificateAuthority given = CertificateAuthority.of(fields);
       Instant now = Instant.now();
       MemberIdentity next = identity.under(given, now);
       Certificates.check(
@@ -331,16 +334,16 @@ public final class ControllerGroup implements AutoCloseable {
       return;
     }
     // who has the old key could pass for the leader, and for this member: not before munge
-    DoorWire answer =
-        DoorClient.ask(
+    ControlMessage answer =
+        ControlClient.ask(
             network.address(leader),
-            Map.of(DoorField.OPERATION, DoorField.AUTHORITY_KEY),
+            Map.of(ControlField.OPERATION, ControlField.AUTHORITY_KEY),
             identity,
             trust,
             true,
             AUTHORITY_WITHIN);
-    if (!answer.get(DoorField.OUTCOME).equals(DoorField.DONE)) {
-      throw new IOException(answer.get(DoorField.WHY));
+    if (!answer.get(ControlField.OUTCOME).equals(ControlField.DONE)) {
+      throw new IOException(answer.get(ControlField.WHY));
     }
     take(answer);
     LOG.info("{} has given another authority", MemberName.id(leader));
@@ -362,7 +365,7 @@ public final class ControllerGroup implements AutoCloseable {
   }
 
   /** Returns the answer of the first that does what is asked. */
-  private Optional<DoorWire> askOthers(Map<String, String> request, Duration atMost) {
+  private Optional<ControlMessage> askOthers(Map<String, String> request, Duration atMost) {
     MemberIdentity own = identity;
     for (Map.Entry<String, String> peer : own.peers().entrySet()) {
       if (peer.getKey().equals(own.id())) {
@@ -370,15 +373,16 @@ public final class ControllerGroup implements AutoCloseable {
       }
       String why;
       try {
-        DoorWire answer = DoorClient.ask(peer.getValue(), request, own, trust, false, atMost);
-        if (answer.get(DoorField.OUTCOME).equals(DoorField.DONE)) {
+        ControlMessage answer =
+            ControlClient.ask(peer.getValue(), request, own, trust, false, atMost);
+        if (answer.get(ControlField.OUTCOME).equals(ControlField.DONE)) {
           return Optional.of(answer);
         }
-        why = answer.get(DoorField.WHY);
+        why = answer.get(ControlField.WHY);
       } catch (IOException e) {
-        why = Reason.of(e);
+        why = FailureText.of(e);
       }
-      LOG.info("{} does not {}: {}", peer.getKey(), request.get(DoorField.OPERATION), why);
+      LOG.info("{} does not {}: {}", peer.getKey(), request.get(ControlField.OPERATION), why);
     }
     return Optional.empty();
   }
@@ -453,15 +457,15 @@ public final class ControllerGroup implements AutoCloseable {
       return view.leads();
     }
     Map<String, String> request =
-        Map.of(DoorField.OPERATION, DoorField.TRANSFER, DoorField.ID, identity.id());
+        Map.of(ControlField.OPERATION, ControlField.TRANSFER, ControlField.ID, identity.id());
     try {
-      DoorWire answer = network.ask(view.leader().get(), request, LEAD_WITHIN);
-      if (answer.get(DoorField.OUTCOME).equals(DoorField.DONE)) {
+      ControlMessage answer = network.ask(view.leader().get(), request, LEAD_WITHIN);
+      if (answer.get(ControlField.OUTCOME).equals(ControlField.DONE)) {
         return true;
       }
-      LOG.warn("the lead was asked for, and not given: {}", answer.get(DoorField.WHY));
+      LOG.warn("the lead was asked for, and not given: {}", answer.get(ControlField.WHY));
     } catch (IOException e) {
-      LOG.info("the leader did not say whether it gives the lead: {}", Reason.of(e));
+      LOG.info("the leader did not say whether it gives the lead: {}", FailureText.of(e));
     }
     return running.replicator().group().comesToLead(view.self());
   }
@@ -478,8 +482,8 @@ public final class ControllerGroup implements AutoCloseable {
   }
 
   /**
-   * What an administrator asks through a {@link baton.controller.replication.door.GroupSession} is
-   * answered by {@code asked}.
+   * What an administrator asks through a {@link baton.controller.replication.control.GroupSession}
+   * is answered by {@code asked}.
    */
   public void answerAdministrators(Function<byte[], CompletionStage<byte[]>> asked) {
     network.requests().answerAdministrators(asked);
@@ -514,7 +518,7 @@ public final class ControllerGroup implements AutoCloseable {
 
   private Format formatKnownTo(String member) {
     try {
-      String format = probe(member, DoorField.FORMAT);
+      String format = probe(member, ControlField.FORMAT);
       // one that says nothing is of the first release
       return format.isEmpty() ? Format.V1 : Format.upTo(Long.parseLong(format));
     } catch (IOException | NumberFormatException e) {
@@ -534,9 +538,9 @@ public final class ControllerGroup implements AutoCloseable {
 
   /** Returns what a member says of itself; nothing when it is of a version that does not. */
   String probe(String member, String field) throws IOException {
-    Map<String, String> request = Map.of(DoorField.OPERATION, DoorField.PROBE);
-    DoorWire answer = network.ask(member, request, QUESTION_WITHIN);
-    confDifferences.put(member, answer.get(DoorField.CONF));
+    Map<String, String> request = Map.of(ControlField.OPERATION, ControlField.PROBE);
+    ControlMessage answer = network.ask(member, request, QUESTION_WITHIN);
+    confDifferences.put(member, answer.get(ControlField.CONF));
     return answer.get(field);
   }
 

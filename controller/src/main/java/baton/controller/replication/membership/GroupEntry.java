@@ -1,12 +1,12 @@
 package baton.controller.replication.membership;
 
 import baton.controller.replication.Replicator;
-import baton.controller.replication.door.DoorClient;
-import baton.controller.replication.door.DoorField;
-import baton.controller.replication.door.DoorWire;
-import baton.controller.replication.door.GroupDoor;
+import baton.controller.replication.control.AuthenticatingEndpoint;
+import baton.controller.replication.control.ControlClient;
+import baton.controller.replication.control.ControlField;
+import baton.controller.replication.control.ControlMessage;
+import baton.controller.replication.group.FailureText;
 import baton.controller.replication.group.KnownCommit;
-import baton.controller.replication.group.Reason;
 import baton.controller.replication.identity.JoinToken;
 import baton.controller.replication.identity.MemberIdentity;
 import baton.controller.replication.identity.PeerAddress;
@@ -162,26 +162,27 @@ final class GroupEntry {
   /**
    * Returns who this controller is from now on. Waits for as long as that takes.
    *
-   * @param door where the others are answered meanwhile
+   * @param control where the others are answered meanwhile
    * @throws GroupRefused when it has no place as it is
    */
-  MemberIdentity enter(GroupDoor door) throws GroupRefused, IOException, InterruptedException {
+  MemberIdentity enter(AuthenticatingEndpoint control)
+      throws GroupRefused, IOException, InterruptedException {
     if (damage.isPresent()) {
-      return replaced(Optional.empty(), damage.get(), door);
+      return replaced(Optional.empty(), damage.get(), control);
     }
     if (known.isPresent()) {
-      return returning(known.get(), door);
+      return returning(known.get(), control);
     }
     if (token.isPresent()) {
-      return Formation.join(token.get(), options, trust, say);
+      return GroupBootstrap.join(token.get(), options, trust, say);
     }
-    Formation formation = new Formation(options, id, trust, say);
-    door.open(formation);
+    GroupBootstrap formation = new GroupBootstrap(options, id, trust, say);
+    control.open(formation);
     return formation.form();
   }
 
   /** A directory's own record counts; what --peers adds may help to find the others. */
-  private MemberIdentity returning(MemberIdentity known, GroupDoor door)
+  private MemberIdentity returning(MemberIdentity known, AuthenticatingEndpoint control)
       throws GroupRefused, IOException, InterruptedException {
     if (options.id().isPresent() && !options.id().get().equals(id)) {
       say.accept("the group knows this controller as " + id + ", not " + options.id().get());
@@ -218,15 +219,15 @@ final class GroupEntry {
           new DamagedDataException(
               options.data().resolve(own.group().toString()),
               "the log of " + own.name() + " is gone"),
-          door);
+          control);
     }
     return own;
   }
 
   private MemberIdentity replaced(
-      Optional<MemberIdentity> record, DamagedDataException what, GroupDoor door)
+      Optional<MemberIdentity> record, DamagedDataException what, AuthenticatingEndpoint control)
       throws GroupRefused, IOException, InterruptedException {
-    return new Replacement(options, id, record, trust, what, say).await(door);
+    return new MemberReplacement(options, id, record, trust, what, say).await(control);
   }
 
   /** Returns how far the group is, as far as those told it that were asked. */
@@ -255,15 +256,16 @@ final class GroupEntry {
   /** Returns whether the leader says that this is a member still. */
   private boolean stands(MemberIdentity own, String address) throws GroupRefused {
     try {
-      DoorWire answer =
-          DoorClient.ask(address, Map.of(DoorField.OPERATION, DoorField.STAND), own, STAND_WITHIN);
-      if (answer.get(DoorField.OUTCOME).equals(DoorField.REFUSED)) {
-        throw new GroupRefused(answer.get(DoorField.WHY));
+      ControlMessage answer =
+          ControlClient.ask(
+              address, Map.of(ControlField.OPERATION, ControlField.STAND), own, STAND_WITHIN);
+      if (answer.get(ControlField.OUTCOME).equals(ControlField.REFUSED)) {
+        throw new GroupRefused(answer.get(ControlField.WHY));
       }
       told = told.and(GroupStatus.committed(answer));
-      return answer.get(DoorField.OUTCOME).equals(DoorField.DONE);
+      return answer.get(ControlField.OUTCOME).equals(ControlField.DONE);
     } catch (IOException e) {
-      LOG.info("{} does not say whether this is a member still: {}", address, Reason.of(e));
+      LOG.info("{} does not say whether this is a member still: {}", address, FailureText.of(e));
       refuseOutdated(own, address);
       return false;
     }
@@ -272,7 +274,7 @@ final class GroupEntry {
   /** Nobody would answer it, and it would wait for a leader for ever. */
   private void refuseOutdated(MemberIdentity own, String address) throws GroupRefused {
     try {
-      if (DoorClient.isLater(address, own, trust, STAND_WITHIN)) {
+      if (ControlClient.isLater(address, own, trust, STAND_WITHIN)) {
         throw new GroupRefused(
             "the group has another authority since "
                 + options.data()

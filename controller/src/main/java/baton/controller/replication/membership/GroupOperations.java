@@ -1,13 +1,13 @@
 package baton.controller.replication.membership;
 
 import baton.controller.replication.GroupControl;
-import baton.controller.replication.door.Answers;
-import baton.controller.replication.door.DoorField;
-import baton.controller.replication.door.DoorWire;
-import baton.controller.replication.door.Invitations;
+import baton.controller.replication.control.ControlField;
+import baton.controller.replication.control.ControlMessage;
+import baton.controller.replication.control.ControlReplies;
+import baton.controller.replication.control.Invitations;
+import baton.controller.replication.group.FailureText;
 import baton.controller.replication.group.GroupMember;
 import baton.controller.replication.group.GroupView;
-import baton.controller.replication.group.Reason;
 import baton.controller.replication.identity.Certificates;
 import baton.controller.replication.identity.JoinToken;
 import baton.controller.replication.identity.MemberIdentity;
@@ -32,8 +32,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * What the leader does when it is asked at the door: it takes members in, removes them, hands its
- * lead over. One change at a time. Thread-safe; blocks.
+ * What the leader does when it is asked at the control endpoint: it takes members in, removes them,
+ * hands its lead over. One change at a time. Thread-safe; blocks.
  */
 final class GroupOperations {
   private static final Logger LOG = LoggerFactory.getLogger(GroupOperations.class);
@@ -54,11 +54,11 @@ final class GroupOperations {
     this.self = self;
   }
 
-  Map<String, String> add(DoorWire request) {
-    String id = request.get(DoorField.ID);
-    String address = request.get(DoorField.ADDRESS);
+  Map<String, String> add(ControlMessage request) {
+    String id = request.get(ControlField.ID);
+    String address = request.get(ControlField.ADDRESS);
     if (!MemberName.isId(id) || !PeerAddress.isValid(address)) {
-      return Answers.refused("a member needs an ID and HOST:PORT");
+      return ControlReplies.refused("a member needs an ID and HOST:PORT");
     }
     if (named(id).isPresent()) {
       return known(id);
@@ -68,8 +68,8 @@ final class GroupOperations {
     }
     Instant now = Instant.now();
     invited.add(id, address, now);
-    Map<String, String> answer = new TreeMap<>(Answers.done());
-    answer.put(DoorField.TOKEN, JoinToken.issue(self.get(), id, address, now).text());
+    Map<String, String> answer = new TreeMap<>(ControlReplies.done());
+    answer.put(ControlField.TOKEN, JoinToken.issue(self.get(), id, address, now).text());
     return answer;
   }
 
@@ -80,7 +80,7 @@ final class GroupOperations {
   }
 
   private static Map<String, String> known(String id) {
-    return Answers.refused(
+    return ControlReplies.refused(
         "the group has a member "
             + id
             + " already. If its machine is lost: baton cluster remove "
@@ -89,11 +89,11 @@ final class GroupOperations {
   }
 
   /** Signs a newcomer's key; it becomes a member when it runs and asks for that. */
-  Map<String, String> join(DoorWire request, Optional<JoinToken> token) {
-    String id = request.get(DoorField.ID);
-    String address = request.get(DoorField.ADDRESS);
+  Map<String, String> join(ControlMessage request, Optional<JoinToken> token) {
+    String id = request.get(ControlField.ID);
+    String address = request.get(ControlField.ADDRESS);
     if (!MemberName.isId(id) || !PeerAddress.isValid(address)) {
-      return Answers.refused("a member needs an id and an address");
+      return ControlReplies.refused("a member needs an id and an address");
     }
     if (named(id).isPresent()) {
       return known(id);
@@ -110,21 +110,22 @@ final class GroupOperations {
     if (forOne.isEmpty()) {
       return sign(id, address, request);
     }
-    return invited.isFirst(forOne.get(), request.get(DoorField.KEY))
+    return invited.isFirst(forOne.get(), request.get(ControlField.KEY))
         ? withoutKey(sign(id, address, request))
-        : Answers.refused(
+        : ControlReplies.refused(
             "the token was used already. For another: baton cluster add " + id + " " + address);
   }
 
   /** Who has no munge key could make himself any member by it: it comes with membership. */
   private static Map<String, String> withoutKey(Map<String, String> signed) {
     Map<String, String> answer = new TreeMap<>(signed);
-    answer.remove(DoorField.AUTHORITY_KEY);
+    answer.remove(ControlField.AUTHORITY_KEY);
     return answer;
   }
 
   private static Map<String, String> withoutKey() {
-    return Answers.waitFor("this controller leads, and waits for the authority's key itself");
+    return ControlReplies.waitFor(
+        "this controller leads, and waits for the authority's key itself");
   }
 
   /**
@@ -134,18 +135,18 @@ final class GroupOperations {
   Map<String, String> authorityKey(String name, boolean isVouched) {
     MemberIdentity own = self.get();
     if (control.view().member(name).isEmpty() || own.authorityKey().isEmpty()) {
-      return Answers.waitFor(name + " is not a member yet");
+      return ControlReplies.waitFor(name + " is not a member yet");
     }
     if (own.authority().isChanging() && !isVouched) {
       return unvouched(name);
     }
     Map<String, String> answer = new TreeMap<>(own.authority().fields());
-    answer.putAll(Answers.done());
+    answer.putAll(ControlReplies.done());
     return answer;
   }
 
   private static Map<String, String> unvouched(String name) {
-    return Answers.waitFor(
+    return ControlReplies.waitFor(
         "munge does not vouch for "
             + name
             + ": munged must run there with the cluster's key, and Baton of this version");
@@ -155,8 +156,8 @@ final class GroupOperations {
    * Whether who asks has a certificate of no member, and nothing else to show for it: one that was
    * removed has such a certificate for weeks.
    */
-  private boolean isStranger(String name, DoorWire request) {
-    return control.view().member(name).isEmpty() && request.get(DoorField.VOUCHED).isEmpty();
+  private boolean isStranger(String name, ControlMessage request) {
+    return control.view().member(name).isEmpty() && request.get(ControlField.VOUCHED).isEmpty();
   }
 
   /**
@@ -165,11 +166,11 @@ final class GroupOperations {
    *
    * @param member its name until now; empty when that is lost too
    */
-  Map<String, String> replace(Optional<String> member, DoorWire request) {
-    String id = request.get(DoorField.ID);
-    String address = request.get(DoorField.ADDRESS);
+  Map<String, String> replace(Optional<String> member, ControlMessage request) {
+    String id = request.get(ControlField.ID);
+    String address = request.get(ControlField.ADDRESS);
     if (!MemberName.isId(id) || !PeerAddress.isValid(address)) {
-      return Answers.refused("a member needs an id and an address");
+      return ControlReplies.refused("a member needs an id and an address");
     }
     if (member.isPresent() && isStranger(member.get(), request)) {
       return unvouched(member.get());
@@ -177,7 +178,7 @@ final class GroupOperations {
     Optional<GroupMember> present = named(id);
     if (present.isEmpty()) {
       // one that was never taken in may have lost nothing, and comes as any newcomer does
-      return request.get(DoorField.STATE).equals(DoorField.EMPTY)
+      return request.get(ControlField.STATE).equals(ControlField.EMPTY)
           ? join(request, Optional.empty())
           : removed(id, member.orElse(id));
     }
@@ -198,20 +199,21 @@ final class GroupOperations {
   }
 
   private static Map<String, String> answersStill(String name) {
-    return Answers.waitFor(name + " was heard a moment ago");
+    return ControlReplies.waitFor(name + " was heard a moment ago");
   }
 
-  private static List<String> formers(DoorWire request) {
-    return List.of(request.get(DoorField.FORMERS).split(",", -1));
+  private static List<String> formers(ControlMessage request) {
+    return List.of(request.get(ControlField.FORMERS).split(",", -1));
   }
 
-  private Map<String, String> sign(String id, String address, DoorWire request, String former) {
+  private Map<String, String> sign(
+      String id, String address, ControlMessage request, String former) {
     Map<String, String> answer = new TreeMap<>(sign(id, address, request));
-    answer.put(DoorField.FORMERS, former);
+    answer.put(ControlField.FORMERS, former);
     return answer;
   }
 
-  private Map<String, String> sign(String id, String address, DoorWire request) {
+  private Map<String, String> sign(String id, String address, ControlMessage request) {
     MemberIdentity own = self.get();
     if (own.authorityKey().isEmpty()) {
       return withoutKey();
@@ -219,24 +221,24 @@ final class GroupOperations {
     Base64.Encoder base64 = Base64.getEncoder();
     try {
       PublicKey key =
-          Certificates.publicKey(Base64.getDecoder().decode(request.get(DoorField.KEY)));
+          Certificates.publicKey(Base64.getDecoder().decode(request.get(ControlField.KEY)));
       String name = MemberName.next(id);
       Instant now = Instant.now();
       X509Certificate certificate =
           Certificates.member(
               own.authorityKey().get(), own.authority().certificate(), name, key, now);
       Map<String, String> answer = new TreeMap<>(own.authority().fields());
-      answer.putAll(Answers.done());
+      answer.putAll(ControlReplies.done());
       answer.put("cluster", own.cluster());
       answer.put("group", own.group().toString());
       answer.put("name", name);
-      answer.put(DoorField.PEERS, PeerAddress.list(addresses(own)));
+      answer.put(ControlField.PEERS, PeerAddress.list(addresses(own)));
       answer.put("certificate", base64.encodeToString(certificate.getEncoded()));
       joining.put(name, now);
       LOG.info("{} at {} may join as {}", id, address, name);
       return answer;
     } catch (IllegalArgumentException | GeneralSecurityException e) {
-      return Answers.refused("the key is none");
+      return ControlReplies.refused("the key is none");
     }
   }
 
@@ -245,7 +247,7 @@ final class GroupOperations {
     return now.isBefore(end)
         ? Optional.empty()
         : Optional.of(
-            Answers.waitFor(
+            ControlReplies.waitFor(
                 "the token was good until "
                     + end
                     + ", and the clock of the leader says "
@@ -257,7 +259,7 @@ final class GroupOperations {
   }
 
   private static Map<String, String> unexpected(String id, String address) {
-    return Answers.waitFor(
+    return ControlReplies.waitFor(
         "the group expects no "
             + id
             + " at "
@@ -283,14 +285,14 @@ final class GroupOperations {
    * Takes a member in that has a certificate and runs. One that was another member before takes
    * that one's place, in the same change.
    */
-  synchronized Map<String, String> admit(String name, DoorWire request) {
-    String address = request.get(DoorField.ADDRESS);
+  synchronized Map<String, String> admit(String name, ControlMessage request) {
+    String address = request.get(ControlField.ADDRESS);
     GroupView view = control.view();
     if (view.member(name).isPresent()) {
-      return Answers.done();
+      return ControlReplies.done();
     }
     if (!PeerAddress.isValid(address)) {
-      return Answers.refused("no address");
+      return ControlReplies.refused("no address");
     }
     if (!joining.containsKey(name) && isStranger(name, request)) {
       return unvouched(name);
@@ -321,10 +323,10 @@ final class GroupOperations {
           name,
           address,
           insteadOf.map(o -> " instead of " + o).orElse(""));
-      return Answers.done();
+      return ControlReplies.done();
     } catch (IOException e) {
       LOG.warn("{} at {} could not be taken in: {}", name, address, e.getMessage());
-      return Answers.waitFor("it could not be taken in yet: " + e.getMessage());
+      return ControlReplies.waitFor("it could not be taken in yet: " + e.getMessage());
     }
   }
 
@@ -333,13 +335,13 @@ final class GroupOperations {
     GroupView view = control.view();
     Optional<GroupMember> member = view.member(name);
     if (member.isPresent()) {
-      return GroupStatus.withCommitted(Answers.done(), view, member.get().matched());
+      return GroupStatus.withCommitted(ControlReplies.done(), view, member.get().matched());
     }
     return removed(MemberName.id(name), name);
   }
 
   private static Map<String, String> removed(String id, String name) {
-    return Answers.refused(
+    return ControlReplies.refused(
         id
             + " was removed from the group as "
             + name
@@ -348,15 +350,15 @@ final class GroupOperations {
             + " HOST:PORT");
   }
 
-  synchronized Map<String, String> remove(DoorWire request) {
-    Optional<GroupMember> found = named(request.get(DoorField.ID));
+  synchronized Map<String, String> remove(ControlMessage request) {
+    Optional<GroupMember> found = named(request.get(ControlField.ID));
     if (found.isEmpty()) {
-      return Answers.refused("the group has no member " + request.get(DoorField.ID));
+      return ControlReplies.refused("the group has no member " + request.get(ControlField.ID));
     }
     GroupView view = control.view();
     String name = found.get().name();
     if (view.members().size() == 1) {
-      return Answers.refused("it is the only member");
+      return ControlReplies.refused("it is the only member");
     }
     int left = view.members().size() - 1;
     long alive =
@@ -365,7 +367,7 @@ final class GroupOperations {
             .filter(GroupOperations::isAlive)
             .count();
     if (alive <= left / 2) {
-      return Answers.refused(
+      return ControlReplies.refused(
           "of the "
               + left
               + " members that would be left only "
@@ -375,14 +377,16 @@ final class GroupOperations {
     if (name.equals(view.self())) {
       // a leader that leaves would leave clients without one until the others have noticed
       Map<String, String> handed = transfer(furthest(view).orElseThrow());
-      return handed.get(DoorField.OUTCOME).equals(DoorField.DONE) ? Answers.leaderless() : handed;
+      return handed.get(ControlField.OUTCOME).equals(ControlField.DONE)
+          ? ControlReplies.leaderless()
+          : handed;
     }
     try {
       control.remove(name);
       LOG.info("{} is removed", name);
-      return Answers.done();
+      return ControlReplies.done();
     } catch (IOException e) {
-      return Answers.waitFor(e.getMessage());
+      return ControlReplies.waitFor(e.getMessage());
     }
   }
 
@@ -391,12 +395,12 @@ final class GroupOperations {
   }
 
   /** Hands the lead to the member asked for, or to the one whose log is the furthest. */
-  Map<String, String> transfer(DoorWire request) {
+  Map<String, String> transfer(ControlMessage request) {
     GroupView view = control.view();
-    String id = request.get(DoorField.ID);
+    String id = request.get(ControlField.ID);
     Optional<GroupMember> to = id.isEmpty() ? furthest(view) : named(id);
     if (to.isEmpty()) {
-      return Answers.refused(
+      return ControlReplies.refused(
           id.isEmpty() ? "there is no other member" : "the group has no member " + id);
     }
     return to.get().name().equals(view.self()) ? leads(to.get()) : transfer(to.get());
@@ -407,13 +411,13 @@ final class GroupOperations {
       control.transfer(to.name(), TRANSFER_WITHIN);
       return leads(to);
     } catch (IOException e) {
-      return Answers.waitFor(Reason.of(e));
+      return ControlReplies.waitFor(FailureText.of(e));
     }
   }
 
   private static Map<String, String> leads(GroupMember leader) {
-    Map<String, String> answer = new TreeMap<>(Answers.done());
-    answer.put(DoorField.ID, MemberName.id(leader.name()));
+    Map<String, String> answer = new TreeMap<>(ControlReplies.done());
+    answer.put(ControlField.ID, MemberName.id(leader.name()));
     return answer;
   }
 

@@ -1,8 +1,8 @@
 package baton.controller.replication.membership;
 
-import baton.controller.replication.door.Answers;
-import baton.controller.replication.door.DoorField;
-import baton.controller.replication.door.DoorWire;
+import baton.controller.replication.control.ControlField;
+import baton.controller.replication.control.ControlMessage;
+import baton.controller.replication.control.ControlReplies;
 import baton.controller.replication.group.GroupMember;
 import baton.controller.replication.group.GroupView;
 import baton.controller.replication.group.KnownCommit;
@@ -13,7 +13,10 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.UnaryOperator;
 
-/** Who belongs to a group, who leads and how far they are, as names and values for the door. */
+/**
+ * Who belongs to a group, who leads and how far they are, as names and values for the control
+ * endpoint.
+ */
 final class GroupStatus {
 
   /**
@@ -33,20 +36,20 @@ final class GroupStatus {
   static Map<String, String> withCommitted(
       Map<String, String> answer, GroupView view, long acknowledged) {
     Map<String, String> all = new TreeMap<>(answer);
-    all.put(DoorField.COMMITTED, Long.toString(view.committed()));
-    all.put(DoorField.TERM, Long.toString(view.term()));
-    all.put(DoorField.ACKNOWLEDGED, Long.toString(acknowledged));
+    all.put(ControlField.COMMITTED, Long.toString(view.committed()));
+    all.put(ControlField.TERM, Long.toString(view.term()));
+    all.put(ControlField.ACKNOWLEDGED, Long.toString(acknowledged));
     return all;
   }
 
   /** Reads what {@link #withCommitted} has added; one of an earlier version tells nothing. */
-  static KnownCommit committed(DoorWire answer) {
+  static KnownCommit committed(ControlMessage answer) {
     try {
       return new KnownCommit(
-          Long.parseLong(answer.get(DoorField.TERM)),
-          Long.parseLong(answer.get(DoorField.COMMITTED)),
-          Long.parseLong(answer.get(DoorField.ACKNOWLEDGED)),
-          answer.get(DoorField.OUTCOME).equals(DoorField.DONE));
+          Long.parseLong(answer.get(ControlField.TERM)),
+          Long.parseLong(answer.get(ControlField.COMMITTED)),
+          Long.parseLong(answer.get(ControlField.ACKNOWLEDGED)),
+          answer.get(ControlField.OUTCOME).equals(ControlField.DONE));
     } catch (NumberFormatException untold) {
       return KnownCommit.NOTHING;
     }
@@ -60,7 +63,7 @@ final class GroupStatus {
    */
   static Map<String, String> of(
       MemberIdentity self, GroupView view, Failover last, UnaryOperator<String> confDifference) {
-    Map<String, String> all = new TreeMap<>(Answers.done());
+    Map<String, String> all = new TreeMap<>(ControlReplies.done());
     all.put("cluster", self.cluster());
     all.put("answered-by", MemberName.id(view.self()));
     all.put("leader", view.leader().map(MemberName::id).orElse(""));
@@ -79,7 +82,7 @@ final class GroupStatus {
       // the log of a restored controller has no address for it until another joins
       all.put(
           key + "address", member.name().equals(view.self()) ? self.address() : member.address());
-      all.put(key + DoorField.CONF, confDifference.apply(member.name()));
+      all.put(key + ControlField.CONF, confDifference.apply(member.name()));
       all.put(
           key + "role",
           view.leader().filter(member.name()::equals).isPresent() ? "leader" : "follower");

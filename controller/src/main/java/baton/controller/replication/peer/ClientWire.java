@@ -49,7 +49,7 @@ final class ClientWire {
     }
   }
 
-  private enum Outcome {
+  private enum ReplyKind {
     DONE(0),
     NOT_LEADER(1),
     NOT_READY(2),
@@ -60,12 +60,12 @@ final class ClientWire {
 
     private final int code;
 
-    Outcome(int code) {
+    ReplyKind(int code) {
       this.code = code;
     }
 
-    static Outcome of(int code) throws IOException {
-      for (Outcome outcome : values()) {
+    static ReplyKind of(int code) throws IOException {
+      for (ReplyKind outcome : values()) {
         if (outcome.code == code) {
           return outcome;
         }
@@ -139,7 +139,7 @@ final class ClientWire {
       ByteString content =
           reply.getMessage() == null ? ByteString.EMPTY : reply.getMessage().getContent();
       return ByteBuffer.allocate(1 + content.size())
-          .put((byte) Outcome.DONE.code)
+          .put((byte) ReplyKind.DONE.code)
           .put(content.asReadOnlyByteBuffer())
           .array();
     }
@@ -147,17 +147,17 @@ final class ClientWire {
     return ByteBuffer.allocate(1 + why.length).put((byte) outcome(failure).code).put(why).array();
   }
 
-  private static Outcome outcome(RaftException failure) {
+  private static ReplyKind outcome(RaftException failure) {
     if (failure instanceof NotLeaderException) {
-      return Outcome.NOT_LEADER;
+      return ReplyKind.NOT_LEADER;
     }
     if (failure instanceof LeaderNotReadyException) {
-      return Outcome.NOT_READY;
+      return ReplyKind.NOT_READY;
     }
     if (failure instanceof StateMachineException) {
-      return Outcome.NOT_LOGGED;
+      return ReplyKind.NOT_LOGGED;
     }
-    return failure instanceof ResourceUnavailableException ? Outcome.BUSY : Outcome.FAILED;
+    return failure instanceof ResourceUnavailableException ? ReplyKind.BUSY : ReplyKind.FAILED;
   }
 
   /**
@@ -168,7 +168,7 @@ final class ClientWire {
     if (body.length == 0) {
       throw new IOException("an empty reply");
     }
-    Outcome outcome = Outcome.of(body[0]);
+    ReplyKind outcome = ReplyKind.of(body[0]);
     ByteBuffer rest = ByteBuffer.wrap(body, 1, body.length - 1);
     RaftGroupMemberId member =
         RaftGroupMemberId.valueOf(request.getServerId(), request.getRaftGroupId());

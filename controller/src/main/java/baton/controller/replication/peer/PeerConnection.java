@@ -1,8 +1,8 @@
 package baton.controller.replication.peer;
 
-import baton.controller.replication.door.Door;
-import baton.controller.replication.door.Frame;
-import baton.controller.replication.group.Reason;
+import baton.controller.replication.control.ControlEndpoint;
+import baton.controller.replication.control.Frame;
+import baton.controller.replication.group.FailureText;
 import baton.controller.replication.identity.Certificates;
 import baton.controller.replication.identity.MemberName;
 import baton.controller.replication.identity.TlsIdentity;
@@ -40,7 +40,7 @@ final class PeerConnection extends SimpleChannelInboundHandler<Frame> {
   private final Runnable noGuest;
   private volatile X509Certificate[] certificates;
   private boolean asked;
-  private Door.Visitor visitor;
+  private ControlEndpoint.Visitor visitor;
   private int outstanding;
 
   /**
@@ -81,7 +81,7 @@ final class PeerConnection extends SimpleChannelInboundHandler<Frame> {
 
   private static String reason(SslHandshakeCompletionEvent handshake) {
     return Certificates.wrongClock(handshake.cause(), Instant.now())
-        .orElseGet(() -> Reason.of(handshake.cause()));
+        .orElseGet(() -> FailureText.of(handshake.cause()));
   }
 
   private void greet(ChannelHandlerContext context) {
@@ -104,7 +104,7 @@ final class PeerConnection extends SimpleChannelInboundHandler<Frame> {
                   TimeUnit.SECONDS);
     }
     if (other == null) {
-      visitor = new Door.Visitor(null, shown, false, address(context));
+      visitor = new ControlEndpoint.Visitor(null, shown, false, address(context));
       return;
     }
     X509Certificate[] chain = Arrays.copyOf(other, other.length, X509Certificate[].class);
@@ -122,7 +122,7 @@ final class PeerConnection extends SimpleChannelInboundHandler<Frame> {
       ChannelFuture unusedEnd = context.close();
       return;
     }
-    visitor = new Door.Visitor(name, shown);
+    visitor = new ControlEndpoint.Visitor(name, shown);
     decoder.allow(requests.longestFrame());
     noGuest.run();
   }
@@ -142,7 +142,7 @@ final class PeerConnection extends SimpleChannelInboundHandler<Frame> {
   @Override
   protected void channelRead0(ChannelHandlerContext context, Frame frame) {
     boolean guest = visitor.member() == null && !visitor.administrator();
-    boolean first = frame.kind() == Frame.Kind.DOOR || frame.kind() == Frame.Kind.ENTER;
+    boolean first = frame.kind() == Frame.Kind.CONTROL || frame.kind() == Frame.Kind.ENTER;
     boolean other = visitor.administrator() && frame.kind() != Frame.Kind.QUESTION;
     if ((guest && (asked || !first)) || other) {
       ChannelFuture unusedEnd = context.close();
@@ -161,7 +161,8 @@ final class PeerConnection extends SimpleChannelInboundHandler<Frame> {
 
   /** From now on the connection is an administrator's, who was proven. */
   private void letIn() {
-    visitor = new Door.Visitor(null, visitor.serverFingerprint(), true, visitor.address());
+    visitor =
+        new ControlEndpoint.Visitor(null, visitor.serverFingerprint(), true, visitor.address());
     decoder.allow(requests.longestFrame());
     noGuest.run();
   }

@@ -1,6 +1,6 @@
 package baton.controller.replication.peer;
 
-import baton.controller.replication.door.Frame;
+import baton.controller.replication.control.Frame;
 import baton.controller.replication.group.KnownCommit;
 import baton.controller.replication.storage.DamagedDataException;
 import java.io.IOException;
@@ -41,13 +41,13 @@ final class PeerEndpoint implements RaftServerRpc {
   private final RaftServer server;
   private final RpcType type;
   private final PeerNetwork network;
-  private final Succession succession;
+  private final FastElection election;
 
   PeerEndpoint(RaftServer server, RpcType type, PeerNetwork network) {
     this.server = server;
     this.type = type;
     this.network = network;
-    this.succession = new Succession(server, network);
+    this.election = new FastElection(server, network);
   }
 
   @Override
@@ -60,8 +60,8 @@ final class PeerEndpoint implements RaftServerRpc {
     if (network.requests().known().led()) {
       compareWithOthers(); // the log is read, and nobody has sent anything yet
     }
-    network.requests().serve(server, succession::closed);
-    succession.begin();
+    network.requests().serve(server, election::closed);
+    election.begin();
   }
 
   /** Looks whether this member's log, or all others, were put back from an older copy. */
@@ -94,7 +94,7 @@ final class PeerEndpoint implements RaftServerRpc {
   @Override
   public void close() {
     network.requests().stopServing();
-    succession.close();
+    election.close();
   }
 
   @Override

@@ -1,6 +1,6 @@
 package baton.controller.replication.peer;
 
-import baton.controller.replication.door.Frame;
+import baton.controller.replication.control.Frame;
 import baton.controller.replication.identity.Certificates;
 import baton.controller.replication.identity.MemberIdentity;
 import baton.controller.replication.identity.TlsIdentity;

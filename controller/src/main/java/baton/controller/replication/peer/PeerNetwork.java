@@ -1,18 +1,18 @@
 package baton.controller.replication.peer;
 
 import baton.controller.model.machine.ControllerProcess;
-import baton.controller.replication.door.Door;
-import baton.controller.replication.door.DoorField;
-import baton.controller.replication.door.DoorWire;
-import baton.controller.replication.door.Frame;
+import baton.controller.replication.control.ControlEndpoint;
+import baton.controller.replication.control.ControlField;
+import baton.controller.replication.control.ControlMessage;
+import baton.controller.replication.control.Frame;
+import baton.controller.replication.group.FailureText;
 import baton.controller.replication.group.GroupNetwork;
-import baton.controller.replication.group.Reason;
 import baton.controller.replication.group.ReplicationSettings;
 import baton.controller.replication.identity.MemberIdentity;
 import baton.controller.replication.identity.PeerAddress;
 import baton.controller.replication.identity.TlsIdentity;
-import baton.controller.replication.lead.LeaderLink;
-import baton.controller.replication.lead.Promises;
+import baton.controller.replication.leadership.LeaderLink;
+import baton.controller.replication.leadership.Promises;
 import io.netty.bootstrap.Bootstrap;
 import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelInboundHandlerAdapter;
@@ -83,15 +83,16 @@ public final class PeerNetwork implements GroupNetwork, AutoCloseable {
    * @param shown as whom handshakes are made until it {@linkplain #become becomes} another
    * @throws IOException when the address cannot be bound
    */
-  public PeerNetwork(InetSocketAddress listen, Door door, TlsIdentity shown) throws IOException {
-    this(listen, door, shown, new PeerNames(PeerAddress::resolve));
+  public PeerNetwork(InetSocketAddress listen, ControlEndpoint control, TlsIdentity shown)
+      throws IOException {
+    this(listen, control, shown, new PeerNames(PeerAddress::resolve));
   }
 
-  PeerNetwork(InetSocketAddress listen, Door door, TlsIdentity shown, PeerNames names)
+  PeerNetwork(InetSocketAddress listen, ControlEndpoint control, TlsIdentity shown, PeerNames names)
       throws IOException {
     this.identity = shown;
     this.names = names;
-    this.requests = new PeerRequests(door, LONGEST_FRAME);
+    this.requests = new PeerRequests(control, LONGEST_FRAME);
     PeerServer bound = null;
     try {
       bound = new PeerServer(loops, listen, () -> identity, requests);
@@ -173,18 +174,21 @@ public final class PeerNetwork implements GroupNetwork, AutoCloseable {
     try {
       return call(member, kind, body, atMost).get(); // fails by itself within its time
     } catch (ExecutionException e) {
-      throw new IOException(Reason.of(e.getCause()), e.getCause());
+      throw new IOException(FailureText.of(e.getCause()), e.getCause());
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
       throw new InterruptedIOException("waiting for an answer of " + member);
     }
   }
 
-  /** Asks at another member's door, as {@link #ask(String, Frame.Kind, byte[], Duration)} does. */
-  public DoorWire ask(String member, Map<String, String> fields, Duration atMost)
+  /**
+   * Asks at another member's control endpoint, as {@link #ask(String, Frame.Kind, byte[],
+   * Duration)} does.
+   */
+  public ControlMessage ask(String member, Map<String, String> fields, Duration atMost)
       throws IOException {
-    byte[] body = new DoorWire(fields, "").encode();
-    return DoorWire.decode(ask(member, Frame.Kind.DOOR, body, atMost));
+    byte[] body = new ControlMessage(fields, "").encode();
+    return ControlMessage.decode(ask(member, Frame.Kind.CONTROL, body, atMost));
   }
 
   /**
@@ -239,15 +243,16 @@ public final class PeerNetwork implements GroupNetwork, AutoCloseable {
   }
 
   private CompletableFuture<Boolean> isFollowed(ControllerProcess other) {
-    byte[] question = new DoorWire(Map.of(DoorField.OPERATION, DoorField.PROBE), "").encode();
-    return call(other.member(), Frame.Kind.DOOR, question, CLIENT_PATIENCE)
+    byte[] question =
+        new ControlMessage(Map.of(ControlField.OPERATION, ControlField.PROBE), "").encode();
+    return call(other.member(), Frame.Kind.CONTROL, question, CLIENT_PATIENCE)
         .handle((body, silent) -> body == null ? "" : processIn(body))
         .thenApply(present -> !present.isEmpty() && !present.equals(other.value()));
   }
 
   private static String processIn(byte[] answer) {
     try {
-      return DoorWire.decode(answer).get(DoorField.PROCESS);
+      return ControlMessage.decode(answer).get(ControlField.PROCESS);
     } catch (IOException malformed) {
       return "";
     }

@@ -1,12 +1,12 @@
 package baton.controller.replication.peer;
 
-import baton.controller.replication.door.Door;
-import baton.controller.replication.door.Frame;
-import baton.controller.replication.group.AppendTurn;
+import baton.controller.replication.control.ControlEndpoint;
+import baton.controller.replication.control.Frame;
+import baton.controller.replication.group.AppendSequencer;
+import baton.controller.replication.group.FailureText;
 import baton.controller.replication.group.KnownCommit;
-import baton.controller.replication.group.Reason;
 import baton.controller.replication.group.Votes;
-import baton.controller.replication.lead.Promises;
+import baton.controller.replication.leadership.Promises;
 import java.io.IOException;
 import java.util.Map;
 import java.util.Optional;
@@ -35,8 +35,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Hands what members and guests ask to Ratis and to the door, off the event loops. A member's
- * request must carry the very name that its certificate proves.
+ * Hands what members and guests ask to Ratis and to the control endpoint, off the event loops. A
+ * member's request must carry the very name that its certificate proves.
  *
  * <p>Thread-safe.
  */
@@ -46,21 +46,21 @@ public final class PeerRequests implements AutoCloseable {
   private static final long IDLE_SECONDS = 10;
   private static final String NOT_RUNNING = "this member does not run yet";
 
-  private final Door door;
+  private final ControlEndpoint control;
   private final int longestFrame;
   private final ThreadPoolExecutor threads;
   private volatile RaftServer server;
   private volatile BiFunction<String, byte[], CompletionStage<byte[]>> questions;
   private volatile BiFunction<String, byte[], CompletionStage<byte[]>> administration;
   private volatile Promises promises;
-  private volatile AppendTurn appends = new AppendTurn();
+  private volatile AppendSequencer appends = new AppendSequencer();
   private volatile Consumer<String> connectionClosed = member -> {};
   private volatile KnownCommit known = KnownCommit.NOTHING;
   private final Map<String, String> objections = new ConcurrentHashMap<>();
   private volatile long leaderHeardNanos;
 
-  PeerRequests(Door door, int longestFrame) {
-    this.door = door;
+  PeerRequests(ControlEndpoint control, int longestFrame) {
+    this.control = control;
     this.longestFrame = longestFrame;
     this.threads =
         new ThreadPoolExecutor(
@@ -83,7 +83,7 @@ public final class PeerRequests implements AutoCloseable {
    */
   void serve(RaftServer serving, Consumer<String> closed) {
     connectionClosed = closed;
-    appends = new AppendTurn();
+    appends = new AppendSequencer();
     server = serving;
   }
 
@@ -166,7 +166,7 @@ public final class PeerRequests implements AutoCloseable {
   }
 
   /** Carries a request out; the answer comes once, on any thread. */
-  void handle(Door.Visitor visitor, Frame frame, Consumer<Frame> answer) {
+  void handle(ControlEndpoint.Visitor visitor, Frame frame, Consumer<Frame> answer) {
     try {
       threads.execute(
           () -> {
@@ -183,10 +183,10 @@ public final class PeerRequests implements AutoCloseable {
   }
 
   private static String sentence(Throwable failure) {
-    return Reason.of(JavaUtils.unwrapCompletionException(failure));
+    return FailureText.of(JavaUtils.unwrapCompletionException(failure));
   }
 
-  private void carryOut(Door.Visitor visitor, Frame frame, Consumer<Frame> answer)
+  private void carryOut(ControlEndpoint.Visitor visitor, Frame frame, Consumer<Frame> answer)
       throws IOException {
     switch (frame.kind()) {
       case VOTE, APPEND, SNAPSHOT, ELECTION ->
@@ -194,12 +194,12 @@ public final class PeerRequests implements AutoCloseable {
               new Frame(
                   Frame.Kind.ANSWER, frame.number(), raft(visitor.member(), frame).toByteArray()));
       case CLIENT -> client(visitor.member(), frame, answer);
-      case DOOR ->
+      case CONTROL ->
           answer.accept(
-              new Frame(Frame.Kind.ANSWER, frame.number(), door.answer(visitor, frame.body())));
+              new Frame(Frame.Kind.ANSWER, frame.number(), control.answer(visitor, frame.body())));
       case ENTER ->
           answer.accept(
-              new Frame(Frame.Kind.ANSWER, frame.number(), door.enter(visitor, frame.body())));
+              new Frame(Frame.Kind.ANSWER, frame.number(), control.enter(visitor, frame.body())));
       case QUESTION -> question(visitor, frame, answer);
       case ANSWER, FAILURE -> answer.accept(Frame.failure(frame.number(), "not a request"));
     }
@@ -259,7 +259,7 @@ public final class PeerRequests implements AutoCloseable {
         check(member, serving, request.getServerRequest());
         return serving.startLeaderElection(request);
       }
-      case CLIENT, DOOR, ENTER, QUESTION, ANSWER, FAILURE ->
+      case CLIENT, CONTROL, ENTER, QUESTION, ANSWER, FAILURE ->
           throw new IllegalArgumentException("no such request");
     }
     throw new IllegalArgumentException("no such request");
@@ -288,7 +288,7 @@ public final class PeerRequests implements AutoCloseable {
     reply(serving.submitClientRequestAsync(request).thenApply(ClientWire::encode), frame, answer);
   }
 
-  private void question(Door.Visitor visitor, Frame frame, Consumer<Frame> answer)
+  private void question(ControlEndpoint.Visitor visitor, Frame frame, Consumer<Frame> answer)
       throws IOException {
     BiFunction<String, byte[], CompletionStage<byte[]>> asked =
         visitor.administrator() ? administration : questions;

@@ -1,9 +1,9 @@
 package baton.controller.replication.peer;
 
-import baton.controller.replication.door.Frame;
+import baton.controller.replication.control.Frame;
 import baton.controller.replication.identity.TlsIdentity;
 import baton.protocol.net.server.ListenFailure;
-import baton.protocol.net.server.Newcomers;
+import baton.protocol.net.server.UnauthenticatedConnections;
 import io.netty.bootstrap.ServerBootstrap;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;
@@ -22,7 +22,8 @@ import java.util.function.Supplier;
 
 /**
  * The port where members and guests come in. Who has not shown a member's certificate may send one
- * short request within seconds, and there are few such at a time ({@link Newcomers}).
+ * short request within seconds, and there are few such at a time ({@link
+ * UnauthenticatedConnections}).
  */
 final class PeerServer implements AutoCloseable {
   /** The longest frame of one that is not a member. */
@@ -35,7 +36,7 @@ final class PeerServer implements AutoCloseable {
 
   private final Channel channel;
   private final ChannelGroup connections = new DefaultChannelGroup(GlobalEventExecutor.INSTANCE);
-  private final Newcomers guests = new Newcomers(MOST_GUESTS);
+  private final UnauthenticatedConnections guests = new UnauthenticatedConnections(MOST_GUESTS);
 
   /**
    * @throws IOException when the address cannot be bound

@@ -30,7 +30,7 @@ public final class PendingCommand<R> {
 
   /**
    * @param payload not to be changed afterwards
-   * @param deadlineNanos until when it waits, on the clock of {@link Pace}
+   * @param deadlineNanos until when it waits, on the clock of {@link ProposalTimer}
    * @param executor where its answer runs, unless that refuses
    */
   PendingCommand(

@@ -1,6 +1,6 @@
 package baton.controller.replication.proposal;
 
-import baton.controller.replication.lead.Lead;
+import baton.controller.replication.leadership.Leadership;
 import baton.controller.replication.proposal.CommitOutcome.Refusal;
 import baton.controller.replication.proposal.LogFrame.Stamp;
 import baton.controller.replication.proposal.PendingCommand.Reach;
@@ -113,7 +113,7 @@ public final class PendingCommands<R> {
    *
    * @return null while another is on its way, while nobody leads, and when nothing waits
    */
-  PendingEntry<R> tryBegin(Lead lead) {
+  PendingEntry<R> tryBegin(Leadership lead) {
     List<PendingCommand<R>> refused = new ArrayList<>();
     PendingEntry<R> entry = null;
     synchronized (waiting) {

@@ -42,7 +42,7 @@ public final class PendingEntry<R> {
   }
 
   /**
-   * A copy is about to be sent. Times are on the clock of {@link Pace}.
+   * A copy is about to be sent. Times are on the clock of {@link ProposalTimer}.
    *
    * @param elsewhere to another member: whether that logs it can only be told from what is applied
    * @param againNanos unless it is settled by then, the leader is asked once more
@@ -84,7 +84,10 @@ public final class PendingEntry<R> {
     return sentElsewhere || loggedHere;
   }
 
-  /** Unless it is settled by then, on the clock of {@link Pace}, the leader is asked once more. */
+  /**
+   * Unless it is settled by then, on the clock of {@link ProposalTimer}, the leader is asked once
+   * more.
+   */
   synchronized void sendAgainAt(long nanos) {
     sendAgainNanos = nanos;
   }

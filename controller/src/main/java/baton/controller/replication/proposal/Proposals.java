@@ -1,7 +1,7 @@
 package baton.controller.replication.proposal;
 
-import baton.controller.replication.lead.Lead;
-import baton.controller.replication.lead.LeaderLink;
+import baton.controller.replication.leadership.LeaderLink;
+import baton.controller.replication.leadership.Leadership;
 import baton.controller.replication.proposal.CommitOutcome.Refusal;
 import baton.controller.replication.proposal.PendingCommand.Reach;
 import java.time.Duration;
@@ -52,10 +52,10 @@ public final class Proposals<R> implements AutoCloseable {
   private final ClientId clientId;
   private final RaftGroupId groupId;
   private final PendingCommands<R> pending;
-  private final Supplier<Lead> lead;
+  private final Supplier<Leadership> lead;
   private final LeaderLink self;
   private final LeaderLink others;
-  private final Pace pace;
+  private final ProposalTimer pace;
   private final AtomicBoolean lookIsDue = new AtomicBoolean();
 
   private final AtomicBoolean lookIsDueSoon = new AtomicBoolean();
@@ -71,10 +71,10 @@ public final class Proposals<R> implements AutoCloseable {
       ClientId clientId,
       RaftGroupId groupId,
       PendingCommands<R> pending,
-      Supplier<Lead> lead,
+      Supplier<Leadership> lead,
       LeaderLink self,
       LeaderLink others,
-      Pace pace) {
+      ProposalTimer pace) {
     this.clientId = clientId;
     this.groupId = groupId;
     this.pending = pending;
@@ -111,7 +111,7 @@ public final class Proposals<R> implements AutoCloseable {
    * there.
    */
   private void sendNext() {
-    Lead now = lead.get();
+    Leadership now = lead.get();
     PendingEntry<R> entry = pending.tryBegin(now);
     if (entry != null) {
       long nanos = pace.nanoTime();
@@ -121,11 +121,11 @@ public final class Proposals<R> implements AutoCloseable {
   }
 
   /** A call within this process may be slow, but it is never lost. */
-  private static long againAt(long nanos, Lead to) {
+  private static long againAt(long nanos, Leadership to) {
     return nanos + (to.own() ? SENT_AGAIN_FOR.toNanos() : RESEND_NANOS);
   }
 
-  private void send(PendingEntry<R> entry, Lead to, boolean first) {
+  private void send(PendingEntry<R> entry, Leadership to, boolean first) {
     RaftClientRequest request =
         RaftClientRequest.newBuilder()
             .setClientId(clientId)
@@ -229,7 +229,7 @@ public final class Proposals<R> implements AutoCloseable {
   private void look() {
     long now = pace.nanoTime();
     pending.expire(now);
-    Lead current = lead.get();
+    Leadership current = lead.get();
     boolean changes = !current.isKnown() && pending.size() > 0;
     for (PendingEntry<R> entry : pending.unsettled()) {
       changes |= entry.stamp().term() != current.term();

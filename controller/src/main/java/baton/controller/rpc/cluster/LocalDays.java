@@ -4,9 +4,9 @@ import baton.controller.apply.StateMachine;
 import baton.controller.apply.change.Outcome;
 import baton.controller.apply.change.Reply;
 import baton.controller.command.UpdateReservation;
-import baton.controller.lifecycle.reservation.Meetings;
-import baton.controller.lifecycle.reservation.Reservations;
 import baton.controller.model.ClusterState;
+import baton.controller.rules.reservation.ReservationOverlap;
+import baton.controller.rules.reservation.Reservations;
 import baton.protocol.type.NoVal;
 import java.time.ZoneId;
 
@@ -25,9 +25,9 @@ final class LocalDays {
             ? command.changes().nodes() == null
             : command.changes().nodeCount() != NoVal.NO_VAL;
     return !chooses
-        && ((flags != NoVal.NO_VAL64 && (flags & Meetings.BY_DAYS) != 0)
+        && ((flags != NoVal.NO_VAL64 && (flags & ReservationOverlap.BY_DAYS) != 0)
             || state.reservations().values().stream()
-                .anyMatch(one -> Reservations.has(one, Meetings.BY_DAYS)));
+                .anyMatch(one -> Reservations.has(one, ReservationOverlap.BY_DAYS)));
   }
 
   /** True if the command would be carried out, and its reservation then overlap another. */
@@ -38,7 +38,7 @@ final class LocalDays {
             ? made.name()
             : outcome.reply().equals(Reply.ACCEPTED) ? command.changes().name() : null;
     return Reservations.find(outcome.next().reservations(), name)
-        .filter(one -> Meetings.isInTheWay(outcome.next(), one, command.time(), zone))
+        .filter(one -> ReservationOverlap.isInTheWay(outcome.next(), one, command.time(), zone))
         .isPresent();
   }
 }

@@ -2,8 +2,8 @@ package baton.controller.rpc.cluster;
 
 import baton.controller.fault.Failures;
 import baton.controller.model.ClusterState;
-import baton.controller.query.Asker;
 import baton.controller.query.NodeAnswers;
+import baton.controller.query.Requester;
 import baton.protocol.buffer.WireWriter;
 import baton.protocol.net.frame.EncodedBody;
 import baton.protocol.type.Behaviour;
@@ -39,18 +39,18 @@ public final class NodeRowCache {
   private record Table(NodeAnswers.Shared shared, List<Row> rows) {}
 
   /** The same bytes as {@link NodeAnswers#all} would give. */
-  public EncodedBody encode(ClusterState state, Asker asker, Failures failures) {
-    Kind kind = new Kind(asker.release(), asker.showFlags());
+  public EncodedBody encode(ClusterState state, Requester requester, Failures failures) {
+    Kind kind = new Kind(requester.release(), requester.showFlags());
     NodeAnswers.Shared shared = NodeAnswers.Shared.of(state);
     Row[] kept = Arrays.copyOf(previous(kind, shared).toArray(Row[]::new), state.order().size());
-    NodeAnswers.Rows rows = new NodeAnswers.Rows(state, asker, failures);
+    NodeAnswers.Rows rows = new NodeAnswers.Rows(state, requester, failures);
     BitSet sent = rows.sent();
 
     ByteBuf buffer = Unpooled.buffer();
     WireWriter out = new WireWriter(buffer);
     out.u32("recordCount", kept.length);
-    out.i64("lastUpdate", asker.asOf().getEpochSecond());
-    if (!Behaviour.NODE_TABLE_HAS_BLANKS.in(asker.release())) {
+    out.i64("lastUpdate", requester.asOf().getEpochSecond());
+    if (!Behaviour.NODE_TABLE_HAS_BLANKS.in(requester.release())) {
       out.bitString("hiddenNodes", rows.hidden(sent));
     }
     List<Bytes> parts = new ArrayList<>(kept.length + 1);
@@ -58,7 +58,7 @@ public final class NodeRowCache {
     for (int place = sent.nextSetBit(0); place >= 0; place = sent.nextSetBit(place + 1)) {
       NodeAnswers.Source source = rows.source(place);
       if (kept[place] == null || !kept[place].source().equals(source)) {
-        NodeInfoCodec.encode(rows.info(place), out, asker.release());
+        NodeInfoCodec.encode(rows.info(place), out, requester.release());
         kept[place] = new Row(source, drain(buffer));
       }
       parts.add(kept[place].bytes());

@@ -1,7 +1,7 @@
 package baton.controller.rpc.handler;
 
 import baton.controller.model.Job;
-import baton.controller.scheduler.SchedulingFigures;
+import baton.controller.scheduler.SchedulerStatistics;
 import baton.protocol.error.SlurmError;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
@@ -27,7 +27,7 @@ public interface Administration {
   CompletionStage<SlurmError> takeOver();
 
   /** What the scheduler did, for sdiag. */
-  SchedulingFigures scheduling();
+  SchedulerStatistics scheduling();
 
   /** Lets the scheduler's figures begin anew. */
   void resetScheduling();

@@ -30,7 +30,7 @@ public final class HandlerTable implements MessageHandler {
   private static final Duration BETWEEN_LINES = Duration.ofSeconds(10);
 
   private final Map<MessageType, MessageHandler> handlers;
-  private final Map<MessageType, Standing> standings;
+  private final Map<MessageType, Support> standings;
   private final Set<MessageType> reports;
   private final Gate gate;
   private final RpcCounters counters;
@@ -38,7 +38,7 @@ public final class HandlerTable implements MessageHandler {
   private final AtomicLong nextLineNanos = new AtomicLong(System.nanoTime());
 
   /** What a client that sends a message can expect. */
-  public enum Standing {
+  public enum Support {
     /** It is done. */
     SERVED,
     /** It is answered as slurmctld does where what it is about is not configured. */
@@ -49,7 +49,7 @@ public final class HandlerTable implements MessageHandler {
 
   private HandlerTable(
       Map<MessageType, MessageHandler> handlers,
-      Map<MessageType, Standing> standings,
+      Map<MessageType, Support> standings,
       Set<MessageType> reports,
       Gate gate,
       RpcCounters counters,
@@ -65,7 +65,7 @@ public final class HandlerTable implements MessageHandler {
   /** Collects handlers; one thread. */
   public static final class Builder {
     private final Map<MessageType, MessageHandler> handlers = new EnumMap<>(MessageType.class);
-    private final Map<MessageType, Standing> standings = new EnumMap<>(MessageType.class);
+    private final Map<MessageType, Support> standings = new EnumMap<>(MessageType.class);
     private final Set<MessageType> reports = EnumSet.noneOf(MessageType.class);
     private final RpcCounters counters = new RpcCounters(TimeSource.system().now());
 
@@ -76,7 +76,7 @@ public final class HandlerTable implements MessageHandler {
 
     /** Names the handler of a type that is served; each type has one. */
     public Builder on(MessageType type, MessageHandler handler) {
-      return on(type, Standing.SERVED, handler);
+      return on(type, Support.SERVED, handler);
     }
 
     /**
@@ -89,7 +89,7 @@ public final class HandlerTable implements MessageHandler {
     }
 
     /** Names the handler of a type; each type has one. */
-    public Builder on(MessageType type, Standing standing, MessageHandler handler) {
+    public Builder on(MessageType type, Support standing, MessageHandler handler) {
       standings.put(type, standing);
       if (handlers.put(type, handler) != null) {
         throw new IllegalStateException(type + " has two handlers");
@@ -99,11 +99,11 @@ public final class HandlerTable implements MessageHandler {
 
     /** Names what answers a type that is served without waiting for anything. */
     public Builder atOnce(MessageType type, Function<Request, Answer> answer) {
-      return atOnce(type, Standing.SERVED, answer);
+      return atOnce(type, Support.SERVED, answer);
     }
 
     /** Names what answers a type without waiting for anything. */
-    public Builder atOnce(MessageType type, Standing standing, Function<Request, Answer> answer) {
+    public Builder atOnce(MessageType type, Support standing, Function<Request, Answer> answer) {
       return on(type, standing, request -> Replies.now(answer.apply(request)));
     }
 
@@ -123,7 +123,7 @@ public final class HandlerTable implements MessageHandler {
   }
 
   /** How each type is answered; what is not there is answered EINVAL. */
-  public Map<MessageType, Standing> standings() {
+  public Map<MessageType, Support> standings() {
     return Collections.unmodifiableMap(standings);
   }
 

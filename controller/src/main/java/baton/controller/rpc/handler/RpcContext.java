@@ -4,10 +4,10 @@ import baton.controller.clock.TimeSource;
 import baton.controller.fault.Failures;
 import baton.controller.fault.Quarantine;
 import baton.controller.journal.ClusterLog;
-import baton.controller.lifecycle.access.Access;
-import baton.controller.lifecycle.access.Right;
 import baton.controller.model.ClusterState;
-import baton.controller.query.Asker;
+import baton.controller.query.Requester;
+import baton.controller.rules.access.Access;
+import baton.controller.rules.access.Permission;
 import baton.protocol.error.SlurmError;
 import baton.protocol.message.MessageType;
 import baton.protocol.net.server.Answer;
@@ -67,16 +67,16 @@ public record RpcContext(
   }
 
   /** Who asks a question, and when. */
-  public Asker asker(Request request, ClusterState state, int showFlags) {
+  public Requester asker(Request request, ClusterState state, int showFlags) {
     return asker(request, new BulkReads.View(state, time.now()), showFlags);
   }
 
   /** The same for a state that was read earlier. */
-  public Asker asker(Request request, BulkReads.View view, int showFlags) {
-    return new Asker(
+  public Requester asker(Request request, BulkReads.View view, int showFlags) {
+    return new Requester(
         request.caller().uid(),
         request.caller().gid(),
-        Access.of(view.state(), request.caller().uid()).may(Right.SEE_ALL),
+        Access.of(view.state(), request.caller().uid()).may(Permission.SEE_ALL),
         request.release(),
         showFlags,
         view.time().truncatedTo(ChronoUnit.SECONDS));

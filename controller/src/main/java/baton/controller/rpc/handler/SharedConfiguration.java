@@ -1,7 +1,7 @@
 package baton.controller.rpc.handler;
 
 import baton.controller.model.ClusterFacts;
-import baton.controller.query.Asker;
+import baton.controller.query.Requester;
 import baton.protocol.message.ClusterConfiguration;
 import baton.protocol.message.ConfigResponse;
 import baton.protocol.type.Release;
@@ -9,7 +9,7 @@ import baton.protocol.type.Release;
 /** The configuration files as others ask for them. Any thread. */
 public interface SharedConfiguration {
   /** The answer to REQUEST_BUILD_INFO. */
-  ClusterConfiguration shown(ClusterFacts facts, Asker asker);
+  ClusterConfiguration shown(ClusterFacts facts, Requester requester);
 
   /** True if the answer has what an administrator set since the files were read. */
   boolean isTuned();

@@ -1,8 +1,8 @@
 package baton.controller.rpc.handler;
 
 import baton.controller.journal.JobText;
-import baton.controller.lifecycle.Settings;
 import baton.controller.model.ClusterConfig;
+import baton.controller.rules.Settings;
 import baton.protocol.error.SlurmError;
 import baton.protocol.message.JobDescription;
 import java.util.stream.Stream;

@@ -1,9 +1,9 @@
 package baton.controller.rpc.job;
 
 import baton.controller.apply.change.Reply;
-import baton.controller.lifecycle.StandIn;
 import baton.controller.model.ClusterConfig;
 import baton.controller.rpc.handler.TextLimits;
+import baton.controller.rules.EmulatedRelease;
 import baton.protocol.error.SlurmError;
 import baton.protocol.message.JobDescription;
 import baton.protocol.net.server.Request;
@@ -32,7 +32,7 @@ final class DescriptionCheck {
 
   /** An allocation is its caller's, whoever is named, where slurmctld has it so. */
   static JobDescription allocated(Request request, JobDescription asked, ClusterConfig config) {
-    return Behaviour.ALLOCATIONS_ARE_THE_CALLERS.in(StandIn.of(config))
+    return Behaviour.ALLOCATIONS_ARE_THE_CALLERS.in(EmulatedRelease.of(config))
         ? asked.toBuilder().userId(request.caller().uid()).groupId(request.caller().gid()).build()
         : owned(request, asked);
   }
@@ -44,7 +44,7 @@ final class DescriptionCheck {
   static Reply.Rejected batchRefusal(Request request, JobDescription owned, ClusterConfig config) {
     boolean isNobody =
         request.caller().uid().value() == NOBODY || request.caller().gid().value() == NOBODY;
-    return isNobody && Behaviour.NOBODY_IS_REFUSED.in(StandIn.of(config))
+    return isNobody && Behaviour.NOBODY_IS_REFUSED.in(EmulatedRelease.of(config))
         ? new Reply.Rejected(SlurmError.ESLURM_AUTH_NOBODY, null)
         : refusal(owned, config);
   }
@@ -61,7 +61,7 @@ final class DescriptionCheck {
     boolean inNone =
         owned.partition() != null && JobDescriptions.partitions(owned.partition()).isEmpty();
     // or else it means the default one
-    return inNone && !Behaviour.EMPTY_PARTITION_IS_THE_DEFAULT.in(StandIn.of(config))
+    return inNone && !Behaviour.EMPTY_PARTITION_IS_THE_DEFAULT.in(EmulatedRelease.of(config))
         ? new Reply.Rejected(
             SlurmError.ESLURM_INVALID_PARTITION_NAME, "invalid partition specified: (null)")
         : null;

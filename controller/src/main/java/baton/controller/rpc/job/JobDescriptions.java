@@ -1,10 +1,6 @@
 package baton.controller.rpc.job;
 
 import baton.controller.journal.JobText;
-import baton.controller.lifecycle.StandIn;
-import baton.controller.lifecycle.node.HostListFunctions;
-import baton.controller.lifecycle.node.SystemCores;
-import baton.controller.lifecycle.tres.TresPerTask;
 import baton.controller.model.BlobId;
 import baton.controller.model.ClusterConfig;
 import baton.controller.model.ClusterState;
@@ -12,6 +8,10 @@ import baton.controller.model.JobRequest;
 import baton.controller.model.PartitionName;
 import baton.controller.model.flag.ShareMode;
 import baton.controller.model.job.Nice;
+import baton.controller.rules.EmulatedRelease;
+import baton.controller.rules.node.HostListFunctions;
+import baton.controller.rules.node.SystemCores;
+import baton.controller.rules.tres.TresPerTask;
 import baton.controller.snapshot.BlobStore;
 import baton.protocol.message.JobDescription;
 import baton.protocol.type.Behaviour;
@@ -43,7 +43,8 @@ final class JobDescriptions {
     boolean hasFunctions =
         HostListFunctions.areIn(asked.requiredNodes())
             || HostListFunctions.areIn(asked.excludedNodes());
-    if (!hasFunctions || !Behaviour.HOST_LISTS_HAVE_FUNCTIONS.in(StandIn.of(state.config()))) {
+    if (!hasFunctions
+        || !Behaviour.HOST_LISTS_HAVE_FUNCTIONS.in(EmulatedRelease.of(state.config()))) {
       return asked;
     }
     return asked.toBuilder()

@@ -1,9 +1,9 @@
 package baton.controller.rpc.job;
 
-import baton.controller.lifecycle.job.HetGroups;
 import baton.controller.model.ClusterState;
 import baton.controller.model.Job;
 import baton.controller.model.Sluid;
+import baton.controller.rules.job.HetGroups;
 import baton.protocol.type.JobId;
 import baton.protocol.type.NoVal;
 import java.util.Optional;

@@ -1,9 +1,9 @@
 package baton.controller.rpc.job;
 
-import baton.controller.lifecycle.job.JobArrays;
-import baton.controller.lifecycle.job.JobLifecycle;
 import baton.controller.model.ClusterState;
 import baton.controller.model.Job;
+import baton.controller.rules.job.JobArrays;
+import baton.controller.rules.job.JobLifecycle;
 import baton.protocol.message.SelectedStep;
 import baton.protocol.message.StepId;
 import baton.protocol.type.BitString;

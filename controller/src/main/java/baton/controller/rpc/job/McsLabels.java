@@ -1,12 +1,12 @@
 package baton.controller.rpc.job;
 
-import baton.controller.lifecycle.Settings;
 import baton.controller.model.Accounting;
 import baton.controller.model.ClusterConfig;
 import baton.controller.model.ClusterState;
 import baton.controller.model.JobRequest;
 import baton.controller.rpc.handler.Identities;
 import baton.controller.rpc.handler.RpcContext;
+import baton.controller.rules.Settings;
 import baton.protocol.type.Gid;
 import baton.protocol.type.NoVal;
 import baton.protocol.type.Uid;

@@ -1,9 +1,9 @@
 package baton.controller.rpc.job;
 
-import baton.controller.lifecycle.access.Access;
-import baton.controller.lifecycle.access.Right;
 import baton.controller.model.ClusterState;
 import baton.controller.model.NodeName;
+import baton.controller.rules.access.Access;
+import baton.controller.rules.access.Permission;
 import baton.protocol.message.JobStepKill;
 import baton.protocol.net.server.Request;
 import baton.protocol.type.Behaviour;
@@ -40,7 +40,7 @@ final class NodeKills {
         (text == null || PLAIN_NUMBER.matcher(text).matches())
             && asked.stepId().stepId() == NoVal.NO_VAL
             && (asked.flags() & ~FAIL_JOB) == (marked ? ARRAY_TASK : 0)
-            && Access.of(state, request.caller().uid()).may(Right.ACT_FOR_NODES);
+            && Access.of(state, request.caller().uid()).may(Permission.ACT_FOR_NODES);
     if (!alike || marked || request.peer().getAddress().isLoopbackAddress()) {
       return CompletableFuture.completedStage(alike);
     }

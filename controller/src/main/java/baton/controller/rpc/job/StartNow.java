@@ -37,7 +37,7 @@ public final class StartNow {
       return plain;
     }
     Job job = outcome.next().jobs().require(accepted.jobId());
-    ImmediateStart.Answer answer =
+    ImmediateStart.Decision answer =
         ImmediateStart.of(
             ReservationTimes.untilRepeated(outcome.next(), plain.time()), job, plain.time());
     if (answer.start() != null) {

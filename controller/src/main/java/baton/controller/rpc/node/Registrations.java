@@ -1,12 +1,12 @@
 package baton.controller.rpc.node;
 
-import baton.controller.lifecycle.accounting.ClusterRecords;
-import baton.controller.lifecycle.tres.ConfiguredTres;
 import baton.controller.model.ClusterState;
 import baton.controller.model.NodeName;
 import baton.controller.model.NodeRegistration;
 import baton.controller.model.RunningStep;
 import baton.controller.model.resource.Tres;
+import baton.controller.rules.accounting.ClusterRecords;
+import baton.controller.rules.tres.ConfiguredTres;
 import baton.protocol.message.NodeRegistrationResponse;
 import baton.protocol.message.NodeRegistrationStatus;
 import baton.protocol.message.StepId;

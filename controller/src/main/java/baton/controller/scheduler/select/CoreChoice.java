@@ -1,9 +1,9 @@
 package baton.controller.scheduler.select;
 
-import baton.controller.lifecycle.fit.WholeCores;
-import baton.controller.lifecycle.node.NodeCapacity;
 import baton.controller.model.JobRequest;
 import baton.controller.model.NodeDefinition;
+import baton.controller.rules.fit.WholeCores;
+import baton.controller.rules.node.NodeCapacity;
 import baton.protocol.type.BitString;
 import baton.protocol.type.NoVal;
 import java.util.BitSet;

@@ -1,8 +1,8 @@
 package baton.controller.scheduler.select;
 
-import baton.controller.lifecycle.fit.Constraints;
 import baton.controller.model.JobRequest;
 import baton.controller.model.Node;
+import baton.controller.rules.fit.Constraints;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;

@@ -1,16 +1,16 @@
 package baton.controller.scheduler.select;
 
 import baton.controller.command.NodeReplacement;
-import baton.controller.lifecycle.StandIn;
-import baton.controller.lifecycle.fit.Constraints;
-import baton.controller.lifecycle.reservation.Reservations;
-import baton.controller.lifecycle.reservation.ReservedNodes;
 import baton.controller.model.ClusterState;
 import baton.controller.model.Format;
 import baton.controller.model.NodeName;
 import baton.controller.model.Partition;
 import baton.controller.model.Reservation;
 import baton.controller.model.flag.ReservationFlag;
+import baton.controller.rules.EmulatedRelease;
+import baton.controller.rules.fit.Constraints;
+import baton.controller.rules.reservation.Reservations;
+import baton.controller.rules.reservation.ReservedNodes;
 import baton.protocol.type.Behaviour;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -76,7 +76,7 @@ final class FreshNodes {
     ClusterState state = nodes.snapshot();
     boolean maintained =
         Reservations.has(one, ReservationFlag.MAINTENANCE)
-            && Behaviour.MAINTAINED_NODES_ARE_NOT_REPLACED.in(StandIn.of(state.config()));
+            && Behaviour.MAINTAINED_NODES_ARE_NOT_REPLACED.in(EmulatedRelease.of(state.config()));
     return state.facts().format().atLeast(Format.V5)
         && !maintained
         && !Reservations.has(one, FIXED)

@@ -1,16 +1,16 @@
 package baton.controller.scheduler.select;
 
-import baton.controller.lifecycle.gres.GresFlag;
-import baton.controller.lifecycle.gres.GresNeed;
-import baton.controller.lifecycle.gres.GresRequest;
-import baton.controller.lifecycle.gres.fit.DeviceChoice;
-import baton.controller.lifecycle.gres.fit.GresRules;
 import baton.controller.model.ClusterConfig;
 import baton.controller.model.JobRequest;
 import baton.controller.model.NodeGres;
 import baton.controller.model.resource.Gres;
 import baton.controller.model.resource.GresAmount;
 import baton.controller.model.resource.GresKind;
+import baton.controller.rules.gres.GresFlag;
+import baton.controller.rules.gres.GresNeed;
+import baton.controller.rules.gres.GresRequest;
+import baton.controller.rules.gres.fit.DeviceChoice;
+import baton.controller.rules.gres.fit.GresRules;
 import baton.protocol.type.BitString;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -39,10 +39,10 @@ final class GivenGres {
     if (asked.isNone()) {
       return Collections.nCopies(nodes.size(), Gres.NONE);
     }
-    List<DeviceChoice.Place> places = new ArrayList<>();
+    List<DeviceChoice.NodeShare> places = new ArrayList<>();
     for (int n = 0; n < nodes.size(); n++) {
       NodeOffer offer = nodes.get(n);
-      places.add(new DeviceChoice.Place(offer.gres(), offer.share(), cores.get(n), tasks[n]));
+      places.add(new DeviceChoice.NodeShare(offer.gres(), offer.share(), cores.get(n), tasks[n]));
     }
     return DeviceChoice.of(request, GresRules.of(config, request), places);
   }

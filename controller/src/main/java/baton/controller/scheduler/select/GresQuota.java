@@ -1,9 +1,9 @@
 package baton.controller.scheduler.select;
 
-import baton.controller.lifecycle.gres.GresCpus;
-import baton.controller.lifecycle.gres.GresNeed;
-import baton.controller.lifecycle.gres.GresRequest;
 import baton.controller.model.JobRequest;
+import baton.controller.rules.gres.GresCpus;
+import baton.controller.rules.gres.GresNeed;
+import baton.controller.rules.gres.GresRequest;
 import java.util.Arrays;
 import java.util.List;
 import java.util.stream.IntStream;

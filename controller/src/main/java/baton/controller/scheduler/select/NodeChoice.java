@@ -1,8 +1,8 @@
 package baton.controller.scheduler.select;
 
-import baton.controller.lifecycle.node.NodeCapacity;
 import baton.controller.model.JobRequest;
 import baton.controller.model.flag.RequestFlag;
+import baton.controller.rules.node.NodeCapacity;
 import baton.protocol.type.NoVal;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -97,7 +97,7 @@ final class NodeChoice {
    *
    * @return CPUs by place in the cluster; null if the first choice of nodes does not do
    */
-  Map<Integer, Integer> choose(StandingRuns offers) {
+  Map<Integer, Integer> choose(ConsecutiveNodeCache offers) {
     begin();
     return chooseAmong(offers.runs()) && taken.size() >= minNodes ? taken : null;
   }
@@ -140,9 +140,9 @@ final class NodeChoice {
   }
 
   /** Uses the runs up, the best one first. */
-  private boolean chooseAmong(List<Run> runs) {
+  private boolean chooseAmong(List<ConsecutiveNodes> runs) {
     while (!runs.isEmpty() && nodesLeft > 0) {
-      Run best = best(runs);
+      ConsecutiveNodes best = best(runs);
       if (best == null || (request.contiguous() && !suffices(best))) {
         break;
       }
@@ -178,24 +178,26 @@ final class NodeChoice {
     return available >= needed;
   }
 
-  private boolean suffices(Run run) {
+  private boolean suffices(ConsecutiveNodes run) {
     return run.cpus >= missingCpus
         && enoughNodes(run.members.size())
         && (gres.isNone() || gres.suffice(run.members));
   }
 
-  private List<Run> runs(List<NodeOffer> offers) {
-    List<Run> runs = new ArrayList<>();
-    Run run = new Run(new ArrayList<>());
+  private List<ConsecutiveNodes> runs(List<NodeOffer> offers) {
+    List<ConsecutiveNodes> runs = new ArrayList<>();
+    ConsecutiveNodes run = new ConsecutiveNodes(new ArrayList<>());
     int previous = -2;
     for (NodeOffer offer : offers) {
       boolean gap = offer.index() != previous + 1;
       boolean heavier =
-          !request.contiguous() && run.weight != Run.UNSET && offer.weight() != run.weight;
+          !request.contiguous()
+              && run.weight != ConsecutiveNodes.UNSET
+              && offer.weight() != run.weight;
       if (gap || heavier) {
         close(runs, run);
-        run = new Run(new ArrayList<>());
-        run.weight = gap ? Run.UNSET : NO_NODES_WEIGHT;
+        run = new ConsecutiveNodes(new ArrayList<>());
+        run.weight = gap ? ConsecutiveNodes.UNSET : NO_NODES_WEIGHT;
       }
       previous = offer.index();
       if (required.contains(offer.index())) {
@@ -210,17 +212,17 @@ final class NodeChoice {
     return runs;
   }
 
-  private static void close(List<Run> runs, Run run) {
+  private static void close(List<ConsecutiveNodes> runs, ConsecutiveNodes run) {
     if (!run.members.isEmpty()) {
       runs.add(run);
     }
   }
 
-  private Run best(List<Run> runs) {
-    Run best = null;
+  private ConsecutiveNodes best(List<ConsecutiveNodes> runs) {
+    ConsecutiveNodes best = null;
     boolean bestSuffices = false;
     boolean together = request.contiguous() && !required.isEmpty();
-    for (Run run : runs) {
+    for (ConsecutiveNodes run : runs) {
       if (together && run.firstRequired < 0) {
         continue;
       }
@@ -248,7 +250,7 @@ final class NodeChoice {
         : best;
   }
 
-  private void fill(Run run) {
+  private void fill(ConsecutiveNodes run) {
     List<NodeOffer> order = run.members;
     if (run.firstRequired >= 0) {
       order = new ArrayList<>();

@@ -1,14 +1,5 @@
 package baton.controller.scheduler.select;
 
-import baton.controller.lifecycle.fit.Feasibility;
-import baton.controller.lifecycle.fit.WholeCores;
-import baton.controller.lifecycle.gres.GresInventory;
-import baton.controller.lifecycle.gres.GresRequest;
-import baton.controller.lifecycle.gres.RestrictedCores;
-import baton.controller.lifecycle.gres.fit.GresOffer;
-import baton.controller.lifecycle.gres.fit.GresRules;
-import baton.controller.lifecycle.node.NodeCapacity;
-import baton.controller.lifecycle.node.NodeLifecycle;
 import baton.controller.model.Holding;
 import baton.controller.model.JobRequest;
 import baton.controller.model.Node;
@@ -17,6 +8,15 @@ import baton.controller.model.Partition;
 import baton.controller.model.flag.NodeFlag;
 import baton.controller.model.resource.Resources;
 import baton.controller.model.resource.SharedCores;
+import baton.controller.rules.fit.Feasibility;
+import baton.controller.rules.fit.WholeCores;
+import baton.controller.rules.gres.GresInventory;
+import baton.controller.rules.gres.GresRequest;
+import baton.controller.rules.gres.RestrictedCores;
+import baton.controller.rules.gres.fit.GresOffer;
+import baton.controller.rules.gres.fit.GresRules;
+import baton.controller.rules.node.NodeCapacity;
+import baton.controller.rules.node.NodeLifecycle;
 import baton.protocol.type.BitString;
 import baton.protocol.type.NoVal;
 import java.util.ArrayList;
@@ -62,14 +62,14 @@ record NodeOffer(
 
   /**
    * The offer of a node, or null if it can give this job nothing. All that matters of the request
-   * here must stand in {@link KnownOffers}, which gives other jobs the same answer.
+   * here must stand in {@link OfferCache}, which gives other jobs the same answer.
    *
    * @param asked the request's generic resources
    * @param share whether cores may be used that others of the partition use
    * @param closed what is reserved for others
    */
   static NodeOffer of(
-      Pool pool,
+      NodePool pool,
       int place,
       JobRequest request,
       GresRequest asked,
@@ -241,7 +241,7 @@ record NodeOffer(
   }
 
   /** True if the job gets whole nodes. */
-  static boolean isExclusive(Pool pool, JobRequest request, Partition partition) {
+  static boolean isExclusive(NodePool pool, JobRequest request, Partition partition) {
     return pool.nodes().rules.wholeNodes() || partition.maxShare() == 0 || request.shareMode() == 0;
   }
 

@@ -1,15 +1,5 @@
 package baton.controller.scheduler.select;
 
-import baton.controller.lifecycle.SchedulerParameters;
-import baton.controller.lifecycle.SelectPlugin;
-import baton.controller.lifecycle.StandIn;
-import baton.controller.lifecycle.fit.Constraints;
-import baton.controller.lifecycle.fit.RequiredNodes;
-import baton.controller.lifecycle.gres.GresInventory;
-import baton.controller.lifecycle.node.NodeCapacity;
-import baton.controller.lifecycle.node.NodeLifecycle;
-import baton.controller.lifecycle.node.SystemCores;
-import baton.controller.lifecycle.reservation.Reservations;
 import baton.controller.model.ClusterState;
 import baton.controller.model.Holding;
 import baton.controller.model.Job;
@@ -24,9 +14,19 @@ import baton.controller.model.Partition;
 import baton.controller.model.PartitionName;
 import baton.controller.model.Reservation;
 import baton.controller.model.resource.Resources;
-import baton.controller.scheduler.profile.Need;
-import baton.controller.scheduler.profile.Profile;
-import baton.controller.scheduler.profile.Profile.Region;
+import baton.controller.rules.EmulatedRelease;
+import baton.controller.rules.SchedulerParameters;
+import baton.controller.rules.SelectPlugin;
+import baton.controller.rules.fit.Constraints;
+import baton.controller.rules.fit.RequiredNodes;
+import baton.controller.rules.gres.GresInventory;
+import baton.controller.rules.node.NodeCapacity;
+import baton.controller.rules.node.NodeLifecycle;
+import baton.controller.rules.node.SystemCores;
+import baton.controller.rules.reservation.Reservations;
+import baton.controller.scheduler.profile.NodeDemand;
+import baton.controller.scheduler.profile.ResourceProfile;
+import baton.controller.scheduler.profile.ResourceProfile.Region;
 import baton.controller.scheduler.profile.Slots;
 import baton.protocol.type.Behaviour;
 import baton.protocol.type.BitString;
@@ -64,11 +64,11 @@ final class PlannedNodes {
   private final Map<NodeName, Set<String>> features = new HashMap<>();
 
   /** What is left to jobs without a reservation, and to all. */
-  private Profile unreserved;
+  private ResourceProfile unreserved;
 
-  private Profile whole;
+  private ResourceProfile whole;
 
-  final KnownOffers offers;
+  final OfferCache offers;
   final Rules rules;
 
   /** What a request says of nodes by name or feature. */
@@ -123,12 +123,12 @@ final class PlannedNodes {
     this.nodes = new Node[order.size()];
     this.offered = new Resources[nodes.length];
     this.occupations = new ArrayList<>(nodes.length);
-    this.offers = new KnownOffers(nodes.length);
+    this.offers = new OfferCache(nodes.length);
     this.rules =
         new Rules(
             (snapshot.config().selectTypeParameters() & MEMORY) != 0,
             SelectPlugin.isLinear(snapshot.config()),
-            Behaviour.NODES_OFFER_WHOLE_TASKS.in(StandIn.of(snapshot.config())),
+            Behaviour.NODES_OFFER_WHOLE_TASKS.in(EmulatedRelease.of(snapshot.config())),
             SystemCores.of(snapshot.config()));
     this.kinds = new int[nodes.length];
     Map<Kind, Integer> known = new HashMap<>();
@@ -281,7 +281,7 @@ final class PlannedNodes {
   private BitSet meant(JobRequest request, Partition partition) {
     BitSet found = (BitSet) members(partition).clone();
     found.and(available);
-    HostList excluded = Selection.hosts(request.excludedNodes());
+    HostList excluded = NodeSelector.hosts(request.excludedNodes());
     RequiredNodes named = RequiredNodes.of(request);
     Constraints wanted = Constraints.of(request.features());
     if (excluded.isEmpty() && named.any().isEmpty() && wanted.isNone()) {
@@ -308,12 +308,12 @@ final class PlannedNodes {
   }
 
   /** The same as {@link #profile}, but null if nobody has looked ahead yet. */
-  Profile knownProfile(boolean reserved) {
+  ResourceProfile knownProfile(boolean reserved) {
     return reserved ? whole : unreserved;
   }
 
   /** What is left over time, to those who have a reservation or to those who have none. */
-  Profile profile(boolean reserved) {
+  ResourceProfile profile(boolean reserved) {
     if (reserved) {
       whole = whole == null ? profile() : whole;
       return whole;
@@ -338,9 +338,9 @@ final class PlannedNodes {
     }
   }
 
-  private Profile profile() {
+  private ResourceProfile profile() {
     Duration window = SchedulerParameters.of(snapshot.config()).backfillWindow();
-    Profile profile = new Profile(Slots.of(now, window), nodes.length);
+    ResourceProfile profile = new ResourceProfile(Slots.of(now, window), nodes.length);
     for (int place = 0; place < nodes.length; place++) {
       if (nodes[place] != null) {
         profile.add(place, offered[place].cores().size(), offered[place].memoryMiB());
@@ -352,7 +352,7 @@ final class PlannedNodes {
     return profile;
   }
 
-  private static void take(Profile profile, int place, Occupation by) {
+  private static void take(ResourceProfile profile, int place, Occupation by) {
     // cores that are shared may be had by others
     int cores = by.shares() ? 0 : by.taken().cores().cardinality();
     profile.take(place, by.from(), by.until(), cores, by.taken().memoryMiB());
@@ -362,7 +362,7 @@ final class PlannedNodes {
    * When a node may have what is needed, at this moment or later: who is there in this span of time
    * is in the way of all that begins before he leaves.
    */
-  Instant earliest(int place, Need need, Instant from, Instant until) {
+  Instant earliest(int place, NodeDemand need, Instant from, Instant until) {
     Instant moment = from;
     while (true) {
       Resources free = offered[place];
@@ -393,7 +393,7 @@ final class PlannedNodes {
     }
     all.add(occupation);
     offers.taken(place, occupation, occupation.from().isAfter(now));
-    for (Profile profile : new Profile[] {unreserved, whole}) {
+    for (ResourceProfile profile : new ResourceProfile[] {unreserved, whole}) {
       if (profile != null) {
         take(profile, place, occupation);
       }

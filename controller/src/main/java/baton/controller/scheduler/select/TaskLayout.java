@@ -1,10 +1,10 @@
 package baton.controller.scheduler.select;
 
-import baton.controller.lifecycle.gres.GresCpus;
-import baton.controller.lifecycle.gres.GresRequest;
-import baton.controller.lifecycle.gres.fit.GresOffer;
-import baton.controller.lifecycle.node.NodeCapacity;
 import baton.controller.model.JobRequest;
+import baton.controller.rules.gres.GresCpus;
+import baton.controller.rules.gres.GresRequest;
+import baton.controller.rules.gres.fit.GresOffer;
+import baton.controller.rules.node.NodeCapacity;
 import baton.protocol.type.NoVal;
 import java.util.List;
 import java.util.stream.IntStream;

@@ -4,10 +4,10 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import baton.controller.apply.Fixture;
 import baton.controller.command.CreateStep;
-import baton.controller.lifecycle.accounting.StepRecords;
 import baton.controller.model.Step;
 import baton.controller.model.StepRequest;
 import baton.controller.model.flag.StepFlag;
+import baton.controller.rules.accounting.StepRecords;
 import baton.protocol.type.JobId;
 import baton.protocol.type.NoVal;
 import org.junit.jupiter.api.Test;

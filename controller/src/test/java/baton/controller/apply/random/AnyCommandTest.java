@@ -35,8 +35,8 @@ import baton.controller.journal.CommandCodec;
 import baton.controller.journal.StateCodec;
 import baton.controller.model.ClusterState;
 import baton.controller.model.Format;
-import baton.controller.query.Asker;
 import baton.controller.query.NodeAnswers;
+import baton.controller.query.Requester;
 import baton.controller.rpc.cluster.NodeRowCache;
 import baton.controller.rpc.job.StartNow;
 import baton.controller.scheduler.Budget;
@@ -137,8 +137,8 @@ class AnyCommandTest {
       new History(release.protocolVersion() + seed, seed % 2 == 0 ? KINDS : SAID)
           .play(
               state -> {
-                Asker asker =
-                    new Asker(
+                Requester requester =
+                    new Requester(
                         Fixture.ALICE.uid(),
                         Gid.of(100),
                         false,
@@ -148,12 +148,12 @@ class AnyCommandTest {
                 ByteBuf fresh = Unpooled.buffer();
                 MessageCodec.encodeBody(
                     MessageType.RESPONSE_NODE_INFO,
-                    NodeAnswers.all(state, asker, new Failures()),
+                    NodeAnswers.all(state, requester, new Failures()),
                     new WireWriter(fresh),
                     release);
                 assertEquals(
                     List.of(Bytes.owning(ByteBufUtil.getBytes(fresh))),
-                    cache.encode(state, asker, new Failures()).joined().parts());
+                    cache.encode(state, requester, new Failures()).joined().parts());
               });
     }
   }

@@ -35,7 +35,6 @@ import baton.controller.command.UpdateStep;
 import baton.controller.fault.Failure;
 import baton.controller.fault.Failures;
 import baton.controller.journal.StateCodec;
-import baton.controller.lifecycle.job.JobLifecycle;
 import baton.controller.model.ClusterState;
 import baton.controller.model.CronSchedule;
 import baton.controller.model.EventTrigger;
@@ -49,12 +48,13 @@ import baton.controller.model.StepRequest;
 import baton.controller.model.flag.ReservationFlag;
 import baton.controller.model.flag.StepFlag;
 import baton.controller.query.AllocationAnswers;
-import baton.controller.query.Asker;
 import baton.controller.query.JobView;
 import baton.controller.query.NodeAnswers;
 import baton.controller.query.PartitionAnswers;
+import baton.controller.query.Requester;
 import baton.controller.query.ReservationAnswers;
 import baton.controller.query.StepAnswers;
+import baton.controller.rules.job.JobLifecycle;
 import baton.controller.scheduler.Budget;
 import baton.controller.scheduler.Plan;
 import baton.controller.scheduler.Scheduler;
@@ -264,18 +264,18 @@ class HugeCommandTest {
   }
 
   private void answer(ClusterState state) {
-    Asker asker = new Asker(Uid.ROOT, Gid.of(0), true, Release.NEWEST, 0x3, now);
+    Requester requester = new Requester(Uid.ROOT, Gid.of(0), true, Release.NEWEST, 0x3, now);
     Failures failures = new Failures();
     for (Job job : state.jobs().values()) {
-      JobView.of(state, job, asker);
-      StepAnswers.of(state, asker, job.id(), NoVal.NO_VAL, failures);
+      JobView.of(state, job, requester);
+      StepAnswers.of(state, requester, job.id(), NoVal.NO_VAL, failures);
       if (JobLifecycle.isRunning(job)) {
         AllocationAnswers.granted(state, job, Release.NEWEST, null);
       }
     }
-    NodeAnswers.all(state, asker, failures);
-    PartitionAnswers.all(state, asker, failures);
-    ReservationAnswers.all(state, asker, "root", failures);
+    NodeAnswers.all(state, requester, failures);
+    PartitionAnswers.all(state, requester, failures);
+    ReservationAnswers.all(state, requester, "root", failures);
     for (Failure one : failures.all()) {
       throw new AssertionError(one.task(), one.cause());
     }

@@ -2,7 +2,6 @@ package baton.controller.apply.random;
 
 import baton.controller.apply.Fixture;
 import baton.controller.command.AccountingChanged;
-import baton.controller.lifecycle.gres.GresFlag;
 import baton.controller.model.AccountingUser;
 import baton.controller.model.Association;
 import baton.controller.model.ClusterConfig;
@@ -18,6 +17,7 @@ import baton.controller.model.TresKind;
 import baton.controller.model.accounting.AssociationId;
 import baton.controller.model.accounting.QosId;
 import baton.controller.model.accounting.TresAmounts;
+import baton.controller.rules.gres.GresFlag;
 import baton.protocol.type.Uid;
 import java.util.ArrayList;
 import java.util.List;

@@ -3,10 +3,10 @@ package baton.controller.apply.reservation;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import baton.controller.apply.Fixture;
-import baton.controller.lifecycle.limit.LimitedCluster;
-import baton.controller.lifecycle.reservation.ReservationAccess;
 import baton.controller.model.JobRequest;
 import baton.controller.model.Reservation;
+import baton.controller.rules.limit.LimitedCluster;
+import baton.controller.rules.reservation.ReservationAccess;
 import baton.protocol.type.Uid;
 import java.util.List;
 import org.junit.jupiter.params.ParameterizedTest;

@@ -5,10 +5,10 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import baton.controller.apply.Fixture;
 import baton.controller.command.JobChanges;
 import baton.controller.command.UpdateJob;
-import baton.controller.lifecycle.partition.ShownSharing;
 import baton.controller.model.JobRequest;
 import baton.controller.model.JobState;
 import baton.controller.model.flag.ShareMode;
+import baton.controller.rules.partition.ShownSharing;
 import baton.protocol.type.JobId;
 import org.junit.jupiter.api.Test;
 

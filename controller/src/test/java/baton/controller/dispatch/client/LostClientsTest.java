@@ -4,7 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 
 import baton.controller.apply.change.Reply;
-import baton.controller.clock.Doorbell;
+import baton.controller.clock.WakeSignal;
 import baton.controller.command.Caller;
 import baton.controller.command.CreateStep;
 import baton.controller.command.StepCompleted;
@@ -84,7 +84,7 @@ class LostClientsTest {
   void oneThatWaitedWhenTheLeaderDiedIsLookedForOnceItStarts() {
     JobId there = allocate("salloc");
     JobId gone = submit("srun hostname");
-    ClientWatch watch = new ClientWatch(log, clients, time, new Doorbell(), quarantine);
+    ClientWatch watch = new ClientWatch(log, clients, time, new WakeSignal(), quarantine);
     pass(watch, 10, Set.of(port - 1));
     assertEquals(1, clients.all(MessageType.SRUN_PING).size());
     log.apply(Scheduler.plan(log.state(), time.now(), Budget.unlimited()).toCommand(time.now()));
@@ -103,7 +103,7 @@ class LostClientsTest {
     final int closed = port;
     Step step = begin(allocate("salloc"), closed);
     JobId there = allocate("salloc");
-    ClientWatch watch = new ClientWatch(log, clients, time, new Doorbell(), quarantine);
+    ClientWatch watch = new ClientWatch(log, clients, time, new WakeSignal(), quarantine);
     pass(watch, 20, Set.of(closed, port));
     end(step);
     pass(watch, 60, Set.of(port));
@@ -210,14 +210,14 @@ class LostClientsTest {
           clients.send(host, to, release, message, reader, replyExpected, told);
         };
     Quarantine named = new Quarantine(faults, time::monotonicNanos);
-    pass(new ClientWatch(log, channel, time, new Doorbell(), named), 60, Set.of(port));
+    pass(new ClientWatch(log, channel, time, new WakeSignal(), named), 60, Set.of(port));
     assertEquals(JobState.COMPLETE, state(gone));
     assertEquals(1, faults.reportedFaults().size(), faults.reportedFaults()::toString);
   }
 
   /** A controller takes over, and works for a minute; who is there answers on its port. */
   private void lead(Set<Integer> open) {
-    pass(new ClientWatch(log, clients, time, new Doorbell(), quarantine), 60, open);
+    pass(new ClientWatch(log, clients, time, new WakeSignal(), quarantine), 60, open);
   }
 
   private void pass(ClientWatch watch, int seconds, Set<Integer> open) {

@@ -9,7 +9,7 @@ import baton.controller.clock.TimeSource;
 import baton.controller.command.SubmitHetJob;
 import baton.controller.command.SubmitJob;
 import baton.controller.command.UpdateNodes;
-import baton.controller.dispatch.names.KeptAnswers;
+import baton.controller.dispatch.names.LookupCache;
 import baton.controller.journal.JobText;
 import baton.controller.model.Effect;
 import baton.controller.model.EffectKind;
@@ -115,7 +115,7 @@ class NodeAliasesTest {
   }
 
   private static NodeTargets targets(Executor lookUps) {
-    return new NodeTargets(new KeptAnswers<>(InetAddress::getByName, TimeSource.system(), lookUps));
+    return new NodeTargets(new LookupCache<>(InetAddress::getByName, TimeSource.system(), lookUps));
   }
 
   @Test

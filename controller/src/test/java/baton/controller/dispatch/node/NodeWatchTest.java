@@ -2,7 +2,7 @@ package baton.controller.dispatch.node;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import baton.controller.clock.Doorbell;
+import baton.controller.clock.WakeSignal;
 import baton.controller.command.ChangeOwnership;
 import baton.controller.command.Configure;
 import baton.controller.conf.value.HealthCheck;
@@ -10,7 +10,7 @@ import baton.controller.dispatch.HandTime;
 import baton.controller.dispatch.LocalLog;
 import baton.controller.dispatch.OneNode;
 import baton.controller.dispatch.RecordedChannel;
-import baton.controller.dispatch.names.KeptAnswers;
+import baton.controller.dispatch.names.LookupCache;
 import baton.controller.fault.Quarantine;
 import baton.controller.fault.RecordingFaultHandler;
 import baton.controller.journal.JobText;
@@ -53,10 +53,10 @@ final class NodeWatchTest {
       new NodeWatch(
           log,
           channel,
-          new NodeTargets(new KeptAnswers<>(this::resolve, time, Runnable::run)),
+          new NodeTargets(new LookupCache<>(this::resolve, time, Runnable::run)),
           () -> new HealthCheck(null, Duration.ZERO, Set.of()),
           time,
-          new Doorbell(),
+          new WakeSignal(),
           new Quarantine(new RecordingFaultHandler(), time::monotonicNanos));
 
   @BeforeEach

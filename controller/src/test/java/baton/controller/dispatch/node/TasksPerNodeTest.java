@@ -3,13 +3,13 @@ package baton.controller.dispatch.node;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import baton.controller.apply.Fixture;
-import baton.controller.lifecycle.step.TasksPerNode;
 import baton.controller.model.Job;
 import baton.controller.model.JobRequest;
 import baton.controller.model.NodeDefinition;
 import baton.controller.model.NodeName;
 import baton.controller.model.flag.TaskDistribution;
 import baton.controller.query.AllocationAnswers;
+import baton.controller.rules.step.TasksPerNode;
 import baton.protocol.type.JobId;
 import baton.protocol.type.Release;
 import java.util.List;

@@ -4,10 +4,10 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
 
 import baton.controller.apply.Fixture;
-import baton.controller.clock.Doorbell;
+import baton.controller.clock.WakeSignal;
 import baton.controller.dispatch.HandTime;
 import baton.controller.dispatch.LocalLog;
-import baton.controller.dispatch.debt.DebtGuard;
+import baton.controller.dispatch.effect.EffectGuard;
 import baton.controller.fault.Quarantine;
 import baton.controller.fault.RecordingFaultHandler;
 import baton.controller.journal.Submitter;
@@ -36,16 +36,16 @@ final class PowerProgramsTest {
   private final LocalLog log = new LocalLog(time);
   private final Quarantine quarantine =
       new Quarantine(new RecordingFaultHandler(), time::monotonicNanos);
-  private final ScriptDebts debts =
-      new ScriptDebts(
+  private final ScriptEffects effects =
+      new ScriptEffects(
           log,
-          new Submitter(log, new Doorbell()),
+          new Submitter(log, new WakeSignal()),
           (command, environment, limit, told) -> {
             runs.add(new Run(command, environment, limit));
             return () -> {};
           },
           time,
-          new DebtGuard(quarantine, cluster::state, id -> {}),
+          new EffectGuard(quarantine, cluster::state, id -> {}),
           quarantine);
 
   @BeforeEach
@@ -71,8 +71,8 @@ final class PowerProgramsTest {
   }
 
   private void work() {
-    cluster.state().effects().values().forEach(debts::see);
-    debts.work(cluster.state(), time.monotonicNanos());
+    cluster.state().effects().values().forEach(effects::see);
+    effects.work(cluster.state(), time.monotonicNanos());
   }
 
   @Test

@@ -49,8 +49,8 @@ final class KnownCommitTest {
 
   @Test
   void aReasonIsNeverNull() {
-    assertEquals("there was no answer in time", Reason.of(new TimeoutException()));
-    assertEquals("no route", Reason.of(new IOException(new IOException("no route"))));
-    assertEquals("no reason is given (IOException)", Reason.of(new IOException()));
+    assertEquals("there was no answer in time", FailureText.of(new TimeoutException()));
+    assertEquals("no route", FailureText.of(new IOException(new IOException("no route"))));
+    assertEquals("no reason is given (IOException)", FailureText.of(new IOException()));
   }
 }

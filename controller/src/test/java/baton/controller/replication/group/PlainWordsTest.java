@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Test;
 final class PlainWordsTest {
   @Test
   void aFileThatMayNotBeReadIsNamedWithTheReason() {
-    assertEquals("/data: permission denied", Reason.of(new AccessDeniedException("/data")));
+    assertEquals("/data: permission denied", FailureText.of(new AccessDeniedException("/data")));
   }
 
   @Test

@@ -5,7 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import baton.controller.replication.door.DoorField;
+import baton.controller.replication.control.ControlField;
 import baton.controller.replication.identity.MemberIdentity;
 import baton.controller.replication.peer.Sites;
 import java.nio.charset.StandardCharsets;
@@ -176,7 +176,7 @@ final class FormationStopsTest {
   void whoIssuedATokenDies() throws Exception {
     sites.startAll();
     sites.awaitOneGroup();
-    String token = sites.add("d").get(DoorField.TOKEN);
+    String token = sites.add("d").get(ControlField.TOKEN);
     sites.restartAll();
     sites.start("d", token);
     sites.awaitOneGroup();
@@ -188,14 +188,14 @@ final class FormationStopsTest {
     sites.keepTheLead(); // only the leader knows that a token was used
     sites.startAll();
     sites.awaitOneGroup();
-    String token = sites.add("d").get(DoorField.TOKEN);
+    String token = sites.add("d").get(ControlField.TOKEN);
     sites.enter("d", token);
     assertTrue(MemberIdentity.load(sites.data("d")).orElseThrow().authorityKey().isEmpty());
     sites.stop("d");
     sites.empty("d");
     GroupRefused refused = assertThrows(GroupRefused.class, () -> sites.enter("d", token));
     assertTrue(refused.getMessage().contains("used already"), refused.getMessage());
-    sites.start("d", sites.add("d").get(DoorField.TOKEN));
+    sites.start("d", sites.add("d").get(ControlField.TOKEN));
     sites.awaitOneGroup();
   }
 
@@ -205,13 +205,13 @@ final class FormationStopsTest {
     sites.keepTheLead(); // only the leader knows who may join
     sites.startAll();
     sites.awaitOneGroup();
-    sites.enter("d", sites.add("d").get(DoorField.TOKEN));
+    sites.enter("d", sites.add("d").get(ControlField.TOKEN));
     sites.stop("d");
     sites.restartAll();
     sites.awaitOneGroup();
     MemberIdentity d = MemberIdentity.load(sites.data("d")).orElseThrow();
     sites.awaitNotAdmitted(d, "baton cluster add d " + d.address());
-    assertEquals(DoorField.DONE, sites.add("d").get(DoorField.OUTCOME));
+    assertEquals(ControlField.DONE, sites.add("d").get(ControlField.OUTCOME));
     sites.startKnown("d");
     sites.awaitOneGroup();
   }
@@ -226,10 +226,10 @@ final class FormationStopsTest {
     GroupRefused refused = assertInstanceOf(GroupRefused.class, sites.failureOfEntering("c"));
     assertTrue(refused.getMessage().contains("baton cluster remove c"), refused.getMessage());
     assertEquals(
-        DoorField.DONE,
+        ControlField.DONE,
         sites
-            .ask(Map.of(DoorField.OPERATION, DoorField.REMOVE, DoorField.ID, "c"))
-            .get(DoorField.OUTCOME));
+            .ask(Map.of(ControlField.OPERATION, ControlField.REMOVE, ControlField.ID, "c"))
+            .get(ControlField.OUTCOME));
     sites.start("c");
     sites.awaitOneGroup();
     assertEquals(Optional.of(3), sites.members());

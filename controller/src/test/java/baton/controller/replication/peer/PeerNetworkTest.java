@@ -7,8 +7,8 @@ import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import baton.controller.replication.door.DoorClient;
-import baton.controller.replication.door.Frame;
+import baton.controller.replication.control.ControlClient;
+import baton.controller.replication.control.Frame;
 import baton.controller.replication.identity.MemberIdentity;
 import baton.controller.replication.identity.PeerAddress;
 import baton.controller.replication.identity.TlsIdentity;
@@ -49,7 +49,10 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
 
-/** Who is let in at the port, and who is not. The door answers with the name that it was told. */
+/**
+ * Who is let in at the port, and who is not. The control endpoint answers with the name that it was
+ * told.
+ */
 @Order(8)
 final class PeerNetworkTest {
   private static final Duration PATIENCE = Duration.ofSeconds(60);
@@ -95,7 +98,7 @@ final class PeerNetworkTest {
     for (int attempt = 1; ; attempt++) {
       long asked = System.nanoTime();
       try {
-        return from.call(to, Frame.Kind.DOOR, WORD, PATIENCE).get();
+        return from.call(to, Frame.Kind.CONTROL, WORD, PATIENCE).get();
       } catch (ExecutionException e) {
         if (attempt == 10 || !(isLateHandshake(e) || mayHaveStalledSince(asked))) {
           throw e;
@@ -165,7 +168,8 @@ final class PeerNetworkTest {
       ask(b, "a");
       relay.mute();
       ExecutionException gone =
-          assertThrows(ExecutionException.class, b.call("a", Frame.Kind.DOOR, WORD, PATIENCE)::get);
+          assertThrows(
+              ExecutionException.class, b.call("a", Frame.Kind.CONTROL, WORD, PATIENCE)::get);
       assertTrue(gone.getMessage().contains("is lost"), gone.getMessage());
     }
   }
@@ -194,7 +198,7 @@ final class PeerNetworkTest {
       b.learn("a", relay.address());
       CompletableFuture<byte[]> answer =
           CompletableFuture.supplyAsync(
-              () -> b.call("a", Frame.Kind.DOOR, WORD, Duration.ofMillis(100)).join());
+              () -> b.call("a", Frame.Kind.CONTROL, WORD, Duration.ofMillis(100)).join());
       assertThrows(
           ExecutionException.class, () -> answer.get(PATIENCE.toSeconds(), TimeUnit.SECONDS));
       answers.get().countDown();
@@ -211,7 +215,7 @@ final class PeerNetworkTest {
     long end = System.nanoTime() + PATIENCE.toNanos();
     while (true) {
       try {
-        return from.call(to, Frame.Kind.DOOR, WORD, PATIENCE).get();
+        return from.call(to, Frame.Kind.CONTROL, WORD, PATIENCE).get();
       } catch (ExecutionException lost) {
         assertTrue(System.nanoTime() - end < 0, lost.toString());
         Thread.sleep(10);
@@ -239,12 +243,12 @@ final class PeerNetworkTest {
     SSLContext context = SSLContext.getInstance("TLSv1.3");
     context.init(
         new KeyManager[] {new Stubborn(stranger)},
-        new TrustManager[] {new DoorClient.LaterChecked()},
+        new TrustManager[] {new ControlClient.LaterChecked()},
         null);
     try (Socket socket =
         context.getSocketFactory().createSocket(InetAddress.getLoopbackAddress(), server.port())) {
       socket.setSoTimeout((int) PATIENCE.toMillis());
-      byte[] request = Frames.bytes(new Frame(Frame.Kind.DOOR, 1, WORD));
+      byte[] request = Frames.bytes(new Frame(Frame.Kind.CONTROL, 1, WORD));
       assertThrows(
           IOException.class,
           () -> {
@@ -299,14 +303,14 @@ final class PeerNetworkTest {
   @Test
   void whoShowsNoCertificateIsAGuest() throws Exception {
     SSLContext context = SSLContext.getInstance("TLSv1.3");
-    context.init(null, new TrustManager[] {new DoorClient.LaterChecked()}, null);
+    context.init(null, new TrustManager[] {new ControlClient.LaterChecked()}, null);
     try (Socket socket =
         context.getSocketFactory().createSocket(InetAddress.getLoopbackAddress(), server.port())) {
       socket.setSoTimeout((int) PATIENCE.toMillis());
-      socket.getOutputStream().write(Frames.bytes(new Frame(Frame.Kind.DOOR, 1, WORD)));
+      socket.getOutputStream().write(Frames.bytes(new Frame(Frame.Kind.CONTROL, 1, WORD)));
       byte[] answer = socket.getInputStream().readNBytes(4 + 1 + 8 + 4);
       assertEquals("null", new String(answer, 13, 4, StandardCharsets.UTF_8));
-      socket.getOutputStream().write(Frames.bytes(new Frame(Frame.Kind.DOOR, 2, WORD)));
+      socket.getOutputStream().write(Frames.bytes(new Frame(Frame.Kind.CONTROL, 2, WORD)));
       assertEquals(-1, socket.getInputStream().read(), "one request is answered");
     }
   }
@@ -314,9 +318,9 @@ final class PeerNetworkTest {
   @Test
   void aGuestAsksNothingOfTheGroup() throws Exception {
     SSLContext context = SSLContext.getInstance("TLSv1.3");
-    context.init(null, new TrustManager[] {new DoorClient.LaterChecked()}, null);
+    context.init(null, new TrustManager[] {new ControlClient.LaterChecked()}, null);
     for (Frame.Kind kind : Frame.Kind.values()) {
-      if (kind != Frame.Kind.DOOR) {
+      if (kind != Frame.Kind.CONTROL) {
         try (Socket socket =
             context
                 .getSocketFactory()

@@ -10,10 +10,10 @@ import baton.controller.replication.Controllers;
 import baton.controller.replication.Notebook;
 import baton.controller.replication.OwnAddress;
 import baton.controller.replication.Replicator;
-import baton.controller.replication.door.DoorClient;
-import baton.controller.replication.door.DoorField;
-import baton.controller.replication.door.DoorWire;
-import baton.controller.replication.door.GroupDoor;
+import baton.controller.replication.control.AuthenticatingEndpoint;
+import baton.controller.replication.control.ControlClient;
+import baton.controller.replication.control.ControlField;
+import baton.controller.replication.control.ControlMessage;
 import baton.controller.replication.group.GroupView;
 import baton.controller.replication.group.ReplicationSettings;
 import baton.controller.replication.identity.MemberIdentity;
@@ -22,7 +22,7 @@ import baton.controller.replication.identity.PeerAddress;
 import baton.controller.replication.identity.TlsIdentity;
 import baton.controller.replication.identity.Trust;
 import baton.controller.replication.membership.ControllerGroup;
-import baton.controller.replication.membership.Formation;
+import baton.controller.replication.membership.GroupBootstrap;
 import baton.controller.replication.membership.GroupOptions;
 import baton.controller.replication.proposal.CommitOutcome;
 import java.io.IOException;
@@ -186,24 +186,24 @@ public final class Sites {
 
   /** Does something while others are there that have no place and get none. */
   public void meanwhile(List<String> others, Step step) throws Exception {
-    List<PeerNetwork> doors = new ArrayList<>();
+    List<PeerNetwork> controls = new ArrayList<>();
     try {
       for (String id : others) {
         if (!Files.exists(record(id))) {
-          GroupDoor door = new GroupDoor(seal);
+          AuthenticatingEndpoint control = new AuthenticatingEndpoint(seal);
           GroupOptions options =
               new GroupOptions(data(id), Optional.of(id), listed, Optional.empty(), ALONE);
-          door.open(new Formation(options, id, seal, said -> {}));
-          doors.add(
+          control.open(new GroupBootstrap(options, id, seal, said -> {}));
+          controls.add(
               OwnAddress.listen(
                   () ->
                       new PeerNetwork(
-                          PeerAddress.resolve(addresses.get(id)), door, TlsIdentity.none())));
+                          PeerAddress.resolve(addresses.get(id)), control, TlsIdentity.none())));
         }
       }
       step.run();
     } finally {
-      doors.forEach(PeerNetwork::close);
+      controls.forEach(PeerNetwork::close);
     }
   }
 
@@ -245,28 +245,28 @@ public final class Sites {
         .getCause();
   }
 
-  // --- what is asked at the door ---
+  // --- what is asked at the control endpoint ---
 
-  public DoorWire ask(Map<String, String> fields) throws Exception {
+  public ControlMessage ask(Map<String, String> fields) throws Exception {
     long end = System.nanoTime() + PATIENCE.toNanos();
     while (true) {
-      DoorWire answer = DoorClient.ask(addresses.get("a"), fields, seal, ANSWER_WITHIN);
-      if (!answer.get(DoorField.OUTCOME).equals(DoorField.WAIT)) {
+      ControlMessage answer = ControlClient.ask(addresses.get("a"), fields, seal, ANSWER_WITHIN);
+      if (!answer.get(ControlField.OUTCOME).equals(ControlField.WAIT)) {
         return answer;
       }
-      assertTrue(System.nanoTime() - end < 0, () -> "still " + answer.get(DoorField.WHY));
+      assertTrue(System.nanoTime() - end < 0, () -> "still " + answer.get(ControlField.WHY));
       Thread.sleep(50);
     }
   }
 
-  public DoorWire add(String id) throws Exception {
+  public ControlMessage add(String id) throws Exception {
     return ask(
         Map.of(
-            DoorField.OPERATION,
-            DoorField.ADD,
-            DoorField.ID,
+            ControlField.OPERATION,
+            ControlField.ADD,
+            ControlField.ID,
             id,
-            DoorField.ADDRESS,
+            ControlField.ADDRESS,
             addresses.get(id)));
   }
 
@@ -274,19 +274,23 @@ public final class Sites {
   public void awaitNotAdmitted(MemberIdentity member, String reason) throws Exception {
     long end = System.nanoTime() + PATIENCE.toNanos();
     while (true) {
-      DoorWire told =
-          DoorClient.ask(
+      ControlMessage told =
+          ControlClient.ask(
               addresses.get("a"),
-              Map.of(DoorField.OPERATION, DoorField.ADMIT, DoorField.ADDRESS, member.address()),
+              Map.of(
+                  ControlField.OPERATION,
+                  ControlField.ADMIT,
+                  ControlField.ADDRESS,
+                  member.address()),
               member,
               seal,
               false,
               ANSWER_WITHIN);
-      assertEquals(DoorField.WAIT, told.get(DoorField.OUTCOME));
-      if (told.get(DoorField.WHY).contains(reason)) {
+      assertEquals(ControlField.WAIT, told.get(ControlField.OUTCOME));
+      if (told.get(ControlField.WHY).contains(reason)) {
         return;
       }
-      assertTrue(System.nanoTime() - end < 0, () -> "still " + told.get(DoorField.WHY));
+      assertTrue(System.nanoTime() - end < 0, () -> "still " + told.get(ControlField.WHY));
       Thread.sleep(50);
     }
   }

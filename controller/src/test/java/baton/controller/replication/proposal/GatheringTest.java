@@ -4,13 +4,13 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import baton.controller.replication.lead.Lead;
+import baton.controller.replication.leadership.Leadership;
 import java.time.Duration;
 import org.apache.ratis.protocol.RaftPeerId;
 import org.junit.jupiter.api.Test;
 
 final class GatheringTest {
-  private static final Lead OWN = new Lead(RaftPeerId.valueOf("a"), 1, true);
+  private static final Leadership OWN = new Leadership(RaftPeerId.valueOf("a"), 1, true);
 
   private long nanos;
   private final PendingCommands<String> pending =

@@ -15,7 +15,7 @@ import baton.controller.model.ClusterState;
 import baton.controller.model.Job;
 import baton.controller.model.JobState;
 import baton.controller.model.machine.ControllerProcess;
-import baton.controller.query.Asker;
+import baton.controller.query.Requester;
 import baton.controller.replication.proposal.CommitOutcome;
 import baton.protocol.type.Gid;
 import baton.protocol.type.Release;
@@ -104,9 +104,9 @@ final class ManyJobs {
 
   private void ask() {
     for (Release release : List.of(Release.V22_05, Release.V24_11)) {
-      Asker asker = new Asker(Uid.of(2001), Gid.of(100), false, release, 0, time.now());
-      leader.answers.all(log.state(), asker);
-      follower.answers.all(log.state(), asker);
+      Requester requester = new Requester(Uid.of(2001), Gid.of(100), false, release, 0, time.now());
+      leader.answers.all(log.state(), requester);
+      follower.answers.all(log.state(), requester);
     }
   }
 
@@ -133,8 +133,8 @@ final class ManyJobs {
   /** What a controller has in memory beside the state. */
   private final class Controller {
     private final LeaderLoops loops;
-    private final KeptJobAnswers answers =
-        new KeptJobAnswers(() -> null, 128L << 20, 256L << 20, quarantine);
+    private final JobInfoCache answers =
+        new JobInfoCache(() -> null, 128L << 20, 256L << 20, quarantine);
 
     Controller(ClusterLog seen) {
       loops = new LeaderLoops(seen, time, quarantine);

@@ -4,10 +4,10 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
 
 import baton.controller.apply.Fixture;
-import baton.controller.lifecycle.limit.LimitedCluster;
 import baton.controller.model.ClusterConfig;
 import baton.controller.model.JobRequest;
 import baton.controller.model.Parameter;
+import baton.controller.rules.limit.LimitedCluster;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 

@@ -12,6 +12,6 @@ final class NodeCountsAskedTest {
     JobDescription asked = JobDescription.builder().jobSizeString("2,4").build();
     ClusterConfig config = ClusterConfig.builder().build();
     assertEquals("2,4", JobDescriptions.request(asked, config, 0).nodeCounts());
-    assertEquals("2,4", JobChangeRequests.of(asked, config).nodeCounts());
+    assertEquals("2,4", JobUpdateDescriptions.of(asked, config).nodeCounts());
   }
 }

@@ -3,13 +3,13 @@ package baton.controller.scheduler.select;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import baton.controller.apply.Fixture;
-import baton.controller.lifecycle.gres.GresFlag;
 import baton.controller.model.GresLine;
 import baton.controller.model.JobRequest;
 import baton.controller.model.NodeDefinition;
 import baton.controller.model.NodeName;
 import baton.controller.model.NodeResources;
 import baton.controller.model.Parameter;
+import baton.controller.rules.gres.GresFlag;
 import baton.protocol.type.JobId;
 import java.util.List;
 import org.junit.jupiter.api.Test;

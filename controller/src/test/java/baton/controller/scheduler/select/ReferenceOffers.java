@@ -1,7 +1,5 @@
 package baton.controller.scheduler.select;
 
-import baton.controller.lifecycle.fit.WholeCores;
-import baton.controller.lifecycle.node.NodeCapacity;
 import baton.controller.model.Holding;
 import baton.controller.model.JobRequest;
 import baton.controller.model.Node;
@@ -10,6 +8,8 @@ import baton.controller.model.NodeResources;
 import baton.controller.model.Partition;
 import baton.controller.model.resource.Resources;
 import baton.controller.model.resource.SharedCores;
+import baton.controller.rules.fit.WholeCores;
+import baton.controller.rules.node.NodeCapacity;
 import baton.protocol.type.BitString;
 import baton.protocol.type.NoVal;
 import java.util.ArrayList;

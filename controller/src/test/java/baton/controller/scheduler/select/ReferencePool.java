@@ -1,9 +1,5 @@
 package baton.controller.scheduler.select;
 
-import baton.controller.lifecycle.StandIn;
-import baton.controller.lifecycle.node.NodeCapacity;
-import baton.controller.lifecycle.node.NodeLifecycle;
-import baton.controller.lifecycle.reservation.ReservedNodes;
 import baton.controller.model.Allocation;
 import baton.controller.model.ClusterState;
 import baton.controller.model.Holding;
@@ -15,6 +11,10 @@ import baton.controller.model.NodeName;
 import baton.controller.model.NodeResources;
 import baton.controller.model.Partition;
 import baton.controller.model.resource.Resources;
+import baton.controller.rules.EmulatedRelease;
+import baton.controller.rules.node.NodeCapacity;
+import baton.controller.rules.node.NodeLifecycle;
+import baton.controller.rules.reservation.ReservedNodes;
 import baton.protocol.type.Behaviour;
 import baton.protocol.type.JobId;
 import java.time.Instant;
@@ -89,7 +89,7 @@ public final class ReferencePool {
   }
 
   boolean tellsOfOthers() {
-    return Behaviour.NAMED_NODES_ARE_FOR_OTHERS.in(StandIn.of(snapshot.config()));
+    return Behaviour.NAMED_NODES_ARE_FOR_OTHERS.in(EmulatedRelease.of(snapshot.config()));
   }
 
   boolean isClosed(NodeName node) {
@@ -137,7 +137,7 @@ public final class ReferencePool {
 
   /** A node offers a job no cores beyond those that whole tasks fill. */
   boolean offersWholeTasks() {
-    return Behaviour.NODES_OFFER_WHOLE_TASKS.in(StandIn.of(snapshot.config()));
+    return Behaviour.NODES_OFFER_WHOLE_TASKS.in(EmulatedRelease.of(snapshot.config()));
   }
 
   ClusterState snapshot() {

@@ -1,11 +1,5 @@
 package baton.controller.scheduler.select;
 
-import baton.controller.lifecycle.fit.Constraints;
-import baton.controller.lifecycle.fit.RequiredNodes;
-import baton.controller.lifecycle.job.TaskCount;
-import baton.controller.lifecycle.node.NodeCapacity;
-import baton.controller.lifecycle.node.NodeLifecycle;
-import baton.controller.lifecycle.reservation.ReservedNodes;
 import baton.controller.model.Allocation;
 import baton.controller.model.Job;
 import baton.controller.model.JobReason;
@@ -17,6 +11,12 @@ import baton.controller.model.NodeName;
 import baton.controller.model.NodeResources;
 import baton.controller.model.Partition;
 import baton.controller.model.resource.Resources;
+import baton.controller.rules.fit.Constraints;
+import baton.controller.rules.fit.RequiredNodes;
+import baton.controller.rules.job.TaskCount;
+import baton.controller.rules.node.NodeCapacity;
+import baton.controller.rules.node.NodeLifecycle;
+import baton.controller.rules.reservation.ReservedNodes;
 import baton.protocol.type.BitString;
 import baton.protocol.type.HostList;
 import baton.protocol.type.HostListException;

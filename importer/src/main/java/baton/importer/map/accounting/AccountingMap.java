@@ -1,8 +1,8 @@
 package baton.importer.map.accounting;
 
-import baton.controller.lifecycle.accounting.AccountingRecords;
 import baton.controller.model.Accounting;
 import baton.controller.model.RemoteLicense;
+import baton.controller.rules.accounting.AccountingRecords;
 import baton.protocol.message.AssociationRecord;
 import baton.protocol.message.QosRecord;
 import baton.protocol.message.UserRecord;

@@ -1,11 +1,11 @@
 package baton.importer.map.accounting;
 
-import baton.controller.lifecycle.accounting.AccountingRecords;
-import baton.controller.lifecycle.accounting.ClusterRecords;
-import baton.controller.lifecycle.tres.OtherTres;
-import baton.controller.lifecycle.tres.TresId;
 import baton.controller.model.ClusterState;
 import baton.controller.model.TresKind;
+import baton.controller.rules.accounting.AccountingRecords;
+import baton.controller.rules.accounting.ClusterRecords;
+import baton.controller.rules.tres.OtherTres;
+import baton.controller.rules.tres.TresId;
 import baton.protocol.message.TresRecord;
 import baton.protocol.state.SavedJob;
 import baton.protocol.state.SavedTres;

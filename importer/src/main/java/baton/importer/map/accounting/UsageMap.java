@@ -1,12 +1,12 @@
 package baton.importer.map.accounting;
 
-import baton.controller.lifecycle.share.UsageSums;
 import baton.controller.model.AssociationUsage;
 import baton.controller.model.QosUsage;
 import baton.controller.model.Usage;
 import baton.controller.model.Usages;
 import baton.controller.model.accounting.AssociationId;
 import baton.controller.model.accounting.QosId;
+import baton.controller.rules.share.UsageSums;
 import baton.protocol.state.SavedUsage;
 import baton.protocol.type.NoVal;
 import java.util.ArrayList;

@@ -1,13 +1,13 @@
 package baton.importer.map.device;
 
-import baton.controller.lifecycle.node.NodeLifecycle;
-import baton.controller.lifecycle.reservation.Reservations;
 import baton.controller.model.ClusterState;
 import baton.controller.model.Node;
 import baton.controller.model.NodeName;
 import baton.controller.model.flag.ReservationFlag;
 import baton.controller.model.resource.Gres;
 import baton.controller.query.WireGres;
+import baton.controller.rules.node.NodeLifecycle;
+import baton.controller.rules.reservation.Reservations;
 import baton.protocol.state.SavedNode;
 import java.util.HashSet;
 import java.util.Set;

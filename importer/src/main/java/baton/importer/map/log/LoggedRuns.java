@@ -1,11 +1,11 @@
 package baton.importer.map.log;
 
-import baton.controller.lifecycle.job.Cron;
-import baton.controller.lifecycle.job.JobArrays;
-import baton.controller.lifecycle.job.JobLifecycle;
 import baton.controller.model.ClusterState;
 import baton.controller.model.Job;
 import baton.controller.model.JobReason;
+import baton.controller.rules.job.Cron;
+import baton.controller.rules.job.JobArrays;
+import baton.controller.rules.job.JobLifecycle;
 import baton.importer.state.Fault;
 import baton.importer.state.StateFormats;
 import java.time.Instant;

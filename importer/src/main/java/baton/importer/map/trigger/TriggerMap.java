@@ -1,11 +1,11 @@
 package baton.importer.map.trigger;
 
-import baton.controller.lifecycle.TriggerEvent;
 import baton.controller.model.ClusterState;
 import baton.controller.model.EventTrigger;
 import baton.controller.model.NodeName;
 import baton.controller.model.TriggerId;
 import baton.controller.model.collection.OrderedTable;
+import baton.controller.rules.TriggerEvent;
 import baton.protocol.state.SavedTrigger;
 import baton.protocol.type.HostList;
 import baton.protocol.type.HostListException;

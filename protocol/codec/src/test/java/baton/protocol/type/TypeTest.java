@@ -80,7 +80,7 @@ class TypeTest {
 
   @Test
   void equalNeighboursAreCounted() {
-    Runs runs = new Runs();
+    RunLengths runs = new RunLengths();
     runs.add(2, 8);
     runs.add(1, 8);
     runs.add(1, 8);

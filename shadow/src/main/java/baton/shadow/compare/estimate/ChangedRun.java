@@ -1,12 +1,12 @@
 package baton.shadow.compare.estimate;
 
-import baton.controller.lifecycle.job.JobLifecycle;
-import baton.controller.lifecycle.reservation.Reservations;
 import baton.controller.model.Allocation;
 import baton.controller.model.ClusterState;
 import baton.controller.model.Job;
 import baton.controller.model.JobState;
 import baton.controller.model.Reservation;
+import baton.controller.rules.job.JobLifecycle;
+import baton.controller.rules.reservation.Reservations;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;

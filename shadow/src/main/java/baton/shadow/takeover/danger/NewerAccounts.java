@@ -1,9 +1,9 @@
 package baton.shadow.takeover.danger;
 
-import baton.controller.lifecycle.AccountingSettings;
 import baton.controller.model.Accounting;
 import baton.controller.model.ClusterState;
 import baton.controller.model.Usage;
+import baton.controller.rules.AccountingSettings;
 import baton.importer.map.accounting.AccountingMap;
 import baton.importer.read.StateDirectory;
 import baton.importer.read.StateSource;

@@ -1,10 +1,10 @@
 package baton.shadow.takeover.danger;
 
-import baton.controller.lifecycle.AccountingSettings;
-import baton.controller.lifecycle.job.BackedUpRuns;
-import baton.controller.lifecycle.job.JobLifecycle;
 import baton.controller.model.ClusterState;
 import baton.controller.model.Job;
+import baton.controller.rules.AccountingSettings;
+import baton.controller.rules.job.BackedUpRuns;
+import baton.controller.rules.job.JobLifecycle;
 import java.util.List;
 import java.util.Optional;
 

@@ -5,7 +5,6 @@ import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 
 import baton.controller.conf.ConfOutcome;
 import baton.controller.conf.SlurmConf;
-import baton.controller.lifecycle.job.BackedUpRuns;
 import baton.controller.model.Association;
 import baton.controller.model.ClusterConfig;
 import baton.controller.model.ClusterState;
@@ -19,6 +18,7 @@ import baton.controller.model.Reservation;
 import baton.controller.model.ReservationName;
 import baton.controller.model.accounting.AssociationId;
 import baton.controller.model.flag.NodeFlag;
+import baton.controller.rules.job.BackedUpRuns;
 import baton.protocol.type.JobId;
 import baton.protocol.type.Release;
 import java.io.IOException;

@@ -5,13 +5,13 @@ import baton.controller.apply.change.Reply;
 import baton.controller.apply.change.ReservationRule;
 import baton.controller.command.NodeReplacement;
 import baton.controller.command.ReservationChanges;
-import baton.controller.lifecycle.StandIn;
-import baton.controller.lifecycle.node.NodeLifecycle;
-import baton.controller.lifecycle.reservation.Reservations;
 import baton.controller.model.Node;
 import baton.controller.model.NodeName;
 import baton.controller.model.Reservation;
 import baton.controller.model.flag.ReservationFlag;
+import baton.controller.rules.EmulatedRelease;
+import baton.controller.rules.node.NodeLifecycle;
+import baton.controller.rules.reservation.Reservations;
 import baton.protocol.error.SlurmError;
 import baton.protocol.type.Behaviour;
 import java.util.ArrayList;
@@ -91,7 +91,7 @@ public final class ReplacedNodes {
   }
 
   private static boolean areFixed(Change change) {
-    return Behaviour.MAINTAINED_NODES_ARE_NOT_REPLACED.in(StandIn.of(change.config()));
+    return Behaviour.MAINTAINED_NODES_ARE_NOT_REPLACED.in(EmulatedRelease.of(change.config()));
   }
 
   /** 22.05 does not say what is wrong. */

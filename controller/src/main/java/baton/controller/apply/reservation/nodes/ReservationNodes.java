@@ -4,12 +4,6 @@ import baton.controller.apply.change.Change;
 import baton.controller.apply.change.NamedNodes;
 import baton.controller.apply.change.ReservationRule;
 import baton.controller.command.ReservationChanges;
-import baton.controller.lifecycle.fit.Constraints;
-import baton.controller.lifecycle.job.JobLifecycle;
-import baton.controller.lifecycle.node.NodeLifecycle;
-import baton.controller.lifecycle.reservation.Meetings;
-import baton.controller.lifecycle.reservation.Reservations;
-import baton.controller.lifecycle.reservation.ReservedNodes;
 import baton.controller.model.Holding;
 import baton.controller.model.Job;
 import baton.controller.model.Node;
@@ -17,6 +11,12 @@ import baton.controller.model.NodeName;
 import baton.controller.model.Partition;
 import baton.controller.model.Reservation;
 import baton.controller.model.flag.ReservationFlag;
+import baton.controller.rules.fit.Constraints;
+import baton.controller.rules.job.JobLifecycle;
+import baton.controller.rules.node.NodeLifecycle;
+import baton.controller.rules.reservation.ReservationOverlap;
+import baton.controller.rules.reservation.Reservations;
+import baton.controller.rules.reservation.ReservedNodes;
 import baton.protocol.error.SlurmError;
 import baton.protocol.type.HostList;
 import baton.protocol.type.NoVal;
@@ -132,7 +132,7 @@ public final class ReservationNodes {
     Map<NodeName, Tier> tiers = new HashMap<>();
     for (Reservation other : change.reservations().values()) {
       if (counts(change, wanted, other, true)
-          && Meetings.meet(change.state(), wanted, other, change.now())) {
+          && ReservationOverlap.meet(change.state(), wanted, other, change.now())) {
         if (areShared && !counts(change, wanted, other, false)) {
           other.nodes().forEach(name -> tiers.putIfAbsent(name, Tier.SHARED));
         } else {
@@ -207,7 +207,7 @@ public final class ReservationNodes {
     for (Reservation other : change.reservations().values()) {
       if (counts(change, wanted, other, all)
           && Reservations.hasAny(other, nodes)
-          && Meetings.meet(change.state(), wanted, other, change.now())) {
+          && ReservationOverlap.meet(change.state(), wanted, other, change.now())) {
         return other;
       }
     }

@@ -33,7 +33,7 @@ public final class ServerConnection extends ChannelInboundHandlerAdapter {
   private static final Logger log = LoggerFactory.getLogger(ServerConnection.class);
 
   private final ServerContext context;
-  private final Admission admission;
+  private final RequestPermit admission;
   private FrameAssembler assembler;
   private boolean arrived;
   private ScheduledFuture<?> timer;
@@ -44,7 +44,7 @@ public final class ServerConnection extends ChannelInboundHandlerAdapter {
 
   public ServerConnection(ServerContext context) {
     this.context = context;
-    this.admission = new Admission(context.users(), context.limits().unlimited());
+    this.admission = new RequestPermit(context.users(), context.limits().unlimited());
   }
 
   @Override

@@ -11,7 +11,7 @@ public record ServerContext(
     ServerLimits limits,
     ServerCounters counters,
     ByteBudget budget,
-    Tally<Uid> users,
+    BoundedCounter<Uid> users,
     UnknownVersions unknownVersions) {
   public ServerContext(Authenticator authenticator, MessageHandler handler, ServerLimits limits) {
     this(
@@ -20,7 +20,7 @@ public record ServerContext(
         limits,
         new ServerCounters(),
         new ByteBudget(limits.maxBytesInFlight()),
-        new Tally<>(limits.maxRequestsPerUid()),
+        new BoundedCounter<>(limits.maxRequestsPerUid()),
         new UnknownVersions());
   }
 }

@@ -39,7 +39,7 @@ final class ServerRequest {
 
   private final ChannelHandlerContext ctx;
   private final ServerContext context;
-  private final Admission admission;
+  private final RequestPermit admission;
   private final HeldFrame frame;
   private final Runnable onWrite;
 
@@ -50,7 +50,7 @@ final class ServerRequest {
   ServerRequest(
       ChannelHandlerContext ctx,
       ServerContext context,
-      Admission admission,
+      RequestPermit admission,
       HeldFrame frame,
       Runnable onWrite) {
     this.ctx = ctx;

@@ -41,7 +41,7 @@ public final class SlurmServer implements AutoCloseable {
 
   private final ServerContext context;
   private final Set<Channel> connections = ConcurrentHashMap.newKeySet();
-  private final Tally<InetAddress> addresses;
+  private final BoundedCounter<InetAddress> addresses;
   private final CompletableFuture<Void> drained = new CompletableFuture<>();
   private final EventLoops loops;
 
@@ -56,7 +56,7 @@ public final class SlurmServer implements AutoCloseable {
   private SlurmServer(EventLoops loops, ServerContext context) {
     this.loops = loops;
     this.context = context;
-    this.addresses = new Tally<>(context.limits().maxConnectionsPerAddress());
+    this.addresses = new BoundedCounter<>(context.limits().maxConnectionsPerAddress());
   }
 
   /**

@@ -1,0 +1,197 @@
+package baton.agent;
+
+import baton.agent.group.Endpoint;
+import baton.agent.group.Roster;
+import baton.agent.host.Daemon;
+import baton.agent.host.HostFacts;
+import baton.agent.host.HostPaths;
+import baton.agent.munge.MungeReconciler;
+import baton.agent.slurm.ConfReconciler;
+import baton.agent.slurm.ControllerReconciler;
+import baton.agent.slurm.SlurmFiles;
+import baton.agent.slurm.SlurmctldGuard;
+import baton.controller.host.StartRefused;
+import baton.controller.model.collection.SortedTable;
+import baton.controller.model.machine.ConfSource;
+import baton.controller.model.machine.Machine;
+import baton.controller.model.machine.MachineName;
+import baton.controller.model.machine.MachineRole;
+import baton.controller.model.machine.MachineRoles;
+import baton.controller.model.machine.MachineSettings;
+import baton.controller.replication.control.ControlField;
+import baton.controller.replication.control.GroupClient;
+import baton.controller.startup.MungeTrust;
+import baton.protocol.type.Release;
+import java.io.IOException;
+import java.net.BindException;
+import java.net.ServerSocket;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Consumer;
+
+/** Makes the first machine of a new cluster: munge, slurm.conf with itself alone, a controller. */
+public final class ClusterBootstrap {
+  private static final int SLURMCTLD_PORT = 6817;
+  private static final int TRIES = 120;
+  private static final long PAUSE_MILLIS = 500;
+
+  private final AgentOptions options;
+  private final Consumer<String> say;
+
+  /**
+   * @param say told what is done
+   */
+  public ClusterBootstrap(AgentOptions options, Consumer<String> say) {
+    this.options = options;
+    this.say = say;
+  }
+
+  /**
+   * Whether a controller of the site is here already, or its data. One that was begun here and came
+   * to no end is none: it is gone on with.
+   */
+  public static boolean hasController(Path data) throws IOException {
+    boolean isOurs =
+        Files.exists(HostPaths.SLURM_CONF)
+            && Files.readString(HostPaths.SLURM_CONF).startsWith(SlurmFiles.HEAD);
+    return Files.exists(data.resolve("member")) && !isOurs;
+  }
+
+  /**
+   * Starts a controller here that runs a cluster of this machine alone.
+   *
+   * @param settings the cluster's name, its mesh, and lines of the site
+   * @return where its control endpoint is
+   */
+  public String begin(MachineSettings settings)
+      throws AgentRefused, IOException, InterruptedException {
+    String host = HostFacts.name();
+    if (!MachineName.isLegal(host)) {
+      throw new AgentRefused("this machine needs a host name: hostnamectl set-hostname NAME");
+    }
+    String address =
+        options
+            .endpoint()
+            .or(ClusterBootstrap::ownAddress)
+            .orElseThrow(
+                () -> new AgentRefused("this machine has no address but its own: --endpoint"));
+    requireNoCluster(host);
+    MungeReconciler.begin(options.paths());
+    say.accept("munge runs");
+    writeConf(settings, host, address);
+    SlurmctldGuard.shutOut();
+    String control = Endpoint.of(address, ControllerReconciler.PORT);
+    ControllerReconciler.writeConf(options.paths(), host, host + "=" + control);
+    Daemon controller = ControllerReconciler.daemon(options.paths(), options.baton());
+    if (!controller.isRunning()) {
+      controller.start();
+    }
+    awaitLeader(control, controller);
+    say.accept("a controller runs here");
+    return control;
+  }
+
+  /** A slurm.conf of this machine alone would end the jobs of all others. */
+  private static void requireNoCluster(String host) throws AgentRefused, IOException {
+    if (SlurmctldGuard.isRunning()) {
+      throw new AgentRefused(
+          "slurmctld runs here. To keep its cluster: baton takeover, then baton agent found. To start"
+              + " a new one: systemctl disable --now slurmctld");
+    }
+    String conf = Files.exists(HostPaths.SLURM_CONF) ? Files.readString(HostPaths.SLURM_CONF) : "";
+    if (!conf.startsWith(SlurmFiles.HEAD)
+        && (isInUse(SLURMCTLD_PORT) || isInUse(ControllerReconciler.PORT))) {
+      throw new AgentRefused(
+          "a controller listens here, and a new cluster would end its jobs. To keep its cluster,"
+              + " name its data directory in "
+              + HostPaths.BATON_CONF
+              + ". To start a new one, stop it");
+    }
+    boolean hasOthers =
+        conf.startsWith(SlurmFiles.HEAD)
+            && conf.lines()
+                .anyMatch(
+                    line ->
+                        line.matches("NodeName=\\S+ NodeAddr=.*")
+                            && !line.startsWith("NodeName=" + host + " "));
+    if (hasOthers) {
+      throw new AgentRefused(
+          HostPaths.SLURM_CONF
+              + " is of a cluster with other machines, whose jobs would end. To bring it back: baton"
+              + " restore on one of them. To start a new cluster, remove the file");
+    }
+  }
+
+  private static boolean isInUse(int port) throws IOException {
+    try {
+      new ServerSocket(port).close();
+      return false;
+    } catch (BindException taken) {
+      return true;
+    }
+  }
+
+  private static Optional<String> ownAddress() {
+    try {
+      return HostFacts.address();
+    } catch (IOException e) {
+      return Optional.empty();
+    }
+  }
+
+  /** A node comes in with the agent: until then the configuration has none. */
+  private static void writeConf(MachineSettings settings, String host, String address)
+      throws IOException {
+    MachineName name = MachineName.of(host);
+    Machine own =
+        Machine.builder()
+            .name(name)
+            .host(1)
+            .endpoint(address)
+            .roles(MachineRoles.of(MachineRole.CONTROLLER, MachineRole.NODE))
+            .facts(HostFacts.processors().orElse(null))
+            .build();
+    // the mesh comes with the agent: the controller would look for others there in vain
+    MachineSettings all = settings.toBuilder().source(ConfSource.GROUP).mesh(null).build();
+    Roster roster =
+        new Roster(
+            name,
+            all,
+            SortedTable.<MachineName, Machine>empty().with(name, own),
+            0,
+            true,
+            host,
+            List.of(),
+            false,
+            List.of());
+    ConfReconciler.write(SlurmFiles.of(roster), HostPaths.SLURM_CONF.getParent());
+  }
+
+  private void awaitLeader(String control, Daemon controller)
+      throws IOException, InterruptedException {
+    for (int i = 0; i < TRIES; i++) {
+      if (!controller.isRunning()) {
+        break;
+      }
+      try (MungeTrust trust = MungeTrust.of(HostPaths.SLURM_CONF, Release.NEWEST)) {
+        Map<String, String> status =
+            GroupClient.ask(
+                List.of(control), Map.of(ControlField.OPERATION, ControlField.STATUS), trust);
+        if (!status.getOrDefault("leader", "").isEmpty()) {
+          return;
+        }
+      } catch (IOException starting) {
+        Thread.sleep(PAUSE_MILLIS);
+      } catch (StartRefused refused) {
+        throw new IOException(String.join("; ", refused.lines()), refused);
+      }
+    }
+    throw new IOException(
+        "the controller does not start: see "
+            + options.paths().log().resolve("controller.log")
+            + " or journalctl -u baton");
+  }
+}

@@ -1,0 +1,176 @@
+package baton.agent.host;
+
+import baton.controller.clock.Pause;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.InterruptedIOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * A daemon of a machine without systemd, known by its pid file. The agent may be started anew
+ * meanwhile, and finds it again.
+ *
+ * @param command how it is started
+ * @param pidFile where it writes its number, or the agent does
+ * @param forks whether the command returns when the daemon runs
+ */
+public record PidFileDaemon(
+    String name,
+    List<String> command,
+    Map<String, String> environment,
+    Path pidFile,
+    boolean forks,
+    Path log)
+    implements Daemon {
+  private static final Duration ENDS_WITHIN = Duration.ofSeconds(30);
+  private static final Duration STARTS_WITHIN = Duration.ofSeconds(10);
+  private static final int PAUSE_MILLIS = 20;
+  private static final int LOOKS = 10;
+  private static final int LONGEST_LINE = 1 << 16;
+
+  public PidFileDaemon {
+    command = List.copyOf(command);
+    environment = Map.copyOf(environment);
+  }
+
+  private Optional<ProcessHandle> process() throws IOException {
+    if (!Files.isReadable(pidFile)) {
+      return Optional.empty();
+    }
+    String text = Files.readString(pidFile).strip();
+    if (!text.matches("[0-9]{1,9}")) {
+      return Optional.empty();
+    }
+    return ProcessHandle.of(Long.parseLong(text)).filter(ProcessHandle::isAlive).filter(this::isIt);
+  }
+
+  /**
+   * Numbers are given again: it must be this program. One that just becomes it has no name, or a
+   * part of one.
+   */
+  private boolean isIt(ProcessHandle process) {
+    try {
+      for (int i = 0; i < LOOKS; i++) {
+        if (commandLine(process).contains(marker())) {
+          return true;
+        }
+        Pause.ofMillis(PAUSE_MILLIS);
+      }
+      return false;
+    } catch (IOException gone) {
+      return false;
+    }
+  }
+
+  /** In one read: of a program that becomes another between two, each would give a piece. */
+  private static String commandLine(ProcessHandle process) throws IOException {
+    Path file = Path.of("/proc", Long.toString(process.pid()), "cmdline");
+    try (InputStream in = Files.newInputStream(file)) {
+      byte[] line = new byte[LONGEST_LINE];
+      int length = in.read(line);
+      return length <= 0 ? "" : new String(line, 0, length, StandardCharsets.UTF_8);
+    }
+  }
+
+  private String marker() {
+    for (String word : command) {
+      if (!word.equals("setpriv") && !word.startsWith("--")) {
+        return Path.of(word).getFileName().toString();
+      }
+    }
+    return name;
+  }
+
+  @Override
+  public boolean isRunning() throws IOException {
+    return process().isPresent();
+  }
+
+  @Override
+  public void start() throws IOException {
+    Files.createDirectories(log.getParent());
+    if (!Files.exists(log)) {
+      Files.createFile(log);
+    }
+    // it tells of everybody's jobs
+    Files.setPosixFilePermissions(log, PosixFilePermissions.fromString(HostFile.SECRET));
+    List<String> all = new ArrayList<>();
+    if (!forks) {
+      all.add("setsid");
+    }
+    all.addAll(command);
+    ProcessBuilder builder =
+        new ProcessBuilder(all)
+            .redirectErrorStream(true)
+            .redirectInput(Path.of("/dev/null").toFile())
+            .redirectOutput(ProcessBuilder.Redirect.appendTo(log.toFile()));
+    Programs.prepare(builder, environment);
+    Process process = builder.start();
+    try {
+      if (forks) {
+        awaitFork(process);
+      } else {
+        HostFile.write(pidFile, process.pid() + "\n", HostFile.PUBLIC);
+      }
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      throw new InterruptedIOException("stopped");
+    }
+  }
+
+  private void awaitFork(Process process) throws IOException, InterruptedException {
+    if (!process.waitFor(ENDS_WITHIN.toSeconds(), TimeUnit.SECONDS)) {
+      process.destroyForcibly();
+      throw new IOException(name + " does not start: see " + log);
+    }
+    if (process.exitValue() != 0) {
+      throw new IOException(
+          name + " does not start (exit code " + process.exitValue() + "): " + lastLine());
+    }
+    long end = System.nanoTime() + STARTS_WITHIN.toNanos();
+    while (!isRunning()) {
+      if (System.nanoTime() - end > 0) {
+        throw new IOException(name + " has ended at once: " + lastLine());
+      }
+      Thread.sleep(PAUSE_MILLIS);
+    }
+  }
+
+  private String lastLine() throws IOException {
+    List<String> lines = Files.readAllLines(log);
+    return lines.isEmpty() ? "it said nothing" : lines.get(lines.size() - 1);
+  }
+
+  @Override
+  public void stop() throws IOException {
+    Optional<ProcessHandle> process = process();
+    if (process.isEmpty()) {
+      return;
+    }
+    process.get().destroy();
+    long end = System.nanoTime() + ENDS_WITHIN.toNanos();
+    while (process.get().isAlive()) {
+      if (System.nanoTime() - end > 0) {
+        process.get().destroyForcibly();
+      }
+      Pause.ofMillis(PAUSE_MILLIS);
+    }
+  }
+
+  @Override
+  public void reload() throws IOException {
+    Optional<ProcessHandle> process = process();
+    if (process.isPresent()) {
+      Programs.require("kill", "-HUP", Long.toString(process.get().pid()));
+    }
+  }
+}

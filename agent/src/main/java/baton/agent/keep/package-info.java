@@ -1,2 +1,0 @@
-/** What the parts of the agent have in common. */
-package baton.agent.keep;

@@ -1,0 +1,319 @@
+package baton.agent.munge;
+
+import baton.agent.group.Roster;
+import baton.agent.host.Daemon;
+import baton.agent.host.HostFile;
+import baton.agent.host.HostPaths;
+import baton.agent.host.PidFileDaemon;
+import baton.agent.host.Programs;
+import baton.agent.host.SystemdUnit;
+import baton.agent.reconcile.Checks;
+import baton.agent.reconcile.KeyStage;
+import baton.agent.reconcile.Reconciler;
+import baton.controller.clock.Pause;
+import baton.controller.machine.Secrets;
+import baton.controller.model.machine.GroupSecret;
+import baton.controller.model.machine.KeyChange;
+import baton.controller.model.machine.KeyStep;
+import baton.controller.model.machine.MachineCheck;
+import baton.controller.snapshot.Digests;
+import baton.protocol.type.Bytes;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+
+/**
+ * Keeps munged running with the cluster's key.
+ *
+ * <p>While the key changes a second munged has the next one, and a {@link MungeRelay} stands before
+ * both. In the end munged itself is started with the new key, behind the relay's back.
+ */
+public final class MungeReconciler implements Reconciler {
+  private static final String KEY_MODE = "r--------";
+  private static final Duration RELAY_WITHIN = Duration.ofSeconds(20);
+  private static final int LOOK_MILLIS = 50;
+
+  /** As long as munged may take to answer. */
+  private static final int ANSWER_MILLIS = 1000;
+
+  private static final Path SOCKET = HostPaths.MUNGE_RUN.resolve("munge.socket.2");
+
+  private final HostPaths paths;
+  private final List<String> relayCommand;
+
+  /** Not below munge's own, which systemd removes with the service. All may come through it. */
+  private static final Path DIRECTORY = Path.of("/run/baton-munge");
+
+  private final Path nextKey;
+  private final Path generationFile;
+  private final Map<Long, Bytes> given = new HashMap<>();
+
+  /** A munged that the site has given another socket is not restarted for lack of this one. */
+  private boolean hadSocket;
+
+  private KeyChange done = KeyStage.NOWHERE;
+  private List<GroupSecret> wants = List.of();
+
+  /**
+   * @param relayCommand what runs a {@link MungeRelay} for the directory and the path that follow
+   */
+  public MungeReconciler(HostPaths paths, List<String> relayCommand) {
+    this.paths = paths;
+    this.relayCommand = List.copyOf(relayCommand);
+    this.nextKey = DIRECTORY.resolve("new.key");
+    this.generationFile = generationFile(paths);
+  }
+
+  private static Path generationFile(HostPaths paths) {
+    return paths.state().resolve("munge-key");
+  }
+
+  /** Lets a machine that joins ask for the cluster's key, whatever it had. */
+  public static void forget(HostPaths paths) throws IOException {
+    Files.deleteIfExists(generationFile(paths));
+  }
+
+  /** The cluster's key as this machine has it, and the next one during a rotation. */
+  public static List<Bytes> keysInPlace(HostPaths paths, KeyChange keys) throws IOException {
+    if (!new MungeReconciler(paths, List.of()).isInPlace(keys.generation())) {
+      throw new IOException("this machine lacks the cluster's current munge key: use another");
+    }
+    Bytes key = Bytes.owning(Files.readAllBytes(HostPaths.MUNGE_KEY));
+    Path next = DIRECTORY.resolve("new.key");
+    return keys.step() != KeyStep.SETTLED && Files.exists(next)
+        ? List.of(key, Bytes.owning(Files.readAllBytes(next)))
+        : List.of(key);
+  }
+
+  /** On the first machine: munge runs, with the key that is there, or with a new one. */
+  public static void begin(HostPaths paths) throws IOException {
+    if (!Files.exists(HostPaths.MUNGE_KEY)) {
+      HostFile.directory(HostPaths.MUNGE_KEY.getParent(), "rwx------", Munged.USER);
+      HostFile.write(
+          HostPaths.MUNGE_KEY, Secrets.newMungeKey().toByteArray(), KEY_MODE, Munged.USER);
+    }
+    Daemon munged = Munged.service(paths.log());
+    if (!munged.isRunning()) {
+      munged.start();
+    }
+  }
+
+  @Override
+  public String name() {
+    return "munge";
+  }
+
+  /** How far it is with the change of the key. */
+  public KeyChange done() {
+    return done;
+  }
+
+  /** The keys that it needs to go on; of a machine that has just joined, whichever is in use. */
+  public List<GroupSecret> wants() {
+    return done.generation() == 0 && !Files.exists(generationFile)
+        ? List.of(GroupSecret.builder().name(Secrets.MUNGE_KEY).build())
+        : wants;
+  }
+
+  /** Takes a key that came from the group. */
+  public void take(long generation, Bytes key) {
+    given.put(generation, key);
+  }
+
+  @Override
+  public List<MachineCheck> keep(Roster roster) throws IOException {
+    KeyChange wanted = roster.settings().mungeKeys();
+    if (wanted.generation() == 0) {
+      return List.of();
+    }
+    List<GroupSecret> missing = new ArrayList<>();
+    boolean isThrough = keepKey(wanted, missing);
+    Daemon munged = Munged.service(paths.log());
+    if (isThrough && !munged.isRunning()) {
+      munged.start();
+    } else if (isThrough && hadSocket && !Files.exists(SOCKET)) {
+      munged.restart();
+    }
+    hadSocket = Files.exists(SOCKET);
+    if (isThrough && wanted.step() != KeyStep.SETTLED) {
+      isThrough = keepNext(wanted, missing);
+    }
+    wants = List.copyOf(missing);
+    if (isThrough) {
+      done = wanted;
+    }
+    return List.of(look(wanted, missing));
+  }
+
+  /** The key of this generation is munged's. */
+  private boolean keepKey(KeyChange wanted, List<GroupSecret> missing) throws IOException {
+    long generation = wanted.generation();
+    if (isInPlace(generation)) {
+      if (wanted.step() == KeyStep.SETTLED) {
+        removeRelay();
+      }
+      return true;
+    }
+    Bytes key = given.get(generation);
+    if (key == null) {
+      missing.add(GroupSecret.builder().name(Secrets.MUNGE_KEY).generation(generation).build());
+      return false;
+    }
+    Daemon munged = Munged.service(paths.log());
+    // the agent may die between the write and the restart
+    Path restartDue = paths.run().resolve("munge-restart-due");
+    if (!HostFile.has(HostPaths.MUNGE_KEY, key.toByteArray())) {
+      HostFile.write(restartDue, "", HostFile.SECRET);
+      HostFile.write(HostPaths.MUNGE_KEY, key.toByteArray(), KEY_MODE, Munged.USER);
+    }
+    if (Files.exists(restartDue) || !munged.isRunning()) {
+      restart(munged);
+      Files.deleteIfExists(restartDue);
+    }
+    HostFile.write(generationFile, mark(generation), HostFile.SECRET);
+    given.keySet().removeIf(other -> other <= generation);
+    removeRelay();
+    return true;
+  }
+
+  /**
+   * munged removes its socket's name when it ends, which is the relay's by now, and takes any
+   * other's place when it starts: between the two the relay gets its name back at once. systemd
+   * removes the whole directory, for the tenth of a second in which Slurm's programs try again.
+   */
+  private void restart(Daemon munged) throws IOException {
+    if (SystemdUnit.isInCharge() || !relay().isRunning()) {
+      munged.restart();
+      return;
+    }
+    HardLinkGuard place = HardLinkGuard.of(SOCKET, HostPaths.MUNGE_RUN.resolve("baton-spare"));
+    try {
+      munged.stop();
+    } finally {
+      place.close();
+    }
+    munged.start();
+  }
+
+  private boolean isInPlace(long generation) throws IOException {
+    return Files.exists(generationFile)
+        && Files.exists(HostPaths.MUNGE_KEY)
+        && Files.readString(generationFile).equals(mark(generation));
+  }
+
+  /** Says of which generation munge's key is, for as long as that file is the same. */
+  private static String mark(long generation) throws IOException {
+    return generation + " " + Digests.sha256Hex(Files.readAllBytes(HostPaths.MUNGE_KEY)) + "\n";
+  }
+
+  /** Both keys are taken, and the new one is used when that is asked for. */
+  private boolean keepNext(KeyChange wanted, List<GroupSecret> missing) throws IOException {
+    long next = wanted.generation() + 1;
+    if (!LocalSockets.isPossible()) {
+      throw new IOException("munge's key can be changed on x86-64 and ARM alone");
+    }
+    HostFile.directory(DIRECTORY, "rwxr-xr-x", Munged.USER);
+    Daemon aside = Munged.aside(DIRECTORY, nextKey, paths.log());
+    if (!aside.isRunning()) {
+      Bytes key = given.get(next);
+      if (key == null) {
+        missing.add(GroupSecret.builder().name(Secrets.MUNGE_KEY).generation(next).build());
+        return false;
+      }
+      HostFile.write(nextKey, key.toByteArray(), KEY_MODE, Munged.USER);
+      aside.start();
+    }
+    if (KeyStage.isAt(wanted, KeyStep.ACCEPT)) {
+      keepRelay();
+    }
+    Path useNew = DIRECTORY.resolve(MungeRelay.USE_NEW);
+    if (wanted.step() == KeyStep.USE && !Files.exists(useNew)) {
+      Files.createFile(useNew);
+    }
+    return true;
+  }
+
+  private void keepRelay() throws IOException {
+    Daemon relay = relay();
+    Path own = DIRECTORY.resolve(MungeRelay.OWN);
+    boolean isInPlace = Files.exists(own) && isSame(own, SOCKET);
+    if (relay.isRunning() && isInPlace) {
+      return;
+    }
+    Path old = DIRECTORY.resolve("old");
+    if (!isInPlace) {
+      // munged is there, perhaps started anew by somebody: it stays to be found under this name
+      Files.deleteIfExists(old);
+      Files.createLink(old, SOCKET);
+    }
+    relay.stop();
+    Files.deleteIfExists(own);
+    relay.start();
+    awaitRelay(own);
+  }
+
+  private static boolean isSame(Path one, Path other) throws IOException {
+    return Files.getAttribute(one, "unix:ino").equals(Files.getAttribute(other, "unix:ino"));
+  }
+
+  private void awaitRelay(Path own) throws IOException {
+    long end = System.nanoTime() + RELAY_WITHIN.toNanos();
+    while (!Files.exists(own) || !isSame(own, SOCKET)) {
+      if (System.nanoTime() - end > 0 || !relay().isRunning()) {
+        throw new IOException("the relay for munge does not start: see " + paths.log());
+      }
+      Pause.ofMillis(LOOK_MILLIS);
+    }
+  }
+
+  private PidFileDaemon relay() {
+    List<String> command = new ArrayList<>(relayCommand);
+    command.add(DIRECTORY.toString());
+    command.add(SOCKET.toString());
+    return new PidFileDaemon(
+        "relay for munge",
+        command,
+        Map.of(),
+        paths.run().resolve("munge-relay.pid"),
+        false,
+        paths.log().resolve("munge-relay.log"));
+  }
+
+  /** munged has its place again: who is connected to the relay still is answered first. */
+  private void removeRelay() throws IOException {
+    if (!Files.exists(nextKey)) {
+      return;
+    }
+    Path own = DIRECTORY.resolve(MungeRelay.OWN);
+    if (Files.exists(own) && Files.exists(SOCKET) && isSame(own, SOCKET)) {
+      restart(Munged.service(paths.log())); // a restore has called the rotation off
+    }
+    Pause.ofMillis(ANSWER_MILLIS);
+    relay().stop();
+    Munged.aside(DIRECTORY, nextKey, paths.log()).stop();
+    for (String name : List.of("old", "new", "new.key", MungeRelay.OWN, MungeRelay.USE_NEW)) {
+      Files.deleteIfExists(DIRECTORY.resolve(name));
+    }
+  }
+
+  private MachineCheck look(KeyChange wanted, List<GroupSecret> missing) throws IOException {
+    if (!missing.isEmpty()) {
+      return Checks.warning(
+          name(),
+          "waits for the cluster's key",
+          "if no controller can start, copy " + HostPaths.MUNGE_KEY + " from another machine");
+    }
+    Programs.Result sealed = Programs.run("munge", "--no-input");
+    return sealed.succeeded()
+        ? Checks.good(
+            name(),
+            "key " + wanted.generation() + (wanted.step() == KeyStep.SETTLED ? "" : ", changing"))
+        : Checks.failed(
+            name(), "munged does not answer: " + sealed.line(), "see /var/log/munge/munged.log");
+  }
+}

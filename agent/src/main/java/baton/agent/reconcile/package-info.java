@@ -1,0 +1,2 @@
+/** What the parts of the agent have in common. */
+package baton.agent.reconcile;

@@ -1,0 +1,177 @@
+package baton.agent.slurm;
+
+import baton.agent.group.Roster;
+import baton.agent.host.HostFile;
+import baton.agent.host.HostPaths;
+import baton.agent.reconcile.Checks;
+import baton.agent.reconcile.Reconciler;
+import baton.controller.conf.SlurmConf;
+import baton.controller.host.StartRefused;
+import baton.controller.model.machine.ConfSource;
+import baton.controller.model.machine.MachineCheck;
+import baton.controller.model.machine.MachineRole;
+import baton.controller.snapshot.Digests;
+import baton.controller.startup.LoadedConfiguration;
+import baton.protocol.type.Release;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/**
+ * Keeps slurm.conf, cgroup.conf and gres.conf, where they are the group's to write. A new text is
+ * read as a controller would read it before it takes the old one's place.
+ */
+public final class ConfReconciler implements Reconciler {
+  private final HostPaths paths;
+  private String digest = "";
+  private String digestOnDisk = "";
+  private SlurmConf checked;
+  private Optional<MachineCheck> unguarded = Optional.empty();
+
+  public ConfReconciler(HostPaths paths) {
+    this.paths = paths;
+  }
+
+  @Override
+  public String name() {
+    return "slurm.conf";
+  }
+
+  /** SHA-256 of the slurm.conf that is in place; empty while the group has none for it. */
+  public String digest() {
+    return digest;
+  }
+
+  /**
+   * The same, also for an older text with new controllers. That may lack nodes, so it is for slurmd
+   * alone.
+   */
+  public String digestOnDisk() {
+    return digestOnDisk;
+  }
+
+  @Override
+  public List<MachineCheck> keep(Roster roster) throws IOException {
+    if (roster.settings().source() != ConfSource.GROUP) {
+      digest = "";
+      digestOnDisk = "";
+      return List.of();
+    }
+    Map<String, String> files;
+    try {
+      files = SlurmFiles.of(roster);
+    } catch (IllegalStateException nothingToWrite) {
+      return List.of(
+          Checks.failed(name(), nothingToWrite.getMessage(), "baton agent add NAME --roles ..."));
+    }
+    String next = Digests.sha256Hex(files.get("slurm.conf").getBytes(StandardCharsets.UTF_8));
+    Optional<MachineCheck> hosts = keepHosts(roster);
+    if (!next.equals(digest)) {
+      // the first machines may be controllers alone, and a cluster without nodes does not start
+      if (!SlurmFiles.hasNodes(roster) && Files.exists(HostPaths.SLURM_CONF)) {
+        return List.of(Checks.good(name(), "as it was, until a machine runs jobs"));
+      }
+      try {
+        checked = check(files);
+      } catch (IOException unusable) {
+        updateControllers(files);
+        throw unusable;
+      }
+      unguarded = guard(roster);
+    }
+    // in every round, since slurmd cannot start from a damaged file
+    write(files, HostPaths.SLURM_CONF.getParent());
+    digest = next;
+    digestOnDisk = next;
+    if (unguarded.isPresent()) {
+      unguarded = guard(roster);
+    }
+    return List.of(
+        unguarded
+            .or(() -> hosts)
+            .orElse(Checks.good(name(), roster.machines().size() + " machines")));
+  }
+
+  /** Slurm does without the names, so a failure holds up no slurm.conf. */
+  private Optional<MachineCheck> keepHosts(Roster roster) {
+    try {
+      HostsFile.write(Path.of("/etc/hosts"), SlurmFiles.hosts(roster));
+      return Optional.empty();
+    } catch (IOException e) {
+      return Optional.of(
+          Checks.warning(name(), "cannot write /etc/hosts: " + e.getMessage(), null));
+    }
+  }
+
+  /** slurmctld starts only on a SlurmctldHost. A failure is told, and holds up no slurm.conf. */
+  private Optional<MachineCheck> guard(Roster roster) {
+    try {
+      if (roster.has(MachineRole.CONTROLLER)) {
+        SlurmctldGuard.markIfEmpty(checked);
+      }
+      return Optional.empty();
+    } catch (IOException e) {
+      return Optional.of(
+          Checks.warning(
+              name(),
+              "cannot mark StateSaveLocation against slurmctld: " + e.getMessage(),
+              "let root write there, and keep slurmctld disabled"));
+    }
+  }
+
+  /** Writes the files for a restored controller. Nobody can correct unusable lines without one. */
+  public void restore(Roster roster) throws IOException {
+    Map<String, String> files = SlurmFiles.of(roster);
+    try {
+      checked = check(files);
+    } catch (IOException unusable) {
+      updateControllers(files);
+      return;
+    }
+    write(files, HostPaths.SLURM_CONF.getParent());
+  }
+
+  /** While the site's lines are unusable, the old slurm.conf must still follow the controllers. */
+  private void updateControllers(Map<String, String> files) throws IOException {
+    String old = Files.exists(HostPaths.SLURM_CONF) ? Files.readString(HostPaths.SLURM_CONF) : "";
+    if (old.startsWith(SlurmFiles.HEAD)) {
+      String text = SlurmFiles.withControllersOf(files.get("slurm.conf"), old);
+      HostFile.write(HostPaths.SLURM_CONF, text, HostFile.PUBLIC);
+      digestOnDisk = Digests.sha256Hex(text.getBytes(StandardCharsets.UTF_8));
+    }
+  }
+
+  /** Puts files into a directory, each under its name. A file of the site is kept as a copy. */
+  public static void write(Map<String, String> files, Path directory) throws IOException {
+    for (Map.Entry<String, String> file : files.entrySet()) {
+      Path path = directory.resolve(file.getKey());
+      Path copy = directory.resolve(file.getKey() + ".before-agent");
+      if (Files.exists(path)
+          && !Files.exists(copy)
+          && !Files.readString(path, StandardCharsets.ISO_8859_1).startsWith(SlurmFiles.HEAD)) {
+        Files.copy(path, copy);
+      }
+      HostFile.write(path, file.getValue(), HostFile.PUBLIC);
+    }
+  }
+
+  /** Reads them from a place of their own, with all that is between them. */
+  private SlurmConf check(Map<String, String> files) throws IOException {
+    Path trial = paths.run().resolve("conf");
+    HostFile.directory(paths.run(), "rwx------", null);
+    Files.createDirectories(trial);
+    write(files, trial);
+    try {
+      return LoadedConfiguration.quietly(trial.resolve("slurm.conf"), Release.NEWEST);
+    } catch (StartRefused refused) {
+      throw new IOException(
+          "the new slurm.conf would not do, and the old one stays: "
+              + String.join("; ", refused.lines()),
+          refused);
+    }
+  }
+}

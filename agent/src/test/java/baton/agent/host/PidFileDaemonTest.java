@@ -1,0 +1,53 @@
+package baton.agent.host;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import baton.protocol.program.TestProgram;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+final class PidFileDaemonTest {
+  /** As launchers do: each becomes the next program, under the same number. */
+  private static final String BECOMES_ANOTHER =
+      """
+      #!/bin/sh
+      [ "$1" != 0 ] || { touch "$0.last"; exec tail -f "$0"; }
+      exec "$0" $(($1 - 1))
+      """;
+
+  @Test
+  void aDaemonRunsWhileItBecomesAnotherProgram(@TempDir Path directory)
+      throws IOException, InterruptedException {
+    Path program = TestProgram.write(directory.resolve("becomes"), BECOMES_ANOTHER);
+    PidFileDaemon daemon =
+        new PidFileDaemon(
+            "becomes",
+            List.of(program.toString(), "200"),
+            Map.of(),
+            directory.resolve("pid"),
+            false,
+            directory.resolve("log"));
+    assertFalse(daemon.isRunning());
+    daemon.start();
+    try {
+      do {
+        assertTrue(daemon.isRunning());
+      } while (!Files.exists(directory.resolve("becomes.last")));
+    } finally {
+      daemon.stop();
+    }
+    assertFalse(daemon.isRunning());
+    assertEquals(
+        "rw-------",
+        PosixFilePermissions.toString(Files.getPosixFilePermissions(directory.resolve("log"))),
+        "what it says is not for everybody");
+  }
+}

@@ -1,0 +1,113 @@
+package baton.controller.apply.health;
+
+import baton.controller.apply.change.Change;
+import baton.controller.model.Effect;
+import baton.controller.model.EffectKind;
+import baton.controller.model.Job;
+import baton.controller.model.Node;
+import baton.controller.model.NodeName;
+import baton.controller.model.flag.NodeFlag;
+import baton.controller.rules.Settings;
+import baton.controller.rules.node.NodeLifecycle;
+import baton.controller.rules.node.PowerSaving;
+import baton.protocol.type.HostList;
+import baton.protocol.type.JobId;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+
+/** Nodes that are powered up for the jobs that got them. */
+public final class NodePowerUp {
+  public static final long OFF = NodeFlag.POWERED_DOWN | NodeFlag.POWERING_DOWN;
+
+  private NodePowerUp() {}
+
+  /** Powers up what a job has got; true if it must wait for some of its nodes. */
+  public static boolean wake(Change change, JobId job, List<NodeName> nodes) {
+    List<NodeName> off = new ArrayList<>();
+    boolean waits = false;
+    for (NodeName name : nodes) {
+      Node node = change.node(name);
+      waits |= NodeLifecycle.has(node, NodeFlag.POWERED_DOWN | NodeFlag.POWERING_UP);
+      if (NodeLifecycle.has(node, NodeFlag.POWERED_DOWN)) {
+        off.add(name);
+        change.put(comingUp(node, change.now()));
+      }
+    }
+    owe(change, "ResumeProgram", off, off.isEmpty() ? null : resumeFile(off, job));
+    return waits;
+  }
+
+  /** True when all nodes of a job are up. */
+  public static boolean areUp(Change change, Job job) {
+    return job.allocation().get(0).nodes().stream()
+        .map(share -> change.node(share.node()))
+        .noneMatch(node -> NodeLifecycle.has(node, OFF | NodeFlag.POWERING_UP));
+  }
+
+  /**
+   * True if what a slurmd says is about the time before its node was rebooted, or powered up or
+   * down.
+   */
+  public static boolean isOutdated(Node node, Instant bootTime) {
+    long moving = NodeFlag.POWERING_DOWN | NodeFlag.POWERING_UP | NodeFlag.REBOOT_ISSUED;
+    boolean moves = NodeLifecycle.has(node, moving);
+    return moves
+        && node.powerTime() != null
+        && bootTime != null
+        && bootTime.isBefore(node.powerTime());
+  }
+
+  /** Where nodes are not powered down any more, none is off for that reason. */
+  public static void reconfigured(Change change) {
+    if (PowerSaving.of(change.config(), change.partitions().values()).isPresent()) {
+      return;
+    }
+    for (Node node : List.copyOf(change.nodes().values())) {
+      if (NodeLifecycle.has(node, OFF | NodeFlag.POWERING_UP)) {
+        long flags = node.flags() & ~(OFF | NodeFlag.POWERING_UP);
+        change.put(node.toBuilder().flags(flags).powerTime(null).registrationOwed(true).build());
+      }
+    }
+  }
+
+  public static void owe(Change change, String program, List<NodeName> nodes, String resumeFile) {
+    if (nodes.isEmpty() || Settings.value(change.config(), program).isEmpty()) {
+      return;
+    }
+    List<String> environment = new ArrayList<>(List.of("SLURM_CONF="));
+    if (resumeFile != null) {
+      environment.add("SLURM_RESUME_FILE=" + resumeFile);
+    }
+    change.owe(
+        Effect.builder()
+            .kind(EffectKind.RUN_POWER_PROGRAM)
+            .jobId(JobId.of(0))
+            .text(program)
+            .arguments(List.of(ranged(nodes)))
+            .environment(environment));
+  }
+
+  /** What ResumeProgram may read: up to 22.05 by some names, later by others. */
+  public static String resumeFile(List<NodeName> nodes, JobId job) {
+    String hosts = "\"" + ranged(nodes) + "\"";
+    String jobs =
+        job == null
+            ? ""
+            : "{\"job_id\":%s,\"nodes\":%s,\"nodes_alloc\":%s,\"nodes_resume\":%s}"
+                .formatted(job, hosts, hosts, hosts);
+    return "{\"all_nodes\":%s,\"all_nodes_resume\":%s,\"jobs\":[%s]}".formatted(hosts, hosts, jobs);
+  }
+
+  private static String ranged(List<NodeName> nodes) {
+    return HostList.of(nodes.stream().map(NodeName::value).toList()).ranged();
+  }
+
+  public static Node comingUp(Node node, Instant now) {
+    long flags = node.flags() & ~(NodeFlag.POWER_UP | NodeFlag.POWERED_DOWN);
+    return node.toBuilder()
+        .flags(flags | NodeFlag.POWERING_UP | NodeFlag.NO_RESPOND)
+        .powerTime(now)
+        .build();
+  }
+}

@@ -1,0 +1,93 @@
+package baton.controller.apply.job;
+
+import baton.controller.apply.array.ArraySplit;
+import baton.controller.apply.change.AccountingRule;
+import baton.controller.apply.change.Change;
+import baton.controller.model.Job;
+import baton.controller.rules.AccountingSettings;
+import baton.controller.rules.job.JobArrays;
+import baton.controller.rules.job.JobLifecycle;
+import baton.controller.rules.limit.AccrueLimits;
+import baton.controller.rules.priority.Multifactor;
+import baton.protocol.type.JobId;
+import java.util.BitSet;
+import java.util.List;
+
+/** Which waiting jobs become more urgent with age, where limits let only some. */
+public final class AgeAccrual {
+  private static final String TASK = "counting the age of job";
+
+  private AgeAccrual() {}
+
+  /**
+   * After each command: a job that would age from now on waits for its turn if there are enough.
+   */
+  public static void update(Change change) {
+    if (!areLimited(change)) {
+      return;
+    }
+    AccrueLimits limits = new AccrueLimits(change::state);
+    change.each(
+        TASK, List.copyOf(change.changedJobs()), id -> id, id -> update(change, limits, id));
+  }
+
+  private static void update(Change change, AccrueLimits limits, JobId id) {
+    Job job = change.job(id);
+    boolean begins = ages(job) && !ages(change.jobBefore(id));
+    if (begins && limits.room(job) < 0) {
+      change.put(job.toBuilder().accrueTime(null));
+      limits.add(job, -JobArrays.jobCount(job));
+    }
+  }
+
+  private static boolean ages(Job job) {
+    return job != null && JobLifecycle.isPending(job) && job.accrueTime() != null;
+  }
+
+  /** Under PriorityFlags=ACCRUE_ALWAYS these limits do not count. */
+  private static boolean areLimited(Change change) {
+    return change.follows(AccountingRule.SLURMDBD_IS_TOLD)
+        && AccountingSettings.enforcesLimits(change.config())
+        && !(Multifactor.isConfigured(change.config())
+            && Multifactor.accruesAlways(change.config()));
+  }
+
+  /** Jobs that waited for their turn, the oldest first. */
+  static void timePassed(Change change) {
+    if (!areLimited(change)) {
+      return;
+    }
+    AccrueLimits limits = new AccrueLimits(change::state);
+    change.each(
+        TASK, List.copyOf(change.jobs().values()), Job::id, job -> timePassed(change, limits, job));
+  }
+
+  private static void timePassed(Change change, AccrueLimits limits, Job job) {
+    boolean waits =
+        JobLifecycle.isPending(job)
+            && job.accrueTime() == null
+            && job.priority() != 0
+            && job.eligibleTime() != null
+            && !job.eligibleTime().isAfter(change.now());
+    long room = waits ? limits.room(job) : 0;
+    if (room >= JobArrays.jobCount(job)) {
+      change.put(job.toBuilder().accrueTime(change.now()));
+      limits.add(job, JobArrays.jobCount(job));
+    } else if (room > 0) {
+      splitOff(change, job, room);
+      limits.add(job, room);
+    }
+  }
+
+  /** As many tasks of an array as there is room for get a record of their own. */
+  private static void splitOff(Change change, Job job, long count) {
+    ArraySplit split = new ArraySplit(change, job);
+    BitSet tasks = job.arrayPendingTasks().toBitSet();
+    int task = tasks.nextSetBit(0);
+    for (long i = 0; i < count; i++) {
+      change.put(split.take(task).toBuilder().accrueTime(change.now()));
+      task = tasks.nextSetBit(task + 1);
+    }
+    split.finish();
+  }
+}

@@ -1,0 +1,61 @@
+package baton.controller.apply.job;
+
+import baton.controller.apply.change.Change;
+import baton.controller.apply.change.ReservationRule;
+import baton.controller.model.Job;
+import baton.controller.model.JobReason;
+import baton.controller.model.Partition;
+import baton.controller.rules.job.JobLifecycle;
+import baton.controller.rules.reservation.Reservations;
+import baton.protocol.type.JobId;
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * Waiting jobs that no nodes could run any more, were they all idle: held with BadConstraints,
+ * until they are changed or released, or features of nodes change.
+ *
+ * <p>Source of the behaviour: 22.05-26.05 src/slurmctld/job_scheduler.c, job_mgr.c.
+ */
+public final class BadConstraintsHold {
+  private BadConstraintsHold() {}
+
+  /** A job with another partition is never held for one of them. */
+  static boolean is(Change change, Job job) {
+    Partition partition = change.partition(job.partition());
+    return job.request().partitions().size() == 1
+        && partition != null
+        && (!change.follows(ReservationRule.RESERVATIONS_LIMIT_PROSPECTS)
+            || Reservations.haveBegun(change.reservations(), job.request(), change.now()))
+        && change.feasibility().check(job.request(), partition) != null;
+  }
+
+  /** Features have changed: whoever was held for want of some is looked at again. */
+  public static void releaseAll(Change change) {
+    List<JobId> held = new ArrayList<>();
+    for (Job job : change.state().index().subsets().unfit().values()) {
+      if (job.priority() == 0) {
+        held.add(job.id());
+      }
+    }
+    change.each(
+        "releasing job",
+        held,
+        id -> id,
+        id -> {
+          Job.Builder next = change.job(id).toBuilder();
+          release(change, next);
+          change.put(next);
+        });
+  }
+
+  public static boolean isHeld(Job job) {
+    return JobLifecycle.isPending(job) && job.reason() == JobReason.BAD_CONSTRAINTS;
+  }
+
+  public static void release(Change change, Job.Builder next) {
+    next.priority(Priorities.fresh(change, next.build()))
+        .prioritySetByAdmin(false)
+        .reason(JobReason.NONE);
+  }
+}

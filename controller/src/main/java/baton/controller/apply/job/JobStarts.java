@@ -1,0 +1,292 @@
+package baton.controller.apply.job;
+
+import baton.controller.apply.array.ArraySplit;
+import baton.controller.apply.change.AccountingRule;
+import baton.controller.apply.change.Change;
+import baton.controller.apply.change.JobRule;
+import baton.controller.apply.change.Reply;
+import baton.controller.apply.change.Transitions;
+import baton.controller.apply.health.NodePowerUp;
+import baton.controller.apply.health.NodeReasons;
+import baton.controller.apply.notice.ControllerScripts;
+import baton.controller.apply.notice.MailOfV1;
+import baton.controller.apply.reservation.nodes.ReplacedNodes;
+import baton.controller.command.ApplyPlan;
+import baton.controller.command.JobStart;
+import baton.controller.command.JobWait;
+import baton.controller.model.Allocation;
+import baton.controller.model.Job;
+import baton.controller.model.JobReason;
+import baton.controller.model.JobState;
+import baton.controller.model.Node;
+import baton.controller.model.NodeAllocation;
+import baton.controller.model.NodeName;
+import baton.controller.model.Partition;
+import baton.controller.model.flag.JobFlag;
+import baton.controller.rules.fit.BatchFeatures;
+import baton.controller.rules.fit.PartitionMemory;
+import baton.controller.rules.job.HetGroups;
+import baton.controller.rules.job.JobArrays;
+import baton.controller.rules.job.JobLifecycle;
+import baton.controller.rules.license.FreeLicenses;
+import baton.controller.rules.node.NodeLifecycle;
+import baton.controller.rules.reservation.ReservedNodes;
+import baton.controller.rules.tres.JobTres;
+import baton.protocol.type.JobId;
+import baton.protocol.type.NoVal;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.EnumSet;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+
+/** Applies a plan: what the state has outrun is left out, and the scheduler will look again. */
+public final class JobStarts {
+  private static final Set<JobReason> NOT_ELIGIBLE =
+      EnumSet.of(
+          JobReason.HELD_BY_ADMIN,
+          JobReason.HELD_BY_USER,
+          JobReason.BEGIN_TIME,
+          JobReason.DEPENDENCY,
+          JobReason.DEPENDENCY_NEVER_SATISFIED);
+
+  private JobStarts() {}
+
+  public static Reply applyPlan(Change change, ApplyPlan command) {
+    Set<JobId> waiting = new HashSet<>();
+    for (JobWait wait : command.waits()) {
+      if (isCurrent(change.job(wait.jobId()), wait.version())) {
+        waiting.add(wait.jobId());
+      }
+    }
+    ReplacedNodes.replace(change, command.replacements());
+    Map<JobId, ArraySplit> splits = new LinkedHashMap<>();
+    LimitRecheck limits = LimitRecheck.ofPlan(change);
+    change.each(
+        "starting job",
+        command.starts(),
+        JobStart::jobId,
+        start -> start(change, command, start, splits, limits));
+    // if this throws, nothing of the plan may stand: the tasks would be in the record as well
+    splits.values().forEach(ArraySplit::finish);
+    change.each(
+        "noting why it waits for job",
+        command.waits(),
+        JobWait::jobId,
+        wait -> {
+          Job job = change.job(wait.jobId());
+          // An array whose tasks were started by this very plan is what the plan knew.
+          if (waiting.contains(wait.jobId()) && isCurrent(job, job.version())) {
+            waitOn(change, job, wait);
+          }
+        });
+    return change.accepted();
+  }
+
+  private static void start(
+      Change change,
+      ApplyPlan command,
+      JobStart start,
+      Map<JobId, ArraySplit> splits,
+      LimitRecheck limits) {
+    Job job = change.job(start.jobId());
+    if (job != null && HetGroups.isComponent(job)) {
+      if (HetGroups.isLeader(job)) {
+        startTogether(change, command, job, limits);
+      }
+      return;
+    }
+    if (!isCurrent(job, start.version())
+        || !fits(change, job, start)
+        || !limits.admit(List.of(start))) {
+      return;
+    }
+    if (start.arrayTaskId() == NoVal.NO_VAL) {
+      start(change, job, start);
+    } else if (JobArrays.isUnsplit(job)) {
+      ArraySplit split = splits.computeIfAbsent(job.id(), id -> new ArraySplit(change, job));
+      if (split.has(start.arrayTaskId())) {
+        split.take(start.arrayTaskId(), task -> start(change, task, start));
+      }
+    }
+  }
+
+  /** Starts a job that was submitted just now, if what was found for it is still free. */
+  public static boolean startSubmitted(Change change, Job job, JobStart found) {
+    // other submissions may have taken the id that it was found for
+    JobStart start = found.toBuilder().jobId(job.id()).build();
+    if (!fits(change, job, start) || !LimitRecheck.ofSubmission(change).admit(List.of(start))) {
+      return false;
+    }
+    start(change, job, start);
+    if (change.follows(AccountingRule.CONCURRENT_ALLOCATIONS_KEEP_TO_LIMITS)) {
+      change.put(change.facts().toBuilder().startedAtOnce(change.facts().startedAtOnce() + 1));
+    }
+    return true;
+  }
+
+  /** The components of a heterogeneous job have no node in common: each can be judged alone. */
+  private static void startTogether(
+      Change change, ApplyPlan command, Job leader, LimitRecheck limits) {
+    List<JobStart> starts = new ArrayList<>();
+    Set<NodeName> nodes = new HashSet<>();
+    boolean fit = true;
+    for (JobStart start : command.starts()) {
+      Job job = change.job(start.jobId());
+      if (job != null && leader.id().equals(job.hetJobId())) {
+        starts.add(start);
+        fit &= isCurrent(job, start.version()) && fits(change, job, start);
+        for (NodeAllocation share : start.allocation().nodes()) {
+          fit &= nodes.add(share.node());
+        }
+      }
+    }
+    if (fit
+        && starts.size() == 1 + HetGroups.components(change.state(), leader).size()
+        && limits.admit(starts)) {
+      if (change.follows(JobRule.SCRIPTS_KNOW_ALL_OF_A_JOB)) {
+        // the leader's scripts are told the nodes of all
+        starts.sort(Comparator.comparing(start -> start.jobId().equals(leader.id())));
+      }
+      starts.forEach(start -> start(change, change.job(start.jobId()), start));
+    }
+  }
+
+  private static boolean isCurrent(Job job, long version) {
+    return job != null
+        && job.version() == version
+        && JobLifecycle.isPending(job)
+        && !JobLifecycle.isCompleting(job);
+  }
+
+  private static boolean fits(Change change, Job waiting, JobStart start) {
+    Job job =
+        Alternatives.withQos(
+            change, Alternatives.inReservation(waiting, start.reservation()), start);
+    Partition partition = change.partition(start.partition());
+    if (partition == null || start.allocation().nodes().isEmpty()) {
+      return false;
+    }
+    Instant now = change.now();
+    Instant end = RunLimit.endAfter(now, RunLimit.minutes(change, job, partition));
+    if (!ReservedNodes.of(change.state(), job, partition, now, now, end)
+        .allows(start.allocation().nodes())) {
+      return false;
+    }
+    if (FreeLicenses.grant(change.state(), job, now, end) == null) {
+      return false;
+    }
+    for (NodeAllocation share : start.allocation().nodes()) {
+      Node node = change.node(share.node());
+      if (node == null || !NodeLifecycle.isAvailable(node)) {
+        return false;
+      }
+      if (!OversubscriptionGuard.allows(change, start, share)) {
+        return false;
+      }
+    }
+    return true;
+  }
+
+  private static void start(Change change, Job waiting, JobStart start) {
+    Job drawn = Alternatives.inReservation(waiting, start.reservation());
+    Job job = Alternatives.withQos(change, drawn, start);
+    Instant now = change.now();
+    Allocation allocation = start.allocation();
+    Partition partition = change.partition(start.partition());
+    List<NodeName> nodes = allocation.nodes().stream().map(NodeAllocation::node).toList();
+    boolean hasProlog = ControllerScripts.hasProlog(change);
+    boolean boots = NodePowerUp.wake(change, job.id(), nodes);
+    boolean waits = hasProlog || boots;
+    long flags = job.stateFlags() & ~JobFlag.RESERVATION_DELETED;
+    flags |= (waits ? JobFlag.CONFIGURING : 0) | (boots ? JobFlag.POWER_UP_NODE : 0);
+    long limitMinutes = RunLimit.minutes(change, job, partition);
+    Instant end = RunLimit.endAfter(now, limitMinutes);
+    Job there = withoutResult(change, Alternatives.inPartition(change, job, start.partition()));
+    Job.Builder running =
+        Transitions.bring(change, there.toBuilder(), JobState.RUNNING)
+            .request(PartitionMemory.in(change.state(), partition, there.request()))
+            .preferred(start.preferred())
+            .runsIn(Alternatives.reservationOf(change, job, partition))
+            .reason(JobReason.NONE)
+            .stateDescription(null)
+            .endTime(end)
+            .expectedStart(null)
+            .expectedNodes(null)
+            .eligibleTime(
+                job.eligibleTime() == null || wasThrottled(change, job) ? now : job.eligibleTime())
+            .lastScheduleTime(now)
+            .timeLimitMinutes(limitMinutes)
+            .heldLicenses(FreeLicenses.grant(change.state(), job, now, end).text())
+            .allocation(List.of(allocation))
+            .batchHost(batchHost(change, job, nodes))
+            .clientSeen(job.request().batch() ? null : now)
+            .endTold(null)
+            .hasStepManager(false)
+            .stateFlags(flags);
+    change.put(JobTres.priced(change.state(), running));
+    NodeReasons.busy(change, nodes);
+    ReplacedNodes.replace(change, start.replacements());
+    Job started = change.job(job.id());
+    MailOfV1.began(change, started);
+    if (hasProlog) {
+      ControllerScripts.oweProlog(change, started);
+    } else if (!waits) {
+      JobLaunch.launch(change, started);
+    }
+  }
+
+  /** Its wait for other tasks of its array was no wait for the cluster. */
+  private static boolean wasThrottled(Change change, Job job) {
+    return job.reason() == JobReason.ARRAY_TASK_LIMIT
+        && change.follows(AccountingRule.THROTTLED_TASKS_ARE_NOT_ELIGIBLE);
+  }
+
+  /** A requeued job shows how its last run ended until the next one starts. */
+  private static Job withoutResult(Change change, Job job) {
+    return job.restartCount() > 0 && change.follows(JobRule.RUNS_BEGIN_WITHOUT_A_RESULT)
+        ? job.toBuilder().exitCode(0).failedNode(null).build()
+        : job;
+  }
+
+  /** The first node, or the first with the features that its script wants, if there is one. */
+  private static NodeName batchHost(Change change, Job job, List<NodeName> nodes) {
+    String wanted = job.request().batchFeatures();
+    if (wanted == null || !change.follows(JobRule.SCRIPTS_RUN_BY_FEATURES)) {
+      return nodes.get(0);
+    }
+    return BatchFeatures.host(
+        job.request(), nodes, node -> NodeLifecycle.activeFeatures(change.node(node)));
+  }
+
+  private static void waitOn(Change change, Job job, JobWait wait) {
+    boolean eligible =
+        !NOT_ELIGIBLE.contains(wait.reason()) && Priorities.mayAge(change, job.request());
+    Job.Builder next =
+        job.toBuilder()
+            .reason(wait.reason())
+            .stateDescription(wait.stateDescription())
+            .expectedStart(wait.expectedStart())
+            .expectedNodes(wait.expectedNodes())
+            .lastScheduleTime(change.now());
+    if (wait.partition() != null && change.partition(wait.partition()) != null) {
+      next.partition(wait.partition());
+      next.priority(Priorities.now(change, next.build()));
+    }
+    if (wait.reason() == JobReason.BAD_CONSTRAINTS && BadConstraintsHold.is(change, job)) {
+      next.priority(0);
+    }
+    boolean isLetGo = wasThrottled(change, job) && wait.reason() != JobReason.ARRAY_TASK_LIMIT;
+    if (eligible && (job.eligibleTime() == null || isLetGo)) {
+      next.eligibleTime(change.now());
+    }
+    if (eligible && job.accrueTime() == null) {
+      next.accrueTime(change.now());
+    }
+    change.put(next);
+  }
+}

@@ -1,0 +1,70 @@
+package baton.controller.apply.job;
+
+import baton.controller.apply.change.Change;
+import baton.controller.command.JobStart;
+import baton.controller.model.Holding;
+import baton.controller.model.Job;
+import baton.controller.model.Node;
+import baton.controller.model.NodeAllocation;
+import baton.controller.model.NodeResources;
+import baton.controller.model.resource.Resources;
+import baton.controller.model.resource.SharedCores;
+import baton.protocol.type.BitString;
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * Guards invariant I3: no core, no memory and no device is given out beyond what the sharing mode
+ * allows, whatever a plan says. The scheduler decides with the same facts; this is the last word.
+ */
+final class OversubscriptionGuard {
+  /** {@code maxShare} bit that forces jobs to share. */
+  private static final int FORCE = 0x8000;
+
+  private static final int MEMORY = 0x10;
+
+  private OversubscriptionGuard() {}
+
+  /** True if one more job may hold {@code share} in the mode that {@code start} asks for. */
+  static boolean allows(Change change, JobStart start, NodeAllocation share) {
+    if (change.isFenced(share.node())) {
+      return false;
+    }
+    Node node = change.node(share.node());
+    List<Holding> held = change.holdingsOn(share.node());
+    boolean alone = held.stream().allMatch(Holding::suspended);
+    if (start.allocation().wholeNode() == 1 && !alone) {
+      return false;
+    }
+    Resources wanted = NodeResources.heldBy(share);
+    Resources amounts = wanted.withoutCores();
+    List<BitString> shared = new ArrayList<>();
+    for (Holding other : held) {
+      if (other.wholeNode() == 1 && !other.suspended()) {
+        return false;
+      }
+      Resources taken = other.taken();
+      amounts = amounts.plus(taken.withoutCores());
+      if (sharesCores(change, start, other)) {
+        shared.add(taken.cores());
+        taken = taken.withoutCores();
+      }
+      if (taken.overlaps(wanted)) {
+        return false;
+      }
+    }
+    int rows = Math.max(1, change.partition(start.partition()).maxShare() & ~FORCE);
+    boolean memoryCounts = (change.config().selectTypeParameters() & MEMORY) != 0;
+    return (memoryCounts ? amounts : amounts.withMemory(0)).fitsIn(NodeResources.of(node))
+        && !wanted.cores().intersects(SharedCores.full(shared, rows));
+  }
+
+  /** True if both jobs let others of their partition use their cores. */
+  private static boolean sharesCores(Change change, JobStart start, Holding other) {
+    if (!start.allocation().oversubscribed() || !other.partition().equals(start.partition())) {
+      return false;
+    }
+    Job job = change.job(other.jobId());
+    return job != null && !job.allocation().isEmpty() && job.allocation().get(0).oversubscribed();
+  }
+}

@@ -1,0 +1,249 @@
+package baton.controller.apply.submission;
+
+import baton.controller.apply.change.Change;
+import baton.controller.apply.change.JobRule;
+import baton.controller.apply.change.ReservationRule;
+import baton.controller.model.CountedFor;
+import baton.controller.model.Job;
+import baton.controller.model.JobReason;
+import baton.controller.model.JobRequest;
+import baton.controller.model.NodeName;
+import baton.controller.model.Partition;
+import baton.controller.model.PartitionName;
+import baton.controller.model.Reservation;
+import baton.controller.model.accounting.QosId;
+import baton.controller.model.collection.LargeSets;
+import baton.controller.model.flag.ReservationFlag;
+import baton.controller.rules.EmulatedRelease;
+import baton.controller.rules.accounting.JobQos;
+import baton.controller.rules.fit.Feasibility;
+import baton.controller.rules.fit.MemoryLimits;
+import baton.controller.rules.fit.RequiredNodes;
+import baton.controller.rules.partition.JobsPartition;
+import baton.controller.rules.partition.PartitionAdmission;
+import baton.controller.rules.partition.PartitionLimits;
+import baton.controller.rules.reservation.ReservationAccess;
+import baton.controller.rules.reservation.Reservations;
+import baton.protocol.error.SlurmError;
+import baton.protocol.type.Behaviour;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Predicate;
+
+/** Whether a job that comes in could ever run, and what keeps it waiting. */
+final class RunnableCheck {
+  private RunnableCheck() {}
+
+  /** What a job prefers is what it is judged by. */
+  static JobRequest judgedFor(JobRequest request) {
+    return request.prefer() == null
+        ? request
+        : request.toBuilder().features(request.prefer()).build();
+  }
+
+  static Feasibility.Infeasible verdict(Change change, JobRequest request, Job job) {
+    if (request.minNodes() != 0
+        && ReservationAccess.barEverywhere(change.state(), JobQos.each(change.state(), job))
+            != null) {
+      return new Feasibility.Infeasible(
+          SlurmError.ESLURM_REQUESTED_NODE_CONFIG_UNAVAILABLE, Reservations.PROBLEM, true);
+    }
+    Feasibility.Infeasible verdict = check(change, judgedFor(request));
+    boolean again = verdict != null && SubmissionCheck.ignoresPreference(change);
+    return again ? check(change, request) : verdict;
+  }
+
+  private static Feasibility.Infeasible check(Change change, JobRequest request) {
+    List<Reservation> reservations = Reservations.namedBy(change.reservations(), request).toList();
+    if (reservations.isEmpty()
+        || request.minNodes() == 0
+        || !change.follows(ReservationRule.RESERVATIONS_LIMIT_PROSPECTS)) {
+      return change.feasibility().check(request);
+    }
+    Feasibility.Infeasible last = null;
+    for (Reservation reservation : reservations) {
+      last = checkWithin(change, request, reservation);
+      if (last == null) {
+        return null;
+      }
+    }
+    return last;
+  }
+
+  /** Nothing is said of one that has not begun: what it will have then may still change. */
+  private static Feasibility.Infeasible checkWithin(
+      Change change, JobRequest request, Reservation reservation) {
+    if (Reservations.has(reservation, ReservationFlag.FLEXIBLE)) {
+      return change.feasibility().check(request);
+    }
+    boolean anywhere = Reservations.has(reservation, ReservationFlag.ANY_NODES);
+    if (!Reservations.isActive(reservation, change.now())
+        || (reservation.nodes().isEmpty() && !anywhere)) {
+      return null;
+    }
+    if (anywhere) {
+      return change.feasibility().check(request);
+    }
+    Set<NodeName> reserved = LargeSets.copyOf(reservation.nodes());
+    for (String host : RequiredNodes.of(request).all().hosts()) {
+      if (!reserved.contains(NodeName.of(host))) {
+        return new Feasibility.Infeasible(
+            SlurmError.ESLURM_REQUESTED_NODE_CONFIG_UNAVAILABLE, Reservations.PROBLEM, true);
+      }
+    }
+    Feasibility.Infeasible last = null;
+    for (PartitionName name : request.partitions()) {
+      Partition partition = change.partition(name);
+      List<NodeName> left =
+          reservation.nodes().stream().filter(node -> change.state().has(name, node)).toList();
+      last = change.feasibility().check(request, partition, left);
+      if (last == null) {
+        return null;
+      }
+    }
+    return last;
+  }
+
+  /**
+   * Up to 24.05 it is not asked whether nodes could ever run what a partition's limits keep
+   * waiting; from 25.11 not of what asks for more nodes or CPUs than it has.
+   */
+  static boolean isJudged(Change change, JobReason limit) {
+    boolean asksForMore =
+        limit == JobReason.PARTITION_NODE_LIMIT || limit == JobReason.PARTITION_CONFIG;
+    return limit == JobReason.PARTITION_DOWN
+        || (Behaviour.HELD_BACK_JOBS_ARE_JUDGED.in(EmulatedRelease.of(change.config()))
+            && !(asksForMore
+                && Behaviour.TOO_LARGE_JOBS_ARE_NOT_JUDGED.in(
+                    EmulatedRelease.of(change.config()))));
+  }
+
+  /**
+   * True if a client that waits is told that its partition does not take the job as it is. From
+   * 24.11 on it is not where only time or memory is too much.
+   */
+  static boolean isWorthTelling(Change change, JobRequest request, JobReason limit) {
+    if (limit == null || limit == JobReason.PARTITION_DOWN) {
+      return false;
+    }
+    if (!change.follows(JobRule.PARTITIONS_ADMIT_ALIKE)) {
+      return true;
+    }
+    boolean soft =
+        limit == JobReason.PARTITION_TIME_LIMIT || limit == JobReason.MAX_MEMORY_PER_LIMIT;
+    return Behaviour.HELD_BACK_JOBS_ARE_JUDGED.in(EmulatedRelease.of(change.config()))
+        ? !soft
+        : request.partitions().size() == 1;
+  }
+
+  /** True if none of its partitions gives one job so many nodes (MaxNodes), so that it waits. */
+  static boolean isWiderThanAllowed(Change change, JobRequest request, QosId qos) {
+    return request.partitions().stream()
+        .map(name -> JobsPartition.of(change.state(), request, qos, change.partition(name)))
+        .allMatch(partition -> request.minNodes() > partition.maxNodes());
+  }
+
+  /** What is said of a job whose owner may be in none of its partitions; null if he may. */
+  static String strangerText(Change change, JobRequest request) {
+    String text = null;
+    for (PartitionName name : request.partitions()) {
+      text = PartitionLimits.strangerText(request, change.partition(name));
+      if (text == null) {
+        return null;
+      }
+    }
+    return text;
+  }
+
+  static Optional<JobRequest> withinMemory(Change change, JobRequest request, PartitionName name) {
+    return MemoryLimits.within(request, change.partition(name), change.state());
+  }
+
+  /**
+   * The job with the CPUs that MaxMemPerCPU adds for its memory, unless its partition does not take
+   * it anyway. One for several partitions gets them where it starts.
+   */
+  static JobRequest shaped(Change change, JobRequest request, CountedFor whose) {
+    PartitionName first = request.partitions().get(0);
+    if (request.partitions().size() > 1 && change.follows(JobRule.MEMORY_IS_SHAPED_WHERE_IT_RUNS)) {
+      return request;
+    }
+    if (change.follows(JobRule.PARTITIONS_ADMIT_ALIKE)) {
+      PartitionAdmission.Denial bar =
+          new PartitionAdmission(change.state())
+              .limits(
+                  applicant(request, whose),
+                  JobsPartition.of(change.state(), request, whose.qos(), change.partition(first)));
+      if (bar != null) {
+        return request;
+      }
+    }
+    return withinMemory(change, request, first).orElse(request);
+  }
+
+  private static PartitionAdmission.Candidate applicant(JobRequest request, CountedFor whose) {
+    boolean root = request.userId().value() == 0;
+    return new PartitionAdmission.Candidate(request, request.timeLimitMinutes(), whose, root);
+  }
+
+  /** What keeps the job out of all its partitions; null if one of them takes it. */
+  static PartitionAdmission.Denial bar(Change change, JobRequest request, CountedFor whose) {
+    PartitionAdmission admission = new PartitionAdmission(change.state());
+    PartitionAdmission.Candidate job = applicant(request, whose);
+    PartitionAdmission.Denial first = null;
+    for (PartitionName name : request.partitions()) {
+      PartitionAdmission.Denial bar =
+          admission.bar(
+              job, JobsPartition.of(change.state(), request, whose.qos(), change.partition(name)));
+      if (bar == null || (bar.isForOthers() && !change.follows(JobRule.PARTITIONS_ADMIT_ALIKE))) {
+        return null;
+      }
+      first = first == null ? bar : first;
+    }
+    return first;
+  }
+
+  /**
+   * False if EnforcePartLimits refuses the job for its memory: where it names several partitions,
+   * all of them must have so much for a job, or any.
+   */
+  static boolean mayHaveMemory(Change change, JobRequest request) {
+    if (change.config().enforcePartLimits() == 0) {
+      return true;
+    }
+    if (!change.follows(JobRule.PARTITIONS_ADMIT_ALIKE)) {
+      return withinMemory(change, request, request.partitions().get(0)).isPresent();
+    }
+    PartitionAdmission admission = new PartitionAdmission(change.state());
+    return inEnough(change, request, name -> admission.hasMemory(request, change.partition(name)));
+  }
+
+  /**
+   * The same for its time. A job that asked for none has passed the first check of its partitions,
+   * and has since got a DefaultTime or a MaxWall.
+   */
+  static boolean mayHaveTime(Change change, JobRequest request, CountedFor whose) {
+    if (change.config().enforcePartLimits() == 0
+        || !change.follows(JobRule.DERIVED_TIMES_ARE_ENFORCED)) {
+      return true;
+    }
+    PartitionAdmission admission = new PartitionAdmission(change.state());
+    Predicate<PartitionName> within =
+        name -> {
+          Partition partition =
+              JobsPartition.of(change.state(), request, whose.qos(), change.partition(name));
+          PartitionAdmission.Denial bar = admission.limits(applicant(request, whose), partition);
+          return bar == null || bar.reason() != JobReason.PARTITION_TIME_LIMIT;
+        };
+    return inEnough(change, request, within);
+  }
+
+  /** Whether it is within all its partitions, or any, as EnforcePartLimits asks. */
+  private static boolean inEnough(
+      Change change, JobRequest request, Predicate<PartitionName> within) {
+    return change.config().enforcePartLimits() == SubmissionCheck.ALL_LIMITS
+        ? request.partitions().stream().allMatch(within)
+        : request.partitions().stream().anyMatch(within);
+  }
+}

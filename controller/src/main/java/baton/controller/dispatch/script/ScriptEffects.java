@@ -1,0 +1,243 @@
+package baton.controller.dispatch.script;
+
+import baton.controller.clock.TimeSource;
+import baton.controller.command.ScriptEnded;
+import baton.controller.conf.value.MailProgram;
+import baton.controller.dispatch.effect.EffectGuard;
+import baton.controller.fault.Quarantine;
+import baton.controller.journal.ClusterLog;
+import baton.controller.journal.Submitter;
+import baton.controller.model.ClusterConfig;
+import baton.controller.model.ClusterState;
+import baton.controller.model.Effect;
+import baton.controller.model.EffectId;
+import baton.controller.model.EffectKind;
+import baton.controller.model.Ownership;
+import baton.controller.model.Parameter;
+import baton.controller.model.collection.LargeSets;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.Iterator;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+
+/**
+ * Runs what the controller itself owes to run: PrologSlurmctld, EpilogSlurmctld, MailProg, the
+ * programs that power nodes up and down, and those of strigger. A leader that comes while one runs
+ * elsewhere runs it again, as slurmctld does after a restart. For the dispatcher's thread alone.
+ */
+public final class ScriptEffects {
+  private static final String TASK = "telling the end of the program for debt";
+  private static final int MOST_AT_ONCE = 64;
+  private static final long AGAIN_NANOS = Duration.ofMillis(500).toNanos();
+  private static final Duration MAIL_LIMIT = Duration.ofMinutes(2);
+  private static final Duration TRIGGER_LIMIT = Duration.ofMinutes(5);
+  private static final int UNLIMITED_SECONDS = 65_534;
+
+  private final ClusterLog log;
+  private final Submitter submitter;
+  private final ScriptRunner runner;
+  private final TimeSource time;
+  private final EffectGuard guard;
+  private final Quarantine quarantine;
+  private final Set<EffectId> waiting = new LinkedHashSet<>();
+  private final Map<EffectId, ScriptRunner.Script> running = new HashMap<>();
+  private final Map<EffectId, Boolean> ended = new HashMap<>();
+  private final PowerPrograms power;
+  private long tellNanos;
+
+  public ScriptEffects(
+      ClusterLog log,
+      Submitter submitter,
+      ScriptRunner runner,
+      TimeSource time,
+      EffectGuard guard,
+      Quarantine quarantine) {
+    this.log = log;
+    this.submitter = submitter;
+    this.runner = runner;
+    this.time = time;
+    this.guard = guard;
+    this.quarantine = quarantine;
+    this.tellNanos = time.monotonicNanos();
+    this.power = new PowerPrograms(submitter, runner, guard, this::ends, tellNanos);
+  }
+
+  public static boolean pays(EffectKind kind) {
+    return kind == EffectKind.RUN_PROLOG
+        || kind == EffectKind.RUN_EPILOG
+        || kind == EffectKind.SEND_MAIL
+        || kind == EffectKind.RUN_POWER_PROGRAM
+        || kind == EffectKind.RUN_TRIGGER;
+  }
+
+  /**
+   * Forgets everything: another leads, or did. Where slurmctld goes on with the cluster, programs
+   * that power nodes are begun if they were not, and run to their end: it does not run them again.
+   */
+  public void clear(ClusterState state) {
+    if (state.facts().ownership() == Ownership.HANDED_BACK) {
+      state.effects().values().stream().filter(PowerPrograms::pays).forEach(this::see);
+      power.startAllAndLeave(state);
+    } else {
+      power.killAll();
+    }
+    running.values().forEach(ScriptRunner.Script::kill);
+    running.clear();
+    waiting.clear();
+    ended.clear();
+  }
+
+  public void see(Effect effect) {
+    EffectId id = effect.id();
+    if (running.containsKey(id) || ended.containsKey(id)) {
+      return;
+    }
+    if (PowerPrograms.pays(effect)) {
+      power.see(id);
+    } else {
+      waiting.add(id);
+    }
+  }
+
+  /** It is settled; a prolog that still runs is for a job that was cancelled. */
+  public void forget(EffectId id) {
+    waiting.remove(id);
+    power.forget(id);
+    ended.remove(id);
+    ScriptRunner.Script script = running.remove(id);
+    if (script != null) {
+      script.kill();
+    }
+  }
+
+  public Set<EffectId> known() {
+    List<EffectId> all = new ArrayList<>(waiting);
+    all.addAll(running.keySet());
+    all.addAll(power.known());
+    all.addAll(ended.keySet());
+    return LargeSets.copyOf(all);
+  }
+
+  public int owed() {
+    return waiting.size() + running.size() + power.owed() + ended.size();
+  }
+
+  public int work(ClusterState state, long now) {
+    int done = power.work(state, now);
+    while (!waiting.isEmpty() && running.size() < MOST_AT_ONCE) {
+      Iterator<EffectId> oldestFirst = waiting.iterator();
+      EffectId id = oldestFirst.next();
+      oldestFirst.remove();
+      Effect effect = state.effects().get(id).orElse(null);
+      if (effect != null) {
+        guard.run(id, () -> run(state.config(), effect, programs(state.config(), effect)));
+        done++;
+      }
+    }
+    if (!ended.isEmpty() && tellNanos - now <= 0) {
+      tellNanos = now + AGAIN_NANOS;
+      ended.forEach(this::tell);
+    }
+    return done;
+  }
+
+  /** One after the other, as long as all is well. */
+  private void run(ClusterConfig config, Effect effect, List<String> programs) {
+    EffectId id = effect.id();
+    if (programs.isEmpty()) {
+      ends(id, true);
+      return;
+    }
+    List<String> command = new ArrayList<>();
+    command.add(programs.get(0));
+    command.addAll(
+        effect.kind() == EffectKind.SEND_MAIL
+            ? MailArguments.safe(effect.arguments())
+            : effect.arguments());
+    ScriptRunner.Script program =
+        runner.run(
+            command,
+            effect.environment(),
+            limit(config, effect.kind()),
+            well ->
+                submitter.post(
+                    () -> {
+                      if (running.remove(id) == null) {
+                        return;
+                      }
+                      if (well) {
+                        List<String> others = programs.subList(1, programs.size());
+                        guard.run(id, () -> run(config, effect, others));
+                      } else {
+                        ends(id, false);
+                      }
+                    }));
+    running.put(id, program);
+  }
+
+  private void ends(EffectId id, boolean well) {
+    ended.put(id, well);
+    tell(id, well);
+  }
+
+  /**
+   * Said again after a while unless the effect is gone by then. The program has run in any case.
+   */
+  private void tell(EffectId id, boolean well) {
+    tellNanos = time.monotonicNanos() + AGAIN_NANOS;
+    if (quarantine.holds(TASK, id, null)) {
+      return;
+    }
+    ScriptEnded command = ScriptEnded.builder().time(log.now()).effectId(id).failed(!well).build();
+    submitter.submit(command, committed -> {}, why -> quarantine.failed(TASK, id, null, why));
+  }
+
+  private static List<String> programs(ClusterConfig config, Effect effect) {
+    if (effect.kind() == EffectKind.SEND_MAIL) {
+      return MailArguments.haveAddress(effect.arguments())
+          ? List.of(value(config, "MailProg", MailProgram.standard()))
+          : List.of();
+    }
+    if (effect.kind() == EffectKind.RUN_TRIGGER) {
+      return List.of(effect.text());
+    }
+    String key = effect.kind() == EffectKind.RUN_PROLOG ? "PrologSlurmctld" : "EpilogSlurmctld";
+    return config.parameters().stream()
+        .filter(parameter -> parameter.name().equals(key))
+        .map(Parameter::value)
+        .filter(value -> value != null && !value.isEmpty())
+        .toList();
+  }
+
+  /** PrologEpilogTimeout; null where there is none. */
+  private static Duration limit(ClusterConfig config, EffectKind kind) {
+    if (kind == EffectKind.SEND_MAIL) {
+      return MAIL_LIMIT;
+    }
+    if (kind == EffectKind.RUN_TRIGGER) {
+      return TRIGGER_LIMIT;
+    }
+    String given = value(config, "PrologEpilogTimeout", "");
+    try {
+      long seconds = given.isEmpty() ? UNLIMITED_SECONDS : Long.parseLong(given);
+      return seconds >= UNLIMITED_SECONDS ? null : Duration.ofSeconds(seconds);
+    } catch (NumberFormatException notANumber) {
+      return null;
+    }
+  }
+
+  private static String value(ClusterConfig config, String key, String otherwise) {
+    for (Parameter parameter : config.parameters()) {
+      if (parameter.name().equalsIgnoreCase(key)
+          && parameter.value() != null
+          && !parameter.value().isEmpty()) {
+        return parameter.value();
+      }
+    }
+    return otherwise;
+  }
+}

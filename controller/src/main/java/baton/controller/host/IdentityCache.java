@@ -1,0 +1,69 @@
+package baton.controller.host;
+
+import baton.controller.clock.TimeSource;
+import baton.controller.conf.SystemGroups;
+import baton.controller.conf.SystemUsers;
+import baton.controller.dispatch.credential.IdentityText;
+import baton.controller.dispatch.credential.NameService;
+import baton.controller.dispatch.names.LookUps;
+import baton.controller.rpc.handler.Identities;
+import baton.protocol.type.Gid;
+import baton.protocol.type.Uid;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
+import java.util.function.Supplier;
+
+/** Users as jobs carry them, for handlers of clients' messages. Thread-safe. */
+public final class IdentityCache implements Identities {
+  private final LookUps<Key, Optional<Identity>> lookUps;
+
+  private record Key(Uid user, Gid group) {}
+
+  /**
+   * @param patience how long a client can wait for a look-up
+   * @param executor where users are looked up, which may take long; it may refuse
+   */
+  public IdentityCache(
+      NameService names, TimeSource time, Supplier<Duration> patience, Executor executor) {
+    this.lookUps = new LookUps<>((key, before) -> find(names, key), time, patience, executor);
+  }
+
+  @Override
+  public CompletionStage<Optional<Identity>> of(Uid uid, Gid gid) {
+    return lookUps.of(new Key(uid, gid));
+  }
+
+  @Override
+  public CompletionStage<List<Long>> members(List<String> groups) {
+    return lookUps.ask(() -> new SystemGroups().members(groups));
+  }
+
+  @Override
+  public CompletionStage<List<Long>> groupIds(List<String> groups) {
+    return lookUps.ask(() -> new SystemGroups().ids(groups));
+  }
+
+  @Override
+  public CompletionStage<List<String>> strangers(List<String> users) {
+    return lookUps.ask(
+        () -> {
+          Set<String> known = new SystemUsers().uids(users).keySet();
+          return users.stream().filter(name -> !known.contains(name)).toList();
+        });
+  }
+
+  private static Optional<Identity> find(NameService names, Key key) {
+    baton.protocol.message.Identity found = names.identity(key.user(), key.group());
+    return found.userName() == null
+        ? Optional.empty()
+        : Optional.of(
+            new Identity(
+                found.userName(),
+                names.groupName(key.group()).orElse(null),
+                IdentityText.of(found)));
+  }
+}

@@ -1,0 +1,2 @@
+/** The controller's host: users, privileges, private files and munged. */
+package baton.controller.host;

@@ -1,2 +1,0 @@
-/** Which nodes could run a job at all. */
-package baton.controller.lifecycle.fit;

@@ -1,2 +1,0 @@
-/** Which cores and devices of a node a job gets when it asks for generic resources. */
-package baton.controller.lifecycle.gres.fit;

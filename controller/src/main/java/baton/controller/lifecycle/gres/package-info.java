@@ -1,2 +1,0 @@
-/** Generic resources: what nodes have, what is asked for, and how both are written. */
-package baton.controller.lifecycle.gres;

@@ -1,2 +1,0 @@
-/** What the states of a job mean, and what follows from their change. */
-package baton.controller.lifecycle.job;

@@ -1,2 +1,0 @@
-/** Licences: how many there are, and how many are left. */
-package baton.controller.lifecycle.license;

@@ -1,2 +1,0 @@
-/** Limits of associations and QOS: what of them is used, and what they keep from starting. */
-package baton.controller.lifecycle.limit;

@@ -1,2 +1,0 @@
-/** What the states of a node mean, and what it can hold. */
-package baton.controller.lifecycle.node;

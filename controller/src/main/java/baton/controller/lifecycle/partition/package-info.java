@@ -1,2 +1,0 @@
-/** What a partition allows. */
-package baton.controller.lifecycle.partition;

@@ -1,2 +1,0 @@
-/** What a job's priority is made of. */
-package baton.controller.lifecycle.priority;

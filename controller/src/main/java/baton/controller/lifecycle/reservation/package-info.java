@@ -1,2 +1,0 @@
-/** When a reservation holds, and for whom. */
-package baton.controller.lifecycle.reservation;

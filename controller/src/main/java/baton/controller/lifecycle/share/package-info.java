@@ -1,2 +1,0 @@
-/** Fair share: what associations have used, and what that makes of their jobs' priorities. */
-package baton.controller.lifecycle.share;

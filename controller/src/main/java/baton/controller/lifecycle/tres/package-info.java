@@ -1,2 +1,0 @@
-/** Trackable resources: what a job asks for and holds, counted, and what it is billed. */
-package baton.controller.lifecycle.tres;

@@ -1,0 +1,343 @@
+package baton.controller.machine;
+
+import baton.controller.clock.TimeSource;
+import baton.controller.command.ChangeKeys;
+import baton.controller.command.Command;
+import baton.controller.command.JoinMachine;
+import baton.controller.command.SetMachines;
+import baton.controller.fault.Quarantine;
+import baton.controller.journal.ClusterLog;
+import baton.controller.model.Format;
+import baton.controller.model.machine.GroupSecret;
+import baton.controller.model.machine.K3sSettings;
+import baton.controller.model.machine.KeyChange;
+import baton.controller.model.machine.KeyStep;
+import baton.controller.model.machine.Machine;
+import baton.controller.model.machine.MachineFacts;
+import baton.controller.model.machine.MachineName;
+import baton.controller.model.machine.MachineReport;
+import baton.controller.model.machine.MachineSettings;
+import baton.controller.model.machine.Machines;
+import baton.controller.replication.control.ControlField;
+import baton.controller.replication.control.ControlReplies;
+import baton.controller.replication.control.MachineHost;
+import baton.protocol.type.Bytes;
+import java.io.IOException;
+import java.util.Base64;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.BooleanSupplier;
+
+/**
+ * Where the leader answers machines, and administrators who ask about them. What is decided goes
+ * through the log. Thread-safe; blocks.
+ */
+public final class MachineService implements MachineHost {
+  private static final String MUNGE = "munge";
+  private static final String MESH = "mesh";
+
+  private static final String K3S = "k3s";
+
+  /** The first format in which secrets can be sealed anew, and K3s' tokens of agents change. */
+  private static final Format FIFTH = Format.V5;
+
+  private final ClusterLog log;
+  private final MachineLog commits;
+  private final MemberChanges members;
+  private final GroupFacts group;
+  private final SecretVault vault;
+  private final MachineReports reports;
+  private final MachineOrdering orders;
+  private final TimeSource time;
+
+  /** Those whose agents are of a version that does not follow when the authority is replaced. */
+  private final Set<MachineName> unfollowing = ConcurrentHashMap.newKeySet();
+
+  public MachineService(ClusterLog log, GroupFacts group, TimeSource time) {
+    this.log = log;
+    this.group = group;
+    this.time = time;
+    this.vault = new SecretVault(group::authorityKey, group::formerKey);
+    this.reports = new MachineReports();
+    this.commits = new MachineLog(log);
+    this.members = new MemberChanges(log, group, reports, time);
+    this.orders = new MachineOrdering(log, group, vault, reports, time);
+  }
+
+  /**
+   * What the leader does of itself.
+   *
+   * @param leads whether this controller leads, whoever runs the cluster
+   */
+  public MachineReconciler reconciler(BooleanSupplier leads, Quarantine quarantine) {
+    return new MachineReconciler(log, group, reports, leads, time, quarantine);
+  }
+
+  @Override
+  public Map<String, String> answer(Map<String, String> request) throws IOException {
+    String operation = request.getOrDefault(ControlField.OPERATION, "");
+    if (operation.equals(ControlField.MACHINES_READY)) {
+      return ready();
+    }
+    if (operation.equals(ControlField.MACHINES_SEAL)) {
+      return sealAnew();
+    }
+    if (!log.state().facts().format().atLeast(MachineWire.FIRST)) {
+      return ControlReplies.waitFor("not every controller is of a version that knows machines");
+    }
+    reports.leads(group.term(), time.monotonicNanos());
+    return switch (operation) {
+      case MachineWire.JOIN -> join(request);
+      case MachineWire.REPORT -> report(request);
+      case MachineWire.ADD -> members.add(request);
+      case MachineWire.ROLES_OF -> warned(members.changeRoles(request));
+      case MachineWire.REMOVE -> warned(members.remove(request));
+      case MachineWire.ACCEPT_HARDWARE -> members.acceptHardware(request);
+      case MachineWire.SET -> warned(set(request));
+      case MachineWire.ROTATE -> rotate(request);
+      case MachineWire.STATUS -> warned(orders.status(request));
+      default -> ControlReplies.refused("what is asked is not known here");
+    };
+  }
+
+  /** Whether the group can be given another authority without losing machines or secrets. */
+  private Map<String, String> ready() {
+    if (!log.state().facts().format().atLeast(FIFTH)) {
+      return ControlReplies.waitFor("not every controller is of a version that can do this");
+    }
+    List<String> old =
+        unfollowing.stream()
+            .filter(name -> machines().get(name).filter(Machines::isMember).isPresent())
+            .map(MachineName::value)
+            .sorted()
+            .toList();
+    return old.isEmpty()
+        ? ControlReplies.done()
+        : ControlReplies.refused(
+            "the agents of these machines are of an earlier version, which would not know the"
+                + " controllers any more. Upgrade them first: "
+                + String.join(" ", old));
+  }
+
+  /** Who has the old key, and a copy of the log, can read what is sealed by it. */
+  private Map<String, String> sealAnew() throws IOException {
+    if (machines().settings().version() == 0) {
+      return ControlReplies.done();
+    }
+    do {
+      List<GroupSecret> anew = vault.anew(machines().settings().secrets());
+      // once at least: one sealed before the change, on its way still, is in the state after this
+      Optional<String> refusal =
+          commits.submit(SetMachines.builder().time(log.now()).resealed(anew).build());
+      if (refusal.isPresent()) {
+        return ControlReplies.waitFor(refusal.get());
+      }
+    } while (!vault.anew(machines().settings().secrets()).isEmpty());
+    return ControlReplies.done();
+  }
+
+  private Map<String, String> set(Map<String, String> request) throws IOException {
+    Optional<String> harm =
+        servers()
+            .refusalToSet(request)
+            .or(() -> MachineSettingsRequest.refusalToRewrite(request, log.state()));
+    return harm.isPresent() && !request.containsKey(MachineWire.FORCE)
+        ? ControlReplies.refused(harm.get())
+        : commits.answer(MachineSettingsRequest.settings(request, log, vault));
+  }
+
+  private Map<String, String> warned(Map<String, String> answer) {
+    return servers().warning().map(text -> with(answer, MachineWire.WARNING, text)).orElse(answer);
+  }
+
+  private K3sServers servers() {
+    return new K3sServers(machines(), reports, time.monotonicNanos());
+  }
+
+  private static Map<String, String> with(Map<String, String> answer, String name, String value) {
+    Map<String, String> more = new TreeMap<>(answer);
+    more.put(name, value);
+    return more;
+  }
+
+  /** Who is silent would come back with old keys: an administrator must have seen that. */
+  private Map<String, String> rotate(Map<String, String> request) throws IOException {
+    String which = request.getOrDefault(MachineWire.KEYS, "");
+    Optional<String> noQuorum = servers().refusalToRestart();
+    if (noQuorum.isPresent() && (which.equals(K3S) || which.equals(MESH))) {
+      return ControlReplies.refused(noQuorum.get());
+    }
+    if (which.equals(K3S)) {
+      return rotateAgentToken();
+    }
+    if (!which.equals(MUNGE) && !which.equals(MESH)) {
+      return ControlReplies.refused(
+          "there are keys of munge and of the mesh, and K3s' token of agents");
+    }
+    List<String> silent =
+        machines().members().stream()
+            .filter(machine -> !reports.isHeard(machine.name(), time.monotonicNanos()))
+            .map(machine -> machine.name().value())
+            .toList();
+    if (!silent.isEmpty() && !request.containsKey(MachineWire.WITHOUT_SILENT)) {
+      return ControlReplies.refused(
+          "these do not answer, and would have old keys until they are back: "
+              + String.join(" ", silent)
+              + ". To change keys all the same: --without-silent");
+    }
+    MachineSettings settings = machines().settings();
+    boolean mesh = which.equals(MESH);
+    KeyChange keys = mesh ? settings.meshKeys() : settings.mungeKeys();
+    boolean excuses = request.containsKey(MachineWire.WITHOUT_SILENT);
+    reports.excuseSilent(mesh, excuses);
+    if (excuses && keys.step() != KeyStep.SETTLED) {
+      return ControlReplies.done();
+    }
+    ChangeKeys.Builder change =
+        ChangeKeys.builder()
+            .time(log.now())
+            .mesh(mesh)
+            .generation(keys.generation())
+            .step(KeyStep.PREPARE)
+            .lingerSeconds(MachineSettingsRequest.number(request, MachineWire.LINGER));
+    if (!mesh) {
+      change.secrets(
+          List.of(vault.lock(Secrets.MUNGE_KEY, keys.generation() + 1, Secrets.newMungeKey())));
+    }
+    return commits.answer(change.build());
+  }
+
+  /** Who runs pods goes on with certificates of its own, and needs the token when it starts. */
+  private Map<String, String> rotateAgentToken() throws IOException {
+    K3sSettings now = machines().settings().k3s();
+    if (now.version() == null) {
+      return ControlReplies.refused("there is no K3s: baton agent set --k3s-version");
+    }
+    if (!log.state().facts().format().atLeast(FIFTH)) {
+      return ControlReplies.waitFor("not every controller is of a version that can do this");
+    }
+    K3sSettings next = now.toBuilder().agentTokens(now.agentTokens() + 1).build();
+    return commits.answer(SetMachines.builder().time(log.now()).k3s(List.of(next)).build());
+  }
+
+  private Map<String, String> join(Map<String, String> request) throws IOException {
+    String proof = request.getOrDefault(ControlField.PROOF, "");
+    String name = SigningKey.claimed(proof);
+    Bytes identity = bytes(request, MachineWire.IDENTITY);
+    if (!MachineName.isLegal(name)
+        || !SigningKey.isBy(identity, proof, request.get(ControlField.DIGEST))) {
+      return ControlReplies.refused("the machine does not have the key that it shows");
+    }
+    String invitation = MachineToken.digest(request.getOrDefault(MachineWire.TOKEN, ""));
+    Optional<Machine> invited =
+        machines().get(MachineName.of(name)).filter(known -> invitation.equals(known.invitation()));
+    if (invited.isEmpty()) {
+      // strangers write nothing into the log
+      return ControlReplies.refused(
+          "the token is not one for " + name + ", or another came after it");
+    }
+    MachineFacts facts = MachineOrdering.bounded(reportOf(request).facts());
+    if (invited.get().invitedUntil() != null && !handOverK3s(invited.get().name())) {
+      return ControlReplies.waitFor("another server of K3s must be ready first");
+    }
+    Optional<String> refusal =
+        commits.submit(
+            JoinMachine.builder()
+                .time(log.now())
+                .name(MachineName.of(name))
+                .invitation(invitation)
+                .identity(identity)
+                .sealing(bytes(request, MachineWire.SEALING))
+                .facts(HardwareFacts.grown(invited.get(), facts))
+                .build());
+    if (refusal.isPresent()) {
+      return ControlReplies.refused(refusal.get());
+    }
+    reports.forget(MachineName.of(name));
+    return ControlReplies.done();
+  }
+
+  /**
+   * The first server would found another Kubernetes if it came back with an empty disk.
+   *
+   * @return false while a new leader cannot tell whether another server has the data
+   */
+  private boolean handOverK3s(MachineName joining) throws IOException {
+    K3sSettings k3s = machines().settings().k3s();
+    if (!joining.equals(k3s.server()) || !servers().holdsData(joining)) {
+      return true;
+    }
+    if (servers().other(joining).isEmpty() && !reports.hasHeardAll(time.monotonicNanos())) {
+      return false;
+    }
+    Optional<MachineName> next = servers().successorOf(joining);
+    if (next.isEmpty()) {
+      return true;
+    }
+    K3sSettings moved = k3s.toBuilder().server(next.get()).build();
+    return commits
+        .submit(SetMachines.builder().time(log.now()).k3s(List.of(moved)).build())
+        .isEmpty();
+  }
+
+  private static MachineReport reportOf(Map<String, String> request) throws IOException {
+    return MachineWire.report(
+        request.getOrDefault(MachineWire.BODY, ""),
+        MachineWire.format(request.getOrDefault(MachineWire.FORMAT, "")));
+  }
+
+  private static Bytes bytes(Map<String, String> request, String name) throws IOException {
+    try {
+      return Bytes.owning(Base64.getDecoder().decode(request.getOrDefault(name, "")));
+    } catch (IllegalArgumentException e) {
+      throw new IOException(name + " is not understood", e);
+    }
+  }
+
+  private Map<String, String> report(Map<String, String> request) throws IOException {
+    String proof = request.getOrDefault(ControlField.PROOF, "");
+    String name = SigningKey.claimed(proof);
+    Optional<Machine> known =
+        MachineName.isLegal(name)
+            ? machines().get(MachineName.of(name)).filter(Machines::isMember)
+            : Optional.empty();
+    if (known.isEmpty()
+        || !SigningKey.isBy(known.get().identity(), proof, request.get(ControlField.DIGEST))) {
+      return ControlReplies.refused(
+          name
+              + " does not belong to the cluster with this key. To let it in: baton agent add "
+              + name);
+    }
+    if (request.containsKey(MachineWire.AUTHORITY)) {
+      unfollowing.remove(known.get().name());
+    } else {
+      unfollowing.add(known.get().name());
+    }
+    MachineReport report = reportOf(request);
+    Optional<MachineReports.Doubt> doubt = reports.take(known.get(), report, time.monotonicNanos());
+    if (doubt.isPresent()) {
+      Map<String, String> refusal = ControlReplies.refused(doubt.get().why());
+      return doubt.get().mayPass() ? with(refusal, MachineWire.MAY_PASS, "1") : refusal;
+    }
+    Optional<Command> news = orders.news(known.get(), report);
+    if (news.isPresent()) {
+      Optional<String> refusal = commits.submit(news.get());
+      if (refusal.isPresent()) {
+        return ControlReplies.refused(refusal.get());
+      }
+    }
+    if (report.confInForce() != null
+        && !report.confInForce().equals(machines().settings().confInForce())) {
+      commits.submit(MachineSettingsRequest.confInForce(report.confInForce(), log));
+    }
+    return with(orders.to(known.get(), report, request), MachineWire.AUTHORITY, group.authority());
+  }
+
+  private Machines machines() {
+    return log.state().machines();
+  }
+}

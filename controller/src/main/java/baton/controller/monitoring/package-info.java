@@ -1,0 +1,2 @@
+/** Metrics, and the health and status pages. */
+package baton.controller.monitoring;

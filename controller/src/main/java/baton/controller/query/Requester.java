@@ -1,0 +1,46 @@
+package baton.controller.query;
+
+import baton.protocol.type.Gid;
+import baton.protocol.type.Release;
+import baton.protocol.type.Uid;
+import java.time.Instant;
+
+/**
+ * Who asks, and how.
+ *
+ * @param uid the user
+ * @param gid the group that he works under
+ * @param operator true for an operator, SlurmUser or root, who sees everything
+ * @param release what the asker speaks
+ * @param showFlags the SHOW_* bits of the question
+ * @param now what time it is
+ */
+public record Requester(
+    Uid uid, Gid gid, boolean operator, Release release, int showFlags, Instant now) {
+  private static final int SHOW_ALL = 0x1;
+  private static final int SHOW_DETAIL = 0x2;
+  private static final int SHOW_FUTURE = 0x80;
+
+  /**
+   * Up to when an answer tells of changes; a client names that time when it asks what has changed
+   * since. A second ago, as the clock of a controller that stamps a change may be late by as much.
+   */
+  public Instant asOf() {
+    return now.minusSeconds(1);
+  }
+
+  /** True if hidden partitions and their jobs and nodes are asked for too. */
+  boolean all() {
+    return (showFlags & SHOW_ALL) != 0;
+  }
+
+  /** True if a job's resources are asked for node by node. */
+  public boolean detail() {
+    return (showFlags & SHOW_DETAIL) != 0;
+  }
+
+  /** True if nodes for later use are asked for. */
+  boolean future() {
+    return (showFlags & SHOW_FUTURE) != 0;
+  }
+}

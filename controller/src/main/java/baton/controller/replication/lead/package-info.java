@@ -1,2 +1,0 @@
-/** Who leads, and the proof that he still does. */
-package baton.controller.replication.lead;

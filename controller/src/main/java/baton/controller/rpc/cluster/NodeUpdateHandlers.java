@@ -1,0 +1,195 @@
+package baton.controller.rpc.cluster;
+
+import baton.controller.apply.change.Reply;
+import baton.controller.apply.node.Reboots;
+import baton.controller.command.DeleteNodes;
+import baton.controller.command.RebootNodes;
+import baton.controller.command.UpdateNodes;
+import baton.controller.model.ClusterState;
+import baton.controller.model.Format;
+import baton.controller.model.NodeName;
+import baton.controller.rpc.handler.HandlerTable;
+import baton.controller.rpc.handler.Replies;
+import baton.controller.rpc.handler.RequestAuthorization;
+import baton.controller.rpc.handler.RpcContext;
+import baton.controller.rules.EmulatedRelease;
+import baton.controller.rules.access.Permission;
+import baton.protocol.error.SlurmError;
+import baton.protocol.message.MessageType;
+import baton.protocol.message.RebootNodesRequest;
+import baton.protocol.message.UpdateNodeRequest;
+import baton.protocol.net.server.Answer;
+import baton.protocol.net.server.Request;
+import baton.protocol.type.Behaviour;
+import baton.protocol.type.HostList;
+import baton.protocol.type.HostListException;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.concurrent.CompletionStage;
+
+/**
+ * Changing, making and deleting nodes: for SlurmUser and root. None can be made yet, which is
+ * refused as slurmctld refuses it without MaxNodeCount.
+ */
+public final class NodeUpdateHandlers {
+  private static final int REBOOT_SOON = 0x1;
+  private static final int REBOOT_BY_FORCE = 0x2;
+  private static final String NODE_NAME = "NODENAME=";
+
+  private final RpcContext context;
+
+  public NodeUpdateHandlers(RpcContext context) {
+    this.context = context;
+  }
+
+  public void register(HandlerTable.Builder table) {
+    table.on(MessageType.REQUEST_UPDATE_NODE, this::update);
+    table.atOnce(MessageType.REQUEST_CREATE_NODE, HandlerTable.Support.UNCONFIGURED, this::create);
+    table.on(MessageType.REQUEST_DELETE_NODE, this::delete);
+    table.on(MessageType.REQUEST_REBOOT_NODES, this::reboot);
+  }
+
+  private CompletionStage<Answer> update(Request request) {
+    UpdateNodeRequest asked = (UpdateNodeRequest) request.body();
+    ClusterState state = context.snapshots().current();
+    if (!context.access(request).may(Permission.ADMINISTER_CLUSTER)) {
+      return Replies.refusedNow(SlurmError.ESLURM_USER_ID_MISSING);
+    }
+    List<NodeName> nodes = nodes(asked.nodeNames(), state);
+    if (nodes.isEmpty()) {
+      return Replies.refusedNow(SlurmError.ESLURM_INVALID_NODE_NAME);
+    }
+    UpdateNodes command =
+        UpdateNodes.builder()
+            .time(context.now())
+            .caller(RequestAuthorization.caller(request, state))
+            .nodes(nodes)
+            .state(asked.nodeState())
+            .reason(asked.reason())
+            .reasonUid(asked.reasonUserId().value())
+            .weight(asked.weight())
+            .features(asked.features())
+            .featuresActive(asked.activeFeatures())
+            .comment(asked.comment())
+            .extra(asked.extra())
+            .instanceId(asked.instanceId())
+            .instanceType(asked.instanceType())
+            .gres(asked.gres())
+            .nodeAddresses(asked.nodeAddress())
+            .nodeHostNames(asked.nodeHostname())
+            .resumeAfterSeconds(asked.resumeAfter())
+            .cpuBind(asked.cpuBind())
+            .build();
+    return context.commands().submit(command).thenApply(Replies::done);
+  }
+
+  /** The nodes of a list, or all; none if it cannot be read. */
+  private static List<NodeName> nodes(String list, ClusterState state) {
+    boolean all = list != null && list.equalsIgnoreCase("ALL");
+    return all ? state.order().names() : named(list).orElse(List.of());
+  }
+
+  /** The nodes of a list; empty if there is none that can be read. */
+  private static Optional<List<NodeName>> named(String list) {
+    if (list == null) {
+      return Optional.empty();
+    }
+    try {
+      return Optional.of(HostList.parse(list).hosts().stream().map(NodeName::of).toList());
+    } catch (HostListException | IllegalArgumentException notAList) {
+      return Optional.empty();
+    }
+  }
+
+  private Answer create(Request request) {
+    String line = ((UpdateNodeRequest) request.body()).extra();
+    if (!context.access(request).may(Permission.ADMINISTER_CLUSTER)) {
+      return Answer.returnCode(SlurmError.ESLURM_USER_ID_MISSING);
+    }
+    String words = line == null ? "" : line.toUpperCase(Locale.ROOT);
+    boolean allowed = words.contains("STATE=FUTURE") || words.contains("STATE=CLOUD");
+    int key = words.lastIndexOf(NODE_NAME);
+    String named = key < 0 ? words : words.substring(key + NODE_NAME.length()).split(" ", 2)[0];
+    String name = named.toLowerCase(Locale.ROOT);
+    return allowed
+        ? Replies.refused(
+            SlurmError.ESLURM_NODE_TABLE_FULL,
+            "Unable to add node, node table is full (" + name + ")")
+        : Replies.refused(
+            SlurmError.ESLURM_INVALID_NODE_STATE,
+            "Only State=FUTURE and State=CLOUD allowed for nodes created by scontrol");
+  }
+
+  private CompletionStage<Answer> delete(Request request) {
+    ClusterState state = context.snapshots().current();
+    if (!context.access(request).may(Permission.ADMINISTER_CLUSTER)) {
+      return Replies.refusedNow(SlurmError.ESLURM_USER_ID_MISSING);
+    }
+    String names = ((UpdateNodeRequest) request.body()).nodeNames();
+    List<NodeName> nodes = nodes(names, state);
+    boolean known = state.facts().format().atLeast(Format.V5);
+    if (nodes.isEmpty() || !known) {
+      return Replies.now(
+          Replies.refused(
+              known ? SlurmError.ESLURM_INVALID_NODE_NAME : SlurmError.ESLURM_INVALID_NODE_STATE,
+              "failed to delete nodes " + names));
+    }
+    DeleteNodes command =
+        DeleteNodes.builder()
+            .time(context.now())
+            .caller(RequestAuthorization.caller(request, state))
+            .nodes(nodes)
+            .build();
+    return context.commands().submit(command).thenApply(Replies::done);
+  }
+
+  private CompletionStage<Answer> reboot(Request request) {
+    RebootNodesRequest asked = (RebootNodesRequest) request.body();
+    ClusterState state = context.snapshots().current();
+    if (!context.access(request).may(Permission.ADMINISTER_CLUSTER)) {
+      return Replies.refusedNow(SlurmError.EACCES);
+    }
+    if (!state.facts().format().atLeast(Format.V5)) {
+      return Replies.refusedNow(SlurmError.ESLURM_NOT_SUPPORTED);
+    }
+    List<NodeName> nodes = nodes(asked.nodeList() == null ? "ALL" : asked.nodeList(), state);
+    if (nodes.isEmpty()) {
+      return Replies.refusedNow(SlurmError.ESLURM_INVALID_NODE_NAME);
+    }
+    boolean force = (asked.flags() & REBOOT_BY_FORCE) != 0;
+    RebootNodes command =
+        RebootNodes.builder()
+            .time(context.now())
+            .caller(RequestAuthorization.caller(request, state))
+            .nodes(nodes)
+            .soon((asked.flags() & REBOOT_SOON) != 0)
+            .force(force)
+            .nextState(asked.nextState())
+            .reason(asked.reason())
+            .build();
+    List<String> passedOver =
+        nodes.stream()
+            .flatMap(name -> state.nodes().get(name).stream())
+            .filter(node -> Reboots.isPassedOver(node, force))
+            .map(node -> node.name().value())
+            .toList();
+    return context
+        .commands()
+        .submit(command)
+        .thenApply(reply -> rebooted(reply, passedOver, state));
+  }
+
+  private static Answer rebooted(Reply reply, List<String> passedOver, ClusterState state) {
+    boolean told =
+        reply instanceof Reply.Accepted
+            && !passedOver.isEmpty()
+            && Behaviour.SKIPPED_REBOOTS_ARE_TOLD.in(EmulatedRelease.of(state.config()));
+    return told
+        ? Replies.refused(
+            SlurmError.SLURM_SUCCESS,
+            "Skipping reboot of nodes %s due to current node state."
+                .formatted(HostList.of(passedOver).ranged()))
+        : Replies.done(reply);
+  }
+}

@@ -1,0 +1,198 @@
+package baton.controller.rpc.job;
+
+import baton.controller.apply.change.Reply;
+import baton.controller.command.NotifyJob;
+import baton.controller.command.SubmitJob;
+import baton.controller.model.ClusterConfig;
+import baton.controller.model.ClusterState;
+import baton.controller.model.Job;
+import baton.controller.model.JobReason;
+import baton.controller.model.JobRequest;
+import baton.controller.model.JobState;
+import baton.controller.model.flag.JobFlag;
+import baton.controller.model.flag.PrivateDataFlag;
+import baton.controller.query.AllocationAnswers;
+import baton.controller.rpc.handler.HandlerTable;
+import baton.controller.rpc.handler.Replies;
+import baton.controller.rpc.handler.RequestAuthorization;
+import baton.controller.rpc.handler.RpcContext;
+import baton.controller.rules.access.Access;
+import baton.controller.rules.access.Permission;
+import baton.controller.rules.job.HetGroups;
+import baton.controller.rules.job.JobLifecycle;
+import baton.protocol.error.SlurmError;
+import baton.protocol.message.JobAllocationInfoRequest;
+import baton.protocol.message.JobDescription;
+import baton.protocol.message.JobIdMessage;
+import baton.protocol.message.JobNotify;
+import baton.protocol.message.MessageType;
+import baton.protocol.message.ResourceAllocationList;
+import baton.protocol.message.ReturnCode;
+import baton.protocol.net.server.Answer;
+import baton.protocol.net.server.Request;
+import baton.protocol.type.JobId;
+import java.util.List;
+import java.util.concurrent.CompletionStage;
+
+/**
+ * What srun and salloc ask of an allocation: to get one, whether it is ready, what it holds. How an
+ * allocation starts at once is told in docs/adr/0030.
+ */
+public final class AllocationHandlers {
+  private static final int NODE_READY = 1;
+  private static final int JOB_READY = 2;
+  private static final int PROLOG_DONE = 4;
+
+  private final RpcContext context;
+  private final IncomingJob incoming;
+  private final AllocationAttempts attempts;
+
+  public AllocationHandlers(RpcContext context, SubmitHosts hosts) {
+    this.context = context;
+    this.incoming = new IncomingJob(context, hosts);
+    this.attempts =
+        new AllocationAttempts(
+            context.snapshots()::current, context.commands()::submit, context::now);
+  }
+
+  public void register(HandlerTable.Builder table) {
+    table.on(MessageType.REQUEST_RESOURCE_ALLOCATION, this::allocate);
+    table.atOnce(MessageType.REQUEST_JOB_READY, this::ready);
+    table.atOnce(MessageType.REQUEST_JOB_ALLOCATION_INFO, request -> described(request, false));
+    table.atOnce(MessageType.REQUEST_HET_JOB_ALLOC_INFO, request -> described(request, true));
+    table.on(MessageType.REQUEST_JOB_NOTIFY, this::notifyUser);
+  }
+
+  private CompletionStage<Answer> allocate(Request request) {
+    ClusterConfig config = context.snapshots().current().config();
+    JobDescription asked =
+        DescriptionCheck.allocated(request, (JobDescription) request.body(), config);
+    Reply.Rejected refusal = DescriptionCheck.refusal(asked, config);
+    if (refusal != null) {
+      return Replies.refusedNow(refusal);
+    }
+    return incoming
+        .of(request, asked)
+        .thenCompose(
+            job ->
+                job == null
+                    ? Replies.refusedNow(SlurmError.ESLURM_INVALID_MCS_LABEL)
+                    : submit(request, submission(request, asked, answered(request, job))));
+  }
+
+  /** It has no script, but a client that waits for its nodes. */
+  private static JobRequest answered(Request request, JobRequest job) {
+    return job.toBuilder()
+        .batch(false)
+        .script(null)
+        .environment(null)
+        .responseHost(request.peer().getAddress().getHostAddress())
+        .build();
+  }
+
+  private SubmitJob submission(Request request, JobDescription asked, JobRequest job) {
+    return SubmitJob.builder()
+        .time(context.now())
+        .caller(RequestAuthorization.caller(request, context.snapshots().current()))
+        .request(job)
+        .immediate(asked.immediate() != 0)
+        .build();
+  }
+
+  private CompletionStage<Answer> submit(Request request, SubmitJob asked) {
+    return attempts.submit(asked).thenApply(reply -> answer(request, asked, reply));
+  }
+
+  private Answer answer(Request request, SubmitJob asked, Reply reply) {
+    ClusterState state = context.snapshots().current();
+    if (reply instanceof Reply.JobStarted started) {
+      return allocation(state, request, started.job(), null);
+    }
+    if (reply instanceof Reply.JobAccepted accepted) {
+      // it may have started meanwhile: then the grant is on its way to the client's port
+      return state
+          .jobs()
+          .get(accepted.jobId())
+          .map(job -> job.toBuilder().allocation(List.of()).build())
+          .map(job -> allocation(state, request, job, accepted.note()))
+          .orElseGet(() -> Answer.returnCode(SlurmError.ESLURM_INVALID_JOB_ID));
+    }
+    return Replies.submitted(reply, asked.request(), state);
+  }
+
+  private static Answer allocation(ClusterState state, Request request, Job job, SlurmError note) {
+    return Answer.of(
+        MessageType.RESPONSE_RESOURCE_ALLOCATION,
+        AllocationAnswers.granted(state, job, request.release(), note));
+  }
+
+  private Answer ready(Request request) {
+    JobIdMessage asked = (JobIdMessage) request.body();
+    Job job = context.snapshots().current().jobs().get(asked.jobId()).orElse(null);
+    if (job == null) {
+      return Answer.returnCode(SlurmError.ESLURM_INVALID_JOB_ID);
+    }
+    boolean holds = job.state() == JobState.RUNNING || job.state() == JobState.SUSPENDED;
+    int bits = JobLifecycle.isConfiguring(job) ? 0 : PROLOG_DONE;
+    boolean up = (job.stateFlags() & JobFlag.POWER_UP_NODE) == 0;
+    bits |= holds ? JOB_READY | (up ? NODE_READY : 0) : 0;
+    MessageType type =
+        job.reason() == JobReason.PROLOG
+            ? MessageType.RESPONSE_PROLOG_EXECUTING
+            : MessageType.RESPONSE_JOB_READY;
+    return Answer.of(type, ReturnCode.builder().returnCode(bits).build());
+  }
+
+  private Answer described(Request request, boolean asList) {
+    JobId jobId = ((JobAllocationInfoRequest) request.body()).jobId();
+    ClusterState state = context.snapshots().current();
+    Job job = state.jobs().get(jobId).orElse(null);
+    SlurmError refusal = refusal(request, state, job);
+    if (refusal != null) {
+      return Answer.returnCode(refusal);
+    }
+    if (!asList) {
+      return Answer.of(
+          MessageType.RESPONSE_JOB_ALLOCATION_INFO,
+          AllocationAnswers.described(state, job, request.release()));
+    }
+    return Answer.of(
+        MessageType.RESPONSE_HET_JOB_ALLOCATION,
+        ResourceAllocationList.builder()
+            .allocations(
+                HetGroups.of(state, job).stream()
+                    .map(
+                        component ->
+                            AllocationAnswers.described(state, component, request.release()))
+                    .toList())
+            .build());
+  }
+
+  /** Why somebody is not told what a job holds; null if he is. */
+  static SlurmError refusal(Request request, ClusterState state, Job job) {
+    if (job == null) {
+      return SlurmError.ESLURM_INVALID_JOB_ID;
+    }
+    boolean hidden = PrivateDataFlag.has(state.config(), PrivateDataFlag.JOBS);
+    if (hidden && !Access.of(state, request.caller().uid()).may(Permission.SEE_ALLOCATION, job)) {
+      return SlurmError.ESLURM_ACCESS_DENIED;
+    }
+    if (job.state() == JobState.PENDING) {
+      return SlurmError.ESLURM_JOB_PENDING;
+    }
+    boolean holds = job.state() == JobState.RUNNING || job.state() == JobState.SUSPENDED;
+    return holds ? null : SlurmError.ESLURM_ALREADY_DONE;
+  }
+
+  private CompletionStage<Answer> notifyUser(Request request) {
+    JobNotify asked = (JobNotify) request.body();
+    NotifyJob command =
+        NotifyJob.builder()
+            .time(context.now())
+            .caller(RequestAuthorization.caller(request, context.snapshots().current()))
+            .jobId(asked.stepId().jobId())
+            .text(asked.message())
+            .build();
+    return context.commands().submit(command).thenApply(Replies::done);
+  }
+}

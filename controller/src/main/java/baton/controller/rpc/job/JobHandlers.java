@@ -1,0 +1,215 @@
+package baton.controller.rpc.job;
+
+import baton.controller.apply.change.Reply;
+import baton.controller.command.JobAllocationCompleted;
+import baton.controller.command.RequeueJob;
+import baton.controller.command.SignalJob;
+import baton.controller.command.SubmitJob;
+import baton.controller.command.UpdateJob;
+import baton.controller.model.ClusterState;
+import baton.controller.model.Format;
+import baton.controller.model.Job;
+import baton.controller.model.JobRequest;
+import baton.controller.model.flag.JobFlag;
+import baton.controller.rpc.handler.HandlerTable;
+import baton.controller.rpc.handler.Replies;
+import baton.controller.rpc.handler.RequestAuthorization;
+import baton.controller.rpc.handler.RpcContext;
+import baton.controller.rpc.handler.TextLimits;
+import baton.controller.rules.access.Permission;
+import baton.protocol.error.SlurmError;
+import baton.protocol.message.CompleteJobAllocation;
+import baton.protocol.message.JobDescription;
+import baton.protocol.message.JobRequeue;
+import baton.protocol.message.JobStepKill;
+import baton.protocol.message.MessageType;
+import baton.protocol.net.server.Answer;
+import baton.protocol.net.server.Request;
+import baton.protocol.type.Behaviour;
+import baton.protocol.type.JobId;
+import java.util.Optional;
+import java.util.concurrent.CompletionStage;
+
+/** Messages that make, change or end jobs. Who may do what is judged where the command applies. */
+public final class JobHandlers {
+  private static final Reply TOO_EARLY =
+      Reply.rejected(SlurmError.ESLURM_TRANSITION_STATE_NO_UPDATE);
+
+  private final RpcContext context;
+  private final NodeKills nodeKills;
+  private final RefusedKills refusedKills = new RefusedKills();
+  private final IncomingJob incoming;
+
+  public JobHandlers(RpcContext context, SubmitHosts hosts) {
+    this.nodeKills = new NodeKills(hosts);
+    this.context = context;
+    this.incoming = new IncomingJob(context, hosts);
+  }
+
+  public void register(HandlerTable.Builder table) {
+    table.on(MessageType.REQUEST_SUBMIT_BATCH_JOB, this::submit);
+    table.on(MessageType.REQUEST_KILL_JOB, this::kill);
+    table.on(MessageType.REQUEST_CANCEL_JOB_STEP, this::kill);
+    table.on(MessageType.REQUEST_UPDATE_JOB, this::update);
+    table.on(MessageType.REQUEST_JOB_REQUEUE, this::requeue);
+    table.on(MessageType.REQUEST_COMPLETE_JOB_ALLOCATION, this::complete);
+  }
+
+  private CompletionStage<Answer> submit(Request request) {
+    JobDescription asked = DescriptionCheck.owned(request, (JobDescription) request.body());
+    Reply.Rejected refusal =
+        DescriptionCheck.batchRefusal(request, asked, context.snapshots().current().config());
+    if (refusal != null) {
+      return Replies.refusedNow(refusal);
+    }
+    if (asked.script() == null || asked.script().isEmpty()) {
+      return Replies.refusedNow(SlurmError.ESLURM_JOB_SCRIPT_MISSING);
+    }
+    if (asked.environment().isEmpty()) {
+      return Replies.refusedNow(SlurmError.ESLURM_ENVIRONMENT_MISSING);
+    }
+    return incoming.of(request, asked).thenCompose(job -> submit(request, asked, job));
+  }
+
+  /**
+   * @param job null if it may not have its MCS label
+   */
+  private CompletionStage<Answer> submit(Request request, JobDescription asked, JobRequest job) {
+    if (job == null) {
+      return Replies.refusedNow(SlurmError.ESLURM_INVALID_MCS_LABEL);
+    }
+    ClusterState state = context.snapshots().current();
+    SubmitJob command =
+        SubmitJob.builder()
+            .time(context.now())
+            .caller(RequestAuthorization.caller(request, state))
+            .request(job)
+            .script(JobDescriptions.script(asked))
+            .environment(JobDescriptions.environment(asked))
+            .build();
+    return context
+        .commands()
+        .submit(command)
+        .thenApply(reply -> Replies.submitted(reply, job, state));
+  }
+
+  private CompletionStage<Answer> kill(Request request) {
+    JobStepKill asked = (JobStepKill) request.body();
+    ClusterState state = context.snapshots().current();
+    Optional<JobTarget> target = JobTarget.of(state, asked.stepId().jobId(), asked.jobIdString());
+    if (target.isEmpty()) {
+      return Replies.refusedNow(SlurmError.ESLURM_INVALID_JOB_ID);
+    }
+    SignalJob.Builder command =
+        SignalJob.builder()
+            .time(context.now())
+            .caller(RequestAuthorization.caller(request, state))
+            .jobId(target.get().jobId())
+            .arrayTasks(target.get().arrayTasks())
+            .stepId(asked.stepId().stepId())
+            .signal(asked.signal())
+            .flags(asked.flags())
+            .sibling(asked.sibling());
+    boolean alone = target.get().alone() || (asked.flags() & NodeKills.ARRAY_TASK) != 0;
+    boolean isPerson =
+        !Behaviour.KILLS_BY_NODES_ARE_MARKED.in(request.release())
+            && state
+                .jobs()
+                .get(target.get().jobId())
+                .filter(job -> refusedKills.isInsistedOn(job, context.now()))
+                .isPresent();
+    return nodeKills
+        .mayBe(request, asked, state)
+        .thenCompose(ofNode -> kill(command.alone(alone).ofNode(ofNode && !isPerson).build()));
+  }
+
+  private CompletionStage<Answer> kill(SignalJob command) {
+    return context
+        .commands()
+        .submit(command)
+        .thenApply(
+            reply -> {
+              if (command.ofNode() && reply.equals(TOO_EARLY)) {
+                refusedKills.add(command.jobId(), command.time());
+                // if it is this start after all that has failed, the node does not have the job
+                doubtLaunch(command.jobId());
+              }
+              return Replies.done(reply);
+            });
+  }
+
+  private void doubtLaunch(JobId jobId) {
+    context
+        .snapshots()
+        .current()
+        .jobs()
+        .get(jobId)
+        .ifPresent(context.administration()::doubtLaunch);
+  }
+
+  private CompletionStage<Answer> update(Request request) {
+    ClusterState state = context.snapshots().current();
+    JobDescription asked = JobDescriptions.withNodeNames((JobDescription) request.body(), state);
+    Optional<JobTarget> target = JobTarget.of(state, asked.jobId(), asked.jobIdString());
+    if (target.isEmpty()) {
+      return Replies.refusedNow(SlurmError.ESLURM_INVALID_JOB_ID);
+    }
+    SlurmError refusal = TextLimits.refusal(asked, state.config());
+    if (refusal != null) {
+      return Replies.refusedNow(refusal);
+    }
+    UpdateJob command =
+        UpdateJob.builder()
+            .time(context.now())
+            .caller(RequestAuthorization.caller(request, state))
+            .jobId(target.get().jobId())
+            .arrayTasks(target.get().arrayTasks())
+            .alone(target.get().alone())
+            .changes(JobUpdateDescriptions.of(asked, state.config()))
+            .build();
+    return context.commands().submit(command).thenApply(Replies::done);
+  }
+
+  private CompletionStage<Answer> requeue(Request request) {
+    JobRequeue asked = (JobRequeue) request.body();
+    ClusterState state = context.snapshots().current();
+    Optional<JobTarget> target = JobTarget.ofWhole(state, asked.jobId(), asked.jobIdString());
+    if (target.isEmpty()) {
+      return Replies.refusedNow(SlurmError.ESLURM_INVALID_JOB_ID);
+    }
+    Job job = state.jobs().get(target.get().jobId()).orElse(null);
+    boolean launchFailed =
+        (asked.flags() & JobFlag.LAUNCH_FAILED) != 0
+            && context.access(request).may(Permission.ACT_FOR_NODES);
+    if (launchFailed && job != null && job.restartCount() > 0) {
+      // it may be late and about an attempt that was given up: the running one must not die of it
+      context.administration().doubtLaunch(job);
+      if (!state.facts().format().atLeast(Format.V2)) {
+        // the rules of then know no such doubt
+        return Replies.now(Answer.success());
+      }
+    }
+    RequeueJob command =
+        RequeueJob.builder()
+            .time(context.now())
+            .caller(RequestAuthorization.caller(request, context.snapshots().current()))
+            .jobId(target.get().jobId())
+            .arrayTasks(target.get().arrayTasks())
+            .alone(target.get().alone())
+            .flags(asked.flags())
+            .build();
+    return context.commands().submit(command).thenApply(Replies::done);
+  }
+
+  private CompletionStage<Answer> complete(Request request) {
+    CompleteJobAllocation asked = (CompleteJobAllocation) request.body();
+    JobAllocationCompleted command =
+        JobAllocationCompleted.builder()
+            .time(context.now())
+            .caller(RequestAuthorization.caller(request, context.snapshots().current()))
+            .jobId(asked.jobId())
+            .waitStatus(asked.jobReturnCode())
+            .build();
+    return context.commands().submit(command).thenApply(Replies::done);
+  }
+}

@@ -1,0 +1,75 @@
+package baton.controller.rpc.job;
+
+import baton.controller.model.ClusterState;
+import baton.controller.query.Requester;
+import baton.controller.rpc.handler.BulkReads;
+import baton.controller.rpc.handler.HandlerTable;
+import baton.controller.rpc.handler.RequestAuthorization;
+import baton.controller.rpc.handler.RpcContext;
+import baton.protocol.error.SlurmError;
+import baton.protocol.message.JobIdMessage;
+import baton.protocol.message.JobInfoRequest;
+import baton.protocol.message.JobUserIdMessage;
+import baton.protocol.message.MessageType;
+import baton.protocol.net.frame.EncodedBody;
+import baton.protocol.net.server.Answer;
+import baton.protocol.net.server.Request;
+
+/** Questions about jobs. */
+public final class JobInfoHandlers {
+  private static final long MAX_ANSWER_BYTES = 128L << 20;
+  private static final long MAX_JOB_BYTES = 256L << 20;
+
+  private final RpcContext context;
+  private final JobInfoCache answers;
+
+  public JobInfoHandlers(RpcContext context) {
+    this.context = context;
+    this.answers =
+        new JobInfoCache(
+            () -> context.administration().scheduling().lastPlan(),
+            MAX_ANSWER_BYTES,
+            MAX_JOB_BYTES,
+            context.quarantine());
+  }
+
+  public void register(HandlerTable.Builder table, BulkReads reads) {
+    table.on(MessageType.REQUEST_JOB_INFO, context.inBulk(reads, this::all));
+    table.atOnce(MessageType.REQUEST_JOB_INFO_SINGLE, this::single);
+    table.on(MessageType.REQUEST_JOB_USER_INFO, context.inBulk(reads, this::ofUser));
+  }
+
+  private Answer all(Request request, BulkReads.View view) {
+    JobInfoRequest asked = (JobInfoRequest) request.body();
+    ClusterState state = view.state();
+    if (RequestAuthorization.isCurrent(
+        asked.lastUpdate(), state.facts(), state.facts().jobsChanged())) {
+      return Answer.returnCode(SlurmError.SLURM_NO_CHANGE_IN_DATA);
+    }
+    Requester requester = context.asker(request, view, asked.showFlags());
+    return jobs(
+        asked.jobIds() == null
+            ? answers.all(state, requester)
+            : answers.named(state, requester, asked.jobIds().stream().boxed().toList()));
+  }
+
+  private Answer single(Request request) {
+    JobIdMessage asked = (JobIdMessage) request.body();
+    ClusterState state = context.snapshots().current();
+    return JobTarget.idOf(state, asked.jobId(), asked.sluid())
+        .flatMap(id -> answers.single(state, context.asker(request, state, asked.showFlags()), id))
+        .map(JobInfoHandlers::jobs)
+        .orElseGet(() -> Answer.returnCode(SlurmError.ESLURM_INVALID_JOB_ID));
+  }
+
+  private Answer ofUser(Request request, BulkReads.View view) {
+    JobUserIdMessage asked = (JobUserIdMessage) request.body();
+    ClusterState state = view.state();
+    Requester requester = context.asker(request, view, asked.showFlags());
+    return jobs(answers.ofUser(state, requester, asked.userId()));
+  }
+
+  private static Answer jobs(EncodedBody jobs) {
+    return Answer.of(MessageType.RESPONSE_JOB_INFO, jobs);
+  }
+}

@@ -1,0 +1,98 @@
+package baton.controller.rpc.job;
+
+import baton.controller.apply.StateMachine;
+import baton.controller.apply.change.Outcome;
+import baton.controller.apply.change.Reply;
+import baton.controller.command.SubmitJob;
+import baton.controller.model.ClusterState;
+import baton.controller.model.JobRequest;
+import baton.controller.query.WillRunAnswers;
+import baton.controller.rpc.handler.HandlerTable;
+import baton.controller.rpc.handler.Replies;
+import baton.controller.rpc.handler.RequestAuthorization;
+import baton.controller.rpc.handler.RpcContext;
+import baton.controller.rules.accounting.JobQos;
+import baton.controller.rules.reservation.ReservationAccess;
+import baton.controller.rules.reservation.Reservations;
+import baton.controller.scheduler.UnrestrictedCluster;
+import baton.controller.scheduler.WillRun;
+import baton.protocol.error.SlurmError;
+import baton.protocol.message.JobDescription;
+import baton.protocol.message.MessageType;
+import baton.protocol.net.server.Answer;
+import baton.protocol.net.server.Request;
+import baton.protocol.type.Release;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+
+/** When a job would start: it is submitted to a copy of the state, which is then forgotten. */
+public final class WillRunHandlers {
+  private final RpcContext context;
+  private final IncomingJob incoming;
+
+  public WillRunHandlers(RpcContext context, SubmitHosts hosts) {
+    this.context = context;
+    this.incoming = new IncomingJob(context, hosts);
+  }
+
+  public void register(HandlerTable.Builder table) {
+    table.on(MessageType.REQUEST_JOB_WILL_RUN, this::willRun);
+  }
+
+  /** Planning may take long, so it is not done on a network thread. */
+  private CompletionStage<Answer> willRun(Request request) {
+    JobDescription asked = DescriptionCheck.owned(request, (JobDescription) request.body());
+    ClusterState state = context.snapshots().current();
+    Reply.Rejected refusal = DescriptionCheck.batchRefusal(request, asked, state.config());
+    if (refusal != null) {
+      return Replies.refusedNow(refusal);
+    }
+    return incoming
+        .of(request, asked)
+        .thenCompose(
+            job ->
+                job == null
+                    ? Replies.refusedNow(SlurmError.ESLURM_INVALID_MCS_LABEL)
+                    : answer(request, state, job));
+  }
+
+  private CompletionStage<Answer> answer(Request request, ClusterState state, JobRequest job) {
+    SubmitJob submission =
+        SubmitJob.builder()
+            .time(context.asker(request, state, 0).now())
+            .caller(RequestAuthorization.caller(request, state))
+            .request(job)
+            .build();
+    return CompletableFuture.supplyAsync(() -> answer(state, submission, request.release()));
+  }
+
+  /** What is refused is not looked at; nothing else that keeps a job waiting counts. */
+  private static Answer answer(ClusterState state, SubmitJob submission, Release release) {
+    Reply reply = StateMachine.apply(state, submission).reply();
+    if (reply instanceof Reply.Rejected) {
+      return Replies.submitted(reply, submission.request(), state);
+    }
+    ClusterState open = UnrestrictedCluster.of(state);
+    SubmitJob free =
+        submission.toBuilder().request(UnrestrictedCluster.freed(submission.request())).build();
+    Outcome outcome = StateMachine.apply(open, free);
+    if (outcome.reply() instanceof Reply.JobFailed failed
+        && Reservations.PROBLEM.equals(failed.text())) {
+      SlurmError bar =
+          ReservationAccess.barEverywhere(
+              open, JobQos.each(open, outcome.next().jobs().require(failed.jobId())));
+      return Answer.returnCode(bar == null ? SlurmError.ESLURM_RESERVATION_INVALID : bar);
+    }
+    Optional<WillRun.Expectation> expected =
+        outcome.reply() instanceof Reply.JobAccepted accepted
+            ? WillRun.of(open, outcome.next().jobs().require(accepted.jobId()), free.time())
+            : Optional.empty();
+    return expected
+        .map(
+            start ->
+                Answer.of(
+                    MessageType.RESPONSE_JOB_WILL_RUN, WillRunAnswers.of(state, start, release)))
+        .orElseGet(() -> Answer.returnCode(SlurmError.ESLURM_REQUESTED_NODE_CONFIG_UNAVAILABLE));
+  }
+}

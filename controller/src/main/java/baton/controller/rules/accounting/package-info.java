@@ -1,0 +1,4 @@
+/**
+ * What slurmdbd is told of jobs, steps, nodes and reservations: its messages, made from the state.
+ */
+package baton.controller.rules.accounting;

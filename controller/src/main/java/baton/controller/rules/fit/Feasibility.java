@@ -1,0 +1,245 @@
+package baton.controller.rules.fit;
+
+import baton.controller.model.ClusterConfig;
+import baton.controller.model.ClusterState;
+import baton.controller.model.Format;
+import baton.controller.model.JobRequest;
+import baton.controller.model.Node;
+import baton.controller.model.NodeDefinition;
+import baton.controller.model.NodeName;
+import baton.controller.model.NodeResources;
+import baton.controller.model.Partition;
+import baton.controller.model.PartitionName;
+import baton.controller.model.collection.LargeSets;
+import baton.controller.rules.EmulatedRelease;
+import baton.controller.rules.SelectPlugin;
+import baton.controller.rules.gres.GpuDefaults;
+import baton.controller.rules.job.TaskCount;
+import baton.controller.rules.node.NodeLifecycle;
+import baton.controller.rules.node.SystemCores;
+import baton.protocol.error.SlurmError;
+import baton.protocol.type.Behaviour;
+import baton.protocol.type.HostList;
+import baton.protocol.type.HostListException;
+import baton.protocol.type.NoVal;
+import java.util.Comparator;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.stream.Stream;
+
+/** Whether the nodes of a partition could ever hold a request, were they all idle and up. */
+public record Feasibility(ClusterState state) {
+  private static final int MEMORY = 0x10;
+
+  /**
+   * Why no partition could ever run the job.
+   *
+   * @param text what slurmctld tells the client besides; null for nothing
+   * @param nowhere true if there is not even one node that is right for a part of it
+   */
+  public record Infeasible(SlurmError error, String text, boolean nowhere) {}
+
+  /** Null if one of the request's partitions could run it. */
+  public Infeasible check(JobRequest request) {
+    if (request.minNodes() == 0) {
+      return new Infeasible(SlurmError.ESLURM_INVALID_NODE_COUNT, null, false);
+    }
+    Infeasible last = null;
+    for (PartitionName name : request.partitions()) {
+      last = check(request, state.partitions().require(name));
+      if (last == null) {
+        return null;
+      }
+    }
+    return last;
+  }
+
+  /**
+   * Null if the partition's nodes could run it. Looks at those that the request names, and at
+   * others only where these may not do.
+   */
+  public Infeasible check(JobRequest request, Partition partition) {
+    RequiredNodes named = RequiredNodes.of(request);
+    if (named.all().isEmpty() && named.any().isEmpty()) {
+      return check(request, partition, partition.members());
+    }
+    List<NodeName> own =
+        Stream.of(named.all(), named.any())
+            .flatMap(list -> list.hosts().stream())
+            .map(NodeName::of)
+            .filter(node -> state.has(partition.name(), node))
+            .sorted(Comparator.comparingInt(state.order()::indexOf))
+            .toList();
+    Infeasible verdict = check(request, partition, own);
+    // more nodes can only add to what is enough, unless some of a kind are counted out
+    boolean isLast =
+        !named.any().isEmpty()
+            || (verdict == null && Constraints.of(request.features()).counts().isEmpty());
+    return isLast ? verdict : check(request, partition, partition.members());
+  }
+
+  /** Null if some of the partition's nodes could run it. */
+  public Infeasible check(JobRequest asked, Partition partition, List<NodeName> among) {
+    ClusterConfig config = state.config();
+    JobRequest there = PartitionMemory.in(state, partition, asked);
+    JobRequest request = atLeast(GpuDefaults.in(config, partition, there));
+    Set<String> excluded = excluded(request);
+    RequiredNodes named = RequiredNodes.of(request);
+    HostList required = named.all();
+    Constraints wanted = Constraints.of(request.features());
+    boolean memory = (config.selectTypeParameters() & MEMORY) != 0;
+    long least = leastNodes(request, partition);
+    long most = mostNodes(request, required.hosts().size());
+    // before format 5 the CPUs of more nodes than the job may have let it in
+    long allowed = request.maxNodes() != 0 ? most : partition.maxNodes();
+    long counted =
+        state.facts().format().atLeast(Format.V5) ? Math.max(allowed, least) : Long.MAX_VALUE;
+    long withTasks =
+        state.facts().format().atLeast(Format.V5)
+            ? Math.min(counted, TaskCount.mostNodes(state, request, least))
+            : counted;
+    GresFit gres = new GresFit(config, request, state.facts().format(), withTasks);
+    long minCpus = request.overcommit() ? 0 : request.minCpus();
+    // JobRule.WHOLE_NODES_KEEP_TO_THE_PARTITION
+    boolean heedsShare = state.facts().format().atLeast(Format.V5);
+    boolean hasRoom =
+        !state.facts().format().atLeast(Format.V5)
+            || request.maxNodes() == 0
+            || nodesForTasks(request) <= request.maxNodes();
+    String text = null;
+    FeatureFit fit =
+        new FeatureFit(
+            wanted,
+            LargeSets.copyOf(required.hosts()),
+            NodeCounts.of(request).orElse(null),
+            counted);
+    for (NodeName name : among) {
+      Node node = state.nodes().get(name).orElse(null);
+      if (!named.allows(name.value())) {
+        continue;
+      }
+      if (node == null
+          || excluded.contains(name.value())
+          || !wanted.accepts(NodeLifecycle.activeFeatures(node))) {
+        continue;
+      }
+      String lacks = lacks(request, node.definition());
+      if (lacks != null) {
+        text = lacks;
+        continue;
+      }
+      if (heedsShare && isTooLarge(config, request, partition, node.definition())) {
+        continue;
+      }
+      int usable = gres.cpus(node, partition, gres.idleCpus(node, partition, memory));
+      if (usable > 0) {
+        fit.add(node, usable, state.order().indexOf(name));
+        if (hasRoom && fit.sufficesAlready(least, minCpus) && gres.suffices()) {
+          return null;
+        }
+      }
+    }
+    if (hasRoom && fit.suffices(least, most, minCpus) && gres.suffices()) {
+      return null;
+    }
+    return new Infeasible(
+        SlurmError.ESLURM_REQUESTED_NODE_CONFIG_UNAVAILABLE,
+        fit.isEmpty() ? text : null,
+        fit.isEmpty());
+  }
+
+  /** The least that would do for it (JobRule.CPUS_OF_GPUS_MAY_BE_THREADS). */
+  private JobRequest atLeast(JobRequest request) {
+    return state.facts().format().atLeast(Format.V5)
+        ? GpuDefaults.onAllThreads(state.config(), request).orElse(request)
+        : request;
+  }
+
+  private static Set<String> excluded(JobRequest accepted) {
+    try {
+      return new HashSet<>(HostList.parse(accepted.excludedNodes()).hosts());
+    } catch (HostListException broken) {
+      throw new IllegalStateException(
+          "accepted a job with the host list " + accepted.excludedNodes(), broken);
+    }
+  }
+
+  private long mostNodes(JobRequest request, int named) {
+    if (request.maxNodes() != 0) {
+      // no node goes without a task, so larger numbers of a list are of no use
+      boolean capped = request.nodeCounts() != null && request.taskCount() > 0;
+      return capped
+          ? Math.min(request.maxNodes(), Math.max(request.taskCount(), request.minNodes()))
+          : request.maxNodes();
+    }
+    boolean byTasks =
+        !Constraints.of(request.features()).isNone()
+            && ImplicitNodes.areMeant(request)
+            && Behaviour.TASKS_LIMIT_NODES.in(EmulatedRelease.of(state.config()));
+    return byTasks
+        ? Math.max(ImplicitNodes.most(request), Math.max(request.minNodes(), named))
+        : Long.MAX_VALUE;
+  }
+
+  private static long leastNodes(JobRequest request, Partition partition) {
+    long least = Math.max(1, Math.max(request.minNodes(), partition.minNodes()));
+    return Math.max(least, nodesForTasks(request));
+  }
+
+  /** The nodes that the tasks fill under --ntasks-per-node; 0 for no say. */
+  private static long nodesForTasks(JobRequest request) {
+    return request.tasksPerNode() > 0 && request.taskCount() != NoVal.NO_VAL
+        ? (request.taskCount() + request.tasksPerNode() - 1) / request.tasksPerNode()
+        : 0;
+  }
+
+  /** True if the node is no smaller than the job wants each of its nodes, whoever else uses it. */
+  public static boolean isLargeEnough(JobRequest request, NodeDefinition node) {
+    return lacks(request, node) == null;
+  }
+
+  /**
+   * True if the job would take the whole node, and its partition may use only a part of it
+   * (MaxCPUsPerNode). select/linear does not know that limit.
+   */
+  public static boolean isTooLarge(
+      ClusterConfig config, JobRequest request, Partition partition, NodeDefinition node) {
+    boolean isWhole = partition.maxShare() == 0 || request.shareMode() == 0;
+    if (!isWhole || node.cpus() <= partition.maxCpusPerNode() || SelectPlugin.isLinear(config)) {
+      return false;
+    }
+    // whether cores kept for GPUs count depends on the release, and on who else is there
+    if (node.restrictedCoresPerGpu() > 0) {
+      return false;
+    }
+    int cores = NodeResources.coreCount(node);
+    int threads = Math.max(1, node.cpus() / cores);
+    int left = cores - SystemCores.of(config).keptFrom(request, node).cardinality();
+    // slurmctld counts no more of a socket than MaxCPUsPerSocket, and then gives all of it
+    long counted = Math.min(left, node.sockets() * (partition.maxCpusPerSocket() / threads));
+    return counted * threads > partition.maxCpusPerNode();
+  }
+
+  /** What slurmctld says about the first thing that a node is too small for; null if nothing is. */
+  private static String lacks(JobRequest request, NodeDefinition node) {
+    if (node.cpus() < request.minCpusPerNode()) {
+      return "CPU count per node can not be satisfied";
+    }
+    if (node.realMemoryMiB() < request.memoryMiB()) {
+      return "Memory specification can not be satisfied";
+    }
+    if (node.tmpDiskMiB() < request.minTmpDiskMiB()) {
+      return "Temporary disk specification can not be satisfied";
+    }
+    boolean shape =
+        less(node.sockets(), request.socketsPerNode())
+            || less(node.coresPerSocket(), request.coresPerSocket())
+            || less(node.threadsPerCore(), request.threadsPerCore());
+    return shape ? "Socket, core and/or thread specification can not be satisfied" : null;
+  }
+
+  private static boolean less(int has, int asked) {
+    return asked != NoVal.NO_VAL16 && has < asked;
+  }
+}

@@ -1,0 +1,149 @@
+package baton.controller.rules.fit;
+
+import baton.controller.model.Node;
+import baton.controller.rules.node.NodeLifecycle;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+
+/** Whether nodes, all idle, suffice for a job with its constraint on their features. */
+final class FeatureFit {
+  /** A node that is large enough for a part of the job. */
+  private record Candidate(String name, Set<String> features, int cpus, long weight, int order) {}
+
+  private final Constraints wanted;
+  private final Set<String> required;
+  private final NodeCounts listed;
+  private final List<Candidate> candidates = new ArrayList<>();
+  private final boolean anyWillDo;
+  private final long mostCounted;
+
+  private final LargestSum cpusSoFar;
+
+  /**
+   * @param required names of nodes that the job must have
+   * @param listed the numbers of nodes that it may have; null for any
+   * @param mostCounted of how many nodes the CPUs count together
+   */
+  FeatureFit(Constraints wanted, Set<String> required, NodeCounts listed, long mostCounted) {
+    this.mostCounted = mostCounted;
+    this.cpusSoFar = new LargestSum(mostCounted);
+    this.listed = listed;
+    this.wanted = wanted;
+    this.required = required;
+    this.anyWillDo =
+        listed == null
+            && required.isEmpty()
+            && wanted.counts().isEmpty()
+            && wanted.alternatives() == 0;
+  }
+
+  /**
+   * Adds a node.
+   *
+   * @param cpus that the job can use there
+   * @param order the node's place in the cluster
+   */
+  void add(Node node, int cpus, int order) {
+    cpusSoFar.add(cpus);
+    candidates.add(
+        new Candidate(
+            node.name().value(),
+            NodeLifecycle.activeFeatures(node),
+            cpus,
+            node.definition().weight(),
+            order));
+  }
+
+  boolean isEmpty() {
+    return candidates.isEmpty();
+  }
+
+  /** True if the nodes so far are enough whatever else there is: most jobs are small. */
+  boolean sufficesAlready(long leastNodes, long minCpus) {
+    return anyWillDo && candidates.size() >= leastNodes && cpusSoFar.sum() >= minCpus;
+  }
+
+  /** True if the nodes are enough. */
+  boolean suffices(long leastNodes, long mostNodes, long minCpus) {
+    Set<String> counted = counted();
+    if (counted == null || (counted.isEmpty() && required.size() > mostNodes)) {
+      return false;
+    }
+    Set<String> all = new HashSet<>(required);
+    all.addAll(counted);
+    long least = counted.isEmpty() ? leastNodes : Math.max(leastNodes, all.size());
+    if (!counted.isEmpty() && least > mostNodes) {
+      return false;
+    }
+    long cpus = counted.isEmpty() ? minCpus : Math.max(minCpus, all.size());
+    if (wanted.alternatives() == 0 || wanted.isApart()) {
+      return holds(candidates, all, least, mostNodes, cpus);
+    }
+    for (int i = 0; i < wanted.alternatives(); i++) {
+      int alternative = i;
+      List<Candidate> fit =
+          candidates.stream()
+              .filter(one -> all.contains(one.name()) || wanted.isOf(alternative, one.features()))
+              .toList();
+      if (holds(fit, all, least, mostNodes, cpus)) {
+        return true;
+      }
+    }
+    return false;
+  }
+
+  private boolean holds(
+      List<Candidate> some, Set<String> all, long least, long most, long minCpus) {
+    if (listed != null && !holdsListed(some, Math.max(least, all.size()), most, minCpus)) {
+      return false;
+    }
+    long cpus = cpusOfLargest(some, mostCounted);
+    long found = some.stream().filter(one -> all.contains(one.name())).count();
+    return some.size() >= least && cpus >= minCpus && found == all.size();
+  }
+
+  /** True if the largest listed number that these nodes allow gives enough CPUs. */
+  private boolean holdsListed(List<Candidate> some, long least, long most, long minCpus) {
+    int count = listed.largestUpTo(Math.min(most, some.size()));
+    return count >= least && cpusOfLargest(some, count) >= minCpus;
+  }
+
+  private static long cpusOfLargest(List<Candidate> some, long count) {
+    return some.stream()
+        .mapToLong(Candidate::cpus)
+        .sorted()
+        .skip(Math.max(0, some.size() - count))
+        .sum();
+  }
+
+  /** The nodes that counts would take, the lightest first; null if there are too few. */
+  private Set<String> counted() {
+    Set<String> all = new HashSet<>();
+    Set<String> needed = new HashSet<>();
+    List<Candidate> order = new ArrayList<>(candidates);
+    order.sort(Comparator.comparingLong(Candidate::weight).thenComparing(Candidate::order));
+    for (Constraints.Count count : wanted.counts()) {
+      Set<String> taken = new HashSet<>();
+      Set<String> missing = new HashSet<>(needed);
+      for (Candidate one : order) {
+        boolean fits =
+            count.accepts(one.features()) && !(count.apart() && all.contains(one.name()));
+        boolean room = taken.size() + missing.size() < count.nodes();
+        if (fits && (missing.remove(one.name()) || room)) {
+          taken.add(one.name());
+        }
+      }
+      if (!missing.isEmpty() || taken.size() < count.nodes()) {
+        return null;
+      }
+      all.addAll(taken);
+      if (!count.endsApart()) {
+        needed.addAll(taken);
+      }
+    }
+    return all;
+  }
+}

@@ -1,0 +1,113 @@
+package baton.controller.rules.fit;
+
+import baton.controller.model.ClusterConfig;
+import baton.controller.model.Format;
+import baton.controller.model.JobRequest;
+import baton.controller.model.Node;
+import baton.controller.model.NodeResources;
+import baton.controller.model.Partition;
+import baton.controller.model.resource.Resources;
+import baton.controller.rules.gres.GresNeed;
+import baton.controller.rules.gres.GresRequest;
+import baton.controller.rules.gres.RestrictedCores;
+import baton.controller.rules.gres.fit.GresOffer;
+import baton.controller.rules.gres.fit.GresRules;
+import baton.controller.rules.node.NodeCapacity;
+import baton.controller.rules.node.SystemCores;
+import baton.protocol.type.BitString;
+import java.util.BitSet;
+import java.util.HashMap;
+import java.util.Map;
+
+/** Whether nodes, all idle, have the generic resources that a job asks for. */
+final class GresFit {
+  private static final int MEMORY = 0x10;
+
+  private final ClusterConfig config;
+  private final JobRequest request;
+  private final GresRequest asked;
+
+  /** Cores kept for the system; null where the rules of an earlier format count. */
+  private final SystemCores system;
+
+  /** What the nodes so far have of each need. */
+  private final Map<GresNeed, LargestSum> found = new HashMap<>();
+
+  private final long mostNodes;
+  private final Format format;
+
+  /**
+   * @param mostNodes of how many nodes the devices count together
+   */
+  GresFit(ClusterConfig config, JobRequest request, Format format, long mostNodes) {
+    this.mostNodes = mostNodes;
+    this.format = format;
+    this.config = config;
+    this.request = request;
+    this.asked = GresRequest.of(request, format);
+    this.system = format.atLeast(Format.V5) ? SystemCores.of(config) : null;
+  }
+
+  /** CPUs that the request can use of a node that nobody else uses. */
+  int idleCpus(Node node, Partition partition, boolean memory) {
+    NodeCapacity idle = idle(node, memory);
+    if (system == null) {
+      return idle.cpus(request);
+    }
+    BitString kept = system.keptFrom(request, node.definition());
+    NodeCapacity open = idle.withCores(idle.free().cores().andNot(kept));
+    if (NodeCapacity.areWholeNodes(config, request, partition)) {
+      return system.left(request, node.definition(), open.cpus(request));
+    }
+    open = open.limitedTo(partition.maxCpusPerNode());
+    int cpus = system.left(request, node.definition(), open.cpus(request));
+    boolean tooFew =
+        WholeCores.areForTasksAlone(config, request)
+            && open.forTasks(request).freeCpus(request) < request.minCpusPerNode();
+    return tooFew ? 0 : WholeCores.usable(open, request, config.selectTypeParameters(), cpus);
+  }
+
+  /** The node, but for cores that are kept for others. */
+  private NodeCapacity idle(Node node, boolean memory) {
+    NodeCapacity all = NodeCapacity.idle(node.definition(), memory);
+    return request.shareMode() == 0 || node.definition().restrictedCoresPerGpu() == 0
+        ? all
+        : all.withCores(RestrictedCores.open(node, NodeResources.offeredBy(node), asked).cores());
+  }
+
+  /** CPUs that the job can use of a node beside its devices; 0 if the node lacks some. */
+  int cpus(Node node, Partition partition, int usable) {
+    if (asked.isNone() || usable == 0) {
+      return usable;
+    }
+    Resources idle = NodeResources.offeredBy(node);
+    BitSet cores = RestrictedCores.open(node, idle, asked).cores().toBitSet();
+    if (system != null) {
+      cores.andNot(system.keptFrom(request, node.definition()).toBitSet());
+    }
+    // slurmctld lets jobs in that ask for more of a shared device than one has
+    GresRules rules = GresRules.of(config, request).withSeveralShared().in(format);
+    GresOffer offer = GresOffer.of(node, idle.gres(), asked, rules, cores);
+    long memoryMiB = (config.selectTypeParameters() & MEMORY) == 0 ? -1 : idle.memoryMiB();
+    // each GPU of a whole node brings its CPUs and memory; before format 5 only those asked for did
+    boolean whole =
+        format.atLeast(Format.V5) && NodeCapacity.areWholeNodes(config, request, partition);
+    if (offer == null || !offer.limit(request, usable, memoryMiB, cores, whole)) {
+      return 0;
+    }
+    GresOffer.Share share = offer.share(request, usable, cores, false);
+    if (share == null) {
+      return 0;
+    }
+    for (GresNeed need : asked.needs()) {
+      found.computeIfAbsent(need, first -> new LargestSum(mostNodes)).add(share.of(need));
+    }
+    return share.cpus();
+  }
+
+  /** True if the nodes so far have what is asked for as a whole. */
+  boolean suffices() {
+    return asked.needs().stream()
+        .allMatch(need -> need.perJob() <= (found.containsKey(need) ? found.get(need).sum() : 0));
+  }
+}

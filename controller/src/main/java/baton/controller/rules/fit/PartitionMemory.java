@@ -1,0 +1,89 @@
+package baton.controller.rules.fit;
+
+import baton.controller.model.ClusterConfig;
+import baton.controller.model.ClusterState;
+import baton.controller.model.Format;
+import baton.controller.model.JobRequest;
+import baton.controller.model.Partition;
+import baton.controller.model.flag.RequestFlag;
+import baton.controller.rules.node.NodeCapacity;
+
+/**
+ * What a job's memory comes to in the partition that is tried. That need not be the one that it was
+ * submitted to, and the settings may have changed since.
+ *
+ * <p>Source of the behaviour: 22.05-26.05 src/slurmctld/job_mgr.c, job_limits_check().
+ */
+public final class PartitionMemory {
+  private PartitionMemory() {}
+
+  /** With the default memory there if it names none, and the CPUs that MaxMemPerCPU adds. */
+  public static JobRequest in(ClusterState state, Partition partition, JobRequest request) {
+    if (isSettled(state, request)) {
+      return request;
+    }
+    JobRequest asked = withDefault(state, partition, request);
+    return MemoryLimits.within(asked, partition, state).orElse(asked);
+  }
+
+  /** With the default memory there if it names none. */
+  public static JobRequest withDefault(
+      ClusterState state, Partition partition, JobRequest request) {
+    boolean given = (request.bitFlags() & RequestFlag.MEMORY_GIVEN) != 0;
+    return given || isSettled(state, request) || isDividedDefault(state, request)
+        ? request
+        : defaultOf(state, partition, request);
+  }
+
+  /**
+   * The request with DefMemPerCPU or DefMemPerNode of the partition, else of the cluster.
+   * DefMemPerCPU=0 is a value, and means no memory (JobRule.DEFAULT_MEMORY_MAY_BE_NONE).
+   */
+  public static JobRequest defaultOf(ClusterState state, Partition partition, JobRequest request) {
+    ClusterConfig config = state.config();
+    boolean mayBeNone = state.facts().format().atLeast(Format.V5);
+    boolean own =
+        partition.defaultMemoryMiB() != 0 || (mayBeNone && partition.defaultMemoryPerCpu());
+    long memoryMiB = own ? partition.defaultMemoryMiB() : config.defaultMemoryMiB();
+    boolean perCpu =
+        (mayBeNone || memoryMiB != 0)
+            && (own ? partition.defaultMemoryPerCpu() : config.defaultMemoryPerCpu());
+    return memoryMiB == request.memoryMiB() && perCpu == request.memoryPerCpu()
+        ? request
+        : request.toBuilder().memoryMiB(memoryMiB).memoryPerCpu(perCpu).build();
+  }
+
+  /** True if it names no memory, and MaxMemPerCPU has given it more CPUs for the default. */
+  public static boolean isSpreadDefault(ClusterState state, JobRequest request) {
+    return (request.bitFlags() & RequestFlag.MEMORY_GIVEN) == 0
+        && (request.addedCpus() > 0 || isDividedDefault(state, request));
+  }
+
+  /** True if MaxMemPerCPU has spread a default over more CPUs: it must not do so once more. */
+  private static boolean isDividedDefault(ClusterState state, JobRequest request) {
+    int perTask = NodeCapacity.cpusPerTask(request);
+    return request.memoryPerCpu()
+        && request.partitions().stream()
+            .flatMap(name -> state.partitions().get(name).stream())
+            .anyMatch(
+                partition -> {
+                  JobRequest whole = defaultOf(state, partition, request);
+                  return whole.memoryMiB() > request.memoryMiB()
+                      && MemoryLimits.within(whole, partition, state)
+                          .filter(divided -> divided.memoryMiB() == request.memoryMiB())
+                          .filter(
+                              divided ->
+                                  perTask % Math.max(1, NodeCapacity.cpusPerTask(divided) / perTask)
+                                      == 0)
+                          .isPresent();
+                });
+  }
+
+  /**
+   * A job that was given CPUs for its memory no longer knows what it had asked for. Before format 5
+   * the submission settled it for all jobs.
+   */
+  private static boolean isSettled(ClusterState state, JobRequest request) {
+    return request.addedCpus() > 0 || !state.facts().format().atLeast(Format.V5);
+  }
+}

@@ -1,0 +1,87 @@
+package baton.controller.rules.fit;
+
+import baton.controller.model.ClusterConfig;
+import baton.controller.model.JobRequest;
+import baton.controller.model.NodeDefinition;
+import baton.controller.rules.EmulatedRelease;
+import baton.controller.rules.gres.GresRequest;
+import baton.controller.rules.node.NodeCapacity;
+import baton.protocol.type.Behaviour;
+import baton.protocol.type.BitString;
+import baton.protocol.type.NoVal;
+
+/**
+ * What it means for a job that cores are given whole: tasks leave threads unused, and these cost
+ * memory too.
+ *
+ * <p>Source of the behaviour: 22.05-26.05 src/plugins/select/cons_tres.
+ */
+public final class WholeCores {
+  private static final int CORES_OR_SOCKETS = 0x6;
+
+  private WholeCores() {}
+
+  /** The cores that so many CPUs take. With one task on a core, no two tasks share one. */
+  public static int forCpus(JobRequest request, NodeDefinition node, int cpus) {
+    int used = NodeCapacity.usedOfCore(request, node);
+    int perTask = NodeCapacity.cpusPerTask(request);
+    return request.tasksPerCore() == 1
+        ? cpus / perTask * divideUp(perTask, used) + divideUp(cpus % perTask, used)
+        : divideUp(cpus, used);
+  }
+
+  /**
+   * The CPUs that a job can use of a node, of those that its tasks could.
+   *
+   * @param selectParameters of the job's partition
+   */
+  public static int usable(
+      NodeCapacity capacity, JobRequest request, int selectParameters, int cpus) {
+    if (cpus == 0 || (selectParameters & CORES_OR_SOCKETS) == 0) {
+      return cpus;
+    }
+    int perTask = NodeCapacity.cpusPerTask(request);
+    int usable = cpus;
+    if (request.tasksPerCore() == 1 && !request.overcommit()) {
+      long cores = Math.min(capacity.free().cores().cardinality(), inMemory(capacity, request));
+      int used = NodeCapacity.usedOfCore(request, capacity.defined());
+      long ofTasks = cores / divideUp(perTask, used) * perTask;
+      usable = (int) Math.min(cpus, perTask == 1 ? cores : ofTasks);
+    }
+    long least = NodeCapacity.tasksHere(request) * perTask;
+    return usable < cpus && usable < least ? 0 : besideDevices(capacity, request, usable);
+  }
+
+  /** The cores that there is memory for. */
+  private static long inMemory(NodeCapacity capacity, JobRequest request) {
+    if (!capacity.memoryCounts() || !request.memoryPerCpu() || request.memoryMiB() == 0) {
+      return Long.MAX_VALUE;
+    }
+    int threads = NodeCapacity.cpusOfCore(capacity.defined());
+    long ofCore = NodeCapacity.memoryFor(request, capacity.defined(), threads, BitString.full(1));
+    return capacity.free().memoryMiB() / ofCore;
+  }
+
+  /** Devices on several sockets need a core on each, though a socket's tasks do not fill it. */
+  private static int besideDevices(NodeCapacity capacity, JobRequest request, int cpus) {
+    boolean limited = request.tasksPerSocket() != NoVal.INFINITE16 && request.tasksPerSocket() != 0;
+    if (!limited || GresRequest.of(request).isNone()) {
+      return cpus;
+    }
+    int used = NodeCapacity.usedOfCore(request, capacity.defined());
+    int ofSocket = request.tasksPerSocket() * NodeCapacity.cpusPerTask(request);
+    int whole = cpus / ofSocket * divideUp(ofSocket, used) * used;
+    return Math.max(cpus, Math.min(whole, capacity.freeCpus(request)));
+  }
+
+  /** True if a node offers the job no cores beyond those that its tasks fill. */
+  public static boolean areForTasksAlone(ClusterConfig config, JobRequest request) {
+    // where devices are wanted, they choose the cores
+    return Behaviour.NODES_OFFER_WHOLE_TASKS.in(EmulatedRelease.of(config))
+        && GresRequest.of(request).isNone();
+  }
+
+  private static int divideUp(int count, int each) {
+    return (count + each - 1) / each;
+  }
+}

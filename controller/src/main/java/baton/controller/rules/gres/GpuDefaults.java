@@ -1,0 +1,115 @@
+package baton.controller.rules.gres;
+
+import baton.controller.model.ClusterConfig;
+import baton.controller.model.ClusterState;
+import baton.controller.model.Job;
+import baton.controller.model.JobRequest;
+import baton.controller.model.Partition;
+import baton.controller.model.flag.RequestFlag;
+import baton.controller.model.resource.GresKind;
+import baton.controller.rules.EmulatedRelease;
+import baton.controller.rules.Settings;
+import baton.controller.rules.job.JobDefaults;
+import baton.protocol.type.Behaviour;
+import baton.protocol.type.NoVal;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * CPUs and memory that come with GPUs where a job does not say: DefCpuPerGPU and DefMemPerGPU of
+ * the partition that is tried, else of the cluster.
+ *
+ * <p>Source of the behaviour: 22.05-26.05 src/plugins/select/cons_tres/job_test.c.
+ */
+public final class GpuDefaults {
+  private static final int CPUS = 1;
+  private static final int MEMORY = 2;
+  private static final int ONE_TASK_PER_CORE = 0x100;
+
+  private GpuDefaults() {}
+
+  /** What a job asks for where it runs. */
+  public static JobRequest of(ClusterState state, Job job) {
+    Partition partition = state.partitions().get(job.partition()).orElse(null);
+    return in(state.config(), partition, job.request());
+  }
+
+  /** What a job asks for when it is to run in this partition. */
+  public static JobRequest in(ClusterConfig config, Partition partition, JobRequest request) {
+    GresRequest gres = GresRequest.of(request);
+    if (gres.needs().stream().noneMatch(GresRequest::isForGpus)) {
+      return request;
+    }
+    JobRequest.Builder full = request.toBuilder();
+    boolean cpusGiven =
+        request.cpusPerTask() != NoVal.NO_VAL16
+            || request.cpusPerTres() != null
+            || request.tasksPerGpu() != NoVal.NO_VAL16;
+    long cpus = cpusGiven ? 0 : value(config, partition, CPUS, "DefCpuPerGPU");
+    if (cpus > 0) {
+      full.cpusPerTres("gpu:" + cpus);
+      long perTask = gres.needs().stream().mapToLong(GresNeed::perTask).max().orElse(0) * cpus;
+      full.cpusPerTask(perTask > 1 ? (int) perTask : request.cpusPerTask());
+    }
+    boolean memoryGiven = (request.bitFlags() & RequestFlag.MEMORY_GIVEN) != 0;
+    long memory =
+        request.memoryPerTres() != null ? 0 : value(config, partition, MEMORY, "DefMemPerGPU");
+    if (memory > 0) {
+      full.memoryPerTres("gpu:" + memory);
+    }
+    if (!memoryGiven && (memory > 0 || request.memoryPerTres() != null)) {
+      full.memoryMiB(0).memoryPerCpu(false);
+    }
+    return full.build();
+  }
+
+  /**
+   * CPUs that come with GPUs can be all threads of a core, in spite of CR_ONE_TASK_PER_CORE: the
+   * request for that; empty for any other job.
+   *
+   * @param request with the defaults of its partition
+   */
+  public static Optional<JobRequest> onAllThreads(ClusterConfig config, JobRequest request) {
+    boolean may =
+        (config.selectTypeParameters() & ONE_TASK_PER_CORE) != 0
+            && request.tasksPerCore() == 1
+            && request.cpusPerTres() != null;
+    return may
+        ? Optional.of(request.toBuilder().tasksPerCore(NoVal.INFINITE16).build())
+        : Optional.empty();
+  }
+
+  /** Memory that a job asks for by its GPUs; {@code otherwise} if it does not. */
+  public static long memoryAsked(
+      ClusterConfig config, Partition partition, JobRequest request, long otherwise) {
+    GresRequest gres = GresRequest.of(request);
+    if (gres.isNone() || (request.bitFlags() & RequestFlag.MEMORY_GIVEN) != 0) {
+      return otherwise;
+    }
+    long sum = 0;
+    for (GresNeed need : gres.needs()) {
+      sum += need.memoryMiBEach() * need.total(request);
+    }
+    if (sum > 0 || !Behaviour.GPUS_RAISE_MEMORY_ASKED.in(EmulatedRelease.of(config))) {
+      return sum > 0 ? sum : otherwise;
+    }
+    long each = value(config, partition, MEMORY, "DefMemPerGPU");
+    return gres.needs().stream()
+        .filter(need -> each > 0 && GresKind.isGpu(need.kind().name()))
+        .findFirst()
+        .map(need -> each * need.total(request))
+        .orElse(otherwise);
+  }
+
+  private static long value(ClusterConfig config, Partition partition, int type, String key) {
+    String own = partition == null ? null : partition.jobDefaults();
+    for (JobDefaults.Item item :
+        own == null ? List.<JobDefaults.Item>of() : JobDefaults.parse(own).orElse(List.of())) {
+      if (item.type() == type) {
+        return item.value();
+      }
+    }
+    String cluster = Settings.value(config, key);
+    return cluster.matches("[0-9]{1,18}") ? Long.parseLong(cluster) : 0;
+  }
+}

@@ -1,0 +1,75 @@
+package baton.controller.rules.gres;
+
+import baton.controller.model.HeldGres;
+import baton.controller.model.JobRequest;
+import baton.controller.model.NodeTotals;
+import baton.controller.model.resource.Gres;
+import baton.controller.model.resource.GresAmount;
+import baton.controller.model.resource.GresKind;
+import java.util.Collection;
+import java.util.LinkedHashMap;
+import java.util.Map;
+
+/** How much of each generic resource somebody asks for, holds or has, over all nodes. */
+public final class GresCounts {
+  private GresCounts() {}
+
+  /** What a job asks for at least. */
+  public static Map<GresKind, Long> asked(JobRequest job) {
+    GresRequest asked = GresRequest.of(job);
+    if (asked.isNone()) {
+      return Map.of();
+    }
+    Map<GresKind, Long> counts = new LinkedHashMap<>();
+    asked.needs().forEach(need -> counts.merge(need.kind(), need.total(job), Long::sum));
+    return counts;
+  }
+
+  /**
+   * What is held on several nodes.
+   *
+   * @param held by node
+   */
+  public static Map<GresKind, Long> held(Collection<? extends Collection<HeldGres>> held) {
+    Map<GresKind, Long> counts = new LinkedHashMap<>();
+    for (Collection<HeldGres> here : held) {
+      for (HeldGres one : here) {
+        long count = one.count() == GresAmount.UNCOUNTED ? 0 : one.count();
+        counts.merge(new GresKind(one.name(), one.type()), count, Long::sum);
+      }
+    }
+    return counts;
+  }
+
+  /** What somebody holds of one node. */
+  public static Map<GresKind, Long> of(Gres held) {
+    Map<GresKind, Long> counts = new LinkedHashMap<>();
+    held.amounts().forEach((kind, amount) -> counts.put(kind, Math.max(0, amount.count())));
+    return counts;
+  }
+
+  /** What nodes have by slurm.conf. */
+  public static Map<GresKind, Long> configured(NodeTotals totals) {
+    Map<GresKind, Long> counts = new LinkedHashMap<>();
+    totals
+        .gres()
+        .forEach(
+            (text, nodes) ->
+                configured(text)
+                    .forEach((kind, count) -> counts.merge(kind, count * nodes, Long::sum)));
+    return counts;
+  }
+
+  private static Map<GresKind, Long> configured(String text) {
+    Map<GresKind, Long> counts = new LinkedHashMap<>();
+    for (String name : ConfiguredGres.namesIn(text)) {
+      ConfiguredGres here = ConfiguredGres.of(text, name);
+      here.types().forEach((type, count) -> counts.put(new GresKind(name, type), count));
+      long untyped = here.count() - here.types().values().stream().mapToLong(i -> i).sum();
+      if (untyped > 0) {
+        counts.merge(new GresKind(name, null), untyped, Long::sum);
+      }
+    }
+    return counts;
+  }
+}

@@ -1,0 +1,43 @@
+package baton.controller.rules.job;
+
+import baton.controller.model.ClusterFacts;
+import baton.controller.model.Job;
+import baton.controller.model.JobState;
+import baton.controller.model.NodeName;
+
+/** Jobs of a restored backup of which the nodes and slurmdbd may know more than the state. */
+public final class BackedUpRuns {
+  /** What is said of a job that waited when the backup was made. */
+  public static final String IN_DOUBT = "restored from a backup: it may have run since";
+
+  private BackedUpRuns() {}
+
+  /** Whether it may have been requeued since the backup, and run on this node now. */
+  public static boolean mayHaveMovedTo(ClusterFacts facts, Job job, NodeName node) {
+    return beganBefore(facts, job)
+        && !JobLifecycle.isPending(job)
+        && job.allocation().stream()
+            .flatMap(allocation -> allocation.nodes().stream())
+            .noneMatch(share -> share.node().equals(node));
+  }
+
+  /** Whether slurmdbd's record of it may be truer than any that the state could give. */
+  public static boolean isKnownBetter(ClusterFacts facts, Job job) {
+    boolean isGuessed =
+        job.state() == JobState.TIMEOUT
+            || job.state() == JobState.CANCELLED
+            || (job.state() == JobState.NODE_FAIL && job.failedNode() == null);
+    return (job.restored() && isGuessed) || isInDoubt(facts, job);
+  }
+
+  /** Whether it waited when the backup was made, and nobody has released it since. */
+  public static boolean isInDoubt(ClusterFacts facts, Job job) {
+    return facts.restoredAt() != null && IN_DOUBT.equals(job.stateDescription());
+  }
+
+  private static boolean beganBefore(ClusterFacts facts, Job job) {
+    return facts.restoredAt() != null
+        && job.startTime() != null
+        && job.startTime().isBefore(facts.restoredAt());
+  }
+}

@@ -1,0 +1,34 @@
+package baton.controller.rules.job;
+
+import baton.controller.model.ClusterConfig;
+import baton.controller.model.Job;
+import baton.controller.model.JobReason;
+
+/** PrologFlags=DeferBatch: a script is sent when the prologs on all nodes of its job have ended. */
+public final class DeferredLaunch {
+  private static final int DEFER_BATCH = 0x20;
+
+  private DeferredLaunch() {}
+
+  public static boolean isOn(ClusterConfig config) {
+    return (config.prologFlags() & DEFER_BATCH) != 0;
+  }
+
+  /** Whether a job's script is not to be sent yet. */
+  public static boolean waits(ClusterConfig config, Job job) {
+    return isOn(config) && !job.prologNodes().isEmpty();
+  }
+
+  /** Whether it waits since a takeover: slurmctld may have dropped the order for its prolog. */
+  public static boolean waitsSinceTakeover(ClusterConfig config, Job job) {
+    return waits(config, job) && LaunchLifecycle.isOwedSinceImport(job);
+  }
+
+  /** Whether slurmctld has not sent a job's script, as it last knew of prologs that run. */
+  public static boolean isHeld(ClusterConfig config, Job job) {
+    return isOn(config)
+        && JobLifecycle.isRunning(job)
+        && job.reason() == JobReason.PROLOG
+        && job.batchHost() != null;
+  }
+}

@@ -1,0 +1,52 @@
+package baton.controller.rules.job;
+
+import baton.controller.model.ClusterState;
+import baton.controller.model.Job;
+import baton.controller.model.LaunchState;
+
+/** What is known of the batch script that a job's run is to start. */
+public final class LaunchLifecycle {
+  private LaunchLifecycle() {}
+
+  /**
+   * Whether a job's time stands still: its nodes boot or PrologSlurmctld runs, for it or for
+   * another component. Source: 22.05-26.05 src/slurmctld/job_mgr.c, _het_job_configuring_test.
+   */
+  public static boolean awaitsNodes(ClusterState state, Job job) {
+    if (!JobLifecycle.isRunning(job)) {
+      return false;
+    }
+    return HetGroups.withOthers(state, job).stream()
+        .anyMatch(one -> JobLifecycle.isRunning(one) && JobLifecycle.isConfiguring(one));
+  }
+
+  /** True while nothing is known of what became of the launch. */
+  public static boolean isUnanswered(Job job) {
+    return job.launchState() == LaunchState.OWED || job.launchState() == LaunchState.SENDING;
+  }
+
+  /** True for a job that is being ended, while its script may run and has not told its end. */
+  public static boolean awaitsEnd(Job job) {
+    return JobLifecycle.isCompleting(job)
+        && (job.launchState() == LaunchState.ACCEPTED || job.launchState() == LaunchState.SENDING);
+  }
+
+  /**
+   * True while a node that speaks of the job's script means that of an earlier run, which it has
+   * not done with: this run's was not sent anywhere yet. That is not certain of an imported run: a
+   * slurmctld that crashed may have saved the wait of a script that it has sent.
+   *
+   * @param importsMayBeSent false for commands of formats that did not know this
+   */
+  public static boolean isAnEarlierRuns(Job job, boolean importsMayBeSent) {
+    return job.launchState() == LaunchState.OWED
+        && job.restartCount() > 0
+        && !(importsMayBeSent && isOwedSinceImport(job));
+  }
+
+  /** True if slurmctld started the run, and seems not to have sent its script. */
+  static boolean isOwedSinceImport(Job job) {
+    // only an import gives a time of its answer to a launch that is still owed
+    return job.launchState() == LaunchState.OWED && job.launchAnswerTime() != null;
+  }
+}

@@ -1,0 +1,62 @@
+package baton.controller.rules.job;
+
+import baton.controller.model.ClusterState;
+import baton.controller.model.Job;
+import baton.controller.model.JobRequest;
+import baton.controller.model.flag.RequestFlag;
+import baton.controller.rules.EmulatedRelease;
+import baton.protocol.type.Behaviour;
+import baton.protocol.type.NoVal;
+import baton.protocol.type.Release;
+
+/** How many tasks a job is said to have. */
+public final class TaskCount {
+  private TaskCount() {}
+
+  /**
+   * What was asked for, 0 for nothing. In slurmctld 22.05 a job that has started fills its nodes as
+   * far as {@code --ntasks-per-node} lets it.
+   */
+  public static long of(ClusterState state, Job job) {
+    JobRequest request = job.request();
+    long asked = request.taskCount() == NoVal.NO_VAL ? 0 : request.taskCount();
+    boolean fills =
+        asked != 0
+            && request.tasksPerNode() > 0
+            && !job.allocation().isEmpty()
+            && Behaviour.TASKS_FILL_NODES.in(EmulatedRelease.of(state.config()));
+    return fills ? (long) request.tasksPerNode() * job.allocation().get(0).nodes().size() : asked;
+  }
+
+  /**
+   * What its script is told, 0 for nothing. From 23.02 on a number that slurmctld has derived is
+   * left out: it is that of the fewest nodes, and would bind each srun.
+   */
+  public static long forScript(ClusterState state, Job job) {
+    boolean derived =
+        (job.request().bitFlags() & RequestFlag.TASKS_GIVEN) == 0
+            && Behaviour.GIVEN_TASKS_ARE_FLAGGED.in(EmulatedRelease.of(state.config()));
+    return derived ? 0 : of(state, job);
+  }
+
+  /** No node goes without a task: the most nodes that a job's tasks allow, and at least these. */
+  public static long mostNodes(ClusterState state, JobRequest request, long least) {
+    boolean counted = request.taskCount() != NoVal.NO_VAL && request.taskCount() > 0;
+    boolean byNode =
+        request.tasksPerNode() > 0
+            && Behaviour.TASKS_PER_NODE_LIMIT_NO_NODES.in(EmulatedRelease.of(state.config()));
+    return counted && !byNode ? Math.max(request.taskCount(), least) : Long.MAX_VALUE;
+  }
+
+  /**
+   * True if a job's CPUs follow its number of tasks. One that was derived from --ntasks-per-node is
+   * that of the fewest nodes, and too small for more.
+   */
+  public static boolean isLaidOut(ClusterState state, JobRequest request) {
+    Release release = EmulatedRelease.of(state.config());
+    boolean given =
+        (request.bitFlags() & RequestFlag.TASKS_GIVEN) != 0
+            && !Behaviour.TASKS_PER_NODE_OUTRANK_TASKS.in(release);
+    return Behaviour.GIVEN_TASKS_ARE_LAID_OUT.in(release) && (request.tasksPerNode() == 0 || given);
+  }
+}

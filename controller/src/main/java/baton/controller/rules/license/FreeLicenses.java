@@ -1,0 +1,111 @@
+package baton.controller.rules.license;
+
+import baton.controller.model.ClusterState;
+import baton.controller.model.Job;
+import baton.controller.model.RemoteLicense;
+import baton.controller.model.Reservation;
+import baton.controller.model.resource.Licenses;
+import baton.controller.rules.reservation.Reservations;
+import java.time.Instant;
+import java.util.HashMap;
+import java.util.Map;
+
+/**
+ * Licences that are left: jobs hold theirs until their nodes have cleaned up, and reservations keep
+ * theirs from others whose time they share. Knows what a plan has started so far; not for sharing.
+ *
+ * <p>Source of the behaviour: 22.05-26.05 src/slurmctld/licenses.c, reservation.c.
+ */
+public final class FreeLicenses {
+  private final ClusterState state;
+  private final Instant now;
+  private final Licenses all;
+  private final Map<String, Long> used = new HashMap<>();
+
+  private FreeLicenses(ClusterState state, Instant now) {
+    this.state = state;
+    this.now = now;
+    this.all = ClusterLicenses.all(state);
+    for (Map.Entry<String, Long> one : state.index().licenses().entries()) {
+      used.put(one.getKey(), one.getValue());
+    }
+    for (RemoteLicense one : state.facts().remoteLicenses()) {
+      used.merge(one.name(), one.deficit(), Long::sum);
+    }
+  }
+
+  public static FreeLicenses of(ClusterState state, Instant now) {
+    return new FreeLicenses(state, now);
+  }
+
+  /** What one job would hold that starts now, alone; null if there is too little left. */
+  public static Licenses grant(ClusterState state, Job job, Instant now, Instant until) {
+    return job.request().licenses() == null ? Licenses.NONE : of(state, now).grant(job, until);
+  }
+
+  /** What a job would hold that runs from now on until then; null if there is too little left. */
+  public Licenses grant(Job job, Instant until) {
+    String text = job.request().licenses();
+    if (text == null || text.isEmpty()) {
+      return Licenses.NONE;
+    }
+    Licenses asked = Licenses.parse(text).orElse(null);
+    if (asked == null) {
+      return null;
+    }
+    if (asked.anyOne()) {
+      for (String name : asked.counts().keySet()) {
+        if (isLeft(job, name, asked.of(name), until)) {
+          return asked.only(name);
+        }
+      }
+      return null;
+    }
+    for (Map.Entry<String, Long> one : asked.counts().entrySet()) {
+      if (!isLeft(job, one.getKey(), one.getValue(), until)) {
+        return null;
+      }
+    }
+    return asked;
+  }
+
+  private boolean isLeft(Job job, String name, long count, Instant until) {
+    long taken = used.getOrDefault(name, 0L);
+    return all.counts().containsKey(name)
+        && count + taken + reserved(job, name, until) <= all.of(name);
+  }
+
+  private long reserved(Job job, String name, Instant until) {
+    long reserved = 0;
+    for (Reservation one : state.reservations().values()) {
+      boolean keeps =
+          one.licenses() != null
+              && !Reservations.isNamedBy(one, job.request())
+              && Reservations.span(one, now).overlaps(now, until);
+      reserved += keeps ? of(one, name) : 0;
+    }
+    return reserved;
+  }
+
+  private static long of(Reservation one, String name) {
+    return Licenses.parse(one.licenses()).orElse(Licenses.NONE).of(name);
+  }
+
+  /** How many of one are kept by reservations that are in force. */
+  public static long reserved(ClusterState state, String name, Instant now) {
+    return state.reservations().values().stream()
+        .filter(one -> one.licenses() != null && Reservations.isActive(one, now))
+        .mapToLong(one -> of(one, name))
+        .sum();
+  }
+
+  /** A job of the plan starts, and holds these. */
+  public void take(Licenses granted) {
+    granted.counts().forEach((name, count) -> used.merge(name, count, Long::sum));
+  }
+
+  /** A job of the plan does not start after all. */
+  public void giveBack(Licenses granted) {
+    granted.counts().forEach((name, count) -> used.merge(name, -count, Long::sum));
+  }
+}

@@ -1,0 +1,114 @@
+package baton.controller.rules.limit;
+
+import baton.controller.model.Accounting;
+import baton.controller.model.Association;
+import baton.controller.model.Format;
+import baton.controller.model.JobReason;
+import baton.controller.model.Qos;
+import baton.controller.rules.limit.LimitPrecedence.Kind;
+import java.util.function.LongSupplier;
+
+/** One job against limits on how many may run, and for how long; whatever it asks for. */
+final class CountLimits {
+  private final LimitLedger books;
+  private final Accounting accounting;
+  private final LimitedJob limited;
+  private final LimitPrecedence before;
+
+  CountLimits(LimitLedger books, LimitedJob limited) {
+    this.books = books;
+    this.accounting = books.state().accounting();
+    this.limited = limited;
+    this.before = LimitPrecedence.of(limited.job());
+  }
+
+  /** The limit on running jobs that is met; null for none. */
+  JobReason jobs() {
+    LimitUse use = books.use();
+    for (Qos one : limited.qos()) {
+      if (isFull(Kind.GROUP_JOBS, one.groupJobs(), use.of(one).jobs())) {
+        return JobReason.QOS_GRP_JOB;
+      }
+      long ofAccount = use.of(one, limited.account()).jobs();
+      if (isFull(Kind.ACCOUNT_JOBS, one.maxJobsPerAccount(), ofAccount)) {
+        return JobReason.QOS_MAX_JOB_PER_ACCT;
+      }
+      long ofUser = use.of(one, limited.job().request().userId()).jobs();
+      if (isFull(Kind.USER_JOBS, one.maxJobsPerUser(), ofUser)) {
+        return JobReason.QOS_MAX_JOB_PER_USER;
+      }
+    }
+    boolean ofQos = before.has(Kind.USER_JOBS) || before.has(Kind.ACCOUNT_JOBS);
+    for (Association one = limited.association(); one != null; one = accounting.above(one)) {
+      long jobs = use.of(one).jobs();
+      if (!before.has(Kind.GROUP_JOBS) && reaches(jobs, one.groupJobs())) {
+        return JobReason.ASSOC_GRP_JOB;
+      }
+      if (limited.isOwn(one) && !ofQos && reaches(jobs, one.maxJobs())) {
+        return JobReason.ASSOC_MAX_JOBS;
+      }
+    }
+    return null;
+  }
+
+  private static boolean reaches(long jobs, long limit) {
+    return QosOrder.isSet(limit) && jobs >= limit;
+  }
+
+  /** True if the limit counts here, and is met. */
+  private boolean isFull(Kind kind, long limit, long jobs) {
+    if (!QosOrder.isSet(limit) || before.has(kind)) {
+      return false;
+    }
+    before.add(kind);
+    return jobs >= limit;
+  }
+
+  /** The limit on how long it may run, or all together may; null for none. */
+  JobReason walls() {
+    return walls(false);
+  }
+
+  /** The same for a submission: what was used decays or is reset, and so refuses no job. */
+  JobReason wallsRefused() {
+    return walls(books.state().facts().format().atLeast(Format.V5));
+  }
+
+  private JobReason walls(boolean alone) {
+    for (Qos one : limited.qos()) {
+      boolean tooLong = isFull(Kind.WALL, one.maxWallMinutesPerJob(), limited.minutes() - 1);
+      // at a submission slurmctld names MaxWall first
+      if (!(alone && tooLong)
+          && isOver(one.groupWallMinutes(), () -> books.past().wallMinutes(one), alone)) {
+        return JobReason.QOS_GRP_WALL;
+      }
+      if (QosOrder.isSet(one.groupWallMinutes())) {
+        before.add(Kind.GROUP_WALL);
+      }
+      if (tooLong) {
+        return JobReason.QOS_MAX_WALL_PER_JOB;
+      }
+    }
+    for (Association one = limited.association(); one != null; one = accounting.above(one)) {
+      Association level = one;
+      if (isOver(one.groupWallMinutes(), () -> books.past().wallMinutes(level), alone)) {
+        return JobReason.ASSOC_GRP_WALL;
+      }
+      if (limited.isOwn(one)
+          && isFull(Kind.WALL, one.maxWallMinutesPerJob(), limited.minutes() - 1)) {
+        return JobReason.ASSOC_MAX_WALL_PER_JOB;
+      }
+    }
+    return null;
+  }
+
+  private boolean isOver(long limit, LongSupplier past, boolean alone) {
+    if (!QosOrder.isSet(limit) || before.has(Kind.GROUP_WALL)) {
+      return false;
+    }
+    return alone
+        ? limited.minutes() > limit
+        : past.getAsLong() + (books.isSafe() ? limited.minutes() : 0)
+            >= limit + (books.isSafe() ? 1 : 0);
+  }
+}

@@ -1,0 +1,253 @@
+package baton.controller.rules.limit;
+
+import baton.controller.model.Accounting;
+import baton.controller.model.Allocation;
+import baton.controller.model.Association;
+import baton.controller.model.AssociationUsage;
+import baton.controller.model.ClusterState;
+import baton.controller.model.Format;
+import baton.controller.model.Job;
+import baton.controller.model.JobReason;
+import baton.controller.model.JobRequest;
+import baton.controller.model.Partition;
+import baton.controller.model.PartitionName;
+import baton.controller.model.Qos;
+import baton.controller.model.accounting.AssociationId;
+import baton.controller.model.accounting.QosId;
+import baton.controller.model.flag.LiftedLimit;
+import baton.controller.model.flag.QosFlag;
+import baton.controller.rules.AccountingSettings;
+import baton.controller.rules.fit.PartitionMemory;
+import baton.controller.rules.tres.JobTres;
+import baton.protocol.type.NoVal;
+import java.time.Instant;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/**
+ * Whether its account is still there and limits let a job start, in slurmctld's order: the
+ * partition's QOS, the job's, its association and those above. Where one of them sets a limit,
+ * those after it do not. Knows what the plan has started so far; not for sharing.
+ *
+ * <p>Source of the behaviour: 22.05-26.05 src/slurmctld/acct_policy.c.
+ */
+public final class StartLimits {
+  private static final long SECONDS_A_MINUTE = 60;
+
+  /** Jobs that are alike as far as the number of running jobs decides. */
+  private record Alike(AssociationId association, QosId qos, PartitionName partition) {}
+
+  /** What a job would get of a partition where nothing else runs. */
+  @FunctionalInterface
+  public interface Prospect {
+    Optional<Allocation> of(Job job, Partition partition);
+  }
+
+  private final Prospect prospect;
+  private final ClusterState state;
+  private final Accounting accounting;
+  private final LimitLedger books;
+  private final boolean on;
+  private final boolean known;
+  private final boolean allowed;
+
+  /** A count that is at its limit stays there while a plan is made. */
+  private final Map<Alike, JobReason> full = new HashMap<>();
+
+  public StartLimits(ClusterState state, Instant now, Prospect prospect) {
+    this.prospect = prospect;
+    this.state = state;
+    this.accounting = state.accounting();
+    this.books = LimitLedger.of(state, now);
+    this.on = AccountingSettings.enforcesLimits(state.config());
+    this.known = AccountingSettings.enforcesAssociations(state.config());
+    this.allowed = AccountingSettings.enforcesQos(state.config());
+  }
+
+  /** The limit that keeps a job from starting in a partition; null for none. */
+  public JobReason of(Job job, PartitionName partition) {
+    if (known && !accounting.associations().contains(job.associationId())) {
+      return JobReason.INVALID_ACCOUNT;
+    }
+    boolean hasQos = !job.qosId().equals(QosId.NONE);
+    if (allowed && hasQos && !mayUseQos(job)) {
+      return JobReason.INVALID_QOS;
+    }
+    if (!on) {
+      return null;
+    }
+    Alike alike = new Alike(job.associationId(), job.qosId(), partition);
+    JobReason met = full.get(alike);
+    if (met != null) {
+      return met;
+    }
+    LimitedJob limited = LimitedJob.of(books, job, partition);
+    CountLimits counts = new CountLimits(books, limited);
+    JobReason count = counts.jobs();
+    if (count != null) {
+      full.put(alike, count);
+      return count;
+    }
+    if (isBelowThreshold(job)) {
+      return JobReason.QOS_USAGE_THRESHOLD;
+    }
+    JobReason wall = counts.walls();
+    if (wall != null) {
+      return wall;
+    }
+    Partition there = state.partitions().get(partition).orElse(null);
+    // only a job without a time limit may start with another one
+    boolean endless = LimitedJob.minutes(job, there) == NoVal.INFINITE;
+    return ofAmounts(endless ? asStarted(job, partition) : limited, there);
+  }
+
+  /**
+   * slurmctld judges what a job gets. Its request may say too little for that: {@code -n8} counts
+   * as one node, {@code --exclusive} as one CPU, and {@code --mem=0} as the memory of the first
+   * node.
+   */
+  private JobReason ofAmounts(LimitedJob limited, Partition partition) {
+    Job job = limited.job();
+    JobRequest request =
+        partition == null ? job.request() : PartitionMemory.in(state, partition, job.request());
+    JobReason reason = met(limited, JobTres.asked(state, request, partition));
+    if (reason == null || partition == null) {
+      return reason;
+    }
+    if (request.memoryMiB() != 0 && !TresLimits.dependsOnNodes(reason)) {
+      return reason;
+    }
+    Optional<Allocation> likely = prospect.of(job, partition);
+    return likely.isEmpty()
+        ? reason
+        : met(limited, JobTres.judged(state, job, partition, likely.get()));
+  }
+
+  private JobReason met(LimitedJob limited, JobTres amounts) {
+    return new TresLimits(books, limited, Amounts.of(amounts), null).met();
+  }
+
+  /** The limits that let a job have no further node; null for none. */
+  public NodeLimit onNodes(Job job, Partition partition) {
+    return on ? NodeLimit.reached(books, LimitedJob.of(books, job, partition.name())) : null;
+  }
+
+  /** False if its QOS is gone, or is not one of its association and no operator gave it. */
+  private boolean mayUseQos(Job job) {
+    Association own = accounting.associations().get(job.associationId()).orElse(null);
+    // before format 5 operators submitted with any QOS, and nothing noted it
+    boolean given =
+        (job.liftedLimits() & LiftedLimit.QOS) != 0 || !state.facts().format().atLeast(Format.V5);
+    return accounting.qos().contains(job.qosId())
+        && (given || own == null || own.qos().contains(job.qosId()));
+  }
+
+  /** The limit that keeps it from having just this: often more than it asked for; null for none. */
+  public JobReason of(Job job, Partition partition, Allocation allocation) {
+    return on
+        ? new TresLimits(
+                books,
+                asStarted(job, partition.name()),
+                Amounts.of(JobTres.judged(state, job, partition, allocation)),
+                books.use().nodes(allocation))
+            .met()
+        : null;
+  }
+
+  /** A job of this plan starts: the next one finds less left. */
+  public void started(Job job, Partition partition, Allocation allocation) {
+    if (!on) {
+      return;
+    }
+    long minutes = minutes(job, partition.name());
+    books
+        .use()
+        .add(
+            job,
+            partition.name(),
+            Amounts.of(JobTres.of(state, job, partition, allocation)),
+            minutes * SECONDS_A_MINUTE,
+            books.use().nodes(allocation));
+  }
+
+  /** The job with the time limit that it would start with. */
+  private LimitedJob asStarted(Job job, PartitionName partition) {
+    return LimitedJob.of(books, job, partition, minutes(job, partition));
+  }
+
+  private long minutes(Job job, PartitionName partition) {
+    long minutes = LimitedJob.minutes(job, state.partitions().get(partition).orElse(null));
+    return minutes == NoVal.INFINITE
+        ? MinuteLimits.ofEndless(state, job, partition, books.now())
+        : minutes;
+  }
+
+  /** What a job would get. */
+  public record Start(Job job, Partition partition, Allocation allocation) {}
+
+  /**
+   * The limit that keeps jobs from starting together; null for none, and then they have started.
+   */
+  public JobReason ofTogether(List<Start> starts) {
+    if (!on) {
+      return null;
+    }
+    // a single job that is refused leaves nothing to take back
+    LimitUse before = starts.size() == 1 ? books.use() : books.use().copy();
+    for (Start one : starts) {
+      JobReason reason = of(one.job(), one.partition().name());
+      reason = reason == null ? of(one.job(), one.partition(), one.allocation()) : reason;
+      if (reason != null) {
+        books.restore(before);
+        full.clear();
+        return reason;
+      }
+      started(one.job(), one.partition(), one.allocation());
+    }
+    return null;
+  }
+
+  /** UsageThreshold: who used too much of his share waits. */
+  private boolean isBelowThreshold(Job job) {
+    Qos own = accounting.qos().get(job.qosId()).orElse(null);
+    return own != null
+        && (own.flags() & QosFlag.ENFORCE_USAGE_THRESHOLD) != 0
+        && own.usageThreshold() < NoVal.NO_VAL
+        && fairShare(job) < own.usageThreshold();
+  }
+
+  private double fairShare(Job job) {
+    return state
+        .usages()
+        .associations()
+        .get(job.associationId())
+        .map(AssociationUsage::fairShare)
+        .orElse(1.0);
+  }
+
+  /** False for a job that may start at once, but for which no nodes are kept free. */
+  public boolean mayReserve(Job job) {
+    Qos own = accounting.qos().get(job.qosId()).orElse(null);
+    if (own != null && (own.flags() & QosFlag.NO_RESERVE) != 0) {
+      return false;
+    }
+    if (!on) {
+      return true;
+    }
+    for (Qos one : QosOrder.of(state, job.partition(), job.qosId())) {
+      if (isThreshold(one.minPriorityThreshold())) {
+        return job.priority() >= one.minPriorityThreshold();
+      }
+    }
+    Association association = accounting.associations().get(job.associationId()).orElse(null);
+    return association == null
+        || !isThreshold(association.minPriorityThreshold())
+        || job.priority() >= association.minPriorityThreshold();
+  }
+
+  private static boolean isThreshold(long priority) {
+    return priority != 0 && QosOrder.isSet(priority);
+  }
+}

@@ -1,0 +1,248 @@
+package baton.controller.rules.node;
+
+import baton.controller.model.ClusterConfig;
+import baton.controller.model.JobRequest;
+import baton.controller.model.NodeDefinition;
+import baton.controller.model.NodeResources;
+import baton.controller.model.Partition;
+import baton.controller.model.flag.RequestFlag;
+import baton.controller.model.resource.Resources;
+import baton.controller.rules.SelectPlugin;
+import baton.protocol.type.BitString;
+import baton.protocol.type.NoVal;
+import java.util.BitSet;
+
+/**
+ * What a node has left, and how many CPUs of that a request can use. CPUs are counted as Slurm
+ * declares them; cores are given whole.
+ *
+ * @param defined the node
+ * @param free what nobody holds
+ * @param memoryCounts whether memory is given out at all
+ * @param untouchedMemory whether nobody holds any of the memory
+ * @param heldByPartition CPUs that the job's partition holds there already
+ * @param limitOfPartition MaxCPUsPerNode
+ */
+public record NodeCapacity(
+    NodeDefinition defined,
+    Resources free,
+    boolean memoryCounts,
+    boolean untouchedMemory,
+    long heldByPartition,
+    long limitOfPartition) {
+
+  /** The node when nobody uses it. */
+  public static NodeCapacity idle(NodeDefinition defined, boolean memoryCounts) {
+    Resources all = NodeResources.offeredBy(defined);
+    return new NodeCapacity(defined, all, memoryCounts, true, 0, NoVal.INFINITE);
+  }
+
+  /** CPUs of one core; one where the node is declared with fewer CPUs than threads. */
+  public static int cpusOfCore(NodeDefinition defined) {
+    return Math.max(1, defined.cpus() / NodeResources.coreCount(defined));
+  }
+
+  /** True for nothing per node, as with {@code --mem=0}. Nothing per CPU is no memory. */
+  public static boolean wantsAllMemory(JobRequest request) {
+    return request.memoryMiB() == 0 && !request.memoryPerCpu();
+  }
+
+  /** Whether a job gets the memory that comes with its devices, and no other. */
+  public static boolean takesMemoryOfDevices(JobRequest request) {
+    return request.memoryMiB() == 0
+        && request.memoryPerTres() != null
+        && (request.bitFlags() & RequestFlag.MEMORY_GIVEN) == 0;
+  }
+
+  /** Memory that comes with so many CPUs on these cores of a node. */
+  public static long memoryFor(
+      JobRequest request, NodeDefinition defined, int cpus, BitString cores) {
+    if (wantsAllMemory(request)) {
+      return NodeResources.offeredBy(defined).memoryMiB();
+    }
+    if (!request.memoryPerCpu()) {
+      return request.memoryMiB();
+    }
+    return request.memoryMiB() * usable(request, cpus, cores);
+  }
+
+  /**
+   * So many CPUs on these cores, less the threads that came with their core and were not asked for.
+   * Where CPUs are given one by one (CR_CPU) there are none such.
+   */
+  static int usable(JobRequest request, int cpus, BitString cores) {
+    int asked = request.threadsPerCore();
+    long most = asked == NoVal.NO_VAL16 ? 0 : (long) asked * cores.cardinality();
+    return most == 0 ? cpus : (int) Math.min(cpus, most);
+  }
+
+  /** CPUs of one core that this request uses. */
+  public static int usedOfCore(JobRequest request, NodeDefinition defined) {
+    int used = cpusOfCore(defined);
+    if (request.tasksPerCore() != NoVal.INFINITE16 && request.tasksPerCore() != 0) {
+      used = Math.min(used, request.tasksPerCore() * cpusPerTask(request));
+    }
+    if (request.threadsPerCore() != NoVal.NO_VAL16 && request.threadsPerCore() != 0) {
+      used = Math.min(used, request.threadsPerCore());
+    }
+    return used;
+  }
+
+  public static int cpusPerTask(JobRequest request) {
+    return request.cpusPerTask() == NoVal.NO_VAL16 ? 1 : Math.max(1, request.cpusPerTask());
+  }
+
+  /** The fewest CPUs of the whole request, and as many as its tasks need. */
+  public static long cpusAsked(JobRequest request) {
+    boolean given = request.taskCount() != NoVal.NO_VAL && request.taskCount() != 0;
+    long ofTasks = given && !request.overcommit() ? request.taskCount() * cpusPerTask(request) : 0;
+    return Math.max(request.minCpus(), ofTasks);
+  }
+
+  /** The same without the cores that whole tasks would not fill: of those left, the first. */
+  public NodeCapacity forTasks(JobRequest request) {
+    int used = usedOfCore(request, defined);
+    int perTask = cpusPerTask(request);
+    boolean socketLimit =
+        request.tasksPerSocket() != NoVal.INFINITE16 && request.tasksPerSocket() != 0;
+    int least = request.coresPerSocket() == NoVal.NO_VAL16 ? 1 : request.coresPerSocket();
+    long ofSocket =
+        socketLimit ? (long) request.tasksPerSocket() * perTask : (long) defined.cpus() * used;
+    long cpus = 0;
+    long tasks = 0;
+    BitSet usable = new BitSet();
+    for (int socket = 0; socket < defined.sockets(); socket++) {
+      int cores = freeOf(socket);
+      if (cores >= Math.max(1, least)) {
+        long here = (long) cores * used;
+        cpus += here;
+        tasks += socketLimit ? Math.min(here, request.tasksPerSocket()) : here;
+        first(usable, socket, (ofSocket + used - 1) / used);
+      }
+    }
+    tasks = request.tasksPerNode() > 0 ? Math.min(tasks, request.tasksPerNode()) : tasks;
+    long cores;
+    if (request.tasksPerCore() == 1 && perTask > used) {
+      int ofTask = (perTask + used - 1) / used;
+      cores = Math.min(tasks, cpus / used / ofTask) * ofTask;
+    } else {
+      long filled = perTask < 2 ? tasks : Math.min(tasks, cpus / perTask) * perTask;
+      long asked = request.addedCpus() > 0 ? request.minCpusPerNode() : 0;
+      cores = (Math.max(filled, asked) + used - 1) / used;
+    }
+    while (usable.cardinality() > cores) {
+      usable.clear(usable.length() - 1);
+    }
+    return withCores(BitString.of(free.cores().size(), usable));
+  }
+
+  /** The same with other free cores. */
+  public NodeCapacity withCores(BitString cores) {
+    return new NodeCapacity(
+        defined,
+        free.withCores(cores),
+        memoryCounts,
+        untouchedMemory,
+        heldByPartition,
+        limitOfPartition);
+  }
+
+  /** The same for a partition with this MaxCPUsPerNode. */
+  public NodeCapacity limitedTo(long cpus) {
+    return new NodeCapacity(defined, free, memoryCounts, untouchedMemory, heldByPartition, cpus);
+  }
+
+  /** All CPUs of the free cores that the request could use. */
+  public int freeCpus(JobRequest request) {
+    return free.cores().cardinality() * usedOfCore(request, defined);
+  }
+
+  /** Adds the first free cores of a socket. */
+  private void first(BitSet usable, int socket, long most) {
+    int end = (socket + 1) * defined.coresPerSocket();
+    long left = most;
+    for (int core = socket * defined.coresPerSocket(); core < end && left > 0; core++) {
+      if (free.cores().get(core)) {
+        usable.set(core);
+        left--;
+      }
+    }
+  }
+
+  /** The CPUs that the request can use here; 0 if it can use none. */
+  public int cpus(JobRequest request) {
+    long usable = 0;
+    long tasks = 0;
+    int sockets = 0;
+    int used = usedOfCore(request, defined);
+    boolean socketLimit =
+        request.tasksPerSocket() != NoVal.INFINITE16 && request.tasksPerSocket() != 0;
+    long perSocket = (long) request.tasksPerSocket() * cpusPerTask(request);
+    int least = request.coresPerSocket() == NoVal.NO_VAL16 ? 1 : request.coresPerSocket();
+    for (int socket = 0; socket < defined.sockets(); socket++) {
+      int cores = freeOf(socket);
+      if (cores < Math.max(1, least)) {
+        continue;
+      }
+      sockets++;
+      long cpus = (long) cores * used;
+      tasks += socketLimit ? Math.min(cpus, request.tasksPerSocket()) : cpus;
+      usable += socketLimit ? Math.min(cpus, perSocket) : cpus;
+    }
+    usable = Math.min(usable, limitOfPartition - heldByPartition);
+    int minSockets = request.socketsPerNode() == NoVal.NO_VAL16 ? 0 : request.socketsPerNode();
+    if (sockets < minSockets || usable < Math.max(1, request.minCpusPerNode())) {
+      return 0;
+    }
+    if (request.tasksPerNode() > 0 && tasks < request.tasksPerNode() && !request.overcommit()) {
+      return 0;
+    }
+    long tasksHere = tasksHere(request);
+    return usable < tasksHere * cpusPerTask(request) ? 0 : (int) inMemory(request, usable);
+  }
+
+  private int freeOf(int socket) {
+    int first = socket * defined.coresPerSocket();
+    return free.cores().cardinality(first, first + defined.coresPerSocket());
+  }
+
+  /** Tasks that must find room on each node. */
+  public static long tasksHere(JobRequest request) {
+    if (request.tasksPerNode() > 0) {
+      return request.tasksPerNode();
+    }
+    boolean all =
+        !request.overcommit() && request.maxNodes() == 1 && request.taskCount() != NoVal.NO_VAL;
+    return all ? request.taskCount() : 1;
+  }
+
+  private long inMemory(JobRequest request, long cpus) {
+    if (!memoryCounts) {
+      return cpus;
+    }
+    if (wantsAllMemory(request)) {
+      return untouchedMemory || takesMemoryOfDevices(request) ? cpus : 0;
+    }
+    if (!request.memoryPerCpu()) {
+      return request.memoryMiB() > free.memoryMiB() ? 0 : cpus;
+    }
+    if (request.shareMode() == 0) {
+      return request.memoryMiB() * cpus > free.memoryMiB() ? 0 : cpus;
+    }
+    int unit = usedOfCore(request, defined);
+    long left = cpus;
+    while (left > 0 && request.memoryMiB() * left > free.memoryMiB()) {
+      left = left >= unit ? left - unit : 0;
+    }
+    if (cpusPerTask(request) > 1) {
+      left -= left % cpusPerTask(request);
+    }
+    return left < request.tasksPerNode() ? 0 : left;
+  }
+
+  /** True if a job gets all of each of its nodes in a partition. */
+  public static boolean areWholeNodes(
+      ClusterConfig config, JobRequest request, Partition partition) {
+    return partition.maxShare() == 0 || request.shareMode() == 0 || SelectPlugin.isLinear(config);
+  }
+}

@@ -1,0 +1,88 @@
+package baton.controller.rules.node;
+
+import baton.controller.model.Node;
+import baton.controller.model.NodeState;
+import baton.controller.model.flag.NodeFlag;
+import java.util.Arrays;
+import java.util.HashSet;
+import java.util.OptionalInt;
+import java.util.Set;
+
+/**
+ * Which base state of a node may follow which, what follows from that, and what its state and flags
+ * mean for the work that it may get.
+ */
+public final class NodeLifecycle {
+  private static final long NO_NEW_WORK =
+      NodeFlag.DRAIN
+          | NodeFlag.FAIL
+          | NodeFlag.NO_RESPOND
+          | NodeFlag.POWERING_DOWN
+          | NodeFlag.POWER_DOWN
+          | NodeFlag.REBOOT_REQUESTED
+          | NodeFlag.REBOOT_ISSUED
+          | NodeFlag.INVALID_REGISTRATION;
+
+  private NodeLifecycle() {}
+
+  /**
+   * What follows when a node comes to another state, or is told to be in the one that it has.
+   *
+   * @throws IllegalStateException if it cannot come there from where it is
+   */
+  public static NodeConsequence consequence(Node node, NodeState to) {
+    NodeState from = node.baseState();
+    boolean serves = from == NodeState.IDLE || from == NodeState.DOWN;
+    boolean comes = from == NodeState.UNKNOWN || from == NodeState.FUTURE;
+    NodeConsequence consequence =
+        switch (to) {
+          case DOWN -> NodeConsequence.LOSES_JOBS;
+          case IDLE -> serves || comes ? NodeConsequence.IS_IDLE_ANEW : null;
+          case FUTURE -> serves ? NodeConsequence.IS_LEFT_ALONE : null;
+          case UNKNOWN, ALLOCATED, ERROR, MIXED -> null;
+        };
+    if (consequence == null) {
+      throw new IllegalStateException(
+          "node " + node.name() + " cannot go from " + from + " to " + to);
+    }
+    return consequence;
+  }
+
+  /**
+   * True if new work may be placed there as far as the node's own state goes. A node that is
+   * powered down is powered up for it, and nobody expects an answer of one that comes up.
+   */
+  public static boolean isAvailable(Node node) {
+    long expected = has(node, NodeFlag.POWERING_UP) ? NodeFlag.NO_RESPOND : 0;
+    return node.baseState() == NodeState.IDLE && (node.flags() & NO_NEW_WORK & ~expected) == 0;
+  }
+
+  /** Features in force there. */
+  public static Set<String> activeFeatures(Node node) {
+    return node.featuresActive() == null
+        ? Set.of()
+        : new HashSet<>(Arrays.asList(node.featuresActive().split(",", -1)));
+  }
+
+  public static boolean isDown(Node node) {
+    return node.baseState() == NodeState.DOWN;
+  }
+
+  public static boolean has(Node node, long flag) {
+    return (node.flags() & flag) != 0;
+  }
+
+  /** True if nothing runs there that could be ended: a job may have got it before it is up. */
+  public static boolean isOff(Node node) {
+    return has(node, NodeFlag.POWERED_DOWN | NodeFlag.POWERING_UP);
+  }
+
+  /** The protocol version that its slurmd spoke last; empty if nobody has heard it yet. */
+  public static OptionalInt protocolVersion(Node node) {
+    if (!node.registration().isEmpty()) {
+      return OptionalInt.of(node.registration().get(0).protocolVersion());
+    }
+    int imported = node.importedProtocolVersion();
+    return imported == 0 ? OptionalInt.empty() : OptionalInt.of(imported);
+  }
+}

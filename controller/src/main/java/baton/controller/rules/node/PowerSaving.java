@@ -1,0 +1,248 @@
+package baton.controller.rules.node;
+
+import baton.controller.model.ClusterConfig;
+import baton.controller.model.ClusterState;
+import baton.controller.model.Node;
+import baton.controller.model.NodeDefinition;
+import baton.controller.model.NodeName;
+import baton.controller.model.Partition;
+import baton.controller.model.PartitionName;
+import baton.controller.model.flag.NodeFlag;
+import baton.controller.rules.EmulatedRelease;
+import baton.controller.rules.Settings;
+import baton.protocol.type.Behaviour;
+import baton.protocol.type.HostList;
+import baton.protocol.type.HostListException;
+import baton.protocol.type.NoVal;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.Set;
+import java.util.function.ToIntFunction;
+import java.util.stream.IntStream;
+
+/**
+ * What slurm.conf says of nodes that are powered down while nobody uses them. Made for one command;
+ * not for sharing.
+ *
+ * <p>Source of the behaviour: 22.05-26.05 src/slurmctld/power_save.c.
+ */
+public final class PowerSaving {
+  private static final int POWER_UP_SECONDS = 60;
+  private static final int POWER_DOWN_SECONDS = 30;
+  private static final int NODES_A_MINUTE = 60;
+
+  private final ClusterConfig config;
+  private final Collection<Partition> partitions;
+
+  /** The partitions with times of their own, by node; null until a time is asked for. */
+  private Map<NodeName, List<Partition>> special;
+
+  private PowerSaving(ClusterConfig config, Collection<Partition> partitions) {
+    this.config = config;
+    this.partitions = partitions;
+  }
+
+  /** Empty where nodes are never powered down. */
+  public static Optional<PowerSaving> of(ClusterConfig config, Collection<Partition> partitions) {
+    boolean programs =
+        Settings.value(config, "SuspendProgram").startsWith("/")
+            && Settings.value(config, "ResumeProgram").startsWith("/");
+    if (!programs) {
+      return Optional.empty();
+    }
+    PowerSaving saving = new PowerSaving(config, partitions);
+    boolean times =
+        saving.clusterIdle() != NoVal.INFINITE
+            || partitions.stream().anyMatch(one -> isSet(one.suspendTimeSeconds()));
+    return times ? Optional.of(saving) : Optional.empty();
+  }
+
+  /** As {@link #of(ClusterConfig, Collection)}. */
+  public static Optional<PowerSaving> of(ClusterState state) {
+    return of(state.config(), state.partitions().values());
+  }
+
+  private static boolean isSet(long seconds) {
+    return seconds != NoVal.NO_VAL && seconds != NoVal.INFINITE;
+  }
+
+  private long clusterIdle() {
+    return seconds("SuspendTime", NoVal.INFINITE);
+  }
+
+  /** ResumeTimeout of the cluster: how long a reboot may take, also where no power is saved. */
+  public static Duration bootTime(ClusterConfig config) {
+    return Duration.ofSeconds(seconds(config, "ResumeTimeout", POWER_UP_SECONDS));
+  }
+
+  private long seconds(String key, long otherwise) {
+    return seconds(config, key, otherwise);
+  }
+
+  private static long seconds(ClusterConfig config, String key, long otherwise) {
+    String text = Settings.value(config, key);
+    return text.matches("[0-9]{1,9}") ? Long.parseLong(text) : otherwise;
+  }
+
+  /** SuspendTime: how long nobody may have used a node; empty for one that stays up. */
+  public Optional<Duration> idleTime(NodeName node) {
+    long most = NoVal.NO_VAL;
+    for (Partition partition : partitionsOf(node)) {
+      long own = partition.suspendTimeSeconds();
+      if (own != NoVal.NO_VAL) {
+        most = most == NoVal.NO_VAL ? own : Math.max(most, own);
+      }
+    }
+    long seconds = most == NoVal.NO_VAL ? clusterIdle() : most;
+    return seconds == NoVal.INFINITE ? Optional.empty() : Optional.of(Duration.ofSeconds(seconds));
+  }
+
+  /** ResumeTimeout: how long a node may take to come up. */
+  public Duration upTime(NodeName node) {
+    return longest(node, Partition::resumeTimeoutSeconds, "ResumeTimeout", POWER_UP_SECONDS);
+  }
+
+  /** SuspendTimeout: how long a node takes to go down. */
+  public Duration downTime(NodeName node) {
+    return longest(node, Partition::suspendTimeoutSeconds, "SuspendTimeout", POWER_DOWN_SECONDS);
+  }
+
+  /** How long a power program may run; empty for no limit. */
+  public Optional<Duration> programLimit() {
+    if (!Behaviour.POWER_PROGRAMS_TIME_OUT.in(EmulatedRelease.of(config))
+        || Settings.value(config, "ResumeTimeout").equalsIgnoreCase("INFINITE")) {
+      return Optional.empty();
+    }
+    long ofCluster =
+        Math.max(
+            seconds("ResumeTimeout", POWER_UP_SECONDS),
+            seconds("SuspendTimeout", POWER_DOWN_SECONDS));
+    int ofPartitions =
+        partitions.stream()
+            .flatMapToInt(
+                one -> IntStream.of(one.resumeTimeoutSeconds(), one.suspendTimeoutSeconds()))
+            .filter(seconds -> seconds != NoVal.NO_VAL16)
+            .max()
+            .orElse(0);
+    return Optional.of(Duration.ofSeconds(Math.max(ofCluster, ofPartitions)));
+  }
+
+  /** The longest that its partitions state, or else the cluster's. */
+  private Duration longest(
+      NodeName node, ToIntFunction<Partition> stated, String key, int otherwise) {
+    OptionalInt most =
+        partitionsOf(node).stream()
+            .mapToInt(stated)
+            .filter(seconds -> seconds != NoVal.NO_VAL16)
+            .max();
+    return Duration.ofSeconds(most.isPresent() ? most.getAsInt() : seconds(key, otherwise));
+  }
+
+  private List<Partition> partitionsOf(NodeName node) {
+    if (special == null) {
+      special = new HashMap<>();
+      for (Partition one : partitions) {
+        if (hasOwnTimes(one)) {
+          one.members()
+              .forEach(name -> special.computeIfAbsent(name, any -> new ArrayList<>()).add(one));
+        }
+      }
+    }
+    return special.getOrDefault(node, List.of());
+  }
+
+  private static boolean hasOwnTimes(Partition one) {
+    return one.suspendTimeSeconds() != NoVal.NO_VAL
+        || one.suspendTimeoutSeconds() != NoVal.NO_VAL16
+        || one.resumeTimeoutSeconds() != NoVal.NO_VAL16;
+  }
+
+  /** SuspendRate or ResumeRate: nodes a minute; 0 for as many as there are. */
+  public int rate(String key) {
+    return (int) Math.min(Integer.MAX_VALUE, seconds(key, NODES_A_MINUTE));
+  }
+
+  /**
+   * SuspendExcNodes, SuspendExcParts and SuspendExcStates: nodes that stay up.
+   *
+   * @param nodes all nodes, in the cluster's order
+   * @param usable those that could take work at once, of which some lists mean only a few
+   * @param busy those that are up and run jobs
+   * @param knowsSets whether ALL and the name of a NodeSet stand for nodes
+   */
+  public Set<NodeName> excluded(
+      Collection<Node> nodes, Set<NodeName> usable, Set<NodeName> busy, boolean knowsSets) {
+    boolean busyCount = Behaviour.BUSY_NODES_COUNT_AS_KEPT_UP.in(EmulatedRelease.of(config));
+    Set<NodeName> excluded = new HashSet<>();
+    for (String part : parts(Settings.value(config, "SuspendExcNodes"))) {
+      int colon = part.lastIndexOf(':');
+      boolean some = colon > 0 && part.substring(colon + 1).matches("[0-9]{1,6}");
+      String list = some ? part.substring(0, colon) : part;
+      List<NodeName> named = knowsSets ? namedOrSet(list) : named(list);
+      int count = some ? Integer.parseInt(part.substring(colon + 1)) : named.size();
+      if (count == 0 && knowsSets) {
+        count = named.size(); // as if it had none
+      }
+      boolean all = count >= named.size();
+      long kept = all || !busyCount ? 0 : named.stream().filter(busy::contains).count();
+      named.stream()
+          .filter(name -> all || usable.contains(name))
+          .limit(Math.max(0, count - kept))
+          .forEach(excluded::add);
+    }
+    for (String name : parts(Settings.value(config, "SuspendExcParts"))) {
+      partitions.stream()
+          .filter(one -> one.name().equals(PartitionName.of(name)))
+          .forEach(one -> excluded.addAll(one.members()));
+    }
+    String states = Settings.value(config, "SuspendExcStates").toUpperCase(Locale.ROOT);
+    for (String state : parts(states)) {
+      nodes.stream().filter(node -> isIn(node, state)).map(Node::name).forEach(excluded::add);
+    }
+    return excluded;
+  }
+
+  private static boolean isIn(Node node, String state) {
+    return switch (state) {
+      case "DOWN" -> NodeLifecycle.isDown(node);
+      case "DRAIN" -> NodeLifecycle.has(node, NodeFlag.DRAIN);
+      case "FAIL" -> NodeLifecycle.has(node, NodeFlag.FAIL);
+      case "CLOUD" -> NodeLifecycle.has(node, NodeFlag.CLOUD);
+      case "NOT_RESPONDING" -> NodeLifecycle.has(node, NodeFlag.NO_RESPOND);
+      default -> false;
+    };
+  }
+
+  /** A list between commas that are not in brackets. */
+  private static List<String> parts(String list) {
+    List<String> parts = new ArrayList<>();
+    for (String part : list.split(",(?![^\\[]*\\])", -1)) {
+      if (!part.isBlank()) {
+        parts.add(part.trim());
+      }
+    }
+    return parts;
+  }
+
+  private List<NodeName> namedOrSet(String list) {
+    return list.equalsIgnoreCase("ALL")
+        ? config.nodes().stream().map(NodeDefinition::name).toList()
+        : NodeSets.members(config, list).orElseGet(() -> named(list));
+  }
+
+  private static List<NodeName> named(String list) {
+    try {
+      return HostList.parse(list).hosts().stream().map(NodeName::of).toList();
+    } catch (HostListException noList) {
+      return List.of();
+    }
+  }
+}

@@ -1,0 +1,32 @@
+package baton.controller.rules.node;
+
+import baton.controller.model.ClusterFacts;
+import baton.controller.model.Node;
+import baton.controller.model.flag.NodeFlag;
+import baton.protocol.type.JobId;
+
+/**
+ * Nodes that run a job which the state lacks, after a restore or the death of a slurmctld: it is
+ * left to its end, and the node gets no other. An administrator resumes it then.
+ */
+public final class UnknownWork {
+  private static final String RUNS = "runs job ";
+
+  private UnknownWork() {}
+
+  /** Why such a node is drained, for people. */
+  public static String reason(ClusterFacts facts, JobId id) {
+    return RUNS
+        + id
+        + (facts.unsavedAt() == null
+            ? ", which is not in the restored backup"
+            : ", which slurmctld had not saved when it died");
+  }
+
+  /** Whether a node is drained for that. */
+  public static boolean isOn(Node node) {
+    return NodeLifecycle.has(node, NodeFlag.DRAIN)
+        && node.reason() != null
+        && node.reason().startsWith(RUNS);
+  }
+}

@@ -1,0 +1,207 @@
+package baton.controller.rules.partition;
+
+import baton.controller.model.ClusterState;
+import baton.controller.model.CountedFor;
+import baton.controller.model.Format;
+import baton.controller.model.Job;
+import baton.controller.model.JobReason;
+import baton.controller.model.JobRequest;
+import baton.controller.model.Partition;
+import baton.controller.model.flag.RequestFlag;
+import baton.controller.model.resource.Tres;
+import baton.controller.rules.EmulatedRelease;
+import baton.controller.rules.fit.MemoryLimits;
+import baton.controller.rules.fit.PartitionMemory;
+import baton.controller.rules.fit.RequiredNodes;
+import baton.protocol.error.SlurmError;
+import baton.protocol.type.Behaviour;
+import baton.protocol.type.NoVal;
+import baton.protocol.type.Uid;
+import java.util.List;
+
+/**
+ * Whether a job may use a partition, and if not, why: slurmctld's checks, in its order. Whoever
+ * submits, changes, starts or foretells a job asks here, so that batch jobs, allocations and
+ * heterogeneous jobs get one answer.
+ *
+ * <p>It belongs to one state.
+ *
+ * <p>Source of the behaviour: 22.05-26.05 src/slurmctld/job_mgr.c, job_limits_check(), and
+ * node_scheduler.c, select_nodes().
+ */
+public final class PartitionAdmission {
+  /** All that can keep a job out, in the order in which it is looked at. */
+  private static final List<Check> CHECKS =
+      List.of(
+          PartitionAdmission::limits,
+          PartitionAdmission::state,
+          PartitionAdmission::memory,
+          PartitionAdmission::guests);
+
+  private final ClusterState state;
+  private final boolean strangersAreTold;
+
+  public PartitionAdmission(ClusterState state) {
+    this.state = state;
+    this.strangersAreTold = Behaviour.STRANGERS_MAY_QUEUE.in(EmulatedRelease.of(state.config()));
+  }
+
+  /** One reason to keep a job out; null if it is none. */
+  private interface Check {
+    Denial of(PartitionAdmission admission, Candidate job, Partition partition);
+  }
+
+  /**
+   * Who wants to use a partition.
+   *
+   * @param timeLimitMinutes the limit in force; NO_VAL for none
+   * @param whose whom the job counts for
+   * @param superUser whether root or SlurmUser asks
+   */
+  public record Candidate(
+      JobRequest request, long timeLimitMinutes, CountedFor whose, boolean superUser) {
+    /** A job that waits. */
+    public static Candidate of(ClusterState state, Job job) {
+      Uid owner = job.request().userId();
+      boolean superUser =
+          owner.equals(Uid.ROOT)
+              || (owner.equals(state.config().slurmUserUid())
+                  && state.facts().format().atLeast(Format.V5));
+      return new Candidate(job.request(), job.timeLimitMinutes(), CountedFor.of(job), superUser);
+    }
+
+    public Candidate withTimeLimit(long minutes) {
+      return new Candidate(request, minutes, whose, superUser);
+    }
+  }
+
+  /**
+   * What keeps a job out of a partition.
+   *
+   * @param reason what it waits for
+   * @param error the same for a client whose job is refused for it
+   */
+  public record Denial(JobReason reason, SlurmError error) {
+    /** True if the partition is not for its account or QOS, whatever it asks for. */
+    public boolean isForOthers() {
+      return PartitionAdmission.isForOthers(error);
+    }
+  }
+
+  /** The same of the error alone; null is none. */
+  public static boolean isForOthers(SlurmError error) {
+    return error == SlurmError.ESLURM_INVALID_ACCOUNT || error == SlurmError.ESLURM_INVALID_QOS;
+  }
+
+  /**
+   * The first thing that keeps a job out; null if it may use the partition.
+   *
+   * @param partition as it is for this job ({@link JobsPartition}); null for one that is gone
+   */
+  public Denial bar(Candidate job, Partition partition) {
+    if (partition == null) {
+      return new Denial(JobReason.PARTITION_CONFIG, SlurmError.ESLURM_INVALID_PARTITION_NAME);
+    }
+    for (Check check : CHECKS) {
+      Denial bar = check.of(this, job, partition);
+      if (bar != null) {
+        return bar;
+      }
+    }
+    return null;
+  }
+
+  /**
+   * Why a job is refused that comes in, or is to go there; null if it is not. It may still have to
+   * wait.
+   *
+   * @param enforced whether EnforcePartLimits is set; if not, only who may come in matters, and the
+   *     caller passes the rest over
+   */
+  public SlurmError refusal(Candidate job, Partition partition, boolean enforced) {
+    Denial bar = limits(job, partition);
+    if (bar == null && enforced) {
+      String mandatory = RequiredNodes.mandatory(job.request(), state.facts().format());
+      if (!PartitionLimits.hasAll(state, partition, mandatory)) {
+        return SlurmError.ESLURM_REQUESTED_NODES_NOT_IN_PARTITION;
+      }
+      bar = guests(job, partition);
+    }
+    return bar == null ? null : bar.error();
+  }
+
+  /** Who may come in, how large a job may be and how long. */
+  public Denial limits(Candidate job, Partition partition) {
+    Tres size = state.totalsOf(partition.name()).tres();
+    JobRequest request = job.request();
+    // before, CPUs that MaxMemPerCPU has added counted as asked for
+    boolean asked = request.addedCpus() > 0 && state.facts().format().atLeast(Format.V5);
+    if (asked) {
+      long cpus = Math.max(1, request.minCpus() - request.addedCpus());
+      request = request.toBuilder().minCpus(cpus).build();
+    }
+    if (takesMinNodes(request, partition)) {
+      request = request.toBuilder().minNodes(partition.minNodes()).build();
+    }
+    SlurmError refusal =
+        PartitionLimits.refusal(request, job.superUser(), job.timeLimitMinutes(), partition, size);
+    return refusal == null ? null : new Denial(PartitionLimits.reason(refusal), refusal);
+  }
+
+  /** True if it names fewer nodes than MinNodes, or none, and may have so many. */
+  private boolean takesMinNodes(JobRequest request, Partition partition) {
+    long least = partition.minNodes();
+    if (request.minNodes() >= least || !state.facts().format().atLeast(Format.V5)) {
+      return false;
+    }
+    // it is raised to the least that any of its partitions wants
+    if (request.partitions().stream()
+        .flatMap(name -> state.partitions().get(name).stream())
+        .anyMatch(other -> other.minNodes() < least)) {
+      return false;
+    }
+    boolean isOpen =
+        request.maxNodes() == 0 || (request.bitFlags() & RequestFlag.IMPLICIT_MAX_NODES) != 0;
+    boolean hasTasks = request.taskCount() == NoVal.NO_VAL || request.taskCount() >= least;
+    return hasTasks
+        && (isOpen || (request.maxNodes() >= least && state.config().enforcePartLimits() == 0));
+  }
+
+  private Denial state(Candidate job, Partition partition) {
+    JobReason down = PartitionLimits.downReason(partition);
+    return down == null ? null : new Denial(down, SlurmError.ESLURM_PARTITION_DOWN);
+  }
+
+  /** Whether the partition gives a job as much memory as it asks for, or gets there by default. */
+  public boolean hasMemory(JobRequest asked, Partition partition) {
+    JobRequest request = PartitionMemory.withDefault(state, partition, asked);
+    return MemoryLimits.within(request, partition, state).isPresent();
+  }
+
+  private Denial memory(Candidate job, Partition partition) {
+    return hasMemory(job.request(), partition)
+        ? null
+        : new Denial(JobReason.MAX_MEMORY_PER_LIMIT, SlurmError.ESLURM_INVALID_TASK_MEMORY);
+  }
+
+  private Denial guests(Candidate job, Partition partition) {
+    return guests(job.whose(), partition);
+  }
+
+  /** AllowAccounts, AllowQos and their opposites. */
+  public Denial guests(CountedFor whose, Partition partition) {
+    JobReason reason = AllowedAccounts.reason(state, partition, whose);
+    return reason == null ? null : new Denial(reason, AllowedAccounts.error(reason));
+  }
+
+  /** What is said besides of a job that waits; null for nothing. */
+  public String text(Denial bar, Candidate job, Partition partition) {
+    return switch (bar.reason()) {
+      case QOS_NOT_ALLOWED -> AllowedAccounts.qosText(state, partition, job.whose());
+      case ACCOUNT_NOT_ALLOWED -> AllowedAccounts.accountText(state, partition, job.whose());
+      case PARTITION_CONFIG ->
+          strangersAreTold ? PartitionLimits.strangerText(job.request(), partition) : null;
+      default -> null;
+    };
+  }
+}

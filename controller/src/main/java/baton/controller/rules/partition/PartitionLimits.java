@@ -1,0 +1,153 @@
+package baton.controller.rules.partition;
+
+import baton.controller.model.ClusterState;
+import baton.controller.model.JobReason;
+import baton.controller.model.JobRequest;
+import baton.controller.model.NodeName;
+import baton.controller.model.Partition;
+import baton.controller.model.resource.Tres;
+import baton.protocol.error.SlurmError;
+import baton.protocol.type.Gid;
+import baton.protocol.type.HostList;
+import baton.protocol.type.HostListException;
+import baton.protocol.type.NoVal;
+import baton.protocol.type.Uid;
+
+/**
+ * What a partition lets a job ask for, checked in slurmctld's order: when it is submitted, and each
+ * time that it is looked at.
+ */
+public final class PartitionLimits {
+  private static final long NO_ROOT = 0x4;
+  private static final long ROOT_ONLY = 0x8;
+  private static final long REQUIRES_RESERVATION = 0x10;
+  private static final int SUBMITS = 0x1;
+  private static final int SCHEDULES = 0x2;
+
+  private PartitionLimits() {}
+
+  /**
+   * Why the job is not let into the partition; null if it is.
+   *
+   * @param superUser whether root or SlurmUser asks
+   * @param timeLimitMinutes the limit asked for; NO_VAL for none
+   * @param size what its nodes have, as they are declared
+   */
+  static SlurmError refusal(
+      JobRequest request,
+      boolean superUser,
+      long timeLimitMinutes,
+      Partition partition,
+      Tres size) {
+    SlurmError refusal = access(request, superUser, partition);
+    if (refusal != null) {
+      return refusal;
+    }
+    if ((partition.stateUp() & SCHEDULES) == 0) {
+      return null;
+    }
+    long most = partition.maxCpusPerNode();
+    if (size.cpus() < request.minCpus()
+        || (most != NoVal.INFINITE && size.nodes() < ceiling(request.minCpus(), most))) {
+      return SlurmError.ESLURM_TOO_MANY_REQUESTED_CPUS;
+    }
+    boolean tooMany =
+        size.nodes() < request.minNodes()
+            || (request.maxNodes() != 0 && request.maxNodes() > partition.maxNodes());
+    if (tooMany || request.minNodes() < partition.minNodes()) {
+      return SlurmError.ESLURM_INVALID_NODE_COUNT;
+    }
+    boolean tooLong =
+        timeLimitMinutes != NoVal.NO_VAL && timeLimitMinutes > partition.maxTimeMinutes();
+    return tooLong ? SlurmError.ESLURM_INVALID_TIME_LIMIT : null;
+  }
+
+  /** No number of nodes will do where each may give nothing. */
+  private static long ceiling(long cpus, long ofNode) {
+    return ofNode == 0 ? (cpus == 0 ? 0 : Long.MAX_VALUE) : (cpus + ofNode - 1) / ofNode;
+  }
+
+  /** What a job waits for that is refused so. */
+  static JobReason reason(SlurmError refusal) {
+    return switch (refusal) {
+      case ESLURM_INVALID_TIME_LIMIT -> JobReason.PARTITION_TIME_LIMIT;
+      case ESLURM_INVALID_NODE_COUNT -> JobReason.PARTITION_NODE_LIMIT;
+      default -> JobReason.PARTITION_CONFIG;
+    };
+  }
+
+  /** Why nothing starts in the partition; null if jobs do. */
+  static JobReason downReason(Partition partition) {
+    if (partition.stateUp() == SUBMITS) {
+      return JobReason.PARTITION_DOWN;
+    }
+    return partition.stateUp() == 0 ? JobReason.PARTITION_INACTIVE : null;
+  }
+
+  private static SlurmError access(JobRequest request, boolean superUser, Partition partition) {
+    if ((partition.flags() & REQUIRES_RESERVATION) != 0 && request.reservation() == null) {
+      return SlurmError.ESLURM_ACCESS_DENIED;
+    }
+    if ((partition.flags() & ROOT_ONLY) != 0 && !superUser) {
+      return SlurmError.ESLURM_ACCESS_DENIED;
+    }
+    if ((partition.flags() & NO_ROOT) != 0 && request.userId().value() == 0) {
+      return SlurmError.ESLURM_USER_ID_MISSING;
+    }
+    if (isStranger(request, partition)) {
+      return SlurmError.ESLURM_JOB_MISSING_REQUIRED_PARTITION_GROUP;
+    }
+    return submitsFrom(partition, request.submitHost()) ? null : SlurmError.ESLURM_ACCESS_DENIED;
+  }
+
+  /** True if the owner is in none of the groups that the partition is for. */
+  public static boolean isStranger(JobRequest request, Partition partition) {
+    return partition != null
+        && request.userId().value() != 0
+        && !isFor(partition, request.userId(), request.groupId());
+  }
+
+  /**
+   * True if AllowGroups lets a user in. A name service that does not list all its users hides those
+   * who are members by their primary group, so the group that he works under counts too.
+   */
+  public static boolean isFor(Partition partition, Uid user, Gid group) {
+    return partition.allowGroups() == null
+        || partition.allowUids().stream().anyMatch(uid -> uid == user.value())
+        || partition.allowGids().stream().anyMatch(gid -> gid == group.value());
+  }
+
+  /** What slurmctld says from 23.02 of a job whose owner is in none of the groups; else null. */
+  public static String strangerText(JobRequest request, Partition partition) {
+    return isStranger(request, partition)
+        ? "uid %d not in group permitted to use this partition (%s). groups allowed: %s"
+            .formatted(request.userId().value(), partition.name().value(), partition.allowGroups())
+        : null;
+  }
+
+  /** True if the partition has all nodes that a job names. */
+  static boolean hasAll(ClusterState state, Partition partition, String named) {
+    if (named == null) {
+      return true;
+    }
+    try {
+      return HostList.parse(named).hosts().stream()
+          .map(NodeName::of)
+          .allMatch(node -> state.has(partition.name(), node));
+    } catch (HostListException notHosts) {
+      return false;
+    }
+  }
+
+  /** AllocNodes. */
+  private static boolean submitsFrom(Partition partition, String host) {
+    if (partition.allocNodes() == null) {
+      return true;
+    }
+    try {
+      return host != null && HostList.parse(partition.allocNodes()).contains(host);
+    } catch (HostListException notHosts) {
+      return false;
+    }
+  }
+}

@@ -1,0 +1,96 @@
+package baton.controller.rules.partition;
+
+import static baton.controller.model.flag.ShareMode.ALONE;
+import static baton.controller.model.flag.ShareMode.APART;
+import static baton.controller.model.flag.ShareMode.FOR_LABEL;
+import static baton.controller.model.flag.ShareMode.FOR_TOPOLOGY;
+import static baton.controller.model.flag.ShareMode.FOR_USER;
+import static baton.controller.model.flag.ShareMode.SHARED;
+
+import baton.controller.model.ClusterState;
+import baton.controller.model.Job;
+import baton.controller.model.JobRequest;
+import baton.controller.model.Partition;
+import baton.protocol.type.NoVal;
+import java.util.List;
+
+/**
+ * Whether a job shares its nodes, in the numbers and words of Slurm's clients: as it asked, or as
+ * its partition has it.
+ *
+ * @param partition null if it is gone
+ */
+public record ShownSharing(JobRequest request, Partition partition) {
+  private static final long EXCLUSIVE_USER_PARTITION = 0x40;
+  private static final long EXCLUSIVE_TOPOLOGY_PARTITION = 0x10000;
+  private static final int FORCED = 0x8000;
+  private static final List<String> SHARED_WORDS = List.of("NO", "YES", "USER", "MCS", "TOPO");
+  private static final List<String> OVERSUBSCRIBE_WORDS = List.of("NO", "YES", "OK");
+  private static final List<String> EXCLUSIVE_WORDS = List.of("NO", "NODE", "USER", "MCS", "TOPO");
+
+  /** For a job in the partition that it runs in, or waits for. */
+  public static ShownSharing of(ClusterState state, Job job) {
+    return new ShownSharing(job.request(), state.partitions().get(job.partition()).orElse(null));
+  }
+
+  /** Up to 25.11: 0 alone, 1 shared, 2 with the same user, 3 with the same label, or no say. */
+  public int shared() {
+    if (request.shareMode() == APART) {
+      return ALONE;
+    }
+    int shared = request.shareMode();
+    if (shared == NoVal.NO_VAL16 && partition != null) {
+      int most = partition.maxShare();
+      if ((partition.flags() & EXCLUSIVE_USER_PARTITION) != 0) {
+        shared = FOR_USER;
+      } else if ((most & FORCED) != 0 && (most & ~FORCED) > 1) {
+        shared = SHARED;
+      } else if (most == 0) {
+        shared = ALONE;
+      }
+    }
+    return shared;
+  }
+
+  public String sharedWord() {
+    int shared = shared();
+    return shared < SHARED_WORDS.size() ? SHARED_WORDS.get(shared) : "OK";
+  }
+
+  /** From 26.05: 0 no, 1 as the job asked for, 2 as the partition allows it. */
+  public int oversubscribe() {
+    if (request.shareMode() == SHARED) {
+      return 1;
+    }
+    boolean open =
+        request.shareMode() != ALONE && request.shareMode() != APART && partition != null;
+    return open && partition.maxShare() > 1 ? 2 : 0;
+  }
+
+  public String oversubscribeWord() {
+    return OVERSUBSCRIBE_WORDS.get(oversubscribe());
+  }
+
+  /** From 26.05: 0 none, 1 node, 2 user, 3 MCS label, 4 topology. */
+  public int exclusive() {
+    long flags = partition == null ? 0 : partition.flags();
+    boolean topology = (flags & EXCLUSIVE_TOPOLOGY_PARTITION) != 0;
+    return switch (request.shareMode()) {
+      case ALONE -> topology ? FOR_TOPOLOGY : 1;
+      case SHARED -> 0;
+      case FOR_USER, FOR_LABEL, FOR_TOPOLOGY -> request.shareMode();
+      default -> topology ? FOR_TOPOLOGY : exclusiveByPartition(flags);
+    };
+  }
+
+  private int exclusiveByPartition(long flags) {
+    if ((flags & EXCLUSIVE_USER_PARTITION) != 0) {
+      return FOR_USER;
+    }
+    return partition != null && partition.maxShare() == 0 ? 1 : 0;
+  }
+
+  public String exclusiveWord() {
+    return EXCLUSIVE_WORDS.get(exclusive());
+  }
+}

@@ -1,0 +1,2 @@
+/** What a partition allows. */
+package baton.controller.rules.partition;

@@ -1,0 +1,365 @@
+package baton.controller.rules.priority;
+
+import baton.controller.model.Accounting;
+import baton.controller.model.Association;
+import baton.controller.model.AssociationUsage;
+import baton.controller.model.ClusterConfig;
+import baton.controller.model.ClusterState;
+import baton.controller.model.CountedFor;
+import baton.controller.model.Format;
+import baton.controller.model.Job;
+import baton.controller.model.JobRequest;
+import baton.controller.model.Partition;
+import baton.controller.model.PriorityConfig;
+import baton.controller.model.Qos;
+import baton.controller.model.accounting.AssociationId;
+import baton.controller.model.accounting.QosId;
+import baton.controller.model.job.Nice;
+import baton.controller.model.resource.Tres;
+import baton.controller.rules.AccountingSettings;
+import baton.controller.rules.node.NodeCapacity;
+import baton.controller.rules.tres.Billing;
+import baton.controller.rules.tres.ConfiguredTres;
+import baton.controller.rules.tres.TresId;
+import baton.protocol.type.NoVal;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Arrays;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.function.LongToDoubleFunction;
+import java.util.stream.Stream;
+
+/**
+ * priority/multifactor: age, association, fair share, size, partition, QOS, TRES, site and nice.
+ * Without slurmdbd age, associations and fair share count nothing. Not for sharing.
+ *
+ * <p>Source of the behaviour: 22.05-26.05 src/plugins/priority/multifactor.
+ */
+public final class Multifactor {
+  private static final int ACCRUE_ALWAYS = 0x1;
+  private static final int RELATIVE_TO_TIME = 0x4;
+  private static final int CALCULATE_RUNNING = 0x10;
+  private static final int INCREASE_ONLY = 0x40;
+  private static final int ASSOCIATION_AS_IT_IS = 0x80;
+  private static final int PARTITION_AS_IT_IS = 0x100;
+  private static final int QOS_AS_IT_IS = 0x200;
+  private static final int TRES_AS_IT_IS = 0x400;
+
+  private final PriorityConfig config;
+  private final double cpus;
+  private final double nodes;
+  private final double memoryMiB;
+  private final int topPartition;
+  private final double[] tresWeights;
+  private final OtherFactors others;
+  private final PartitionShares shares;
+  private final ClusterState state;
+  private final long weightAge;
+  private final long topQos;
+
+  /**
+   * The parts of a priority, each already weighted.
+   *
+   * @param tres one for each of {@link #tresNames}
+   * @param site offset by 0x80000000
+   * @param nice offset by 0x80000000
+   */
+  public record Factors(
+      double age,
+      double association,
+      double fairShare,
+      double size,
+      double partition,
+      double qos,
+      List<Double> tres,
+      long site,
+      long nice) {
+
+    /** Their sum within 1 to 2^32 - 1; 0 is for jobs that are held. */
+    public long priority() {
+      double sum =
+          age
+              + association
+              + fairShare
+              + size
+              + partition
+              + qos
+              + (site - Nice.OFFSET)
+              - (nice - Nice.OFFSET);
+      for (double part : tres) {
+        sum += part;
+      }
+      return (long) Math.max(1, Math.min(0xffffffffL, sum));
+    }
+  }
+
+  private Multifactor(ClusterState state) {
+    this.state = state;
+    ClusterConfig config = state.config();
+    this.config = config.priority();
+    Tres cluster = ConfiguredTres.ofCluster(state);
+    this.cpus = Math.max(1, cluster.cpus());
+    this.nodes = Math.max(1, cluster.nodes());
+    this.memoryMiB = Math.max(1, cluster.memoryMiB());
+    int top = 1;
+    for (Partition partition : state.partitions().values()) {
+      top = Math.max(top, partition.priorityJobFactor());
+    }
+    this.topPartition = top;
+    String text = this.config.weightTres();
+    // before, only CPUs, memory and nodes counted, and billing as if it were CPUs
+    boolean all = state.facts().format().atLeast(Format.V5);
+    Map<String, Double> weights = weights(text, all);
+    this.tresWeights =
+        text == null || text.isEmpty()
+            ? null
+            : TresId.BASIC.stream().mapToDouble(name -> weights.getOrDefault(name, 0.0)).toArray();
+    this.others = OtherFactors.of(state, all ? weights : Map.of());
+    this.shares = all ? new PartitionShares(state) : null;
+    this.topQos =
+        state.accounting().qos().values().stream().mapToLong(Multifactor::of).max().orElse(0);
+    boolean ageCounts = AccountingSettings.isOn(config) || state.facts().format() == Format.V1;
+    this.weightAge = ageCounts ? this.config.weightAge() : 0;
+  }
+
+  /** True if the cluster's priorities come from here. */
+  public static boolean isConfigured(ClusterConfig config) {
+    return config.priorityType().endsWith("multifactor");
+  }
+
+  /** What counts in a state. */
+  public static Multifactor of(ClusterState state) {
+    return new Multifactor(state);
+  }
+
+  /** Whether running jobs have priorities as well. */
+  public boolean countsRunning() {
+    return (config.flags() & CALCULATE_RUNNING) != 0;
+  }
+
+  /** False if the job is held, or its priority was set by hand. */
+  public static boolean weighs(Job job) {
+    return job.priority() != 0 && !job.prioritySetByAdmin();
+  }
+
+  /** The priority that a job gets from a periodic calculation; under INCR_ONLY it never sinks. */
+  public long recalculated(Job job, Partition partition, Instant now) {
+    long priority = priority(job, partition, now);
+    return (config.flags() & INCREASE_ONLY) != 0 ? Math.max(priority, job.priority()) : priority;
+  }
+
+  /** Whether age counts from the submission, and not from when a job could have run. */
+  public boolean accruesAlways() {
+    return accruesAlways(state.config());
+  }
+
+  /** The same for a configuration. */
+  public static boolean accruesAlways(ClusterConfig config) {
+    return (config.priority().flags() & ACCRUE_ALWAYS) != 0;
+  }
+
+  /**
+   * What counts by {@code PriorityWeightTRES}: {@link TresId#BASIC}, then others that have a
+   * weight.
+   */
+  public List<String> tresNames() {
+    return joined(TresId.BASIC, others.names());
+  }
+
+  /** The weight of each of these; empty where TRES do not count. */
+  public List<Double> tresWeights() {
+    return tresWeights == null
+        ? List.of()
+        : joined(boxed(tresWeights), List.copyOf(others.weights().values()));
+  }
+
+  private static <T> List<T> joined(List<T> some, List<T> more) {
+    return Stream.concat(some.stream(), more.stream()).toList();
+  }
+
+  /**
+   * A job's factors.
+   *
+   * @param whose the association and the QOS that it counts for
+   * @param partition where it would run; null if that is gone
+   * @param timeLimitMinutes its limit, NO_VAL for the partition's
+   * @param since since when it waits; null if its age does not count yet
+   */
+  public Factors of(
+      JobRequest request,
+      CountedFor whose,
+      Partition partition,
+      long timeLimitMinutes,
+      Instant since,
+      Instant now) {
+    return new Factors(
+        age(since, now) * weightAge,
+        config.weightAssociation() == 0
+            ? 0
+            : association(whose.association()) * config.weightAssociation(),
+        state
+                .usages()
+                .associations()
+                .get(whose.association())
+                .map(AssociationUsage::fairShare)
+                .orElse(0.0)
+            * config.weightFairShare(),
+        config.weightJobSize() == 0
+            ? 0
+            : size(request, partition, timeLimitMinutes, since != null && now.isAfter(since))
+                * config.weightJobSize(),
+        partition(partition) * config.weightPartition(),
+        qos(whose.qos()) * config.weightQos(),
+        tres(request, partition),
+        request.siteFactor(),
+        request.nice());
+  }
+
+  /**
+   * A waiting or running job's priority in one of its partitions.
+   *
+   * @param partition where it would run; null if that is gone
+   */
+  public long priority(Job job, Partition partition, Instant now) {
+    Instant since = accruesAlways() ? job.submitTime() : job.accrueTime();
+    return of(job.request(), CountedFor.of(job), partition, job.timeLimitMinutes(), since, now)
+        .priority();
+  }
+
+  private double age(Instant since, Instant now) {
+    if (since == null || !now.isAfter(since)) {
+      return 0;
+    }
+    double seconds = Duration.between(since, now).toSeconds();
+    return Math.min(1, seconds / config.maxAgeSeconds());
+  }
+
+  private double association(AssociationId id) {
+    Association association = state.accounting().associations().get(id).orElse(null);
+    if (association == null) {
+      return 0;
+    }
+    boolean raw = (config.flags() & ASSOCIATION_AS_IT_IS) != 0;
+    return raw ? of(association) : (double) of(association) / state.accounting().topPriority();
+  }
+
+  private static long of(Association association) {
+    return Accounting.priority(association.priority());
+  }
+
+  private double qos(QosId id) {
+    Qos qos = state.accounting().qos().get(id).orElse(null);
+    if (qos == null || topQos == 0) {
+      return 0;
+    }
+    return (config.flags() & QOS_AS_IT_IS) != 0 ? of(qos) : (double) of(qos) / topQos;
+  }
+
+  private static long of(Qos qos) {
+    return Accounting.priority(qos.priority());
+  }
+
+  private double partition(Partition partition) {
+    if (partition == null) {
+      return 0;
+    }
+    boolean raw = (config.flags() & PARTITION_AS_IT_IS) != 0;
+    return raw
+        ? partition.priorityJobFactor()
+        : (double) partition.priorityJobFactor() / topPartition;
+  }
+
+  private double size(
+      JobRequest request, Partition partition, long timeLimitMinutes, boolean hasWaited) {
+    double wantedCpus = Math.max(cpus(request), hasWaited ? wholeCpus(request, partition) : 0);
+    double wantedNodes = request.minNodes();
+    double size;
+    if ((config.flags() & RELATIVE_TO_TIME) != 0) {
+      double minutes = timeLimitMinutes;
+      if (timeLimitMinutes == NoVal.NO_VAL) {
+        minutes = partition == null ? 1 : partition.maxTimeMinutes();
+      }
+      size = Math.max(wantedCpus, wantedNodes * cpus / nodes) / Math.max(1, minutes) / cpus;
+      size = config.favorSmall() ? 1 - size : size;
+    } else if (config.favorSmall()) {
+      size = ((nodes - wantedNodes) / nodes + (cpus - wantedCpus) / cpus) / 2;
+    } else {
+      size = (wantedNodes / nodes + wantedCpus / cpus) / 2;
+    }
+    return Math.max(0, Math.min(1, size));
+  }
+
+  /**
+   * Once slurmctld has looked for a job's nodes, it counts the CPUs that it found. Ranked as one
+   * CPU, a job for whole nodes would starve. 0 for other jobs, and before format 5.
+   */
+  private long wholeCpus(JobRequest request, Partition partition) {
+    boolean isWhole =
+        partition != null && NodeCapacity.areWholeNodes(state.config(), request, partition);
+    if (!isWhole || !state.facts().format().atLeast(Format.V5)) {
+      return 0;
+    }
+    Tres all = ConfiguredTres.ofPartition(state, partition.name());
+    long each = Math.max(1, all.cpus() / Math.max(1, all.nodes()));
+    return each * Math.max(request.minNodes(), (request.minCpus() + each - 1) / each);
+  }
+
+  private static long cpus(JobRequest request) {
+    return request.maxCpus() == NoVal.NO_VAL ? request.minCpus() : request.maxCpus();
+  }
+
+  private List<Double> tres(JobRequest request, Partition partition) {
+    if (tresWeights == null) {
+      return List.of();
+    }
+    boolean raw = (config.flags() & TRES_AS_IT_IS) != 0;
+    double[] parts = new double[TresId.BASIC.size()];
+    if (shares != null) {
+      LongToDoubleFunction share = shares.of(request, partition, raw);
+      for (int i = 0; i < parts.length; i++) {
+        // slurmdbd numbers them in this order, from 1 on
+        parts[i] = share.applyAsDouble(i + 1L) * tresWeights[i];
+      }
+      return joined(boxed(parts), others.parts(share));
+    }
+    double share = partition == null ? 1 : Math.max(1, partition.members().size()) / nodes;
+    long wantedMemory =
+        request.memoryMiB() * (request.memoryPerCpu() ? request.minCpus() : request.minNodes());
+    parts[0] = request.minCpus() / (raw ? 1 : cpus * share);
+    parts[1] = wantedMemory / (raw ? 1 : memoryMiB * share);
+    parts[3] = request.minNodes() / (raw ? 1 : nodes * share);
+    parts[4] = request.minCpus() / (raw ? 1 : cpus * share);
+    for (int i = 0; i < parts.length; i++) {
+      parts[i] *= tresWeights[i];
+    }
+    return boxed(parts);
+  }
+
+  /**
+   * By lower-case names; empty where nothing is said.
+   *
+   * @param anyNumber whether a weight may have a sign or a unit
+   */
+  private static Map<String, Double> weights(String text, boolean anyNumber) {
+    Map<String, Double> weights = new HashMap<>();
+    for (String item :
+        text == null ? new String[0] : text.toLowerCase(Locale.ROOT).split(",", -1)) {
+      int equals = item.indexOf('=');
+      String name = item.substring(0, Math.max(0, equals)).trim();
+      String number = item.substring(equals + 1).trim();
+      if (equals > 0 && number.matches("[0-9]{1,12}(\\.[0-9]{1,12})?")) {
+        weights.put(name, Double.parseDouble(number));
+      } else if (equals > 0 && anyNumber && Billing.weight(name, number) != 0) {
+        weights.put(name, Billing.weight(name, number));
+      }
+    }
+    return weights;
+  }
+
+  private static List<Double> boxed(double[] values) {
+    return Arrays.stream(values).boxed().toList();
+  }
+}

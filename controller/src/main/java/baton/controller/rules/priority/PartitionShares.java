@@ -1,0 +1,46 @@
+package baton.controller.rules.priority;
+
+import baton.controller.model.ClusterState;
+import baton.controller.model.JobRequest;
+import baton.controller.model.Partition;
+import baton.controller.model.PartitionName;
+import baton.controller.rules.tres.JobTres;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.function.LongToDoubleFunction;
+
+/**
+ * How much of what its partition has a job asks for, of each trackable resource. Whole numbers are
+ * compared, as slurmctld does. Counts a partition when it is first asked about. Not for sharing.
+ */
+final class PartitionShares {
+  private final ClusterState state;
+  private final Map<PartitionName, JobTres> counted = new HashMap<>();
+
+  PartitionShares(ClusterState state) {
+    this.state = state;
+  }
+
+  /**
+   * The shares by the resources' numbers.
+   *
+   * @param partition where it would run; null if that is gone
+   * @param raw whether amounts count as they are
+   */
+  LongToDoubleFunction of(JobRequest request, Partition partition, boolean raw) {
+    JobTres asked = JobTres.asked(state, request, partition);
+    if (raw) {
+      return id -> whole(asked, id);
+    }
+    if (partition == null) {
+      return id -> 0;
+    }
+    JobTres there =
+        counted.computeIfAbsent(partition.name(), name -> JobTres.ofPartition(state, partition));
+    return id -> whole(there, id) == 0 ? 0 : (double) whole(asked, id) / whole(there, id);
+  }
+
+  private static long whole(JobTres tres, long id) {
+    return (long) tres.of(id);
+  }
+}

@@ -1,0 +1,2 @@
+/** What a job's priority is made of. */
+package baton.controller.rules.priority;

@@ -1,0 +1,102 @@
+package baton.controller.rules.reservation;
+
+import baton.controller.model.ClusterState;
+import baton.controller.model.Format;
+import baton.controller.model.Job;
+import baton.controller.model.JobRequest;
+import baton.controller.model.Reservation;
+import baton.controller.model.flag.RequestFlag;
+import baton.controller.model.flag.ReservationFlag;
+import baton.controller.rules.EmulatedRelease;
+import baton.protocol.type.Behaviour;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * Reservations that draw in jobs which may use them and name none. Such a job has the reservation's
+ * name while it runs there, and gives it up when it is queued again.
+ *
+ * <p>Source of the behaviour: 22.05-26.05 src/slurmctld/reservation.c, job_scheduler.c.
+ */
+public final class MagneticReservations {
+  private final List<Reservation> all = new ArrayList<>();
+
+  private final ClusterState state;
+
+  private MagneticReservations(ClusterState state) {
+    this.state = state;
+  }
+
+  public static MagneticReservations of(ClusterState state) {
+    MagneticReservations found = new MagneticReservations(state);
+    if (state.facts().format().atLeast(Format.V5)) {
+      for (Reservation one : state.reservations().values()) {
+        if (Reservations.has(one, ReservationFlag.MAGNETIC)) {
+          found.all.add(one);
+        }
+      }
+    }
+    return found;
+  }
+
+  /** The cluster as if no reservation drew jobs in. */
+  public static ClusterState without(ClusterState state) {
+    ClusterState next = state;
+    for (Reservation one : of(state).all) {
+      next = next.with(one.toBuilder().flags(one.flags() & ~ReservationFlag.MAGNETIC).build());
+    }
+    return next;
+  }
+
+  public boolean isEmpty() {
+    return all.isEmpty();
+  }
+
+  /**
+   * The job as it would run in each reservation that draws it in, in the order of these.
+   *
+   * @param end when its time limit would end it if it started now
+   */
+  public List<Job> drawn(Job job, Instant end) {
+    JobRequest request = job.request();
+    if (all.isEmpty() || request.reservation() != null) {
+      return List.of();
+    }
+    List<Job> drawn = new ArrayList<>();
+    for (Reservation one : all) {
+      if (ReservationAccess.isOpenTo(state, one, request) && lastsUntil(one, end)) {
+        drawn.add(drawn(job, one.name().value()));
+      }
+    }
+    return drawn;
+  }
+
+  private boolean lastsUntil(Reservation reservation, Instant end) {
+    return !end.isAfter(reservation.end())
+        || Reservations.has(reservation, ReservationFlag.FLEXIBLE)
+        || !Behaviour.ATTRACTED_JOBS_MUST_FIT.in(EmulatedRelease.of(state.config()));
+  }
+
+  /** A job as it runs in a reservation without having named it. */
+  public static Job drawn(Job job, String name) {
+    long flags = job.request().bitFlags() | RequestFlag.MAGNETIC;
+    JobRequest request = job.request().toBuilder().reservation(name).bitFlags(flags).build();
+    return job.toBuilder().request(request).build();
+  }
+
+  /** The reservation that drew a job in; null for none. */
+  public static String of(JobRequest request) {
+    return (request.bitFlags() & RequestFlag.MAGNETIC) == 0 ? null : request.reservation();
+  }
+
+  /** What a job asked for itself. */
+  public static JobRequest left(JobRequest request) {
+    return (request.bitFlags() & RequestFlag.MAGNETIC) == 0
+        ? request
+        : request.toBuilder()
+            .reservation(null)
+            .bitFlags(request.bitFlags() & ~RequestFlag.MAGNETIC)
+            .build();
+  }
+}

@@ -1,0 +1,286 @@
+package baton.controller.rules.reservation;
+
+import baton.controller.model.ClusterConfig;
+import baton.controller.model.ClusterState;
+import baton.controller.model.Job;
+import baton.controller.model.JobReason;
+import baton.controller.model.JobRequest;
+import baton.controller.model.NodeAllocation;
+import baton.controller.model.NodeName;
+import baton.controller.model.NodeResources;
+import baton.controller.model.Partition;
+import baton.controller.model.Reservation;
+import baton.controller.model.ReservationName;
+import baton.controller.model.ReservedCores;
+import baton.controller.model.collection.OrderedTable;
+import baton.controller.model.flag.ReservationFlag;
+import baton.controller.model.resource.Resources;
+import baton.controller.rules.EmulatedRelease;
+import baton.controller.rules.reservation.Reservations.Span;
+import baton.protocol.type.Behaviour;
+import baton.protocol.type.BitString;
+import java.time.Instant;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+
+/**
+ * What reservations leave of a partition to one job, in a span of time: the nodes of its own one,
+ * or those that are nobody's. Immutable once made.
+ */
+public final class ReservedNodes {
+  /** Nothing is reserved. */
+  public static final ReservedNodes NONE = new ReservedNodes(null, null);
+
+  /** What jobs are told that maintenance keeps from starting. */
+  public static final String MAINTENANCE = "ReqNodeNotAvail, Reserved for maintenance";
+
+  private final JobReason hindrance;
+  private final String text;
+  private final Set<NodeName> closed = new HashSet<>();
+  private final Map<NodeName, Resources> closedParts = new HashMap<>();
+
+  /** The nodes of the job's own reservation; null if it may have any. */
+  private Set<NodeName> own;
+
+  private ReservedNodes firstChoice;
+
+  private ReservedNodes(JobReason hindrance, String text) {
+    this.hindrance = hindrance;
+    this.text = text;
+  }
+
+  /**
+   * Looks through the reservations.
+   *
+   * @param now what floating reservations are seen from
+   * @param from when the job would start
+   * @param until when it would end by its limit
+   */
+  public static ReservedNodes of(
+      ClusterState state, Job job, Partition partition, Instant now, Instant from, Instant until) {
+    JobRequest request = job.request();
+    OrderedTable<ReservationName, Reservation> reservations = state.reservations();
+    if (request.reservation() == null) {
+      return reservations.isEmpty()
+          ? NONE
+          : outside(reservations.values(), partition, now, from, until);
+    }
+    return chosen(state, job, partition, from)
+        .map(mine -> inside(state, mine, now, from, until))
+        .orElseGet(() -> new ReservedNodes(JobReason.RESERVATION, null));
+  }
+
+  /** The first of the reservations that a job names in which it could start then. */
+  public static Optional<Reservation> chosen(
+      ClusterState state, Job job, Partition partition, Instant from) {
+    return Reservations.namedBy(state.reservations(), job.request())
+        .filter(mine -> isUsable(state, mine, job.request(), from))
+        .filter(mine -> ReservationAccess.bar(state, mine, job, partition.name()) == null)
+        .findFirst();
+  }
+
+  /** Its nodes can be had in its time alone, unless it is a flexible one. */
+  private static boolean isUsable(
+      ClusterState state, Reservation mine, JobRequest request, Instant from) {
+    if (!ReservationAccess.isStillOpenTo(state, mine, request)) {
+      return false;
+    }
+    boolean has = Reservations.has(mine, ReservationFlag.ANY_NODES) || !mine.nodes().isEmpty();
+    return Reservations.has(mine, ReservationFlag.FLEXIBLE)
+        || (has && !mine.start().isAfter(from) && !mine.end().isBefore(from));
+  }
+
+  private static ReservedNodes inside(
+      ClusterState state, Reservation mine, Instant now, Instant from, Instant until) {
+    boolean bound = !Reservations.has(mine, ReservationFlag.FLEXIBLE | ReservationFlag.ANY_NODES);
+    ReservedNodes left = inside(state, mine, bound, now, from, until);
+    if (Reservations.has(mine, ReservationFlag.FLEXIBLE) && !mine.nodes().isEmpty()) {
+      ReservedNodes its = inside(state, mine, true, now, from, until);
+      left.firstChoice = its.hindrance == null ? its : null;
+    }
+    return left;
+  }
+
+  /**
+   * @param bound whether the job is to have the reservation's nodes alone
+   */
+  private static ReservedNodes inside(
+      ClusterState state,
+      Reservation mine,
+      boolean bound,
+      Instant now,
+      Instant from,
+      Instant until) {
+    ReservedNodes left = new ReservedNodes(null, null);
+    if (bound) {
+      left.own = new HashSet<>(mine.nodes());
+      for (ReservedCores part : mine.cores()) {
+        left.closedParts.put(part.node(), besides(state, part));
+      }
+    }
+    boolean overlaps = Reservations.has(mine, ReservationFlag.OVERLAP);
+    for (Reservation other : state.reservations().values()) {
+      boolean maintained = Reservations.has(other, ReservationFlag.MAINTENANCE);
+      boolean gives =
+          other.id() == mine.id()
+              || Reservations.has(mine, ReservationFlag.MAINTENANCE)
+              || (overlaps && !maintained)
+              || !Reservations.hasWholeNodes(other);
+      if (!gives && Reservations.span(other, now).overlaps(from, until)) {
+        left.closed.addAll(other.nodes());
+      }
+    }
+    boolean none = bound && left.closed.containsAll(mine.nodes());
+    return none ? new ReservedNodes(JobReason.NODE_NOT_AVAILABLE, MAINTENANCE) : left;
+  }
+
+  /**
+   * What of a node is not for those who have a part of it: other cores, and other devices of the
+   * kinds that were reserved.
+   */
+  private static Resources besides(ClusterState state, ReservedCores part) {
+    Resources open = NodeResources.heldBy(part);
+    Resources whole =
+        state
+            .nodes()
+            .get(part.node())
+            .map(NodeResources::offeredBy)
+            .orElse(Resources.ofCores(BitString.full(open.cores().size())));
+    return Resources.ofCores(whole.cores().andNot(open.cores()))
+        .withGres(whole.gres().besides(open.gres()));
+  }
+
+  private static ReservedNodes outside(
+      Collection<Reservation> all, Partition partition, Instant now, Instant from, Instant until) {
+    ReservedNodes left = new ReservedNodes(null, null);
+    for (Reservation one : all) {
+      Span span = Reservations.span(one, now);
+      if (one.nodes().isEmpty() || !span.overlaps(from, until)) {
+        continue;
+      }
+      if (takesAll(one, partition)) {
+        return new ReservedNodes(JobReason.NODE_NOT_AVAILABLE, MAINTENANCE);
+      }
+      left.close(one);
+    }
+    return left;
+  }
+
+  private void close(Reservation one) {
+    if (Reservations.hasWholeNodes(one)) {
+      closed.addAll(one.nodes());
+    }
+    for (ReservedCores part : one.cores()) {
+      closedParts.merge(part.node(), NodeResources.heldBy(part), Resources::plus);
+    }
+  }
+
+  /** What is left to a reservation that is to be made, however often it comes again. */
+  public static ReservedNodes besides(ClusterState state, Reservation wanted, Instant now) {
+    return besides(state, wanted, now, 0);
+  }
+
+  /** The same with the nodes of reservations that allow overlap: they are the second choice. */
+  public static ReservedNodes withShared(ClusterState state, Reservation wanted, Instant now) {
+    long shared = ReservationFlag.MAINTENANCE | ReservationFlag.OVERLAP;
+    return besides(state, wanted, now, areShared(state.config()) ? shared : 0);
+  }
+
+  /** Whether the release knows that second choice. */
+  public static boolean areShared(ClusterConfig config) {
+    return Behaviour.COUNTED_NODES_MAY_BE_SHARED.in(EmulatedRelease.of(config));
+  }
+
+  private static ReservedNodes besides(
+      ClusterState state, Reservation wanted, Instant now, long unlessFlags) {
+    ReservedNodes left = new ReservedNodes(null, null);
+    for (Reservation one : state.reservations().values()) {
+      if (one.id() != wanted.id()
+          && !Reservations.has(one, unlessFlags)
+          && ReservationOverlap.meet(state, one, wanted, now)) {
+        left.close(one);
+      }
+    }
+    return left;
+  }
+
+  private static boolean takesAll(Reservation one, Partition partition) {
+    return Reservations.has(one, ReservationFlag.ALL_NODES)
+        || (Reservations.has(one, ReservationFlag.PARTITION_NODES)
+            && partition.name().equals(one.partition()))
+        || (Reservations.has(one, ReservationFlag.MAINTENANCE)
+            && new HashSet<>(one.nodes()).containsAll(partition.members()));
+  }
+
+  /** Why the job can have nothing then; null if it can. */
+  public JobReason hindrance() {
+    return hindrance;
+  }
+
+  /** Detail of the hindrance; null for none. */
+  public String text() {
+    return text;
+  }
+
+  /** The nodes of a FLEX reservation: its jobs take others only when these do not do. */
+  public Optional<ReservedNodes> firstChoice() {
+    return Optional.ofNullable(firstChoice);
+  }
+
+  /** True if some nodes or cores are not for this job. */
+  public boolean keepsSome() {
+    return own != null || !closed.isEmpty() || !closedParts.isEmpty();
+  }
+
+  /** Nodes that are not for this job, if it may have all others whole; else empty. */
+  public Optional<Set<NodeName>> closedAlone() {
+    return own == null && closedParts.isEmpty() ? Optional.of(closed) : Optional.empty();
+  }
+
+  /** True if the job may have the node, or a part of it. */
+  public boolean isOpen(NodeName node) {
+    return !closed.contains(node) && (own == null || own.contains(node));
+  }
+
+  /** What of an open node is not for this job. */
+  public Resources closedPart(NodeName node) {
+    return closedParts.getOrDefault(node, Resources.NONE);
+  }
+
+  /** The same as if nodes were reserved as a whole or not at all. */
+  public ReservedNodes withoutParts() {
+    ReservedNodes left = new ReservedNodes(hindrance, text);
+    left.own = own;
+    left.closed.addAll(closed);
+    return left;
+  }
+
+  /** The same for who does not mind whose cores there are beside his devices. */
+  public ReservedNodes withoutCores() {
+    ReservedNodes left = withoutParts();
+    closedParts.forEach((node, part) -> left.closedParts.put(node, part.withoutCores()));
+    return left;
+  }
+
+  private boolean isLeft(NodeName node, Resources wanted) {
+    return isOpen(node) && !wanted.overlaps(closedPart(node));
+  }
+
+  /** True if all of this is left. */
+  public boolean leaves(List<ReservedCores> parts) {
+    return parts.stream().allMatch(part -> isLeft(part.node(), NodeResources.heldBy(part)));
+  }
+
+  /** True if the job may have all of this. */
+  public boolean allows(List<NodeAllocation> shares) {
+    if (hindrance != null) {
+      return false;
+    }
+    return shares.stream().allMatch(share -> isLeft(share.node(), NodeResources.heldBy(share)));
+  }
+}

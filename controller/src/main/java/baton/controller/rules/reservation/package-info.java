@@ -1,0 +1,2 @@
+/** When a reservation holds, and for whom. */
+package baton.controller.rules.reservation;

@@ -1,0 +1,106 @@
+package baton.controller.scheduler;
+
+import baton.controller.model.Job;
+import baton.controller.model.Partition;
+import baton.controller.model.PartitionName;
+import baton.controller.rules.SchedulerParameters;
+import baton.protocol.type.Uid;
+import java.util.BitSet;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+
+/**
+ * The timetable within the limits of SchedulerParameters on how many jobs are found a place. Lives
+ * within one planning.
+ */
+final class BackfillLimits {
+  private final SchedulerParameters parameters;
+  private final BackfillSchedule schedule;
+  private final Map<Uid, Integer> ofUser = new HashMap<>();
+  private final Map<PartitionName, Integer> ofPartition = new HashMap<>();
+  private int placed;
+  private int started;
+
+  BackfillLimits(SchedulerParameters parameters, BackfillSchedule schedule) {
+    this.parameters = parameters;
+    this.schedule = schedule;
+  }
+
+  /** Counts a job whose place is now. */
+  void countStart() {
+    started++;
+  }
+
+  /** How many jobs were started that passed one that waits. */
+  int started() {
+    return started;
+  }
+
+  /**
+   * The earliest place of a job in a partition, not kept yet; null for none. Beyond as many jobs as
+   * are found a place, one can but start at once.
+   */
+  BackfillSchedule.PlannedStart place(Job job, Partition partition) {
+    RequestShape shape = RequestShape.of(job, partition);
+    if (!allows(job, partition) || schedule.isHopeless(shape)) {
+      return null;
+    }
+    boolean keepsLater = placed < parameters.backfillMaxJobs();
+    BackfillSchedule.PlannedStart place = schedule.place(job, partition, shape, keepsLater);
+    if (keepsLater || place != null) {
+      count(job, partition);
+    }
+    return place;
+  }
+
+  /**
+   * The earliest places of a heterogeneous job, which counts as one; null for none. They are not
+   * kept yet.
+   *
+   * @param later whether places will do that begin later than now
+   */
+  BackfillSchedule.Together together(HetPlacement run, List<Job> components, boolean later) {
+    Job leader = components.get(0);
+    Partition partition = run.partitionsOf(leader).get(0);
+    if (!allows(leader, partition)) {
+      return null;
+    }
+    boolean keepsLater = later && placed < parameters.backfillMaxJobs();
+    BackfillSchedule.Together found = schedule.together(run, components, keepsLater);
+    if (keepsLater || found != null) {
+      count(leader, partition);
+    }
+    return found;
+  }
+
+  private void count(Job job, Partition partition) {
+    placed++;
+    ofUser.merge(job.request().userId(), 1, Integer::sum);
+    ofPartition.merge(partition.name(), 1, Integer::sum);
+  }
+
+  /** A place of a job that begins at once; null if there is none. */
+  BackfillSchedule.PlannedStart placeNow(Job job, Partition partition) {
+    return allows(job, partition)
+        ? schedule.place(job, partition, RequestShape.of(job, partition), false)
+        : null;
+  }
+
+  /** The same without some nodes, by their places in the cluster's order. */
+  BackfillSchedule.PlannedStart placeNow(Job job, Partition partition, BitSet closed) {
+    return allows(job, partition) ? schedule.placeNow(job, partition, closed) : null;
+  }
+
+  private boolean allows(Job job, Partition partition) {
+    int users = ofUser.getOrDefault(job.request().userId(), 0);
+    int partitions = ofPartition.getOrDefault(partition.name(), 0);
+    return isWithin(users, parameters.backfillMaxJobsOfUser())
+        && isWithin(partitions, parameters.backfillMaxJobsOfPartition())
+        && isWithin(started, parameters.backfillMaxStarts());
+  }
+
+  private static boolean isWithin(int count, int limit) {
+    return limit == 0 || count < limit;
+  }
+}

@@ -1,0 +1,201 @@
+package baton.controller.scheduler;
+
+import baton.controller.model.Allocation;
+import baton.controller.model.ClusterState;
+import baton.controller.model.Job;
+import baton.controller.model.Partition;
+import baton.controller.model.Reservation;
+import baton.controller.rules.EmulatedRelease;
+import baton.controller.rules.reservation.Reservations;
+import baton.controller.scheduler.select.NodePool;
+import baton.controller.scheduler.select.NodeSelector;
+import baton.protocol.type.Behaviour;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.BitSet;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableSet;
+import java.util.Objects;
+import java.util.stream.Stream;
+
+/**
+ * Conservative backfill: every job that waits, in order of priority, is given the earliest place
+ * that takes nothing from the jobs before it, as far as time limits tell. One whose place is free
+ * now starts. Lives within one planning.
+ */
+final class BackfillSchedule {
+  private final NodePool pool;
+  private final Instant now;
+  private final Duration window;
+  private final boolean freeNodesFirst;
+
+  /** When what is held now, or promised, becomes free. */
+  private final NavigableSet<Instant> changes;
+
+  /** No job of the shape can begin before this. */
+  private final Map<RequestShape, Instant> notBefore = new HashMap<>();
+
+  private int tried;
+
+  /** A place in the timetable. */
+  record PlannedStart(Partition partition, Allocation allocation, Instant start) {}
+
+  /** Places for all components of a heterogeneous job, which begin at one moment. */
+  record Together(List<HetPlacement.ComponentStart> places, Instant start) {}
+
+  /**
+   * @param window how far ahead a place is looked for
+   */
+  BackfillSchedule(ClusterState snapshot, NodePool pool, Instant now, Duration window) {
+    this.pool = pool;
+    this.now = now;
+    this.window = window;
+    this.freeNodesFirst =
+        Behaviour.BACKFILL_PREFERS_FREE_NODES.in(EmulatedRelease.of(snapshot.config()));
+    this.changes = pool.ends();
+    for (Reservation reservation : snapshot.reservations().values()) {
+      Reservations.Span span = Reservations.span(reservation, now);
+      Stream.of(span.start(), span.end()).filter(now::isBefore).forEach(changes::add);
+    }
+    if (!snapshot.index().fences().isEmpty()) {
+      changes.add(now.plusSeconds(1));
+    }
+  }
+
+  /** Notes that a job was started by the plan itself. */
+  void started(Job job, Partition partition, Allocation allocation) {
+    keep(job, partition, allocation, now);
+  }
+
+  /** Keeps a place for a job. */
+  void keep(Job job, Partition partition, Allocation allocation, Instant start) {
+    Instant end = start.plus(RequestShape.time(job, partition));
+    pool.promise(job, partition, allocation, start, end);
+    changes.add(end);
+  }
+
+  /**
+   * The earliest moment at which all components of a heterogeneous job have places; null if there
+   * is none in sight. Nothing is kept for them yet.
+   *
+   * @param later whether a moment will do that is later than now
+   */
+  Together together(HetPlacement run, List<Job> components, boolean later) {
+    Instant last = later ? now.plus(window) : now;
+    List<Job> needs = new ArrayList<>(components);
+    needs.addAll(run.leastTogether(components));
+    Instant moment = now;
+    while (moment != null && !moment.isAfter(last)) {
+      Instant first = firstForEach(run, needs, moment, last);
+      if (moment.equals(first)) {
+        List<HetPlacement.ComponentStart> places =
+            run.places(components, (job, where) -> find(job, where, first, new BitSet()));
+        if (!places.isEmpty()) {
+          return new Together(places, first);
+        }
+        moment = changes.higher(moment);
+      } else {
+        moment = first;
+      }
+    }
+    return null;
+  }
+
+  /** Before this moment one of these jobs finds nothing; null if one never does. */
+  private Instant firstForEach(HetPlacement run, List<Job> jobs, Instant from, Instant last) {
+    Instant moment = from;
+    for (int i = 0; i < jobs.size() && moment != null; i++) {
+      Job job = jobs.get(i);
+      Instant since = moment;
+      moment =
+          run.partitionsOf(job).stream()
+              .map(
+                  where ->
+                      pool.next(job, where, since, last, RequestShape.time(job, where), changes))
+              .filter(Objects::nonNull)
+              .min(Comparator.naturalOrder())
+              .orElse(null);
+    }
+    return moment;
+  }
+
+  /**
+   * The earliest place of a job in a partition; null if there is none in sight. It is not kept yet.
+   *
+   * @param shape that of the job there
+   * @param later whether a place will do that begins later than now
+   */
+  PlannedStart place(Job job, Partition partition, RequestShape shape, boolean later) {
+    Duration time = shape.time();
+    Instant moment = notBefore.getOrDefault(shape, now);
+    Instant last = later ? now.plus(window) : now;
+    while (moment != null && !moment.isAfter(last)) {
+      moment = pool.next(job, partition, moment, last, time, changes);
+      if (moment == null) {
+        break;
+      }
+      tried++;
+      Instant end = moment.plus(time);
+      Allocation allocation = NodeSelector.find(pool.during(moment, end), job, partition);
+      if (allocation != null) {
+        allocation = preferred(job, partition, allocation, moment, end);
+        notBefore.put(shape, moment);
+        return new PlannedStart(partition, allocation, moment);
+      }
+      moment = changes.higher(moment);
+    }
+    notBefore.put(shape, later ? now.plus(window).plus(window) : now.plusNanos(1));
+    return null;
+  }
+
+  /** False if a job certainly finds nothing at once. That stays so while places are kept. */
+  boolean mayHaveRoomNow(Job job, Partition partition) {
+    return pool.next(job, partition, now, now, RequestShape.time(job, partition), changes) != null;
+  }
+
+  /** What a job can have at once, without some nodes; null for nothing. */
+  Allocation findNow(Job job, Partition partition, BitSet closed) {
+    return find(job, partition, now, closed);
+  }
+
+  private Allocation find(Job job, Partition partition, Instant start, BitSet closed) {
+    tried++;
+    Instant end = start.plus(RequestShape.time(job, partition));
+    return NodeSelector.find(pool.during(start, end).without(closed), job, partition);
+  }
+
+  /** As {@link #findNow}, as a place. */
+  PlannedStart placeNow(Job job, Partition partition, BitSet closed) {
+    Allocation allocation = findNow(job, partition, closed);
+    return allocation == null ? null : new PlannedStart(partition, allocation, now);
+  }
+
+  /**
+   * Where slurmctld up to 24.05 expects a job: on what is free now already, if that does, though
+   * lighter nodes will be free when it begins.
+   */
+  private Allocation preferred(
+      Job job, Partition partition, Allocation found, Instant start, Instant end) {
+    if (!freeNodesFirst || !start.isAfter(now)) {
+      return found;
+    }
+    tried++;
+    Allocation free = NodeSelector.find(pool.besidesWhatRuns(start, end), job, partition);
+    return free == null ? found : free;
+  }
+
+  /** How often a place was looked for. */
+  int tried() {
+    return tried;
+  }
+
+  /** True if a job of this shape cannot have a place in sight. */
+  boolean isHopeless(RequestShape shape) {
+    Instant earliest = notBefore.get(shape);
+    return earliest != null && earliest.isAfter(now.plus(window));
+  }
+}

@@ -1,0 +1,124 @@
+package baton.controller.scheduler;
+
+import baton.controller.model.ClusterState;
+import baton.controller.model.JobRequest;
+import baton.controller.model.Node;
+import baton.controller.model.NodeName;
+import baton.controller.model.Partition;
+import baton.controller.model.PartitionName;
+import baton.controller.model.Reservation;
+import baton.controller.model.flag.ReservationFlag;
+import baton.controller.rules.fit.RequiredNodes;
+import baton.controller.rules.node.NodeLifecycle;
+import baton.controller.rules.reservation.Reservations;
+import java.util.BitSet;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+
+/**
+ * What jobs in front of the queue wait for: a partition, nodes that they have named, or those of a
+ * reservation. It is for them first. Lives within one planning.
+ */
+final class BlockedPartitions {
+  private final ClusterState snapshot;
+  private final Set<PartitionName> blocked = new HashSet<>();
+  private final Set<NodeName> blockedNodes = new HashSet<>();
+  private final Map<PartitionName, Boolean> overlapping = new HashMap<>();
+  private final Map<PartitionName, Integer> left = new HashMap<>();
+  private final Set<String> reservations = new HashSet<>();
+  private final BitSet named = new BitSet();
+
+  BlockedPartitions(ClusterState snapshot) {
+    this.snapshot = snapshot;
+  }
+
+  /** A job in front waits for this partition. */
+  boolean has(Partition partition) {
+    return blocked.contains(partition.name());
+  }
+
+  /** A job in front waits for this partition, or for one that has nodes in common. */
+  boolean overlaps(Partition partition) {
+    return has(partition)
+        || overlapping.computeIfAbsent(
+            partition.name(),
+            name -> partition.members().stream().anyMatch(blockedNodes::contains));
+  }
+
+  /** A job in front waits for nodes of the same reservation. */
+  boolean hasReservationOf(JobRequest request) {
+    return reservations.contains(request.reservation());
+  }
+
+  /** Nodes that are for jobs in front which have named them, by their places. */
+  BitSet named() {
+    return named;
+  }
+
+  /** Who has named all the nodes that it needs, or has nodes of its own, waits for those alone. */
+  void block(JobRequest request, Partition partition) {
+    BitSet own = new BitSet();
+    for (String host : RequiredNodes.of(request).all().hosts()) {
+      int place = snapshot.order().indexOf(NodeName.of(host));
+      if (place >= 0) {
+        own.set(place);
+      }
+    }
+    if (!own.isEmpty() && own.cardinality() >= request.minNodes()) {
+      named.or(own);
+      left.clear();
+    } else if (request.reservation() == null) {
+      block(partition);
+    } else {
+      reservations.add(request.reservation());
+      if (Reservations.namedBy(snapshot.reservations(), request)
+          .anyMatch(BlockedPartitions::reachesBeyond)) {
+        block(partition);
+      }
+    }
+  }
+
+  /** True if its jobs may run on nodes that are not reserved. */
+  private static boolean reachesBeyond(Reservation reservation) {
+    return Reservations.has(reservation, ReservationFlag.FLEXIBLE | ReservationFlag.ANY_NODES);
+  }
+
+  /** A heterogeneous job waits for the partitions and reservations of all its components. */
+  void block(HetPlacement.Attempt waiting) {
+    waiting.open().forEach(this::block);
+    if (!waiting.open().isEmpty()) {
+      waiting.components().stream()
+          .map(job -> job.request().reservation())
+          .filter(Objects::nonNull)
+          .forEach(reservations::add);
+    }
+  }
+
+  /** How many nodes of a partition are in order, and not first for others. */
+  int nodesLeft(Partition partition) {
+    return left.computeIfAbsent(partition.name(), name -> count(partition));
+  }
+
+  private int count(Partition partition) {
+    int count = 0;
+    for (NodeName name : partition.members()) {
+      Node node = snapshot.nodes().get(name).orElse(null);
+      int place = snapshot.order().indexOf(name);
+      boolean promised = blockedNodes.contains(name) || (place >= 0 && named.get(place));
+      boolean free = node != null && !promised;
+      count += free && NodeLifecycle.isAvailable(node) ? 1 : 0;
+    }
+    return count;
+  }
+
+  void block(Partition partition) {
+    if (blocked.add(partition.name())) {
+      blockedNodes.addAll(partition.members());
+      overlapping.clear();
+      left.clear();
+    }
+  }
+}

@@ -1,0 +1,187 @@
+package baton.controller.scheduler;
+
+import baton.controller.model.Allocation;
+import baton.controller.model.ClusterState;
+import baton.controller.model.Job;
+import baton.controller.model.JobReason;
+import baton.controller.model.JobRequest;
+import baton.controller.model.NodeAllocation;
+import baton.controller.model.Partition;
+import baton.controller.rules.job.HetGroups;
+import baton.protocol.type.NoVal;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Predicate;
+
+/**
+ * Finds places for all components of a heterogeneous job, or for none. As with slurmctld, no two
+ * components share a node. Lives within one planning.
+ */
+final class HetPlacement {
+  /** Orders of the components that are tried for one moment. */
+  private static final int MOST_ATTEMPTS = 5;
+
+  /** What one component gets. */
+  record ComponentStart(Job job, Partition partition, Allocation allocation) {}
+
+  /**
+   * What came of it.
+   *
+   * @param places one for each component, or none
+   * @param components all of them
+   * @param reason why they wait; null if they need not
+   * @param open partitions whose nodes they wait for; none if nodes would not help
+   */
+  record Attempt(
+      List<ComponentStart> places, List<Job> components, JobReason reason, List<Partition> open) {}
+
+  /** What a job can have of a partition at some moment. */
+  interface Chooser {
+    /** Null for nothing. */
+    Allocation find(Job job, Partition partition);
+  }
+
+  private final ClusterState snapshot;
+  private final Instant now;
+  private final PartitionFilter partitionFilter;
+
+  HetPlacement(ClusterState snapshot, Instant now, PartitionFilter partitionFilter) {
+    this.snapshot = snapshot;
+    this.now = now;
+    this.partitionFilter = partitionFilter;
+  }
+
+  /**
+   * Looks for places that are free now; nothing is set aside.
+   *
+   * @param blocked partitions that another job waits for in front
+   */
+  Attempt find(Job component, Predicate<Partition> blocked, Chooser chooser) {
+    List<Job> components = HetGroups.withOthers(snapshot, component);
+    if (!HetGroups.isLeader(components.get(0))) {
+      return new Attempt(List.of(), components, JobReason.NONE, List.of());
+    }
+    for (Job job : components) {
+      JobReason notYet = Eligibility.isWaiting(job) ? Eligibility.reason(job, now) : JobReason.NONE;
+      if (notYet != null) {
+        return new Attempt(List.of(), components, notYet, List.of());
+      }
+    }
+    List<Partition> open = new ArrayList<>();
+    for (Job job : components) {
+      List<Partition> own = partitionsOf(job);
+      if (own.isEmpty()) {
+        Partition first = JobQueue.partition(snapshot, job, job.request().partitions().get(0));
+        return new Attempt(List.of(), components, partitionFilter.of(job, first), List.of());
+      }
+      open.addAll(own);
+    }
+    List<ComponentStart> places =
+        places(components, (job, where) -> blocked.test(where) ? null : chooser.find(job, where));
+    JobReason reason = open.stream().anyMatch(blocked) ? JobReason.PRIORITY : JobReason.RESOURCES;
+    return new Attempt(places, components, places.isEmpty() ? reason : null, open);
+  }
+
+  /** Those of a component's partitions that take it. */
+  List<Partition> partitionsOf(Job job) {
+    return job.request().partitions().stream()
+        .map(name -> JobQueue.partition(snapshot, job, name))
+        .filter(partition -> partitionFilter.of(job, partition) == null)
+        .toList();
+  }
+
+  /**
+   * For components that are alike but for their number of nodes, a job that stands for all of them
+   * together. It tells quickly when there are too few nodes for all, though enough for each.
+   */
+  List<Job> leastTogether(List<Job> components) {
+    Map<RequestShape, Job> sums = new LinkedHashMap<>();
+    for (Job job : components) {
+      List<Partition> own = partitionsOf(job);
+      if (own.size() == 1 && job.request().requiredNodes() == null) {
+        long nodes = job.request().minNodes();
+        sums.merge(
+            RequestShape.of(onNodes(job, 1), own.get(0)),
+            onNodes(job, nodes),
+            (sum, more) -> onNodes(sum, sum.request().minNodes() + nodes));
+      }
+    }
+    return sums.values().stream().filter(sum -> !partitionsOf(sum).isEmpty()).toList();
+  }
+
+  /** The job on so many nodes, with no more than what it needs of each. */
+  private static Job onNodes(Job job, long nodes) {
+    JobRequest.Builder request =
+        job.request().toBuilder()
+            .minNodes(nodes)
+            .maxNodes(0)
+            .nodeCounts(null)
+            .minCpus(nodes)
+            .maxCpus(NoVal.NO_VAL)
+            .taskCount(NoVal.NO_VAL);
+    return job.toBuilder().request(request.build()).build();
+  }
+
+  /**
+   * A place for each component in their order, or none at all. One that finds none chooses first in
+   * the next attempt: those before it may have taken the only nodes that it can use.
+   */
+  List<ComponentStart> places(List<Job> components, Chooser chooser) {
+    List<Job> order = new ArrayList<>(components);
+    for (int attempt = 0; attempt < Math.min(components.size(), MOST_ATTEMPTS); attempt++) {
+      List<ComponentStart> places = placeInOrder(order, chooser);
+      if (places.size() == order.size()) {
+        places.sort(Comparator.comparingLong(place -> place.job().hetOffset()));
+        return places;
+      }
+      if (places.isEmpty()) {
+        break;
+      }
+      order.add(0, order.remove(places.size()));
+    }
+    return List.of();
+  }
+
+  /** Places up to the first component that finds none. */
+  private List<ComponentStart> placeInOrder(List<Job> components, Chooser chooser) {
+    List<ComponentStart> places = new ArrayList<>();
+    List<String> taken = new ArrayList<>();
+    for (Job job : components) {
+      ComponentStart place = place(job, taken, chooser);
+      if (place == null) {
+        break;
+      }
+      for (NodeAllocation share : place.allocation().nodes()) {
+        taken.add(share.node().value());
+      }
+      places.add(place);
+    }
+    return places;
+  }
+
+  private ComponentStart place(Job job, List<String> taken, Chooser chooser) {
+    JobRequest request = job.request();
+    List<String> excluded = new ArrayList<>(taken);
+    if (request.excludedNodes() != null) {
+      excluded.add(request.excludedNodes());
+    }
+    Job apart =
+        job.toBuilder()
+            .request(
+                request.toBuilder()
+                    .excludedNodes(excluded.isEmpty() ? null : String.join(",", excluded))
+                    .build())
+            .build();
+    for (Partition partition : partitionsOf(job)) {
+      Allocation found = chooser.find(apart, partition);
+      if (found != null) {
+        return new ComponentStart(job, partition, found);
+      }
+    }
+    return null;
+  }
+}

@@ -1,0 +1,193 @@
+package baton.controller.scheduler;
+
+import baton.controller.fault.Failures;
+import baton.controller.model.ClusterState;
+import baton.controller.model.Job;
+import baton.controller.model.JobRequest;
+import baton.controller.model.NodeName;
+import baton.controller.model.Partition;
+import baton.controller.model.PartitionName;
+import baton.controller.rules.accounting.JobQos;
+import baton.controller.rules.fit.RequiredNodes;
+import baton.controller.rules.job.HetGroups;
+import baton.controller.rules.job.JobArrays;
+import baton.controller.rules.limit.WallLimits;
+import baton.controller.rules.partition.JobsPartition;
+import baton.controller.rules.priority.Multifactor;
+import baton.controller.rules.reservation.MagneticReservations;
+import baton.protocol.type.JobId;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+
+/**
+ * The order in which waiting jobs are looked at: those in reservations first, then partition tier,
+ * priority, id and task. A job for several partitions or with several QOS stands there once for
+ * each, with its priority there, and once more for each reservation that draws it in.
+ */
+final class JobQueue {
+  private JobQueue() {}
+
+  /**
+   * A job's turn.
+   *
+   * @param job the job as the state has it, or with another of its QOS, or as if it had named a
+   *     reservation that draws it in
+   * @param asked the same, or with what it prefers (--prefer) for its constraint
+   * @param prefers whether that is so
+   * @param partition where it is looked at; null if there is no such partition any more
+   */
+  record Entry(
+      Job job, Job asked, boolean prefers, PartitionName name, Partition partition, long priority) {
+
+    /** False for a turn in a reservation, which comes before all others. */
+    private boolean isForAll() {
+      return job.request().reservation() == null;
+    }
+
+    private int tier() {
+      return partition == null ? 0 : partition.priorityTier();
+    }
+  }
+
+  /**
+   * The turns of those of these jobs that wait.
+   *
+   * @param failures takes those that have none because of a bug
+   */
+  static List<Entry> of(
+      ClusterState snapshot, Collection<Job> jobs, Instant now, Failures failures) {
+    Multifactor factors =
+        Multifactor.isConfigured(snapshot.config()) ? Multifactor.of(snapshot) : null;
+    MagneticReservations magnetic = MagneticReservations.of(snapshot);
+    List<Entry> waiting = new ArrayList<>();
+    for (Job job : jobs) {
+      int before = waiting.size();
+      try {
+        addTurns(waiting, snapshot, factors, magnetic, job, now);
+      } catch (RuntimeException | StackOverflowError cause) {
+        waiting.subList(before, waiting.size()).clear();
+        failures.add(SchedulingCycle.TASK, job.id(), job, cause);
+      }
+    }
+    waiting.sort(JobQueue::compare);
+    return waiting;
+  }
+
+  /** Written out, since every plan sorts the whole queue and chained comparators inline badly. */
+  private static int compare(Entry one, Entry other) {
+    int order = Boolean.compare(one.isForAll(), other.isForAll());
+    order = order != 0 ? order : Integer.compare(other.tier(), one.tier());
+    order = order != 0 ? order : Long.compare(other.priority(), one.priority());
+    order = order != 0 ? order : first(one.job()).compareTo(first(other.job()));
+    return order != 0 ? order : Long.compare(one.job().arrayTaskId(), other.job().arrayTaskId());
+  }
+
+  private static void addTurns(
+      List<Entry> waiting,
+      ClusterState snapshot,
+      Multifactor factors,
+      MagneticReservations magnetic,
+      Job job,
+      Instant now) {
+    if (!Eligibility.isWaiting(job)) {
+      return;
+    }
+    // they are sorted by it
+    Objects.requireNonNull(first(job));
+    if (HetGroups.isComponent(job)) {
+      ofComponent(snapshot, job).ifPresent(waiting::add);
+      return;
+    }
+    List<PartitionName> names = withItsNodes(snapshot, job.request());
+    List<Job> each = JobQos.each(snapshot, job);
+    boolean differ = job.request().partitions().size() * each.size() > 1 && factors != null;
+    boolean fixed = job.priority() == 0 || job.prioritySetByAdmin();
+    for (PartitionName name : names) {
+      for (Job choice : each) {
+        Job one = WallLimits.under(snapshot, job, choice.qosId(), name);
+        Partition partition = partition(snapshot, one, name);
+        long priority = job.priority();
+        if (differ && !fixed) {
+          priority = factors.priority(one, partition, now);
+        }
+        if (partition != null && !magnetic.isEmpty()) {
+          for (Job drawn : magnetic.drawn(one, now.plus(RequestShape.time(one, partition)))) {
+            add(waiting, drawn, name, partition, priority);
+          }
+        }
+        add(waiting, one, name, partition, priority);
+      }
+    }
+  }
+
+  /**
+   * Those of a job's partitions that have all nodes that it names; all if none has. In another it
+   * would wait for these nodes, and so keep them from itself.
+   */
+  private static List<PartitionName> withItsNodes(ClusterState snapshot, JobRequest request) {
+    List<PartitionName> all = request.partitions();
+    if (all.size() < 2 || request.requiredNodes() == null) {
+      return all;
+    }
+    List<NodeName> named =
+        RequiredNodes.of(request).all().hosts().stream().map(NodeName::of).toList();
+    List<PartitionName> fitting =
+        all.stream()
+            .filter(name -> named.stream().allMatch(node -> snapshot.has(name, node)))
+            .toList();
+    return fitting.isEmpty() ? all : fitting;
+  }
+
+  /** The partition as it is for this job; null if it is gone. */
+  static Partition partition(ClusterState snapshot, Job job, PartitionName name) {
+    return JobsPartition.of(snapshot, job, snapshot.partitions().get(name).orElse(null));
+  }
+
+  /** What is preferred is tried right before what is required. */
+  private static void add(
+      List<Entry> waiting, Job job, PartitionName name, Partition partition, long priority) {
+    if (job.request().prefer() != null) {
+      waiting.add(new Entry(job, preferring(job), true, name, partition, priority));
+    }
+    waiting.add(new Entry(job, job, false, name, partition, priority));
+  }
+
+  /** Partitions in the order in which one job tries them; those that are gone are left out. */
+  static List<Partition> byTier(ClusterState snapshot, Job job) {
+    List<Partition> partitions = new ArrayList<>();
+    for (PartitionName name : job.request().partitions()) {
+      Partition partition = partition(snapshot, job, name);
+      if (partition != null) {
+        partitions.add(partition);
+      }
+    }
+    partitions.sort(Comparator.comparingInt(Partition::priorityTier).reversed());
+    return partitions;
+  }
+
+  static Job preferring(Job job) {
+    String prefer = job.request().prefer();
+    return job.toBuilder().request(job.request().toBuilder().features(prefer).build()).build();
+  }
+
+  /** A component has its turn with the partition of the highest tier. */
+  private static Optional<Entry> ofComponent(ClusterState snapshot, Job job) {
+    Entry best = null;
+    for (PartitionName name : job.request().partitions()) {
+      Partition partition = partition(snapshot, job, name);
+      Entry entry = new Entry(job, job, false, name, partition, job.priority());
+      best = best == null || entry.tier() > best.tier() ? entry : best;
+    }
+    return Optional.ofNullable(best);
+  }
+
+  /** Tasks of an array stand together, those without a record of their own last. */
+  private static JobId first(Job job) {
+    return JobArrays.isPart(job) ? job.arrayJobId() : job.id();
+  }
+}

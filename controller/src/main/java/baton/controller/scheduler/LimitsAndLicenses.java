@@ -1,0 +1,93 @@
+package baton.controller.scheduler;
+
+import baton.controller.model.Allocation;
+import baton.controller.model.ClusterState;
+import baton.controller.model.Job;
+import baton.controller.model.JobReason;
+import baton.controller.model.Partition;
+import baton.controller.model.resource.Licenses;
+import baton.controller.rules.license.FreeLicenses;
+import baton.controller.rules.limit.NodeLimit;
+import baton.controller.rules.limit.StartLimits;
+import baton.controller.scheduler.select.NodePool;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * What keeps jobs from starting whatever nodes are free: limits, and licences that others hold.
+ * Knows what the plan has started so far. Lives within one planning.
+ */
+final class LimitsAndLicenses {
+  private final Instant now;
+  private final StartLimits limits;
+  private final FreeLicenses licenses;
+
+  LimitsAndLicenses(ClusterState snapshot, NodePool pool, Instant now) {
+    this.now = now;
+    this.limits = new StartLimits(snapshot, now, new IdleClusterFit(pool));
+    this.licenses = FreeLicenses.of(snapshot, now);
+  }
+
+  /** Why a job may not start in a partition; null if it may. */
+  JobReason refusal(JobQueue.Entry entry) {
+    return refusal(entry.job(), entry.partition(), limits.of(entry.job(), entry.name()));
+  }
+
+  /** The same for a partition that exists. */
+  JobReason refusal(Job job, Partition partition) {
+    return refusal(job, partition, limits.of(job, partition.name()));
+  }
+
+  /** Why it may not have just this; null if it may. */
+  JobReason refusal(Job job, Partition partition, Allocation allocation) {
+    return limits.of(job, partition, allocation);
+  }
+
+  private JobReason refusal(Job job, Partition partition, JobReason limit) {
+    boolean asks = job.request().licenses() != null && partition != null;
+    return limit == null && asks && grant(job, partition) == null ? JobReason.LICENSES : limit;
+  }
+
+  private Licenses grant(Job job, Partition partition) {
+    return licenses.grant(job, now.plus(RequestShape.time(job, partition)));
+  }
+
+  /** The limits that let it have no further node; null for none. */
+  NodeLimit nodeLimit(JobQueue.Entry entry) {
+    return limits.onNodes(entry.job(), entry.partition());
+  }
+
+  /** True if nodes may be kept free for a job that must wait. */
+  boolean mayReserve(Job job) {
+    return limits.mayReserve(job);
+  }
+
+  /** A job starts: the next one finds less left. */
+  void started(Job job, Partition partition, Allocation allocation) {
+    limits.started(job, partition, allocation);
+    if (job.request().licenses() != null) {
+      licenses.take(grant(job, partition));
+    }
+  }
+
+  /** Why jobs may not start together; null if they may, and then they have. */
+  JobReason startedTogether(List<StartLimits.Start> starts) {
+    List<Licenses> taken = new ArrayList<>();
+    JobReason refusal = null;
+    for (StartLimits.Start one : starts) {
+      Licenses granted = grant(one.job(), one.partition());
+      if (granted == null) {
+        refusal = JobReason.LICENSES;
+        break;
+      }
+      licenses.take(granted);
+      taken.add(granted);
+    }
+    refusal = refusal == null ? limits.ofTogether(starts) : refusal;
+    if (refusal != null) {
+      taken.forEach(licenses::giveBack);
+    }
+    return refusal;
+  }
+}

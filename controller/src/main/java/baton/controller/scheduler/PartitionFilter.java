@@ -1,0 +1,112 @@
+package baton.controller.scheduler;
+
+import baton.controller.model.ClusterState;
+import baton.controller.model.Job;
+import baton.controller.model.JobReason;
+import baton.controller.model.Partition;
+import baton.controller.model.PartitionName;
+import baton.controller.rules.fit.Feasibility;
+import baton.controller.rules.partition.JobsPartition;
+import baton.controller.rules.partition.PartitionAdmission;
+import baton.controller.rules.reservation.Reservations;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.EnumSet;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+
+/** What keeps jobs out of partitions, whatever is free there. Lives within one planning. */
+final class PartitionFilter {
+  /** Reasons that a partition later in the list, which takes the job, makes slurmctld forget. */
+  private static final Set<JobReason> GONE_WITH_THE_NEXT =
+      EnumSet.of(
+          JobReason.PARTITION_DOWN,
+          JobReason.PARTITION_INACTIVE,
+          JobReason.PARTITION_NODE_LIMIT,
+          JobReason.PARTITION_TIME_LIMIT);
+
+  private final ClusterState snapshot;
+  private final Instant now;
+  private final PartitionAdmission admission;
+  private final Feasibility feasibility;
+  private final Map<RequestShape, Optional<Feasibility.Infeasible>> verdicts = new HashMap<>();
+  private final Map<Reserved, Boolean> tooSmall = new HashMap<>();
+
+  private record Reserved(String reservation, PartitionName partition, long nodes) {}
+
+  PartitionFilter(ClusterState snapshot, Instant now) {
+    this.snapshot = snapshot;
+    this.now = now;
+    this.feasibility = new Feasibility(snapshot);
+    this.admission = new PartitionAdmission(snapshot);
+  }
+
+  /** Why the partition does not take the job; null if it does. */
+  JobReason of(Job job, Partition partition) {
+    PartitionAdmission.Candidate applicant = PartitionAdmission.Candidate.of(snapshot, job);
+    if (job.request().timeMinMinutes() > 0 && !hasAllItsTimeSomewhere(job)) {
+      applicant = applicant.withTimeLimit(JobsPartition.timeLimitMinutes(job, partition));
+    }
+    PartitionAdmission.Denial bar = admission.bar(applicant, partition);
+    return bar == null ? null : bar.reason();
+  }
+
+  private boolean hasAllItsTimeSomewhere(Job job) {
+    return job.request().partitions().stream()
+        .map(name -> JobQueue.partition(snapshot, job, name))
+        .anyMatch(one -> one != null && job.timeLimitMinutes() <= one.maxTimeMinutes());
+  }
+
+  /**
+   * True if no nodes of the partition, idle as they may be, could run the job: their features
+   * changed, or the partition, or the job. Such a job is held; not one that has another partition,
+   * of which it is said where not one node is right.
+   */
+  boolean isImpossible(JobQueue.Entry entry) {
+    boolean early = !Reservations.haveBegun(snapshot.reservations(), entry.job().request(), now);
+    if (entry.prefers() || early) {
+      return false;
+    }
+    Feasibility.Infeasible verdict =
+        verdicts
+            .computeIfAbsent(
+                RequestShape.of(entry.job(), entry.partition()),
+                shape ->
+                    Optional.ofNullable(
+                        feasibility.check(entry.job().request(), entry.partition())))
+            .orElse(null);
+    boolean alone = entry.job().request().partitions().size() == 1;
+    return verdict != null && (alone || verdict.nowhere());
+  }
+
+  /** True if the job wants more nodes of the partition than its reservation has there. */
+  boolean isReservationTooSmall(Job job, Partition partition) {
+    return tooSmall.computeIfAbsent(
+        new Reserved(job.request().reservation(), partition.name(), job.request().minNodes()),
+        key -> Reservations.isTooSmall(snapshot.reservations(), job.request(), partition));
+  }
+
+  /** A job that waits, with what is to be said of those of its partitions that do not take it. */
+  PendingJob waiting(Job job) {
+    PendingJob pending = new PendingJob(job);
+    List<Partition> partitions = new ArrayList<>();
+    for (PartitionName name : job.request().partitions()) {
+      partitions.add(JobQueue.partition(snapshot, job, name));
+    }
+    partitions.sort(Comparator.comparingInt(one -> one == null ? 0 : -one.priorityTier()));
+    PartitionAdmission.Candidate applicant = PartitionAdmission.Candidate.of(snapshot, job);
+    for (Partition partition : partitions) {
+      PartitionAdmission.Denial bar = admission.bar(applicant, partition);
+      if (bar != null) {
+        pending.barred(bar.reason(), admission.text(bar, applicant, partition));
+      } else if (pending.reason() != null && GONE_WITH_THE_NEXT.contains(pending.reason())) {
+        pending.barred(null, null);
+      }
+    }
+    return pending;
+  }
+}

@@ -1,0 +1,112 @@
+package baton.controller.scheduler;
+
+import baton.controller.model.Job;
+import baton.controller.model.JobRequest;
+import baton.controller.model.Partition;
+import baton.controller.rules.partition.JobsPartition;
+import baton.protocol.type.NoVal;
+import java.time.Duration;
+import java.util.Arrays;
+
+/**
+ * What matters of a job for where and when it can run. Where one job of a shape found no place,
+ * another need not be tried. There may be a million jobs, so it is compared quickly.
+ */
+final class RequestShape {
+  private static final long YEAR_MINUTES = 365L * 24 * 60;
+
+  private final Duration time;
+  private final long[] counts;
+  private final String[] texts;
+  private final int hash;
+
+  private RequestShape(Duration time, long[] counts, String... texts) {
+    this.time = time;
+    this.counts = counts;
+    this.texts = texts;
+    this.hash = 31 * (31 * time.hashCode() + Arrays.hashCode(counts)) + Arrays.hashCode(texts);
+  }
+
+  static RequestShape of(Job job, Partition partition) {
+    JobRequest request = job.request();
+    return new RequestShape(
+        time(job, partition),
+        new long[] {
+          request.userId().value(),
+          request.minCpus(),
+          request.maxCpus(),
+          request.minNodes(),
+          request.maxNodes(),
+          request.taskCount(),
+          request.cpusPerTask(),
+          request.tasksPerNode(),
+          request.tasksPerSocket(),
+          request.tasksPerCore(),
+          request.socketsPerNode(),
+          request.coresPerSocket(),
+          request.threadsPerCore(),
+          request.minCpusPerNode(),
+          request.memoryMiB(),
+          request.minTmpDiskMiB(),
+          request.coreSpecialization(),
+          request.shareMode(),
+          request.taskDistribution(),
+          request.bitFlags(),
+          request.tasksPerGpu(),
+          request.reservation() == null ? 0 : job.qosId().value(),
+          partition.minNodes(),
+          partition.maxNodes(),
+          (request.contiguous() ? 1 : 0)
+              + (request.overcommit() ? 2 : 0)
+              + (request.memoryPerCpu() ? 4 : 0)
+        },
+        partition.name().value(),
+        request.tresPerNode(),
+        request.tresPerJob(),
+        request.tresPerSocket(),
+        request.tresPerTask(),
+        request.cpusPerTres(),
+        request.memoryPerTres(),
+        request.nodeCounts(),
+        request.features(),
+        request.requiredNodes(),
+        request.excludedNodes(),
+        request.reservation(),
+        request.mcsLabel(),
+        request.reservation() == null ? null : request.account());
+  }
+
+  Duration time() {
+    return time;
+  }
+
+  @Override
+  public boolean equals(Object other) {
+    return other instanceof RequestShape shape
+        && hash == shape.hash
+        && time.equals(shape.time)
+        && Arrays.equals(counts, shape.counts)
+        && Arrays.equals(texts, shape.texts);
+  }
+
+  @Override
+  public int hashCode() {
+    return hash;
+  }
+
+  /** How long the job may run; never less than a minute. */
+  static Duration time(Job job, Partition partition) {
+    return Duration.ofMinutes(Math.max(1, minutes(job, partition)));
+  }
+
+  private static long minutes(Job job, Partition partition) {
+    long minutes = JobsPartition.timeLimitMinutes(job, partition);
+    if (minutes == NoVal.NO_VAL) {
+      minutes = partition.defaultTimeMinutes();
+    }
+    if (minutes == NoVal.NO_VAL) {
+      minutes = partition.maxTimeMinutes();
+    }
+    return Math.min(minutes, YEAR_MINUTES);
+  }
+}

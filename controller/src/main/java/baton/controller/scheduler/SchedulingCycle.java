@@ -1,0 +1,506 @@
+package baton.controller.scheduler;
+
+import baton.controller.command.JobStart;
+import baton.controller.command.JobWait;
+import baton.controller.command.NodeReplacement;
+import baton.controller.fault.Failures;
+import baton.controller.model.Allocation;
+import baton.controller.model.ClusterState;
+import baton.controller.model.Job;
+import baton.controller.model.JobReason;
+import baton.controller.model.Partition;
+import baton.controller.model.accounting.AssociationId;
+import baton.controller.model.accounting.QosId;
+import baton.controller.rules.EmulatedRelease;
+import baton.controller.rules.SchedulerParameters;
+import baton.controller.rules.job.HetGroups;
+import baton.controller.rules.job.JobArrays;
+import baton.controller.rules.job.StartDeadline;
+import baton.controller.rules.limit.NodeLimit;
+import baton.controller.rules.reservation.MagneticReservations;
+import baton.controller.scheduler.select.NodePool;
+import baton.controller.scheduler.select.NodeSelector;
+import baton.protocol.type.Behaviour;
+import baton.protocol.type.JobId;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.BitSet;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.Iterator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+
+/**
+ * One look at the whole queue, in as many parts as there is time for: what was given out so far,
+ * and which partitions have a job waiting in front. Not for sharing between threads.
+ */
+final class SchedulingCycle implements Plan.Sequel {
+  /** What is done for each job, as a failure names it. */
+  static final String TASK = "planning job";
+
+  /** bf_max_job_array_resv's default: tasks of one array that get a place of their own. */
+  private static final int MOST_OF_ARRAY = 20;
+
+  /** Tasks of one array that start at a time: the others are the next round's. */
+  private static final int MOST_STARTS_OF_ARRAY = 2_000;
+
+  /** Jobs of which one part of a plan tells why they wait: every client waits for that command. */
+  private static final int MOST_TOLD = 2_000;
+
+  /** What slurmctld says where a partition has too few nodes in order that are not for others. */
+  private static final String NODES_NOT_LEFT =
+      "Nodes required for job are DOWN, DRAINED or reserved for jobs in higher priority partitions";
+
+  private final Instant now;
+  private final NodePool pool;
+
+  /** Nodes that reservations get first; the first part of the plan has them. */
+  private List<NodeReplacement> replacements;
+
+  private final BackfillSchedule schedule;
+  private final boolean backfill;
+  private final BackfillLimits places;
+  private final PartitionFilter partitionFilter;
+  private final BlockedPartitions blocked;
+  private final LimitsAndLicenses limits;
+  private final Map<RequestShape, NodeSelector.Selected> failed = new HashMap<>();
+  private final Map<Held, JobReason> heldBack = new HashMap<>();
+
+  /** The same for the places that backfill has found. */
+  private final Map<Held, JobReason> forbidden = new HashMap<>();
+
+  private final ArrayRun arrays;
+  private final PlannedStarts starts;
+  private final PendingReport pendingReport = new PendingReport();
+  private final HetBackfill hetTurns;
+  private final Map<JobId, PendingJob> waiting = new LinkedHashMap<>();
+  private final boolean preferringHoldsNobodyUp;
+  private final Iterator<JobQueue.Entry> queue;
+
+  /** Turns that found no room, in order: each is given another chance once all had their turn. */
+  private final List<JobQueue.Entry> open = new ArrayList<>();
+
+  private final Failures failures = new Failures();
+  private int settled;
+  private boolean isTold;
+  private int tried;
+
+  /** What a job's turn is for. */
+  private enum Turn {
+    /** To start at once, or to see why not. */
+    FIRST,
+    /** To find a place in the timetable. */
+    AGAIN,
+    /** To start on what is left: it came in after the others. */
+    LATE
+  }
+
+  /** Jobs that limits keep from having what they would get: within a plan no more becomes free. */
+  private record Held(RequestShape shape, AssociationId association, QosId qos) {
+    static Held of(JobQueue.Entry entry) {
+      Job job = entry.job();
+      return new Held(
+          RequestShape.of(entry.asked(), entry.partition()), job.associationId(), job.qosId());
+    }
+  }
+
+  SchedulingCycle(ClusterState snapshot, Instant now) {
+    this.now = now;
+    this.pool = new NodePool(snapshot, now);
+    this.replacements = pool.replaceNodes();
+    SchedulerParameters parameters = SchedulerParameters.of(snapshot.config());
+    this.schedule = new BackfillSchedule(snapshot, pool, now, parameters.backfillWindow());
+    this.places = new BackfillLimits(parameters, schedule);
+    this.partitionFilter = new PartitionFilter(snapshot, now);
+    this.blocked = new BlockedPartitions(snapshot);
+    this.limits = new LimitsAndLicenses(snapshot, pool, now);
+    this.arrays = new ArrayRun(snapshot);
+    this.starts = new PlannedStarts(snapshot, arrays, pool);
+    this.hetTurns =
+        new HetBackfill(
+            now,
+            new HetPlacement(snapshot, now, partitionFilter),
+            schedule,
+            places,
+            limits,
+            starts,
+            pendingReport);
+    this.backfill = snapshot.config().schedulerType().endsWith("backfill");
+    // without what it prefers the job is looked at right after this
+    this.preferringHoldsNobodyUp =
+        Behaviour.PREFERENCES_HOLD_NOBODY_UP.in(EmulatedRelease.of(snapshot.config()));
+    this.queue = JobQueue.of(snapshot, snapshot.pendingJobs(), now, failures).iterator();
+  }
+
+  /**
+   * The starts alone. Places in the future matter only to jobs behind them that could start now, so
+   * it ends when none of those is left.
+   */
+  List<JobStart> starts(Budget budget) {
+    while (queue.hasNext() && budget.allowsAnother()) {
+      attempt(queue.next(), Turn.FIRST);
+    }
+    int end = queue.hasNext() ? 0 : open.size();
+    while (settled < end && budget.allowsAnother()) {
+      if (mayStartNow(open.get(end - 1))) {
+        attempt(open.get(settled++), Turn.AGAIN);
+      } else {
+        end--;
+      }
+    }
+    return starts.take();
+  }
+
+  private boolean mayStartNow(JobQueue.Entry entry) {
+    try {
+      return HetGroups.isComponent(entry.job())
+          || schedule.mayHaveRoomNow(entry.asked(), entry.partition());
+    } catch (RuntimeException | StackOverflowError cause) {
+      return true; // its turn deals with the failure
+    }
+  }
+
+  @Override
+  public Plan goOn(Budget budget) {
+    int lookedBefore = looks();
+    int startedBefore = places.started();
+    int examined = 0;
+    boolean inTime = true;
+    while (inTime && queue.hasNext()) {
+      inTime = budget.allowsAnother();
+      if (inTime) {
+        examined++;
+        attempt(queue.next(), Turn.FIRST);
+      }
+    }
+    while (inTime && settled < open.size()) {
+      inTime = budget.allowsAnother();
+      if (inTime) {
+        attempt(open.get(settled++), Turn.AGAIN);
+      }
+    }
+    if (inTime && !isTold) {
+      waiting.values().forEach(this::tell);
+      isTold = true;
+    }
+    List<JobWait> told = isTold ? pendingReport.take(MOST_TOLD) : List.of();
+    boolean complete = isTold && pendingReport.isEmpty();
+    int looked = looks() - lookedBefore;
+    int passed = places.started() - startedBefore;
+    List<NodeReplacement> first = replacements;
+    replacements = List.of();
+    return new Plan(
+        first, starts.take(), told, examined, looked, complete, passed, this, failures.take());
+  }
+
+  private int looks() {
+    return tried + schedule.tried();
+  }
+
+  @Override
+  public Plan add(ClusterState current, Collection<JobId> arrived) {
+    List<Job> jobs = arrived.stream().flatMap(id -> current.jobs().get(id).stream()).toList();
+    for (JobQueue.Entry entry : JobQueue.of(current, backfill ? jobs : List.of(), now, failures)) {
+      attempt(entry, Turn.LATE);
+    }
+    return new Plan(
+        List.of(), starts.take(), List.of(), arrived.size(), 0, true, 0, this, failures.take());
+  }
+
+  private void startIfReady(JobQueue.Entry entry) {
+    Job job = entry.job();
+    boolean ready =
+        !HetGroups.isComponent(job)
+            && !starts.has(job)
+            && !StartDeadline.isMissed(job, now)
+            && Eligibility.reason(job, now) == null
+            && partitionFilter.of(job, entry.partition()) == null
+            && limits.refusal(entry) == null;
+    if (ready) {
+      startAmongOthers(job, entry);
+    }
+  }
+
+  /** A job's turn; where it throws, the job gets nothing in this plan, and no other is touched. */
+  private void attempt(JobQueue.Entry entry, Turn turn) {
+    int before = starts.count();
+    try {
+      switch (turn) {
+        case FIRST -> consider(entry);
+        case AGAIN -> settle(entry);
+        case LATE -> startIfReady(entry);
+      }
+    } catch (RuntimeException | StackOverflowError cause) {
+      starts.leaveOut(entry.job(), before);
+      failures.add(TASK, entry.job().id(), entry.job(), cause);
+    }
+  }
+
+  private void startAmongOthers(Job job, JobQueue.Entry entry) {
+    boolean more = !arrays.isFull(job);
+    for (int i = 0; more && i < MOST_OF_ARRAY; i++) {
+      BackfillSchedule.PlannedStart place = place(entry, false);
+      more = place != null;
+      if (more) {
+        starts.add(job, place.partition(), place.allocation(), entry.prefers());
+        limits.started(job, place.partition(), place.allocation());
+        more = arrays.hasNext(job) && !arrays.isFull(job) && limits.refusal(entry) == null;
+      }
+    }
+  }
+
+  private void consider(JobQueue.Entry entry) {
+    Job job = entry.job();
+    if (HetGroups.isComponent(job)) {
+      if (hetTurns.first(job, blocked, backfill)) {
+        open.add(entry);
+      }
+      return;
+    }
+    if (StartDeadline.isMissed(job, now) || starts.has(job)) {
+      return;
+    }
+    JobReason notYet = Eligibility.reason(job, now);
+    if (notYet != null) {
+      // what was said about a hold stays
+      pendingReport.put(job, notYet, notYet == job.reason() ? job.stateDescription() : null);
+      return;
+    }
+    startAsManyAsCanBe(entry);
+    PendingJob known = waiting.get(job.id());
+    if (backfill && known != null && known.isOpenAt(entry)) {
+      open.add(entry);
+    }
+  }
+
+  /** Starts a job, or as many tasks of an array as can be. */
+  private void startAsManyAsCanBe(JobQueue.Entry entry) {
+    Job job = entry.job();
+    boolean more = true;
+    for (int i = 0; more && i < MOST_STARTS_OF_ARRAY; i++) {
+      if (arrays.isFull(job)) {
+        pendingReport.put(job, JobReason.ARRAY_TASK_LIMIT, null);
+        return;
+      }
+      JobReason limit = limits.refusal(entry);
+      if (limit != null) {
+        pendingReport.put(job, limit, null);
+        return;
+      }
+      more = startsNow(entry) && arrays.hasNext(job);
+    }
+  }
+
+  /** True if the job, or a task of it, was started. */
+  private boolean startsNow(JobQueue.Entry entry) {
+    Job job = entry.job();
+    Partition partition = entry.partition();
+    if (partitionFilter.of(job, partition) != null) {
+      waitingFor(job);
+      return false;
+    }
+    JobReason held = heldBack.isEmpty() ? null : heldBack.get(Held.of(entry));
+    if (held != null) {
+      pendingReport.put(job, held, null);
+      return false;
+    }
+    PendingJob known = null;
+    boolean apart = job.request().reservation() != null;
+    if (apart && partitionFilter.isReservationTooSmall(job, partition)) {
+      return false; // slurmctld passes it over, and says nothing
+    }
+    if (apart ? blocked.hasReservationOf(job.request()) : blocked.has(partition)) {
+      waitingFor(job).behindOthers(entry);
+      return false;
+    }
+    boolean down = NodeSelector.misses(pool, entry.asked(), partition) != null;
+    if (!apart && !down && job.request().minNodes() > blocked.nodesLeft(partition)) {
+      known = waitingFor(job);
+      known.refused(entry, JobReason.RESOURCES, NODES_NOT_LEFT);
+    } else if (!apart && blocked.overlaps(partition)) {
+      known = waitingFor(job);
+      known.refused(entry, JobReason.RESOURCES, null);
+    } else {
+      NodeLimit reached = limits.nodeLimit(entry);
+      if (reached != null) {
+        return startsWithin(entry, reached);
+      }
+      NodeSelector.Selected answer = choose(entry.asked(), partition);
+      if (answer.allocation() != null) {
+        return startsWith(entry, answer.allocation());
+      }
+      known = waitingFor(job);
+      boolean never = partitionFilter.isImpossible(entry);
+      known.refused(
+          entry, never ? JobReason.BAD_CONSTRAINTS : answer.reason(), never ? null : answer.text());
+      if (answer.reserved()) {
+        known.reserved(entry);
+      }
+    }
+    boolean looksAgain = entry.prefers() && preferringHoldsNobodyUp;
+    if (known.reason() == JobReason.RESOURCES && !looksAgain) {
+      blocked.block(job.request(), partition);
+    }
+    return false;
+  }
+
+  /** True if it has room on the nodes that count against a limit. It holds up nobody otherwise. */
+  private boolean startsWithin(JobQueue.Entry entry, NodeLimit reached) {
+    BitSet closed = reached.others();
+    closed.or(blocked.named());
+    Allocation allocation = schedule.findNow(entry.asked(), entry.partition(), closed);
+    if (allocation == null) {
+      heldBack.put(Held.of(entry), reached.reason());
+      pendingReport.put(entry.job(), reached.reason(), null);
+      return false;
+    }
+    return startsWith(entry, allocation);
+  }
+
+  /**
+   * Keeps a place in the timetable; null for none. A place that limits forbid is left to others.
+   *
+   * @param later whether one will do that begins later; none does for a job at a limit on nodes
+   */
+  private BackfillSchedule.PlannedStart place(JobQueue.Entry entry, boolean later) {
+    JobReason limit = forbidden.isEmpty() ? null : forbidden.get(Held.of(entry));
+    if (limit == null) {
+      BackfillSchedule.PlannedStart place = find(entry, later);
+      if (place == null) {
+        return null;
+      }
+      limit = limits.refusal(entry.job(), place.partition(), place.allocation());
+      if (limit == null) {
+        schedule.keep(entry.asked(), place.partition(), place.allocation(), place.start());
+        return place;
+      }
+      forbidden.put(Held.of(entry), limit);
+    }
+    waitingFor(entry.job()).limited(limit);
+    return null;
+  }
+
+  private BackfillSchedule.PlannedStart find(JobQueue.Entry entry, boolean later) {
+    NodeLimit reached = limits.nodeLimit(entry);
+    if (reached == null) {
+      return later
+          ? places.place(entry.asked(), entry.partition())
+          : places.placeNow(entry.asked(), entry.partition());
+    }
+    Held alike = Held.of(entry);
+    BackfillSchedule.PlannedStart place =
+        heldBack.containsKey(alike)
+            ? null
+            : places.placeNow(entry.asked(), entry.partition(), reached.others());
+    if (place == null) {
+      heldBack.putIfAbsent(alike, reached.reason());
+    }
+    return place;
+  }
+
+  /** True if limits let it have what it would get. */
+  private boolean startsWith(JobQueue.Entry entry, Allocation allocation) {
+    Job job = entry.job();
+    Partition partition = entry.partition();
+    JobReason limit = limits.refusal(job, partition, allocation);
+    if (limit != null) {
+      heldBack.put(Held.of(entry), limit);
+      pendingReport.put(job, limit, null);
+      return false;
+    }
+    schedule.started(job, partition, allocation);
+    starts.add(job, partition, allocation, entry.prefers());
+    limits.started(job, partition, allocation);
+    return true;
+  }
+
+  private PendingJob waitingFor(Job job) {
+    return waiting.computeIfAbsent(job.id(), id -> partitionFilter.waiting(job));
+  }
+
+  /**
+   * Gives a job that found nothing now a place in the timetable of one partition; of an array
+   * several tasks get one, and the first that must wait tells for how long.
+   */
+  private void settle(JobQueue.Entry entry) {
+    Job job = entry.job();
+    if (HetGroups.isComponent(job)) {
+      hetTurns.again(job);
+      return;
+    }
+    PendingJob behind = waiting.get(job.id());
+    boolean more = !starts.has(job);
+    // nothing is kept for it in a reservation that it has not asked for
+    boolean reserves = limits.mayReserve(job) && MagneticReservations.of(job.request()) == null;
+    while (more && !arrays.isFull(job) && limits.refusal(entry) == null) {
+      BackfillSchedule.PlannedStart place = place(entry, reserves);
+      if (place == null) {
+        return;
+      }
+      if (place.start().equals(now)) {
+        places.countStart();
+        starts.add(job, place.partition(), place.allocation(), entry.prefers());
+        limits.started(job, place.partition(), place.allocation());
+        more = arrays.hasNext(job);
+      } else {
+        behind.reserve(place);
+      }
+      more = more && JobArrays.isUnsplit(job) && behind.reserved() < mostReserved(job);
+    }
+  }
+
+  /**
+   * Tells why a job waits, and for how long. Of one that its partitions passed over in silence
+   * nothing is said.
+   */
+  private void tell(PendingJob behind) {
+    try {
+      tell(behind.job(), behind);
+    } catch (RuntimeException | StackOverflowError cause) {
+      failures.add(TASK, behind.job().id(), behind.job(), cause);
+    }
+  }
+
+  private void tell(Job job, PendingJob behind) {
+    if (starts.has(job) || behind.reason() == null) {
+      return;
+    }
+    JobReason reason = behind.reason();
+    reason = JobArrays.isPart(job) ? arrays.refused(job, reason) : reason;
+    BackfillSchedule.PlannedStart later = behind.later();
+    if (later == null && arrays.isFull(job)) {
+      pendingReport.put(job, JobReason.ARRAY_TASK_LIMIT, null);
+    } else if (later == null && behind.limit() != null) {
+      pendingReport.put(job, behind.limit(), null);
+    } else {
+      Instant start = later == null ? null : later.start();
+      String nodes = later == null ? null : PendingReport.nodes(later.allocation());
+      pendingReport.put(job, reason, behind.text(), start, nodes, behind.tried());
+    }
+  }
+
+  /** Places that are kept free for one array at most, and never more than its tasks need. */
+  private int mostReserved(Job job) {
+    int tasks = Math.min(MOST_OF_ARRAY, JobArrays.jobCount(job));
+    return job.arrayThrottle() == 0 ? tasks : (int) Math.min(tasks, job.arrayThrottle());
+  }
+
+  private NodeSelector.Selected choose(Job job, Partition partition) {
+    RequestShape shape = RequestShape.of(job, partition);
+    // nodes that are named may have become others' since
+    NodeSelector.Selected known = job.request().requiredNodes() == null ? failed.get(shape) : null;
+    if (known != null) {
+      return known;
+    }
+    tried++;
+    Instant end = now.plus(shape.time());
+    NodePool open = pool.during(now, end).without(blocked.named());
+    NodeSelector.Selected answer = NodeSelector.choose(open, job, partition);
+    if (answer.allocation() == null) {
+      failed.put(shape, answer);
+    }
+    return answer;
+  }
+}

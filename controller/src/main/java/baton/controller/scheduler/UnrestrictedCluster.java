@@ -1,0 +1,66 @@
+package baton.controller.scheduler;
+
+import baton.controller.model.ClusterState;
+import baton.controller.model.JobRequest;
+import baton.controller.model.Partition;
+import baton.controller.model.PartitionName;
+import baton.controller.model.collection.SortedTable;
+import baton.protocol.type.NoVal;
+import java.util.Map;
+import java.util.TreeMap;
+
+/**
+ * The cluster as {@code --test-only} sees it: who may use a partition, for how long and with how
+ * much memory, and whether it is up, does not count. Only its size and its nodes do.
+ *
+ * <p>Source of the behaviour: 22.05-26.05 src/slurmctld/job_scheduler.c, job_start_data().
+ */
+public final class UnrestrictedCluster {
+  private static final int UP = 0x3;
+  private static final long NO_ROOT = 0x4;
+  private static final long ROOT_ONLY = 0x8;
+  private static final long REQUIRES_RESERVATION = 0x10;
+
+  private UnrestrictedCluster() {}
+
+  public static ClusterState of(ClusterState state) {
+    Map<PartitionName, Partition> open = new TreeMap<>();
+    for (Partition partition : state.partitions().values()) {
+      open.put(partition.name(), opened(partition));
+    }
+    return state.toBuilder()
+        .partitions(SortedTable.copyOf(open))
+        .config(
+            state.config().toBuilder()
+                .maxMemoryMiB(0)
+                .enforcePartLimits(0)
+                .accountingStorageEnforce(0)
+                .build())
+        .build();
+  }
+
+  private static Partition opened(Partition partition) {
+    return partition.toBuilder()
+        .stateUp(UP)
+        .flags(partition.flags() & ~(NO_ROOT | ROOT_ONLY | REQUIRES_RESERVATION))
+        .allowGroups(null)
+        .allowAccounts(null)
+        .denyAccounts(null)
+        .allowQos(null)
+        .denyQos(null)
+        .allocNodes(null)
+        .maxTimeMinutes(NoVal.INFINITE)
+        .maxMemoryMiB(0)
+        .build();
+  }
+
+  /** A job that waits for nothing but nodes. */
+  public static JobRequest freed(JobRequest request) {
+    return request.toBuilder()
+        .priorityAsked(NoVal.NO_VAL)
+        .dependency(null)
+        .deadline(null)
+        .licenses(null)
+        .build();
+  }
+}

@@ -1,0 +1,68 @@
+package baton.controller.scheduler.profile;
+
+import java.util.Arrays;
+
+/** What is left of one node, slot after slot: a row of steps, each until the next one's begin. */
+final class NodeProfile {
+  private static final int FEW = 4;
+
+  private int size = 1;
+  private int[] begin = new int[FEW];
+  private int[] cores = new int[FEW];
+  private long[] memoryMiB = new long[FEW];
+
+  NodeProfile(int allCores, long allMemoryMiB) {
+    cores[0] = allCores;
+    memoryMiB[0] = allMemoryMiB;
+  }
+
+  /** What a step says. */
+  @FunctionalInterface
+  interface Step {
+    void tell(int from, int until, int cores, long memoryMiB);
+  }
+
+  /** Takes something away from one slot until another. */
+  void take(int from, int until, int takenCores, long takenMiB) {
+    int first = cut(from);
+    int end = cut(until);
+    for (int i = first; i < end; i++) {
+      cores[i] -= takenCores;
+      memoryMiB[i] -= takenMiB;
+    }
+  }
+
+  /** Tells the steps within these slots, in order. */
+  void tell(int from, int until, Step told) {
+    for (int i = 0; i < size && begin[i] < until; i++) {
+      int end = i + 1 < size ? begin[i + 1] : until;
+      if (end > from) {
+        told.tell(Math.max(begin[i], from), Math.min(end, until), cores[i], memoryMiB[i]);
+      }
+    }
+  }
+
+  /** The step that begins at this slot, which may be a new one. */
+  private int cut(int slot) {
+    int at = size;
+    while (at > 0 && begin[at - 1] > slot) {
+      at--;
+    }
+    if (begin[at - 1] == slot) {
+      return at - 1;
+    }
+    if (size == begin.length) {
+      begin = Arrays.copyOf(begin, 2 * size);
+      cores = Arrays.copyOf(cores, 2 * size);
+      memoryMiB = Arrays.copyOf(memoryMiB, 2 * size);
+    }
+    System.arraycopy(begin, at, begin, at + 1, size - at);
+    System.arraycopy(cores, at, cores, at + 1, size - at);
+    System.arraycopy(memoryMiB, at, memoryMiB, at + 1, size - at);
+    begin[at] = slot;
+    cores[at] = cores[at - 1];
+    memoryMiB[at] = memoryMiB[at - 1];
+    size++;
+    return at;
+  }
+}

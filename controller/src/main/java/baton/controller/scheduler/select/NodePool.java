@@ -1,0 +1,291 @@
+package baton.controller.scheduler.select;
+
+import baton.controller.command.NodeReplacement;
+import baton.controller.model.Allocation;
+import baton.controller.model.ClusterState;
+import baton.controller.model.Holding;
+import baton.controller.model.Job;
+import baton.controller.model.JobRequest;
+import baton.controller.model.NodeAllocation;
+import baton.controller.model.NodeResources;
+import baton.controller.model.Partition;
+import baton.controller.model.Reservation;
+import baton.controller.model.flag.ReservationFlag;
+import baton.controller.rules.EmulatedRelease;
+import baton.controller.rules.reservation.Reservations;
+import baton.controller.rules.reservation.ReservedNodes;
+import baton.controller.scheduler.profile.AvailabilitySearch;
+import baton.controller.scheduler.profile.NodeDemand;
+import baton.controller.scheduler.profile.ResourceProfile;
+import baton.controller.scheduler.profile.Slots;
+import baton.protocol.type.Behaviour;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.BitSet;
+import java.util.Collections;
+import java.util.List;
+import java.util.NavigableSet;
+import java.util.TreeSet;
+
+/**
+ * What is held on each node during a span of time, while one plan is made: what running jobs hold
+ * until their time limit, and what the plan has given out or set aside. Lives within one planning;
+ * not for sharing between threads.
+ */
+public final class NodePool {
+  private final PlannedNodes nodes;
+  private final Instant from;
+  private final Instant until;
+
+  /** Who runs at this moment is taken to hold what it holds; at or before {@code from}. */
+  private final Instant heldAt;
+
+  /** Nodes that are for others whatever is free there, by their places. */
+  private final BitSet closed;
+
+  /** The pool as it is at {@code now}. */
+  public NodePool(ClusterState snapshot, Instant now) {
+    this(new PlannedNodes(snapshot, now), now, Instant.MAX, now, new BitSet());
+  }
+
+  private NodePool(PlannedNodes nodes, Instant from, Instant until, Instant heldAt, BitSet closed) {
+    this.nodes = nodes;
+    this.from = from;
+    this.until = until;
+    this.heldAt = heldAt;
+    this.closed = closed;
+  }
+
+  /** The same pool, for a job that runs from {@code start} until {@code end}. */
+  public NodePool during(Instant start, Instant end) {
+    return new NodePool(nodes, start, end, start, closed);
+  }
+
+  /** The same, but what runs now is taken to hold its cores and memory until then. */
+  public NodePool besidesWhatRuns(Instant start, Instant end) {
+    return new NodePool(nodes, start, end, nodes.now(), closed);
+  }
+
+  /** The same without some nodes, by their places. */
+  public NodePool without(BitSet places) {
+    return new NodePool(nodes, from, until, heldAt, places);
+  }
+
+  /** A pool of the same nodes that nobody uses. */
+  public NodePool idle() {
+    return new NodePool(nodes, Instant.MAX, Instant.MAX, Instant.MAX, new BitSet());
+  }
+
+  private boolean isIdle() {
+    return from.equals(Instant.MAX);
+  }
+
+  /** What reservations leave to a job in this span of time; nothing is reserved in an idle pool. */
+  ReservedNodes reserved(Job job, Partition partition) {
+    return isIdle()
+        ? ReservedNodes.NONE
+        : ReservedNodes.of(nodes.snapshot(), job, partition, nodes.now(), from, until);
+  }
+
+  Instant until() {
+    return until;
+  }
+
+  PlannedNodes nodes() {
+    return nodes;
+  }
+
+  int selectParameters(Partition partition) {
+    int own = partition.crType();
+    int cluster = nodes.snapshot().config().selectTypeParameters();
+    return own == 0 ? cluster : (cluster & ~0xf) | (own & 0xf);
+  }
+
+  /**
+   * True if a node may still run what it was given up with. It is asked to end that, so this is
+   * about the present alone.
+   */
+  boolean isFenced(int place) {
+    return nodes.isFenced(place) && !heldAt.isAfter(nodes.now());
+  }
+
+  /** True if what somebody has of a node is not free here. */
+  boolean concerns(Occupation occupation) {
+    return occupation.concerns(heldAt, from, until);
+  }
+
+  /** Places of the nodes that a job may have, but for those that are certainly too full. */
+  BitSet open(JobRequest request, Partition partition, NodeDemand need) {
+    ResourceProfile.Region region = nodes.region(request, partition);
+    ResourceProfile ahead = isIdle() ? null : nodes.knownProfile(request.reservation() != null);
+    BitSet open = region.nodes();
+    if (ahead != null) {
+      Slots slots = ahead.slots();
+      open = ahead.outlook(region, need).free(slots.at(from), slots.from(until));
+    }
+    BitSet rest = (BitSet) open.clone();
+    rest.andNot(closed);
+    if (heldAt.equals(nodes.now())) {
+      rest.andNot(nodes.full());
+    }
+    return rest;
+  }
+
+  /** True if nobody has any part of a node in this span of time. */
+  boolean isVacant(int place) {
+    for (Occupation occupation : nodes.occupationsOf(place)) {
+      if (concerns(occupation)) {
+        return false;
+      }
+    }
+    return !isFenced(place);
+  }
+
+  /** Nodes that are first for others, by their places. */
+  BitSet closed() {
+    return closed;
+  }
+
+  /** True for a job that would begin at this moment. */
+  boolean isNow() {
+    return from.equals(nodes.now()) && heldAt.equals(from);
+  }
+
+  /** True if it is said of nodes in order that they are others', instead of which they are. */
+  boolean tellsOfOthers() {
+    return Behaviour.NAMED_NODES_ARE_FOR_OTHERS.in(EmulatedRelease.of(nodes.snapshot().config()));
+  }
+
+  /** True if a node can be had at all: it is in order, and not for others. */
+  boolean isOpen(int place) {
+    return nodes.isAvailable(place) && !closed.get(place);
+  }
+
+  /**
+   * The first moment, this or one of the changes after it, at which the job may find what it needs
+   * for so long; null if there is none until the last one.
+   */
+  public Instant next(
+      Job job,
+      Partition partition,
+      Instant first,
+      Instant last,
+      Duration time,
+      NavigableSet<Instant> changes) {
+    JobRequest request = NodeSelector.asked(this, job, partition);
+    ResourceProfile ahead = nodes.profile(request.reservation() != null);
+    Slots slots = ahead.slots();
+    NodeDemand need =
+        NodeSelector.need(nodes, request, partition, NodeOffer.sharesCores(request, partition));
+    AvailabilitySearch availability = ahead.outlook(nodes.region(request, partition), need);
+    int length = slots.within(time);
+    Instant moment = first;
+    while (moment != null && !moment.isAfter(last)) {
+      int slot = slots.at(moment);
+      int open = availability.next(slot, slots.at(last), need.nodes(), length);
+      if (open == slot) {
+        Instant end = moment.plus(time);
+        // where many nodes are idle, the first few decide
+        if (moment.equals(nodes.now())
+            && moment.equals(
+                earliest(
+                    availability.firstFree(slot, slots.from(end), need.nodes()),
+                    need,
+                    moment,
+                    end))) {
+          return moment;
+        }
+        Instant free = earliest(availability.free(slot, slots.from(end)), need, moment, end);
+        if (moment.equals(free)) {
+          return moment;
+        }
+        Instant after = slots.begin(slot + 1);
+        moment = changes.ceiling(free == null || free.isAfter(after) ? after : free);
+      } else {
+        moment = open > slots.at(last) ? null : changes.ceiling(slots.begin(open));
+      }
+    }
+    return null;
+  }
+
+  /** When enough of these nodes may be free, were no others to become so; null for never. */
+  private Instant earliest(BitSet open, NodeDemand need, Instant from, Instant until) {
+    List<Instant> later = new ArrayList<>();
+    int found = 0;
+    for (int place = open.nextSetBit(0); place >= 0; place = open.nextSetBit(place + 1)) {
+      Instant free = nodes.earliest(place, need, from, until);
+      if (!free.isAfter(from)) {
+        found++;
+        if (found == need.nodes()) {
+          return from;
+        }
+      } else {
+        later.add(free);
+      }
+    }
+    int missing = need.nodes() - found;
+    if (later.size() < missing) {
+      return null;
+    }
+    Collections.sort(later);
+    return later.get(missing - 1);
+  }
+
+  /** When somebody who runs now is expected to have left. */
+  public NavigableSet<Instant> ends() {
+    NavigableSet<Instant> ends = new TreeSet<>();
+    for (int place = 0; place < nodes.count(); place++) {
+      for (Occupation occupation : nodes.occupationsOf(place)) {
+        ends.add(occupation.until());
+      }
+    }
+    return ends;
+  }
+
+  /** Finds other nodes for all reservations that have some which they cannot offer. */
+  public List<NodeReplacement> replaceNodes() {
+    List<NodeReplacement> found = new ArrayList<>();
+    for (Reservation one : nodes.snapshot().reservations().values()) {
+      replaceNodes(one, found);
+    }
+    return found;
+  }
+
+  /** The same for the reservation of a job that was just given its place. */
+  public List<NodeReplacement> replaceNodes(JobRequest request) {
+    List<NodeReplacement> found = new ArrayList<>();
+    for (String name : Reservations.namesOf(request)) {
+      Reservations.find(nodes.snapshot().reservations(), name)
+          .filter(one -> Reservations.has(one, ReservationFlag.REPLACE))
+          .ifPresent(one -> replaceNodes(one, found));
+    }
+    return found;
+  }
+
+  private void replaceNodes(Reservation one, List<NodeReplacement> found) {
+    NodeReplacement replacement = new FreshNodes(nodes).replace(one);
+    if (replacement != null) {
+      found.add(replacement);
+    }
+  }
+
+  /** Sets an allocation of this plan aside. */
+  public void promise(
+      Job job, Partition partition, Allocation allocation, Instant start, Instant end) {
+    for (NodeAllocation share : allocation.nodes()) {
+      Holding holding =
+          new Holding(
+              job.id(),
+              share.node(),
+              partition.name(),
+              job.request().userId(),
+              job.request().mcsLabel(),
+              NodeResources.heldBy(share),
+              allocation.wholeNode(),
+              false);
+      nodes.occupy(
+          new Occupation(holding, holding.taken(), allocation.oversubscribed(), start, end));
+    }
+  }
+}

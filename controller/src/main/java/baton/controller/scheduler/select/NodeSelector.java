@@ -1,0 +1,584 @@
+package baton.controller.scheduler.select;
+
+import baton.controller.model.Allocation;
+import baton.controller.model.ClusterConfig;
+import baton.controller.model.ClusterState;
+import baton.controller.model.Job;
+import baton.controller.model.JobReason;
+import baton.controller.model.JobRequest;
+import baton.controller.model.Node;
+import baton.controller.model.NodeAllocation;
+import baton.controller.model.NodeDefinition;
+import baton.controller.model.NodeName;
+import baton.controller.model.NodeResources;
+import baton.controller.model.Partition;
+import baton.controller.model.flag.RequestFlag;
+import baton.controller.model.resource.Gres;
+import baton.controller.model.resource.Resources;
+import baton.controller.rules.EmulatedRelease;
+import baton.controller.rules.fit.ArbitraryLayout;
+import baton.controller.rules.fit.Constraints;
+import baton.controller.rules.fit.NodeCounts;
+import baton.controller.rules.fit.PartitionMemory;
+import baton.controller.rules.fit.RequiredNodes;
+import baton.controller.rules.gres.GpuDefaults;
+import baton.controller.rules.gres.GresRequest;
+import baton.controller.rules.gres.fit.GresOffer;
+import baton.controller.rules.job.TaskCount;
+import baton.controller.rules.limit.NodeRanges;
+import baton.controller.rules.node.NodeCapacity;
+import baton.controller.rules.reservation.ReservedNodes;
+import baton.controller.scheduler.profile.NodeDemand;
+import baton.protocol.type.Behaviour;
+import baton.protocol.type.BitString;
+import baton.protocol.type.HostList;
+import baton.protocol.type.HostListException;
+import baton.protocol.type.NoVal;
+import java.util.ArrayList;
+import java.util.BitSet;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.IdentityHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+
+/** Chooses nodes and cores for one job out of what is free in a span of time. */
+public final class NodeSelector {
+  private static final long FEWEST_NODES =
+      RequestFlag.USE_MIN_NODES | RequestFlag.IMPLICIT_MAX_NODES;
+  private static final int CORES_OR_SOCKETS = 0x6;
+  private static final int MOST_NODES = 500_000;
+  private static final int ANY_COUNT = 0;
+  private static final String FOR_OTHERS = "ReqNodeNotAvail, May be reserved for other job";
+
+  private final NodePool pool;
+  private final JobRequest request;
+  private final Partition partition;
+  private final RequiredNodes named;
+  private final HostList required;
+  private final boolean exclusive;
+  private final GresRequest gresAsked;
+  private final boolean wantsDevices;
+  private final ReservedNodes reserved;
+
+  private static NodeSelector of(NodePool pool, Job job, Partition partition) {
+    return new NodeSelector(
+        pool, asked(pool, job, partition), partition, pool.reserved(job, partition));
+  }
+
+  /** What a job asks for in this partition. */
+  static JobRequest asked(NodePool pool, Job job, Partition partition) {
+    ClusterState state = pool.nodes().snapshot();
+    return PartitionMemory.in(state, partition, NodeRanges.within(state, job, partition));
+  }
+
+  private NodeSelector(
+      NodePool pool, JobRequest asked, Partition partition, ReservedNodes reserved) {
+    this.reserved = reserved;
+    this.pool = pool;
+    this.request = GpuDefaults.in(pool.nodes().snapshot().config(), partition, asked);
+    this.partition = partition;
+    this.named = RequiredNodes.of(request);
+    this.required = named.all();
+    this.exclusive = NodeOffer.isExclusive(pool, request, partition);
+    this.gresAsked = GresRequest.of(request);
+    this.wantsDevices = !gresAsked.isNone();
+  }
+
+  /**
+   * What was found.
+   *
+   * @param allocation what the job can have; null if it must wait
+   * @param reason why it waits; null if it need not
+   * @param text detail of the reason; null for none
+   * @param reserved whether it waits for the end, or the beginning, of a reservation
+   */
+  public record Selected(Allocation allocation, JobReason reason, String text, boolean reserved) {
+    private Selected(Allocation allocation, JobReason reason, String text) {
+      this(allocation, reason, text, false);
+    }
+  }
+
+  /** What a job can have of a partition now; if nothing, why. */
+  public static Selected choose(NodePool pool, Job job, Partition partition) {
+    NodeSelector selector = of(pool, job, partition);
+    if (selector.mostNodes() < selector.leastNodes()) {
+      return new Selected(null, JobReason.PARTITION_NODE_LIMIT, null);
+    }
+    String missing = selector.unavailable(true);
+    if (missing != null) {
+      return pool.tellsOfOthers() && misses(pool.idle(), job, partition) == null
+          ? new Selected(null, JobReason.NODE_NOT_AVAILABLE, FOR_OTHERS)
+          : notAvailable(missing);
+    }
+    ReservedNodes reserved = selector.reserved;
+    if (reserved.hindrance() != null) {
+      return new Selected(null, reserved.hindrance(), reserved.text(), true);
+    }
+    Allocation allocation = selector.allocate();
+    if (allocation != null) {
+      return new Selected(allocation, null, null);
+    }
+    // who shares nodes is told that others hold the rest of them
+    ReservedNodes kept = selector.exclusive ? reserved : reserved.withoutParts();
+    if (kept.keepsSome() && !isEverOpen(pool, job, partition, kept)) {
+      return new Selected(null, JobReason.NODE_NOT_AVAILABLE, FOR_OTHERS, true);
+    }
+    String down = selector.unavailable(false);
+    boolean idle = down == null || of(pool.idle(), job, partition).allocate() != null;
+    return idle ? new Selected(null, JobReason.RESOURCES, null) : notAvailable(down);
+  }
+
+  /** True if what is not reserved would do, were it idle, or if not even all nodes would. */
+  private static boolean isEverOpen(
+      NodePool pool, Job job, Partition partition, ReservedNodes reserved) {
+    NodePool idle = pool.idle();
+    return new NodeSelector(idle, asked(idle, job, partition), partition, reserved).allocate()
+            != null
+        || of(idle, job, partition).allocate() == null;
+  }
+
+  /** Nodes that a job names and that are down or drained; null if it can have them all. */
+  public static String misses(NodePool pool, Job job, Partition partition) {
+    return job.request().requiredNodes() == null
+        ? null
+        : of(pool, job, partition).unavailable(true);
+  }
+
+  /** What a job can have of a partition in the pool's span of time; null for nothing. */
+  public static Allocation find(NodePool pool, Job job, Partition partition) {
+    NodeSelector selector = of(pool, job, partition);
+    boolean never =
+        selector.mostNodes() < selector.leastNodes() || selector.reserved.hindrance() != null;
+    return never ? null : selector.allocate();
+  }
+
+  /**
+   * The same for a request that no job makes.
+   *
+   * @param reserved what reservations leave
+   */
+  public static Allocation find(
+      NodePool pool, JobRequest request, Partition partition, ReservedNodes reserved) {
+    NodeSelector selector = new NodeSelector(pool, request, partition, reserved);
+    return selector.mostNodes() < selector.leastNodes() ? null : selector.allocate();
+  }
+
+  private static Selected notAvailable(String nodes) {
+    String text = "ReqNodeNotAvail, UnavailableNodes:" + nodes;
+    return new Selected(null, JobReason.NODE_NOT_AVAILABLE, text);
+  }
+
+  private Allocation allocate() {
+    Allocation any = allocateAnywhere();
+    ReservedNodes first = any == null ? null : reserved.firstChoice().orElse(null);
+    Allocation own =
+        first == null ? null : new NodeSelector(pool, request, partition, first).allocateAnywhere();
+    // a job that takes a range of nodes wants as many as there are
+    boolean isRange =
+        request.maxNodes() > request.minNodes() && (request.bitFlags() & FEWEST_NODES) == 0;
+    return own == null || (isRange && own.nodes().size() < any.nodes().size()) ? any : own;
+  }
+
+  /** A core for each CPU that comes with a GPU, unless threads do it with fewer nodes, or alone. */
+  private Allocation allocateAnywhere() {
+    ClusterConfig config = pool.nodes().snapshot().config();
+    JobRequest packed = GpuDefaults.onAllThreads(config, request).orElse(null);
+    if (packed == null) {
+      return allocateAsAsked();
+    }
+    Allocation threads = new NodeSelector(pool, packed, partition, reserved).allocateAsAsked();
+    if (threads == null || !Behaviour.GRES_FOLLOW_CORES.in(EmulatedRelease.of(config))) {
+      return threads;
+    }
+    Allocation cores = allocateAsAsked();
+    return cores != null && cores.nodes().size() <= threads.nodes().size() ? cores : threads;
+  }
+
+  private Allocation allocateAsAsked() {
+    NodeCounts listed = NodeCounts.of(request).orElse(null);
+    if (listed != null) {
+      return allocate(listed);
+    }
+    Allocation own = allocate(false);
+    return own == null && mayShare() ? allocate(true) : own;
+  }
+
+  private boolean mayShare() {
+    return !exclusive && NodeOffer.sharesCores(request, partition);
+  }
+
+  /** The largest listed number of nodes that fits, even where a smaller would need no sharing. */
+  private Allocation allocate(NodeCounts listed) {
+    List<List<NodeOffer>> ways = new ArrayList<>();
+    for (boolean share : mayShare() ? List.of(false, true) : List.of(false)) {
+      if (wantsDevices) {
+        ways.add(offers(share, true));
+      }
+      ways.add(offers(share, false));
+    }
+    Numbers numbers = numbers(Math.max(leastNodes(), required.size()));
+    int offered = ways.stream().mapToInt(List::size).max().orElseThrow();
+    int forCpus = ways.stream().mapToInt(this::fewestForCpus).min().orElseThrow();
+    return CountSearch.largest(
+        listed.between(Math.max(numbers.least(), forCpus), Math.min(numbers.most(), offered)),
+        count ->
+            ways.stream()
+                .map(offers -> allocate(offers, count))
+                .filter(Objects::nonNull)
+                .findFirst()
+                .orElse(null));
+  }
+
+  /** With fewer of these nodes the job lacks CPUs; more than there are if it does with all. */
+  private int fewestForCpus(List<NodeOffer> offers) {
+    int[] cpus = offers.stream().mapToInt(NodeOffer::cpus).sorted().toArray();
+    long missing = request.overcommit() ? 0 : request.minCpus();
+    int count = 0;
+    while (missing > 0 && count < cpus.length) {
+      count++;
+      missing -= cpus[cpus.length - count];
+    }
+    return missing > 0 ? count + 1 : count;
+  }
+
+  private Allocation allocate(boolean share) {
+    // cores near the devices if that goes, else any
+    Allocation near = wantsDevices ? allocate(share, true) : null;
+    return near == null ? allocate(share, false) : near;
+  }
+
+  private Allocation allocate(boolean share, boolean near) {
+    ConsecutiveNodeCache standing = share ? null : standing(near);
+    Allocation first = standing != null && isAboutNumbers() ? allocate(standing) : null;
+    return first == null ? allocate(offers(share, near)) : first;
+  }
+
+  /** What each node can give beside devices, in the cluster's node order. */
+  private List<NodeOffer> offers(boolean share, boolean near) {
+    ConsecutiveNodeCache standing = share ? null : standing(near);
+    return standing == null ? bound(offers(share), near) : standing.all();
+  }
+
+  private List<NodeOffer> bound(List<NodeOffer> offers, boolean near) {
+    if (!wantsDevices) {
+      return offers;
+    }
+    // idle nodes that are built alike share their GresOffer, and are bound once
+    IdentityHashMap<GresOffer, Optional<NodeOffer>> known = new IdentityHashMap<>();
+    List<NodeOffer> bound = new ArrayList<>();
+    for (NodeOffer offer : offers) {
+      known
+          .computeIfAbsent(offer.gres(), any -> Optional.ofNullable(offer.bound(request, near)))
+          .ifPresent(twin -> bound.add(twin.ofTwin(offer.node(), offer.index())));
+    }
+    return bound;
+  }
+
+  /** What nodes offer to all who ask alike; null where each is to be looked at for this job. */
+  private ConsecutiveNodeCache standing(boolean near) {
+    Set<NodeName> others = reserved.closedAlone().orElse(null);
+    if (others == null || !pool.isNow()) {
+      return null;
+    }
+    return pool.nodes()
+        .offers
+        .of(
+            request,
+            pool.until(),
+            NodeOffer.isForItsUser(request, partition),
+            near,
+            pool.nodes().region(request, partition),
+            others,
+            pool.closed(),
+            () -> bound(offers(false), near),
+            place -> anew(place, near));
+  }
+
+  private NodeOffer anew(int place, boolean near) {
+    boolean isMeant =
+        pool.nodes().region(request, partition).nodes().get(place)
+            && !pool.closed().get(place)
+            && reserved.isOpen(pool.nodes().at(place).name());
+    NodeOffer offer = isMeant ? offer(place, false, Resources.NONE) : null;
+    return offer == null || !wantsDevices ? offer : offer.bound(request, near);
+  }
+
+  /** True if it does not matter which nodes a job gets, of those that it may have. */
+  private boolean isAboutNumbers() {
+    Constraints wanted = Constraints.of(request.features());
+    return required.isEmpty()
+        && !request.contiguous()
+        && (request.bitFlags() & RequestFlag.SPREAD) == 0
+        && wanted.counts().isEmpty()
+        && wanted.alternatives() == 0;
+  }
+
+  /** By the first choice of nodes; null if that does not do. */
+  private Allocation allocate(ConsecutiveNodeCache runs) {
+    Numbers numbers = numbers(leastNodes());
+    Map<Integer, Integer> taken =
+        new NodeChoice(
+                request, exclusive, Set.of(), numbers.least(), numbers.most(), numbers.wanted())
+            .choose(runs);
+    return taken == null
+        ? null
+        : allocation(request, taken.keySet().stream().map(runs::at).toList(), taken);
+  }
+
+  /** Each named node with the CPUs for its tasks, and no other; null if one lacks them. */
+  private Allocation allocate(List<NodeOffer> offers, Map<NodeName, Integer> tasksByNode) {
+    List<NodeOffer> chosen = new ArrayList<>();
+    Map<Integer, Integer> taken = new HashMap<>();
+    for (NodeOffer offer : offers) {
+      Integer tasks = tasksByNode.get(offer.node().name());
+      if (tasks != null && ArbitraryLayout.cpus(request, tasks) <= offer.cpus()) {
+        chosen.add(offer);
+        taken.put(offer.index(), (int) ArbitraryLayout.cpus(request, tasks));
+      }
+    }
+    return chosen.size() == tasksByNode.size() ? allocation(request, chosen, taken) : null;
+  }
+
+  private Allocation allocate(List<NodeOffer> offers) {
+    return allocate(offers, ANY_COUNT);
+  }
+
+  /**
+   * @param count of nodes that it must be; {@link #ANY_COUNT} for as the job's least and most say
+   */
+  private Allocation allocate(List<NodeOffer> offers, int count) {
+    int most = count == ANY_COUNT ? mostNodes() : count;
+    Map<NodeName, Integer> tasksByNode =
+        ArbitraryLayout.tasksByNode(request, EmulatedRelease.of(pool.nodes().snapshot().config()));
+    // where devices are wanted, they decide how many CPUs a node gives
+    if (!tasksByNode.isEmpty() && !wantsDevices) {
+      return allocate(offers, tasksByNode);
+    }
+    Set<Integer> places = new HashSet<>();
+    for (String host : required.hosts()) {
+      places.add(pool.nodes().placeOf(NodeName.of(host)));
+    }
+    Constraints constraints = Constraints.of(request.features());
+    FeatureChoice features =
+        new FeatureChoice(pool.nodes()::featuresOf, constraints, exclusive, offers);
+    Set<Integer> counted = features.counted(request, most);
+    if (counted == null) {
+      return null;
+    }
+    JobRequest sized = request;
+    int least = leastNodes();
+    if (!counted.isEmpty()) {
+      places.addAll(counted);
+      least = Math.max(least, places.size());
+      long minCpus = Math.max(request.minCpus(), places.size());
+      sized = request.toBuilder().minCpus(minCpus).build();
+      if (least > most) {
+        return null;
+      }
+    }
+    Numbers numbers = count == ANY_COUNT ? numbers(least) : new Numbers(count, count, count);
+    Map<Integer, Integer> taken =
+        features.choose(sized, places, numbers.least(), numbers.most(), numbers.wanted());
+    return taken == null ? null : allocation(sized, at(offers, taken.keySet()), taken);
+  }
+
+  private static List<NodeOffer> at(List<NodeOffer> offers, Set<Integer> places) {
+    BitSet wanted = new BitSet();
+    places.forEach(wanted::set);
+    return offers.stream().filter(offer -> wanted.get(offer.index())).limit(places.size()).toList();
+  }
+
+  /** How many nodes the job is to have. */
+  private record Numbers(int least, int most, int wanted) {}
+
+  private Numbers numbers(int atLeast) {
+    int least = atLeast;
+    int most = mostNodes();
+    boolean upTo = request.maxNodes() != 0 && (request.bitFlags() & FEWEST_NODES) == 0;
+    int wanted = upTo ? most : least;
+    if (request.tasksPerNode() > 0 && request.taskCount() != NoVal.NO_VAL) {
+      long forTasks = (request.taskCount() + request.tasksPerNode() - 1) / request.tasksPerNode();
+      least = (int) Math.max(least, Math.min(MOST_NODES, forTasks));
+    }
+    most = (int) Math.min(most, TaskCount.mostNodes(pool.nodes().snapshot(), request, least));
+    return new Numbers(least, most, Math.max(wanted, least));
+  }
+
+  private Allocation allocation(
+      JobRequest sized, List<NodeOffer> chosen, Map<Integer, Integer> taken) {
+    int[] available = chosen.stream().mapToInt(offer -> taken.get(offer.index())).toArray();
+    TaskLayout layout =
+        new TaskLayout(
+            sized, chosen, available, TaskCount.isLaidOut(pool.nodes().snapshot(), request));
+    GivenGres gres = new GivenGres(pool.nodes().snapshot().config(), request, exclusive);
+    List<BitString> cores = new ArrayList<>();
+    for (int n = 0; n < chosen.size(); n++) {
+      cores.add(coresOf(chosen.get(n), layout.cpus[n]));
+    }
+    List<Gres> devices = gres.on(chosen, cores, layout.tasks);
+    if (devices == null) {
+      return null;
+    }
+    List<NodeAllocation> shares = new ArrayList<>();
+    for (int n = 0; n < chosen.size(); n++) {
+      Resources given = give(chosen.get(n), layout.cpus[n], cores.get(n), devices.get(n));
+      if (given == null) {
+        return null;
+      }
+      NodeName name = chosen.get(n).node().name();
+      shares.add(NodeResources.share(name, given).taskCount(layout.taskCount(n)).build());
+    }
+    int mode = request.shareMode();
+    return Allocation.builder()
+        .nodes(shares)
+        .wholeNode(exclusive ? 1 : mode == 2 || mode == 3 ? mode : 0)
+        .memoryPerCpu(request.memoryPerCpu())
+        .oversubscribed(NodeOffer.sharesCores(request, partition))
+        .build();
+  }
+
+  private BitString coresOf(NodeOffer offer, int cpus) {
+    int parameters = pool.selectParameters(partition);
+    return exclusive
+        ? offer.allCores()
+        : CoreChoice.choose(request, offer.capacity(), cpus, parameters);
+  }
+
+  /** What the job has of one node; null if whole cores would take more memory than there is. */
+  private Resources give(NodeOffer offer, int cpus, BitString cores, Gres gres) {
+    NodeDefinition defined = offer.node().definition();
+    boolean byCpu = !exclusive && (pool.selectParameters(partition) & CORES_OR_SOCKETS) == 0;
+    int given = byCpu ? cpus : cores.cardinality() * NodeCapacity.cpusOfCore(defined);
+    // cores that are kept for the system come without memory
+    boolean system = request.coreSpecialization() != NoVal.NO_VAL16;
+    long memory = 0;
+    if (pool.nodes().rules.memory()) {
+      memory =
+          NodeCapacity.takesMemoryOfDevices(request)
+              ? GivenGres.memoryMiB(request, gres)
+              : NodeCapacity.memoryFor(request, defined, system ? offer.cpus() : given, cores);
+    }
+    Resources share = new Resources(cores, given, memory, gres);
+    return share.withoutCores().fitsIn(offer.capacity().free().withoutCores()) ? share : null;
+  }
+
+  /** What each node can give, in the cluster's node order. */
+  private List<NodeOffer> offers(boolean share) {
+    PlannedNodes nodes = pool.nodes();
+    // one that has too little for a job of one node still stands between others
+    BitSet open = pool.open(request, partition, need(nodes, request, partition, share, false));
+    List<NodeOffer> offers = new ArrayList<>();
+    // by the kind of node: when a wide job ends, thousands offer the same
+    Map<Integer, NodeOffer> ofVacant = new HashMap<>();
+    for (int place = open.nextSetBit(0); place >= 0; place = open.nextSetBit(place + 1)) {
+      Node node = nodes.at(place);
+      boolean kept = reserved.keepsSome();
+      if (kept && !reserved.isOpen(node.name())) {
+        continue;
+      }
+      Resources closed = kept ? reserved.closedPart(node.name()) : Resources.NONE;
+      NodeOffer offer;
+      if ((!kept || closed.isNothing()) && pool.isVacant(place)) {
+        int kind = nodes.kindOf(place);
+        if (!ofVacant.containsKey(kind)) {
+          ofVacant.put(kind, offer(place, share, Resources.NONE));
+        }
+        NodeOffer twin = ofVacant.get(kind);
+        offer = twin == null ? null : twin.ofTwin(node, place);
+      } else {
+        offer = offer(place, share, closed);
+      }
+      if (offer != null) {
+        offers.add(offer);
+      }
+    }
+    return offers;
+  }
+
+  private NodeOffer offer(int place, boolean share, Resources closed) {
+    return NodeOffer.of(pool, place, request, gresAsked, partition, share, closed);
+  }
+
+  /** The least that the job needs: where there is less need not be looked at. */
+  static NodeDemand need(
+      PlannedNodes nodes, JobRequest request, Partition partition, boolean share) {
+    return need(nodes, request, partition, share, mostNodes(request, partition) == 1);
+  }
+
+  private static NodeDemand need(
+      PlannedNodes nodes, JobRequest request, Partition partition, boolean share, boolean alone) {
+    int perTask = NodeCapacity.cpusPerTask(request);
+    long tasks = Math.max(1, request.tasksPerNode());
+    long cpus = Math.max(tasks * perTask, request.minCpusPerNode());
+    if (alone) {
+      cpus = Math.max(cpus, request.minCpus());
+    }
+    long cores = share ? 0 : (cpus + nodes.cpusOfCore() - 1) / nodes.cpusOfCore();
+    long memoryMiB = 0;
+    if (nodes.rules.memory()) {
+      // all memory is that of a node that nobody uses, whatever it has
+      memoryMiB =
+          NodeCapacity.wantsAllMemory(request)
+              ? 1
+              : request.memoryMiB() * (request.memoryPerCpu() ? Math.max(1, tasks) : 1);
+    }
+    return new NodeDemand(leastNodes(request, partition), (int) cores, memoryMiB);
+  }
+
+  /** The partition's nodes, or the required ones, that are down or drained; null for none. */
+  private String unavailable(boolean onlyRequired) {
+    if (onlyRequired && required.isEmpty()) {
+      return null;
+    }
+    PlannedNodes nodes = pool.nodes();
+    BitSet missing = new BitSet();
+    if (required.isEmpty()) {
+      missing.or(nodes.members(partition));
+    } else {
+      required.hosts().stream()
+          .map(host -> nodes.placeOf(NodeName.of(host)))
+          .filter(place -> place >= 0 && nodes.members(partition).get(place))
+          .forEach(missing::set);
+    }
+    List<String> names = new ArrayList<>();
+    for (int place = missing.nextSetBit(0); place >= 0; place = missing.nextSetBit(place + 1)) {
+      if (!(onlyRequired ? pool.isOpen(place) : nodes.isAvailable(place))) {
+        names.add(nodes.at(place).name().value());
+      }
+    }
+    return names.isEmpty() ? null : HostList.of(names).ranged();
+  }
+
+  private int leastNodes() {
+    return leastNodes(request, partition);
+  }
+
+  private static int leastNodes(JobRequest request, Partition partition) {
+    return (int)
+        Math.min(MOST_NODES, Math.max(1, Math.max(request.minNodes(), partition.minNodes())));
+  }
+
+  private int mostNodes() {
+    return mostNodes(request, partition);
+  }
+
+  private static int mostNodes(JobRequest request, Partition partition) {
+    long asked = request.maxNodes() == 0 ? MOST_NODES : request.maxNodes();
+    return (int) Math.min(MOST_NODES, Math.min(partition.maxNodes(), asked));
+  }
+
+  static HostList hosts(String expression) {
+    if (expression == null) {
+      return HostList.empty();
+    }
+    try {
+      return HostList.parse(expression).unique();
+    } catch (HostListException broken) {
+      throw new IllegalStateException("accepted a job with the host list " + expression, broken);
+    }
+  }
+}

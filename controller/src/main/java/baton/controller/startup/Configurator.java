@@ -1,0 +1,370 @@
+package baton.controller.startup;
+
+import baton.controller.apply.change.Delta;
+import baton.controller.apply.change.Reply;
+import baton.controller.command.ChangeOwnership;
+import baton.controller.command.Command;
+import baton.controller.command.Configure;
+import baton.controller.conf.KnownMembers;
+import baton.controller.dispatch.node.NodeChannel;
+import baton.controller.dispatch.node.NodeTargets;
+import baton.controller.host.StartRefused;
+import baton.controller.journal.ReplicatorLog;
+import baton.controller.model.ClusterConfig;
+import baton.controller.model.ClusterState;
+import baton.controller.model.Node;
+import baton.controller.model.Ownership;
+import baton.controller.model.machine.ConfSource;
+import baton.controller.model.machine.MachineSettings;
+import baton.controller.replication.proposal.CommitOutcome;
+import baton.controller.replication.state.StateAt;
+import baton.controller.replication.state.StateFollower;
+import baton.controller.report.ConfDifference;
+import baton.controller.rules.node.DynamicNodes;
+import baton.controller.rules.partition.MissingInUse;
+import baton.protocol.error.SlurmError;
+import baton.protocol.message.MessageType;
+import baton.protocol.net.client.NodeTarget;
+import baton.protocol.net.frame.Message;
+import baton.protocol.type.Release;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.EnumMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Puts slurm.conf in force: at a start, and when somebody asks for it.
+ *
+ * <p>A start is when nobody led before: who leads first after it takes its own slurm.conf over, as
+ * slurmctld does at its start. Who only takes the lead over from another leaves in force what is,
+ * for a failover is not a restart. When another member puts a new configuration in force, the files
+ * here are read again. Thread-safe; work is done on the background thread.
+ */
+public final class Configurator implements StateFollower<ClusterState, Delta> {
+  private static final Logger LOG = LoggerFactory.getLogger(Configurator.class);
+  private static final Duration COMMIT_WITHIN = Duration.ofMinutes(1);
+  private static final long TRY_AGAIN_NANOS = Duration.ofSeconds(1).toNanos();
+  private static final int RELOADS = 30;
+  private static final long RELOAD_SECONDS = 2;
+
+  private final LoadedConfiguration configuration;
+  private final boolean standby;
+  private final boolean alone;
+  private final ForeignControllers foreignControllers;
+  private final ReplicatorLog log;
+  private final ExecutorService background;
+  private final FormatAdoption formats;
+  private final NodeTargets targets;
+  private volatile NodeChannel channel;
+  private volatile boolean inForce;
+  private volatile boolean othersLed;
+
+  private volatile Optional<String> rival = Optional.empty();
+
+  /** What the log has named last; for the background thread. */
+  private String warned = "";
+
+  /** The last comparison: other controllers ask each second, and a large one takes its time. */
+  private volatile Compared compared;
+
+  private record Compared(ClusterConfig inForce, ClusterConfig here, String difference) {}
+
+  /** The configuration is on its way into the log; guarded by this. */
+  private boolean committing;
+
+  /** Until then a start that could not be committed is not tried again; guarded by this. */
+  private long againAt = System.nanoTime();
+
+  /**
+   * @param standby whether a cluster that has no configuration yet is slurmctld's
+   * @param alone whether there is no other controller, whose slurm.conf could be a later one
+   * @param foreignControllers are looked for before the cluster is run from here
+   */
+  public Configurator(
+      LoadedConfiguration configuration,
+      boolean standby,
+      boolean alone,
+      ForeignControllers foreignControllers,
+      ReplicatorLog log,
+      FormatAdoption formats,
+      NodeTargets targets,
+      ExecutorService background) {
+    this.configuration = configuration;
+    this.standby = standby;
+    this.alone = alone;
+    this.foreignControllers = foreignControllers;
+    this.log = log;
+    this.formats = formats;
+    this.targets = targets;
+    this.background = background;
+  }
+
+  /** Nodes can be told of a reconfiguration from now on. */
+  public void tellThrough(NodeChannel nodes) {
+    channel = nodes;
+  }
+
+  /** Whether the state has a configuration to serve with. */
+  public boolean isInForce() {
+    boolean others = othersLed || !log.leads();
+    return inForce || (others && log.state().facts().bootTime() != null);
+  }
+
+  /** Another member leads: what it has put in force stays so when this one leads. */
+  public void otherLeads() {
+    othersLed = true;
+    background.execute(() -> reloadAsOthersDid(RELOADS));
+  }
+
+  @Override
+  public void loaded(StateAt<ClusterState> current) {}
+
+  @Override
+  public void changed(StateAt<ClusterState> current, List<Delta> deltas) {
+    if (!log.leads() && deltas.stream().anyMatch(Delta::config)) {
+      background.execute(() -> reloadAsOthersDid(RELOADS));
+    }
+  }
+
+  /** Whether slurm.conf is here as it is in force; nodes that came by themselves are not in it. */
+  public boolean isInForceHere() {
+    return KnownMembers.areSame(DynamicNodes.without(log.state().config()), configuration.config());
+  }
+
+  /** Where slurm.conf here differs from what is in force; empty if it does not. */
+  @SuppressWarnings("ReferenceEquality") // both are replaced, never changed
+  public String difference() {
+    ClusterConfig inForce = log.state().config();
+    ClusterConfig here = configuration.config();
+    Compared last = compared;
+    if (last == null || last.inForce() != inForce || last.here() != here) {
+      ClusterConfig known = DynamicNodes.without(inForce);
+      String difference = KnownMembers.areSame(known, here) ? "" : ConfDifference.of(known, here);
+      last = new Compared(inForce, here, difference);
+      compared = last;
+    }
+    return last.difference();
+  }
+
+  /** The files may come to this host a little later than to the other. */
+  private void reloadAsOthersDid(int tries) {
+    if (isInForceHere()) {
+      return;
+    }
+    try {
+      configuration.reload();
+      if (isInForceHere()) {
+        return;
+      }
+      if (tries > 0) {
+        CompletableFuture.delayedExecutor(RELOAD_SECONDS, TimeUnit.SECONDS, background)
+            .execute(() -> reloadAsOthersDid(tries - 1));
+      } else if (!difference().equals(warned)) {
+        warned = difference();
+        LOG.warn(
+            "slurm.conf here is not what another controller has put in force. It differs in: {}."
+                + " Copy the right file to this host",
+            difference());
+      }
+    } catch (StartRefused e) {
+      LOG.error("slurm.conf here is not taken over: {}", e.getMessage());
+    }
+  }
+
+  @Override
+  public void leading(long term) {
+    look();
+  }
+
+  /** Puts the configuration in force if it is for this member to do so now. */
+  public synchronized void look() {
+    if (!log.leads() || inForce || committing || System.nanoTime() - againAt < 0) {
+      return;
+    }
+    if (othersLed && log.state().facts().bootTime() != null) {
+      inForce = true;
+      if (!isInForceHere()) {
+        LOG.warn(
+            "slurm.conf here is not what is in force. It differs in: {}. Copy the right file to"
+                + " this host; or, if it is right, scontrol reconfigure takes it over",
+            difference());
+      }
+      return;
+    }
+    committing = true;
+    background.execute(this::start);
+  }
+
+  /** Why the cluster is not run from here: another controller does. Empty if there is none. */
+  public Optional<String> rival() {
+    return rival;
+  }
+
+  private void start() {
+    ClusterState state = log.state();
+    boolean begins = state.facts().bootTime() == null;
+    if (begins ? !standby : state.facts().ownership().runs()) {
+      try {
+        rival = foreignControllers.beforeStart();
+      } catch (InterruptedException stopping) {
+        Thread.currentThread().interrupt();
+        return;
+      }
+      if (rival.isPresent()) {
+        return; // and it stays so: the controller ends
+      }
+    }
+    formats.adopt();
+    boolean committed = (!standby || !begins || standBy()) && commitStart();
+    synchronized (this) {
+      committing = false;
+      // should the lead have been lost meanwhile, its successor does it
+      inForce = committed;
+      againAt = System.nanoTime() + (committed ? 0 : TRY_AGAIN_NANOS);
+    }
+  }
+
+  /** Reads slurm.conf again, as SIGHUP and {@code scontrol reconfigure} ask for. */
+  public CompletionStage<SlurmError> reconfigure() {
+    return CompletableFuture.supplyAsync(
+        () -> {
+          try {
+            configuration.reload();
+            if (!commit(false, true)) {
+              return SlurmError.SLURM_ERROR;
+            }
+            tellNodes();
+            return SlurmError.SLURM_SUCCESS;
+          } catch (StartRefused e) {
+            LOG.error("slurm.conf is not taken over: {}", e.getMessage());
+            return SlurmError.SLURM_ERROR;
+          }
+        },
+        background);
+  }
+
+  private boolean standBy() {
+    return commit(
+        ChangeOwnership.builder().time(log.now()).ownership(Ownership.STANDBY).build(), false);
+  }
+
+  /**
+   * Where agents write slurm.conf, one that was off for a while has an old one here, without nodes
+   * that came since: their jobs would end. What was in force stays so until the agent has written.
+   * Elsewhere the state tells whether this slurm.conf may count (ClusterRule.STARTS_END_NO_JOBS).
+   */
+  private boolean commitStart() {
+    ClusterState state = log.state();
+    MachineSettings machines = state.machines().settings();
+    boolean isOld =
+        machines.source() == ConfSource.GROUP
+            && machines.confInForce() != null
+            && !machines.confInForce().equals(configuration.digest());
+    if (isOld) {
+      LOG.warn("slurm.conf here is not what was in force, which stays so");
+    }
+    boolean committed =
+        isOld
+            ? commit(configure(state.config(), state.facts().confDigest(), true), false)
+            : commit(true, false);
+    if (committed && !isInForceHere()) {
+      if (!isOld) {
+        LOG.warn("{}", whyNotTaken());
+      }
+      background.execute(() -> reloadAsOthersDid(RELOADS));
+    }
+    return committed;
+  }
+
+  /** The start has left in force what was: for an administrator, who may know better. */
+  private String whyNotTaken() {
+    MissingInUse missing = MissingInUse.of(log.state(), configuration.config());
+    String why =
+        missing.isEmpty()
+            ? "it was replaced by a later one before"
+            : "jobs use nodes or partitions that it lacks (" + missing + ")";
+    return configuration.conf().file()
+        + " is not taken over at this start: "
+        + why
+        + ". The configuration that was in force stays. If this file is right, run scontrol"
+        + " reconfigure: it takes the file over"
+        + (missing.isEmpty() ? "" : ", and these jobs lose what it lacks");
+  }
+
+  private Configure configure(ClusterConfig config, String digest, boolean start) {
+    return Configure.builder()
+        .time(log.now())
+        .config(config)
+        .start(start)
+        .digest(digest)
+        .alone(alone)
+        .build();
+  }
+
+  private boolean commit(boolean start, boolean anyLeader) {
+    ClusterConfig config =
+        KnownMembers.fitted(KnownMembers.complete(configuration.config(), log.state()));
+    return commit(configure(config, configuration.conf().digest(), start), anyLeader);
+  }
+
+  private boolean commit(Command command, boolean anyLeader) {
+    CompletionStage<CommitOutcome<Reply>> submitted =
+        anyLeader
+            ? log.propose(command, configuration.conf().messageTimeout())
+            : log.submit(command);
+    try {
+      CommitOutcome<Reply> outcome =
+          submitted.toCompletableFuture().get(COMMIT_WITHIN.toSeconds(), TimeUnit.SECONDS);
+      if (outcome.equals(CommitOutcome.refused(CommitOutcome.Refusal.TOO_LARGE))) {
+        LOG.error(
+            "slurm.conf cannot be put in force: it takes more than 16 MiB with the nodes of each"
+                + " partition. Define fewer or smaller partitions");
+      }
+      return outcome instanceof CommitOutcome.Committed<Reply>;
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      return false;
+    } catch (ExecutionException | TimeoutException e) {
+      LOG.error("{} is not committed", command.getClass().getSimpleName(), e);
+      return false;
+    }
+  }
+
+  /** Lets every slurmd read its configuration again, or sends it to those that have no files. */
+  private void tellNodes() {
+    ClusterState state = log.state();
+    boolean configless = configuration.conf().hasSlurmctldParameter("enable_configless");
+    Map<Release, List<NodeTarget>> byRelease = new EnumMap<>(Release.class);
+    for (Node node : state.nodes().values()) {
+      if (!node.registration().isEmpty()) {
+        targets
+            .target(state, node.name())
+            .ifPresent(
+                target ->
+                    byRelease
+                        .computeIfAbsent(target.release(), release -> new ArrayList<>())
+                        .add(target));
+      }
+    }
+    byRelease.forEach(
+        (release, nodes) ->
+            channel.sendToAll(
+                nodes,
+                configless
+                    ? new Message(
+                        MessageType.REQUEST_RECONFIGURE_WITH_CONFIG,
+                        configuration.files(release, true))
+                    : Message.empty(MessageType.REQUEST_RECONFIGURE),
+                (node, outcome) -> LOG.debug("reconfigure of {}: {}", node.name(), outcome)));
+  }
+}

@@ -1,0 +1,72 @@
+package baton.controller.startup;
+
+import java.util.Optional;
+import java.util.concurrent.Executors;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.ScheduledFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Looks for {@link ForeignControllers} while the cluster is run from here: one may come back that
+ * was away.
+ */
+public final class ForeignControllerWatch implements AutoCloseable {
+  private static final Logger LOG = LoggerFactory.getLogger(ForeignControllerWatch.class);
+  private static final long LOOK_SECONDS = 5;
+
+  private final ForeignControllers foreignControllers;
+  private final BooleanSupplier runs;
+  private final Consumer<String> found;
+  private final ScheduledExecutorService executor =
+      Executors.newSingleThreadScheduledExecutor(
+          work -> {
+            Thread thread = new Thread(work, "rivals");
+            thread.setDaemon(true);
+            return thread;
+          });
+
+  private ForeignControllerWatch(
+      ForeignControllers foreignControllers, BooleanSupplier runs, Consumer<String> found) {
+    this.foreignControllers = foreignControllers;
+    this.runs = runs;
+    this.found = found;
+  }
+
+  /**
+   * @param runs whether this controller acts for the cluster
+   * @param found told who else does, once
+   */
+  public static ForeignControllerWatch start(
+      ForeignControllers foreignControllers, BooleanSupplier runs, Consumer<String> found) {
+    ForeignControllerWatch watch = new ForeignControllerWatch(foreignControllers, runs, found);
+    ScheduledFuture<?> unused =
+        watch.executor.scheduleWithFixedDelay(watch::look, 1, LOOK_SECONDS, TimeUnit.SECONDS);
+    return watch;
+  }
+
+  private void look() {
+    if (!runs.getAsBoolean()) {
+      return;
+    }
+    try {
+      Optional<String> rival = foreignControllers.whileRunning();
+      if (rival.isPresent() && runs.getAsBoolean()) {
+        executor.shutdown();
+        found.accept(rival.get());
+      }
+    } catch (InterruptedException stopping) {
+      Thread.currentThread().interrupt();
+    } catch (RuntimeException fault) {
+      LOG.error("other controllers are not looked for this time", fault);
+    }
+  }
+
+  @Override
+  public void close() {
+    executor.shutdownNow();
+  }
+}

@@ -1,0 +1,260 @@
+package baton.controller.startup;
+
+import baton.controller.conf.ClusterConfigs;
+import baton.controller.conf.ConfOutcome;
+import baton.controller.conf.ConfigFiles;
+import baton.controller.conf.ControllerHost;
+import baton.controller.conf.SlurmConf;
+import baton.controller.conf.SystemGroups;
+import baton.controller.conf.SystemUsers;
+import baton.controller.conf.shown.ShownConfiguration;
+import baton.controller.conf.text.ConfProblem;
+import baton.controller.host.StartRefused;
+import baton.controller.model.ClusterConfig;
+import baton.controller.model.ClusterFacts;
+import baton.controller.query.Requester;
+import baton.controller.rpc.handler.MemberGate;
+import baton.controller.rpc.handler.SharedConfiguration;
+import baton.controller.rpc.handler.TunedSetting;
+import baton.controller.snapshot.Digests;
+import baton.protocol.message.ClusterConfiguration;
+import baton.protocol.message.ConfigResponse;
+import baton.protocol.net.OwnHost;
+import baton.protocol.net.server.UnansweredReports;
+import baton.protocol.type.Release;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.IntConsumer;
+import java.util.stream.Collectors;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** slurm.conf and its kin as last read from disk. Thread-safe. */
+public final class LoadedConfiguration implements SharedConfiguration {
+  private static final Logger LOG = LoggerFactory.getLogger(LoadedConfiguration.class);
+
+  /** Of this machine, without a domain. */
+  private static final String HOSTNAME = hostname();
+
+  /** Changes of flags that are remembered. */
+  private static final int MOST_TUNED = 1000;
+
+  private static final String MUNGE = "auth/munge";
+
+  /** Says that the log level is that of the start again. */
+  private static final int LEVEL_OF_START = -1;
+
+  private final Path slurmConf;
+  private volatile IntConsumer debugLevel = level -> {};
+  private volatile String slurmVersion;
+  private volatile Loaded loaded;
+  private volatile Set<String> told = Set.of();
+
+  /** What was set by hand since, oldest first. */
+  private final List<TunedSetting> tuned = new CopyOnWriteArrayList<>();
+
+  /** All that was read at one time. */
+  private record Loaded(SlurmConf conf, ConfigFiles files, ClusterConfig config) {}
+
+  private LoadedConfiguration(Path slurmConf, String slurmVersion) {
+    this.slurmConf = slurmConf;
+    this.slurmVersion = slurmVersion;
+  }
+
+  /**
+   * Reads the files.
+   *
+   * @param slurmVersion the version to stand in for, as {@code 22.05.8}; of a release that is known
+   * @throws StartRefused with the faults, by file and line
+   */
+  public static LoadedConfiguration read(Path slurmConf, String slurmVersion) throws StartRefused {
+    LoadedConfiguration configuration = new LoadedConfiguration(slurmConf, slurmVersion);
+    configuration.reload();
+    return configuration;
+  }
+
+  /**
+   * Reads the files again; what was read before stays when that fails.
+   *
+   * @throws StartRefused with the faults, by file and line
+   */
+  public void reload() throws StartRefused {
+    Release release = ControllerOptions.releaseOf(slurmVersion).orElseThrow();
+    ConfOutcome outcome = load(slurmConf, release);
+    for (ConfProblem problem : news(outcome.problems())) {
+      switch (problem.severity()) {
+        case ERROR -> LOG.debug("{}", problem); // whoever asked is told, and says it
+        case WARNING -> LOG.warn("{}", problem);
+        case NOTE -> LOG.info("{}", problem);
+      }
+    }
+    SlurmConf conf = usable(outcome);
+    requireMunge(conf);
+    loaded = new Loaded(conf, ConfigFiles.read(conf), ClusterConfigs.of(conf, new SystemGroups()));
+    tuned.clear();
+    debugLevel.accept(LEVEL_OF_START);
+  }
+
+  /** The files are read again and again while they are awaited: what was said is not repeated. */
+  private List<ConfProblem> news(List<ConfProblem> problems) {
+    Set<String> before = told;
+    told = problems.stream().map(ConfProblem::toString).collect(Collectors.toUnmodifiableSet());
+    return problems.stream().filter(problem -> !before.contains(problem.toString())).toList();
+  }
+
+  /**
+   * Stands in for another version, once the files are read again.
+   *
+   * @param version of a release that is known
+   */
+  public void standIn(String version) {
+    slurmVersion = version;
+  }
+
+  /** Nobody could be answered else, and nobody would be told why. */
+  private static void requireMunge(SlurmConf conf) throws StartRefused {
+    if (!conf.authType().equalsIgnoreCase(MUNGE)) {
+      String place =
+          conf.placedSettings().stream()
+              .filter(setting -> setting.key().equals("AuthType"))
+              .map(setting -> setting.file() + ":" + setting.line())
+              .findFirst()
+              .orElse(conf.file().toString());
+      throw new StartRefused(
+          true,
+          List.of(
+              place
+                  + ": error: AuthType="
+                  + conf.authType()
+                  + ": Baton proves who asks by "
+                  + MUNGE
+                  + " alone, and would answer nobody"));
+    }
+  }
+
+  /**
+   * Reads slurm.conf for a command, which has nothing to say about what is not honoured.
+   *
+   * @throws StartRefused with the faults, by file and line
+   */
+  public static SlurmConf quietly(Path file, Release release) throws StartRefused {
+    return usable(load(file, release));
+  }
+
+  private static ConfOutcome load(Path file, Release release) {
+    SlurmConf.Host host = new SlurmConf.Host(HOSTNAME, new SystemUsers());
+    return SlurmConf.load(file, release, host);
+  }
+
+  private static SlurmConf usable(ConfOutcome outcome) throws StartRefused {
+    if (outcome instanceof ConfOutcome.Loaded good) {
+      return good.conf();
+    }
+    throw new StartRefused(
+        true,
+        outcome.problems().stream()
+            .filter(problem -> problem.severity() == ConfProblem.Severity.ERROR)
+            .map(ConfProblem::toString)
+            .toList());
+  }
+
+  /** What slurm.conf says. */
+  public SlurmConf conf() {
+    return loaded.conf();
+  }
+
+  /** What clients and nodes know of the controllers. */
+  public MemberGate.Controllers controllers() {
+    SlurmConf conf = conf();
+    List<ControllerHost> hosts = conf.controllers();
+    return new MemberGate.Controllers(
+        new UnansweredReports.Search(
+            conf.messageTimeout(), conf.slurmctldTimeout(), Math.max(1, hosts.size())),
+        !hosts.isEmpty() && hosts.get(0).name().equals(HOSTNAME));
+  }
+
+  /** SHA-256 of slurm.conf as it is on disk now; empty if it cannot be read. */
+  String digest() {
+    try {
+      return Digests.sha256Hex(Files.readAllBytes(slurmConf));
+    } catch (IOException unreadable) {
+      return "";
+    }
+  }
+
+  /** The same as the cluster's state has it. */
+  public ClusterConfig config() {
+    return loaded.config();
+  }
+
+  @Override
+  public ClusterConfiguration shown(ClusterFacts facts, Requester requester) {
+    Loaded now = loaded;
+    ClusterConfiguration.Builder shown =
+        ShownConfiguration.of(
+            now.conf(),
+            now.files(),
+            requester.release(),
+            new ShownConfiguration.Facts(
+                requester.asOf(), facts.bootTime(), facts.nextJobId(), slurmVersion))
+            .toBuilder();
+    tuned.forEach(setting -> apply(setting, shown));
+    return shown.build();
+  }
+
+  @Override
+  public boolean isTuned() {
+    return !tuned.isEmpty();
+  }
+
+  private static void apply(TunedSetting setting, ClusterConfiguration.Builder shown) {
+    if (setting instanceof TunedSetting.DebugLevel debug) {
+      shown.slurmctldDebug(debug.level());
+    } else if (setting instanceof TunedSetting.DebugFlags flags) {
+      shown.debugFlags((shown.build().debugFlags() | flags.set()) & ~flags.clear());
+    } else if (setting instanceof TunedSetting.FairShareDampening dampening) {
+      shown.fairShareDampeningFactor(dampening.factor());
+    }
+  }
+
+  @Override
+  public void tuned(TunedSetting setting) {
+    if (!(setting instanceof TunedSetting.DebugFlags)) {
+      tuned.removeIf(other -> other.getClass() == setting.getClass());
+    } else if (tuned.size() >= MOST_TUNED) {
+      tuned.remove(0);
+    }
+    tuned.add(setting);
+    if (setting instanceof TunedSetting.DebugLevel debug) {
+      debugLevel.accept(debug.level());
+    }
+  }
+
+  /**
+   * Told when {@code scontrol setdebug} or a reconfiguration changes how much is logged.
+   *
+   * @param change given the level as Slurm counts them; -1 for that of the start
+   */
+  public void onDebugLevel(IntConsumer change) {
+    debugLevel = change;
+  }
+
+  @Override
+  public ConfigResponse files(Release release, boolean node) {
+    return loaded.files().answer(release, node);
+  }
+
+  private static String hostname() {
+    try {
+      String name = OwnHost.name();
+      int dot = name.indexOf('.');
+      return dot < 0 ? name : name.substring(0, dot);
+    } catch (IOException e) {
+      return "localhost";
+    }
+  }
+}

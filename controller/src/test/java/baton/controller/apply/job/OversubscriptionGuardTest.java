@@ -1,0 +1,139 @@
+package baton.controller.apply.job;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import baton.controller.apply.Fixture;
+import baton.controller.command.ApplyPlan;
+import baton.controller.command.JobChanges;
+import baton.controller.command.JobStart;
+import baton.controller.command.SuspendJob;
+import baton.controller.model.Allocation;
+import baton.controller.model.JobState;
+import baton.controller.model.NodeAllocation;
+import baton.controller.model.NodeName;
+import baton.controller.model.PartitionName;
+import baton.controller.model.flag.NodeFlag;
+import baton.protocol.type.BitString;
+import baton.protocol.type.JobId;
+import java.util.BitSet;
+import java.util.List;
+import java.util.function.UnaryOperator;
+import org.junit.jupiter.api.Test;
+
+/** Nothing is given out beyond what its mode of sharing allows (I3), whatever a plan says. */
+final class OversubscriptionGuardTest {
+  private static final NodeName N1 = NodeName.of("n1");
+  private static final int CORES = 4;
+
+  private final Fixture cluster = Fixture.withNodes(1);
+
+  /** What becomes of a job that a plan gives some cores of the node, from one to another. */
+  private JobState start(
+      int first, int last, long memoryMiB, UnaryOperator<Allocation.Builder> mode) {
+    JobId id = cluster.accepted(Fixture.batch());
+    start(id, cluster.job(id).version(), first, last, memoryMiB, mode);
+    return cluster.job(id).state();
+  }
+
+  private void start(
+      JobId id,
+      long version,
+      int first,
+      int last,
+      long memoryMiB,
+      UnaryOperator<Allocation.Builder> mode) {
+    BitSet cores = new BitSet();
+    cores.set(first, last + 1);
+    NodeAllocation share =
+        NodeAllocation.builder()
+            .node(N1)
+            .cores(BitString.of(CORES, cores))
+            .cpuCount(cores.cardinality())
+            .memoryMiB(memoryMiB)
+            .build();
+    JobStart start =
+        JobStart.builder()
+            .jobId(id)
+            .version(version)
+            .partition(PartitionName.of("main"))
+            .allocation(mode.apply(Allocation.builder().nodes(List.of(share))).build())
+            .build();
+    cluster.apply(ApplyPlan.builder().time(cluster.now()).starts(List.of(start)).build());
+  }
+
+  private static Allocation.Builder cores(Allocation.Builder next) {
+    return next;
+  }
+
+  private static Allocation.Builder wholeNode(Allocation.Builder next) {
+    return next.wholeNode(1);
+  }
+
+  private static Allocation.Builder oversubscribed(Allocation.Builder next) {
+    return next.oversubscribed(true);
+  }
+
+  @Test
+  void aCoreIsGivenOnce() {
+    assertEquals(JobState.RUNNING, start(0, 1, 100, OversubscriptionGuardTest::cores));
+    assertEquals(JobState.PENDING, start(1, 2, 100, OversubscriptionGuardTest::cores));
+    assertEquals(JobState.RUNNING, start(2, 3, 100, OversubscriptionGuardTest::cores));
+  }
+
+  @Test
+  void memoryIsGivenOnce() {
+    assertEquals(JobState.RUNNING, start(0, 0, 600, OversubscriptionGuardTest::cores));
+    assertEquals(JobState.PENDING, start(1, 1, 401, OversubscriptionGuardTest::cores));
+    assertEquals(JobState.RUNNING, start(2, 2, 400, OversubscriptionGuardTest::cores));
+  }
+
+  @Test
+  void aJobThatWantsTheNodeForItselfHasIt() {
+    assertEquals(JobState.RUNNING, start(0, 0, 100, OversubscriptionGuardTest::cores));
+    assertEquals(JobState.PENDING, start(1, 3, 100, OversubscriptionGuardTest::wholeNode));
+    cluster.end(JobId.of(1), 0);
+    assertEquals(JobState.RUNNING, start(0, 0, 100, OversubscriptionGuardTest::wholeNode));
+    assertEquals(JobState.PENDING, start(1, 1, 100, OversubscriptionGuardTest::cores));
+  }
+
+  @Test
+  void asManyShareACoreAsThePartitionAllows() {
+    cluster.configure(
+        config ->
+            config.partitions(
+                List.of(config.build().partitions().get(0).toBuilder().maxShare(2).build())));
+    assertEquals(JobState.RUNNING, start(0, 0, 100, OversubscriptionGuardTest::oversubscribed));
+    assertEquals(
+        JobState.PENDING, start(0, 1, 100, OversubscriptionGuardTest::cores), "it would be alone");
+    assertEquals(JobState.RUNNING, start(0, 0, 100, OversubscriptionGuardTest::oversubscribed));
+    assertEquals(JobState.PENDING, start(0, 0, 100, OversubscriptionGuardTest::oversubscribed));
+    assertEquals(JobState.RUNNING, start(1, 1, 100, OversubscriptionGuardTest::cores));
+    assertEquals(
+        JobState.PENDING,
+        start(1, 1, 100, OversubscriptionGuardTest::oversubscribed),
+        "that is alone");
+  }
+
+  @Test
+  void aSuspendedJobKeepsItsMemoryAlone() {
+    assertEquals(JobState.RUNNING, start(0, 3, 600, OversubscriptionGuardTest::wholeNode));
+    cluster.apply(
+        SuspendJob.builder().time(cluster.now()).caller(Fixture.ROOT).jobId(JobId.of(1)).build());
+    assertEquals(JobState.PENDING, start(0, 3, 500, OversubscriptionGuardTest::cores));
+    assertEquals(JobState.RUNNING, start(0, 3, 400, OversubscriptionGuardTest::wholeNode));
+  }
+
+  @Test
+  void whatThePlanDidNotKnowOfIsLeftOut() {
+    JobId id = cluster.accepted(Fixture.batch());
+    long planned = cluster.job(id).version();
+    cluster.update(id, JobChanges.builder().timeLimitMinutes(1));
+    start(id, planned, 0, 0, 100, OversubscriptionGuardTest::cores);
+    assertEquals(JobState.PENDING, cluster.job(id).state(), "it was changed meanwhile");
+    cluster.setNode(N1, NodeFlag.DRAIN);
+    assertEquals(
+        JobState.PENDING,
+        start(0, 0, 100, OversubscriptionGuardTest::cores),
+        "its node is drained");
+  }
+}

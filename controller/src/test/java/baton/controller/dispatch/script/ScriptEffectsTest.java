@@ -1,0 +1,104 @@
+package baton.controller.dispatch.script;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import baton.controller.apply.Fixture;
+import baton.controller.clock.WakeSignal;
+import baton.controller.dispatch.HandTime;
+import baton.controller.dispatch.LocalLog;
+import baton.controller.dispatch.effect.EffectGuard;
+import baton.controller.fault.Quarantine;
+import baton.controller.fault.RecordingFaultHandler;
+import baton.controller.journal.Submitter;
+import baton.controller.model.ClusterState;
+import baton.controller.model.NodeName;
+import baton.controller.model.Ownership;
+import baton.controller.model.Parameter;
+import baton.controller.model.flag.NodeFlag;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+
+/** Programs that run while the controller loses the lead. */
+final class ScriptEffectsTest {
+  private static final Map<String, String> PROGRAMS =
+      Map.of(
+          "PrologSlurmctld", "/prolog",
+          "SuspendProgram", "/suspend",
+          "ResumeProgram", "/resume",
+          "SuspendTime", "60");
+
+  private final Fixture cluster = Fixture.withNodes(1);
+  private final List<String> begun = new ArrayList<>();
+  private final List<String> killed = new ArrayList<>();
+
+  /** A job waits for its node to boot and for PrologSlurmctld. */
+  private ScriptEffects running() {
+    ScriptEffects effects = owed();
+    effects.work(cluster.state(), new HandTime().monotonicNanos());
+    assertEquals(2, begun.size());
+    return effects;
+  }
+
+  private ScriptEffects owed() {
+    cluster.configure(
+        config ->
+            config.parameters(
+                PROGRAMS.entrySet().stream()
+                    .map(
+                        set -> Parameter.builder().name(set.getKey()).value(set.getValue()).build())
+                    .toList()));
+    cluster.show(
+        state ->
+            state.with(
+                state.nodes().require(NodeName.of("n1")).toBuilder()
+                    .flags(NodeFlag.POWERED_DOWN)
+                    .build()));
+    cluster.accepted(Fixture.batch());
+    cluster.schedule();
+    HandTime time = new HandTime();
+    LocalLog log = new LocalLog(time);
+    Quarantine quarantine = new Quarantine(new RecordingFaultHandler(), time::monotonicNanos);
+    ScriptEffects effects =
+        new ScriptEffects(
+            log,
+            new Submitter(log, new WakeSignal()),
+            (command, environment, limit, told) -> {
+              begun.add(command.get(0));
+              return () -> killed.add(command.get(0));
+            },
+            time,
+            new EffectGuard(quarantine, cluster::state, id -> {}),
+            quarantine);
+    cluster.state().effects().values().forEach(effects::see);
+    assertEquals(2, effects.owed());
+    return effects;
+  }
+
+  @Test
+  void anotherLeaderRunsThemAgain() {
+    running().clear(cluster.state());
+    assertEquals(List.of("/prolog", "/resume"), killed.stream().sorted().toList());
+  }
+
+  /** slurmctld runs PrologSlurmctld again, and waits for nodes that are being powered up. */
+  @Test
+  void whatPowersNodesEndsByItselfAfterAHandback() {
+    running().clear(handedBack());
+    assertEquals(List.of("/prolog"), killed);
+  }
+
+  private ClusterState handedBack() {
+    ClusterState state = cluster.state();
+    return state.with(state.facts().toBuilder().ownership(Ownership.HANDED_BACK).build());
+  }
+
+  /** Others were running, as many as may at a time. */
+  @Test
+  void whatPowersNodesIsBegunAtTheLatestWithAHandback() {
+    owed().clear(handedBack());
+    assertEquals(List.of("/resume"), begun);
+    assertEquals(List.of(), killed);
+  }
+}

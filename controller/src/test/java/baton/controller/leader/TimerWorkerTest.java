@@ -1,0 +1,157 @@
+package baton.controller.leader;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import baton.controller.clock.WakeSignal;
+import baton.controller.command.Command;
+import baton.controller.command.CronStarts;
+import baton.controller.command.NodeSilence;
+import baton.controller.command.NodesSilent;
+import baton.controller.command.TimePassed;
+import baton.controller.dispatch.HandTime;
+import baton.controller.dispatch.LocalLog;
+import baton.controller.dispatch.OneNode;
+import baton.controller.fault.Quarantine;
+import baton.controller.fault.RecordingFaultHandler;
+import baton.controller.model.ClusterState;
+import baton.controller.model.CronSchedule;
+import baton.controller.model.Crontab;
+import baton.controller.model.Job;
+import baton.controller.model.JobRequest;
+import baton.controller.model.JobState;
+import baton.controller.model.Node;
+import baton.controller.model.PartitionName;
+import baton.controller.rules.node.NodeLifecycle;
+import baton.protocol.type.JobId;
+import baton.protocol.type.Uid;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.ZoneOffset;
+import java.util.List;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+/** Time goes on for all, whatever is wrong with one. */
+final class TimerWorkerTest {
+  private static final CronSchedule EVERY_MINUTE = CronSchedule.builder().stars(0b111110).build();
+
+  private final HandTime time = new HandTime();
+  private final LocalLog log = new LocalLog(time);
+  private final RecordingFaultHandler faults = new RecordingFaultHandler();
+  private final Quarantine quarantine = new Quarantine(faults, time::monotonicNanos);
+  private final TimerWorker agent =
+      new TimerWorker(log, time, ZoneOffset.UTC, new WakeSignal(), quarantine);
+
+  @BeforeEach
+  void startCluster() {
+    new OneNode(log, time, 4).join();
+  }
+
+  private static Job waiting(long id, List<CronSchedule> cron) {
+    return Job.builder()
+        .id(JobId.of(id))
+        .state(JobState.PENDING)
+        .partition(PartitionName.of("main"))
+        .submitTime(Instant.EPOCH)
+        .cronDue(true)
+        .request(
+            JobRequest.builder().partitions(List.of(PartitionName.of("main"))).cron(cron).build())
+        .build();
+  }
+
+  private List<Command> after(int seconds) {
+    for (int i = 0; i < seconds; i++) {
+      time.pass(Duration.ofSeconds(1));
+      int unused = agent.doWork();
+    }
+    return log.commands();
+  }
+
+  private Node silentNode() {
+    Node node = log.state().nodes().values().iterator().next();
+    NodeSilence silence =
+        NodeSilence.builder().node(node.name()).askedTime(time.now().plusSeconds(5)).build();
+    time.pass(Duration.ofSeconds(10));
+    log.apply(NodesSilent.builder().time(time.now()).nodes(List.of(silence)).build());
+    return node;
+  }
+
+  @Test
+  void noNodeIsSetDownWhileThisControllerCanReachNobody() {
+    Node node = silentNode();
+    agent.cutOff(true);
+    after(1000);
+    agent.cutOff(false);
+    assertIsAskedBeforeItIsDown(node);
+  }
+
+  @Test
+  void noNodeIsSetDownForThisControllersOwnPause() {
+    Node node = silentNode();
+    time.pass(Duration.ofSeconds(1000));
+    assertIsAskedBeforeItIsDown(node);
+  }
+
+  @Test
+  void withInactiveLimitANewLeaderListensFirst() {
+    Node node = silentNode();
+    log.show(
+        state ->
+            state.toBuilder()
+                .config(state.config().toBuilder().inactiveLimitSeconds(60).build())
+                .build());
+    log.lead(false);
+    after(1000);
+    log.lead(true);
+    assertIsAskedBeforeItIsDown(node);
+  }
+
+  private void assertIsAskedBeforeItIsDown(Node node) {
+    after(10);
+    assertFalse(NodeLifecycle.isDown(log.state().nodes().require(node.name())));
+    after(10);
+    assertTrue(NodeLifecycle.isDown(log.state().nodes().require(node.name())));
+  }
+
+  @Test
+  void aJobWithoutAScheduleKeepsNoOtherFromItsNextRun() {
+    Job odd = waiting(5, List.of());
+    Job well = waiting(6, List.of(EVERY_MINUTE));
+    Crontab crontab = Crontab.builder().userId(Uid.of(2001)).build();
+    log.show(state -> with(state, odd, well).with(crontab));
+    List<JobId> started =
+        after(3).stream()
+            .filter(CronStarts.class::isInstance)
+            .flatMap(command -> ((CronStarts) command).starts().stream())
+            .map(start -> start.jobId())
+            .distinct()
+            .toList();
+    assertEquals(List.of(JobId.of(6)), started);
+    assertTrue(faults.reportedFaults().get(0).contains("job 5"), faults.reportedFaults()::toString);
+  }
+
+  private static ClusterState with(ClusterState state, Job... jobs) {
+    ClusterState next = state;
+    for (Job job : jobs) {
+      next = next.with(job);
+    }
+    return next;
+  }
+
+  @Test
+  void aPassageOfTimeThatFailsIsNotSaidAgainEachSecond() {
+    Job late = waiting(5, List.of()).toBuilder().cronDue(false).build();
+    Job missed =
+        late.toBuilder()
+            .request(late.request().toBuilder().deadline(time.now().minusSeconds(60)).build())
+            .build();
+    log.show(state -> state.with(missed));
+    log.fail(TimePassed.class::isInstance);
+    after(120);
+    assertTrue(log.failed().size() > 3, "it is said again");
+    assertTrue(log.failed().size() < 10, "but not " + log.failed().size() + " times");
+    assertEquals(1, faults.reportedFaults().size());
+  }
+}

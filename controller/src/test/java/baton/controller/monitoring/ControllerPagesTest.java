@@ -1,0 +1,90 @@
+package baton.controller.monitoring;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import baton.controller.dispatch.HandTime;
+import baton.controller.host.StartRefused;
+import baton.controller.http.HttpAnswer;
+import baton.controller.report.SystemdNotifier.Status;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.Optional;
+import org.junit.jupiter.api.Test;
+
+/** What is told before a controller serves, while it does, and when it cannot. */
+final class ControllerPagesTest {
+  private final HandTime time = new HandTime();
+  private final ControllerPages pages = new ControllerPages(time, () -> "");
+
+  private HttpAnswer get(String path) throws IOException {
+    return pages.byPath().get(path).get();
+  }
+
+  private static String body(HttpAnswer answer) {
+    return new String(answer.body().toByteArray(), StandardCharsets.UTF_8);
+  }
+
+  @Test
+  void allIsAnsweredBeforeThereIsAMajority() throws IOException {
+    pages.waitsFor("waiting for b (no host answers there)");
+    assertEquals(200, get("/healthz").status());
+    assertEquals(503, get("/readyz").status());
+    assertEquals("not ready\nwaiting for b (no host answers there)\n", body(get("/readyz")));
+    assertEquals(200, get("/metrics").status());
+    assertTrue(body(get("/metrics")).endsWith("\nbaton_leader 0\n"));
+  }
+
+  @Test
+  void oneThatServesSaysHowItStandsUntilItEnds() throws IOException {
+    pages.serves(new ControllerPages.Serving(() -> true, () -> "term: 1\n", () -> "meters"));
+    assertEquals(200, get("/readyz").status());
+    assertEquals("ready\nterm: 1\n", body(get("/readyz")));
+    assertEquals("meters", body(get("/metrics")));
+    pages.waitsFor("this controller is ending");
+    assertEquals("not ready\nthis controller is ending\n", body(get("/readyz")));
+  }
+
+  /** On a slow disk, a newcomer serves before it has written down that it is a member. */
+  @Test
+  void lateNewsOfItsGroupLeaveItReady() throws IOException {
+    pages.serves(new ControllerPages.Serving(() -> true, () -> "", () -> "meters"));
+    pages.waitsForOthers(() -> "is a member of the group");
+    assertEquals(200, get("/readyz").status());
+    assertEquals("meters", body(get("/metrics")));
+  }
+
+  /** An administrator starts one host after the other, and each start is to return. */
+  @Test
+  void aStartThatWaitsForOtherHostsIsDoneForSystemd() {
+    pages.waitsFor("this controller reads its log");
+    time.pass(Duration.ofHours(1));
+    assertEquals(new Status(false, "this controller reads its log"), status());
+    pages.waitsForOthers(() -> "waiting for b\nterm: 0\n");
+    assertEquals(new Status(false, "waiting for b"), status(), "b may come at once");
+    time.pass(Duration.ofSeconds(6));
+    pages.waitsForOthers(() -> "waiting for b and c");
+    assertEquals(new Status(true, "waiting for b and c"), status());
+    pages.serves(new ControllerPages.Serving(() -> true, () -> "", () -> ""));
+    assertEquals(new Status(true, "leads"), status());
+  }
+
+  private Status status() {
+    return pages.forSystemd(() -> "leads");
+  }
+
+  @Test
+  void aProcessWithoutDescriptorsIsToldWhatToDo() {
+    RuntimeException wrapped =
+        new IllegalStateException(
+            "failed to create a child event loop",
+            new UncheckedIOException(new IOException("Too many open files")));
+    String told = StartRefused.behind(wrapped).orElseThrow().getMessage();
+    assertTrue(told.contains("LimitNOFILE"), told);
+    assertFalse(told.contains("Exception"), told);
+    assertEquals(Optional.empty(), StartRefused.behind(new IllegalStateException("a bug")));
+  }
+}

@@ -1,0 +1,123 @@
+package baton.controller.rules.limit;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import baton.controller.apply.Fixture;
+import baton.controller.command.SuspendJob;
+import baton.controller.command.TimePassed;
+import baton.controller.model.ClusterState;
+import baton.controller.model.JobState;
+import baton.controller.model.accounting.TresAmounts;
+import baton.protocol.type.JobId;
+import java.util.Optional;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+/** Running jobs end when limits on minutes leave them nothing, and the leader knows when. */
+class SpentLimitsTest {
+  private static final TresAmounts FOUR = TresAmounts.of("1=4");
+
+  private final LimitedCluster limited = new LimitedCluster();
+  private final Fixture cluster = limited.cluster;
+  private final MinutesWatch watch = new MinutesWatch();
+
+  @BeforeEach
+  void countUsage() {
+    cluster.configure(config -> config.priorityType("priority/multifactor"));
+    limited.qos(one -> one.usageFactor(1));
+    cluster.apply(TimePassed.builder().time(cluster.now()).build());
+  }
+
+  private JobId running(int cpus) {
+    JobId id = cluster.accepted(Fixture.batch().minCpus(cpus));
+    cluster.schedule();
+    cluster.sendLaunch(id);
+    return id;
+  }
+
+  /** Second by second, the watch says what a look at each job would. */
+  private void pass(int seconds) {
+    for (int i = 0; i < seconds; i++) {
+      cluster.pass(1);
+      ClusterState state = cluster.state();
+      Optional<SpentLimits> limits = SpentLimits.of(state, cluster.now());
+      boolean spent =
+          limits.isPresent()
+              && state.jobs().values().stream()
+                  .anyMatch(job -> limits.get().areSpent(job, cluster.now()));
+      assertEquals(spent, watch.areSpent(state, cluster.now()), "after " + i + " s");
+      cluster.apply(TimePassed.builder().time(cluster.now()).limitsHold(!spent).build());
+    }
+  }
+
+  private JobState state(JobId id) {
+    return cluster.job(id).state();
+  }
+
+  @Test
+  void minutesOfAJobCountByWhatItHas() {
+    JobId small = running(1);
+    pass(30);
+    JobId large = running(2);
+    // Set earlier, it would have kept both from starting: they have no time limit.
+    limited.qos(one -> one.maxTresMinutesPerJob(FOUR));
+    pass(119);
+    assertEquals(JobState.RUNNING, state(large));
+    pass(1);
+    assertEquals(JobState.TIMEOUT, state(large));
+    pass(89);
+    assertEquals(JobState.RUNNING, state(small));
+    pass(1);
+    assertEquals(JobState.TIMEOUT, state(small));
+  }
+
+  @Test
+  void aStopCountsNothing() {
+    JobId id = running(2);
+    limited.alice(one -> one.maxTresMinutesPerJob(FOUR));
+    pass(60);
+    suspend(id, true);
+    pass(100);
+    suspend(id, false);
+    pass(59);
+    assertEquals(JobState.RUNNING, state(id));
+    pass(1);
+    assertEquals(JobState.TIMEOUT, state(id));
+  }
+
+  private void suspend(JobId id, boolean stop) {
+    cluster.apply(
+        SuspendJob.builder()
+            .time(cluster.now())
+            .caller(Fixture.ROOT)
+            .jobId(id)
+            .resume(!stop)
+            .build());
+  }
+
+  @Test
+  void whatOthersUsedEndsAJob() {
+    limited.account(one -> one.groupTresMinutes(FOUR));
+    JobId left = running(1);
+    JobId other = running(2);
+    pass(120);
+    assertEquals(JobState.RUNNING, state(left), "nothing was counted yet");
+    cluster.end(other, 0);
+    pass(1);
+    assertEquals(JobState.TIMEOUT, state(left));
+  }
+
+  @Test
+  void aQosComesBeforeTheAccount() {
+    limited.account(one -> one.groupWallMinutes(1)).qos(one -> one.groupWallMinutes(3));
+    JobId left = running(1);
+    JobId other = running(1);
+    pass(120);
+    cluster.end(other, 0);
+    pass(1);
+    assertEquals(JobState.RUNNING, state(left));
+    limited.qos(one -> one.groupWallMinutes(2));
+    pass(1);
+    assertEquals(JobState.TIMEOUT, state(left));
+  }
+}

@@ -1,0 +1,537 @@
+package baton.controller.rules.limit;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+import static org.junit.jupiter.api.Assertions.assertNotNull;
+import static org.junit.jupiter.api.Assertions.assertNull;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import baton.controller.apply.Fixture;
+import baton.controller.apply.change.Reply;
+import baton.controller.command.AccountingChanged;
+import baton.controller.command.Caller;
+import baton.controller.command.JobChanges;
+import baton.controller.command.RequeueJob;
+import baton.controller.command.TimePassed;
+import baton.controller.command.UpdateJob;
+import baton.controller.model.Association;
+import baton.controller.model.CountedFor;
+import baton.controller.model.GresLine;
+import baton.controller.model.Job;
+import baton.controller.model.JobReason;
+import baton.controller.model.JobRequest;
+import baton.controller.model.JobState;
+import baton.controller.model.NodeDefinition;
+import baton.controller.model.NodeName;
+import baton.controller.model.Parameter;
+import baton.controller.model.Partition;
+import baton.controller.model.PartitionName;
+import baton.controller.model.accounting.AssociationId;
+import baton.controller.model.accounting.QosId;
+import baton.controller.model.accounting.TresAmounts;
+import baton.controller.model.flag.QosFlag;
+import baton.controller.rules.gres.GresFlag;
+import baton.controller.rules.job.JobArrays;
+import baton.controller.rules.partition.PartitionAdmission;
+import baton.controller.scheduler.ImmediateStart;
+import baton.protocol.error.SlurmError;
+import baton.protocol.type.JobId;
+import baton.protocol.type.NoVal;
+import baton.protocol.type.Release;
+import baton.protocol.type.Uid;
+import java.util.List;
+import java.util.function.UnaryOperator;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** What limits mean beside each other, for jobs that run, and for whom they are lifted. */
+class StartLimitsTest {
+  private static final TresAmounts ONE = TresAmounts.of("1=1");
+  private static final TresAmounts TWO = TresAmounts.of("1=2");
+
+  private final LimitedCluster limited = new LimitedCluster();
+  private final Fixture cluster = limited.cluster;
+
+  private void passed(long seconds) {
+    cluster.pass(seconds);
+    cluster.apply(TimePassed.builder().time(cluster.now()).build());
+  }
+
+  private Reply update(Caller caller, JobId id, JobChanges.Builder changes) {
+    return cluster
+        .apply(
+            UpdateJob.builder()
+                .time(cluster.now())
+                .caller(caller)
+                .jobId(id)
+                .changes(changes.build())
+                .build())
+        .reply();
+  }
+
+  /** The first to wait age first; who is too much has his turn when another has begun. */
+  @Test
+  void asManyAgeAsLimitsAllow() {
+    cluster.configure(config -> config.priorityType("priority/multifactor"));
+    limited.account(one -> one.groupJobsAccrue(3));
+    passed(1);
+    for (int i = 0; i < 4; i++) {
+      cluster.accepted(large());
+    }
+    JobId array = cluster.accepted(large().arrayIndexes("1-3"));
+    assertEquals(3, ageing());
+    cluster.end(started(), 0);
+    passed(1000);
+    assertEquals(3, ageing());
+    limited.account(one -> one.groupJobsAccrue(5));
+    passed(1000);
+    assertEquals(5, ageing());
+    assertNull(cluster.job(array).accrueTime(), "one of its tasks has left it");
+  }
+
+  /** One at a time. */
+  private static JobRequest.Builder large() {
+    return Fixture.batch().minNodes(2).minCpus(8);
+  }
+
+  private JobId started() {
+    cluster.schedule();
+    return cluster.state().jobs().values().stream()
+        .filter(job -> job.state() == JobState.RUNNING)
+        .findFirst()
+        .map(Job::id)
+        .orElseThrow();
+  }
+
+  private long ageing() {
+    return cluster.state().jobs().values().stream()
+        .filter(job -> job.state() == JobState.PENDING && job.accrueTime() != null)
+        .mapToLong(JobArrays::jobCount)
+        .sum();
+  }
+
+  @Test
+  void enforcePartLimitsChecksEachQosOfAList() {
+    limited.qos(one -> one.priority(10)).partition(main -> main.denyQos("normal"));
+    cluster.configure(config -> config.release(Release.V24_11.label()).enforcePartLimits(2));
+    cluster.accepted(Fixture.batch().qos("ofmain"));
+    assertEquals(
+        Reply.rejected(SlurmError.ESLURM_INVALID_QOS),
+        cluster.submit(Fixture.batch().qos("ofmain,normal").build()));
+  }
+
+  /** sbatch --qos=ofmain,normal, as slurmctld 24.11 takes it. */
+  @Test
+  void aJobStartsWithTheFirstQosThatLetsIt() {
+    cluster.configure(config -> config.release(Release.V24_11.label()));
+    limited.qos(one -> one.priority(10).maxJobsPerUser(1));
+    JobId first = cluster.accepted(Fixture.batch().qos("ofmain,normal"));
+    JobId second = cluster.accepted(Fixture.batch().qos("ofmain,normal"));
+    assertEquals(QosId.of(1), cluster.job(second).qosId(), "it waits with the highest");
+    cluster.schedule();
+    assertEquals(JobState.RUNNING, cluster.job(second).state());
+    assertEquals(QosId.of(1), cluster.job(first).qosId());
+    assertEquals(QosId.of(2), cluster.job(second).qosId());
+    cluster.sendLaunch(second);
+    cluster.apply(
+        RequeueJob.builder().time(cluster.now()).caller(Fixture.ROOT).jobId(second).build());
+    cluster.pass(5);
+    cluster.end(second, 9);
+    assertEquals(QosId.of(1), cluster.job(second).qosId());
+  }
+
+  @Test
+  void whatAllBelowAnAccountHaveCounts() {
+    limited.account(one -> one.groupTres(ONE));
+    JobId first = cluster.accepted(Fixture.batch());
+    JobId second = cluster.accepted(Fixture.batch());
+    assertNull(limited.reason(first));
+    cluster.schedule();
+    assertEquals(JobReason.ASSOC_GRP_CPU, cluster.job(second).reason());
+    cluster.end(first, 0);
+    assertNull(limited.reason(second));
+  }
+
+  /** As sites keep the queues of their debug partitions short. */
+  @Test
+  void jobsCountForTheQosOfTheirPartitionWhileTheyWait() {
+    limited.partitionQos(one -> one.maxSubmitJobsPerUser(2));
+    JobId first = cluster.accepted(Fixture.batch());
+    cluster.accepted(Fixture.batch());
+    assertInstanceOf(Reply.Rejected.class, cluster.submit(Fixture.batch().build()));
+    cluster.schedule();
+    assertInstanceOf(Reply.Rejected.class, cluster.submit(Fixture.batch().build()));
+    cluster.end(first, 0);
+    cluster.accepted(Fixture.batch());
+  }
+
+  /** Up to 22.05 the accounts themselves are meant, later all below them, too. */
+  @Test
+  void anAccountAboveIsListedWithItsAccountsSince2302() {
+    JobId id = cluster.accepted(Fixture.batch());
+    limited.partition(partition -> partition.allowAccounts("root"));
+    for (String release : List.of("22.05", "23.02")) {
+      limited.configure(config -> config.release(release));
+      Partition main = cluster.state().partitions().get(cluster.job(id).partition()).orElseThrow();
+      assertEquals(
+          release.equals("22.05")
+              ? new PartitionAdmission.Denial(
+                  JobReason.ACCOUNT_NOT_ALLOWED, SlurmError.ESLURM_INVALID_ACCOUNT)
+              : null,
+          new PartitionAdmission(cluster.state()).guests(CountedFor.of(cluster.job(id)), main));
+    }
+  }
+
+  @Test
+  void aJobThatNamedNoTimeTakesALimitThatIsSetLater() {
+    JobId open = cluster.accepted(Fixture.batch().timeLimitMinutes(NoVal.NO_VAL));
+    JobId brief = cluster.accepted(Fixture.batch().timeLimitMinutes(3));
+    assertEquals(NoVal.NO_VAL, cluster.job(open).timeLimitMinutes());
+    limited.alice(one -> one.maxWallMinutesPerJob(5));
+    assertEquals(5, cluster.job(open).timeLimitMinutes());
+    assertEquals(3, cluster.job(brief).timeLimitMinutes());
+    assertNull(limited.reason(open));
+    limited.alice(one -> one.maxWallMinutesPerJob(NoVal.INFINITE));
+    assertEquals(NoVal.NO_VAL, cluster.job(open).timeLimitMinutes());
+  }
+
+  @Test
+  void aJobThatNamedNoTimeTakesTheLimitOfItsNewQos() {
+    limited
+        .partitionQos(one -> one.maxWallMinutesPerJob(5))
+        .partition(one -> one.qos(null))
+        .alice(one -> one.qos(List.of(QosId.of(1), QosId.of(2))));
+    JobId open = cluster.accepted(Fixture.batch().timeLimitMinutes(NoVal.NO_VAL));
+    assertEquals(NoVal.NO_VAL, cluster.job(open).timeLimitMinutes());
+    assertEquals(Reply.ACCEPTED, update(Fixture.ALICE, open, JobChanges.builder().qos("ofmain")));
+    assertEquals(5, cluster.job(open).timeLimitMinutes());
+    assertNull(limited.reason(open));
+  }
+
+  @Test
+  void theLimitOfTheQosHidesThatOfTheAssociation() {
+    limited.alice(one -> one.maxTresPerJob(ONE)).qos(one -> one.maxTresPerJob(TWO));
+    assertNull(limited.reason(cluster.accepted(Fixture.batch().minCpus(2))));
+    assertEquals(
+        JobReason.QOS_MAX_CPU_PER_JOB,
+        limited.reason(cluster.accepted(Fixture.batch().minCpus(3))));
+  }
+
+  @Test
+  void onePlanDoesNotStartMoreThanAreAllowed() {
+    limited.alice(one -> one.maxJobs(1));
+    JobId first = cluster.accepted(Fixture.batch());
+    JobId second = cluster.accepted(Fixture.batch());
+    cluster.schedule();
+    assertEquals(1, cluster.state().index().holdings().size());
+    assertEquals(JobReason.ASSOC_MAX_JOBS, cluster.job(second).reason());
+    assertNull(cluster.job(second).startTime());
+    assertEquals(JobReason.NONE, cluster.job(first).reason());
+  }
+
+  /** Two jobs on one node are one node of the account. */
+  @Test
+  void aNodeCountsOnce() {
+    limited.account(one -> one.groupTres(TresAmounts.of("4=1")));
+    JobId first = cluster.accepted(Fixture.batch());
+    JobId beside = cluster.accepted(Fixture.batch());
+    cluster.schedule();
+    assertNotNull(cluster.job(first).startTime());
+    assertNotNull(cluster.job(beside).startTime());
+    JobId elsewhere = cluster.accepted(Fixture.batch().minCpus(4));
+    cluster.schedule();
+    assertEquals(JobReason.ASSOC_GRP_NODE, cluster.job(elsewhere).reason());
+  }
+
+  @Test
+  void aJobWithoutATimeLimitGetsTheTightestAndFollowsIt() {
+    limited.alice(one -> one.maxWallMinutesPerJob(7)).qos(one -> one.maxWallMinutesPerJob(5));
+    JobId id = cluster.accepted(Fixture.batch());
+    assertEquals(5, cluster.job(id).timeLimitMinutes());
+    JobId own = cluster.accepted(Fixture.batch().timeLimitMinutes(4));
+    limited.qos(one -> one.maxWallMinutesPerJob(9));
+    assertEquals(9, cluster.job(id).timeLimitMinutes());
+    assertEquals(4, cluster.job(own).timeLimitMinutes());
+  }
+
+  /** What waits elsewhere is refused where the QOS says so. */
+  @Test
+  void someQosRefuseWhatTheyCannotHave() {
+    limited.qos(one -> one.maxTresPerJob(ONE).flags(QosFlag.DENY_ON_LIMIT));
+    assertInstanceOf(Reply.Rejected.class, cluster.submit(Fixture.batch().minCpus(2).build()));
+    limited.qos(one -> one.flags(0));
+    assertEquals(
+        JobReason.QOS_MAX_CPU_PER_JOB,
+        limited.reason(cluster.accepted(Fixture.batch().minCpus(2))));
+  }
+
+  @Test
+  void whoHasUsedUpTheMinutesOfAJobEnds() {
+    limited.alice(one -> one.maxTresMinutesPerJob(TWO));
+    JobId id = cluster.accepted(Fixture.batch().timeLimitMinutes(2));
+    cluster.schedule();
+    cluster.sendLaunch(id);
+    limited.alice(one -> one.maxTresMinutesPerJob(ONE));
+    passed(59);
+    assertEquals(JobState.RUNNING, cluster.job(id).state());
+    passed(1);
+    assertEquals(JobState.TIMEOUT, cluster.job(id).state());
+  }
+
+  @Test
+  void whatAnOperatorAllowsIsAllowed() {
+    limited.alice(one -> one.maxTresPerJob(ONE).maxWallMinutesPerJob(5));
+    JobId id = cluster.accepted(Fixture.batch().timeLimitMinutes(5));
+    JobChanges.Builder more = JobChanges.builder().minCpus(2).timeLimitMinutes(60);
+    update(Fixture.ROOT, id, more);
+    assertNull(limited.reason(id));
+    update(Fixture.ALICE, id, JobChanges.builder().timeLimitMinutes(50));
+    assertEquals(JobReason.ASSOC_MAX_WALL_PER_JOB, limited.reason(id));
+  }
+
+  @Test
+  void nobodyMovesHisJobBeyondLimits() {
+    limited
+        .qos(one -> one.flags(QosFlag.DENY_ON_LIMIT))
+        .partitionQos(one -> one.maxTresPerJob(ONE))
+        .partition(one -> one.qos(null))
+        .alice(one -> one.qos(java.util.List.of(QosId.of(1), QosId.of(2))));
+    JobId id = cluster.accepted(Fixture.batch().minCpus(2));
+    assertEquals(Reply.ACCEPTED, update(Fixture.ALICE, id, JobChanges.builder().qos("ofmain")));
+    limited.partitionQos(one -> one.flags(QosFlag.DENY_ON_LIMIT)).partition(one -> one.qos(null));
+    update(Fixture.ALICE, id, JobChanges.builder().qos("normal"));
+    assertInstanceOf(
+        Reply.Rejected.class, update(Fixture.ALICE, id, JobChanges.builder().qos("ofmain")));
+    assertEquals(Reply.ACCEPTED, update(Fixture.ROOT, id, JobChanges.builder().qos("ofmain")));
+  }
+
+  @Test
+  void aQosMayLiftLimitsOfThePartition() {
+    limited.partition(one -> one.maxTimeMinutes(10).maxNodes(1));
+    Job wide =
+        cluster.job(cluster.accepted(Fixture.batch().minNodes(2).maxNodes(2).timeLimitMinutes(20)));
+    cluster.schedule();
+    assertNull(cluster.job(wide.id()).startTime());
+    limited.qos(one -> one.flags(QosFlag.PARTITION_MAX_NODES | QosFlag.PARTITION_TIME_LIMIT));
+    cluster.schedule();
+    assertNotNull(cluster.job(wide.id()).startTime());
+    assertEquals(20, cluster.job(wide.id()).timeLimitMinutes());
+  }
+
+  @Test
+  void limitsMayBePartsOfTheCluster() {
+    limited.qos(one -> one.flags(QosFlag.RELATIVE).maxTresPerJob(TresAmounts.of("1=25")));
+    assertNull(limited.reason(cluster.accepted(Fixture.batch().minCpus(2))));
+    assertEquals(
+        JobReason.QOS_MAX_CPU_PER_JOB,
+        limited.reason(cluster.accepted(Fixture.batch().minCpus(3))));
+  }
+
+  @Test
+  void aQosMayMultiplyLimitsOfAssociations() {
+    limited.alice(one -> one.maxTresPerJob(ONE)).qos(one -> one.limitFactor(2));
+    assertNull(limited.reason(cluster.accepted(Fixture.batch().minCpus(2))));
+    assertEquals(
+        JobReason.ASSOC_MAX_CPU_PER_JOB,
+        limited.reason(cluster.accepted(Fixture.batch().minCpus(3))));
+  }
+
+  @Test
+  void ofARangeOfNodesAJobGetsAsManyAsItsLimitAllows() {
+    limited.qos(one -> one.maxTresPerJob(TresAmounts.of("4=1")));
+    JobId id = cluster.accepted(Fixture.batch().minNodes(1).maxNodes(2));
+    cluster.schedule();
+    assertEquals(1, cluster.job(id).allocation().get(0).nodes().size());
+  }
+
+  @Test
+  void aSubmitLimitOfThePartitionsQosHidesThatOfTheJobs() {
+    limited.qos(one -> one.groupSubmitJobs(1)).partitionQos(one -> one.groupSubmitJobs(2));
+    cluster.accepted(Fixture.batch());
+    cluster.accepted(Fixture.batch());
+    assertInstanceOf(Reply.Rejected.class, cluster.submit(Fixture.batch().build()));
+  }
+
+  @Test
+  void aJobThatNeedsMoreOfItsRangeThanItsLimitAllowsWaitsForThat() {
+    limited.qos(one -> one.maxTresPerJob(TresAmounts.of("4=1")));
+    JobId id = cluster.accepted(Fixture.batch().minNodes(1).maxNodes(2).taskCount(8));
+    cluster.schedule();
+    assertEquals(JobReason.QOS_MAX_NODE_PER_JOB, cluster.job(id).reason());
+  }
+
+  @Test
+  void noNodesAreKeptForWhoDoesNotReserve() {
+    JobId id = cluster.accepted(Fixture.batch());
+    StartLimits limits = limited.limits();
+    assertTrue(limits.mayReserve(cluster.job(id)));
+    limited.alice(one -> one.minPriorityThreshold(cluster.job(id).priority() + 1));
+    assertFalse(limited.limits().mayReserve(cluster.job(id)));
+    limited.alice(one -> one.minPriorityThreshold(0)).qos(one -> one.flags(QosFlag.NO_RESERVE));
+    assertFalse(limited.limits().mayReserve(cluster.job(id)));
+  }
+
+  @Test
+  void someQosAreForReservations() {
+    limited.qos(one -> one.flags(QosFlag.REQUIRES_RESERVATION));
+    assertInstanceOf(Reply.Rejected.class, cluster.submit(Fixture.batch().build()));
+  }
+
+  @Test
+  void onlySomeWaitingJobsAge() {
+    limited
+        .configure(config -> config.priorityType("priority/multifactor"))
+        .alice(one -> one.maxJobsAccrue(1));
+    JobId first = cluster.accepted(Fixture.batch().minCpus(4));
+    JobId second = cluster.accepted(Fixture.batch().minCpus(4));
+    assertNotNull(cluster.job(first).accrueTime());
+    assertNull(cluster.job(second).accrueTime());
+    cluster.schedule();
+    cluster.end(first, 0);
+    JobId third = cluster.accepted(Fixture.batch().minCpus(4));
+    assertNotNull(cluster.job(third).accrueTime());
+  }
+
+  /** srun --immediate failed on idle nodes. */
+  @Test
+  void aJobThatWaitsForALimitDoesNotGoFirst() {
+    limited.alice(one -> one.maxTresPerJob(ONE));
+    JobId big = cluster.accepted(Fixture.batch().minCpus(2));
+    Job first = cluster.job(cluster.accepted(Fixture.batch()));
+    assertNotNull(ImmediateStart.of(cluster.state(), first, cluster.now()).start());
+    cluster.schedule();
+    assertEquals(JobReason.ASSOC_MAX_CPU_PER_JOB, cluster.job(big).reason());
+    Job second = cluster.job(cluster.accepted(Fixture.batch()));
+    assertNotNull(ImmediateStart.of(cluster.state(), second, cluster.now()).start());
+  }
+
+  @Test
+  void allMemoryIsThatOfTheNodeThatTheJobGets() {
+    redefine("n2", node -> node.realMemoryMiB(400));
+    limited.alice(one -> one.maxTresPerJob(TresAmounts.of("2=500")));
+    JobId small = cluster.accepted(Fixture.batch().memoryMiB(0).requiredNodes("n2"));
+    JobId large = cluster.accepted(Fixture.batch().memoryMiB(0).requiredNodes("n1"));
+    cluster.schedule();
+    assertEquals(JobState.RUNNING, cluster.job(small).state());
+    assertEquals(JobReason.ASSOC_MAX_MEM_PER_JOB, cluster.job(large).reason());
+  }
+
+  /** The job waited for ever, whatever other GPUs were free. */
+  @Test
+  void aLimitOnOneTypeOfGpuHoldsOnlyJobsThatAskForIt() {
+    Parameter types = Parameter.builder().name("GresTypes").value("gpu").build();
+    limited.configure(config -> config.parameters(List.of(Fixture.SLURMDBD, types)));
+    redefine("n1", node -> node.gres("gpu:a100:2"));
+    GresLine gpus =
+        GresLine.builder()
+            .name("gpu")
+            .type("a100")
+            .count(2)
+            .flags(GresFlag.HAS_FILE | GresFlag.HAS_TYPE)
+            .build();
+    cluster.register(NodeName.of("n1"), told -> told.gres(List.of(gpus)));
+    limited.alice(one -> one.maxTresPerJob(TresAmounts.of("1002=0")));
+    JobId any = cluster.accepted(Fixture.batch().tresPerNode("gres/gpu:1"));
+    JobId typed = cluster.accepted(Fixture.batch().tresPerNode("gres/gpu:a100:1"));
+    cluster.schedule();
+    assertEquals(JobState.RUNNING, cluster.job(any).state());
+    assertEquals(JobReason.ASSOC_MAX_GRES_PER_JOB, cluster.job(typed).reason());
+  }
+
+  private void redefine(String name, UnaryOperator<NodeDefinition.Builder> changes) {
+    List<NodeDefinition> nodes =
+        cluster.state().config().nodes().stream()
+            .map(
+                one ->
+                    one.name().value().equals(name) ? changes.apply(one.toBuilder()).build() : one)
+            .toList();
+    limited.configure(config -> config.nodes(nodes));
+  }
+
+  /** It got the limit, and waited for PartitionTimeLimit for ever. */
+  @Test
+  void aJobThatNamedNoTimeTakesNoLimitBeyondMaxTime() {
+    limited.partition(one -> one.maxTimeMinutes(60));
+    JobId open = cluster.accepted(Fixture.batch().timeLimitMinutes(NoVal.NO_VAL));
+    limited.qos(one -> one.maxWallMinutesPerJob(1440));
+    cluster.schedule();
+    assertEquals(JobState.RUNNING, cluster.job(open).state());
+    assertEquals(60, cluster.job(open).timeLimitMinutes());
+  }
+
+  @Test
+  void defaultMemoryIsThatOfThePartitionNow() {
+    limited.partition(one -> one.defaultMemoryMiB(800).defaultMemoryPerCpu(true));
+    limited.alice(one -> one.maxTresPerJob(TresAmounts.of("2=500")));
+    JobId id = cluster.accepted(Fixture.batch().memoryMiB(NoVal.NO_VAL64));
+    assertEquals(JobReason.ASSOC_MAX_MEM_PER_JOB, limited.reason(id));
+    limited.partition(one -> one.defaultMemoryMiB(100));
+    assertNull(limited.reason(id));
+  }
+
+  @Test
+  void aWaitingJobFallsBackToItsUsersGeneralAssociation() {
+    Association general = cluster.state().accounting().associations().require(LimitedCluster.ALICE);
+    Association ofMain =
+        general.toBuilder().id(AssociationId.of(4)).partition(PartitionName.of("main")).build();
+    AccountingChanged.Builder changed = AccountingChanged.builder().time(cluster.now());
+    cluster.apply(changed.associations(List.of(ofMain)).build());
+    JobId id = cluster.accepted(Fixture.batch());
+    assertEquals(ofMain.id(), cluster.job(id).associationId());
+    cluster.apply(
+        changed.associations(List.of()).removedAssociations(List.of(ofMain.id())).build());
+    assertEquals(general.id(), cluster.job(id).associationId());
+  }
+
+  /** After a database was set up anew, her job ran under the limits of whoever got her id. */
+  @Test
+  void aWaitingJobFollowsItsUserToAnotherId() {
+    Association hers = cluster.state().accounting().associations().require(LimitedCluster.ALICE);
+    JobId id = cluster.accepted(Fixture.batch());
+    AccountingChanged.Builder changed = AccountingChanged.builder().time(cluster.now());
+
+    Association his = hers.toBuilder().user("carol").userId(Uid.of(2003)).build();
+    Association anew = hers.toBuilder().id(AssociationId.of(9)).maxJobs(0).build();
+    cluster.apply(changed.associations(List.of(his, anew)).build());
+    assertEquals(anew.id(), cluster.job(id).associationId());
+  }
+
+  /** As with slurmctld, the association goes with the new name, and her job waits for another. */
+  @Test
+  void aWaitingJobLeavesAnAssociationThatWasRenamedToAnotherLogin() {
+    Association hers = cluster.state().accounting().associations().require(LimitedCluster.ALICE);
+    JobId id = cluster.accepted(Fixture.batch());
+    AccountingChanged.Builder changed = AccountingChanged.builder().time(cluster.now());
+
+    Association renamed = hers.toBuilder().user("alicia").build();
+    cluster.apply(changed.associations(List.of(renamed)).build());
+    assertEquals(hers.id(), cluster.job(id).associationId(), "the same login");
+
+    Association his = hers.toBuilder().user("carol").userId(Uid.of(2003)).build();
+    cluster.apply(changed.associations(List.of(his)).build());
+    assertEquals(AssociationId.NONE, cluster.job(id).associationId());
+
+    Association anew = hers.toBuilder().id(AssociationId.of(9)).build();
+    cluster.apply(changed.associations(List.of(anew)).build());
+    assertEquals(anew.id(), cluster.job(id).associationId());
+  }
+
+  @ParameterizedTest
+  @ValueSource(longs = {40, NoVal.INFINITE})
+  void aJobWithoutATimeTakesTheMaxWallOfTheQosThatItStartsWith(long ofFirst) {
+    cluster.configure(config -> config.release(Release.V24_11.label()));
+    limited.qos(one -> one.priority(10).maxJobsPerUser(1).maxWallMinutesPerJob(ofFirst));
+    limited.partitionQos(one -> one.maxWallMinutesPerJob(20)).partition(main -> main.qos(null));
+    JobId first = cluster.accepted(Fixture.batch().qos("ofmain,normal"));
+    JobId second = cluster.accepted(Fixture.batch().qos("ofmain,normal"));
+    JobId tooLong = cluster.accepted(Fixture.batch().qos("ofmain,normal").timeLimitMinutes(30));
+    cluster.schedule();
+
+    assertEquals(ofFirst, cluster.job(first).timeLimitMinutes());
+    assertEquals(JobState.RUNNING, cluster.job(second).state());
+    assertEquals(20, cluster.job(second).timeLimitMinutes());
+    assertEquals(JobState.PENDING, cluster.job(tooLong).state());
+  }
+}

@@ -1,0 +1,97 @@
+package baton.controller.rules.partition;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+
+import baton.controller.apply.Fixture;
+import baton.controller.apply.change.Reply;
+import baton.controller.command.SubmitHetJob;
+import baton.controller.command.SubmitJob;
+import baton.controller.model.Job;
+import baton.controller.model.JobReason;
+import baton.controller.model.JobRequest;
+import baton.controller.model.JobState;
+import baton.controller.model.Partition;
+import baton.controller.rpc.job.StartNow;
+import baton.controller.rules.limit.LimitedCluster;
+import baton.protocol.type.JobId;
+import baton.protocol.type.Longs;
+import java.util.List;
+import java.util.Map;
+import java.util.function.UnaryOperator;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** What a partition does not take waits, and for the same reason, however it is asked for. */
+final class PartitionAdmissionTest {
+  private static final Map<JobReason, UnaryOperator<Partition.Builder>> RULES =
+      Map.of(
+          JobReason.ACCOUNT_NOT_ALLOWED, partition -> partition.allowAccounts("others"),
+          JobReason.QOS_NOT_ALLOWED, partition -> partition.allowQos("others"),
+          JobReason.MAX_MEMORY_PER_LIMIT, partition -> partition.maxMemoryMiB(300),
+          JobReason.PARTITION_TIME_LIMIT, partition -> partition.maxTimeMinutes(5),
+          JobReason.PARTITION_NODE_LIMIT, partition -> partition.minNodes(2));
+
+  private static JobRequest.Builder request() {
+    return Fixture.batch().memoryMiB(500).timeLimitMinutes(10).maxNodes(1);
+  }
+
+  private static SubmitJob allocation(Fixture cluster) {
+    return SubmitJob.builder()
+        .time(cluster.now())
+        .caller(Fixture.ALICE)
+        .request(request().batch(false).script(null).build())
+        .build();
+  }
+
+  private static void check(Fixture cluster, JobReason reason, Reply reply) {
+    JobId id = assertInstanceOf(Reply.JobAccepted.class, reply, reason::toString).jobId();
+    cluster.schedule();
+    Job job = cluster.job(id);
+    assertEquals(JobState.PENDING, job.state(), reason::toString);
+    assertEquals(reason, job.reason());
+  }
+
+  @Test
+  void batchJobsAllocationsAndHeterogeneousJobsGetOneAnswer() {
+    RULES.forEach(
+        (reason, rule) -> {
+          LimitedCluster limited = new LimitedCluster();
+          Fixture cluster = limited.cluster;
+          limited.partition(rule);
+          check(cluster, reason, cluster.submit(request().build()));
+          SubmitJob found = StartNow.with(cluster.state(), allocation(cluster));
+          check(cluster, reason, cluster.apply(found).reply());
+          SubmitJob leader = allocation(cluster).toBuilder().request(request().build()).build();
+          SubmitHetJob both =
+              SubmitHetJob.builder()
+                  .time(cluster.now())
+                  .components(List.of(leader, allocation(cluster)))
+                  .build();
+          check(cluster, reason, cluster.apply(both).reply());
+        });
+  }
+
+  @Test
+  void whoIsInNoGroupOfThePartitionDoesNotStartThere() {
+    LimitedCluster limited = new LimitedCluster();
+    Fixture cluster = limited.cluster;
+    cluster.configure(config -> config.release("24.11"));
+    limited.partition(partition -> partition.allowGroups("staff").allowUids(Longs.of(7)));
+    SubmitJob found = StartNow.with(cluster.state(), allocation(cluster));
+    check(cluster, JobReason.PARTITION_CONFIG, cluster.apply(found).reply());
+  }
+
+  @ParameterizedTest
+  @CsvSource({"22.05, PENDING", "24.11, RUNNING"})
+  void accountListsNeedEnforcementInLaterReleases(String release, JobState expected) {
+    LimitedCluster limited = new LimitedCluster();
+    Fixture cluster = limited.cluster;
+    limited.partition(partition -> partition.allowAccounts("others"));
+    cluster.configure(config -> config.release(release).accountingStorageEnforce(0));
+    JobId id = cluster.accepted(request());
+    cluster.schedule();
+    assertEquals(expected, cluster.job(id).state());
+  }
+}

@@ -1,0 +1,242 @@
+package baton.controller.rules.priority;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import baton.controller.apply.Fixture;
+import baton.controller.model.Accounting;
+import baton.controller.model.ClusterConfig;
+import baton.controller.model.ClusterState;
+import baton.controller.model.CountedFor;
+import baton.controller.model.Format;
+import baton.controller.model.JobRequest;
+import baton.controller.model.Node;
+import baton.controller.model.NodeDefinition;
+import baton.controller.model.NodeName;
+import baton.controller.model.Parameter;
+import baton.controller.model.Partition;
+import baton.controller.model.PartitionName;
+import baton.controller.model.PriorityConfig;
+import baton.controller.model.TresKind;
+import baton.controller.model.accounting.AssociationId;
+import baton.controller.model.accounting.QosId;
+import baton.controller.model.collection.SortedTable;
+import baton.controller.rules.tres.TresId;
+import java.time.Instant;
+import java.util.List;
+import java.util.TreeMap;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** Two nodes of four CPUs, and what each factor makes of a job there. */
+class MultifactorTest {
+  private static final Instant NOW = Instant.ofEpochSecond(1_700_000_000);
+  private static final long OFFSET = 0x80000000L;
+  private static final Partition LOW = partition("low", 5);
+  private static final Partition HIGH = partition("high", 20);
+
+  private static final Partition BILLED =
+      LOW.toBuilder().billingWeights("CPU=1.0,GRES/gpu=10").build();
+
+  private static final CountedFor NOBODY = new CountedFor(AssociationId.NONE, QosId.NONE);
+
+  /** Without it age counts nothing. */
+  private static final Parameter SLURMDBD =
+      Parameter.builder()
+          .name("AccountingStorageType")
+          .value("accounting_storage/slurmdbd")
+          .build();
+
+  private static Partition partition(String name, int factor) {
+    return Partition.builder()
+        .name(PartitionName.of(name))
+        .members(List.of(NodeName.of("n1"), NodeName.of("n2")))
+        .priorityJobFactor(factor)
+        .maxTimeMinutes(100)
+        .build();
+  }
+
+  private static Multifactor with(PriorityConfig.Builder priority) {
+    return Multifactor.of(state(priority));
+  }
+
+  private static ClusterState state(PriorityConfig.Builder priority) {
+    NodeDefinition node =
+        NodeDefinition.builder().name(NodeName.of("n1")).cpus(4).realMemoryMiB(1000).build();
+    NodeDefinition other = node.toBuilder().name(NodeName.of("n2")).build();
+    ClusterConfig config =
+        ClusterConfig.builder()
+            .priorityType("priority/multifactor")
+            .parameters(List.of(SLURMDBD))
+            .nodes(List.of(node, other))
+            .priority(priority.build())
+            .build();
+    return ClusterState.builder()
+        .config(config)
+        .nodes(nodes(node, other))
+        .build()
+        .with(LOW)
+        .with(HIGH);
+  }
+
+  private static SortedTable<NodeName, Node> nodes(NodeDefinition... all) {
+    TreeMap<NodeName, Node> nodes = new TreeMap<>();
+    for (NodeDefinition one : all) {
+      nodes.put(one.name(), Node.builder().name(one.name()).definition(one).build());
+    }
+    return SortedTable.copyOf(nodes);
+  }
+
+  private static JobRequest.Builder request() {
+    return JobRequest.builder()
+        .minCpus(2)
+        .minNodes(1)
+        .memoryMiB(500)
+        .nice(OFFSET)
+        .siteFactor(OFFSET);
+  }
+
+  private static Multifactor.Factors factors(Multifactor multifactor, JobRequest request) {
+    return multifactor.of(request, NOBODY, LOW, 60, NOW.minusSeconds(50), NOW);
+  }
+
+  @Test
+  void ageGrowsUntilTheMost() {
+    Multifactor multifactor = with(PriorityConfig.builder().weightAge(1000).maxAgeSeconds(100));
+    assertEquals(500, factors(multifactor, request().build()).age());
+    assertEquals(
+        1000, multifactor.of(request().build(), NOBODY, LOW, 60, NOW.minusSeconds(500), NOW).age());
+    assertEquals(0, multifactor.of(request().build(), NOBODY, LOW, 60, null, NOW).age());
+    assertEquals(
+        0, multifactor.of(request().build(), NOBODY, LOW, 60, NOW.plusSeconds(5), NOW).age());
+  }
+
+  @Test
+  void sizeIsTheShareOfNodesAndCpus() {
+    PriorityConfig.Builder priority = PriorityConfig.builder().weightJobSize(1000);
+    assertEquals(375, factors(with(priority), request().build()).size());
+    assertEquals(625, factors(with(priority.favorSmall(true)), request().build()).size());
+    Multifactor relative = with(PriorityConfig.builder().weightJobSize(6000).flags(0x4));
+    assertEquals(50, factors(relative, request().build()).size());
+  }
+
+  @Test
+  void aJobThatWaitsForAWholeNodeCountsAllItsCpus() {
+    Fixture cluster = Fixture.withNodes(2);
+    cluster.configure(
+        config -> config.priority(PriorityConfig.builder().weightJobSize(1600).build()));
+    Multifactor multifactor = Multifactor.of(cluster.state());
+    Partition main = cluster.state().config().partitions().get(0);
+    JobRequest whole = Fixture.batch().minCpus(1).shareMode(0).build();
+    assertEquals(500, multifactor.of(whole, NOBODY, main, 60, NOW, NOW).size());
+    assertEquals(800, multifactor.of(whole, NOBODY, main, 60, NOW, NOW.plusSeconds(300)).size());
+    JobRequest two = whole.toBuilder().minCpus(5).build();
+    assertEquals(1200, multifactor.of(two, NOBODY, main, 60, NOW, NOW.plusSeconds(300)).size());
+  }
+
+  @Test
+  void partitionsAreWeighedAgainstTheTopOne() {
+    PriorityConfig.Builder priority = PriorityConfig.builder().weightPartition(100);
+    assertEquals(25, factors(with(priority), request().build()).partition());
+    assertEquals(500, factors(with(priority.flags(0x100)), request().build()).partition());
+  }
+
+  @Test
+  void tresAreSharesOfThePartition() {
+    Multifactor multifactor = with(PriorityConfig.builder().weightTres("CPU=400,Mem=1000"));
+    List<Double> tres = factors(multifactor, request().build()).tres();
+    assertEquals(100, tres.get(0));
+    assertEquals(250, tres.get(1));
+    assertEquals(350, factors(multifactor, request().build()).priority());
+  }
+
+  /**
+   * What slurmctld 24.11 gives jobs on two nodes of four CPUs and four GPUs. One that asks for no
+   * memory counts with all of a node's.
+   */
+  @ParameterizedTest(name = "{0} CPUs, {1} nodes, {2}, {3}, {4} MiB: {5}")
+  @CsvSource({
+    "1, 1, , , 0, 397",
+    "2, 1, gres:gpu:2, , 0, 2250",
+    "1, 1, gres:gpu:4, , 0, 3806",
+    "1, 1, , matlab:5, 0, 547",
+    "4, 1, , , 500, 715",
+    "2, 2, gres:gpu:1, , 0, 2500",
+  })
+  void allTresWeighAsWithSlurmctld(
+      int cpus, int nodes, String gpusPerNode, String licenses, long memory, long expected) {
+    JobRequest job =
+        request()
+            .partitions(List.of(LOW.name()))
+            .minCpus(cpus)
+            .minNodes(nodes)
+            .tresPerNode(gpusPerNode)
+            .licenses(licenses)
+            .memoryMiB(memory)
+            .build();
+    Multifactor multifactor = Multifactor.of(format(withGpus(), Format.V5));
+    int standard = TresId.BASIC.size();
+    assertEquals(
+        List.of("gres/gpu", "license/matlab"),
+        multifactor.tresNames().subList(standard, standard + 2));
+    assertEquals(expected, multifactor.of(job, NOBODY, BILLED, 60, NOW, NOW).priority());
+  }
+
+  /** Before, all but CPUs, memory and nodes were passed over. */
+  @Test
+  void whatWasReplayedStays() {
+    JobRequest job = request().tresPerNode("gres:gpu:2").build();
+    Multifactor before = Multifactor.of(format(withGpus(), Format.V4));
+    assertEquals(875, before.of(job, NOBODY, BILLED, 60, NOW, NOW).priority());
+  }
+
+  private static ClusterState withGpus() {
+    ClusterState plain =
+        state(
+            PriorityConfig.builder()
+                .weightTres(
+                    "CPU=1000,Mem=500,GRES/gpu=5000,license/matlab=300,Billing=2000,bogus=9"));
+    NodeDefinition[] nodes =
+        plain.config().nodes().stream()
+            .map(node -> node.toBuilder().gres("gpu:4").build())
+            .toArray(NodeDefinition[]::new);
+    Parameter licenses = Parameter.builder().name("Licenses").value("matlab:10").build();
+    ClusterConfig config =
+        plain.config().toBuilder().parameters(List.of(SLURMDBD, licenses)).build();
+    Accounting accounting =
+        Accounting.NONE.withTres(
+            List.of(
+                TresKind.builder().id(1).type("cpu").build(),
+                TresKind.builder().id(1001).type("gres").name("gpu").build(),
+                TresKind.builder().id(1004).type("license").name("matlab").build()));
+    return plain.toBuilder().config(config).nodes(nodes(nodes)).accounting(accounting).build();
+  }
+
+  private static ClusterState format(ClusterState state, Format format) {
+    return state.with(state.facts().toBuilder().format(format).build());
+  }
+
+  @Test
+  void niceTakesOffAndNothingIsBelowOne() {
+    Multifactor multifactor = with(PriorityConfig.builder().weightAge(1000).maxAgeSeconds(100));
+    assertEquals(450, factors(multifactor, request().nice(OFFSET + 50).build()).priority());
+    assertEquals(1, factors(multifactor, request().nice(OFFSET + 5000).build()).priority());
+    assertEquals(570, factors(multifactor, request().siteFactor(OFFSET + 70).build()).priority());
+  }
+
+  @Test
+  void wordsThatNobodyKnowsCountNothing() {
+    assertTrue(with(PriorityConfig.builder()).tresWeights().isEmpty());
+    List<Double> weights =
+        with(PriorityConfig.builder().weightTres("bogus=1,cpu,=,mem=x")).tresWeights();
+    assertTrue(weights.stream().allMatch(weight -> weight == 0));
+  }
+
+  /** Sites favour small jobs with a negative weight, and weigh memory by the gigabyte. */
+  @Test
+  void weightsMayHaveASignAndAUnit() {
+    Multifactor multifactor = with(PriorityConfig.builder().weightTres("CPU=-400,Mem=2048G"));
+    assertEquals(List.of(-400.0, 2.0), multifactor.tresWeights().subList(0, 2));
+  }
+}

@@ -1,0 +1,123 @@
+package baton.controller.startup;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import baton.controller.apply.change.Delta;
+import baton.controller.apply.change.Reply;
+import baton.controller.clock.TimeSource;
+import baton.controller.dispatch.names.LookupCache;
+import baton.controller.dispatch.node.NodeTargets;
+import baton.controller.fault.ProcessFaultHandler;
+import baton.controller.journal.ReplicatedCluster;
+import baton.controller.journal.ReplicatorLog;
+import baton.controller.model.ClusterState;
+import baton.controller.model.Format;
+import baton.controller.replication.Replicator;
+import baton.controller.replication.group.ReplicationSettings;
+import baton.protocol.error.SlurmError;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Starts of a group whose first leader has this or that slurm.conf. */
+final class ConfiguratorTest {
+  private static final Duration LEAD_WITHIN = Duration.ofMinutes(1);
+
+  @TempDir private Path directory;
+  private final ExecutorService background = Executors.newSingleThreadExecutor();
+
+  @AfterEach
+  void stop() {
+    background.shutdownNow();
+  }
+
+  private void write(int nodes) throws IOException {
+    Files.writeString(
+        directory.resolve("slurm.conf"),
+        """
+        ClusterName=c
+        SlurmctldHost=ctl
+        SlurmUser=root
+        NodeName=n[1-%d]
+        PartitionName=p Nodes=ALL
+        """
+            .formatted(nodes));
+  }
+
+  /** A controller that has led, with what its cluster is then. */
+  private interface Session {
+    void with(Configurator configurator, ReplicatorLog log) throws Exception;
+  }
+
+  private void start(boolean alone, Session session) throws Exception {
+    TimeSource time = TimeSource.system();
+    try (Replicator<ClusterState, Reply, Delta> replicator =
+        Replicator.start(
+            ReplicationSettings.alone(directory.resolve("data"), "c"),
+            new ReplicatedCluster(),
+            new ProcessFaultHandler())) {
+      assertTrue(replicator.awaitLeading(LEAD_WITHIN));
+      ReplicatorLog log = new ReplicatorLog(replicator, time);
+      Configurator configurator =
+          new Configurator(
+              LoadedConfiguration.read(directory.resolve("slurm.conf"), "24.11.0"),
+              false,
+              alone,
+              new ForeignControllers(List::of, log::state, false),
+              log,
+              new FormatAdoption(log, Format::newest, time),
+              new NodeTargets(new LookupCache<>(InetAddress::getByName, time, Runnable::run)),
+              background);
+      while (!configurator.isInForce()) {
+        configurator.look();
+        Thread.sleep(1);
+      }
+      session.with(configurator, log);
+    }
+  }
+
+  private static void reconfigure(Configurator configurator) {
+    assertEquals(SlurmError.SLURM_SUCCESS, configurator.reconfigure().toCompletableFuture().join());
+  }
+
+  private static int nodes(ReplicatorLog log) {
+    return log.state().nodes().size();
+  }
+
+  @Test
+  void anOutdatedSlurmConfCountsOnlyWhereSomebodyAsksForIt() throws Exception {
+    write(1);
+    start(
+        false,
+        (configurator, log) -> {
+          assertEquals(1, nodes(log));
+          write(3);
+          reconfigure(configurator);
+          assertEquals(3, nodes(log));
+        });
+    write(1);
+    start(
+        false,
+        (configurator, log) -> {
+          assertEquals(3, nodes(log));
+          assertFalse(configurator.isInForceHere());
+          reconfigure(configurator);
+          assertEquals(1, nodes(log));
+          assertTrue(configurator.isInForceHere());
+        });
+    write(2);
+    start(false, (configurator, log) -> assertEquals(2, nodes(log), "it is a new one"));
+    write(3);
+    start(true, (configurator, log) -> assertEquals(3, nodes(log), "there is no other"));
+  }
+}

@@ -1,0 +1,55 @@
+package baton.importer;
+
+import baton.controller.model.ClusterState;
+import baton.controller.model.Node;
+import baton.controller.model.flag.NodeFlag;
+import baton.controller.rules.EmulatedRelease;
+import baton.controller.rules.Settings;
+import baton.controller.rules.node.NodeLifecycle;
+import baton.controller.rules.node.PowerSaving;
+import baton.importer.state.Fault;
+import baton.importer.state.StateFormats;
+import baton.protocol.type.Behaviour;
+import java.util.ArrayList;
+import java.util.List;
+
+/** Nodes that Baton would expect an answer of, and set down with their jobs. */
+final class UnsupportedNodes {
+  private static final long OFF =
+      NodeFlag.POWERED_DOWN | NodeFlag.POWERING_DOWN | NodeFlag.POWERING_UP | NodeFlag.POWER_DOWN;
+
+  private UnsupportedNodes() {}
+
+  /** Names those that would be set down at once, with what the administrator can do. */
+  static List<Fault> lost(ClusterState state) {
+    boolean poweredByHand =
+        Behaviour.POWER_BY_HAND_NEEDS_NO_SUSPEND_TIME.in(EmulatedRelease.of(state.config()))
+            && !Settings.value(state.config(), "ResumeProgram").isEmpty()
+            && PowerSaving.of(state).isEmpty();
+    List<Fault> faults = new ArrayList<>();
+    for (Node node : state.nodes().values()) {
+      if (NodeLifecycle.has(node, NodeFlag.EXTERNAL)) {
+        faults.add(fault(node, "is EXTERNAL, and Baton needs a slurmd on every node: delete it"));
+      } else if (poweredByHand && NodeLifecycle.has(node, OFF)) {
+        faults.add(
+            fault(
+                node,
+                "was powered down by hand, and Baton powers nodes up only where SuspendTime is set:"
+                    + " set it, however long"));
+      }
+    }
+    return faults;
+  }
+
+  /** Names those that serve until their slurmd is started again. */
+  static List<Fault> mapped(ClusterState state) {
+    return state.nodes().values().stream()
+        .filter(node -> NodeLifecycle.has(node, NodeFlag.DYNAMIC_FUTURE))
+        .map(node -> fault(node, "came by slurmd -F: from now on start it with -N " + node.name()))
+        .toList();
+  }
+
+  private static Fault fault(Node node, String what) {
+    return Fault.of(StateFormats.NODES.fileName(), "node " + node.name() + " " + what);
+  }
+}

@@ -1,0 +1,35 @@
+package baton.shadow.takeover;
+
+import baton.controller.conf.SlurmConf;
+import baton.importer.JobReview;
+import baton.protocol.state.SavedJob;
+import baton.shadow.preflight.Finding;
+import baton.shadow.preflight.JobNeeds;
+import java.io.IOException;
+import java.util.StringJoiner;
+
+/** What some jobs want of their controller cannot be had of Baton, and they would suffer. */
+final class UnsupportedJobs implements JobReview {
+  private final JobNeeds needs;
+
+  UnsupportedJobs(SlurmConf conf) {
+    needs = new JobNeeds(conf);
+  }
+
+  @Override
+  public void see(SavedJob job) {
+    needs.accept(job);
+  }
+
+  @Override
+  public void end() throws IOException {
+    if (needs.obstacles().isEmpty()) {
+      return;
+    }
+    StringJoiner all = new StringJoiner("\n");
+    for (Finding one : needs.obstacles()) {
+      all.add(one.found() + "\n  " + one.otherwise() + "\n  -> " + one.remedy());
+    }
+    throw new IOException(all + "\n--without-lost goes on all the same.");
+  }
+}
