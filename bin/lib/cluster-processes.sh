@@ -1,6 +1,6 @@
 # shellcheck shell=bash
 # Sourced by `cluster`: the network namespace of a test cluster and the processes in it. It uses
-# the caller's name, dir, here.
+# the caller's name and dir.
 # shellcheck disable=SC2154
 
 # Slurm resolves addresses with AI_ADDRCONFIG, which finds none where loopback is the only
@@ -59,7 +59,7 @@ inside() {
   [ ! -e "/run/netns/$name.$host" ] || namespace=$name.$host
   [ -e "$dir/etc/passwd-$release" ] || die "no root for Slurm $release: run bin/lib/roots $release"
   exec nsenter --net="/run/netns/$namespace" unshare --mount --uts --propagation private \
-    "$here/pod" "$dir" "$release" "$host" "$@"
+    "$bin/lib/pod" "$dir" "$release" "$host" "$@"
 }
 
 # inside_login RELEASE USER COMMAND...: replaces this shell, too.
@@ -142,7 +142,7 @@ start_munged() {
 start_guard() {
   # shellcheck disable=SC2016  # expanded by the inner shell
   setsid bash -c 'tail --pid="$1" -f /dev/null; exec "$2" destroy "$3"' \
-    guard "$1" "$here/cluster" "$name" </dev/null >/dev/null 2>&1 &
+    guard "$1" "$bin/lib/cluster" "$name" </dev/null >/dev/null 2>&1 &
   echo $! >"$dir/run/guard.pid"
 }
 

@@ -1,5 +1,9 @@
 # shellcheck shell=bash
-# Sourced by the scripts of bin/ and bin/lib/: where things are, and how to say what went wrong.
+# Sourced by all scripts below bin/: paths, messages and waiting.
+
+# Without a fork: tests start thousands of scripts.
+bin=${BASH_SOURCE[0]%/*}/..
+[[ $bin = /* ]] || bin=$PWD/$bin
 
 # What may be kept between runs and made again at any time: Debian roots, downloaded archives.
 BATON_CACHE=${BATON_CACHE:-$HOME/.cache/baton}

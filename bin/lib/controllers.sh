@@ -1,9 +1,9 @@
 # shellcheck shell=bash
 # Sourced by drills: a test cluster whose controllers are Baton's, one or several, that come and go.
-# It uses the caller's here, top, name and controllers (how many there are).
+# It uses the caller's top, name and controllers (how many there are).
 # shellcheck disable=SC2154
 
-. "$here/cluster.sh"
+. "$bin/lib/cluster.sh"
 dir=$(cluster dir "$name")
 # shellcheck disable=SC2034  # the drills use it
 home=$dir/home/alice

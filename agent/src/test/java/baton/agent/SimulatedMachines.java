@@ -30,7 +30,7 @@ import java.util.concurrent.atomic.AtomicLong;
 
 /**
  * Plays machines that all join at once and then report, as their agents would: a file with a token
- * in each line, and how many rounds. Prints what became of it; run by {@code bin/lib/agents}.
+ * in each line, and how many rounds. Prints what became of it; run by {@code bin/drills/agents}.
  */
 public final class SimulatedMachines {
   private static final AtomicLong SLOWEST_MILLIS = new AtomicLong();

@@ -70,69 +70,69 @@ class EndToEndIT {
   @Test
   @Order(11)
   void aControllerAloneTakesAStateAndGivesItBack() throws Exception {
-    run(20, "bin/lib/there-and-back", "26.05");
+    run(20, "bin/migration/there-and-back", "26.05");
   }
 
   @Test
   @Order(10)
   void noGpuHasTwoOwnersWhenAClusterMoves() throws Exception {
-    run(20, "bin/lib/gpu-moves", "22.05");
+    run(20, "bin/migration/gpu-moves", "22.05");
   }
 
   @Test
   void whetherAClusterCanBeTakenOver() throws Exception {
-    run(20, "bin/lib/preflight-check");
+    run(20, "bin/migration/preflight-check");
   }
 
   @Test
   @Order(7)
   void batchJobsOnRealSlurmdThroughAKillMinusNine() throws Exception {
-    run(20, "bin/lib/batch");
+    run(20, "bin/e2e/batch");
   }
 
   @Test
   void clientsAndNodesOfThreeReleasesAtOnce() throws Exception {
-    run(20, "bin/lib/mixed");
+    run(20, "bin/e2e/mixed");
   }
 
   @Test
   @Order(4)
   void allocationsOfThreeReleases() throws Exception {
-    run(20, "bin/lib/allocations");
+    run(20, "bin/e2e/allocations");
   }
 
   @Test
   void jobArraysThroughAKillMinusNine() throws Exception {
-    run(20, "bin/lib/arrays");
+    run(20, "bin/e2e/arrays");
   }
 
   @Test
   @Order(5)
   void whatHappensToJobsBetweenSubmissionAndEnd() throws Exception {
-    run(20, "bin/lib/life");
+    run(20, "bin/e2e/life");
   }
 
   @Test
   @Order(3)
   void jobsOfScrontab() throws Exception {
-    run(20, "bin/lib/crontab");
+    run(20, "bin/e2e/crontab");
   }
 
   @Test
   @Order(12)
   void theWindowProgram() throws Exception {
-    run(20, "bin/lib/sview", "--seconds", "20");
+    run(20, "bin/e2e/sview", "--seconds", "20");
   }
 
   @Test
   void stepsOfThreeReleases() throws Exception {
-    run(20, "bin/lib/steps");
+    run(20, "bin/e2e/steps");
   }
 
   @Test
   @Order(13)
   void anAdministratorsDay() throws Exception {
-    run(20, "bin/lib/cluster-life");
+    run(20, "bin/e2e/cluster-life");
   }
 
   /**
@@ -168,23 +168,23 @@ class EndToEndIT {
   @Test
   @Order(2)
   void whatBecomesOfNodes() throws Exception {
-    run(20, "bin/lib/node-life");
+    run(20, "bin/e2e/node-life");
   }
 
   @Test
   @Order(6)
   void aDiskThatIsFull() throws Exception {
-    run(20, "bin/lib/drill-disk");
+    run(20, "bin/drills/disk");
   }
 
   @Test
   void mpiPrograms() throws Exception {
-    run(20, "bin/lib/mpi");
+    run(20, "bin/e2e/mpi");
   }
 
   @Test
   @Order(8)
   void aControllerIsKilledAgainAndAgain() throws Exception {
-    run(20, "bin/lib/drill-kill", "10");
+    run(20, "bin/drills/kill", "10");
   }
 }

@@ -26,48 +26,48 @@ class FailoverEndToEndIT {
   /** slurmd 22.05 reads only messages that name its own select plugin. */
   @Test
   void aClusterMovesWhileUsersSubmitAndAsk() throws Exception {
-    run(20, "bin/lib/takeover", "22.05", "--shared", "--select", "cons_res");
+    run(20, "bin/migration/takeover", "22.05", "--shared", "--select", "cons_res");
   }
 
   @Test
   void aClusterMovesToItsNextController() throws Exception {
-    run(20, "bin/lib/succession", "24.11");
+    run(20, "bin/migration/succession", "24.11");
   }
 
   @Test
   void aLeaderWithFullDiskHandsTheLeadOver() throws Exception {
-    run(5, "bin/lib/drill-room");
+    run(5, "bin/drills/room");
   }
 
   @Test
   void aControllerWithoutMungedLeavesTheClusterToTheOthers() throws Exception {
-    run(5, "bin/lib/drill-munge");
+    run(5, "bin/drills/munge");
   }
 
   @Test
   void nothingIsLostWhileControllersComeAndGo() throws Exception {
-    run(20, "bin/lib/soak", "1", "--every", "15");
+    run(20, "bin/drills/soak", "1", "--every", "15");
   }
 
   @Test
   void aGroupOfThreeControllers() throws Exception {
-    run(20, "bin/lib/group");
+    run(20, "bin/drills/group");
   }
 
   @Test
   void bareHostsBecomeACluster() throws Exception {
-    run(20, "bin/lib/agents", "keys", "restore");
+    run(20, "bin/drills/agents", "keys", "restore");
   }
 
   /** Times are printed, not judged; that nothing is lost, doubled or said to clients is. */
   @Test
   void theLeaderOfThreeIsKilled() throws Exception {
-    run(20, "bin/lib/drill-failover", "3");
+    run(20, "bin/drills/failover", "3");
   }
 
   /** The cluster must recover by itself from each fault. How fast depends on the machine. */
   @Test
   void controllersAndTheirDisksFail() throws Exception {
-    run(20, "bin/lib/drill-faults", "6", "--untimed");
+    run(20, "bin/drills/faults", "6", "--untimed");
   }
 }

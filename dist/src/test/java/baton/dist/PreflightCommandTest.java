@@ -19,7 +19,7 @@ import picocli.CommandLine;
 
 /**
  * What {@code baton preflight} says of saved states and settings where nothing runs; beside real
- * daemons see {@code bin/lib/preflight-check}.
+ * daemons see {@code bin/migration/preflight-check}.
  */
 @Execution(ExecutionMode.CONCURRENT) // each waits for a munged that is not there
 final class PreflightCommandTest {

@@ -21,9 +21,10 @@ import java.util.TreeSet;
 import java.util.stream.Stream;
 
 /**
- * Compares what controllers at rest have on disk: {@code bin/lib/compare-replicas}. A snapshot has
- * the state that its controller had in memory; the log leads from the oldest snapshot to each later
- * one, and to the end. So a replica is held to its own log, and to all others at the same places.
+ * Compares what controllers at rest have on disk: {@code bin/tools/compare-replicas}. A snapshot
+ * has the state that its controller had in memory; the log leads from the oldest snapshot to each
+ * later one, and to the end. So a replica is held to its own log, and to all others at the same
+ * places.
  */
 final class CompareReplicas {
   private static final int DIFFERENT = 3;

@@ -1,9 +1,9 @@
 package baton.controller.main;
 
-import baton.controller.startup.ControllerOptions;
-import baton.controller.host.StartRefused;
 import baton.controller.fault.ProcessFaultHandler;
+import baton.controller.host.StartRefused;
 import baton.controller.replication.group.ReplicationSettings;
+import baton.controller.startup.ControllerOptions;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
@@ -17,7 +17,7 @@ import java.util.Optional;
  * One process that is a controller of many clusters, one after the other: what a test asks of
  * hundreds of configurations costs little more than one start. Each line of standard input names a
  * slurm.conf; the answer is {@code ready} when its controller serves, or why there is none. An
- * empty line ends it, which is told as well. Used by bin/lib/conf-compare.
+ * empty line ends it, which is told as well. Used by bin/comparison/conf-compare.
  */
 public final class ControllersInTurn {
   private static final long SNAPSHOT_COMMANDS = 100_000;

@@ -6,7 +6,7 @@ import java.nio.file.Path;
 
 /**
  * Prints the commands of a stopped replica's log, a line each: what became of a job is in it.
- * {@code bin/lib/print-log}.
+ * {@code bin/tools/print-log}.
  */
 final class LogPrinter {
   private LogPrinter() {}

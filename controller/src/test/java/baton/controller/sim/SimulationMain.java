@@ -3,7 +3,7 @@ package baton.controller.sim;
 import java.util.Locale;
 import java.util.function.Supplier;
 
-/** Runs seeds: {@code bin/lib/simulate}. */
+/** Runs seeds: {@code bin/tools/simulate}. */
 public final class SimulationMain {
   private static final int FOUND = 1;
   private static final int USAGE = 2;
@@ -89,7 +89,7 @@ public final class SimulationMain {
   }
 
   private String replay(long each) {
-    return "bin/lib/simulate --seed "
+    return "bin/tools/simulate --seed "
         + each
         + (word == null ? "" : " --plant " + word)
         + " --trace";

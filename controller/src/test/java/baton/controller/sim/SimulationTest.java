@@ -51,7 +51,7 @@ final class SimulationTest {
   /** Returns how many scripts were run. */
   private static long runWell(long seed) {
     Simulation.Result result = Simulation.run(seed, Plant.NONE, false);
-    assertNull(result.violation(), () -> "replay: bin/lib/simulate --seed " + seed + " --trace");
+    assertNull(result.violation(), () -> "replay: bin/tools/simulate --seed " + seed + " --trace");
     return result.scripts();
   }
 

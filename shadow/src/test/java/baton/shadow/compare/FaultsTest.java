@@ -30,10 +30,12 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /**
  * What a fault of each kind looks like in the report. Here slurmctld goes by other rules than the
- * state says, which is the same to who compares; {@code bin/lib/shadow-faults} plants real ones.
+ * state says, which is the same to who compares; {@code bin/migration/shadow-faults} plants real
+ * ones.
  */
 class FaultsTest {
-  private final DifferenceGroups findings = new DifferenceGroups(DifferenceRules.own(), Comparison.NONE);
+  private final DifferenceGroups findings =
+      new DifferenceGroups(DifferenceRules.own(), Comparison.NONE);
   private final SameState decided = new SameState();
 
   @TempDir private Path directory;
