@@ -4,6 +4,7 @@ import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 
 import baton.controller.journal.StateCodec;
 import baton.controller.journal.wire.ClusterFactsCodec;
+import baton.controller.model.ClusterConfig;
 import baton.controller.model.ClusterFacts;
 import baton.controller.model.ClusterState;
 import baton.controller.model.NodeAllocation;
@@ -155,6 +156,20 @@ class ImportRulesTest {
             .dependOnClassesThat()
             .resideInAnyPackage(
                 "baton.protocol.message..", "baton.protocol.wire..", "baton.protocol.net.."));
+  }
+
+  /** The others only copy, compare or check the list as a whole. */
+  @Test
+  void onlySettingReadsRawText() {
+    check(
+        noClasses()
+            .that()
+            .haveNameNotMatching(
+                ".*\\.(Setting|ClusterConfig|ClusterConfigCodec|ConfDifference|UnnamedRecordCheck)")
+            .should()
+            .callMethod(ClusterConfig.class, "parameters")
+            .orShould()
+            .callMethod(ClusterConfig.class, "schedulerParameters"));
   }
 
   @Test

@@ -1,6 +1,8 @@
 package baton.dist;
 
 import baton.controller.model.JobState;
+import baton.controller.model.flag.JobFlag;
+import baton.controller.model.flag.NodeFlag;
 import baton.importer.read.ConsistencyCheck;
 import baton.importer.read.StateDirectory;
 import baton.importer.read.StateFile;
@@ -32,8 +34,6 @@ final class SavedState {
   private static final Pattern SCRIPT =
       Pattern.compile("hash\\.\\d/job\\.(\\d{1,9})/(script|environment)");
   private static final Pattern CRONTAB = Pattern.compile("crontab/crontab\\.(\\d{1,9})");
-  private static final int STATE_MASK = 0xff;
-  private static final int NODE_STATE_MASK = 0xf;
   private static final List<String> NODE_STATES =
       List.of("unknown", "down", "idle", "allocated", "error", "mixed", "future");
 
@@ -85,7 +85,7 @@ final class SavedState {
   private void add(SavedJob job) {
     String file = StateFormats.JOBS.fileName();
     count(file, "jobs", 1);
-    count(file, jobState(job.jobState() & STATE_MASK), 1);
+    count(file, jobState(job.jobState() & JobFlag.BASE_STATE), 1);
     count(file, "steps", job.steps().size());
     if (job.arrayJobId().equals(job.jobId())) {
       count(file, "arrays", 1);
@@ -103,7 +103,7 @@ final class SavedState {
 
   private void others(StateDirectory state, StateFiles files) {
     for (var node : files.nodes().records()) {
-      int number = (int) (node.nodeState() & NODE_STATE_MASK);
+      int number = (int) (node.nodeState() & NodeFlag.BASE_STATE);
       count(
           "node_state",
           number < NODE_STATES.size() ? NODE_STATES.get(number) : "state " + number,

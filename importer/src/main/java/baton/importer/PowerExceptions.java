@@ -1,7 +1,8 @@
 package baton.importer;
 
 import baton.controller.model.ClusterConfig;
-import baton.controller.rules.Settings;
+import baton.controller.rules.setting.PowerSettings;
+import baton.controller.rules.setting.Setting;
 import baton.importer.read.StateFile;
 import baton.importer.state.Fault;
 import baton.importer.state.StateFormats;
@@ -21,14 +22,14 @@ import java.util.function.Function;
  * <p>Source: 23.02-26.05 src/slurmctld/node_mgr.c.
  */
 final class PowerExceptions {
-  private record Setting(String key, Function<NodeStateHeader, String> value) {}
+  private record SavedSetting(Setting<String> key, Function<NodeStateHeader, String> value) {}
 
-  private static final Setting NODES =
-      new Setting("SuspendExcNodes", NodeStateHeader::suspendExcludedNodes);
-  private static final Setting PARTITIONS =
-      new Setting("SuspendExcParts", NodeStateHeader::suspendExcludedPartitions);
-  private static final Setting STATES =
-      new Setting("SuspendExcStates", NodeStateHeader::suspendExcludedStates);
+  private static final SavedSetting NODES =
+      new SavedSetting(PowerSettings.SUSPEND_EXC_NODES, NodeStateHeader::suspendExcludedNodes);
+  private static final SavedSetting PARTITIONS =
+      new SavedSetting(PowerSettings.SUSPEND_EXC_PARTS, NodeStateHeader::suspendExcludedPartitions);
+  private static final SavedSetting STATES =
+      new SavedSetting(PowerSettings.SUSPEND_EXC_STATES, NodeStateHeader::suspendExcludedStates);
 
   private PowerExceptions() {}
 
@@ -45,8 +46,8 @@ final class PowerExceptions {
   }
 
   /** Null if it is not set. */
-  private static String configured(Setting setting, ClusterConfig config) {
-    String value = Settings.value(config, setting.key());
+  private static String configured(SavedSetting setting, ClusterConfig config) {
+    String value = setting.key().in(config);
     return value.isEmpty() ? null : value;
   }
 
@@ -58,17 +59,17 @@ final class PowerExceptions {
     }
     NodeStateHeader header = saved.header().get();
     return List.of(NODES, PARTITIONS, STATES).stream()
-        .filter(one -> !value(one, header).equals(Settings.value(config, one.key())))
+        .filter(one -> !value(one, header).equals(one.key().in(config)))
         .map(
             one ->
                 Fault.of(
                     StateFormats.NODES.fileName(),
                     "slurmctld has %s=%s, and Baton powers nodes down as slurm.conf says: to keep the value, put it there"
-                        .formatted(one.key(), value(one, header))))
+                        .formatted(one.key().name(), value(one, header))))
         .toList();
   }
 
-  private static String value(Setting setting, NodeStateHeader header) {
+  private static String value(SavedSetting setting, NodeStateHeader header) {
     return Objects.requireNonNullElse(setting.value().apply(header), "");
   }
 }

@@ -19,7 +19,6 @@ import java.util.stream.Collectors;
  * saving. It saves what it finds out about nodes itself only every few minutes.
  */
 final class QueriedNodes {
-  private static final long BASE = 0xf;
   private static final long DRAINED = NodeFlag.DRAIN | NodeFlag.FAIL;
 
   /** Such a node is out of service until something is over, of which too little is shown. */
@@ -55,7 +54,7 @@ final class QueriedNodes {
   private static boolean isPlain(Node node, NodeInfo shown) {
     return ((node.flags() | shown.nodeState()) & IN_PASSING) == 0
         && node.baseState() != NodeState.FUTURE
-        && (shown.nodeState() & BASE) != NodeState.FUTURE.value();
+        && (shown.nodeState() & NodeFlag.BASE_STATE) != NodeState.FUTURE.value();
   }
 
   /**
@@ -63,7 +62,7 @@ final class QueriedNodes {
    * is drained, and tells itself that they are gone; if it is silent, it is set down in time.
    */
   private static Node as(NodeInfo shown, Node node, boolean isHeld) {
-    boolean isDown = (shown.nodeState() & BASE) == NodeState.DOWN.value();
+    boolean isDown = (shown.nodeState() & NodeFlag.BASE_STATE) == NodeState.DOWN.value();
     long drained = shown.nodeState() & DRAINED;
     Node.Builder next = node.toBuilder();
     if (isDown && isHeld && !NodeLifecycle.isDown(node)) {

@@ -5,10 +5,10 @@ import baton.controller.model.ClusterState;
 import baton.controller.model.Job;
 import baton.controller.model.Node;
 import baton.controller.model.flag.NodeFlag;
-import baton.controller.rules.Settings;
 import baton.controller.rules.job.JobLifecycle;
 import baton.controller.rules.node.NodeLifecycle;
 import baton.controller.rules.node.PowerSaving;
+import baton.controller.rules.setting.SlurmctldParameters;
 import baton.importer.state.Fault;
 import baton.importer.state.StateFormats;
 import baton.protocol.type.NoVal;
@@ -49,7 +49,7 @@ final class SavedReboots {
 
   /** Baton would have the node run a RebootProgram that is meant for the controller's host. */
   static boolean areRunByController(ClusterConfig config) {
-    return Settings.has(config, "SlurmctldParameters", "reboot_from_controller");
+    return SlurmctldParameters.REBOOT_FROM_CONTROLLER.in(config);
   }
 
   /**

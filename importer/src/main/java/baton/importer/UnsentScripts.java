@@ -8,11 +8,11 @@ import baton.controller.model.LaunchState;
 import baton.controller.model.NodeName;
 import baton.controller.model.flag.JobFlag;
 import baton.controller.model.flag.NodeFlag;
-import baton.controller.rules.Settings;
 import baton.controller.rules.job.DeferredLaunch;
 import baton.controller.rules.job.HetGroups;
 import baton.controller.rules.job.JobLifecycle;
 import baton.controller.rules.node.NodeLifecycle;
+import baton.controller.rules.setting.Settings;
 import java.time.Duration;
 import java.time.Instant;
 
@@ -39,7 +39,7 @@ final class UnsentScripts {
    * <p>Source: 22.05-26.05 src/slurmctld/agent.c, controller.c.
    */
   static ClusterState afterGoodOrder(ClusterState state, Instant savedAt) {
-    boolean hasProlog = !Settings.value(state.config(), "PrologSlurmctld").isEmpty();
+    boolean hasProlog = !Settings.PROLOG_SLURMCTLD.in(state.config()).isEmpty();
     ClusterState next = state;
     for (Job job : state.jobs().values()) {
       boolean isSent = countsAsSent(job);

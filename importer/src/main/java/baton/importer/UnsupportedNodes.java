@@ -4,9 +4,9 @@ import baton.controller.model.ClusterState;
 import baton.controller.model.Node;
 import baton.controller.model.flag.NodeFlag;
 import baton.controller.rules.EmulatedRelease;
-import baton.controller.rules.Settings;
 import baton.controller.rules.node.NodeLifecycle;
 import baton.controller.rules.node.PowerSaving;
+import baton.controller.rules.setting.PowerSettings;
 import baton.importer.state.Fault;
 import baton.importer.state.StateFormats;
 import baton.protocol.type.Behaviour;
@@ -24,7 +24,7 @@ final class UnsupportedNodes {
   static List<Fault> lost(ClusterState state) {
     boolean poweredByHand =
         Behaviour.POWER_BY_HAND_NEEDS_NO_SUSPEND_TIME.in(EmulatedRelease.of(state.config()))
-            && !Settings.value(state.config(), "ResumeProgram").isEmpty()
+            && !PowerSettings.RESUME_PROGRAM.in(state.config()).isEmpty()
             && PowerSaving.of(state).isEmpty();
     List<Fault> faults = new ArrayList<>();
     for (Node node : state.nodes().values()) {

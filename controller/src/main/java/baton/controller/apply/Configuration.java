@@ -40,7 +40,6 @@ import java.util.Set;
 
 /** Takes slurm.conf over into the state: at a controller's start and at a reconfigure. */
 final class Configuration {
-  private static final long BASE_STATE = 0xf;
 
   private Configuration() {}
 
@@ -135,8 +134,8 @@ final class Configuration {
     return Node.builder()
         .name(definition.name())
         .definition(definition)
-        .baseState(NodeState.of(definition.state() & BASE_STATE))
-        .flags(definition.state() & ~BASE_STATE)
+        .baseState(NodeState.of(definition.state() & NodeFlag.BASE_STATE))
+        .flags(definition.state() & ~NodeFlag.BASE_STATE)
         .reason(definition.reason())
         .weight(definition.weight())
         .featuresAvailable(definition.features())

@@ -8,9 +8,11 @@ import baton.controller.model.Job;
 import baton.controller.model.NodeName;
 import baton.controller.model.Partition;
 import baton.controller.model.PartitionName;
-import baton.controller.rules.Settings;
+import baton.controller.model.flag.PartitionFlag;
 import baton.controller.rules.job.JobLifecycle;
 import baton.controller.rules.node.DynamicNodes;
+import baton.controller.rules.setting.Setting;
+import baton.controller.rules.setting.Settings;
 import baton.protocol.type.Longs;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -29,7 +31,6 @@ import java.util.Set;
  * partition that slurm.conf does not have: here one that was made by hand stays while it is in use.
  */
 final class ConfiguredPartitions {
-  private static final long DEFAULT = 0x1;
   private static final String ALL = "ALL";
 
   private ConfiguredPartitions() {}
@@ -40,8 +41,8 @@ final class ConfiguredPartitions {
    * @param before the configuration until now
    */
   static void configure(Change change, Configure command, ClusterConfig before) {
-    boolean keepAll = change.facts().keepsPartitions() || keeps(command, "KeepPartInfo");
-    boolean keepState = keepAll || keeps(command, "KeepPartState");
+    boolean keepAll = change.facts().keepsPartitions() || keeps(command, Settings.KEEP_PART_INFO);
+    boolean keepState = keepAll || keeps(command, Settings.KEEP_PART_STATE);
     boolean byHand = change.follows(ClusterRule.PARTITIONS_BY_HAND_OUTLIVE_STARTS);
     Map<PartitionName, Partition> was = byHand ? byName(before) : Map.of();
     Map<PartitionName, Partition> defined = byName(command.config());
@@ -80,8 +81,8 @@ final class ConfiguredPartitions {
     change.config().partitions().forEach(change::put);
   }
 
-  private static boolean keeps(Configure command, String flag) {
-    return !command.start() && Settings.has(command.config(), "ReconfigFlags", flag);
+  private static boolean keeps(Configure command, Setting<Boolean> flag) {
+    return !command.start() && flag.in(command.config());
   }
 
   private static Map<PartitionName, Partition> byName(ClusterConfig config) {
@@ -154,12 +155,12 @@ final class ConfiguredPartitions {
             .orElse(defaults.get(0).name());
     for (Partition one : defaults) {
       if (!Objects.equals(one.name(), chosen)) {
-        change.put(one.toBuilder().flags(one.flags() & ~DEFAULT).build());
+        change.put(one.toBuilder().flags(one.flags() & ~PartitionFlag.DEFAULT.bit()).build());
       }
     }
   }
 
   private static boolean isDefault(Partition partition) {
-    return (partition.flags() & DEFAULT) != 0;
+    return PartitionFlag.DEFAULT.isIn(partition.flags());
   }
 }

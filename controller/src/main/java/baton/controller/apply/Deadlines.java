@@ -35,6 +35,7 @@ import baton.controller.model.NodeName;
 import baton.controller.model.Partition;
 import baton.controller.model.StepKey;
 import baton.controller.model.flag.NodeFlag;
+import baton.controller.model.flag.PartitionFlag;
 import baton.controller.rules.job.DeferredLaunch;
 import baton.controller.rules.job.JobLifecycle;
 import baton.controller.rules.job.LaunchLifecycle;
@@ -55,9 +56,6 @@ import java.util.function.Consumer;
 public final class Deadlines {
   /** slurm.h KILL_JOB_BATCH, as --signal=B: asks for. */
   private static final int WARN_BATCH_ONLY = 1;
-
-  /** slurm.h PART_FLAG_ROOT_ONLY. */
-  private static final int ROOT_ONLY = 1 << 3;
 
   /** Wait status that slurmctld gives a job which could not start in time. */
   private static final long NEVER_RAN_WAIT_STATUS = 1;
@@ -307,7 +305,7 @@ public final class Deadlines {
         && !job.request().batch()
         && job.request().otherPort() != 0
         && job.clientSeen() != null
-        && (partition == null || (partition.flags() & ROOT_ONLY) == 0)
+        && (partition == null || !PartitionFlag.ROOT_ONLY.isIn(partition.flags()))
         && !job.clientSeen()
             .plusSeconds(limitSeconds * 4 / 3 + config.messageTimeoutSeconds() + 1)
             .isAfter(now);

@@ -14,6 +14,8 @@ import baton.controller.model.Job;
 import baton.controller.model.NodeName;
 import baton.controller.model.Partition;
 import baton.controller.model.PartitionName;
+import baton.controller.model.flag.CpuBindFlag;
+import baton.controller.model.flag.PartitionFlag;
 import baton.controller.rules.EmulatedRelease;
 import baton.controller.rules.access.Permission;
 import baton.controller.rules.job.JobDefaults;
@@ -34,10 +36,8 @@ import java.util.function.LongConsumer;
 
 /** Partitions created, changed and deleted by hand. */
 final class Partitions {
-  private static final long DEFAULT = 0x1;
   private static final int PREEMPT_GANG = 0x8000;
   private static final int PREEMPT_CANCEL = 8;
-  private static final long CPU_BIND_OFF = 0x80000;
 
   private Partitions() {}
 
@@ -70,7 +70,7 @@ final class Partitions {
     times(wanted, next);
     long flags = next.build().flags();
     next.flags((flags & ~wanted.flagsClear()) | wanted.flagsSet());
-    if ((wanted.flagsSet() & DEFAULT) != 0) {
+    if (PartitionFlag.DEFAULT.isIn(wanted.flagsSet())) {
       noOtherDefault(change, wanted.name());
     }
     change.put(next.build());
@@ -256,7 +256,7 @@ final class Partitions {
       next.preemptMode(wanted.preemptMode() & ~PREEMPT_GANG);
     }
     if (wanted.cpuBind() != 0) {
-      next.cpuBind(wanted.cpuBind() == CPU_BIND_OFF ? 0 : wanted.cpuBind());
+      next.cpuBind(wanted.cpuBind() == CpuBindFlag.OFF.bit() ? 0 : wanted.cpuBind());
     }
     set16(wanted.priorityJobFactor(), next::priorityJobFactor);
     set16(wanted.priorityTier(), next::priorityTier);
@@ -297,8 +297,8 @@ final class Partitions {
 
   private static void noOtherDefault(Change change, PartitionName name) {
     for (Partition other : List.copyOf(change.partitions().values())) {
-      if (!other.name().equals(name) && (other.flags() & DEFAULT) != 0) {
-        change.put(other.toBuilder().flags(other.flags() & ~DEFAULT).build());
+      if (!other.name().equals(name) && PartitionFlag.DEFAULT.isIn(other.flags())) {
+        change.put(other.toBuilder().flags(other.flags() & ~PartitionFlag.DEFAULT.bit()).build());
       }
     }
   }

@@ -1,16 +1,16 @@
 package baton.controller.conf;
 
+import baton.controller.conf.text.ConfAssignment;
 import baton.controller.conf.text.ConfKeys;
 import baton.controller.conf.text.ConfProblems;
 import baton.controller.conf.text.ConfSection;
 import baton.controller.conf.text.ConfTable;
 import baton.controller.conf.text.ConfValues;
-import baton.controller.conf.text.Setting;
 import baton.controller.conf.value.EnforcePartLimits;
 import baton.controller.conf.value.MemoryLimit;
 import baton.controller.conf.value.PreemptModes;
-import baton.controller.conf.value.PrologFlag;
-import baton.controller.conf.value.SelectTypeParameter;
+import baton.controller.model.flag.PrologFlag;
+import baton.controller.model.flag.SelectTypeParameter;
 import baton.protocol.type.Behaviour;
 import baton.protocol.type.NoVal;
 import baton.protocol.type.Release;
@@ -65,8 +65,8 @@ final class ConfChecks {
 
   List<ControllerHost> controllers(String ownHostname) {
     List<ControllerHost> hosts = new ArrayList<>();
-    List<Setting> settings = table.list("SlurmctldHost");
-    for (Setting setting : settings) {
+    List<ConfAssignment> settings = table.list("SlurmctldHost");
+    for (ConfAssignment setting : settings) {
       controllerHost(setting).ifPresent(hosts::add);
     }
     if (settings.isEmpty()) {
@@ -91,7 +91,7 @@ final class ConfChecks {
     return named;
   }
 
-  private Optional<ControllerHost> controllerHost(Setting setting) {
+  private Optional<ControllerHost> controllerHost(ConfAssignment setting) {
     String value = setting.value();
     int open = value.indexOf('(');
     int close = value.indexOf(')');

@@ -11,13 +11,12 @@ import baton.controller.conf.text.ConfReader;
 import baton.controller.conf.text.ConfTable;
 import baton.controller.conf.text.ConfValues;
 import baton.controller.conf.text.PlacedSetting;
-import baton.controller.conf.text.Words;
 import baton.controller.conf.value.EnforcePartLimits;
 import baton.controller.conf.value.HealthCheck;
 import baton.controller.conf.value.MemoryLimit;
-import baton.controller.conf.value.PrologFlag;
-import baton.controller.conf.value.SelectTypeParameter;
 import baton.controller.model.NodeOrder;
+import baton.controller.model.flag.PrologFlag;
+import baton.controller.model.flag.SelectTypeParameter;
 import baton.protocol.type.Release;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -324,18 +323,6 @@ public final class SlurmConf {
 
   public boolean disableRootJobs() {
     return values.flag("DisableRootJobs", release);
-  }
-
-  /** Whether SlurmctldParameters has that word or {@code word=…}. */
-  public boolean hasSlurmctldParameter(String word) {
-    for (String parameter : Words.of(values.set("SlurmctldParameters"))) {
-      int equals = parameter.indexOf('=');
-      String name = equals < 0 ? parameter : parameter.substring(0, equals);
-      if (name.equalsIgnoreCase(word)) {
-        return true;
-      }
-    }
-    return false;
   }
 
   /** All nodes, in the order in which they are defined. */

@@ -21,7 +21,7 @@ import baton.controller.model.machine.Machines;
 import baton.controller.model.machine.SealedSecret;
 import baton.controller.replication.control.ControlField;
 import baton.controller.replication.control.ControlReplies;
-import baton.controller.rules.Settings;
+import baton.controller.rules.setting.Settings;
 import baton.protocol.type.Bytes;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -130,10 +130,9 @@ final class MachineOrdering {
             .build();
     Format format = MachineWire.format(request.getOrDefault(MachineWire.FORMAT, ""));
     Map<String, String> answer = answer(MachineWire.encode(orders, format));
-    String ports = Settings.value(log.state().config(), "SlurmctldPort");
-    if (ports != null && !ports.isEmpty()) {
-      answer.put(MachineWire.SLURMCTLD_PORT, ports.replaceFirst("\\D*([0-9]+).*", "$1"));
-    }
+    Settings.FIRST_SLURMCTLD_PORT
+        .in(log.state().config())
+        .ifPresent(port -> answer.put(MachineWire.SLURMCTLD_PORT, port));
     return answer;
   }
 

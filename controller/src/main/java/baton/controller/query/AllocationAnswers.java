@@ -7,6 +7,8 @@ import baton.controller.model.JobRequest;
 import baton.controller.model.Node;
 import baton.controller.model.NodeAllocation;
 import baton.controller.model.NodeName;
+import baton.controller.model.flag.MemoryFlag;
+import baton.controller.model.flag.RequestFlag;
 import baton.controller.rules.SelectPlugin;
 import baton.controller.rules.accounting.JobQos;
 import baton.controller.rules.node.NodeAliases;
@@ -30,10 +32,6 @@ import java.util.List;
  * answers.
  */
 public final class AllocationAnswers {
-  /** slurm.h JOB_MEM_SET. */
-  private static final long MEMORY_GIVEN = 1L << 23;
-
-  private static final long PER_CPU = 1L << 63;
 
   private AllocationAnswers() {}
 
@@ -129,9 +127,9 @@ public final class AllocationAnswers {
   }
 
   private static long minMemory(JobRequest request) {
-    if ((request.bitFlags() & MEMORY_GIVEN) == 0) {
+    if ((request.bitFlags() & RequestFlag.MEMORY_GIVEN) == 0) {
       return 0;
     }
-    return request.memoryPerCpu() ? request.memoryMiB() | PER_CPU : request.memoryMiB();
+    return request.memoryPerCpu() ? request.memoryMiB() | MemoryFlag.PER_CPU : request.memoryMiB();
   }
 }

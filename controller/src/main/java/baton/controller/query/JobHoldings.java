@@ -9,6 +9,7 @@ import baton.controller.model.NodeDefinition;
 import baton.controller.model.NodeName;
 import baton.controller.model.NodeResources;
 import baton.controller.model.Step;
+import baton.controller.model.flag.OverSubscribeFlag;
 import baton.controller.model.resource.Resources;
 import baton.controller.rules.gres.GresRequest;
 import baton.controller.rules.job.JobLifecycle;
@@ -37,9 +38,6 @@ public final class JobHoldings {
   private static final long SHARED = 0;
   private static final long ONE_ROW = 1;
   private static final long RESERVED = 64_000;
-
-  /** OverSubscribe=FORCE. */
-  private static final int FORCED = 0x8000;
 
   private static final int WHOLE_FOR_LABEL = 3;
   private static final int LABEL_BIT = 4;
@@ -170,7 +168,7 @@ public final class JobHoldings {
     if (maxShare == 0) {
       return RESERVED;
     }
-    return allocation.oversubscribed() || (maxShare & FORCED) != 0 ? SHARED : ONE_ROW;
+    return allocation.oversubscribed() || OverSubscribeFlag.FORCE.isIn(maxShare) ? SHARED : ONE_ROW;
   }
 
   private static int selectType(ClusterState state, Job job) {

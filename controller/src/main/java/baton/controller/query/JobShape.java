@@ -12,6 +12,7 @@ import baton.controller.model.NodeName;
 import baton.controller.model.NodeResources;
 import baton.controller.model.Partition;
 import baton.controller.model.flag.JobFlag;
+import baton.controller.model.flag.MemoryFlag;
 import baton.controller.rules.EmulatedRelease;
 import baton.controller.rules.SelectPlugin;
 import baton.controller.rules.fit.ImplicitNodes;
@@ -38,7 +39,6 @@ import java.util.Set;
  * <p>Source of the behaviour: 22.05-26.05 src/slurmctld/job_mgr.c.
  */
 final class JobShape {
-  private static final long PER_CPU = 0x8000000000000000L;
 
   private final ClusterState state;
   private final Job job;
@@ -199,7 +199,7 @@ final class JobShape {
     boolean untouched = pending && job.request().memoryPerTres() != null;
     JobRequest counted = untouched ? job.request() : request;
     info.tresRequested(TresText.of(asked))
-        .minMemory(counted.memoryMiB() | (counted.memoryPerCpu() ? PER_CPU : 0));
+        .minMemory(counted.memoryMiB() | (counted.memoryPerCpu() ? MemoryFlag.PER_CPU : 0));
   }
 
   private void allocated(JobInfo.Builder info) {

@@ -47,7 +47,6 @@ import java.util.List;
 public final class NodeAnswers {
   private static final int WHOLE_FOR_USER = 2;
   private static final int WHOLE_FOR_LABEL = 3;
-  private static final long STATE_BASE = 0xf;
 
   /** Stands up to 24.05 in the place of a node that the asker does not see. */
   private static final NodeInfo BLANK =
@@ -318,7 +317,7 @@ public final class NodeAnswers {
 
   /** Up to 24.05 a node is planned for only as long as no job runs there. */
   private static boolean isPartlyFree(NodeInfo node, Requester requester) {
-    long base = node.nodeState() & STATE_BASE;
+    long base = node.nodeState() & NodeFlag.BASE_STATE;
     boolean idle = base == NodeState.IDLE.value();
     boolean mixed =
         base == NodeState.ALLOCATED.value()

@@ -5,6 +5,7 @@ import baton.controller.model.ClusterState;
 import baton.controller.model.NodeName;
 import baton.controller.model.Partition;
 import baton.controller.model.PartitionName;
+import baton.controller.model.flag.MemoryFlag;
 import baton.controller.model.resource.Tres;
 import baton.controller.rules.job.JobDefaults;
 import baton.controller.rules.tres.Billing;
@@ -28,7 +29,6 @@ import java.util.Set;
  * <p>Source of the behaviour: 22.05-26.05 src/slurmctld/partition_mgr.c.
  */
 public final class PartitionAnswers {
-  private static final long PER_CPU = 0x8000000000000000L;
   private static final long MAX_FLAGS_16 = 0xffff;
 
   private PartitionAnswers() {}
@@ -174,6 +174,6 @@ public final class PartitionAnswers {
   }
 
   private static long memory(long mib, boolean perCpu) {
-    return perCpu ? mib | PER_CPU : mib;
+    return perCpu ? mib | MemoryFlag.PER_CPU : mib;
   }
 }

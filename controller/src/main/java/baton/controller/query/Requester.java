@@ -1,5 +1,6 @@
 package baton.controller.query;
 
+import baton.controller.model.flag.ShowFlag;
 import baton.protocol.type.Gid;
 import baton.protocol.type.Release;
 import baton.protocol.type.Uid;
@@ -17,9 +18,6 @@ import java.time.Instant;
  */
 public record Requester(
     Uid uid, Gid gid, boolean operator, Release release, int showFlags, Instant now) {
-  private static final int SHOW_ALL = 0x1;
-  private static final int SHOW_DETAIL = 0x2;
-  private static final int SHOW_FUTURE = 0x80;
 
   /**
    * Up to when an answer tells of changes; a client names that time when it asks what has changed
@@ -31,16 +29,16 @@ public record Requester(
 
   /** True if hidden partitions and their jobs and nodes are asked for too. */
   boolean all() {
-    return (showFlags & SHOW_ALL) != 0;
+    return ShowFlag.ALL.isIn(showFlags);
   }
 
   /** True if a job's resources are asked for node by node. */
   public boolean detail() {
-    return (showFlags & SHOW_DETAIL) != 0;
+    return ShowFlag.DETAIL.isIn(showFlags);
   }
 
   /** True if nodes for later use are asked for. */
   boolean future() {
-    return (showFlags & SHOW_FUTURE) != 0;
+    return ShowFlag.FUTURE.isIn(showFlags);
   }
 }

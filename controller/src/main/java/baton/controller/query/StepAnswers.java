@@ -11,11 +11,11 @@ import baton.controller.model.Node;
 import baton.controller.model.NodeAllocation;
 import baton.controller.model.NodeName;
 import baton.controller.model.NodeResources;
-import baton.controller.model.Parameter;
 import baton.controller.model.Partition;
 import baton.controller.model.Step;
 import baton.controller.model.StepRequest;
 import baton.controller.model.StepShare;
+import baton.controller.model.flag.CpuBindFlag;
 import baton.controller.model.resource.GresKind;
 import baton.controller.rules.SelectPlugin;
 import baton.controller.rules.gres.GresNeed;
@@ -26,6 +26,7 @@ import baton.controller.rules.job.HetGroups;
 import baton.controller.rules.job.JobArrays;
 import baton.controller.rules.job.JobLifecycle;
 import baton.controller.rules.node.NodeLists;
+import baton.controller.rules.setting.Settings;
 import baton.controller.rules.step.StepManagers;
 import baton.controller.rules.tres.OtherTres;
 import baton.protocol.message.JobStepInfo;
@@ -43,7 +44,6 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
-import java.util.Locale;
 import java.util.Optional;
 import java.util.SortedSet;
 import java.util.TreeSet;
@@ -57,7 +57,6 @@ import java.util.TreeSet;
 public final class StepAnswers {
   private static final long BATCH = baton.protocol.type.StepId.BATCH.value();
   private static final long EXTERN = baton.protocol.type.StepId.EXTERN.value();
-  private static final int BIND_VERBOSE = 0x1;
   private static final int BIND_TO = 0x1e;
 
   private StepAnswers() {}
@@ -363,27 +362,8 @@ public final class StepAnswers {
             .distinct()
             .toList();
     long ofPartition = state.partitions().get(job.partition()).map(Partition::cpuBind).orElse(0L);
-    long otherwise = ofPartition == 0 ? ofCluster(state) : ofPartition;
-    return (ofJob & BIND_VERBOSE) | (ofNodes.size() == 1 ? ofNodes.get(0) : otherwise);
-  }
-
-  private static long ofCluster(ClusterState state) {
-    long bind = 0;
-    for (Parameter parameter : state.config().parameters()) {
-      if (parameter.name().equalsIgnoreCase("TaskPluginParam") && parameter.value() != null) {
-        for (String word : parameter.value().toLowerCase(Locale.ROOT).split(",", -1)) {
-          bind |=
-              switch (word.trim()) {
-                case "verbose" -> BIND_VERBOSE;
-                case "threads" -> 0x2;
-                case "cores" -> 0x4;
-                case "sockets" -> 0x8;
-                default -> 0;
-              };
-        }
-      }
-    }
-    return bind;
+    long otherwise = ofPartition == 0 ? Settings.CPU_BIND.in(state.config()) : ofPartition;
+    return (ofJob & CpuBindFlag.VERBOSE.bit()) | (ofNodes.size() == 1 ? ofNodes.get(0) : otherwise);
   }
 
   /** The records that an id stands for, by their own ids. */

@@ -6,6 +6,7 @@ import baton.controller.model.NodeName;
 import baton.controller.model.Partition;
 import baton.controller.model.PartitionName;
 import baton.controller.model.flag.JobFlag;
+import baton.controller.model.flag.PartitionFlag;
 import baton.controller.model.flag.PrivateDataFlag;
 import baton.controller.rules.partition.PartitionLimits;
 import java.util.HashSet;
@@ -18,7 +19,6 @@ import java.util.Set;
  * <p>Source of the behaviour: 22.05-26.05 src/slurmctld/{partition_mgr,job_mgr,node_mgr}.c.
  */
 final class Visibility {
-  private static final long HIDDEN_PARTITION = 0x2;
 
   private final ClusterState state;
   private final Requester requester;
@@ -44,7 +44,7 @@ final class Visibility {
 
   private boolean isHidden(Partition partition) {
     boolean forHim = PartitionLimits.isFor(partition, requester.uid(), requester.gid());
-    return (partition.flags() & HIDDEN_PARTITION) != 0 || !forHim;
+    return PartitionFlag.HIDDEN.isIn(partition.flags()) || !forHim;
   }
 
   /** True if all nodes are withheld from everybody but operators. */

@@ -1,21 +1,12 @@
 package baton.controller.rules;
 
 import baton.controller.model.ClusterConfig;
-import java.util.Locale;
+import baton.controller.model.flag.EnforceFlag;
+import baton.controller.rules.setting.SlurmctldParameters;
+import baton.controller.rules.setting.StorageSettings;
 
 /** What slurm.conf says about accounting. */
 public final class AccountingSettings {
-  private static final String SLURMDBD = "slurmdbd";
-
-  /** AccountingStorageEnforce, as the wire numbers its words. */
-  private static final int ASSOCIATIONS = 0x1;
-
-  private static final int LIMITS = 0x2;
-  private static final int WCKEYS = 0x4;
-  private static final int QOS = 0x8;
-  private static final int SAFE = 0x10;
-  private static final int NO_JOBS = 0x20;
-  private static final int NO_STEPS = 0x40;
 
   private static final long LEAST_MESSAGES = 10_000;
   private static final int MESSAGES_OF_A_NODE = 4;
@@ -24,64 +15,55 @@ public final class AccountingSettings {
 
   /** True if slurmdbd is to be told of this cluster. */
   public static boolean isOn(ClusterConfig config) {
-    return Settings.value(config, "AccountingStorageType")
-        .toLowerCase(Locale.ROOT)
-        .endsWith(SLURMDBD);
+    return StorageSettings.IS_SLURMDBD.in(config);
   }
 
   public static boolean recordsJobs(ClusterConfig config) {
-    return isOn(config) && (config.accountingStorageEnforce() & NO_JOBS) == 0;
+    return isOn(config) && !EnforceFlag.NO_JOBS.isIn(config.accountingStorageEnforce());
   }
 
   public static boolean recordsSteps(ClusterConfig config) {
-    return recordsJobs(config) && (config.accountingStorageEnforce() & NO_STEPS) == 0;
+    return recordsJobs(config) && !EnforceFlag.NO_STEPS.isIn(config.accountingStorageEnforce());
   }
 
   /** True if nobody may submit without an association. */
   public static boolean enforcesAssociations(ClusterConfig config) {
-    return isOn(config) && (config.accountingStorageEnforce() & ASSOCIATIONS) != 0;
+    return isOn(config) && EnforceFlag.ASSOCIATIONS.isIn(config.accountingStorageEnforce());
   }
 
   /** True if limits of associations and QOS hold jobs back. */
   public static boolean enforcesLimits(ClusterConfig config) {
-    return isOn(config) && (config.accountingStorageEnforce() & LIMITS) != 0;
+    return isOn(config) && EnforceFlag.LIMITS.isIn(config.accountingStorageEnforce());
   }
 
   /** True if a job starts only where limits on minutes hold all that it may use. */
   public static boolean enforcesSafely(ClusterConfig config) {
-    return enforcesLimits(config) && (config.accountingStorageEnforce() & SAFE) != 0;
+    return enforcesLimits(config) && EnforceFlag.SAFE.isIn(config.accountingStorageEnforce());
   }
 
   /** True if jobs may only have a QOS that their association allows. */
   public static boolean enforcesQos(ClusterConfig config) {
-    return isOn(config) && (config.accountingStorageEnforce() & QOS) != 0;
+    return isOn(config) && EnforceFlag.QOS.isIn(config.accountingStorageEnforce());
   }
 
   /** True if jobs may only have wckeys of their users. */
   public static boolean enforcesWckeys(ClusterConfig config) {
-    return isOn(config) && (config.accountingStorageEnforce() & WCKEYS) != 0;
+    return isOn(config) && EnforceFlag.WCKEYS.isIn(config.accountingStorageEnforce());
   }
 
   public static boolean tracksWckeys(ClusterConfig config) {
-    String set = Settings.value(config, "TrackWCKey").trim().toLowerCase(Locale.ROOT);
-    return set.equals("yes") || set.equals("up") || set.equals("true") || set.equals("1");
-  }
-
-  /** True for a word of AccountingStoreFlags, such as job_comment. */
-  public static boolean stores(ClusterConfig config, String what) {
-    return Settings.has(config, "AccountingStoreFlags", what);
+    return StorageSettings.TRACK_WCKEY.in(config);
   }
 
   /** True if the controller is to end rather than to forget what slurmdbd was not told. */
   public static boolean endsWhenFull(ClusterConfig config) {
-    return Settings.has(config, "SlurmctldParameters", "max_dbd_msg_action=exit");
+    return SlurmctldParameters.EXIT_AT_MAX_DBD_MSGS.in(config);
   }
 
   /** How many messages may wait for slurmdbd. */
   public static long mostMessages(ClusterConfig config) {
     long usual = 2 * config.maxJobCount() + MESSAGES_OF_A_NODE * (long) config.nodes().size();
-    String given = Settings.value(config, "MaxDBDMsgs").trim();
-    long asked = given.matches("[0-9]{1,10}") ? Long.parseLong(given) : usual;
-    return Math.max(LEAST_MESSAGES, asked);
+    long given = StorageSettings.MAX_DBD_MSGS.in(config);
+    return Math.max(LEAST_MESSAGES, given < 0 ? usual : given);
   }
 }

@@ -1,9 +1,10 @@
 package baton.controller.scheduler;
 
+import baton.controller.model.ClusterConfig;
 import baton.controller.model.Job;
 import baton.controller.model.Partition;
 import baton.controller.model.PartitionName;
-import baton.controller.rules.SchedulerParameters;
+import baton.controller.rules.setting.SchedulerParameters;
 import baton.protocol.type.Uid;
 import java.util.BitSet;
 import java.util.HashMap;
@@ -15,15 +16,15 @@ import java.util.Map;
  * within one planning.
  */
 final class BackfillLimits {
-  private final SchedulerParameters parameters;
+  private final ClusterConfig config;
   private final BackfillSchedule schedule;
   private final Map<Uid, Integer> ofUser = new HashMap<>();
   private final Map<PartitionName, Integer> ofPartition = new HashMap<>();
   private int placed;
   private int started;
 
-  BackfillLimits(SchedulerParameters parameters, BackfillSchedule schedule) {
-    this.parameters = parameters;
+  BackfillLimits(ClusterConfig config, BackfillSchedule schedule) {
+    this.config = config;
     this.schedule = schedule;
   }
 
@@ -46,7 +47,7 @@ final class BackfillLimits {
     if (!allows(job, partition) || schedule.isHopeless(shape)) {
       return null;
     }
-    boolean keepsLater = placed < parameters.backfillMaxJobs();
+    boolean keepsLater = placed < SchedulerParameters.BF_MAX_JOB_TEST.in(config);
     BackfillSchedule.PlannedStart place = schedule.place(job, partition, shape, keepsLater);
     if (keepsLater || place != null) {
       count(job, partition);
@@ -66,7 +67,7 @@ final class BackfillLimits {
     if (!allows(leader, partition)) {
       return null;
     }
-    boolean keepsLater = later && placed < parameters.backfillMaxJobs();
+    boolean keepsLater = later && placed < SchedulerParameters.BF_MAX_JOB_TEST.in(config);
     BackfillSchedule.Together found = schedule.together(run, components, keepsLater);
     if (keepsLater || found != null) {
       count(leader, partition);
@@ -95,12 +96,12 @@ final class BackfillLimits {
   private boolean allows(Job job, Partition partition) {
     int users = ofUser.getOrDefault(job.request().userId(), 0);
     int partitions = ofPartition.getOrDefault(partition.name(), 0);
-    return isWithin(users, parameters.backfillMaxJobsOfUser())
-        && isWithin(partitions, parameters.backfillMaxJobsOfPartition())
-        && isWithin(started, parameters.backfillMaxStarts());
+    return isWithin(users, SchedulerParameters.BF_MAX_JOB_USER.in(config))
+        && isWithin(partitions, SchedulerParameters.BF_MAX_JOB_PART.in(config))
+        && isWithin(started, SchedulerParameters.BF_MAX_JOB_START.in(config));
   }
 
-  private static boolean isWithin(int count, int limit) {
+  private static boolean isWithin(int count, long limit) {
     return limit == 0 || count < limit;
   }
 }

@@ -14,6 +14,7 @@ import baton.controller.rules.limit.NodeLimit;
 import baton.controller.rules.limit.StartLimits;
 import baton.controller.rules.limit.WallLimits;
 import baton.controller.rules.reservation.MagneticReservations;
+import baton.controller.rules.setting.SchedulerParameters;
 import baton.controller.scheduler.select.NodePool;
 import baton.controller.scheduler.select.NodeSelector;
 import baton.protocol.error.SlurmError;
@@ -21,7 +22,6 @@ import baton.protocol.type.Behaviour;
 import java.time.Instant;
 import java.util.HashSet;
 import java.util.List;
-import java.util.Locale;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
@@ -162,12 +162,10 @@ public final class ImmediateStart {
 
   /** SchedulerParameters=defer; defer_batch leaves allocations alone in releases that know it. */
   private static boolean isDeferred(ClusterState snapshot) {
-    String given = snapshot.config().schedulerParameters();
-    String parameters = given == null ? "" : given.toLowerCase(Locale.ROOT);
     boolean batchAlone =
-        parameters.contains("defer_batch")
+        SchedulerParameters.DEFER_BATCH.in(snapshot.config())
             && Behaviour.KNOWS_DEFER_BATCH.in(EmulatedRelease.of(snapshot.config()));
-    return parameters.contains("defer") && !batchAlone;
+    return SchedulerParameters.DEFER.in(snapshot.config()) && !batchAlone;
   }
 
   /** False if a waiting job goes first, in this partition or in one that has nodes in common. */

@@ -12,12 +12,12 @@ import baton.controller.model.Partition;
 import baton.controller.model.accounting.AssociationId;
 import baton.controller.model.accounting.QosId;
 import baton.controller.rules.EmulatedRelease;
-import baton.controller.rules.SchedulerParameters;
 import baton.controller.rules.job.HetGroups;
 import baton.controller.rules.job.JobArrays;
 import baton.controller.rules.job.StartDeadline;
 import baton.controller.rules.limit.NodeLimit;
 import baton.controller.rules.reservation.MagneticReservations;
+import baton.controller.rules.setting.SchedulerParameters;
 import baton.controller.scheduler.select.NodePool;
 import baton.controller.scheduler.select.NodeSelector;
 import baton.protocol.type.Behaviour;
@@ -107,12 +107,17 @@ final class SchedulingCycle implements Plan.Sequel {
   }
 
   SchedulingCycle(ClusterState snapshot, Instant now) {
+    this(snapshot, now, new NodePool(snapshot, now));
+  }
+
+  SchedulingCycle(ClusterState snapshot, Instant now, NodePool pool) {
     this.now = now;
-    this.pool = new NodePool(snapshot, now);
+    this.pool = pool;
     this.replacements = pool.replaceNodes();
-    SchedulerParameters parameters = SchedulerParameters.of(snapshot.config());
-    this.schedule = new BackfillSchedule(snapshot, pool, now, parameters.backfillWindow());
-    this.places = new BackfillLimits(parameters, schedule);
+    this.schedule =
+        new BackfillSchedule(
+            snapshot, pool, now, SchedulerParameters.BF_WINDOW.in(snapshot.config()));
+    this.places = new BackfillLimits(snapshot.config(), schedule);
     this.partitionFilter = new PartitionFilter(snapshot, now);
     this.blocked = new BlockedPartitions(snapshot);
     this.limits = new LimitsAndLicenses(snapshot, pool, now);

@@ -5,6 +5,7 @@ import baton.controller.model.JobRequest;
 import baton.controller.model.Partition;
 import baton.controller.model.PartitionName;
 import baton.controller.model.collection.SortedTable;
+import baton.controller.model.flag.PartitionFlag;
 import baton.protocol.type.NoVal;
 import java.util.Map;
 import java.util.TreeMap;
@@ -17,9 +18,6 @@ import java.util.TreeMap;
  */
 public final class UnrestrictedCluster {
   private static final int UP = 0x3;
-  private static final long NO_ROOT = 0x4;
-  private static final long ROOT_ONLY = 0x8;
-  private static final long REQUIRES_RESERVATION = 0x10;
 
   private UnrestrictedCluster() {}
 
@@ -42,7 +40,11 @@ public final class UnrestrictedCluster {
   private static Partition opened(Partition partition) {
     return partition.toBuilder()
         .stateUp(UP)
-        .flags(partition.flags() & ~(NO_ROOT | ROOT_ONLY | REQUIRES_RESERVATION))
+        .flags(
+            partition.flags()
+                & ~(PartitionFlag.NO_ROOT.bit()
+                    | PartitionFlag.ROOT_ONLY.bit()
+                    | PartitionFlag.REQUIRES_RESERVATION.bit()))
         .allowGroups(null)
         .allowAccounts(null)
         .denyAccounts(null)

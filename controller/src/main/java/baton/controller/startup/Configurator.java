@@ -22,6 +22,7 @@ import baton.controller.replication.state.StateFollower;
 import baton.controller.report.ConfDifference;
 import baton.controller.rules.node.DynamicNodes;
 import baton.controller.rules.partition.MissingInUse;
+import baton.controller.rules.setting.SlurmctldParameters;
 import baton.protocol.error.SlurmError;
 import baton.protocol.message.MessageType;
 import baton.protocol.net.client.NodeTarget;
@@ -343,7 +344,7 @@ public final class Configurator implements StateFollower<ClusterState, Delta> {
   /** Lets every slurmd read its configuration again, or sends it to those that have no files. */
   private void tellNodes() {
     ClusterState state = log.state();
-    boolean configless = configuration.conf().hasSlurmctldParameter("enable_configless");
+    boolean configless = SlurmctldParameters.ENABLE_CONFIGLESS.in(state.config());
     Map<Release, List<NodeTarget>> byRelease = new EnumMap<>(Release.class);
     for (Node node : state.nodes().values()) {
       if (!node.registration().isEmpty()) {

@@ -5,7 +5,6 @@ import static baton.controller.conf.SampleConf.load;
 import static baton.controller.conf.SampleConf.loaded;
 import static baton.controller.conf.SampleConf.problems;
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -14,8 +13,8 @@ import baton.controller.conf.value.ConfBits;
 import baton.controller.conf.value.EnforcePartLimits;
 import baton.controller.conf.value.HealthCheck;
 import baton.controller.conf.value.MemoryLimit;
-import baton.controller.conf.value.PrologFlag;
-import baton.controller.conf.value.SelectTypeParameter;
+import baton.controller.model.flag.PrologFlag;
+import baton.controller.model.flag.SelectTypeParameter;
 import baton.protocol.type.Release;
 import baton.protocol.type.Uid;
 import java.nio.file.Path;
@@ -134,9 +133,6 @@ class SlurmConfTest {
     assertEquals("/opt/check me", conf.healthCheck().program());
     assertEquals(0x8001, conf.healthCheck().bits(Release.V22_05));
     assertEquals(0x101, conf.healthCheck().bits(Release.V26_05));
-    assertTrue(conf.hasSlurmctldParameter("Enable_Configless"));
-    assertTrue(conf.hasSlurmctldParameter("foo"));
-    assertFalse(conf.hasSlurmctldParameter("bar"));
   }
 
   @Test

@@ -2,7 +2,6 @@ package baton.controller.dispatch;
 
 import baton.controller.command.Configure;
 import baton.controller.command.NodeRegistered;
-import baton.controller.conf.value.SelectTypeParameter;
 import baton.controller.model.ClusterConfig;
 import baton.controller.model.NodeDefinition;
 import baton.controller.model.NodeName;
@@ -10,6 +9,7 @@ import baton.controller.model.NodeRegistration;
 import baton.controller.model.Partition;
 import baton.controller.model.PartitionName;
 import baton.controller.model.RunningStep;
+import baton.controller.model.flag.SelectTypeParameter;
 import baton.protocol.type.Release;
 import java.time.Instant;
 import java.util.EnumSet;

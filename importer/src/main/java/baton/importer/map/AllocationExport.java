@@ -7,6 +7,7 @@ import baton.controller.model.NodeAllocation;
 import baton.controller.model.NodeName;
 import baton.controller.model.NodeResources;
 import baton.controller.model.flag.RequestFlag;
+import baton.controller.model.flag.ShowFlag;
 import baton.controller.query.JobHoldings;
 import baton.controller.query.JobView;
 import baton.controller.query.Requester;
@@ -32,7 +33,6 @@ import java.util.Objects;
  * stands elsewhere.
  */
 final class AllocationExport {
-  private static final int SHOW_ALL = 0x1;
   private static final long DERIVED_FLAGS =
       RequestFlag.PARTITION_ASSIGNED | RequestFlag.DEPENDENT | RequestFlag.WAS_RUNNING;
 
@@ -44,7 +44,7 @@ final class AllocationExport {
   AllocationExport(ClusterState state, Release release, SavedTresIds tres) {
     this.state = state;
     this.requester =
-        new Requester(Uid.of(0), Gid.of(0), true, release, SHOW_ALL, state.facts().now());
+        new Requester(Uid.of(0), Gid.of(0), true, release, ShowFlag.ALL.bit(), state.facts().now());
     this.tres = tres;
     this.gres = new SavedGres(state.config());
   }

@@ -5,6 +5,7 @@ import baton.controller.model.NodeAllocation;
 import baton.controller.model.NodeName;
 import baton.controller.model.NodeOrder;
 import baton.controller.model.NodeResources;
+import baton.controller.model.flag.MemoryFlag;
 import baton.controller.model.resource.Resources;
 import baton.protocol.message.JobResources;
 import baton.protocol.state.SavedJob;
@@ -17,7 +18,6 @@ import java.util.List;
  * bits, and how many each node has run-length coded beside it.
  */
 final class Allocations {
-  private static final long PER_CPU = 0x8000000000000000L;
   private static final long OPEN_TO_OTHERS = 0;
 
   private Allocations() {}
@@ -64,7 +64,7 @@ final class Allocations {
         Allocation.builder()
             .nodes(shares)
             .wholeNode(SharingFacts.wholeNode(held.wholeNode(), saved.details()))
-            .memoryPerCpu((saved.details().originalMinMemoryPerNode() & PER_CPU) != 0)
+            .memoryPerCpu((saved.details().originalMinMemoryPerNode() & MemoryFlag.PER_CPU) != 0)
             .startProtocolVersion(saved.startProtocolVersion())
             .oversubscribed(held.nodeRequirement() == OPEN_TO_OTHERS)
             .build());

@@ -1,6 +1,7 @@
 package baton.importer.map;
 
 import baton.controller.model.JobRequest;
+import baton.controller.model.flag.MemoryFlag;
 import baton.controller.rules.fit.NodeCounts;
 import baton.protocol.message.MultiCoreData;
 import baton.protocol.state.SavedJobDetails;
@@ -15,7 +16,6 @@ import java.util.function.ToIntFunction;
  * counts: that is what a job starts from again when it is requeued.
  */
 final class DetailFacts {
-  private static final long PER_CPU = 0x8000000000000000L;
   private static final int PRESENT = 0xff;
 
   private static final FactTable<
@@ -226,19 +226,19 @@ final class DetailFacts {
                   JobRequest::minCpusPerNode,
                   JobRequest.Builder::minCpusPerNode)
               .add(
-                  saved -> saved.originalMinMemoryPerNode() & ~PER_CPU,
+                  saved -> saved.originalMinMemoryPerNode() & ~MemoryFlag.PER_CPU,
                   (saved, memory) ->
                       saved.originalMinMemoryPerNode(
-                          (saved.originalMinMemoryPerNode() & PER_CPU) | memory),
+                          (saved.originalMinMemoryPerNode() & MemoryFlag.PER_CPU) | memory),
                   JobRequest::memoryMiB,
                   JobRequest.Builder::memoryMiB)
               .add(
-                  saved -> (saved.originalMinMemoryPerNode() & PER_CPU) != 0,
+                  saved -> (saved.originalMinMemoryPerNode() & MemoryFlag.PER_CPU) != 0,
                   (saved, perCpu) ->
                       saved.originalMinMemoryPerNode(
                           perCpu
-                              ? saved.originalMinMemoryPerNode() | PER_CPU
-                              : saved.originalMinMemoryPerNode() & ~PER_CPU),
+                              ? saved.originalMinMemoryPerNode() | MemoryFlag.PER_CPU
+                              : saved.originalMinMemoryPerNode() & ~MemoryFlag.PER_CPU),
                   JobRequest::memoryPerCpu,
                   JobRequest.Builder::memoryPerCpu)
               .add(

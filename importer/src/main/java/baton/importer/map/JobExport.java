@@ -12,6 +12,7 @@ import baton.controller.model.Reservation;
 import baton.controller.model.Sluid;
 import baton.controller.model.accounting.AssociationId;
 import baton.controller.model.accounting.QosId;
+import baton.controller.model.flag.DbdJobFlag;
 import baton.controller.model.flag.JobFlag;
 import baton.controller.model.flag.RequestFlag;
 import baton.controller.model.flag.TaskDistribution;
@@ -471,7 +472,7 @@ final class JobExport {
     return of(now, blank, true).toBuilder()
         .databaseIndex(isNumbered && known == 0 ? sluid.value() : known)
         .sluid(Behaviour.SLUIDS_ARE_SAVED_APART.in(release) ? sluid.value() : 0)
-        .databaseFlags(isTold ? JobFacts.TOLD_TO_SLURMDBD : 0)
+        .databaseFlags(isTold ? DbdJobFlag.START_RECEIVED.bit() : 0)
         .build();
   }
 
@@ -493,7 +494,7 @@ final class JobExport {
         && AccountingSettings.recordsJobs(state.config())
         && !JobFacts.hasEnded(was)
         && saved.databaseIndex() == JobRecords.index(state, now)) {
-      saved.databaseFlags(saved.databaseFlags() | JobFacts.TOLD_TO_SLURMDBD);
+      saved.databaseFlags(saved.databaseFlags() | DbdJobFlag.START_RECEIVED.bit());
     }
   }
 

@@ -5,7 +5,9 @@ import baton.controller.model.JobReason;
 import baton.controller.model.JobState;
 import baton.controller.model.LaunchState;
 import baton.controller.model.Sluid;
+import baton.controller.model.flag.DbdJobFlag;
 import baton.controller.model.flag.JobFlag;
+import baton.controller.model.flag.KillFlag;
 import baton.protocol.state.SavedJob;
 import baton.protocol.state.SavedJobDetails;
 import baton.protocol.type.NoVal;
@@ -17,14 +19,6 @@ import java.util.stream.Collectors;
 
 /** Where a job stands. Allocations, arrays, dependencies and steps have classes of their own. */
 final class JobFacts {
-  /** Bit of {@code warnFlags} that slurmctld sets once it has sent the --signal warning. */
-  static final int WARN_SENT = 0x8000;
-
-  /**
-   * Bit of {@code databaseFlags}, from 24.11 on. slurmctld tells of a job without it once more when
-   * it starts.
-   */
-  static final int TOLD_TO_SLURMDBD = 0x10;
 
   /** JOB_UPDATE_DB. Releases whose indexes are SLUIDs use the bit for something else. */
   private static final long RECORD_IS_OUTDATED = 1L << 9;
@@ -146,10 +140,12 @@ final class JobFacts {
               job -> job.state().value() | (job.stateFlags() & ~JobFlag.SIGNALING),
               (job, state) -> job.state(state(state)).stateFlags(state & ~JobFlag.BASE_STATE))
           .add(
-              saved -> (saved.warnFlags() & WARN_SENT) != 0,
+              saved -> KillFlag.WARN_SENT.isIn(saved.warnFlags()),
               (saved, sent) ->
                   saved.warnFlags(
-                      sent ? saved.warnFlags() | WARN_SENT : saved.warnFlags() & ~WARN_SENT),
+                      sent
+                          ? saved.warnFlags() | KillFlag.WARN_SENT.bit()
+                          : saved.warnFlags() & ~KillFlag.WARN_SENT.bit()),
               Job::warnSent,
               Job.Builder::warnSent)
           .add(
@@ -254,7 +250,7 @@ final class JobFacts {
    */
   private static boolean isUntold(SavedJob saved) {
     Sluid sluid = JobImport.sluid(saved);
-    return (saved.databaseFlags() & TOLD_TO_SLURMDBD) == 0
+    return !DbdJobFlag.START_RECEIVED.isIn(saved.databaseFlags())
         && isPending(saved)
         && (saved.jobState() & JobFlag.COMPLETING) == 0
         && !sluid.isNone()

@@ -2,6 +2,7 @@ package baton.importer.map;
 
 import baton.controller.model.Job;
 import baton.controller.model.JobState;
+import baton.controller.model.flag.JobFlag;
 import baton.controller.model.flag.LiftedLimit;
 import baton.protocol.state.SavedJob;
 import baton.protocol.state.SavedLimits;
@@ -11,7 +12,6 @@ import java.util.Map;
 
 /** Which limits of a job an operator lifted, and whether its time limit follows from limits. */
 final class LimitFacts {
-  private static final long STATE = 0xff;
   private static final int LIFTED = 0xffff;
   private static final int FOLLOWS = 1;
 
@@ -33,7 +33,7 @@ final class LimitFacts {
 
   /** True for a job that has started with a limit that it did not ask for: a requeue drops it. */
   static boolean wasGiven(SavedJob saved) {
-    return (saved.jobState() & STATE) != JobState.PENDING.value()
+    return (saved.jobState() & JobFlag.BASE_STATE) != JobState.PENDING.value()
         && saved.startTime() != 0
         && saved.timeLimit() != NoVal.NO_VAL
         && saved.limitSet().time() == FOLLOWS;
@@ -41,7 +41,7 @@ final class LimitFacts {
 
   /** True for a waiting job whose time limit follows from limits. */
   static boolean follows(SavedJob saved) {
-    return (saved.jobState() & STATE) == JobState.PENDING.value()
+    return (saved.jobState() & JobFlag.BASE_STATE) == JobState.PENDING.value()
         && saved.limitSet().time() == FOLLOWS
         && saved.timeLimit() != NoVal.NO_VAL;
   }

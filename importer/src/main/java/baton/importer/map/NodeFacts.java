@@ -6,8 +6,8 @@ import baton.controller.model.NodeDefinition;
 import baton.controller.model.NodeName;
 import baton.controller.model.NodeState;
 import baton.controller.model.flag.NodeFlag;
-import baton.controller.rules.Settings;
 import baton.controller.rules.gres.GresInventory;
+import baton.controller.rules.setting.Settings;
 import baton.protocol.state.SavedNode;
 import baton.protocol.type.NoVal;
 import baton.protocol.type.Release;
@@ -20,7 +20,6 @@ import java.util.Objects;
  * there it tells when it registers.
  */
 final class NodeFacts {
-  private static final long BASE = 0xf;
 
   /** What follows from jobs and reservations; it stays as it was saved. */
   private static final long DERIVED =
@@ -35,18 +34,18 @@ final class NodeFacts {
   /** Where such a node is slurmctld takes from node_state, and of all others from slurm.conf. */
   private static final long SAVES_ITS_ADDRESS = KIND | NodeFlag.DYNAMIC_FUTURE;
 
-  private static final int SLURMD_PORT = 6818;
-
   private static final FactTable<SavedNode, SavedNode.Builder, Node, Node.Builder> TABLE =
       new FactTable<SavedNode, SavedNode.Builder, Node, Node.Builder>()
           .add(
               saved -> base(saved.nodeState()),
-              (saved, state) -> saved.nodeState((saved.nodeState() & ~BASE) | state.value()),
+              (saved, state) ->
+                  saved.nodeState((saved.nodeState() & ~NodeFlag.BASE_STATE) | state.value()),
               Node::baseState,
               Node.Builder::baseState)
           .add(
-              saved -> saved.nodeState() & ~BASE & ~DERIVED,
-              (saved, flags) -> saved.nodeState((saved.nodeState() & (BASE | DERIVED)) | flags),
+              saved -> saved.nodeState() & ~NodeFlag.BASE_STATE & ~DERIVED,
+              (saved, flags) ->
+                  saved.nodeState((saved.nodeState() & (NodeFlag.BASE_STATE | DERIVED)) | flags),
               Node::flags,
               Node.Builder::flags)
           .add(
@@ -185,8 +184,7 @@ final class NodeFacts {
    */
   static Node take(SavedNode saved, ClusterConfig config) {
     NodeName name = NodeName.of(saved.nodeName());
-    String usual = Settings.value(config, "SlurmdPort");
-    int port = usual.matches("[0-9]{1,5}") ? Integer.parseInt(usual) : SLURMD_PORT;
+    int port = Settings.SLURMD_PORT.in(config);
     NodeDefinition definition =
         NodeDefinition.builder()
             .name(name)
@@ -246,11 +244,11 @@ final class NodeFacts {
       saved.nodeState(saved.nodeState() | NodeFlag.NO_RESPOND);
     }
     now.registration().forEach(told -> saved.protocolVersion(told.protocolVersion()));
-    long base = saved.nodeState() & BASE;
+    long base = saved.nodeState() & NodeFlag.BASE_STATE;
     boolean held = base == NodeState.ALLOCATED.value() || base == NodeState.MIXED.value();
     if (now.baseState() == NodeState.IDLE && held != use.held()) {
       NodeState next = use.held() ? NodeState.ALLOCATED : NodeState.IDLE;
-      saved.nodeState((saved.nodeState() & ~BASE) | next.value());
+      saved.nodeState((saved.nodeState() & ~NodeFlag.BASE_STATE) | next.value());
     }
     boolean completing = (saved.nodeState() & NodeFlag.COMPLETING) != 0;
     if (completing != use.completing()) {
@@ -288,10 +286,10 @@ final class NodeFacts {
   /** How much of a node is in use follows from the jobs. */
   private static NodeState base(long state) {
     try {
-      NodeState base = NodeState.of(state & BASE);
+      NodeState base = NodeState.of(state & NodeFlag.BASE_STATE);
       return base == NodeState.ALLOCATED || base == NodeState.MIXED ? NodeState.IDLE : base;
     } catch (IllegalArgumentException e) {
-      throw new Unmappable("has state " + (state & BASE) + ", which is none");
+      throw new Unmappable("has state " + (state & NodeFlag.BASE_STATE) + ", which is none");
     }
   }
 }

@@ -9,9 +9,9 @@ import baton.controller.model.NodeDefinition;
 import baton.controller.model.NodeName;
 import baton.controller.model.NodeOrder;
 import baton.controller.model.collection.SortedTable;
-import baton.controller.rules.Settings;
 import baton.controller.rules.job.JobLifecycle;
 import baton.controller.rules.node.DynamicNodes;
+import baton.controller.rules.setting.Settings;
 import baton.protocol.state.SavedNode;
 import baton.protocol.type.Behaviour;
 import baton.protocol.type.JobId;
@@ -28,7 +28,6 @@ import java.util.stream.Stream;
  * order, whatever that of the host list beside it.
  */
 public final class NodeTable {
-  private static final List<String> RANKS = List.of("SwitchAsNodeRank", "BlockAsNodeRank");
 
   private NodeTable() {}
 
@@ -122,12 +121,12 @@ public final class NodeTable {
     Comparator<NodeDefinition> sorted =
         Comparator.comparing(
             node -> node.name().value(),
-            NodeOrder.ofTable(release, Settings.value(config, "TopologyPlugin")));
+            NodeOrder.ofTable(release, Settings.TOPOLOGY_PLUGIN.in(config)));
     Map<String, Integer> places = new HashMap<>();
     saved.forEach(node -> places.putIfAbsent(node.nodeName(), places.size()));
     Comparator<NodeDefinition> asSaved =
         Comparator.comparingInt(node -> places.getOrDefault(node.name().value(), places.size()));
-    if (RANKS.stream().anyMatch(rank -> Settings.has(config, "TopologyParam", rank))) {
+    if (Settings.SWITCH_AS_NODE_RANK.in(config) || Settings.BLOCK_AS_NODE_RANK.in(config)) {
       // the network decides, which Baton does not read: the table is as it was at the takeover
       return config.nodes().stream().sorted(asSaved.thenComparing(sorted)).toList();
     }

@@ -6,6 +6,7 @@ import baton.controller.model.NodeName;
 import baton.controller.model.NodeOrder;
 import baton.controller.model.Partition;
 import baton.controller.model.PartitionName;
+import baton.controller.model.flag.MemoryFlag;
 import baton.controller.rules.node.HostListFunctions;
 import baton.controller.rules.node.NodeSets;
 import baton.protocol.message.JobDefault;
@@ -24,7 +25,6 @@ import java.util.stream.Collectors;
  */
 public final class PartitionFacts {
   private static final String ALL = "ALL";
-  private static final long PER_CPU = 0x8000000000000000L;
   private static final List<String> JOB_DEFAULTS = List.of("DefCpuPerGPU", "DefMemPerGPU");
 
   private static final FactTable<
@@ -210,10 +210,10 @@ public final class PartitionFacts {
   /** The partition with what slurmctld does not save, but told while it ran. */
   public static Partition withUnsaved(Partition partition, PartitionInfo told) {
     return partition.toBuilder()
-        .defaultMemoryMiB(told.defaultMemoryPerCpu() & ~PER_CPU)
-        .defaultMemoryPerCpu((told.defaultMemoryPerCpu() & PER_CPU) != 0)
-        .maxMemoryMiB(told.maxMemoryPerCpu() & ~PER_CPU)
-        .maxMemoryPerCpu((told.maxMemoryPerCpu() & PER_CPU) != 0)
+        .defaultMemoryMiB(told.defaultMemoryPerCpu() & ~MemoryFlag.PER_CPU)
+        .defaultMemoryPerCpu((told.defaultMemoryPerCpu() & MemoryFlag.PER_CPU) != 0)
+        .maxMemoryMiB(told.maxMemoryPerCpu() & ~MemoryFlag.PER_CPU)
+        .maxMemoryPerCpu((told.maxMemoryPerCpu() & MemoryFlag.PER_CPU) != 0)
         .billingWeights(Conversion.TEXT.read(told.billingWeights()))
         .jobDefaults(jobDefaults(told.jobDefaults()))
         .resumeTimeoutSeconds(told.resumeTimeout())

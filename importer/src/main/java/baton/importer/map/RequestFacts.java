@@ -2,6 +2,7 @@ package baton.importer.map;
 
 import baton.controller.model.JobRequest;
 import baton.controller.model.PartitionName;
+import baton.controller.model.flag.KillFlag;
 import baton.controller.model.flag.RequestFlag;
 import baton.protocol.state.SavedJob;
 import baton.protocol.type.NoVal;
@@ -238,9 +239,10 @@ final class RequestFacts {
               JobRequest::warnTimeSeconds,
               JobRequest.Builder::warnTimeSeconds)
           .add(
-              saved -> saved.warnFlags() & ~JobFacts.WARN_SENT,
-              (saved, flags) -> saved.warnFlags((saved.warnFlags() & JobFacts.WARN_SENT) | flags),
-              request -> request.warnFlags() & ~JobFacts.WARN_SENT,
+              saved -> saved.warnFlags() & ~KillFlag.WARN_SENT.bit(),
+              (saved, flags) ->
+                  saved.warnFlags((saved.warnFlags() & KillFlag.WARN_SENT.bit()) | flags),
+              request -> request.warnFlags() & ~KillFlag.WARN_SENT.bit(),
               JobRequest.Builder::warnFlags)
           .add(
               SavedJob::profile,

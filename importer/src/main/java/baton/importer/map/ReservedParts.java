@@ -14,7 +14,7 @@ import baton.controller.model.resource.Resources;
 import baton.controller.query.JobHoldings;
 import baton.controller.query.WireGres;
 import baton.controller.rules.EmulatedRelease;
-import baton.controller.rules.Settings;
+import baton.controller.rules.setting.Settings;
 import baton.controller.rules.tres.ReservedTres;
 import baton.protocol.message.GresJobState;
 import baton.protocol.message.JobResources;
@@ -103,8 +103,7 @@ final class ReservedParts {
       everywhere.add(NodeResources.share(name, held.getOrDefault(name, Resources.NONE)).build());
     }
     // slurmctld looks there for nodes that come later, too
-    String most = Settings.value(state.config(), "MaxNodeCount");
-    int places = most.matches("[0-9]{1,6}") ? Integer.parseInt(most) : 0;
+    int places = Settings.MAX_NODE_COUNT.in(state.config());
     NodeAllocation vacant = NodeResources.share(NodeName.of("vacant"), Resources.NONE).build();
     everywhere.addAll(Collections.nCopies(Math.max(0, places - everywhere.size()), vacant));
     Job likeIt =

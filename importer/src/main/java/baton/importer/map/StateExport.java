@@ -17,6 +17,7 @@ import baton.controller.model.Sluid;
 import baton.controller.model.collection.OrderedTable;
 import baton.controller.model.flag.NodeFlag;
 import baton.controller.model.flag.ReservationFlag;
+import baton.controller.model.flag.ShowFlag;
 import baton.controller.query.JobAnswers;
 import baton.controller.query.Requester;
 import baton.controller.rules.job.JobArrays;
@@ -70,8 +71,6 @@ public final class StateExport {
       List<SavedTres> tres,
       List<QosRecord> qos,
       OptionalInt cluster) {}
-
-  private static final int SHOW_ALL = 0x1;
 
   private final ClusterState state;
   private final Release release;
@@ -362,7 +361,7 @@ public final class StateExport {
   /** The jobs that slurmctld never saw, in the order in which they are listed. */
   public Iterable<Job> others() {
     Requester all =
-        new Requester(Uid.of(0), Gid.of(0), true, release, SHOW_ALL, state.facts().now());
+        new Requester(Uid.of(0), Gid.of(0), true, release, ShowFlag.ALL.bit(), state.facts().now());
     Failures unlisted = new Failures();
     List<Job> listed = new ArrayList<>(JobAnswers.all(state, all, unlisted));
     unlisted.all().forEach(one -> listed.add((Job) one.record()));

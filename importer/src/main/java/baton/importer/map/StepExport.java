@@ -11,6 +11,7 @@ import baton.controller.model.Step;
 import baton.controller.model.StepKey;
 import baton.controller.model.StepRequest;
 import baton.controller.model.StepShare;
+import baton.controller.model.flag.PrologFlag;
 import baton.controller.model.flag.StepFlag;
 import baton.controller.model.resource.Resources;
 import baton.controller.model.resource.Tres;
@@ -50,7 +51,6 @@ import java.util.stream.Stream;
  * those that came since. The batch script and the extern step follow from their job.
  */
 final class StepExport {
-  private static final int PROLOG_CONTAIN = 0x4;
   private static final long NO_SWITCH = 100;
   private static final long UNCOUNTED = StepFlag.OVERLAP | StepFlag.EXTERNAL_LAUNCHER;
 
@@ -123,7 +123,7 @@ final class StepExport {
             && (active ? now.launchState() != LaunchState.ENDED : LaunchLifecycle.awaitsEnd(now));
     // slurmctld would tell its end once more, over the record that has its usage
     boolean externIsOver = !active && hasExternEnded(now);
-    boolean extern = (state.config().prologFlags() & PROLOG_CONTAIN) != 0 && !externIsOver;
+    boolean extern = PrologFlag.CONTAIN.isIn(state.config().prologFlags()) && !externIsOver;
     for (SavedStep saved : was) {
       if (saved.stepId() == StepId.BATCH.value()) {
         if (script) {

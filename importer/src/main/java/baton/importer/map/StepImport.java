@@ -12,6 +12,7 @@ import baton.controller.model.Step;
 import baton.controller.model.StepRequest;
 import baton.controller.model.StepShare;
 import baton.controller.model.StepUsage;
+import baton.controller.model.flag.JobFlag;
 import baton.controller.model.flag.StepFlag;
 import baton.controller.model.resource.Resources;
 import baton.controller.rules.accounting.StepUsages;
@@ -42,7 +43,6 @@ import java.util.stream.IntStream;
  */
 final class StepImport {
   private static final long ALL_BUT_PER_CPU = Long.MAX_VALUE;
-  private static final long STATE = 0xff;
 
   private final SavedGres gres;
   private final Instant savedAt;
@@ -164,7 +164,7 @@ final class StepImport {
 
   private static JobState state(SavedStep saved) {
     try {
-      return JobState.of(saved.state() & STATE);
+      return JobState.of(saved.state() & JobFlag.BASE_STATE);
     } catch (IllegalArgumentException e) {
       throw new Unmappable("has a step of state " + saved.state() + ", which is none");
     }

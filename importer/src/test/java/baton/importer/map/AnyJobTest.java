@@ -20,6 +20,7 @@ import baton.controller.model.LaunchState;
 import baton.controller.model.PartitionName;
 import baton.controller.model.Sluid;
 import baton.controller.model.accounting.QosId;
+import baton.controller.model.flag.KillFlag;
 import baton.controller.model.flag.RequestFlag;
 import baton.controller.rules.fit.ArbitraryLayout;
 import baton.controller.rules.job.JobArrays;
@@ -327,7 +328,7 @@ class AnyJobTest {
                 .minTmpDiskMiB(asked.minTmpDiskMiB() == NoVal.NO_VAL ? 0 : asked.minTmpDiskMiB())
                 .partitionGiven(true)
                 .waitAllNodes(asked.waitAllNodes() == NoVal.NO_VAL16 ? 0 : asked.waitAllNodes())
-                .warnFlags(asked.warnFlags() & ~JobFacts.WARN_SENT)
+                .warnFlags(asked.warnFlags() & ~KillFlag.WARN_SENT.bit())
                 .planeSize(orNone(asked.planeSize()))
                 .priorityAsked(asked.priorityAsked() == 0 ? NoVal.NO_VAL : asked.priorityAsked())
                 .qos(null)

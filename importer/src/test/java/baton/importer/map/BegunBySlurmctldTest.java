@@ -12,6 +12,7 @@ import baton.controller.model.Job;
 import baton.controller.model.JobState;
 import baton.controller.model.NodeName;
 import baton.controller.model.NodeState;
+import baton.controller.model.flag.KillFlag;
 import baton.controller.model.flag.NodeFlag;
 import baton.importer.map.accounting.UsageMap;
 import baton.protocol.state.SavedJob;
@@ -67,7 +68,7 @@ final class BegunBySlurmctldTest {
         running.toBuilder().warnSignal(USR1).warnTime(600).timeLimit(100).endTime(savedAt + 500);
     Job before = taken(warned.warnFlags(1).build());
     assertEquals(1, signals(after(before, 1), before));
-    Job since = taken(warned.warnFlags(1 | JobFacts.WARN_SENT).build());
+    Job since = taken(warned.warnFlags(1 | KillFlag.WARN_SENT.bit()).build());
     assertTrue(since.warnSent());
     assertEquals(1, since.request().warnFlags());
     assertEquals(0, signals(after(since, 1), since));

@@ -14,12 +14,13 @@ import baton.controller.model.PartitionName;
 import baton.controller.model.collection.SortedTable;
 import baton.controller.model.flag.NodeFlag;
 import baton.controller.model.flag.ReservationFlag;
-import baton.controller.rules.Settings;
 import baton.controller.rules.job.HetGroups;
 import baton.controller.rules.job.JobArrays;
 import baton.controller.rules.job.JobLifecycle;
 import baton.controller.rules.node.NodeLifecycle;
 import baton.controller.rules.reservation.Reservations;
+import baton.controller.rules.setting.SchedulerParameters;
+import baton.controller.rules.setting.Setting;
 import baton.controller.scheduler.Budget;
 import baton.controller.scheduler.Plan;
 import baton.controller.scheduler.Scheduler;
@@ -27,7 +28,6 @@ import baton.protocol.type.JobId;
 import baton.protocol.type.Uid;
 import baton.shadow.compare.estimate.RuntimeEstimates;
 import java.time.Instant;
-import java.util.Arrays;
 import java.util.Comparator;
 import java.util.EnumSet;
 import java.util.HashMap;
@@ -85,8 +85,14 @@ final class EarlierStarts {
             .sorted(order())
             .toList();
     boolean isHarmless = !delaysAny(queue, budget);
-    double perUser = depth("bf_max_job_user", "bf_max_job_user_part", "bf_max_job_assoc");
-    double inAll = depth("bf_max_job_test", "bf_max_job_part");
+    double perUser =
+        depth(
+            List.of(
+                SchedulerParameters.BF_MAX_JOB_USER,
+                SchedulerParameters.BF_MAX_JOB_USER_PART,
+                SchedulerParameters.BF_MAX_JOB_ASSOC));
+    double inAll =
+        depth(List.of(SchedulerParameters.BF_MAX_JOB_TEST, SchedulerParameters.BF_MAX_JOB_PART));
     Map<JobId, String> kinds = new TreeMap<>();
     Map<Uid, Integer> ofUsers = new HashMap<>();
     Set<PartitionName> blocked = new HashSet<>();
@@ -176,9 +182,9 @@ final class EarlierStarts {
             .anyMatch(one -> Reservations.hasAny(one, nodes(job).toList()));
   }
 
-  private double depth(String... parameters) {
-    return Arrays.stream(parameters)
-        .mapToDouble(name -> Settings.number(real.config(), "SchedulerParameters", name, 0))
+  private double depth(List<Setting<Long>> limits) {
+    return limits.stream()
+        .mapToDouble(limit -> limit.in(real.config()).doubleValue())
         .filter(depth -> depth > 0)
         .reduce(CERTAIN_DEPTH, Math::min);
   }

@@ -6,7 +6,7 @@ import baton.controller.model.ClusterState;
 import baton.controller.model.Node;
 import baton.controller.model.NodeState;
 import baton.controller.model.collection.SortedTable;
-import baton.controller.rules.Settings;
+import baton.controller.rules.setting.Settings;
 import baton.importer.QueriedAccounting;
 import baton.importer.SavedCluster;
 import baton.importer.map.JobImport;
@@ -180,7 +180,7 @@ public final class SavedStates {
   private StateSource current(ClusterConfig config) {
     StateSource all = StateSource.of(directory);
     String partitions = WATCHED.get(PARTITIONS);
-    return Settings.has(config, "ReconfigFlags", "KeepPartInfo") || !isOlder(partitions, CONFIGURED)
+    return Settings.KEEP_PART_INFO.in(config) || !isOlder(partitions, CONFIGURED)
         ? all
         : new Without(all, partitions);
   }

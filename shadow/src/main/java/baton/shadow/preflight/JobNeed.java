@@ -2,6 +2,7 @@ package baton.shadow.preflight;
 
 import baton.controller.model.JobReason;
 import baton.controller.model.JobState;
+import baton.controller.model.flag.JobFlag;
 import baton.protocol.state.SavedJob;
 import java.util.Arrays;
 import java.util.List;
@@ -20,7 +21,6 @@ import java.util.stream.Collectors;
  */
 record JobNeed(
     Verdict verdict, String what, Predicate<SavedJob> has, String otherwise, String remedy) {
-  private static final int STATE_MASK = 0xff;
   private static final Set<Long> KNOWN_REASONS =
       Arrays.stream(JobReason.values()).map(JobReason::value).collect(Collectors.toSet());
 
@@ -85,7 +85,7 @@ record JobNeed(
   }
 
   static boolean isIn(SavedJob job, JobState state) {
-    return (job.jobState() & STATE_MASK) == state.value();
+    return (job.jobState() & JobFlag.BASE_STATE) == state.value();
   }
 
   private static boolean isKnownReason(long reason) {

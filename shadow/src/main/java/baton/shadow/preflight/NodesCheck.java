@@ -26,7 +26,6 @@ import java.util.stream.Collectors;
  */
 public final class NodesCheck implements Check {
   private static final String NAME = "nodes";
-  private static final long BASE_STATE = 0xf;
   private static final long DOWN = 1;
   private static final long MOST_SKEW_SECONDS = 5;
 
@@ -157,7 +156,8 @@ public final class NodesCheck implements Check {
   }
 
   private static boolean isSilent(NodeInfo node) {
-    return (node.nodeState() & BASE_STATE) == DOWN || (node.nodeState() & NodeFlag.NO_RESPOND) != 0;
+    return (node.nodeState() & NodeFlag.BASE_STATE) == DOWN
+        || (node.nodeState() & NodeFlag.NO_RESPOND) != 0;
   }
 
   private static Optional<String> named(List<NodeInfo> nodes, Predicate<NodeInfo> which) {

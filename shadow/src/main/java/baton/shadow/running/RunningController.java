@@ -2,6 +2,7 @@ package baton.shadow.running;
 
 import baton.controller.conf.ControllerHost;
 import baton.controller.conf.SlurmConf;
+import baton.controller.model.flag.ShowFlag;
 import baton.controller.startup.ControllerOptions;
 import baton.controller.startup.SeenController;
 import baton.controller.startup.SeenController.Role;
@@ -64,8 +65,6 @@ public record RunningController(
    * silence.
    */
   private static final Duration MUNGE_PATIENCE = Duration.ofSeconds(5);
-
-  private static final int ALL_PARTITIONS = 0x1;
 
   /** With 0 slurmctld would reset them. */
   private static final int GET_STATISTICS = 1;
@@ -295,12 +294,13 @@ public record RunningController(
     }
 
     private Optional<NodeInfoResponse> nodes(Response live) {
-      NodeInfoRequest all = NodeInfoRequest.builder().showFlags(ALL_PARTITIONS).build();
+      NodeInfoRequest all = NodeInfoRequest.builder().showFlags(ShowFlag.ALL.bit()).build();
       return ask(live, MessageType.REQUEST_NODE_INFO, all, NodeInfoResponse.class);
     }
 
     private List<PartitionInfo> partitions(Response live) {
-      PartitionInfoRequest all = PartitionInfoRequest.builder().showFlags(ALL_PARTITIONS).build();
+      PartitionInfoRequest all =
+          PartitionInfoRequest.builder().showFlags(ShowFlag.ALL.bit()).build();
       return ask(live, MessageType.REQUEST_PARTITION_INFO, all, PartitionInfoResponse.class)
           .map(PartitionInfoResponse::partitions)
           .orElse(List.of());

@@ -7,9 +7,10 @@ import baton.controller.model.Job;
 import baton.controller.model.Node;
 import baton.controller.model.NodeName;
 import baton.controller.model.flag.NodeFlag;
-import baton.controller.rules.Settings;
 import baton.controller.rules.node.NodeLifecycle;
 import baton.controller.rules.node.PowerSaving;
+import baton.controller.rules.setting.PowerSettings;
+import baton.controller.rules.setting.Setting;
 import baton.protocol.type.HostList;
 import baton.protocol.type.JobId;
 import java.time.Instant;
@@ -34,7 +35,7 @@ public final class NodePowerUp {
         change.put(comingUp(node, change.now()));
       }
     }
-    owe(change, "ResumeProgram", off, off.isEmpty() ? null : resumeFile(off, job));
+    owe(change, PowerSettings.RESUME_PROGRAM, off, off.isEmpty() ? null : resumeFile(off, job));
     return waits;
   }
 
@@ -71,8 +72,9 @@ public final class NodePowerUp {
     }
   }
 
-  public static void owe(Change change, String program, List<NodeName> nodes, String resumeFile) {
-    if (nodes.isEmpty() || Settings.value(change.config(), program).isEmpty()) {
+  public static void owe(
+      Change change, Setting<String> program, List<NodeName> nodes, String resumeFile) {
+    if (nodes.isEmpty() || program.in(change.config()).isEmpty()) {
       return;
     }
     List<String> environment = new ArrayList<>(List.of("SLURM_CONF="));
@@ -83,7 +85,7 @@ public final class NodePowerUp {
         Effect.builder()
             .kind(EffectKind.RUN_POWER_PROGRAM)
             .jobId(JobId.of(0))
-            .text(program)
+            .text(program.name())
             .arguments(List.of(ranged(nodes)))
             .environment(environment));
   }

@@ -6,8 +6,8 @@ import baton.controller.model.ClusterConfig;
 import baton.controller.model.Node;
 import baton.controller.model.NodeName;
 import baton.controller.rules.EmulatedRelease;
-import baton.controller.rules.Settings;
 import baton.controller.rules.node.TemporaryDrain;
+import baton.controller.rules.setting.StorageSettings;
 import baton.protocol.type.Behaviour;
 import baton.protocol.type.NoVal;
 import baton.protocol.type.Uid;
@@ -23,9 +23,8 @@ public final class NodeReasons {
 
   /** True if a node keeps its reason, and whose it is, until a job runs there. */
   public static boolean areKept(ClusterConfig config) {
-    String storage = Settings.value(config, "AccountingStorageType");
-    boolean none = storage.isEmpty() || storage.endsWith("none");
-    return none && Behaviour.NODES_KEEP_REASONS.in(EmulatedRelease.of(config));
+    return StorageSettings.IS_NONE.in(config)
+        && Behaviour.NODES_KEEP_REASONS.in(EmulatedRelease.of(config));
   }
 
   /** Of a node that is up again. */

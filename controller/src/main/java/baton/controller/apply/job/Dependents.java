@@ -11,13 +11,15 @@ import baton.controller.model.JobRequest;
 import baton.controller.model.JobState;
 import baton.controller.model.PartitionName;
 import baton.controller.model.StateIndex;
+import baton.controller.model.flag.RequestFlag;
 import baton.controller.model.job.LongDependency;
 import baton.controller.rules.EmulatedRelease;
-import baton.controller.rules.Settings;
 import baton.controller.rules.job.BackedUpRuns;
 import baton.controller.rules.job.Dependencies;
 import baton.controller.rules.job.JobArrays;
 import baton.controller.rules.job.JobLifecycle;
+import baton.controller.rules.setting.SchedulerParameters;
+import baton.controller.rules.setting.Settings;
 import baton.protocol.type.Behaviour;
 import baton.protocol.type.JobId;
 import baton.protocol.type.Release;
@@ -31,13 +33,8 @@ import java.util.TreeSet;
  * at once what that means, so that a failure is remembered when the other job no longer is.
  */
 public final class Dependents {
-  private static final long KILL_INVALID = 0x1;
-  private static final long KEEP_INVALID = 0x2;
 
   private static final String TASK = "looking at the dependency of job";
-
-  /** slurmctld's default of max_depend_depth. */
-  private static final int DEPTH = 10;
 
   /** For more stirred jobs, reading a long dependency once costs less than searching it. */
   private static final int FEW = 8;
@@ -55,8 +52,7 @@ public final class Dependents {
     if (text == null) {
       return Dependencies.Parsed.NOTHING;
     }
-    boolean mayExpand =
-        Settings.has(change.config(), "SchedulerParameters", "permit_job_expansion");
+    boolean mayExpand = SchedulerParameters.PERMIT_JOB_EXPANSION.in(change.config());
     Release release = EmulatedRelease.of(change.config());
     Dependencies.Rules rules =
         new Dependencies.Rules(
@@ -73,9 +69,9 @@ public final class Dependents {
   }
 
   private static double depth(Change change) {
-    double given =
-        Settings.number(change.config(), "DependencyParameters", "max_depend_depth", DEPTH);
-    return Settings.number(change.config(), "SchedulerParameters", "max_depend_depth", given);
+    return SchedulerParameters.MAX_DEPEND_DEPTH
+        .in(change.config())
+        .orElse(Settings.MAX_DEPEND_DEPTH.in(change.config()).doubleValue());
   }
 
   /** Brings up to date what depends on the jobs that this command changed. */
@@ -221,11 +217,11 @@ public final class Dependents {
   }
 
   private static boolean isKilled(Change change, JobRequest request) {
-    if ((request.bitFlags() & KILL_INVALID) != 0) {
+    if ((request.bitFlags() & RequestFlag.KILL_INVALID_DEPENDENCY) != 0) {
       return true;
     }
-    return (request.bitFlags() & KEEP_INVALID) == 0
-        && (Settings.has(change.config(), "DependencyParameters", "kill_invalid_depend")
-            || Settings.has(change.config(), "SchedulerParameters", "kill_invalid_depend"));
+    return (request.bitFlags() & RequestFlag.KEEP_INVALID_DEPENDENCY) == 0
+        && (Settings.KILL_INVALID_DEPEND.in(change.config())
+            || SchedulerParameters.KILL_INVALID_DEPEND.in(change.config()));
   }
 }

@@ -11,9 +11,10 @@ import baton.controller.model.JobState;
 import baton.controller.model.NodeName;
 import baton.controller.model.NodeRegistration;
 import baton.controller.model.flag.JobFlag;
-import baton.controller.rules.Settings;
+import baton.controller.model.flag.PrologFlag;
 import baton.controller.rules.job.HetGroups;
 import baton.controller.rules.job.JobLifecycle;
+import baton.controller.rules.setting.SchedulerParameters;
 import baton.protocol.error.SlurmError;
 import java.time.Instant;
 
@@ -24,8 +25,6 @@ import java.time.Instant;
  * <p>Source of the behaviour: 23.02-26.05 src/slurmctld/job_mgr.c, _job_requeue_op.
  */
 public final class FailedLaunch {
-  /** PrologFlags=ForceRequeueOnFail. */
-  private static final int FORCE_REQUEUE = 0x40;
 
   private FailedLaunch() {}
 
@@ -45,7 +44,7 @@ public final class FailedLaunch {
   /** True if the job is queued again although it may not be requeued otherwise. */
   static boolean isForced(Change change) {
     return change.follows(JobRule.FAILED_LAUNCHES_HOLD_JOBS)
-        && (change.config().prologFlags() & FORCE_REQUEUE) != 0;
+        && PrologFlag.FORCE_REQUEUE_ON_FAIL.isIn(change.config().prologFlags());
   }
 
   /**
@@ -64,8 +63,7 @@ public final class FailedLaunch {
       return;
     }
     next.batchFailures(failures);
-    boolean runsAgain =
-        Settings.has(change.config(), "SchedulerParameters", "nohold_on_prolog_fail");
+    boolean runsAgain = SchedulerParameters.NOHOLD_ON_PROLOG_FAIL.in(change.config());
     if (withoutEnvironment || !runsAgain) {
       next.priority(0)
           .reason(JobReason.HELD_BY_USER)

@@ -14,6 +14,7 @@ import baton.controller.model.LaunchState;
 import baton.controller.model.NodeAllocation;
 import baton.controller.model.NodeName;
 import baton.controller.model.flag.JobFlag;
+import baton.controller.model.flag.PrologFlag;
 import baton.controller.rules.job.DeferredLaunch;
 import baton.controller.rules.job.HetGroups;
 import baton.controller.rules.job.JobLifecycle;
@@ -25,11 +26,6 @@ import java.util.List;
 
 /** What a started job's nodes are owed to get it going, and when. */
 public final class JobLaunch {
-  /** PrologFlags bit that asks for the prolog at allocation time. */
-  private static final int PROLOG_AT_ALLOCATION = 0x1;
-
-  /** PrologFlags bit that lets clients go on meanwhile. */
-  private static final int PROLOG_NO_HOLD = 0x2;
 
   /** What slurmctld did not send may be as old as its end. */
   private static final Duration LAST_ORDERS = Duration.ofSeconds(30);
@@ -246,12 +242,12 @@ public final class JobLaunch {
 
   /** PrologFlags=Alloc, which Contain and others imply. */
   static boolean hasPrologAtAllocation(Change change) {
-    return (change.config().prologFlags() & PROLOG_AT_ALLOCATION) != 0;
+    return PrologFlag.ALLOC.isIn(change.config().prologFlags());
   }
 
   /** PrologFlags=NoHold: the client may go on while prologs run. */
   private static boolean isNotHeld(Change change) {
-    return (change.config().prologFlags() & PROLOG_NO_HOLD) != 0;
+    return PrologFlag.NO_HOLD.isIn(change.config().prologFlags());
   }
 
   private static Effect.Builder owed(Job job, EffectKind kind, List<NodeName> nodes) {

@@ -17,12 +17,12 @@ import baton.controller.model.Sluid;
 import baton.controller.model.flag.JobFlag;
 import baton.controller.rules.AccountingSettings;
 import baton.controller.rules.EmulatedRelease;
-import baton.controller.rules.Settings;
 import baton.controller.rules.accounting.JobQos;
 import baton.controller.rules.job.Cron;
 import baton.controller.rules.job.JobLifecycle;
 import baton.controller.rules.job.LateLaunch;
 import baton.controller.rules.reservation.MagneticReservations;
+import baton.controller.rules.setting.Settings;
 import baton.protocol.type.Behaviour;
 import baton.protocol.type.Longs;
 import baton.protocol.type.NoVal;
@@ -197,8 +197,7 @@ public final class NextRun {
           LateLaunch.rememberedSeconds(change.config()),
           LateLaunch.latest(change.config()).toSeconds());
     }
-    return (long)
-        Settings.number(change.config(), "AuthInfo", "cred_expire", CREDENTIAL_LIFETIME_SECONDS);
+    return Settings.CRED_EXPIRE_SECONDS.in(change.config());
   }
 
   /**

@@ -7,6 +7,8 @@ import baton.controller.model.Job;
 import baton.controller.model.Node;
 import baton.controller.model.NodeAllocation;
 import baton.controller.model.NodeResources;
+import baton.controller.model.flag.OverSubscribeFlag;
+import baton.controller.model.flag.SelectTypeParameter;
 import baton.controller.model.resource.Resources;
 import baton.controller.model.resource.SharedCores;
 import baton.protocol.type.BitString;
@@ -18,10 +20,6 @@ import java.util.List;
  * allows, whatever a plan says. The scheduler decides with the same facts; this is the last word.
  */
 final class OversubscriptionGuard {
-  /** {@code maxShare} bit that forces jobs to share. */
-  private static final int FORCE = 0x8000;
-
-  private static final int MEMORY = 0x10;
 
   private OversubscriptionGuard() {}
 
@@ -53,8 +51,11 @@ final class OversubscriptionGuard {
         return false;
       }
     }
-    int rows = Math.max(1, change.partition(start.partition()).maxShare() & ~FORCE);
-    boolean memoryCounts = (change.config().selectTypeParameters() & MEMORY) != 0;
+    int rows =
+        Math.max(
+            1, change.partition(start.partition()).maxShare() & ~OverSubscribeFlag.FORCE.bit());
+    boolean memoryCounts =
+        SelectTypeParameter.CR_MEMORY.isIn(change.config().selectTypeParameters());
     return (memoryCounts ? amounts : amounts.withMemory(0)).fitsIn(NodeResources.of(node))
         && !wanted.cores().intersects(SharedCores.full(shared, rows));
   }

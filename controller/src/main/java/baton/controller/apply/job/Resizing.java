@@ -9,9 +9,9 @@ import baton.controller.model.Job;
 import baton.controller.model.JobReason;
 import baton.controller.model.NodeAllocation;
 import baton.controller.model.NodeName;
-import baton.controller.rules.Settings;
 import baton.controller.rules.job.Expansion;
 import baton.controller.rules.job.ExternalStep;
+import baton.controller.rules.setting.SchedulerParameters;
 import baton.controller.rules.tres.JobTres;
 import baton.protocol.error.SlurmError;
 import baton.protocol.type.HostList;
@@ -58,8 +58,7 @@ public final class Resizing {
       return null;
     }
     if (count > has.size()) {
-      boolean permitted =
-          Settings.has(change.config(), "SchedulerParameters", "permit_job_expansion");
+      boolean permitted = SchedulerParameters.PERMIT_JOB_EXPANSION.in(change.config());
       return permitted ? SlurmError.ESLURM_INVALID_NODE_COUNT : SlurmError.ESLURM_NOT_SUPPORTED;
     }
     if (count == 0 && expands) {
@@ -125,7 +124,7 @@ public final class Resizing {
   }
 
   private static boolean mayShrink(Change change) {
-    return !Settings.has(change.config(), "SchedulerParameters", "disable_job_shrink");
+    return !SchedulerParameters.DISABLE_JOB_SHRINK.in(change.config());
   }
 
   private static List<NodeName> nodes(Job job) {

@@ -14,6 +14,7 @@ import baton.controller.model.JobState;
 import baton.controller.model.NodeAllocation;
 import baton.controller.model.NodeName;
 import baton.controller.model.flag.JobFlag;
+import baton.controller.model.flag.KillFlag;
 import baton.controller.rules.access.Permission;
 import baton.controller.rules.job.Cron;
 import baton.controller.rules.job.HetGroups;
@@ -30,12 +31,6 @@ public final class Signalling {
 
   /** slurm.h KILL_JOB_BATCH: the batch shell alone. */
   private static final long BATCH_ONLY = 1;
-
-  /** slurm.h KILL_STEPS_ONLY: steps, not the batch script. */
-  private static final long STEPS_ONLY = 1 << 2;
-
-  /** slurm.h KILL_CRON (23.02): jobs of scrontab are meant too. */
-  private static final long CRON = 1 << 12;
 
   private Signalling() {}
 
@@ -57,7 +52,7 @@ public final class Signalling {
       return Reply.rejected(SlurmError.ESLURM_TRANSITION_STATE_NO_UPDATE);
     }
     if (Cron.isOf(job)) {
-      boolean said = (command.flags() & CRON) != 0;
+      boolean said = KillFlag.CRON.isIn(command.flags());
       if (Cron.wantsExplicitCancel(change.config()) && !said) {
         return Reply.rejected(SlurmError.ESLURM_CANNOT_CANCEL_CRON_JOB);
       }
@@ -66,7 +61,7 @@ public final class Signalling {
     if (HetGroups.isFollower(job) && JobLifecycle.isPending(job) && !isLeftOver(change, job)) {
       return Reply.rejected(SlurmError.ESLURM_NOT_WHOLE_HET_JOB);
     }
-    boolean part = (command.flags() & (BATCH_ONLY | STEPS_ONLY)) != 0;
+    boolean part = (command.flags() & (BATCH_ONLY | KillFlag.STEPS_ONLY.bit())) != 0;
     boolean whole = command.signal() == SIGKILL && !(part && JobLifecycle.isRunning(job));
     return whole ? cancel(change, command, job) : pass(change, command, job);
   }

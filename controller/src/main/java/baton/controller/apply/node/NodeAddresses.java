@@ -7,9 +7,9 @@ import baton.controller.model.Node;
 import baton.controller.model.NodeDefinition;
 import baton.controller.model.flag.NodeFlag;
 import baton.controller.rules.EmulatedRelease;
-import baton.controller.rules.Settings;
 import baton.controller.rules.node.NodeAliases;
 import baton.controller.rules.node.NodeLifecycle;
+import baton.controller.rules.setting.SlurmctldParameters;
 import baton.protocol.type.Behaviour;
 
 /**
@@ -82,7 +82,7 @@ final class NodeAddresses {
         NodeLifecycle.has(node, NodeFlag.DYNAMIC_NORM)
             && Behaviour.DYNAMIC_NODES_TELL_ADDRESSES.in(EmulatedRelease.of(change.config()));
     return (dynamic || NodeLifecycle.has(node, NodeFlag.CLOUD))
-        && Settings.has(change.config(), "SlurmctldParameters", "cloud_reg_addrs");
+        && SlurmctldParameters.CLOUD_REG_ADDRS.in(change.config());
   }
 
   private static boolean isAlwaysTold(Change change) {

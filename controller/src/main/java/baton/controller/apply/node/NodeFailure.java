@@ -22,10 +22,10 @@ import baton.controller.model.Node;
 import baton.controller.model.NodeName;
 import baton.controller.model.flag.NodeFlag;
 import baton.controller.rules.EmulatedRelease;
-import baton.controller.rules.Settings;
 import baton.controller.rules.job.HetGroups;
 import baton.controller.rules.job.JobLifecycle;
 import baton.controller.rules.node.NodeLifecycle;
+import baton.controller.rules.setting.SchedulerParameters;
 import baton.protocol.type.Behaviour;
 import baton.protocol.type.JobId;
 import java.util.ArrayList;
@@ -55,7 +55,7 @@ public final class NodeFailure {
         && JobLifecycle.isConfiguring(job)
         && (NodeLifecycle.has(node, NodeFlag.POWERED_DOWN)
             || NodeLifecycle.has(node, NodeFlag.POWERING_UP))
-        && Settings.has(change.config(), "SchedulerParameters", "requeue_on_resume_failure");
+        && SchedulerParameters.REQUEUE_ON_RESUME_FAILURE.in(change.config());
   }
 
   /** A job that runs loses a node that it cannot do without. */

@@ -12,10 +12,11 @@ import baton.controller.model.Node;
 import baton.controller.model.NodeName;
 import baton.controller.model.NodeState;
 import baton.controller.model.flag.NodeFlag;
-import baton.controller.rules.Settings;
 import baton.controller.rules.job.JobLifecycle;
 import baton.controller.rules.node.NodeLifecycle;
 import baton.controller.rules.node.PowerSaving;
+import baton.controller.rules.setting.PowerSettings;
+import baton.controller.rules.setting.SlurmctldParameters;
 import baton.protocol.error.SlurmError;
 import java.time.Duration;
 import java.time.Instant;
@@ -99,8 +100,9 @@ public final class NodePower {
       idle.removeIf(
           node -> excluded.contains(node.name()) && !NodeLifecycle.has(node, NodeFlag.POWER_DOWN));
     }
-    idle = atMost(idle, saving.rate("SuspendRate"), nodes, NodeFlag.POWERING_DOWN, now);
-    asked = atMost(asked, saving.rate("ResumeRate"), nodes, NodeFlag.POWERING_UP, now);
+    idle =
+        atMost(idle, saving.rate(PowerSettings.SUSPEND_RATE), nodes, NodeFlag.POWERING_DOWN, now);
+    asked = atMost(asked, saving.rate(PowerSettings.RESUME_RATE), nodes, NodeFlag.POWERING_UP, now);
     return new Due(idle, off, late, asked);
   }
 
@@ -152,11 +154,11 @@ public final class NodePower {
     change.each("giving up node", due.late(), Node::name, node -> isLate(change, node));
     due.idle().forEach(node -> goDown(change, node));
     due.asked().forEach(node -> change.put(NodePowerUp.comingUp(node, change.now())));
-    NodePowerUp.owe(change, "ResumeFailProgram", names(due.late()), null);
-    NodePowerUp.owe(change, "SuspendProgram", names(due.idle()), null);
+    NodePowerUp.owe(change, PowerSettings.RESUME_FAIL_PROGRAM, names(due.late()), null);
+    NodePowerUp.owe(change, PowerSettings.SUSPEND_PROGRAM, names(due.idle()), null);
     NodePowerUp.owe(
         change,
-        "ResumeProgram",
+        PowerSettings.RESUME_PROGRAM,
         names(due.asked()),
         NodePowerUp.resumeFile(names(due.asked()), null));
   }
@@ -190,7 +192,7 @@ public final class NodePower {
     boolean asked = NodeLifecycle.has(node, NodeFlag.POWER_DOWN);
     boolean anew =
         change.follows(NodeRule.POWER_GOES_AT_ONCE)
-            && Settings.has(change.config(), "SlurmctldParameters", "idle_on_node_suspend");
+            && SlurmctldParameters.IDLE_ON_NODE_SUSPEND.in(change.config());
     long gone =
         NodeFlag.POWER_DOWN
             | NodeFlag.NO_RESPOND

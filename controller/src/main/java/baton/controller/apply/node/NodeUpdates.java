@@ -13,6 +13,7 @@ import baton.controller.model.Node;
 import baton.controller.model.NodeDefinition;
 import baton.controller.model.NodeName;
 import baton.controller.model.NodeState;
+import baton.controller.model.flag.CpuBindFlag;
 import baton.controller.model.flag.NodeFlag;
 import baton.controller.rules.EmulatedRelease;
 import baton.controller.rules.access.Permission;
@@ -29,8 +30,6 @@ import java.util.Set;
 
 /** scontrol update NodeName=…: states, reasons and the rest that an administrator sets. */
 public final class NodeUpdates {
-  /** CPU_BIND_OFF of slurm.h, all releases. */
-  private static final long CPU_BIND_OFF = 0x80000;
 
   private static final long DRAIN_OR_FAIL = NodeFlag.DRAIN | NodeFlag.FAIL;
   private static final long POWER = NodeFlag.POWER_UP | NodeFlag.POWER_DOWN;
@@ -140,7 +139,7 @@ public final class NodeUpdates {
       next.hostName(hostName);
     }
     if (command.cpuBind() != 0) {
-      next.cpuBind(command.cpuBind() == CPU_BIND_OFF ? 0 : command.cpuBind());
+      next.cpuBind(command.cpuBind() == CpuBindFlag.OFF.bit() ? 0 : command.cpuBind());
     }
     change.put(node.toBuilder().definition(next.build()).build());
   }

@@ -30,7 +30,6 @@ import java.util.List;
  * <p>Source of the behaviour: 22.05-26.05 src/slurmctld/proc_req.c, controller.c, node_mgr.c.
  */
 public final class Reboots {
-  private static final int BASE_STATE = 0xf;
 
   private static final long PASSED_OVER =
       NodeFlag.REBOOT_REQUESTED
@@ -152,7 +151,7 @@ public final class Reboots {
   /** True if a node was to be down after its reboot. */
   static boolean staysDown(Node node) {
     return node.nextState() != NoVal.NO_VAL
-        && (node.nextState() & BASE_STATE) == NodeState.DOWN.value();
+        && (node.nextState() & NodeFlag.BASE_STATE) == NodeState.DOWN.value();
   }
 
   /** A node that was told to reboot is back: what it comes to was said with the reboot. */

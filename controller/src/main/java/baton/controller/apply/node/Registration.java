@@ -20,11 +20,12 @@ import baton.controller.model.RunningStep;
 import baton.controller.model.flag.NodeFlag;
 import baton.controller.model.flag.ReservationFlag;
 import baton.controller.rules.EmulatedRelease;
-import baton.controller.rules.Settings;
 import baton.controller.rules.gres.GresInventory;
 import baton.controller.rules.node.NodeLifecycle;
 import baton.controller.rules.node.UnknownWork;
 import baton.controller.rules.reservation.Reservations;
+import baton.controller.rules.setting.Settings;
+import baton.controller.rules.setting.SlurmctldParameters;
 import baton.protocol.error.SlurmError;
 import baton.protocol.type.Behaviour;
 import java.time.Instant;
@@ -108,7 +109,7 @@ public final class Registration {
   /** The first thing wrong with each quantity, joined as slurmctld words it; null if none is. */
   private static String fault(
       ClusterConfig config, NodeDefinition defined, NodeRegistration said, int usualPercent) {
-    if (Settings.has(config, "SlurmdParameters", "config_overrides")) {
+    if (Settings.CONFIG_OVERRIDES.in(config)) {
       return null;
     }
     List<String> faults = new ArrayList<>();
@@ -121,7 +122,7 @@ public final class Registration {
       faults.add("Low CPUs");
     }
     double percent =
-        Settings.number(config, "SlurmctldParameters", "node_reg_mem_percent", usualPercent);
+        SlurmctldParameters.NODE_REG_MEM_PERCENT.in(config).orElse((double) usualPercent);
     if (defined.realMemoryMiB() > 0
         && (double) said.realMemoryMiB() / defined.realMemoryMiB() * 100 < percent) {
       faults.add(

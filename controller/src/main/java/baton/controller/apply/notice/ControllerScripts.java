@@ -4,7 +4,7 @@ import baton.controller.apply.change.Change;
 import baton.controller.model.Effect;
 import baton.controller.model.EffectKind;
 import baton.controller.model.Job;
-import baton.controller.rules.Settings;
+import baton.controller.rules.setting.Settings;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -16,7 +16,7 @@ public final class ControllerScripts {
   private ControllerScripts() {}
 
   public static boolean hasProlog(Change change) {
-    return !Settings.value(change.config(), "PrologSlurmctld").isEmpty();
+    return !Settings.PROLOG_SLURMCTLD.in(change.config()).isEmpty();
   }
 
   public static void oweProlog(Change change, Job job) {
@@ -25,7 +25,7 @@ public final class ControllerScripts {
 
   /** Owes the epilog of a job that has just ended, if there is one. */
   public static void oweEpilog(Change change, Job job) {
-    if (!Settings.value(change.config(), "EpilogSlurmctld").isEmpty()) {
+    if (!Settings.EPILOG_SLURMCTLD.in(change.config()).isEmpty()) {
       owe(change, job, EffectKind.RUN_EPILOG, "epilog_slurmctld", true);
     }
   }

@@ -20,11 +20,12 @@ import baton.controller.model.Partition;
 import baton.controller.model.Reservation;
 import baton.controller.model.flag.JobFlag;
 import baton.controller.model.flag.ReservationFlag;
-import baton.controller.rules.Settings;
 import baton.controller.rules.access.Permission;
 import baton.controller.rules.job.JobLifecycle;
 import baton.controller.rules.reservation.Reservations;
 import baton.controller.rules.reservation.ReservedNodes;
+import baton.controller.rules.setting.Settings;
+import baton.controller.rules.setting.SlurmctldParameters;
 import baton.protocol.error.SlurmError;
 import baton.protocol.type.JobId;
 import java.time.Instant;
@@ -38,7 +39,6 @@ import java.util.stream.Stream;
  * <p>Source of the behaviour: 22.05-26.05 src/slurmctld/reservation.c, job_mgr.c.
  */
 public final class ReservationTimes {
-  private static final long YEAR_SECONDS = 365L * 24 * 60 * 60;
 
   private ReservationTimes() {}
 
@@ -47,7 +47,7 @@ public final class ReservationTimes {
         command.name() == null
             ? null
             : Reservations.find(change.reservations(), command.name()).orElse(null);
-    boolean users = Settings.has(change.config(), "SlurmctldParameters", "user_resv_delete");
+    boolean users = SlurmctldParameters.USER_RESV_DELETE.in(change.config());
     boolean theirs =
         users
             && known != null
@@ -290,11 +290,7 @@ public final class ReservationTimes {
 
   /** ResvOverRun: how long jobs may go on after the end. */
   private static long overRunSeconds(ClusterConfig config) {
-    String minutes = Settings.value(config, "ResvOverRun");
-    if (minutes.matches("[0-9]{1,6}")) {
-      return 60 * Long.parseLong(minutes);
-    }
-    return minutes.isEmpty() ? 0 : YEAR_SECONDS;
+    return Settings.RESV_OVER_RUN.in(config).toSeconds();
   }
 
   /** With PURGE_COMP: notes since when nobody uses it, and ends it when that is long enough. */

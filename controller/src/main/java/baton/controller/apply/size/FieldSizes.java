@@ -14,7 +14,7 @@ import baton.controller.model.ClusterConfig;
 import baton.controller.model.ClusterState;
 import baton.controller.model.JobRequest;
 import baton.controller.model.StepRequest;
-import baton.controller.rules.Settings;
+import baton.controller.rules.setting.SchedulerParameters;
 import baton.protocol.type.HostList;
 import java.util.regex.Pattern;
 
@@ -101,7 +101,7 @@ final class FieldSizes {
   }
 
   private static boolean fits(ClusterConfig config, StepRequest asked) {
-    long line = (long) Settings.number(config, "SchedulerParameters", "max_submit_line_size", TEXT);
+    long line = SchedulerParameters.MAX_SUBMIT_LINE_SIZE.in(config);
     return fit(
             GRES,
             asked.cpusPerTres(),

@@ -5,16 +5,15 @@ import baton.controller.model.NodeName;
 import baton.controller.model.Step;
 import baton.controller.model.StepRequest;
 import baton.controller.model.StepShare;
-import baton.controller.rules.Settings;
+import baton.controller.rules.setting.Settings;
 import baton.protocol.error.SlurmError;
 import baton.protocol.type.NoVal;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 
 /**
  * Ports that a step has on all its nodes for its tasks to listen on, out of
@@ -22,8 +21,6 @@ import java.util.regex.Pattern;
  * through all ports, so that one given back is not used again at once.
  */
 final class ReservedPorts {
-  private static final Pattern RANGE = Pattern.compile("ports=([0-9]{1,5})-([0-9]{1,5})");
-  private static final int MOST = 65_535;
 
   private ReservedPorts() {}
 
@@ -40,18 +37,17 @@ final class ReservedPorts {
 
   /** The ports of a step that is to run on these nodes. */
   static Assignment of(Change change, StepRequest request, List<StepShare> shares) {
-    String parameters = Settings.value(change.config(), "MpiParams");
+    Optional<Settings.PortRange> configured = Settings.MPI_PORTS.in(change.config());
     long count = request.reservedPortCount();
     if (count == NoVal.NO_VAL16) {
-      count = parameters.isEmpty() ? 0 : 1 + mostTasks(shares);
+      count = configured.isEmpty() ? 0 : 1 + mostTasks(shares);
     }
     if (count == 0) {
       return Assignment.NONE;
     }
-    Matcher range = RANGE.matcher(parameters);
-    boolean found = range.find();
-    int first = found ? Integer.parseInt(range.group(1)) : 1;
-    int last = found ? Math.min(MOST, Integer.parseInt(range.group(2))) : 0;
+    Settings.PortRange range = configured.orElse(Settings.PortRange.EMPTY);
+    int first = range.first();
+    int last = range.last();
     if (first < 1 || count > last - first + 1) {
       return new Assignment(null, 0, SlurmError.ESLURM_PORTS_INVALID);
     }

@@ -18,6 +18,7 @@ import baton.controller.model.Step;
 import baton.controller.model.StepKey;
 import baton.controller.model.StepRequest;
 import baton.controller.model.StepShare;
+import baton.controller.model.flag.SelectTypeParameter;
 import baton.controller.model.flag.StepFlag;
 import baton.controller.model.flag.TaskDistribution;
 import baton.controller.rules.EmulatedRelease;
@@ -51,8 +52,6 @@ public final class StepCreation {
           SlurmError.ESLURM_NODES_BUSY,
           SlurmError.ESLURM_PORTS_BUSY,
           SlurmError.ESLURM_INTERCONNECT_BUSY);
-
-  private static final int MEMORY = 0x10;
 
   private StepCreation() {}
 
@@ -130,10 +129,12 @@ public final class StepCreation {
         job.allocation().get(0).nodes().stream()
             .anyMatch(share -> NodeResources.heldBy(share).memoryMiB() > 0);
     return given
-            || (parameters & MEMORY) == 0
+            || !SelectTypeParameter.CR_MEMORY.isIn(parameters)
             || !change.follows(StepRule.UNCOUNTED_MEMORY_LIMITS_NO_STEPS)
         ? config
-        : config.toBuilder().selectTypeParameters(parameters & ~MEMORY).build();
+        : config.toBuilder()
+            .selectTypeParameters(parameters & ~SelectTypeParameter.CR_MEMORY.bit())
+            .build();
   }
 
   private static boolean has(StepRequest request, long flag) {

@@ -14,11 +14,12 @@ import baton.controller.model.NodeName;
 import baton.controller.model.Step;
 import baton.controller.model.StepKey;
 import baton.controller.model.StepShare;
+import baton.controller.model.flag.KillFlag;
 import baton.controller.model.flag.StepFlag;
 import baton.controller.rules.EmulatedRelease;
-import baton.controller.rules.Settings;
 import baton.controller.rules.access.Permission;
 import baton.controller.rules.job.JobLifecycle;
+import baton.controller.rules.setting.SchedulerParameters;
 import baton.protocol.error.SlurmError;
 import baton.protocol.type.Behaviour;
 import baton.protocol.type.JobId;
@@ -38,21 +39,7 @@ import java.util.Set;
 public final class StepSignals {
   private static final int SIGKILL = 9;
 
-  /** slurm.h KILL_FULL_JOB: every step. */
-  private static final long FULL_JOB = 1 << 3;
-
-  /** slurm.h KILL_OOM. */
-  private static final long OUT_OF_MEMORY = 1 << 6;
-
-  /** slurm.h KILL_NO_SIG_FAIL. */
-  private static final long NO_SIGNAL_FAILURE = 1 << 10;
-
   private static final long OUT_OF_MEMORY_STATUS = 253;
-
-  /** step_retry_count and step_retry_time of SchedulerParameters. */
-  private static final int WOKEN_AT_ONCE = 8;
-
-  private static final int OLD_SECONDS = 60;
 
   private StepSignals() {}
 
@@ -74,7 +61,7 @@ public final class StepSignals {
     if (!JobLifecycle.isRunning(job)) {
       return Reply.rejected(SlurmError.ESLURM_TRANSITION_STATE_NO_UPDATE);
     }
-    boolean all = (command.flags() & FULL_JOB) != 0;
+    boolean all = KillFlag.FULL_JOB.isIn(command.flags());
     boolean found = false;
     for (Step step : change.stepsOf(job.id())) {
       boolean meant = all || step.stepId() == command.stepId();
@@ -95,14 +82,15 @@ public final class StepSignals {
 
   private static void signal(Change change, SignalJob command, Step step) {
     Step.Builder next = step.toBuilder();
-    if ((command.flags() & OUT_OF_MEMORY) != 0) {
+    if (KillFlag.OUT_OF_MEMORY.isIn(command.flags())) {
       next.exitCode(OUT_OF_MEMORY_STATUS);
     }
     if (command.signal() == SIGKILL) {
       next.requesterUid(command.caller().uid());
       tell(change, step, EffectKind.CLIENT_JOB_COMPLETE, 0);
     }
-    if ((command.flags() & NO_SIGNAL_FAILURE) != 0 && change.follows(StepRule.ABORTS_MAY_SUCCEED)) {
+    if (KillFlag.NO_SIGNAL_FAILURE.isIn(command.flags())
+        && change.follows(StepRule.ABORTS_MAY_SUCCEED)) {
       long flags = step.request().flags() | StepFlag.NO_SIGNAL_FAILURE;
       next.request(step.request().toBuilder().flags(flags).build());
     }
@@ -145,7 +133,7 @@ public final class StepSignals {
             .hetComponent(step.hetComponent())
             .restartCount(job.restartCount())
             .signal(signal)
-            .flags(mayBeKilled(change, step) ? NO_SIGNAL_FAILURE : 0)
+            .flags(mayBeKilled(change, step) ? KillFlag.NO_SIGNAL_FAILURE.bit() : 0)
             .nodes(nodes));
   }
 
@@ -186,8 +174,8 @@ public final class StepSignals {
     if (!JobLifecycle.isRunning(job)) {
       return;
     }
-    int count = (int) setting(change, "step_retry_count", WOKEN_AT_ONCE);
-    long age = setting(change, "step_retry_time", OLD_SECONDS);
+    int count = SchedulerParameters.STEP_RETRY_COUNT.in(change.config()).intValue();
+    long age = SchedulerParameters.STEP_RETRY_TIME_SECONDS.in(change.config());
     Instant old = change.now().minusSeconds(age);
     List<Step> waiting =
         change.stepsOf(jobId).stream()
@@ -201,12 +189,6 @@ public final class StepSignals {
         change.removeStep(StepKey.of(step));
       }
     }
-  }
-
-  private static long setting(Change change, String option, long otherwise) {
-    double given =
-        Settings.number(change.config(), "SchedulerParameters", option, (double) otherwise);
-    return given >= 1 && given <= Integer.MAX_VALUE ? (long) given : otherwise;
   }
 
   /** srun is to ask for its step again: signal 0. */

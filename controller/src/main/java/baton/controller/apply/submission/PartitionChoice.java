@@ -6,6 +6,7 @@ import baton.controller.model.JobRequest;
 import baton.controller.model.Partition;
 import baton.controller.model.PartitionName;
 import baton.controller.model.Reservation;
+import baton.controller.model.flag.PartitionStateFlag;
 import baton.controller.rules.partition.DefaultPartition;
 import baton.controller.rules.reservation.Reservations;
 import baton.protocol.error.SlurmError;
@@ -17,8 +18,6 @@ import java.util.Set;
 
 /** Which partitions a job is for. */
 public final class PartitionChoice {
-
-  private static final int SUBMITS = 0x1;
 
   private PartitionChoice() {}
 
@@ -58,7 +57,7 @@ public final class PartitionChoice {
         String text = "invalid partition specified: " + name.value();
         return new Choice(List.of(), SlurmError.ESLURM_INVALID_PARTITION_NAME, text);
       }
-      if ((partition.stateUp() & SUBMITS) != 0) {
+      if (PartitionStateFlag.SUBMIT.isIn(partition.stateUp())) {
         open.add(name);
       } else if (change.follows(ClusterRule.ALTERNATE_PARTITIONS_TAKE_JOBS)) {
         alternate(change, partition)
@@ -76,7 +75,7 @@ public final class PartitionChoice {
     Set<PartitionName> seen = new HashSet<>();
     Partition next = closed;
     while (next != null && seen.add(next.name())) {
-      if ((next.stateUp() & SUBMITS) != 0) {
+      if (PartitionStateFlag.SUBMIT.isIn(next.stateUp())) {
         return Optional.of(next.name());
       }
       next = next.alternate() == null ? null : change.partition(PartitionName.of(next.alternate()));

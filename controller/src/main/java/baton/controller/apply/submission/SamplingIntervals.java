@@ -2,7 +2,7 @@ package baton.controller.apply.submission;
 
 import baton.controller.model.ClusterConfig;
 import baton.controller.model.JobRequest;
-import baton.controller.rules.Settings;
+import baton.controller.rules.setting.Settings;
 import baton.protocol.type.NoVal;
 import java.util.OptionalLong;
 import java.util.regex.Matcher;
@@ -16,7 +16,6 @@ import java.util.regex.Pattern;
  * src/interfaces/acct_gather.c.
  */
 final class SamplingIntervals {
-  private static final String USUAL = "30";
   private static final Pattern PLAIN = Pattern.compile("\\s*([+-]?\\d{1,9})");
   private static final Pattern OF_TASKS =
       Pattern.compile("task=\\s*([+-]?\\d{1,9})", Pattern.CASE_INSENSITIVE);
@@ -29,8 +28,7 @@ final class SamplingIntervals {
         || request.memoryMiB() == NoVal.NO_VAL64) {
       return false;
     }
-    String set = Settings.value(config, "JobAcctGatherFrequency");
-    long most = ofTasks(set.isEmpty() ? USUAL : set).orElse(Long.MAX_VALUE);
+    long most = ofTasks(Settings.JOB_ACCT_GATHER_FREQUENCY.in(config)).orElse(Long.MAX_VALUE);
     OptionalLong asked = ofTasks(request.samplingIntervals());
     return most != 0 && asked.isPresent() && (asked.getAsLong() == 0 || asked.getAsLong() > most);
   }

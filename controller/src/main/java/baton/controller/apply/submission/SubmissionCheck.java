@@ -9,9 +9,10 @@ import baton.controller.model.JobRequest;
 import baton.controller.model.Partition;
 import baton.controller.model.PartitionName;
 import baton.controller.model.accounting.QosId;
+import baton.controller.model.flag.KillFlag;
+import baton.controller.model.flag.PrologFlag;
 import baton.controller.model.resource.Counts;
 import baton.controller.rules.EmulatedRelease;
-import baton.controller.rules.Settings;
 import baton.controller.rules.access.Access;
 import baton.controller.rules.access.Permission;
 import baton.controller.rules.accounting.JobQos;
@@ -26,6 +27,7 @@ import baton.controller.rules.license.ClusterLicenses;
 import baton.controller.rules.partition.JobsPartition;
 import baton.controller.rules.partition.PartitionAdmission;
 import baton.controller.rules.reservation.ReservationAccess;
+import baton.controller.rules.setting.SchedulerParameters;
 import baton.protocol.error.SlurmError;
 import baton.protocol.type.Behaviour;
 import baton.protocol.type.NoVal;
@@ -33,7 +35,6 @@ import baton.protocol.type.Release;
 import java.util.BitSet;
 import java.util.HashSet;
 import java.util.List;
-import java.util.Locale;
 import java.util.Set;
 
 /**
@@ -41,14 +42,8 @@ import java.util.Set;
  */
 public final class SubmissionCheck {
 
-  /** PrologFlags=X11. */
-  private static final int PROLOG_X11 = 0x10;
-
   /** EnforcePartLimits=ALL. */
   static final int ALL_LIMITS = 1;
-
-  /** --signal=R: for jobs that make way for a reservation. */
-  private static final int WARN_RESERVATION = 0x100;
 
   private SubmissionCheck() {}
 
@@ -58,7 +53,7 @@ public final class SubmissionCheck {
     if (tasks == null) {
       return SlurmError.ESLURM_INVALID_ARRAY;
     }
-    boolean forwards = (change.config().prologFlags() & PROLOG_X11) != 0;
+    boolean forwards = PrologFlag.X11.isIn(change.config().prologFlags());
     if (asked.x11() != 0 && (asked.batch() || !forwards)) {
       return SlurmError.ESLURM_X11_NOT_AVAIL;
     }
@@ -78,9 +73,7 @@ public final class SubmissionCheck {
       return null;
     }
     BitSet tasks = JobArrays.tasks(asked.arrayIndexes(), change.config().maxArraySize());
-    double most =
-        Settings.number(
-            change.config(), "SchedulerParameters", "max_array_tasks", Integer.MAX_VALUE);
+    long most = SchedulerParameters.MAX_ARRAY_TASKS.in(change.config());
     boolean tooMany = tasks != null && tasks.cardinality() > most;
     return tooMany ? null : tasks;
   }
@@ -222,7 +215,7 @@ public final class SubmissionCheck {
             || ClusterLicenses.asked(change.state(), request.licenses(), true).isEmpty())) {
       return SlurmError.ESLURM_INVALID_LICENSES;
     }
-    boolean yields = (request.warnFlags() & WARN_RESERVATION) != 0;
+    boolean yields = KillFlag.RESERVATION.isIn(request.warnFlags());
     if (yields
         && change.follows(JobRule.YIELDING_JOBS_WANT_PREEMPTION)
         && Behaviour.YIELDING_JOBS_WANT_PREEMPTION.in(EmulatedRelease.of(change.config()))
@@ -296,9 +289,7 @@ public final class SubmissionCheck {
 
   /** SchedulerParameters=ignore_prefer_validation: what no node has can be preferred. */
   public static boolean ignoresPreference(Change change) {
-    String parameters = change.config().schedulerParameters();
-    return parameters != null
-        && parameters.toLowerCase(Locale.ROOT).contains("ignore_prefer_validation");
+    return SchedulerParameters.IGNORE_PREFER_VALIDATION.in(change.config());
   }
 
   /** The features that some node has, in force or not. */

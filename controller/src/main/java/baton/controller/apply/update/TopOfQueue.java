@@ -8,10 +8,10 @@ import baton.controller.command.TopJobs;
 import baton.controller.model.Job;
 import baton.controller.model.JobRequest;
 import baton.controller.model.job.Nice;
-import baton.controller.rules.Settings;
 import baton.controller.rules.access.Access;
 import baton.controller.rules.access.Permission;
 import baton.controller.rules.job.JobLifecycle;
+import baton.controller.rules.setting.SchedulerParameters;
 import baton.protocol.error.SlurmError;
 import baton.protocol.type.JobId;
 import baton.protocol.type.NoVal;
@@ -38,7 +38,7 @@ public final class TopOfQueue {
 
   public static Reply move(Change change, TopJobs command) {
     Access caller = change.access(command.caller());
-    boolean allowed = Settings.has(change.config(), "SchedulerParameters", "enable_user_top");
+    boolean allowed = SchedulerParameters.ENABLE_USER_TOP.in(change.config());
     if (!caller.may(Permission.FAVOUR_JOBS) && !allowed) {
       return Reply.rejected(SlurmError.ESLURM_ACCESS_DENIED);
     }

@@ -2,7 +2,7 @@ package baton.controller.conf.node;
 
 import baton.controller.conf.text.ConfLine;
 import baton.controller.conf.text.ConfProblems;
-import baton.controller.conf.text.Words;
+import baton.controller.model.flag.Words;
 import baton.protocol.type.HostList;
 import baton.protocol.type.HostListException;
 import java.util.ArrayList;

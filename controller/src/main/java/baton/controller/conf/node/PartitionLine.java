@@ -1,6 +1,8 @@
 package baton.controller.conf.node;
 
 import baton.controller.conf.value.MemoryLimit;
+import baton.controller.model.flag.OverSubscribeFlag;
+import baton.controller.model.flag.PartitionFlag;
 import baton.protocol.type.NoVal;
 import java.util.ArrayList;
 import java.util.List;
@@ -97,27 +99,18 @@ public record PartitionLine(
     long defCpuPerGpu,
     long defMemPerGpu,
     String cpuBind) {
-  private static final long DEFAULT = 0x1;
-  private static final long HIDDEN = 0x2;
-  private static final long NO_ROOT = 0x4;
-  private static final long ROOT_ONLY = 0x8;
-  private static final long RESERVATION = 0x10;
-  private static final long LEAST_LOADED = 0x20;
-  private static final long EXCLUSIVE_USER = 0x40;
-  private static final long POWER_DOWN_ON_IDLE = 0x80;
-  private static final long EXCLUSIVE_TOPOLOGY = 0x10000;
 
   /** What is yes or no, as bits of the wire. */
   public long flags() {
-    long flags = isDefault ? DEFAULT : 0;
-    flags |= hidden ? HIDDEN : 0;
-    flags |= noRootJobs ? NO_ROOT : 0;
-    flags |= rootOnly ? ROOT_ONLY : 0;
-    flags |= requireReservation ? RESERVATION : 0;
-    flags |= leastLoadedNodes ? LEAST_LOADED : 0;
-    flags |= exclusiveUser ? EXCLUSIVE_USER : 0;
-    flags |= powerDownOnIdle ? POWER_DOWN_ON_IDLE : 0;
-    return flags | (exclusiveTopology ? EXCLUSIVE_TOPOLOGY : 0);
+    long flags = isDefault ? PartitionFlag.DEFAULT.bit() : 0;
+    flags |= hidden ? PartitionFlag.HIDDEN.bit() : 0;
+    flags |= noRootJobs ? PartitionFlag.NO_ROOT.bit() : 0;
+    flags |= rootOnly ? PartitionFlag.ROOT_ONLY.bit() : 0;
+    flags |= requireReservation ? PartitionFlag.REQUIRES_RESERVATION.bit() : 0;
+    flags |= leastLoadedNodes ? PartitionFlag.LEAST_LOADED.bit() : 0;
+    flags |= exclusiveUser ? PartitionFlag.EXCLUSIVE_USER.bit() : 0;
+    flags |= powerDownOnIdle ? PartitionFlag.POWER_DOWN_ON_IDLE.bit() : 0;
+    return flags | (exclusiveTopology ? PartitionFlag.EXCLUSIVE_TOPOLOGY.bit() : 0);
   }
 
   /** As scontrol writes them; null for none. */
@@ -157,11 +150,10 @@ public record PartitionLine(
    * @param force FORCE: users have no say
    */
   public record Share(int jobs, boolean force) {
-    private static final int FORCE_BIT = 0x8000;
 
     /** As on the wire. */
     public int bits() {
-      return force ? jobs | FORCE_BIT : jobs;
+      return force ? jobs | OverSubscribeFlag.FORCE.bit() : jobs;
     }
   }
 }

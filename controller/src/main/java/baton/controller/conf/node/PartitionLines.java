@@ -6,7 +6,7 @@ import baton.controller.conf.text.ConfProblems;
 import baton.controller.conf.text.ConfTime;
 import baton.controller.conf.value.MemoryLimit;
 import baton.controller.conf.value.PreemptModes;
-import baton.controller.conf.value.SelectTypeParameter;
+import baton.controller.model.flag.SelectTypeParameter;
 import baton.protocol.type.NoVal;
 import java.util.ArrayList;
 import java.util.HashMap;

@@ -6,7 +6,7 @@ import baton.controller.conf.text.ConfNumber;
 import baton.controller.conf.text.ConfText;
 import baton.controller.conf.text.ConfValues;
 import baton.controller.conf.text.KeyValue;
-import baton.controller.conf.text.Words;
+import baton.controller.model.flag.Words;
 import baton.protocol.message.ConfigKeyPair;
 import baton.protocol.type.Behaviour;
 import baton.protocol.type.Release;

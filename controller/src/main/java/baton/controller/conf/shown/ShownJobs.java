@@ -1,10 +1,10 @@
 package baton.controller.conf.shown;
 
 import baton.controller.conf.SlurmConf;
-import baton.controller.conf.text.Words;
 import baton.controller.conf.value.ConfBits;
 import baton.controller.conf.value.MailProgram;
-import baton.controller.conf.value.PrologFlag;
+import baton.controller.model.flag.PrologFlag;
+import baton.controller.model.flag.Words;
 import baton.protocol.message.ClusterConfiguration;
 import baton.protocol.type.Behaviour;
 import baton.protocol.type.NoVal;

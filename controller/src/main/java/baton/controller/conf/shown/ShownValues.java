@@ -5,7 +5,7 @@ import baton.controller.conf.text.ConfKey;
 import baton.controller.conf.text.ConfKeys;
 import baton.controller.conf.text.ConfSection;
 import baton.controller.conf.text.ConfValues;
-import baton.controller.conf.text.Words;
+import baton.controller.model.flag.Words;
 import baton.protocol.type.Behaviour;
 import baton.protocol.type.Release;
 import java.util.List;

@@ -17,8 +17,8 @@ import java.util.Map;
 public record ConfEntry(
     ConfSection section,
     String name,
-    Map<String, Setting> own,
-    Map<String, Setting> defaults,
+    Map<String, ConfAssignment> own,
+    Map<String, ConfAssignment> defaults,
     ConfLine line) {
 
   /** The line's own value, or null. */
@@ -34,7 +34,7 @@ public record ConfEntry(
 
   /** As {@link #text}, for a key that has an older name. */
   public String text(String key, String olderKey) {
-    for (Map<String, Setting> values : List.of(own, defaults)) {
+    for (Map<String, ConfAssignment> values : List.of(own, defaults)) {
       String value = text(values, key);
       if (value == null) {
         value = text(values, olderKey);
@@ -73,8 +73,8 @@ public record ConfEntry(
     return parsed.value() == null ? absent : parsed.value();
   }
 
-  private static String text(Map<String, Setting> values, String key) {
-    Setting setting = values.get(key.toLowerCase(Locale.ROOT));
+  private static String text(Map<String, ConfAssignment> values, String key) {
+    ConfAssignment setting = values.get(key.toLowerCase(Locale.ROOT));
     return setting == null ? null : setting.value();
   }
 }

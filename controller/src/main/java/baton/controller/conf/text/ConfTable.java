@@ -22,10 +22,11 @@ public final class ConfTable implements ConfReader.Sink {
       List.of("NodeHostname", "NodeAddr", "BcastAddr");
 
   private final ConfProblems problems;
-  private final Map<String, Setting> settings = new HashMap<>();
-  private final Map<String, List<Setting>> lists = new HashMap<>();
+  private final Map<String, ConfAssignment> settings = new HashMap<>();
+  private final Map<String, List<ConfAssignment>> lists = new HashMap<>();
   private final Map<ConfSection, List<ConfEntry>> entries = new EnumMap<>(ConfSection.class);
-  private final Map<ConfSection, Map<String, Setting>> defaults = new EnumMap<>(ConfSection.class);
+  private final Map<ConfSection, Map<String, ConfAssignment>> defaults =
+      new EnumMap<>(ConfSection.class);
   private final Map<String, PlacedSetting> unknown = new LinkedHashMap<>();
   private int entryCount;
 
@@ -35,17 +36,17 @@ public final class ConfTable implements ConfReader.Sink {
 
   @Override
   public String clusterName() {
-    Setting name = settings.get("clustername");
+    ConfAssignment name = settings.get("clustername");
     return name == null ? null : name.value();
   }
 
   /** The last setting of a key, or null. */
-  public Setting setting(String key) {
+  public ConfAssignment setting(String key) {
     return settings.get(key.toLowerCase(Locale.ROOT));
   }
 
   /** All settings of a key of type list, in order. */
-  public List<Setting> list(String key) {
+  public List<ConfAssignment> list(String key) {
     return lists.getOrDefault(key.toLowerCase(Locale.ROOT), List.of());
   }
 
@@ -54,7 +55,7 @@ public final class ConfTable implements ConfReader.Sink {
   }
 
   /** Every key that was set, lower case. */
-  Map<String, Setting> settings() {
+  Map<String, ConfAssignment> settings() {
     return settings;
   }
 
@@ -99,7 +100,7 @@ public final class ConfTable implements ConfReader.Sink {
     if (key.isEmpty() || !valid(line, key.get(), pair)) {
       return;
     }
-    Setting setting = new Setting(key.get().name(), pair.value(), line);
+    ConfAssignment setting = new ConfAssignment(key.get().name(), pair.value(), line);
     if (key.get().type() == ConfKey.Type.LIST) {
       lists.computeIfAbsent(pair.lowerKey(), k -> new ArrayList<>()).add(setting);
     } else if (settings.containsKey(pair.lowerKey())) {
@@ -127,7 +128,7 @@ public final class ConfTable implements ConfReader.Sink {
           line, first.key() + "=" + first.value() + " names none" + lookalike(first.value()));
       return;
     }
-    Map<String, Setting> own = new HashMap<>();
+    Map<String, ConfAssignment> own = new HashMap<>();
     if (!pairs(line, section, first.end(), own)) {
       return;
     }
@@ -138,7 +139,7 @@ public final class ConfTable implements ConfReader.Sink {
           problems.error(line, key + " is not allowed with NodeName=DEFAULT");
         }
       }
-      Map<String, Setting> merged = new HashMap<>(defaults.getOrDefault(section, Map.of()));
+      Map<String, ConfAssignment> merged = new HashMap<>(defaults.getOrDefault(section, Map.of()));
       merged.putAll(own);
       defaults.put(section, merged);
       return;
@@ -150,7 +151,8 @@ public final class ConfTable implements ConfReader.Sink {
                 section, first.value(), own, defaults.getOrDefault(section, Map.of()), line));
   }
 
-  private boolean pairs(ConfLine line, ConfSection section, int start, Map<String, Setting> own) {
+  private boolean pairs(
+      ConfLine line, ConfSection section, int start, Map<String, ConfAssignment> own) {
     int position = start;
     String text = line.text();
     boolean valid = true;
@@ -168,7 +170,7 @@ public final class ConfTable implements ConfReader.Sink {
       }
       if (!valid(line, key.get(), pair)) {
         valid = false;
-      } else if (own.put(pair.lowerKey(), new Setting(key.get().name(), pair.value(), line))
+      } else if (own.put(pair.lowerKey(), new ConfAssignment(key.get().name(), pair.value(), line))
           != null) {
         problems.warning(line, pair.key() + " stands twice on the line; the last value counts");
       }

@@ -18,10 +18,10 @@ public final class ConfValues {
   private final Map<String, List<String>> lists = new HashMap<>();
 
   public ConfValues(ConfTable table) {
-    for (Map.Entry<String, Setting> entry : table.settings().entrySet()) {
+    for (Map.Entry<String, ConfAssignment> entry : table.settings().entrySet()) {
       values.put(entry.getKey(), entry.getValue().value());
       List<String> list = new ArrayList<>();
-      for (Setting setting : table.list(entry.getKey())) {
+      for (ConfAssignment setting : table.list(entry.getKey())) {
         list.add(setting.value());
       }
       lists.put(entry.getKey(), List.copyOf(list));

@@ -29,13 +29,16 @@ public record PlacedSetting(ConfSection section, String key, String value, Path 
   public static List<PlacedSetting> of(Path slurmConf, Release release) {
     ConfTable table = table(slurmConf, release);
     Set<PlacedSetting> all = new LinkedHashSet<>();
-    for (Setting last : table.settings().values()) {
-      List<Setting> list = table.list(last.name());
+    for (ConfAssignment last : table.settings().values()) {
+      List<ConfAssignment> list = table.list(last.name());
       add(all, ConfSection.TOP, list.isEmpty() ? List.of(last) : list);
     }
     for (ConfSection section : ConfSection.values()) {
       for (ConfEntry entry : table.entries(section)) {
-        add(all, section, List.of(new Setting(section.firstKey(), entry.name(), entry.line())));
+        add(
+            all,
+            section,
+            List.of(new ConfAssignment(section.firstKey(), entry.name(), entry.line())));
         add(all, section, entry.own().values());
         add(all, section, entry.defaults().values());
       }
@@ -61,8 +64,9 @@ public record PlacedSetting(ConfSection section, String key, String value, Path 
     return table;
   }
 
-  private static void add(Set<PlacedSetting> all, ConfSection section, Collection<Setting> more) {
-    for (Setting setting : more) {
+  private static void add(
+      Set<PlacedSetting> all, ConfSection section, Collection<ConfAssignment> more) {
+    for (ConfAssignment setting : more) {
       all.add(
           new PlacedSetting(
               section,

@@ -1,7 +1,9 @@
 package baton.controller.conf.value;
 
-import baton.controller.conf.text.Words;
+import baton.controller.model.flag.EnforceFlag;
+import baton.controller.model.flag.PriorityFlag;
 import baton.controller.model.flag.PrivateDataFlag;
+import baton.controller.model.flag.Words;
 import baton.protocol.type.Behaviour;
 import baton.protocol.type.NoVal;
 import baton.protocol.type.Release;
@@ -16,9 +18,6 @@ import java.util.Map;
  */
 public final class ConfBits {
   private static final int ALL_BITS = 0xffff;
-  private static final int NO_JOBS = 0x20;
-  private static final int NO_STEPS = 0x40;
-  private static final int FAIR_TREE = 0x20;
   private static final int UNKNOWN_LEVEL = 10;
 
   /** Each word implies that associations are enforced, so has bit 0. */
@@ -31,9 +30,9 @@ public final class ConfBits {
           Map.entry("safe", 0x13),
           Map.entry("wckeys", 0x5),
           Map.entry("qos", 0x9),
-          Map.entry("all", ALL_BITS & ~(NO_JOBS | NO_STEPS)),
-          Map.entry("nojobs", NO_JOBS | NO_STEPS),
-          Map.entry("nosteps", NO_STEPS));
+          Map.entry("all", ALL_BITS & ~(EnforceFlag.NO_JOBS.bit() | EnforceFlag.NO_STEPS.bit())),
+          Map.entry("nojobs", EnforceFlag.NO_JOBS.bit() | EnforceFlag.NO_STEPS.bit()),
+          Map.entry("nosteps", EnforceFlag.NO_STEPS.bit()));
 
   private static final List<String> LOG_LEVELS =
       List.of(
@@ -172,7 +171,7 @@ public final class ConfBits {
     boolean noTree = oblivious || Words.contains(text, "NO_FAIR_TREE");
     boolean gres =
         Behaviour.KNOWS_MAX_TRES_GRES.in(release) && Words.contains(text, "MAX_TRES_GRES");
-    int bits = noTree ? 0 : FAIR_TREE;
+    int bits = noTree ? 0 : PriorityFlag.FAIR_TREE.bit();
     bits |= Words.contains(text, "ACCRUE_ALWAYS") ? 0x1 : 0;
     bits |= !gres && Words.contains(text, "MAX_TRES") ? 0x2 : 0;
     bits |= Words.contains(text, "SMALL_RELATIVE_TO_TIME") ? 0x4 : 0;

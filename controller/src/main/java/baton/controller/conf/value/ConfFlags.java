@@ -1,7 +1,7 @@
 package baton.controller.conf.value;
 
 import baton.controller.conf.text.ConfValues;
-import baton.controller.conf.text.Words;
+import baton.controller.model.flag.Words;
 import baton.protocol.type.Behaviour;
 import baton.protocol.type.Release;
 

@@ -1,6 +1,6 @@
 package baton.controller.conf.value;
 
-import baton.controller.conf.text.Words;
+import baton.controller.model.flag.Words;
 import baton.protocol.type.Behaviour;
 import baton.protocol.type.Release;
 import java.time.Duration;

@@ -1,5 +1,7 @@
 package baton.controller.conf.value;
 
+import baton.controller.model.flag.MemoryFlag;
+
 /**
  * An amount of memory for each node or for each CPU of a job.
  *
@@ -7,13 +9,12 @@ package baton.controller.conf.value;
  * @param perCpu for each CPU instead of each node
  */
 public record MemoryLimit(long mebibytes, boolean perCpu) {
-  private static final long PER_CPU = 1L << 63;
 
   /** No limit. */
   public static final MemoryLimit NONE = new MemoryLimit(0, false);
 
   /** As on the wire: the top bit stands for {@code perCpu}. */
   public long bits() {
-    return perCpu ? mebibytes | PER_CPU : mebibytes;
+    return perCpu ? mebibytes | MemoryFlag.PER_CPU : mebibytes;
   }
 }

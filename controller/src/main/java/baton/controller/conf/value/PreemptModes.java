@@ -1,6 +1,6 @@
 package baton.controller.conf.value;
 
-import baton.controller.conf.text.Words;
+import baton.controller.model.flag.Words;
 import baton.protocol.type.NoVal;
 import java.util.Locale;
 

@@ -2,7 +2,7 @@ package baton.controller.dispatch.dbd;
 
 import baton.controller.model.ClusterConfig;
 import baton.controller.rules.EmulatedRelease;
-import baton.controller.rules.Settings;
+import baton.controller.rules.setting.StorageSettings;
 import baton.protocol.auth.Authenticator;
 import baton.protocol.net.client.DbdConnection;
 import baton.protocol.type.Bytes;
@@ -13,14 +13,12 @@ import java.time.Duration;
 import java.util.List;
 import java.util.StringJoiner;
 import java.util.function.Supplier;
-import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** The slurmdbd of slurm.conf as it stands when a connection is needed. */
 public final class ConfiguredSlurmdbd implements Slurmdbd {
   private static final Logger LOG = LoggerFactory.getLogger(ConfiguredSlurmdbd.class);
-  private static final String PORT = "6819";
   private static final Duration MORE_THAN_A_MESSAGE = Duration.ofSeconds(35);
 
   private final Supplier<ClusterConfig> config;
@@ -70,8 +68,8 @@ public final class ConfiguredSlurmdbd implements Slurmdbd {
   public DbdSession connect() throws IOException {
     ClusterConfig now = config.get();
     StringJoiner failures = new StringJoiner("; ");
-    String primary = setting(now, "AccountingStorageHost", "localhost");
-    String backup = setting(now, "AccountingStorageBackupHost", "");
+    String primary = StorageSettings.HOST.in(now);
+    String backup = StorageSettings.BACKUP_HOST.in(now);
     for (String host :
         addressIn(now).equals(backupAnswered)
             ? List.of(backup, primary)
@@ -101,8 +99,7 @@ public final class ConfiguredSlurmdbd implements Slurmdbd {
     boolean hasPort = colon > 0 && address.substring(colon + 1).matches("[0-9]{1,5}");
     String host = hasPort ? address.substring(0, colon) : address;
     int port =
-        Integer.parseInt(
-            hasPort ? address.substring(colon + 1) : setting(now, "AccountingStoragePort", PORT));
+        hasPort ? Integer.parseInt(address.substring(colon + 1)) : StorageSettings.PORT.in(now);
     Duration within = Duration.ofSeconds(now.messageTimeoutSeconds()).plus(MORE_THAN_A_MESSAGE);
     try {
       return new Session(
@@ -119,14 +116,9 @@ public final class ConfiguredSlurmdbd implements Slurmdbd {
 
   /** The settings that say where slurmdbd is. */
   static List<String> addressIn(ClusterConfig config) {
-    return Stream.of(
-            "AccountingStorageHost", "AccountingStorageBackupHost", "AccountingStoragePort")
-        .map(key -> setting(config, key, ""))
-        .toList();
-  }
-
-  private static String setting(ClusterConfig config, String key, String usual) {
-    String given = Settings.value(config, key).trim();
-    return given.isEmpty() || given.equals("0") ? usual : given;
+    return List.of(
+        StorageSettings.HOST.in(config),
+        StorageSettings.BACKUP_HOST.in(config),
+        StorageSettings.PORT.in(config).toString());
   }
 }

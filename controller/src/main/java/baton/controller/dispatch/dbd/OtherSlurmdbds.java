@@ -6,7 +6,7 @@ import baton.controller.fault.Quarantine;
 import baton.controller.journal.ClusterLog;
 import baton.controller.model.ClusterConfig;
 import baton.controller.rules.AccountingSettings;
-import baton.controller.rules.Settings;
+import baton.controller.rules.setting.StorageSettings;
 import baton.protocol.message.MessageType;
 import baton.protocol.message.PersistReturnCode;
 import baton.protocol.net.frame.Message;
@@ -93,16 +93,8 @@ public final class OtherSlurmdbds implements Worker {
   }
 
   private static Set<String> addresses(ClusterConfig config) {
-    Set<String> addresses = new TreeSet<>();
-    if (AccountingSettings.isOn(config)) {
-      String all = Settings.value(config, "AccountingStorageExternalHost");
-      for (String address : all.split(",", -1)) {
-        if (!address.isBlank()) {
-          addresses.add(address.trim());
-        }
-      }
-    }
-    return addresses;
+    return new TreeSet<>(
+        AccountingSettings.isOn(config) ? StorageSettings.EXTERNAL_HOSTS.in(config) : Set.of());
   }
 
   private void register(ClusterConfig config, String address) {

@@ -10,9 +10,9 @@ import baton.controller.model.Job;
 import baton.controller.model.JobRequest;
 import baton.controller.model.NodeAllocation;
 import baton.controller.model.NodeName;
+import baton.controller.model.flag.KillFlag;
 import baton.controller.query.WireGres;
 import baton.controller.rules.SelectPlugin;
-import baton.controller.rules.Settings;
 import baton.controller.rules.accounting.JobQos;
 import baton.controller.rules.gres.GpuDefaults;
 import baton.controller.rules.job.HetGroups;
@@ -20,6 +20,7 @@ import baton.controller.rules.job.TaskCount;
 import baton.controller.rules.node.NodeAliases;
 import baton.controller.rules.node.ReportedCpus;
 import baton.controller.rules.reservation.Reservations;
+import baton.controller.rules.setting.Settings;
 import baton.protocol.message.BatchJobLaunch;
 import baton.protocol.message.Identity;
 import baton.protocol.message.JobNotify;
@@ -47,8 +48,6 @@ import java.util.List;
  */
 final class NodeMessages {
   private static final int BATCH_ONLY = 1;
-  private static final int STEPS_ONLY = 1 << 2;
-  private static final int FULL_JOB = 1 << 3;
   private static final int SUSPEND = 0;
   private static final int RESUME = 1;
 
@@ -131,7 +130,7 @@ final class NodeMessages {
   /** The node puts it into the script's environment, where it holds for each srun as well. */
   private static boolean killsStepOnOom(ClusterState state, JobRequest request) {
     return request.oomKillStep() == NoVal.NO_VAL16
-        ? Settings.has(state.config(), "TaskPluginParam", "OOMKillStep")
+        ? Settings.OOM_KILL_STEP.in(state.config())
         : request.oomKillStep() != 0;
   }
 
@@ -267,7 +266,10 @@ final class NodeMessages {
     } else if (step == NoVal.NO_VAL) {
       // a number that no step has: the flags choose
       step = maxStepCount + 1;
-      flags = (flags & (FULL_JOB | STEPS_ONLY)) == 0 ? STEPS_ONLY : flags;
+      flags =
+          (flags & (KillFlag.FULL_JOB.bit() | KillFlag.STEPS_ONLY.bit())) == 0
+              ? KillFlag.STEPS_ONLY.bit()
+              : flags;
     }
     SignalTasks body =
         SignalTasks.builder()

@@ -6,8 +6,8 @@ import baton.controller.model.ClusterState;
 import baton.controller.model.Effect;
 import baton.controller.model.EffectId;
 import baton.controller.model.EffectKind;
-import baton.controller.rules.Settings;
 import baton.controller.rules.node.PowerSaving;
+import baton.controller.rules.setting.PowerSettings;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -131,7 +131,7 @@ final class PowerPrograms {
 
   private void start(ClusterState state, List<Effect> owed) {
     Effect call = PowerCall.merged(state, owed);
-    String path = Settings.value(state.config(), call.text());
+    String path = PowerSettings.program(state.config(), call.text());
     if (path.isEmpty()) {
       owed.forEach(one -> ended.accept(one.id(), true));
       return;

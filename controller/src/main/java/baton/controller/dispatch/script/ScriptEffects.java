@@ -13,8 +13,8 @@ import baton.controller.model.Effect;
 import baton.controller.model.EffectId;
 import baton.controller.model.EffectKind;
 import baton.controller.model.Ownership;
-import baton.controller.model.Parameter;
 import baton.controller.model.collection.LargeSets;
+import baton.controller.rules.setting.Settings;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -35,7 +35,6 @@ public final class ScriptEffects {
   private static final long AGAIN_NANOS = Duration.ofMillis(500).toNanos();
   private static final Duration MAIL_LIMIT = Duration.ofMinutes(2);
   private static final Duration TRIGGER_LIMIT = Duration.ofMinutes(5);
-  private static final int UNLIMITED_SECONDS = 65_534;
 
   private final ClusterLog log;
   private final Submitter submitter;
@@ -199,18 +198,16 @@ public final class ScriptEffects {
   private static List<String> programs(ClusterConfig config, Effect effect) {
     if (effect.kind() == EffectKind.SEND_MAIL) {
       return MailArguments.haveAddress(effect.arguments())
-          ? List.of(value(config, "MailProg", MailProgram.standard()))
+          ? List.of(Settings.MAIL_PROG.in(config).orElseGet(MailProgram::standard))
           : List.of();
     }
     if (effect.kind() == EffectKind.RUN_TRIGGER) {
       return List.of(effect.text());
     }
-    String key = effect.kind() == EffectKind.RUN_PROLOG ? "PrologSlurmctld" : "EpilogSlurmctld";
-    return config.parameters().stream()
-        .filter(parameter -> parameter.name().equals(key))
-        .map(Parameter::value)
-        .filter(value -> value != null && !value.isEmpty())
-        .toList();
+    return (effect.kind() == EffectKind.RUN_PROLOG
+            ? Settings.PROLOG_SLURMCTLD
+            : Settings.EPILOG_SLURMCTLD)
+        .in(config);
   }
 
   /** PrologEpilogTimeout; null where there is none. */
@@ -221,23 +218,6 @@ public final class ScriptEffects {
     if (kind == EffectKind.RUN_TRIGGER) {
       return TRIGGER_LIMIT;
     }
-    String given = value(config, "PrologEpilogTimeout", "");
-    try {
-      long seconds = given.isEmpty() ? UNLIMITED_SECONDS : Long.parseLong(given);
-      return seconds >= UNLIMITED_SECONDS ? null : Duration.ofSeconds(seconds);
-    } catch (NumberFormatException notANumber) {
-      return null;
-    }
-  }
-
-  private static String value(ClusterConfig config, String key, String otherwise) {
-    for (Parameter parameter : config.parameters()) {
-      if (parameter.name().equalsIgnoreCase(key)
-          && parameter.value() != null
-          && !parameter.value().isEmpty()) {
-        return parameter.value();
-      }
-    }
-    return otherwise;
+    return Settings.PROLOG_EPILOG_TIMEOUT.in(config).orElse(null);
   }
 }

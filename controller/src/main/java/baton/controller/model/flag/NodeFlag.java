@@ -2,6 +2,9 @@ package baton.controller.model.flag;
 
 /** Bits beside a node's base state, numbered as on the wire (slurm.h, 22.05 to 26.05). */
 public final class NodeFlag {
+  /** The bits that hold the state itself. */
+  public static final int BASE_STATE = 0xf;
+
   public static final long EXTERNAL = 1L << 4;
   public static final long RESERVED = 1L << 5;
   public static final long UNDRAIN = 1L << 6;

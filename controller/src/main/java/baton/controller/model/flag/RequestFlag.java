@@ -5,6 +5,12 @@ package baton.controller.model.flag;
  * bitflags of jobs, all releases).
  */
 public final class RequestFlag {
+  /** --kill-on-invalid-dep=yes. */
+  public static final long KILL_INVALID_DEPENDENCY = 1L;
+
+  /** --kill-on-invalid-dep=no. */
+  public static final long KEEP_INVALID_DEPENDENCY = 1L << 1;
+
   public static final long BACKFILL_TEST = 1L << 3;
 
   /** --gres-flags=enforce-binding: only cores near the job's devices. */

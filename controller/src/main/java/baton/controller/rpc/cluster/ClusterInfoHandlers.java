@@ -6,8 +6,8 @@ import baton.controller.query.Requester;
 import baton.controller.rpc.handler.HandlerTable;
 import baton.controller.rpc.handler.RequestAuthorization;
 import baton.controller.rpc.handler.RpcContext;
-import baton.controller.rules.Settings;
 import baton.controller.rules.access.Permission;
+import baton.controller.rules.setting.SlurmctldParameters;
 import baton.protocol.error.SlurmError;
 import baton.protocol.message.BuildInfoRequest;
 import baton.protocol.message.ConfigRequest;
@@ -54,7 +54,7 @@ public final class ClusterInfoHandlers {
     ConfigRequest asked = (ConfigRequest) request.body();
     boolean node = (asked.flags() & FOR_SLURMD) != 0;
     ClusterState state = context.snapshots().current();
-    if (!Settings.has(state.config(), "SlurmctldParameters", "enable_configless")) {
+    if (!SlurmctldParameters.ENABLE_CONFIGLESS.in(state.config())) {
       return Answer.returnCode(SlurmError.ESLURM_CONFIGLESS_DISABLED);
     }
     if (node && !context.access(request).may(Permission.ACT_FOR_NODES)) {

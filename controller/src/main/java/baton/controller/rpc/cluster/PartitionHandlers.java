@@ -6,6 +6,8 @@ import baton.controller.command.UpdatePartition;
 import baton.controller.conf.GroupMembers;
 import baton.controller.model.ClusterState;
 import baton.controller.model.PartitionName;
+import baton.controller.model.flag.MemoryFlag;
+import baton.controller.model.flag.PartitionFlag;
 import baton.controller.rpc.handler.HandlerTable;
 import baton.controller.rpc.handler.Replies;
 import baton.controller.rpc.handler.RequestAuthorization;
@@ -25,11 +27,8 @@ import java.util.concurrent.CompletionStage;
 
 /** Making, changing and deleting partitions: for SlurmUser and root. */
 public final class PartitionHandlers {
-  private static final long PER_CPU = 0x8000000000000000L;
   private static final long SETTABLE = 0xff;
   private static final int CLEAR_SHIFT = 8;
-  private static final long TOPOLOGY_FLAG = 1 << 16;
-  private static final long CLEAR_TOPOLOGY_FLAG = 1 << 17;
 
   private final RpcContext context;
 
@@ -123,21 +122,23 @@ public final class PartitionHandlers {
             .billingWeights(asked.billingWeights())
             .cpuBind(asked.cpuBind())
             .jobDefaults(asked.jobDefaults())
-            .flagsSet((asked.flags() & SETTABLE) | (asked.flags() & TOPOLOGY_FLAG))
+            .flagsSet(
+                (asked.flags() & SETTABLE)
+                    | (asked.flags() & PartitionFlag.EXCLUSIVE_TOPOLOGY.bit()))
             .flagsClear(
                 ((asked.flags() >> CLEAR_SHIFT) & SETTABLE)
-                    | ((asked.flags() & CLEAR_TOPOLOGY_FLAG) >> 1))
+                    | ((asked.flags() & PartitionFlag.CLEAR_EXCLUSIVE_TOPOLOGY.bit()) >> 1))
             .stateUp(asked.stateUp());
     limits(asked, changes);
     if (asked.defaultMemoryPerCpu() != NoVal.NO_VAL64) {
       changes
-          .defaultMemoryMiB(asked.defaultMemoryPerCpu() & ~PER_CPU)
-          .defaultMemoryPerCpu((asked.defaultMemoryPerCpu() & PER_CPU) != 0);
+          .defaultMemoryMiB(asked.defaultMemoryPerCpu() & ~MemoryFlag.PER_CPU)
+          .defaultMemoryPerCpu((asked.defaultMemoryPerCpu() & MemoryFlag.PER_CPU) != 0);
     }
     if (asked.maxMemoryPerCpu() != NoVal.NO_VAL64) {
       changes
-          .maxMemoryMiB(asked.maxMemoryPerCpu() & ~PER_CPU)
-          .maxMemoryPerCpu((asked.maxMemoryPerCpu() & PER_CPU) != 0);
+          .maxMemoryMiB(asked.maxMemoryPerCpu() & ~MemoryFlag.PER_CPU)
+          .maxMemoryPerCpu((asked.maxMemoryPerCpu() & MemoryFlag.PER_CPU) != 0);
     }
     return changes;
   }

@@ -9,8 +9,8 @@ import baton.controller.rpc.handler.HandlerTable;
 import baton.controller.rpc.handler.Replies;
 import baton.controller.rpc.handler.RequestAuthorization;
 import baton.controller.rpc.handler.RpcContext;
-import baton.controller.rules.Settings;
 import baton.controller.rules.TriggerEvent;
+import baton.controller.rules.setting.SlurmctldParameters;
 import baton.protocol.error.SlurmError;
 import baton.protocol.message.MessageType;
 import baton.protocol.message.Trigger;
@@ -82,13 +82,13 @@ public final class TriggerHandlers {
    * SlurmUser.
    */
   private static SlurmError refusal(Request request, ClusterConfig config) {
-    if (Settings.has(config, "SlurmctldParameters", "disable_triggers")) {
+    if (SlurmctldParameters.DISABLE_TRIGGERS.in(config)) {
       return SlurmError.ESLURM_DISABLED;
     }
     Uid caller = request.caller().uid();
     boolean anybody =
         config.slurmUserUid().equals(Uid.ROOT)
-            && Settings.has(config, "SlurmctldParameters", "allow_user_triggers");
+            && SlurmctldParameters.ALLOW_USER_TRIGGERS.in(config);
     return anybody || caller.equals(config.slurmUserUid()) ? null : SlurmError.ESLURM_ACCESS_DENIED;
   }
 

@@ -2,7 +2,7 @@ package baton.controller.rpc.handler;
 
 import baton.controller.journal.JobText;
 import baton.controller.model.ClusterConfig;
-import baton.controller.rules.Settings;
+import baton.controller.rules.setting.SchedulerParameters;
 import baton.protocol.error.SlurmError;
 import baton.protocol.message.JobDescription;
 import java.util.stream.Stream;
@@ -17,8 +17,6 @@ public final class TextLimits {
   private static final int PATH = 4 << 10;
   private static final int BURST_BUFFER = 8 << 10;
   private static final int LIST = 128 << 10;
-  private static final int SUBMIT_LINE = 1 << 20;
-  private static final int SCRIPT = 4 << 20;
 
   /** A character takes no more bytes than this. */
   private static final int MOST_BYTES = 3;
@@ -34,8 +32,9 @@ public final class TextLimits {
             && fit(LIST, Stream.of(asked.cpuBind(), asked.memoryBind(), asked.dependency()))
             && fit(ARRAY, Stream.of(asked.arrayIndexes()))
             && fit(BURST_BUFFER, Stream.of(asked.burstBuffer()))
-            && fit(set(config, "max_submit_line_size", SUBMIT_LINE), Stream.of(asked.submitLine()))
-            && fit(set(config, "max_script_size", SCRIPT), Stream.of(asked.script()));
+            && fit(
+                SchedulerParameters.MAX_SUBMIT_LINE_SIZE.in(config), Stream.of(asked.submitLine()))
+            && fit(SchedulerParameters.MAX_SCRIPT_SIZE.in(config), Stream.of(asked.script()));
     return fits ? null : SlurmError.ESLURM_PATHNAME_TOO_LONG;
   }
 
@@ -75,10 +74,6 @@ public final class TextLimits {
   private static Stream<String> paths(JobDescription asked) {
     return Stream.of(
         asked.standardError(), asked.standardInput(), asked.standardOutput(), asked.workDir());
-  }
-
-  private static long set(ClusterConfig config, String option, int otherwise) {
-    return (long) Settings.number(config, "SchedulerParameters", option, otherwise);
   }
 
   private static boolean fit(long most, Stream<String> texts) {

@@ -6,11 +6,14 @@ import baton.controller.model.ClusterConfig;
 import baton.controller.model.ClusterState;
 import baton.controller.model.JobRequest;
 import baton.controller.model.PartitionName;
+import baton.controller.model.flag.MemoryFlag;
+import baton.controller.model.flag.SelectTypeParameter;
 import baton.controller.model.flag.ShareMode;
 import baton.controller.model.job.Nice;
 import baton.controller.rules.EmulatedRelease;
 import baton.controller.rules.node.HostListFunctions;
 import baton.controller.rules.node.SystemCores;
+import baton.controller.rules.setting.SchedulerParameters;
 import baton.controller.rules.tres.TresPerTask;
 import baton.controller.snapshot.BlobStore;
 import baton.protocol.message.JobDescription;
@@ -31,10 +34,7 @@ import java.util.Locale;
  * given. Pure; any thread.
  */
 final class JobDescriptions {
-  private static final long MEMORY_PER_CPU = 0x8000000000000000L;
   private static final long CYCLIC = 1;
-  private static final int ONE_TASK_PER_CORE = 0x100;
-  private static final long LONGEST_SWITCH_WAIT_SECONDS = 300;
 
   private JobDescriptions() {}
 
@@ -193,8 +193,8 @@ final class JobDescriptions {
         .threadsPerCore(asked.threadsPerCore())
         .minCpusPerNode(
             asked.minCpusPerNode() == NoVal.NO_VAL16 ? 1 : Math.max(1, asked.minCpusPerNode()))
-        .memoryMiB(given ? memory & ~MEMORY_PER_CPU : NoVal.NO_VAL64)
-        .memoryPerCpu(given && (memory & MEMORY_PER_CPU) != 0)
+        .memoryMiB(given ? memory & ~MemoryFlag.PER_CPU : NoVal.NO_VAL64)
+        .memoryPerCpu(given && (memory & MemoryFlag.PER_CPU) != 0)
         .minTmpDiskMiB(orDefault(asked.minTemporaryDisk(), 0))
         .coreSpecialization(hasReservedCores(asked, config) ? asked.coreSpec() : NoVal.NO_VAL16);
   }
@@ -203,7 +203,7 @@ final class JobDescriptions {
   private static int tasksPerCore(JobDescription asked, ClusterConfig config) {
     boolean one =
         asked.ntasksPerCore() == NoVal.NO_VAL16
-            && (config.selectTypeParameters() & ONE_TASK_PER_CORE) != 0;
+            && SelectTypeParameter.CR_ONE_TASK_PER_CORE.isIn(config.selectTypeParameters());
     return one ? 1 : orUnlimited16(asked.ntasksPerCore());
   }
 
@@ -240,14 +240,7 @@ final class JobDescriptions {
   }
 
   static long longestSwitchWait(ClusterConfig config) {
-    String parameters = config.schedulerParameters() == null ? "" : config.schedulerParameters();
-    for (String parameter : parameters.split(",", -1)) {
-      String text = parameter.strip().toLowerCase(Locale.ROOT);
-      if (text.matches("max_switch_wait=[0-9]{1,9}")) {
-        return Long.parseLong(text.substring(text.indexOf('=') + 1));
-      }
-    }
-    return LONGEST_SWITCH_WAIT_SECONDS;
+    return SchedulerParameters.MAX_SWITCH_WAIT_SECONDS.in(config);
   }
 
   private static void times(JobDescription asked, JobRequest.Builder request) {

@@ -11,6 +11,7 @@ import baton.controller.model.Format;
 import baton.controller.model.Job;
 import baton.controller.model.JobRequest;
 import baton.controller.model.flag.JobFlag;
+import baton.controller.model.flag.KillFlag;
 import baton.controller.rpc.handler.HandlerTable;
 import baton.controller.rpc.handler.Replies;
 import baton.controller.rpc.handler.RequestAuthorization;
@@ -110,7 +111,7 @@ public final class JobHandlers {
             .signal(asked.signal())
             .flags(asked.flags())
             .sibling(asked.sibling());
-    boolean alone = target.get().alone() || (asked.flags() & NodeKills.ARRAY_TASK) != 0;
+    boolean alone = target.get().alone() || (asked.flags() & KillFlag.ARRAY_TASK.bit()) != 0;
     boolean isPerson =
         !Behaviour.KILLS_BY_NODES_ARE_MARKED.in(request.release())
             && state

@@ -4,6 +4,7 @@ import static baton.controller.rpc.job.JobDescriptions.instant;
 
 import baton.controller.command.JobChanges;
 import baton.controller.model.ClusterConfig;
+import baton.controller.model.flag.MemoryFlag;
 import baton.protocol.message.JobDescription;
 import baton.protocol.type.NoVal;
 import java.util.regex.Matcher;
@@ -11,7 +12,6 @@ import java.util.regex.Pattern;
 
 /** What a client wants changed of a job, in the model's terms. Pure; any thread. */
 final class JobUpdateDescriptions {
-  private static final long MEMORY_PER_CPU = 0x8000000000000000L;
   private static final long ADMIN_HOLD = 1;
   private static final long USER_HOLD = 2;
 
@@ -35,7 +35,9 @@ final class JobUpdateDescriptions {
     }
     long memory = asked.minMemory();
     if (memory != NoVal.NO_VAL64) {
-      changes.memoryMiB(memory & ~MEMORY_PER_CPU).memoryPerCpu((memory & MEMORY_PER_CPU) != 0);
+      changes
+          .memoryMiB(memory & ~MemoryFlag.PER_CPU)
+          .memoryPerCpu((memory & MemoryFlag.PER_CPU) != 0);
     }
     return changes.build();
   }

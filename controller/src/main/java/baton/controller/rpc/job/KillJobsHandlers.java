@@ -11,6 +11,7 @@ import baton.controller.model.JobRequest;
 import baton.controller.model.JobState;
 import baton.controller.model.NodeAllocation;
 import baton.controller.model.PartitionName;
+import baton.controller.model.flag.KillFlag;
 import baton.controller.rpc.handler.HandlerTable;
 import baton.controller.rpc.handler.ManyCommands;
 import baton.controller.rpc.handler.Replies;
@@ -46,7 +47,6 @@ import java.util.stream.Collectors;
  */
 public final class KillJobsHandlers {
   private static final int SIGKILL = 9;
-  private static final int VERBOSE = 0x800;
   private static final long ANY_STATE = 12;
 
   /**
@@ -125,7 +125,8 @@ public final class KillJobsHandlers {
             .toList();
     return commands
         .submit(targets, signal)
-        .thenApply(replies -> answer(verdicts, targets, replies, (asked.flags() & VERBOSE) != 0))
+        .thenApply(
+            replies -> answer(verdicts, targets, replies, KillFlag.VERBOSE.isIn(asked.flags())))
         .thenCompose(
             answer ->
                 commands.submit(escaped(asked, targets), signal).thenApply(replies -> answer));

@@ -6,13 +6,12 @@ import baton.controller.model.ClusterState;
 import baton.controller.model.JobRequest;
 import baton.controller.rpc.handler.Identities;
 import baton.controller.rpc.handler.RpcContext;
-import baton.controller.rules.Settings;
+import baton.controller.rules.setting.Settings;
 import baton.protocol.type.Gid;
 import baton.protocol.type.NoVal;
 import baton.protocol.type.Uid;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Locale;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
@@ -42,7 +41,9 @@ final class McsLabels {
     ClusterConfig config = state.config();
     CompletionStage<List<String>> own = CompletableFuture.completedStage(List.of());
     for (String group :
-        "mcs/group".equals(config.mcsPlugin()) ? groups(config) : List.<String>of()) {
+        "mcs/group".equals(config.mcsPlugin())
+            ? Settings.MCS_GROUPS.in(config)
+            : List.<String>of()) {
       own =
           own.thenCombine(
               isMember(context.identities(), owner, ownGroup, group),
@@ -58,13 +59,6 @@ final class McsLabels {
         .thenCombine(
             host.groupIds(List.of(group)),
             (members, ids) -> members.contains(user.value()) || ids.contains(ownGroup.value()));
-  }
-
-  /** MCSParameters names them after its options: {@code enforced,select:one|other}. */
-  private static List<String> groups(ClusterConfig config) {
-    String parameters = Settings.value(config, "MCSParameters");
-    int colon = parameters.indexOf(':');
-    return colon < 0 ? List.of() : List.of(parameters.substring(colon + 1).split("\\|", -1));
   }
 
   private static List<String> with(List<String> some, String more) {
@@ -90,7 +84,7 @@ final class McsLabels {
     if (job.mcsLabel() != null) {
       return possible.contains(job.mcsLabel()) ? apart : null;
     }
-    if (!has("enforced") && job.shareMode() != FOR_LABEL) {
+    if (!Settings.MCS_ENFORCED.in(config) && job.shareMode() != FOR_LABEL) {
       return job;
     }
     if (possible.isEmpty()) {
@@ -113,15 +107,10 @@ final class McsLabels {
    * {@code noselect} they are not, though it asks.
    */
   private int shareMode(JobRequest job) {
-    if (has("noselect")) {
+    if (Settings.MCS_NOSELECT.in(config)) {
       return job.shareMode() == FOR_LABEL ? NoVal.NO_VAL16 : job.shareMode();
     }
-    boolean always = has("select") && !has("ondemandselect");
+    boolean always = Settings.MCS_SELECT.in(config);
     return always && job.shareMode() == NoVal.NO_VAL16 ? FOR_LABEL : job.shareMode();
-  }
-
-  private boolean has(String option) {
-    String options = Settings.value(config, "MCSParameters").toLowerCase(Locale.ROOT);
-    return options.replaceFirst(":.*", "").contains(option);
   }
 }

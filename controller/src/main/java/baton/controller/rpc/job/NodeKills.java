@@ -2,6 +2,7 @@ package baton.controller.rpc.job;
 
 import baton.controller.model.ClusterState;
 import baton.controller.model.NodeName;
+import baton.controller.model.flag.KillFlag;
 import baton.controller.rules.access.Access;
 import baton.controller.rules.access.Permission;
 import baton.protocol.message.JobStepKill;
@@ -18,11 +19,6 @@ import java.util.regex.Pattern;
  * what root's scancel says, and only the host it comes from may differ.
  */
 final class NodeKills {
-  /** slurm.h KILL_ARRAY_TASK (23.11): what slurmd cancels a job with. */
-  static final long ARRAY_TASK = 1 << 1;
-
-  /** slurm.h KILL_FAIL_JOB (26.05): slurmd may add it. */
-  private static final long FAIL_JOB = 1 << 13;
 
   private static final Pattern PLAIN_NUMBER = Pattern.compile("[0-9]*");
 
@@ -39,7 +35,8 @@ final class NodeKills {
     boolean alike =
         (text == null || PLAIN_NUMBER.matcher(text).matches())
             && asked.stepId().stepId() == NoVal.NO_VAL
-            && (asked.flags() & ~FAIL_JOB) == (marked ? ARRAY_TASK : 0)
+            && (asked.flags() & ~KillFlag.FAIL_JOB.bit())
+                == (marked ? KillFlag.ARRAY_TASK.bit() : 0)
             && Access.of(state, request.caller().uid()).may(Permission.ACT_FOR_NODES);
     if (!alike || marked || request.peer().getAddress().isLoopbackAddress()) {
       return CompletableFuture.completedStage(alike);

@@ -11,10 +11,10 @@ import baton.controller.model.TresKind;
 import baton.controller.model.flag.NodeFlag;
 import baton.controller.model.resource.Tres;
 import baton.controller.rules.EmulatedRelease;
-import baton.controller.rules.Settings;
 import baton.controller.rules.job.JobLifecycle;
 import baton.controller.rules.node.NodeLifecycle;
 import baton.controller.rules.node.NodeLists;
+import baton.controller.rules.setting.StorageSettings;
 import baton.controller.rules.tres.ConfiguredTres;
 import baton.controller.rules.tres.NodeBilling;
 import baton.controller.rules.tres.OtherTres;
@@ -110,11 +110,7 @@ public final class ClusterRecords {
 
   /** What AccountingStorageTRES names, in lower case; with GPUs, their memory and how busy. */
   public static Set<String> counted(ClusterState state) {
-    String set = Settings.value(state.config(), "AccountingStorageTRES").toLowerCase(Locale.ROOT);
-    Set<String> named = new TreeSet<>();
-    for (String item : set.split(",", -1)) {
-      named.add(item.trim());
-    }
+    Set<String> named = new TreeSet<>(StorageSettings.TRES.in(state.config()));
     if (named.contains(GPUS)
         && Behaviour.GPU_USE_IS_TRACKED.in(EmulatedRelease.of(state.config()))) {
       named.addAll(USE_OF_GPUS);

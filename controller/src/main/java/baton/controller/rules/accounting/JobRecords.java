@@ -11,8 +11,9 @@ import baton.controller.model.NodeAllocation;
 import baton.controller.model.NodeName;
 import baton.controller.model.PartitionName;
 import baton.controller.model.Reservation;
+import baton.controller.model.flag.DbdJobFlag;
 import baton.controller.model.flag.JobFlag;
-import baton.controller.rules.AccountingSettings;
+import baton.controller.model.flag.MemoryFlag;
 import baton.controller.rules.EmulatedRelease;
 import baton.controller.rules.fit.Constraints;
 import baton.controller.rules.job.HetGroups;
@@ -21,6 +22,8 @@ import baton.controller.rules.job.JobLifecycle;
 import baton.controller.rules.node.NodeLists;
 import baton.controller.rules.partition.ShownSharing;
 import baton.controller.rules.reservation.Reservations;
+import baton.controller.rules.setting.Setting;
+import baton.controller.rules.setting.StorageSettings;
 import baton.controller.rules.tres.JobTres;
 import baton.protocol.message.DbdJobComplete;
 import baton.protocol.message.DbdJobStart;
@@ -41,22 +44,9 @@ import java.util.stream.Collectors;
  * <p>Source of the behaviour: 22.05-26.05 src/plugins/accounting_storage/slurmdbd.
  */
 public final class JobRecords {
-  private static final long PER_CPU = 0x8000000000000000L;
-
-  /** Bits of a record: by which scheduler the job was started, and that slurmdbd knows it. */
-  private static final long STARTED_AT_SUBMISSION = 0x2;
-
-  private static final long STARTED_LATER = 0x4;
-  private static final long IS_KNOWN = 0x10;
 
   /** How slurmdbd names a digest: the number of its kind, SHA-256, and a colon. */
   private static final String DIGEST = "3:";
-
-  private static final String COMMENTS = "job_comment";
-  private static final String SCRIPTS = "job_script";
-  private static final String ENVIRONMENTS = "job_env";
-  private static final String EXTRAS = "job_extra";
-  private static final String NO_FILES = "no_stdio";
 
   private JobRecords() {}
 
@@ -114,7 +104,8 @@ public final class JobRecords {
             .mcsLabel(request.mcsLabel())
             .requestedQos(request.qos())
             .requestedCpus(request.minCpus())
-            .requestedMemory(request.memoryMiB() | (request.memoryPerCpu() ? PER_CPU : 0))
+            .requestedMemory(
+                request.memoryMiB() | (request.memoryPerCpu() ? MemoryFlag.PER_CPU : 0))
             .requestedReservations(request.reservation())
             .reservationId(reservation(state, job))
             .restartCount(job.restartCount())
@@ -126,7 +117,7 @@ public final class JobRecords {
             .allocatedNodes(nodes.size())
             .nodeList(NodeLists.text(state.order(), nodes))
             .nodeIndexes(ClusterRecords.indexes(state, nodes));
-    if (!AccountingSettings.stores(state.config(), NO_FILES)) {
+    if (!StorageSettings.NO_STDIO.in(state.config())) {
       record
           .standardError(request.standardError())
           .standardInput(request.standardInput())
@@ -149,10 +140,10 @@ public final class JobRecords {
     if (job.startTime() != null && !JobLifecycle.isPending(job) && !job.allocation().isEmpty()) {
       how =
           job.startTime().equals(job.submitTime()) && !job.request().batch()
-              ? STARTED_AT_SUBMISSION
-              : STARTED_LATER;
+              ? DbdJobFlag.STARTED_AT_SUBMISSION.bit()
+              : DbdJobFlag.STARTED_LATER.bit();
     }
-    return how | (known ? IS_KNOWN : 0);
+    return how | (known ? DbdJobFlag.START_RECEIVED.bit() : 0);
   }
 
   /** Tasks that wait for their likes are not eligible, or they would count as waiting. */
@@ -209,18 +200,16 @@ public final class JobRecords {
 
   /** What slurmdbd files the job's script under; null if it keeps none. */
   public static String scriptDigest(ClusterState state, Job job) {
-    return digest(state, SCRIPTS, job.request().script());
+    return digest(state, StorageSettings.JOB_SCRIPT, job.request().script());
   }
 
   /** The same for its environment. */
   public static String environmentDigest(ClusterState state, Job job) {
-    return digest(state, ENVIRONMENTS, job.request().environment());
+    return digest(state, StorageSettings.JOB_ENV, job.request().environment());
   }
 
-  private static String digest(ClusterState state, String what, BlobId content) {
-    return content != null && AccountingSettings.stores(state.config(), what)
-        ? DIGEST + content.value()
-        : null;
+  private static String digest(ClusterState state, Setting<Boolean> what, BlobId content) {
+    return content != null && what.in(state.config()) ? DIGEST + content.value() : null;
   }
 
   private static List<NodeName> nodes(Job job) {
@@ -247,8 +236,8 @@ public final class JobRecords {
         .databaseIndex(index(state, job))
         .associationId(job.associationId().value())
         .adminComment(request.adminComment())
-        .comment(AccountingSettings.stores(state.config(), COMMENTS) ? request.comment() : null)
-        .extra(AccountingSettings.stores(state.config(), EXTRAS) ? request.extra() : null)
+        .comment(StorageSettings.JOB_COMMENT.in(state.config()) ? request.comment() : null)
+        .extra(StorageSettings.JOB_EXTRA.in(state.config()) ? request.extra() : null)
         .derivedExitCode(job.derivedExitCode())
         .exitCode(job.exitCode())
         .failedNode(job.failedNode() == null ? null : job.failedNode().value())

@@ -11,6 +11,7 @@ import baton.controller.model.NodeResources;
 import baton.controller.model.Partition;
 import baton.controller.model.PartitionName;
 import baton.controller.model.collection.LargeSets;
+import baton.controller.model.flag.SelectTypeParameter;
 import baton.controller.rules.EmulatedRelease;
 import baton.controller.rules.SelectPlugin;
 import baton.controller.rules.gres.GpuDefaults;
@@ -30,7 +31,6 @@ import java.util.stream.Stream;
 
 /** Whether the nodes of a partition could ever hold a request, were they all idle and up. */
 public record Feasibility(ClusterState state) {
-  private static final int MEMORY = 0x10;
 
   /**
    * Why no partition could ever run the job.
@@ -88,7 +88,7 @@ public record Feasibility(ClusterState state) {
     RequiredNodes named = RequiredNodes.of(request);
     HostList required = named.all();
     Constraints wanted = Constraints.of(request.features());
-    boolean memory = (config.selectTypeParameters() & MEMORY) != 0;
+    boolean memory = SelectTypeParameter.CR_MEMORY.isIn(config.selectTypeParameters());
     long least = leastNodes(request, partition);
     long most = mostNodes(request, required.hosts().size());
     // before format 5 the CPUs of more nodes than the job may have let it in

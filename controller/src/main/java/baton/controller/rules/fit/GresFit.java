@@ -6,6 +6,7 @@ import baton.controller.model.JobRequest;
 import baton.controller.model.Node;
 import baton.controller.model.NodeResources;
 import baton.controller.model.Partition;
+import baton.controller.model.flag.SelectTypeParameter;
 import baton.controller.model.resource.Resources;
 import baton.controller.rules.gres.GresNeed;
 import baton.controller.rules.gres.GresRequest;
@@ -21,7 +22,6 @@ import java.util.Map;
 
 /** Whether nodes, all idle, have the generic resources that a job asks for. */
 final class GresFit {
-  private static final int MEMORY = 0x10;
 
   private final ClusterConfig config;
   private final JobRequest request;
@@ -88,7 +88,8 @@ final class GresFit {
     // slurmctld lets jobs in that ask for more of a shared device than one has
     GresRules rules = GresRules.of(config, request).withSeveralShared().in(format);
     GresOffer offer = GresOffer.of(node, idle.gres(), asked, rules, cores);
-    long memoryMiB = (config.selectTypeParameters() & MEMORY) == 0 ? -1 : idle.memoryMiB();
+    long memoryMiB =
+        !SelectTypeParameter.CR_MEMORY.isIn(config.selectTypeParameters()) ? -1 : idle.memoryMiB();
     // each GPU of a whole node brings its CPUs and memory; before format 5 only those asked for did
     boolean whole =
         format.atLeast(Format.V5) && NodeCapacity.areWholeNodes(config, request, partition);

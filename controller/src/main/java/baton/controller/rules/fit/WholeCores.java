@@ -3,6 +3,7 @@ package baton.controller.rules.fit;
 import baton.controller.model.ClusterConfig;
 import baton.controller.model.JobRequest;
 import baton.controller.model.NodeDefinition;
+import baton.controller.model.flag.SelectTypeParameter;
 import baton.controller.rules.EmulatedRelease;
 import baton.controller.rules.gres.GresRequest;
 import baton.controller.rules.node.NodeCapacity;
@@ -17,7 +18,6 @@ import baton.protocol.type.NoVal;
  * <p>Source of the behaviour: 22.05-26.05 src/plugins/select/cons_tres.
  */
 public final class WholeCores {
-  private static final int CORES_OR_SOCKETS = 0x6;
 
   private WholeCores() {}
 
@@ -37,7 +37,7 @@ public final class WholeCores {
    */
   public static int usable(
       NodeCapacity capacity, JobRequest request, int selectParameters, int cpus) {
-    if (cpus == 0 || (selectParameters & CORES_OR_SOCKETS) == 0) {
+    if (cpus == 0 || !SelectTypeParameter.allocatesCores(selectParameters)) {
       return cpus;
     }
     int perTask = NodeCapacity.cpusPerTask(request);

@@ -2,7 +2,7 @@ package baton.controller.rules.gres;
 
 import baton.controller.model.ClusterConfig;
 import baton.controller.model.resource.GresKind;
-import baton.controller.rules.Settings;
+import baton.controller.rules.setting.Settings;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
@@ -57,12 +57,7 @@ record ConfiguredGres(long count, Map<String, Long> types, boolean uncounted) {
 
   /** The resources that the cluster knows, in slurmctld's order: parts of GPUs after the GPUs. */
   static List<String> names(ClusterConfig config) {
-    List<String> names = new ArrayList<>();
-    for (String name : Settings.value(config, "GresTypes").split(",", -1)) {
-      if (!name.isBlank() && !names.contains(name.trim())) {
-        names.add(name.trim());
-      }
-    }
+    List<String> names = new ArrayList<>(Settings.GRES_TYPES.in(config));
     int gpu = names.indexOf("gpu");
     List<String> early =
         names.subList(0, Math.max(0, gpu)).stream().filter(GresKind::isShare).toList();

@@ -6,10 +6,12 @@ import baton.controller.model.Job;
 import baton.controller.model.JobRequest;
 import baton.controller.model.Partition;
 import baton.controller.model.flag.RequestFlag;
+import baton.controller.model.flag.SelectTypeParameter;
 import baton.controller.model.resource.GresKind;
 import baton.controller.rules.EmulatedRelease;
-import baton.controller.rules.Settings;
 import baton.controller.rules.job.JobDefaults;
+import baton.controller.rules.setting.Setting;
+import baton.controller.rules.setting.Settings;
 import baton.protocol.type.Behaviour;
 import baton.protocol.type.NoVal;
 import java.util.List;
@@ -24,7 +26,6 @@ import java.util.Optional;
 public final class GpuDefaults {
   private static final int CPUS = 1;
   private static final int MEMORY = 2;
-  private static final int ONE_TASK_PER_CORE = 0x100;
 
   private GpuDefaults() {}
 
@@ -45,7 +46,7 @@ public final class GpuDefaults {
         request.cpusPerTask() != NoVal.NO_VAL16
             || request.cpusPerTres() != null
             || request.tasksPerGpu() != NoVal.NO_VAL16;
-    long cpus = cpusGiven ? 0 : value(config, partition, CPUS, "DefCpuPerGPU");
+    long cpus = cpusGiven ? 0 : value(config, partition, CPUS, Settings.DEF_CPU_PER_GPU);
     if (cpus > 0) {
       full.cpusPerTres("gpu:" + cpus);
       long perTask = gres.needs().stream().mapToLong(GresNeed::perTask).max().orElse(0) * cpus;
@@ -53,7 +54,9 @@ public final class GpuDefaults {
     }
     boolean memoryGiven = (request.bitFlags() & RequestFlag.MEMORY_GIVEN) != 0;
     long memory =
-        request.memoryPerTres() != null ? 0 : value(config, partition, MEMORY, "DefMemPerGPU");
+        request.memoryPerTres() != null
+            ? 0
+            : value(config, partition, MEMORY, Settings.DEF_MEM_PER_GPU_MIB);
     if (memory > 0) {
       full.memoryPerTres("gpu:" + memory);
     }
@@ -71,7 +74,7 @@ public final class GpuDefaults {
    */
   public static Optional<JobRequest> onAllThreads(ClusterConfig config, JobRequest request) {
     boolean may =
-        (config.selectTypeParameters() & ONE_TASK_PER_CORE) != 0
+        SelectTypeParameter.CR_ONE_TASK_PER_CORE.isIn(config.selectTypeParameters())
             && request.tasksPerCore() == 1
             && request.cpusPerTres() != null;
     return may
@@ -93,7 +96,7 @@ public final class GpuDefaults {
     if (sum > 0 || !Behaviour.GPUS_RAISE_MEMORY_ASKED.in(EmulatedRelease.of(config))) {
       return sum > 0 ? sum : otherwise;
     }
-    long each = value(config, partition, MEMORY, "DefMemPerGPU");
+    long each = value(config, partition, MEMORY, Settings.DEF_MEM_PER_GPU_MIB);
     return gres.needs().stream()
         .filter(need -> each > 0 && GresKind.isGpu(need.kind().name()))
         .findFirst()
@@ -101,7 +104,8 @@ public final class GpuDefaults {
         .orElse(otherwise);
   }
 
-  private static long value(ClusterConfig config, Partition partition, int type, String key) {
+  private static long value(
+      ClusterConfig config, Partition partition, int type, Setting<Long> ofCluster) {
     String own = partition == null ? null : partition.jobDefaults();
     for (JobDefaults.Item item :
         own == null ? List.<JobDefaults.Item>of() : JobDefaults.parse(own).orElse(List.of())) {
@@ -109,7 +113,6 @@ public final class GpuDefaults {
         return item.value();
       }
     }
-    String cluster = Settings.value(config, key);
-    return cluster.matches("[0-9]{1,18}") ? Long.parseLong(cluster) : 0;
+    return ofCluster.in(config);
   }
 }

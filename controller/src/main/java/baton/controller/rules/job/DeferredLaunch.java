@@ -3,15 +3,15 @@ package baton.controller.rules.job;
 import baton.controller.model.ClusterConfig;
 import baton.controller.model.Job;
 import baton.controller.model.JobReason;
+import baton.controller.model.flag.PrologFlag;
 
 /** PrologFlags=DeferBatch: a script is sent when the prologs on all nodes of its job have ended. */
 public final class DeferredLaunch {
-  private static final int DEFER_BATCH = 0x20;
 
   private DeferredLaunch() {}
 
   public static boolean isOn(ClusterConfig config) {
-    return (config.prologFlags() & DEFER_BATCH) != 0;
+    return PrologFlag.DEFER_BATCH.isIn(config.prologFlags());
   }
 
   /** Whether a job's script is not to be sent yet. */

@@ -7,7 +7,7 @@ import baton.controller.model.EffectKind;
 import baton.controller.model.Job;
 import baton.controller.model.LaunchState;
 import baton.controller.model.NodeName;
-import baton.controller.rules.Settings;
+import baton.controller.rules.setting.Settings;
 import baton.protocol.type.JobId;
 import java.time.Duration;
 import java.time.Instant;
@@ -36,7 +36,7 @@ public final class LateLaunch {
 
   /** How long a node remembers that a job was ended: AuthInfo's cred_expire, as slurmd reads it. */
   public static long rememberedSeconds(ClusterConfig config) {
-    long seconds = (long) Settings.number(config, "AuthInfo", "cred_expire", DEFAULT_SECONDS);
+    long seconds = Settings.CRED_EXPIRE_SECONDS.in(config);
     return seconds < LEAST_SECONDS ? DEFAULT_SECONDS : seconds;
   }
 

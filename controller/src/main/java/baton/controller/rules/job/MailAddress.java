@@ -2,7 +2,7 @@ package baton.controller.rules.job;
 
 import baton.controller.model.ClusterConfig;
 import baton.controller.model.JobRequest;
-import baton.controller.rules.Settings;
+import baton.controller.rules.setting.Settings;
 
 /** Who gets the mail about a job: whom it names, or else its owner in the cluster's MailDomain. */
 public final class MailAddress {
@@ -14,7 +14,7 @@ public final class MailAddress {
     }
     String user =
         request.userName() == null ? String.valueOf(request.userId().value()) : request.userName();
-    String domain = Settings.value(config, "MailDomain");
+    String domain = Settings.MAIL_DOMAIN.in(config);
     return domain.isEmpty() ? user : user + "@" + domain;
   }
 }

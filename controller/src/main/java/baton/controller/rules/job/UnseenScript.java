@@ -7,6 +7,7 @@ import baton.controller.model.Job;
 import baton.controller.model.LaunchState;
 import baton.controller.model.NodeName;
 import baton.controller.model.flag.NodeFlag;
+import baton.controller.model.flag.PrologFlag;
 import baton.controller.rules.node.NodeLifecycle;
 import java.time.Duration;
 import java.time.Instant;
@@ -18,9 +19,6 @@ import java.time.Instant;
 public final class UnseenScript {
   /** How long a time limit is deferred at most: a node may answer, and yet never register. */
   public static final Duration ASKED_FOR = Duration.ofMinutes(10);
-
-  private static final int ALLOC = 0x1;
-  private static final int NO_HOLD = 0x2;
 
   private static final long SILENT =
       NodeFlag.NO_RESPOND
@@ -58,7 +56,9 @@ public final class UnseenScript {
 
   /** Whether to wait longer is of no use: its prolog has reported its end, or its time is up. */
   public static boolean isOverdue(ClusterConfig config, Job job, Instant now) {
-    boolean reports = (config.prologFlags() & (ALLOC | NO_HOLD)) == ALLOC;
+    boolean reports =
+        PrologFlag.ALLOC.isIn(config.prologFlags())
+            && !PrologFlag.NO_HOLD.isIn(config.prologFlags());
     return is(job)
         && ((reports && !mayBeInProlog(job, job.batchHost()))
             || (job.endTime() != null && !job.endTime().isAfter(now)));

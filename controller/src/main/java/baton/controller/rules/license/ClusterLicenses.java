@@ -4,7 +4,7 @@ import baton.controller.model.ClusterState;
 import baton.controller.model.RemoteLicense;
 import baton.controller.model.resource.Licenses;
 import baton.controller.rules.EmulatedRelease;
-import baton.controller.rules.Settings;
+import baton.controller.rules.setting.Settings;
 import baton.protocol.type.Behaviour;
 import baton.protocol.type.Release;
 import java.util.LinkedHashMap;
@@ -19,7 +19,7 @@ public final class ClusterLicenses {
   private ClusterLicenses() {}
 
   public static Licenses configured(ClusterState state) {
-    return Licenses.parse(Settings.value(state.config(), "Licenses")).orElse(Licenses.NONE);
+    return Settings.LICENSES.in(state.config());
   }
 
   public static Licenses all(ClusterState state) {

@@ -6,7 +6,7 @@ import baton.controller.model.Node;
 import baton.controller.model.flag.JobFlag;
 import baton.controller.model.flag.NodeFlag;
 import baton.controller.rules.EmulatedRelease;
-import baton.controller.rules.Settings;
+import baton.controller.rules.setting.SlurmctldParameters;
 import baton.protocol.type.Behaviour;
 import baton.protocol.type.Release;
 import java.util.List;
@@ -93,7 +93,7 @@ public final class NodeAliases {
   }
 
   private static boolean hasCloudDns(ClusterState state) {
-    return Settings.has(state.config(), "SlurmctldParameters", "cloud_dns");
+    return SlurmctldParameters.CLOUD_DNS.in(state.config());
   }
 
   private static boolean areDynamicApart(ClusterState state) {

@@ -9,7 +9,8 @@ import baton.controller.model.Partition;
 import baton.controller.model.PartitionName;
 import baton.controller.model.flag.NodeFlag;
 import baton.controller.rules.EmulatedRelease;
-import baton.controller.rules.Settings;
+import baton.controller.rules.setting.PowerSettings;
+import baton.controller.rules.setting.Setting;
 import baton.protocol.type.Behaviour;
 import baton.protocol.type.HostList;
 import baton.protocol.type.HostListException;
@@ -35,9 +36,6 @@ import java.util.stream.IntStream;
  * <p>Source of the behaviour: 22.05-26.05 src/slurmctld/power_save.c.
  */
 public final class PowerSaving {
-  private static final int POWER_UP_SECONDS = 60;
-  private static final int POWER_DOWN_SECONDS = 30;
-  private static final int NODES_A_MINUTE = 60;
 
   private final ClusterConfig config;
   private final Collection<Partition> partitions;
@@ -53,8 +51,8 @@ public final class PowerSaving {
   /** Empty where nodes are never powered down. */
   public static Optional<PowerSaving> of(ClusterConfig config, Collection<Partition> partitions) {
     boolean programs =
-        Settings.value(config, "SuspendProgram").startsWith("/")
-            && Settings.value(config, "ResumeProgram").startsWith("/");
+        PowerSettings.SUSPEND_PROGRAM.in(config).startsWith("/")
+            && PowerSettings.RESUME_PROGRAM.in(config).startsWith("/");
     if (!programs) {
       return Optional.empty();
     }
@@ -75,21 +73,12 @@ public final class PowerSaving {
   }
 
   private long clusterIdle() {
-    return seconds("SuspendTime", NoVal.INFINITE);
+    return PowerSettings.SUSPEND_TIME_SECONDS.in(config);
   }
 
   /** ResumeTimeout of the cluster: how long a reboot may take, also where no power is saved. */
   public static Duration bootTime(ClusterConfig config) {
-    return Duration.ofSeconds(seconds(config, "ResumeTimeout", POWER_UP_SECONDS));
-  }
-
-  private long seconds(String key, long otherwise) {
-    return seconds(config, key, otherwise);
-  }
-
-  private static long seconds(ClusterConfig config, String key, long otherwise) {
-    String text = Settings.value(config, key);
-    return text.matches("[0-9]{1,9}") ? Long.parseLong(text) : otherwise;
+    return Duration.ofSeconds(PowerSettings.RESUME_TIMEOUT_SECONDS.in(config));
   }
 
   /** SuspendTime: how long nobody may have used a node; empty for one that stays up. */
@@ -107,24 +96,24 @@ public final class PowerSaving {
 
   /** ResumeTimeout: how long a node may take to come up. */
   public Duration upTime(NodeName node) {
-    return longest(node, Partition::resumeTimeoutSeconds, "ResumeTimeout", POWER_UP_SECONDS);
+    return longest(node, Partition::resumeTimeoutSeconds, PowerSettings.RESUME_TIMEOUT_SECONDS);
   }
 
   /** SuspendTimeout: how long a node takes to go down. */
   public Duration downTime(NodeName node) {
-    return longest(node, Partition::suspendTimeoutSeconds, "SuspendTimeout", POWER_DOWN_SECONDS);
+    return longest(node, Partition::suspendTimeoutSeconds, PowerSettings.SUSPEND_TIMEOUT_SECONDS);
   }
 
   /** How long a power program may run; empty for no limit. */
   public Optional<Duration> programLimit() {
     if (!Behaviour.POWER_PROGRAMS_TIME_OUT.in(EmulatedRelease.of(config))
-        || Settings.value(config, "ResumeTimeout").equalsIgnoreCase("INFINITE")) {
+        || PowerSettings.RESUME_TIMEOUT_IS_INFINITE.in(config)) {
       return Optional.empty();
     }
     long ofCluster =
         Math.max(
-            seconds("ResumeTimeout", POWER_UP_SECONDS),
-            seconds("SuspendTimeout", POWER_DOWN_SECONDS));
+            PowerSettings.RESUME_TIMEOUT_SECONDS.in(config),
+            PowerSettings.SUSPEND_TIMEOUT_SECONDS.in(config));
     int ofPartitions =
         partitions.stream()
             .flatMapToInt(
@@ -137,13 +126,13 @@ public final class PowerSaving {
 
   /** The longest that its partitions state, or else the cluster's. */
   private Duration longest(
-      NodeName node, ToIntFunction<Partition> stated, String key, int otherwise) {
+      NodeName node, ToIntFunction<Partition> stated, Setting<Long> ofCluster) {
     OptionalInt most =
         partitionsOf(node).stream()
             .mapToInt(stated)
             .filter(seconds -> seconds != NoVal.NO_VAL16)
             .max();
-    return Duration.ofSeconds(most.isPresent() ? most.getAsInt() : seconds(key, otherwise));
+    return Duration.ofSeconds(most.isPresent() ? most.getAsInt() : ofCluster.in(config));
   }
 
   private List<Partition> partitionsOf(NodeName node) {
@@ -166,8 +155,8 @@ public final class PowerSaving {
   }
 
   /** SuspendRate or ResumeRate: nodes a minute; 0 for as many as there are. */
-  public int rate(String key) {
-    return (int) Math.min(Integer.MAX_VALUE, seconds(key, NODES_A_MINUTE));
+  public int rate(Setting<Long> rate) {
+    return rate.in(config).intValue();
   }
 
   /**
@@ -182,7 +171,7 @@ public final class PowerSaving {
       Collection<Node> nodes, Set<NodeName> usable, Set<NodeName> busy, boolean knowsSets) {
     boolean busyCount = Behaviour.BUSY_NODES_COUNT_AS_KEPT_UP.in(EmulatedRelease.of(config));
     Set<NodeName> excluded = new HashSet<>();
-    for (String part : parts(Settings.value(config, "SuspendExcNodes"))) {
+    for (String part : parts(PowerSettings.SUSPEND_EXC_NODES.in(config))) {
       int colon = part.lastIndexOf(':');
       boolean some = colon > 0 && part.substring(colon + 1).matches("[0-9]{1,6}");
       String list = some ? part.substring(0, colon) : part;
@@ -198,12 +187,12 @@ public final class PowerSaving {
           .limit(Math.max(0, count - kept))
           .forEach(excluded::add);
     }
-    for (String name : parts(Settings.value(config, "SuspendExcParts"))) {
+    for (String name : parts(PowerSettings.SUSPEND_EXC_PARTS.in(config))) {
       partitions.stream()
           .filter(one -> one.name().equals(PartitionName.of(name)))
           .forEach(one -> excluded.addAll(one.members()));
     }
-    String states = Settings.value(config, "SuspendExcStates").toUpperCase(Locale.ROOT);
+    String states = PowerSettings.SUSPEND_EXC_STATES.in(config).toUpperCase(Locale.ROOT);
     for (String state : parts(states)) {
       nodes.stream().filter(node -> isIn(node, state)).map(Node::name).forEach(excluded::add);
     }

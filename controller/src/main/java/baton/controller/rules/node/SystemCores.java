@@ -4,7 +4,8 @@ import baton.controller.model.ClusterConfig;
 import baton.controller.model.JobRequest;
 import baton.controller.model.NodeDefinition;
 import baton.controller.model.NodeResources;
-import baton.controller.rules.Settings;
+import baton.controller.rules.setting.SchedulerParameters;
+import baton.controller.rules.setting.Settings;
 import baton.protocol.type.BitString;
 import baton.protocol.type.NoVal;
 import java.util.BitSet;
@@ -24,14 +25,12 @@ public record SystemCores(boolean askedByJobs, boolean fromFirst) {
   private static final int THREADS = 0x8000;
 
   public static SystemCores of(ClusterConfig config) {
-    String parameters = config.schedulerParameters() == null ? "" : config.schedulerParameters();
-    return new SystemCores(mayBeAsked(config), parameters.contains("spec_cores_first"));
+    return new SystemCores(mayBeAsked(config), SchedulerParameters.SPEC_CORES_FIRST.in(config));
   }
 
   /** True if jobs may say how many cores are kept for the system. */
   public static boolean mayBeAsked(ClusterConfig config) {
-    String value = Settings.value(config, "AllowSpecResourcesUsage");
-    return value.equalsIgnoreCase("yes") || value.equalsIgnoreCase("true") || value.equals("1");
+    return Settings.ALLOW_SPEC_RESOURCES_USAGE.in(config);
   }
 
   /** The cores of a node that are not for a job; none of most. */

@@ -5,6 +5,8 @@ import baton.controller.model.JobReason;
 import baton.controller.model.JobRequest;
 import baton.controller.model.NodeName;
 import baton.controller.model.Partition;
+import baton.controller.model.flag.PartitionFlag;
+import baton.controller.model.flag.PartitionStateFlag;
 import baton.controller.model.resource.Tres;
 import baton.protocol.error.SlurmError;
 import baton.protocol.type.Gid;
@@ -18,11 +20,6 @@ import baton.protocol.type.Uid;
  * time that it is looked at.
  */
 public final class PartitionLimits {
-  private static final long NO_ROOT = 0x4;
-  private static final long ROOT_ONLY = 0x8;
-  private static final long REQUIRES_RESERVATION = 0x10;
-  private static final int SUBMITS = 0x1;
-  private static final int SCHEDULES = 0x2;
 
   private PartitionLimits() {}
 
@@ -43,7 +40,7 @@ public final class PartitionLimits {
     if (refusal != null) {
       return refusal;
     }
-    if ((partition.stateUp() & SCHEDULES) == 0) {
+    if (!PartitionStateFlag.SCHEDULE.isIn(partition.stateUp())) {
       return null;
     }
     long most = partition.maxCpusPerNode();
@@ -78,20 +75,21 @@ public final class PartitionLimits {
 
   /** Why nothing starts in the partition; null if jobs do. */
   static JobReason downReason(Partition partition) {
-    if (partition.stateUp() == SUBMITS) {
+    if (partition.stateUp() == PartitionStateFlag.SUBMIT.bit()) {
       return JobReason.PARTITION_DOWN;
     }
     return partition.stateUp() == 0 ? JobReason.PARTITION_INACTIVE : null;
   }
 
   private static SlurmError access(JobRequest request, boolean superUser, Partition partition) {
-    if ((partition.flags() & REQUIRES_RESERVATION) != 0 && request.reservation() == null) {
+    if (PartitionFlag.REQUIRES_RESERVATION.isIn(partition.flags())
+        && request.reservation() == null) {
       return SlurmError.ESLURM_ACCESS_DENIED;
     }
-    if ((partition.flags() & ROOT_ONLY) != 0 && !superUser) {
+    if (PartitionFlag.ROOT_ONLY.isIn(partition.flags()) && !superUser) {
       return SlurmError.ESLURM_ACCESS_DENIED;
     }
-    if ((partition.flags() & NO_ROOT) != 0 && request.userId().value() == 0) {
+    if (PartitionFlag.NO_ROOT.isIn(partition.flags()) && request.userId().value() == 0) {
       return SlurmError.ESLURM_USER_ID_MISSING;
     }
     if (isStranger(request, partition)) {

@@ -11,6 +11,8 @@ import baton.controller.model.ClusterState;
 import baton.controller.model.Job;
 import baton.controller.model.JobRequest;
 import baton.controller.model.Partition;
+import baton.controller.model.flag.OverSubscribeFlag;
+import baton.controller.model.flag.PartitionFlag;
 import baton.protocol.type.NoVal;
 import java.util.List;
 
@@ -21,9 +23,6 @@ import java.util.List;
  * @param partition null if it is gone
  */
 public record ShownSharing(JobRequest request, Partition partition) {
-  private static final long EXCLUSIVE_USER_PARTITION = 0x40;
-  private static final long EXCLUSIVE_TOPOLOGY_PARTITION = 0x10000;
-  private static final int FORCED = 0x8000;
   private static final List<String> SHARED_WORDS = List.of("NO", "YES", "USER", "MCS", "TOPO");
   private static final List<String> OVERSUBSCRIBE_WORDS = List.of("NO", "YES", "OK");
   private static final List<String> EXCLUSIVE_WORDS = List.of("NO", "NODE", "USER", "MCS", "TOPO");
@@ -41,9 +40,10 @@ public record ShownSharing(JobRequest request, Partition partition) {
     int shared = request.shareMode();
     if (shared == NoVal.NO_VAL16 && partition != null) {
       int most = partition.maxShare();
-      if ((partition.flags() & EXCLUSIVE_USER_PARTITION) != 0) {
+      if (PartitionFlag.EXCLUSIVE_USER.isIn(partition.flags())) {
         shared = FOR_USER;
-      } else if ((most & FORCED) != 0 && (most & ~FORCED) > 1) {
+      } else if (OverSubscribeFlag.FORCE.isIn(most)
+          && (most & ~OverSubscribeFlag.FORCE.bit()) > 1) {
         shared = SHARED;
       } else if (most == 0) {
         shared = ALONE;
@@ -74,7 +74,7 @@ public record ShownSharing(JobRequest request, Partition partition) {
   /** From 26.05: 0 none, 1 node, 2 user, 3 MCS label, 4 topology. */
   public int exclusive() {
     long flags = partition == null ? 0 : partition.flags();
-    boolean topology = (flags & EXCLUSIVE_TOPOLOGY_PARTITION) != 0;
+    boolean topology = PartitionFlag.EXCLUSIVE_TOPOLOGY.isIn(flags);
     return switch (request.shareMode()) {
       case ALONE -> topology ? FOR_TOPOLOGY : 1;
       case SHARED -> 0;
@@ -84,7 +84,7 @@ public record ShownSharing(JobRequest request, Partition partition) {
   }
 
   private int exclusiveByPartition(long flags) {
-    if ((flags & EXCLUSIVE_USER_PARTITION) != 0) {
+    if (PartitionFlag.EXCLUSIVE_USER.isIn(flags)) {
       return FOR_USER;
     }
     return partition != null && partition.maxShare() == 0 ? 1 : 0;

@@ -14,6 +14,7 @@ import baton.controller.model.PriorityConfig;
 import baton.controller.model.Qos;
 import baton.controller.model.accounting.AssociationId;
 import baton.controller.model.accounting.QosId;
+import baton.controller.model.flag.PriorityFlag;
 import baton.controller.model.job.Nice;
 import baton.controller.model.resource.Tres;
 import baton.controller.rules.AccountingSettings;
@@ -39,14 +40,6 @@ import java.util.stream.Stream;
  * <p>Source of the behaviour: 22.05-26.05 src/plugins/priority/multifactor.
  */
 public final class Multifactor {
-  private static final int ACCRUE_ALWAYS = 0x1;
-  private static final int RELATIVE_TO_TIME = 0x4;
-  private static final int CALCULATE_RUNNING = 0x10;
-  private static final int INCREASE_ONLY = 0x40;
-  private static final int ASSOCIATION_AS_IT_IS = 0x80;
-  private static final int PARTITION_AS_IT_IS = 0x100;
-  private static final int QOS_AS_IT_IS = 0x200;
-  private static final int TRES_AS_IT_IS = 0x400;
 
   private final PriorityConfig config;
   private final double cpus;
@@ -137,7 +130,7 @@ public final class Multifactor {
 
   /** Whether running jobs have priorities as well. */
   public boolean countsRunning() {
-    return (config.flags() & CALCULATE_RUNNING) != 0;
+    return PriorityFlag.CALCULATE_RUNNING.isIn(config.flags());
   }
 
   /** False if the job is held, or its priority was set by hand. */
@@ -148,7 +141,9 @@ public final class Multifactor {
   /** The priority that a job gets from a periodic calculation; under INCR_ONLY it never sinks. */
   public long recalculated(Job job, Partition partition, Instant now) {
     long priority = priority(job, partition, now);
-    return (config.flags() & INCREASE_ONLY) != 0 ? Math.max(priority, job.priority()) : priority;
+    return PriorityFlag.INCR_ONLY.isIn(config.flags())
+        ? Math.max(priority, job.priority())
+        : priority;
   }
 
   /** Whether age counts from the submission, and not from when a job could have run. */
@@ -158,7 +153,7 @@ public final class Multifactor {
 
   /** The same for a configuration. */
   public static boolean accruesAlways(ClusterConfig config) {
-    return (config.priority().flags() & ACCRUE_ALWAYS) != 0;
+    return PriorityFlag.ACCRUE_ALWAYS.isIn(config.priority().flags());
   }
 
   /**
@@ -242,7 +237,7 @@ public final class Multifactor {
     if (association == null) {
       return 0;
     }
-    boolean raw = (config.flags() & ASSOCIATION_AS_IT_IS) != 0;
+    boolean raw = PriorityFlag.NO_NORMAL_ASSOC.isIn(config.flags());
     return raw ? of(association) : (double) of(association) / state.accounting().topPriority();
   }
 
@@ -255,7 +250,7 @@ public final class Multifactor {
     if (qos == null || topQos == 0) {
       return 0;
     }
-    return (config.flags() & QOS_AS_IT_IS) != 0 ? of(qos) : (double) of(qos) / topQos;
+    return PriorityFlag.NO_NORMAL_QOS.isIn(config.flags()) ? of(qos) : (double) of(qos) / topQos;
   }
 
   private static long of(Qos qos) {
@@ -266,7 +261,7 @@ public final class Multifactor {
     if (partition == null) {
       return 0;
     }
-    boolean raw = (config.flags() & PARTITION_AS_IT_IS) != 0;
+    boolean raw = PriorityFlag.NO_NORMAL_PART.isIn(config.flags());
     return raw
         ? partition.priorityJobFactor()
         : (double) partition.priorityJobFactor() / topPartition;
@@ -277,7 +272,7 @@ public final class Multifactor {
     double wantedCpus = Math.max(cpus(request), hasWaited ? wholeCpus(request, partition) : 0);
     double wantedNodes = request.minNodes();
     double size;
-    if ((config.flags() & RELATIVE_TO_TIME) != 0) {
+    if (PriorityFlag.SMALL_RELATIVE_TO_TIME.isIn(config.flags())) {
       double minutes = timeLimitMinutes;
       if (timeLimitMinutes == NoVal.NO_VAL) {
         minutes = partition == null ? 1 : partition.maxTimeMinutes();
@@ -315,7 +310,7 @@ public final class Multifactor {
     if (tresWeights == null) {
       return List.of();
     }
-    boolean raw = (config.flags() & TRES_AS_IT_IS) != 0;
+    boolean raw = PriorityFlag.NO_NORMAL_TRES.isIn(config.flags());
     double[] parts = new double[TresId.BASIC.size()];
     if (shares != null) {
       LongToDoubleFunction share = shares.of(request, partition, raw);

@@ -11,7 +11,7 @@ import baton.controller.model.ReservedJobs;
 import baton.controller.model.collection.OrderedTable;
 import baton.controller.model.flag.ReservationFlag;
 import baton.controller.rules.EmulatedRelease;
-import baton.controller.rules.Settings;
+import baton.controller.rules.setting.SlurmctldParameters;
 import baton.protocol.type.Behaviour;
 import baton.protocol.type.NoVal;
 import baton.protocol.type.Release;
@@ -286,7 +286,7 @@ public final class Reservations {
 
   /** True if {@link #isFor its users} may delete it, and leave out its next time. */
   public static boolean isTheirs(Reservation reservation, ClusterConfig config) {
-    return Settings.has(config, "SlurmctldParameters", "user_resv_delete")
+    return SlurmctldParameters.USER_RESV_DELETE.in(config)
         || (Behaviour.USERS_MAY_DELETE_RESERVATIONS.in(EmulatedRelease.of(config))
             && has(reservation, ReservationFlag.USER_DELETE));
   }

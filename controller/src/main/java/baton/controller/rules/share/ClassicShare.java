@@ -1,6 +1,7 @@
 package baton.controller.rules.share;
 
 import baton.controller.model.PriorityConfig;
+import baton.controller.model.flag.PriorityFlag;
 import java.util.List;
 
 /**
@@ -10,7 +11,6 @@ import java.util.List;
  * <p>Source of the behaviour: 22.05-26.05 src/plugins/priority/multifactor/priority_multifactor.c.
  */
 final class ClassicShare {
-  private static final int DEPTH_OBLIVIOUS = 0x8;
 
   /** How much it counts that the account above is far from its shares. */
   private static final double OF_PARENT = 5;
@@ -18,7 +18,7 @@ final class ClassicShare {
   private ClassicShare() {}
 
   static void compute(PriorityConfig config, ShareNode root, List<ShareNode> all) {
-    boolean oblivious = (config.flags() & DEPTH_OBLIVIOUS) != 0;
+    boolean oblivious = PriorityFlag.DEPTH_OBLIVIOUS.isIn(config.flags());
     root.shares = 1;
     root.effective = 1;
     for (ShareNode one : all) {

@@ -6,6 +6,7 @@ import baton.controller.model.ClusterState;
 import baton.controller.model.PriorityConfig;
 import baton.controller.model.Usages;
 import baton.controller.model.accounting.AssociationId;
+import baton.controller.model.flag.PriorityFlag;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -20,7 +21,6 @@ import java.util.function.DoubleUnaryOperator;
  * <p>Source of the behaviour: 22.05-26.05 src/common/assoc_mgr.c.
  */
 public final class ShareTree {
-  private static final int FAIR_TREE = 0x20;
 
   /** Users before accounts, each by name: so the tree is told to clients. */
   private static final Comparator<ShareNode> ORDER =
@@ -116,7 +116,7 @@ public final class ShareTree {
     for (ShareNode one : all) {
       one.usage = allUsed == 0 ? 0 : Math.min(1, one.used().billedSeconds() / allUsed);
     }
-    if ((config.flags() & FAIR_TREE) != 0) {
+    if (PriorityFlag.FAIR_TREE.isIn(config.flags())) {
       FairTree.compute(root, all);
     } else {
       ClassicShare.compute(config, root, all);

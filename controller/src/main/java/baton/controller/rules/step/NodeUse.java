@@ -1,6 +1,7 @@
 package baton.controller.rules.step;
 
 import baton.controller.model.StepRequest;
+import baton.controller.model.flag.MemoryFlag;
 import baton.controller.model.flag.StepFlag;
 import baton.controller.rules.EmulatedRelease;
 import baton.protocol.error.SlurmError;
@@ -13,7 +14,6 @@ import java.util.BitSet;
  * steps were gone.
  */
 final class NodeUse {
-  private static final long PER_CPU = 1L << 63;
 
   private final StepResources room;
   private final StepRequest request;
@@ -134,10 +134,10 @@ final class NodeUse {
   }
 
   private void byMemory(int n, Limit limit) {
-    long each = request.memory() & ~PER_CPU;
+    long each = request.memory() & ~MemoryFlag.PER_CPU;
     long all = room.held(n).memoryMiB();
     long left = has(StepFlag.OVERLAP) ? all : room.left(n).memoryMiB();
-    if ((request.memory() & PER_CPU) != 0) {
+    if ((request.memory() & MemoryFlag.PER_CPU) != 0) {
       limit.ever = Math.min(limit.ever, all / each);
       if (left / each < limit.now) {
         limit.now = Math.max(0, left / each);

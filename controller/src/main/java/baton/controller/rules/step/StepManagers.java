@@ -3,10 +3,11 @@ package baton.controller.rules.step;
 import baton.controller.model.ClusterConfig;
 import baton.controller.model.Job;
 import baton.controller.model.NodeName;
+import baton.controller.model.flag.PrologFlag;
 import baton.controller.model.flag.RequestFlag;
-import baton.controller.rules.Settings;
 import baton.controller.rules.job.HetGroups;
 import baton.controller.rules.job.JobLifecycle;
+import baton.controller.rules.setting.SlurmctldParameters;
 import baton.protocol.type.Behaviour;
 import baton.protocol.type.Release;
 import java.util.Optional;
@@ -19,8 +20,6 @@ import java.util.Optional;
  * <p>Source of the behaviour: 24.05-26.05 src/slurmctld/job_mgr.c.
  */
 public final class StepManagers {
-  /** PrologFlags=Contain. */
-  private static final int CONTAIN = 0x4;
 
   private StepManagers() {}
 
@@ -39,13 +38,14 @@ public final class StepManagers {
 
   /** True if a job that this release has submitted can have a step manager. */
   public static boolean arePossible(ClusterConfig config, Release release) {
-    return (config.prologFlags() & CONTAIN) != 0 && Behaviour.NODES_MAY_MAKE_STEPS.in(release);
+    return PrologFlag.CONTAIN.isIn(config.prologFlags())
+        && Behaviour.NODES_MAY_MAKE_STEPS.in(release);
   }
 
   /** True if a slurmctld of this release would give the job one unasked. */
   public static boolean isDefault(ClusterConfig config, Job job, Release release) {
     Release client = Release.of(job.request().submitProtocolVersion()).orElse(release);
-    return Settings.has(config, "SlurmctldParameters", "enable_stepmgr")
+    return SlurmctldParameters.ENABLE_STEPMGR.in(config)
         && arePossible(config, release)
         && arePossible(config, client)
         && !HetGroups.isComponent(job);

@@ -1,6 +1,7 @@
 package baton.controller.rules.step;
 
 import baton.controller.model.StepRequest;
+import baton.controller.model.flag.MemoryFlag;
 import baton.controller.model.flag.NodeFlag;
 import baton.controller.model.flag.TaskDistribution;
 import baton.controller.rules.EmulatedRelease;
@@ -24,7 +25,6 @@ import java.util.function.Predicate;
  */
 final class StepNodeChoice {
   private static final SlurmError IMPOSSIBLE = SlurmError.ESLURM_REQUESTED_NODE_CONFIG_UNAVAILABLE;
-  private static final long PER_CPU = 1L << 63;
 
   private final StepResources room;
   private final StepRequest request;
@@ -197,7 +197,8 @@ final class StepNodeChoice {
       return SlurmError.ESLURM_NODES_BUSY;
     }
     long ofJob = room.job().request().memoryMiB();
-    boolean perNode = (request.memory() & PER_CPU) == 0 && !room.job().request().memoryPerCpu();
+    boolean perNode =
+        (request.memory() & MemoryFlag.PER_CPU) == 0 && !room.job().request().memoryPerCpu();
     boolean tooMuch = request.memory() != 0 && ofJob != 0 && request.memory() > ofJob;
     return room.memoryCounts() && perNode && tooMuch ? SlurmError.ESLURM_INVALID_TASK_MEMORY : null;
   }

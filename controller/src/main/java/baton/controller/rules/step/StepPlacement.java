@@ -3,7 +3,9 @@ package baton.controller.rules.step;
 import baton.controller.model.NodeResources;
 import baton.controller.model.StepRequest;
 import baton.controller.model.StepShare;
+import baton.controller.model.flag.MemoryFlag;
 import baton.controller.model.flag.RequestFlag;
+import baton.controller.model.flag.SelectTypeParameter;
 import baton.controller.model.flag.StepFlag;
 import baton.controller.model.flag.TaskDistribution;
 import baton.controller.model.resource.Resources;
@@ -26,8 +28,6 @@ import java.util.function.Predicate;
  * memory. Pure; any thread.
  */
 public final class StepPlacement {
-  private static final long PER_CPU = 1L << 63;
-  private static final int PACK_NODES = 0x200;
 
   /**
    * A place for a step.
@@ -72,7 +72,7 @@ public final class StepPlacement {
   private StepPlacement(
       StepResources room, StepRequest asked, GresRequest gres, boolean sharesCores) {
     boolean overcommit = (asked.flags() & StepFlag.OVERCOMMIT) != 0;
-    boolean noMemory = asked.memory() == PER_CPU || asked.memory() == NoVal.NO_VAL64;
+    boolean noMemory = asked.memory() == MemoryFlag.PER_CPU || asked.memory() == NoVal.NO_VAL64;
     this.room = room;
     this.gres = gres;
     this.sharesCores = sharesCores;
@@ -178,7 +178,7 @@ public final class StepPlacement {
         tasks,
         cpus,
         each,
-        (room.config().selectTypeParameters() & PACK_NODES) != 0);
+        SelectTypeParameter.CR_PACK_NODES.isIn(room.config().selectTypeParameters()));
   }
 
   private Optional<List<Longs>> arbitrary(List<String> names, int tasks) {
@@ -204,9 +204,9 @@ public final class StepPlacement {
       used /= threads;
     }
     int usable = has(StepFlag.OVERLAP) ? cpus : Math.max(0, cpus - used);
-    if ((request.memory() & PER_CPU) != 0 && room.memoryCounts()) {
+    if ((request.memory() & MemoryFlag.PER_CPU) != 0 && room.memoryCounts()) {
       long left = room.left(n).memoryMiB();
-      usable = (int) Math.min(usable, Math.max(0, left) / (request.memory() & ~PER_CPU));
+      usable = (int) Math.min(usable, Math.max(0, left) / (request.memory() & ~MemoryFlag.PER_CPU));
     }
     return usable;
   }
@@ -317,7 +317,7 @@ public final class StepPlacement {
     if (request.memory() == 0) {
       return room.held(n).memoryMiB();
     }
-    if ((request.memory() & PER_CPU) == 0) {
+    if ((request.memory() & MemoryFlag.PER_CPU) == 0) {
       return request.memory();
     }
     long cpus = (long) tasks * cpusPerTask;
@@ -329,7 +329,7 @@ public final class StepPlacement {
         cpus = (cpus + used - 1) / used * asked;
       }
     }
-    return cpus * (request.memory() & ~PER_CPU);
+    return cpus * (request.memory() & ~MemoryFlag.PER_CPU);
   }
 
   /** CPUs of a core that tasks use; 1 where a core is one CPU, or one thread of it is used. */

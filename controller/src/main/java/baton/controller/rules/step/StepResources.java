@@ -11,7 +11,9 @@ import baton.controller.model.NodeName;
 import baton.controller.model.NodeResources;
 import baton.controller.model.Step;
 import baton.controller.model.StepShare;
+import baton.controller.model.flag.CpuBindFlag;
 import baton.controller.model.flag.NodeFlag;
+import baton.controller.model.flag.SelectTypeParameter;
 import baton.controller.model.flag.StepFlag;
 import baton.controller.model.resource.Resources;
 import baton.controller.rules.node.NodeCapacity;
@@ -30,9 +32,6 @@ import java.util.function.Function;
  * job's order. Read only; made for one step.
  */
 public final class StepResources {
-  private static final int MEMORY_IS_CONSUMED = 0x10;
-  private static final int BY_CORE_OR_SOCKET = 0x2 | 0x4;
-  private static final int ONE_THREAD_PER_CORE = 0x2000;
   private static final long UNREACHABLE = NodeFlag.NO_RESPOND | NodeFlag.POWERED_DOWN;
 
   private final Job job;
@@ -158,7 +157,7 @@ public final class StepResources {
   }
 
   boolean memoryCounts() {
-    return (config.selectTypeParameters() & MEMORY_IS_CONSUMED) != 0;
+    return SelectTypeParameter.CR_MEMORY.isIn(config.selectTypeParameters());
   }
 
   long totalCpus() {
@@ -187,8 +186,8 @@ public final class StepResources {
     return ofStep == 1
         || (ofStep == NoVal.NO_VAL16 && ofJob == 1)
         || (allocation.wholeNode() != 1
-            && (config.selectTypeParameters() & BY_CORE_OR_SOCKET) != 0
+            && SelectTypeParameter.allocatesCores(config.selectTypeParameters())
             && bind != NoVal.NO_VAL16
-            && (bind & ONE_THREAD_PER_CORE) != 0);
+            && CpuBindFlag.ONE_THREAD_PER_CORE.isIn(bind));
   }
 }

@@ -6,6 +6,7 @@ import baton.controller.model.Node;
 import baton.controller.model.NodeAllocation;
 import baton.controller.model.NodeResources;
 import baton.controller.model.flag.RequestFlag;
+import baton.controller.model.flag.SelectTypeParameter;
 import baton.controller.rules.fit.ArbitraryLayout;
 import baton.controller.rules.node.NodeCapacity;
 import baton.protocol.type.Longs;
@@ -22,8 +23,6 @@ import java.util.Optional;
  * <p>Source of the behaviour: 26.05 src/slurmctld/job_scheduler.c.
  */
 public final class TasksPerNode {
-  private static final int BY_CPU = 0x1;
-  private static final int PACK_NODES = 0x200;
 
   /** With --overcommit there may be billions: of those beyond a node's CPUs, so many are dealt. */
   private static final int MOST_DEALT_BEYOND = 512;
@@ -61,7 +60,7 @@ public final class TasksPerNode {
     int dealt = (int) (tasks - evenly * nodes);
     int[] each = new int[nodes];
     Arrays.fill(each, perTask);
-    boolean pack = (state.config().selectTypeParameters() & PACK_NODES) != 0;
+    boolean pack = SelectTypeParameter.CR_PACK_NODES.isIn(state.config().selectTypeParameters());
     return TaskMap.of(request.taskDistribution(), request.planeSize(), dealt, cpus, each, pack)
         .map(map -> map.stream().mapToInt(ids -> count(ids, evenly)).toArray());
   }
@@ -84,7 +83,7 @@ public final class TasksPerNode {
   private static int cpus(ClusterState state, JobRequest request, NodeAllocation share) {
     int held = NodeResources.heldBy(share).cpus();
     Node node = state.nodes().get(share.node()).orElse(null);
-    if (node == null || (state.config().selectTypeParameters() & BY_CPU) != 0) {
+    if (node == null || SelectTypeParameter.CR_CPU.isIn(state.config().selectTypeParameters())) {
       return held;
     }
     int ofCore = NodeCapacity.cpusOfCore(node.definition());

@@ -2,6 +2,7 @@ package baton.controller.rules.tres;
 
 import baton.controller.model.ClusterConfig;
 import baton.controller.model.Partition;
+import baton.controller.model.flag.PriorityFlag;
 import baton.controller.model.resource.Tres;
 import java.util.Locale;
 import java.util.Set;
@@ -17,11 +18,6 @@ import java.util.regex.Pattern;
  * @param others what else is used of what is counted
  */
 public record Billing(Tres tres, OtherTres others) {
-  /** PriorityFlags: of what belongs to a node only the dearest counts ... */
-  private static final long DEAREST = 0x2;
-
-  /** ... and its generic resources besides. */
-  private static final long DEAREST_AND_GRES = 0x800;
 
   private static final Set<String> OF_NODES = Set.of("cpu", "mem", "node");
   private static final Pattern WEIGHT =
@@ -33,8 +29,8 @@ public record Billing(Tres tres, OtherTres others) {
     if (partition == null || partition.billingWeights() == null) {
       return tres.cpus();
     }
-    boolean besidesGres = (config.priority().flags() & DEAREST_AND_GRES) != 0;
-    boolean dearestOnly = besidesGres || (config.priority().flags() & DEAREST) != 0;
+    boolean besidesGres = PriorityFlag.MAX_TRES_GRES.isIn(config.priority().flags());
+    boolean dearestOnly = besidesGres || PriorityFlag.MAX_TRES.isIn(config.priority().flags());
     double dearest = 0;
     double sum = 0;
     for (String item : partition.billingWeights().toLowerCase(Locale.ROOT).split(",", -1)) {

@@ -3,7 +3,7 @@ package baton.controller.rules.tres;
 import baton.controller.command.ReservationChanges;
 import baton.controller.model.ClusterConfig;
 import baton.controller.model.flag.ReservationFlag;
-import baton.controller.rules.Settings;
+import baton.controller.rules.setting.StorageSettings;
 import baton.protocol.error.SlurmError;
 import baton.protocol.type.NoVal;
 import java.util.HashSet;
@@ -123,10 +123,7 @@ public final class TresOption {
   /** What AccountingStorageTRES names: of nothing else can anything be reserved. */
   private static Set<String> counted(ClusterConfig config) {
     Set<String> names = new HashSet<>(TresId.BASIC);
-    String named = Settings.value(config, "AccountingStorageTRES").toLowerCase(Locale.ROOT);
-    for (String name : named.split(",", -1)) {
-      names.add(name.trim());
-    }
+    names.addAll(StorageSettings.TRES.in(config));
     return names;
   }
 

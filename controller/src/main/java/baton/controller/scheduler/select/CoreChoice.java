@@ -2,6 +2,8 @@ package baton.controller.scheduler.select;
 
 import baton.controller.model.JobRequest;
 import baton.controller.model.NodeDefinition;
+import baton.controller.model.flag.SelectTypeParameter;
+import baton.controller.model.flag.TaskDistribution;
 import baton.controller.rules.fit.WholeCores;
 import baton.controller.rules.node.NodeCapacity;
 import baton.protocol.type.BitString;
@@ -12,12 +14,7 @@ import java.util.stream.IntStream;
 
 /** Chooses cores within a node: around the sockets unless a block distribution is asked for. */
 final class CoreChoice {
-  private static final int CPU_ONLY_MASK = 0x6;
-  private static final int SOCKETS = 0x2;
-  private static final int BLOCK_BY_DEFAULT = 0x1000;
   private static final long SOCKET_DISTRIBUTION = 0xf0;
-  private static final long BLOCK_SOCKETS = 0x20;
-  private static final long PLANE = 0x4;
 
   private final JobRequest request;
   private final NodeDefinition defined;
@@ -44,20 +41,21 @@ final class CoreChoice {
     } else {
       choice.cyclic();
     }
-    if ((parameters & SOCKETS) != 0) {
+    if (SelectTypeParameter.CR_SOCKET.isIn(parameters)) {
       choice.completeSockets();
     }
     return BitString.of(choice.size, choice.chosen);
   }
 
   private static boolean isBlock(JobRequest request, int parameters) {
-    if ((parameters & CPU_ONLY_MASK) == 0) {
+    if (!SelectTypeParameter.allocatesCores(parameters)) {
       return true;
     }
     long sockets = request.taskDistribution() & SOCKET_DISTRIBUTION;
-    boolean plane = (request.taskDistribution() & 0xf) == PLANE;
-    boolean byDefault = sockets == 0 && (parameters & BLOCK_BY_DEFAULT) != 0;
-    return sockets == BLOCK_SOCKETS || plane || byDefault;
+    boolean plane = (request.taskDistribution() & 0xf) == TaskDistribution.PLANE;
+    boolean byDefault =
+        sockets == 0 && SelectTypeParameter.CR_CORE_DEFAULT_DIST_BLOCK.isIn(parameters);
+    return sockets == TaskDistribution.SOCKET_BLOCK || plane || byDefault;
   }
 
   private int first(int socket) {

@@ -6,6 +6,9 @@ import baton.controller.model.Node;
 import baton.controller.model.NodeDefinition;
 import baton.controller.model.Partition;
 import baton.controller.model.flag.NodeFlag;
+import baton.controller.model.flag.OverSubscribeFlag;
+import baton.controller.model.flag.PartitionFlag;
+import baton.controller.model.flag.SelectTypeParameter;
 import baton.controller.model.resource.Resources;
 import baton.controller.model.resource.SharedCores;
 import baton.controller.rules.fit.Feasibility;
@@ -43,12 +46,9 @@ record NodeOffer(
     GresOffer gres,
     GresOffer.Share share,
     BitString allCores) {
-  private static final int FORCE = 0x8000;
   private static final long POWER_UP_WEIGHT = 0xfffffffeL;
   private static final int EXCLUSIVE_USER = 2;
   private static final int EXCLUSIVE_LABEL = 3;
-  private static final long PARTITION_EXCLUSIVE_USER = 0x40;
-  private static final int SOCKETS = 0x2;
   private static final int MOST_GPUS = 0xff;
 
   /**
@@ -93,7 +93,7 @@ record NodeOffer(
     List<BitString> shared = new ArrayList<>();
     long byPartition = 0;
     boolean untouched = true;
-    int rows = share ? Math.max(1, partition.maxShare() & ~FORCE) : 1;
+    int rows = share ? Math.max(1, partition.maxShare() & ~OverSubscribeFlag.FORCE.bit()) : 1;
     for (Occupation occupation : pool.nodes().occupationsOf(place)) {
       if (!pool.concerns(occupation)) {
         continue;
@@ -122,7 +122,7 @@ record NodeOffer(
       free = RestrictedCores.open(node, free, asked);
     }
     PlannedNodes.Rules rules = pool.nodes().rules;
-    if ((pool.selectParameters(partition) & SOCKETS) != 0) {
+    if (SelectTypeParameter.CR_SOCKET.isIn(pool.selectParameters(partition))) {
       free = free.withCores(wholeSockets(free.cores(), defined));
     }
     // a socket is whole without the cores that are kept for the system
@@ -226,7 +226,7 @@ record NodeOffer(
   /** True if the job comes only where nobody else's are. */
   static boolean isForItsUser(JobRequest request, Partition partition) {
     return request.shareMode() == EXCLUSIVE_USER
-        || (partition.flags() & PARTITION_EXCLUSIVE_USER) != 0;
+        || PartitionFlag.EXCLUSIVE_USER.isIn(partition.flags());
   }
 
   static BitString wholeSockets(BitString free, NodeDefinition defined) {
@@ -247,8 +247,8 @@ record NodeOffer(
 
   /** True if the job may use cores that others of its partition use. */
   static boolean sharesCores(JobRequest request, Partition partition) {
-    boolean forced = (partition.maxShare() & FORCE) != 0;
-    boolean offered = (partition.maxShare() & ~FORCE) > 1;
+    boolean forced = OverSubscribeFlag.FORCE.isIn(partition.maxShare());
+    boolean offered = (partition.maxShare() & ~OverSubscribeFlag.FORCE.bit()) > 1;
     return offered && request.shareMode() != 0 && (forced || request.shareMode() == 1);
   }
 }

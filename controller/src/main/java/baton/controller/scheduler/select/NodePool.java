@@ -46,7 +46,12 @@ public final class NodePool {
 
   /** The pool as it is at {@code now}. */
   public NodePool(ClusterState snapshot, Instant now) {
-    this(new PlannedNodes(snapshot, now), now, Instant.MAX, now, new BitSet());
+    this(new PlannedNodes(snapshot, now, false), now, Instant.MAX, now, new BitSet());
+  }
+
+  /** A pool that examines every node at every time. Tests hold the shortcuts against it. */
+  public static NodePool exhaustive(ClusterState snapshot, Instant now) {
+    return new NodePool(new PlannedNodes(snapshot, now, true), now, Instant.MAX, now, new BitSet());
   }
 
   private NodePool(PlannedNodes nodes, Instant from, Instant until, Instant heldAt, BitSet closed) {
@@ -118,7 +123,8 @@ public final class NodePool {
   /** Places of the nodes that a job may have, but for those that are certainly too full. */
   BitSet open(JobRequest request, Partition partition, NodeDemand need) {
     ResourceProfile.Region region = nodes.region(request, partition);
-    ResourceProfile ahead = isIdle() ? null : nodes.knownProfile(request.reservation() != null);
+    ResourceProfile ahead =
+        isIdle() || nodes.exhaustive ? null : nodes.knownProfile(request.reservation() != null);
     BitSet open = region.nodes();
     if (ahead != null) {
       Slots slots = ahead.slots();
@@ -126,7 +132,7 @@ public final class NodePool {
     }
     BitSet rest = (BitSet) open.clone();
     rest.andNot(closed);
-    if (heldAt.equals(nodes.now())) {
+    if (heldAt.equals(nodes.now()) && !nodes.exhaustive) {
       rest.andNot(nodes.full());
     }
     return rest;
@@ -173,6 +179,9 @@ public final class NodePool {
       Instant last,
       Duration time,
       NavigableSet<Instant> changes) {
+    if (nodes.exhaustive) {
+      return first.isAfter(last) ? null : first;
+    }
     JobRequest request = NodeSelector.asked(this, job, partition);
     ResourceProfile ahead = nodes.profile(request.reservation() != null);
     Slots slots = ahead.slots();

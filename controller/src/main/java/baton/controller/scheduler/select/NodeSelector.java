@@ -13,6 +13,7 @@ import baton.controller.model.NodeName;
 import baton.controller.model.NodeResources;
 import baton.controller.model.Partition;
 import baton.controller.model.flag.RequestFlag;
+import baton.controller.model.flag.SelectTypeParameter;
 import baton.controller.model.resource.Gres;
 import baton.controller.model.resource.Resources;
 import baton.controller.rules.EmulatedRelease;
@@ -49,7 +50,6 @@ import java.util.Set;
 public final class NodeSelector {
   private static final long FEWEST_NODES =
       RequestFlag.USE_MIN_NODES | RequestFlag.IMPLICIT_MAX_NODES;
-  private static final int CORES_OR_SOCKETS = 0x6;
   private static final int MOST_NODES = 500_000;
   private static final int ANY_COUNT = 0;
   private static final String FOR_OTHERS = "ReqNodeNotAvail, May be reserved for other job";
@@ -281,7 +281,7 @@ public final class NodeSelector {
   /** What nodes offer to all who ask alike; null where each is to be looked at for this job. */
   private ConsecutiveNodeCache standing(boolean near) {
     Set<NodeName> others = reserved.closedAlone().orElse(null);
-    if (others == null || !pool.isNow()) {
+    if (others == null || !pool.isNow() || pool.nodes().exhaustive) {
       return null;
     }
     return pool.nodes()
@@ -451,7 +451,8 @@ public final class NodeSelector {
   /** What the job has of one node; null if whole cores would take more memory than there is. */
   private Resources give(NodeOffer offer, int cpus, BitString cores, Gres gres) {
     NodeDefinition defined = offer.node().definition();
-    boolean byCpu = !exclusive && (pool.selectParameters(partition) & CORES_OR_SOCKETS) == 0;
+    boolean byCpu =
+        !exclusive && !SelectTypeParameter.allocatesCores(pool.selectParameters(partition));
     int given = byCpu ? cpus : cores.cardinality() * NodeCapacity.cpusOfCore(defined);
     // cores that are kept for the system come without memory
     boolean system = request.coreSpecialization() != NoVal.NO_VAL16;
@@ -482,7 +483,7 @@ public final class NodeSelector {
       }
       Resources closed = kept ? reserved.closedPart(node.name()) : Resources.NONE;
       NodeOffer offer;
-      if ((!kept || closed.isNothing()) && pool.isVacant(place)) {
+      if ((!kept || closed.isNothing()) && pool.isVacant(place) && !nodes.exhaustive) {
         int kind = nodes.kindOf(place);
         if (!ofVacant.containsKey(kind)) {
           ofVacant.put(kind, offer(place, share, Resources.NONE));

@@ -13,9 +13,9 @@ import baton.controller.model.NodeResources;
 import baton.controller.model.Partition;
 import baton.controller.model.PartitionName;
 import baton.controller.model.Reservation;
+import baton.controller.model.flag.SelectTypeParameter;
 import baton.controller.model.resource.Resources;
 import baton.controller.rules.EmulatedRelease;
-import baton.controller.rules.SchedulerParameters;
 import baton.controller.rules.SelectPlugin;
 import baton.controller.rules.fit.Constraints;
 import baton.controller.rules.fit.RequiredNodes;
@@ -24,6 +24,7 @@ import baton.controller.rules.node.NodeCapacity;
 import baton.controller.rules.node.NodeLifecycle;
 import baton.controller.rules.node.SystemCores;
 import baton.controller.rules.reservation.Reservations;
+import baton.controller.rules.setting.SchedulerParameters;
 import baton.controller.scheduler.profile.NodeDemand;
 import baton.controller.scheduler.profile.ResourceProfile;
 import baton.controller.scheduler.profile.ResourceProfile.Region;
@@ -46,7 +47,6 @@ import java.util.Set;
  * planning; not for sharing between threads.
  */
 final class PlannedNodes {
-  private static final int MEMORY = 0x10;
 
   private ClusterState snapshot;
   private final Instant now;
@@ -69,6 +69,10 @@ final class PlannedNodes {
   private ResourceProfile whole;
 
   final OfferCache offers;
+
+  /** Whether every node is examined for every job, without caches and the profile. */
+  final boolean exhaustive;
+
   final Rules rules;
 
   /** What a request says of nodes by name or feature. */
@@ -116,7 +120,8 @@ final class PlannedNodes {
    */
   record Rules(boolean memory, boolean wholeNodes, boolean wholeTasks, SystemCores system) {}
 
-  PlannedNodes(ClusterState snapshot, Instant now) {
+  PlannedNodes(ClusterState snapshot, Instant now, boolean exhaustive) {
+    this.exhaustive = exhaustive;
     this.snapshot = snapshot;
     this.now = now;
     this.order = snapshot.order();
@@ -126,7 +131,7 @@ final class PlannedNodes {
     this.offers = new OfferCache(nodes.length);
     this.rules =
         new Rules(
-            (snapshot.config().selectTypeParameters() & MEMORY) != 0,
+            SelectTypeParameter.CR_MEMORY.isIn(snapshot.config().selectTypeParameters()),
             SelectPlugin.isLinear(snapshot.config()),
             Behaviour.NODES_OFFER_WHOLE_TASKS.in(EmulatedRelease.of(snapshot.config())),
             SystemCores.of(snapshot.config()));
@@ -339,7 +344,7 @@ final class PlannedNodes {
   }
 
   private ResourceProfile profile() {
-    Duration window = SchedulerParameters.of(snapshot.config()).backfillWindow();
+    Duration window = SchedulerParameters.BF_WINDOW.in(snapshot.config());
     ResourceProfile profile = new ResourceProfile(Slots.of(now, window), nodes.length);
     for (int place = 0; place < nodes.length; place++) {
       if (nodes[place] != null) {

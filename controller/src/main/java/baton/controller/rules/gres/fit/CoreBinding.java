@@ -3,6 +3,7 @@ package baton.controller.rules.gres.fit;
 import baton.controller.model.Format;
 import baton.controller.model.JobRequest;
 import baton.controller.model.NodeDefinition;
+import baton.controller.model.flag.SelectTypeParameter;
 import baton.controller.model.resource.GresKind;
 import baton.controller.rules.gres.GresNeed;
 import baton.controller.rules.node.NodeCapacity;
@@ -21,7 +22,6 @@ import java.util.stream.IntStream;
  */
 final class CoreBinding {
   private static final long ANY_TASKS = Long.MAX_VALUE;
-  private static final int ONE_TASK_PER_CORE = 0x100;
 
   private final JobRequest request;
   private final GresRules rules;
@@ -370,7 +370,8 @@ final class CoreBinding {
 
   private Bound result(List<SocketGres> gres) {
     long least = leastCores == ANY_TASKS ? 0 : leastCores * perCore;
-    boolean oneTaskPerCore = (rules.selectParameters() & ONE_TASK_PER_CORE) != 0;
+    boolean oneTaskPerCore =
+        SelectTypeParameter.CR_ONE_TASK_PER_CORE.isIn(rules.selectParameters());
     if (!cpusComeWithDevices && (cpusPerTask > 1 || !oneTaskPerCore) && mostTasks != ANY_TASKS) {
       long forTasks = mostTasks * cpusPerTask;
       cpus = (int) Math.min(cpus, rules.followCores() ? Math.max(forTasks, least) : forTasks);

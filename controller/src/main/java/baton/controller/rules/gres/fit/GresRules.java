@@ -4,6 +4,7 @@ import baton.controller.model.ClusterConfig;
 import baton.controller.model.Format;
 import baton.controller.model.JobRequest;
 import baton.controller.model.flag.RequestFlag;
+import baton.controller.model.flag.SelectTypeParameter;
 import baton.controller.rules.EmulatedRelease;
 import baton.protocol.type.Behaviour;
 
@@ -26,11 +27,6 @@ public record GresRules(
     boolean unevenTasks,
     int selectParameters,
     Format format) {
-  /** SelectTypeParameters=LL_SHARED_GRES (23.11 and later). */
-  private static final int LEAST_LOADED = 0x400;
-
-  /** SelectTypeParameters=MULTIPLE_SHARING_GRES_PJ (23.11 and later). */
-  private static final int SEVERAL_SHARED = 0x8000;
 
   public static GresRules of(ClusterConfig config, JobRequest request) {
     int parameters = config.selectTypeParameters();
@@ -38,8 +34,8 @@ public record GresRules(
     return new GresRules(
         (request.bitFlags() & RequestFlag.GRES_ENFORCE_BINDING) != 0,
         followCores,
-        (parameters & SEVERAL_SHARED) != 0,
-        (parameters & LEAST_LOADED) != 0,
+        SelectTypeParameter.MULTIPLE_SHARING_GRES_PJ.isIn(parameters),
+        SelectTypeParameter.LL_SHARED_GRES.isIn(parameters),
         Behaviour.TASKS_PER_GPU_MAY_BE_UNEVEN.in(EmulatedRelease.of(config)),
         parameters,
         Format.newest());

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import baton.controller.apply.Fixture;
 import baton.controller.command.JobStart;
 import baton.controller.command.JobWait;
+import baton.controller.scheduler.select.NodePool;
 import java.util.ArrayList;
 import java.util.List;
 import net.jqwik.api.ForAll;
@@ -12,11 +13,9 @@ import net.jqwik.api.Property;
 import net.jqwik.api.constraints.IntRange;
 
 /**
- * The scheduler leaves out whatever it can tell at a glance to be in vain. {@link
- * ReferenceScheduler} looks at every node for every job at every time: on small clusters both
- * decide alike.
+ * The scheduler decides the same with its shortcuts as when it examines every node at every time.
  */
-class SchedulerAgainstReferenceTest {
+class SchedulerShortcutsTest {
   private static final int ROUNDS = 6;
 
   @Property(tries = 2000)
@@ -25,7 +24,9 @@ class SchedulerAgainstReferenceTest {
     for (int round = 0; round < ROUNDS; round++) {
       cluster.liveOn();
       Fixture fixture = cluster.fixture();
-      Plan expected = ReferenceScheduler.plan(fixture.state(), fixture.now(), Budget.unlimited());
+      NodePool exhaustive = NodePool.exhaustive(fixture.state(), fixture.now());
+      Plan expected =
+          new SchedulingCycle(fixture.state(), fixture.now(), exhaustive).goOn(Budget.unlimited());
       Plan plan = Scheduler.plan(fixture.state(), fixture.now(), Budget.unlimited());
       assertEquals(expected.starts(), plan.starts());
       assertEquals(expected.waits(), plan.waits());

@@ -37,7 +37,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 /** An effect that makes the code throw holds up no other, is not lost, and is not paid twice. */
-final class FaultyDebtTest extends DispatcherScene {
+final class FaultyEffectTest extends DispatcherScene {
   private static final Uid ODD = Uid.of(666);
   private static final String ODD_MAIL = "nobody";
   private static final int ODD_PORT = 666;

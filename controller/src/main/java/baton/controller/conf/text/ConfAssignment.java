@@ -7,4 +7,4 @@ package baton.controller.conf.text;
  * @param value as in the file, without quotes
  * @param line where
  */
-public record Setting(String name, String value, ConfLine line) {}
+public record ConfAssignment(String name, String value, ConfLine line) {}

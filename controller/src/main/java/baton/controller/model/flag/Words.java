@@ -1,4 +1,4 @@
-package baton.controller.conf.text;
+package baton.controller.model.flag;
 
 import java.util.ArrayList;
 import java.util.List;

@@ -1,6 +1,5 @@
-package baton.controller.conf.value;
+package baton.controller.model.flag;
 
-import baton.controller.conf.text.Words;
 import java.util.EnumSet;
 import java.util.Locale;
 import java.util.Map;
@@ -8,7 +7,7 @@ import java.util.Optional;
 import java.util.Set;
 
 /** Words of SelectTypeParameters, each one bit on the wire. */
-public enum SelectTypeParameter {
+public enum SelectTypeParameter implements WireFlag {
   CR_CPU(0x1),
   CR_SOCKET(0x2),
   CR_CORE(0x4),
@@ -44,8 +43,14 @@ public enum SelectTypeParameter {
     this.bit = bit;
   }
 
+  @Override
   public int bit() {
     return bit;
+  }
+
+  /** Whether jobs get whole cores or sockets, not single threads. */
+  public static boolean allocatesCores(long field) {
+    return CR_CORE.isIn(field) || CR_SOCKET.isIn(field);
   }
 
   /** The u16 of the wire. */

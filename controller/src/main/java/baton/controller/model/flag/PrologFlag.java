@@ -1,12 +1,11 @@
-package baton.controller.conf.value;
+package baton.controller.model.flag;
 
-import baton.controller.conf.text.Words;
 import java.util.EnumSet;
 import java.util.Optional;
 import java.util.Set;
 
 /** Words of PrologFlags, each one bit on the wire. */
-public enum PrologFlag {
+public enum PrologFlag implements WireFlag {
   ALLOC("Alloc", 0x1),
   NO_HOLD("NoHold", 0x2),
   CONTAIN("Contain", 0x4),
@@ -22,6 +21,11 @@ public enum PrologFlag {
   PrologFlag(String word, int bit) {
     this.word = word;
     this.bit = bit;
+  }
+
+  @Override
+  public int bit() {
+    return bit;
   }
 
   /** The u16 of the wire. */
