@@ -1,16 +1,16 @@
-# What Baton is told beside slurm.conf, as a service. Each key is an option of `baton controller`: see baton-controller(1).
+# Settings of the baton service, in addition to slurm.conf. Each key is an option of `baton controller`: see baton-controller(1).
 
-# Where the jobs are: a local disk.
+# Data directory for the job queue. Use a local disk.
 data: /var/lib/baton
 
-# Stand by until the cluster is moved here from slurmctld. false is for a cluster that never had one.
+# Stay in standby until the takeover from slurmctld. Set to false for a new cluster.
 standby: true
 
-# Several controllers: the same list on each host. Without it this one is the first of a group that others may join.
+# For high availability, use the same list on each host. Without it, this controller starts a group that others can join.
 #peers:
 #  a: ctl1:6900
 #  b: ctl2:6900
 #  c: ctl3:6900
 
-# Health and figures for Prometheus.
+# Address for health checks and Prometheus metrics.
 http: 127.0.0.1:8080

@@ -37,11 +37,11 @@ import picocli.CommandLine.Spec;
       AgentStatusCommand.class
     },
     description = {
-      "Makes machines into a cluster and keeps them one: mesh, munge's key, slurm.conf, daemons.",
-      "found, join and run are for the machine itself, as root; the others ask any controller."
+      "Forms a cluster from machines and manages their mesh, munge key, slurm.conf and daemons.",
+      "Run found, join and run as root on the machine itself. The others contact any controller."
     })
 final class AgentCommand implements Runnable {
-  private static final String FORCE = "Also if Kubernetes may lose its data.";
+  private static final String FORCE = "Proceed even if Kubernetes may lose its data.";
 
   @Spec private CommandSpec spec;
 
@@ -54,8 +54,8 @@ final class AgentCommand implements Runnable {
       name = "add",
       mixinStandardHelpOptions = true,
       description = {
-        "Lets machines join within the hour, and prints for each what to run there.",
-        "For one that was installed anew, too: it keeps its address."
+        "Allows machines to join within one hour, and prints the command to run on each.",
+        "Use it for a reinstalled machine too. The machine keeps its address."
       })
   int add(
       @Mixin GroupAccess access,
@@ -72,13 +72,15 @@ final class AgentCommand implements Runnable {
       @Option(
               names = "--replace",
               description =
-                  "Also if a machine of that name answers: it is out when the other joins.")
+                  "Proceed even if a machine of that name responds. The new one replaces it on"
+                      + " joining.")
           boolean replace,
       @Option(
               names = "--for",
               paramLabel = "TIME",
               description =
-                  "One token for all of them, valid that long: 30m, 24h, 7d. Each uses it once.")
+                  "Issue one token for all machines, valid for TIME: 30m, 24h, 7d. Each can use"
+                      + " it once.")
           String life,
       @Option(names = "--force", description = FORCE) boolean force) {
     Long seconds = life == null ? null : seconds(life);
@@ -120,25 +122,26 @@ final class AgentCommand implements Runnable {
       name = "roles",
       mixinStandardHelpOptions = true,
       description = {
-        "Changes what a machine is for. Its agent starts what it needs for that.",
-        "A controller comes into the group by itself; before it goes: baton cluster remove."
+        "Changes a machine's roles. Its agent starts the daemons that they need.",
+        "A new controller joins automatically. Before you drop that role, run baton cluster"
+            + " remove."
       })
   int roles(
       @Mixin GroupAccess access,
       @Parameters(paramLabel = "NAME") String name,
-      @Parameters(paramLabel = "ROLE,...", description = "All that it is for.") String roles,
+      @Parameters(paramLabel = "ROLE,...", description = "The complete list of roles.") String roles,
       @Option(names = "--force", description = FORCE) boolean force) {
     Map<String, String> fields = about(MachineWire.ROLES_OF, name, force);
     fields.put(MachineWire.ROLES, roles);
-    return access.ask(fields, (out, answer) -> out.println(name + " is for " + roles));
+    return access.ask(fields, (out, answer) -> out.println(name + " now has the roles " + roles));
   }
 
   @Command(
       name = "accept-hardware",
       mixinStandardHelpOptions = true,
       description = {
-        "Takes a machine's CPUs, memory and GPUs into slurm.conf as they are now.",
-        "Only for less than before: more is taken without it."
+        "Writes a machine's current CPUs, memory and GPUs to slurm.conf.",
+        "Needed only after hardware is removed. Added hardware is accepted automatically."
       })
   int acceptHardware(@Mixin GroupAccess access, @Parameters(paramLabel = "NAMES") String names) {
     int worst = ExitCode.DONE;
@@ -146,7 +149,7 @@ final class AgentCommand implements Runnable {
       int code =
           access.ask(
               about(MachineWire.ACCEPT_HARDWARE, name, false),
-              (out, answer) -> out.println(name + " is configured as it is now"));
+              (out, answer) -> out.println(name + " is configured with its current hardware"));
       worst = Math.max(worst, code);
     }
     return worst;
@@ -156,8 +159,8 @@ final class AgentCommand implements Runnable {
       name = "remove",
       mixinStandardHelpOptions = true,
       description = {
-        "Takes machines out of the cluster: out of the mesh and of slurm.conf.",
-        "They know munge's key still: if they are out of your hands, baton agent rotate munge."
+        "Removes machines from the cluster, the mesh and slurm.conf.",
+        "They keep the munge key. If you no longer control them, run baton agent rotate munge."
       })
   int remove(
       @Mixin GroupAccess access,
@@ -176,10 +179,11 @@ final class AgentCommand implements Runnable {
     if (isRemoved) {
       PrintWriter err = spec.commandLine().getErr();
       err.println(
-          "Munge's key is still there, by which one can submit and cancel as any user. On the"
-              + " machine: systemctl disable --now baton-agent baton slurmd munge; rm -rf"
-              + " /var/lib/baton-agent /var/lib/baton /etc/munge/munge.key. If others can use it or its disk:"
-              + " baton agent rotate munge");
+          "A removed machine keeps the munge key, which allows submitting and cancelling jobs as"
+              + " any user. On the machine, run: systemctl disable --now baton-agent baton"
+              + " slurmd munge; rm -rf /var/lib/baton-agent /var/lib/baton"
+              + " /etc/munge/munge.key. If others can access it or its disk, run: baton agent"
+              + " rotate munge");
       err.flush();
     }
     return worst;
@@ -189,9 +193,9 @@ final class AgentCommand implements Runnable {
       name = "rotate",
       mixinStandardHelpOptions = true,
       description = {
-        "Changes keys on all machines, step by step: munge's, or those of the mesh.",
-        "With k3s it is the token that machines join Kubernetes with which only run pods.",
-        "Nothing is refused meanwhile. baton agent status shows how far it is."
+        "Rotates the munge key or the mesh keys on all machines.",
+        "With k3s, rotates the token that K3s agents use to join Kubernetes.",
+        "No request is rejected during the rotation. baton agent status shows the progress."
       })
   int rotate(
       @Mixin GroupAccess access,
@@ -201,13 +205,13 @@ final class AgentCommand implements Runnable {
               paramLabel = "SECONDS",
               defaultValue = "300",
               description = {
-                "How long the old keys are taken still when all use the new ones.",
-                "Default: ${DEFAULT-VALUE}, for which munge's credentials are good."
+                "How long old keys remain valid after all machines use the new ones.",
+                "Default: ${DEFAULT-VALUE}, the lifetime of a munge credential."
               })
           int linger,
       @Option(
               names = "--without-silent",
-              description = "Also if machines do not answer: they get the keys when they are back.")
+              description = "Proceed even if machines do not respond. They get the keys when they return.")
           boolean withoutSilent) {
     Map<String, String> fields = new HashMap<>();
     fields.put(ControlField.OPERATION, MachineWire.ROTATE);
@@ -216,45 +220,45 @@ final class AgentCommand implements Runnable {
     if (withoutSilent) {
       fields.put(MachineWire.WITHOUT_SILENT, "1");
     }
-    return access.ask(fields, (out, answer) -> out.println("the keys of " + keys + " change"));
+    return access.ask(fields, (out, answer) -> out.println("key rotation for " + keys + " has started"));
   }
 
   @Command(
       name = "set",
       mixinStandardHelpOptions = true,
-      description = "Changes what holds for all machines; what is not named stays.")
+      description = "Changes settings for all machines. Omitted settings keep their values.")
   int set(
       @Mixin GroupAccess access,
       @Option(
               names = "--conf",
               paramLabel = "site|controllers|group",
               description = {
-                "Where slurm.conf comes from: site leaves it alone, controllers lets nodes have the"
-                    + " site's from there, group has it written."
+                "Source of slurm.conf. site: you manage it. controllers: nodes fetch your file"
+                    + " from the controllers. group: the agents generate it."
               })
           String source,
       @Option(
               names = "--conf-lines",
               paramLabel = "FILE",
-              description = "Lines of your own for the slurm.conf that is written; - for none.")
+              description = "Extra lines for the generated slurm.conf; - for none.")
           Path lines,
-      @Option(names = "--mesh-port", paramLabel = "PORT", description = "UDP port; also the next.")
+      @Option(names = "--mesh-port", paramLabel = "PORT", description = "UDP port of the mesh. PORT+1 is used too.")
           Integer port,
       @Option(
               names = "--k3s-version",
               paramLabel = "VERSION",
-              description = "Run K3s of that version on machines with its roles.")
+              description = "Run this K3s version on machines with a K3s role.")
           String k3s,
       @Option(
               names = "--k3s-follows-leader",
               paramLabel = "true|false",
               arity = "1",
-              description = "Run its server where the leader of the controllers is.")
+              description = "Run the K3s server on the leader's machine.")
           Boolean follows,
       @Option(
               names = "--k3s-datastore-file",
               paramLabel = "FILE",
-              description = "A file with its datastore endpoint, which may hold a password.")
+              description = "File with the K3s datastore endpoint, which may contain a password.")
           Path datastore,
       @Option(
               names = "--k3s-exclusive",
@@ -264,11 +268,11 @@ final class AgentCommand implements Runnable {
       @Option(
               names = "--k3s-token-file",
               paramLabel = "FILE",
-              description = "The token of its servers, after baton restore.")
+              description = "File with the K3s server token. Needed after baton restore.")
           Path token,
       @Option(
               names = "--force",
-              description = "Also if jobs may end, or Kubernetes may lose its data.")
+              description = "Proceed even if jobs may be killed or Kubernetes may lose its data.")
           boolean force) {
     Map<String, String> fields = new HashMap<>();
     fields.put(ControlField.OPERATION, MachineWire.SET);
@@ -281,7 +285,7 @@ final class AgentCommand implements Runnable {
     put(fields, MachineWire.K3S_EXCLUSIVE, exclusive);
     put(fields, MachineWire.K3S_TOKEN, token == null ? null : fileText(spec, token).strip());
     if (fields.size() == 1) {
-      throw new ParameterException(spec.commandLine(), "nothing is to be changed");
+      throw new ParameterException(spec.commandLine(), "specify at least one setting to change");
     }
     flag(fields, MachineWire.FORCE, force);
     return access.ask(fields, (out, answer) -> out.println("set"));
@@ -297,7 +301,7 @@ final class AgentCommand implements Runnable {
   private long seconds(String time) {
     if (!time.matches("[1-9][0-9]{0,3}[mhd]")) {
       throw new ParameterException(
-          spec.commandLine(), "--for wants a time such as 30m, 24h or 7d, not " + time);
+          spec.commandLine(), "--for must be a time such as 30m, 24h or 7d, not " + time);
     }
     return Duration.parse((time.endsWith("d") ? "P" : "PT") + time).toSeconds();
   }
@@ -337,7 +341,7 @@ final class AgentCommand implements Runnable {
   @Command(
       name = "munge-relay",
       hidden = true,
-      description = "Stands before two munged while their key changes; the agent starts it.")
+      description = "Relays requests to two munged during key rotation. The agent starts it.")
   int relay(@Parameters Path directory, @Parameters Path place) throws IOException {
     new MungeRelay(directory).serve(place);
     return ExitCode.DONE;

@@ -37,8 +37,8 @@ import picocli.CommandLine.Spec;
     name = "found",
     mixinStandardHelpOptions = true,
     description = {
-      "Makes this machine the first of a new cluster, with a controller, and lets others in.",
-      "Where a controller runs already, its cluster gets agents, and keeps its own slurm.conf."
+      "Creates a cluster with this machine as its first controller, and allows others to join.",
+      "If a controller already runs here, adds agents to its cluster and keeps its slurm.conf."
     })
 final class AgentFoundCommand implements Callable<Integer> {
   private static final int PORT = 51820;
@@ -62,42 +62,42 @@ final class AgentFoundCommand implements Callable<Integer> {
       names = "--mesh",
       paramLabel = "NETWORK",
       defaultValue = "10.99.0.0/16",
-      description = "Addresses of the mesh, which nothing else may use; default: ${DEFAULT-VALUE}.")
+      description = "Address range reserved for the mesh; default: ${DEFAULT-VALUE}.")
   private String mesh;
 
-  @Option(names = "--mesh6", paramLabel = "NETWORK", description = "The same in IPv6.")
+  @Option(names = "--mesh6", paramLabel = "NETWORK", description = "IPv6 address range of the mesh.")
   private String mesh6;
 
   @Option(
       names = "--mesh-port",
       paramLabel = "PORT",
       defaultValue = "" + PORT,
-      description = "UDP port of the mesh, and the next; default: ${DEFAULT-VALUE}.")
+      description = "UDP port of the mesh (PORT+1 is used too); default: ${DEFAULT-VALUE}.")
   private int port;
 
   @Option(
       names = "--conf-lines",
       paramLabel = "FILE",
-      description = "Lines of your own for slurm.conf, which count before those of Baton.")
+      description = "Extra lines for slurm.conf. They override Baton's defaults.")
   private Path lines;
 
   @Option(
       names = "--machines",
       paramLabel = "NAMES",
-      description = "Others to let in, as n[2-5]: for each the command to run there is printed.")
+      description = "Other machines to add, such as n[2-5]. Prints the command to run on each.")
   private String machines;
 
   @Option(
       names = "--controllers",
       paramLabel = "NAMES",
-      description = "Which of them run a controller, too: two, for the cluster to survive one.")
+      description = "Machines that also run a controller. Name two to survive one failure.")
   private String controllers;
 
   @Option(
       names = "--roles",
       paramLabel = "ROLE,...",
       defaultValue = "controller,node",
-      description = "What this machine is for; default: ${DEFAULT-VALUE}.")
+      description = "Roles of this machine; default: ${DEFAULT-VALUE}.")
   private String roles;
 
   @Override
@@ -106,7 +106,7 @@ final class AgentFoundCommand implements Callable<Integer> {
     List<String> others = machines == null ? List.of() : HostNames.expand(spec, machines);
     List<String> leading = controllers == null ? List.of() : HostNames.expand(spec, controllers);
     if (!others.containsAll(leading)) {
-      throw new ParameterException(spec.commandLine(), "--controllers are of the --machines");
+      throw new ParameterException(spec.commandLine(), "every host in --controllers must also be in --machines");
     }
     checkNetwork("--mesh", mesh);
     checkNetwork("--mesh6", mesh6);
@@ -118,7 +118,7 @@ final class AgentFoundCommand implements Callable<Integer> {
       throws AgentRefused, StartRefused, IOException, InterruptedException {
     if (AgentIdentity.load(options.paths().state()).isPresent()) {
       throw new AgentRefused(
-          "this machine belongs to a cluster already. baton agent add lets others in");
+          "this machine already belongs to a cluster. To add other machines, run baton agent add");
     }
     Map<String, String> settings = new HashMap<>();
     settings.put(ControlField.OPERATION, MachineWire.SET);
@@ -184,7 +184,7 @@ final class AgentFoundCommand implements Callable<Integer> {
       answer = GroupClient.ask(controls, fields, trust);
     }
     if (!ControlField.DONE.equals(answer.get(ControlField.OUTCOME))) {
-      throw new AgentRefused(answer.getOrDefault(ControlField.WHY, "the group refuses"));
+      throw new AgentRefused(answer.getOrDefault(ControlField.WHY, "the controllers refused the request"));
     }
     return answer;
   }

@@ -24,7 +24,7 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 
-/** What the commands have in common that make a machine one of the cluster. */
+/** Options and steps shared by the commands that add this machine to a cluster. */
 final class AgentHost {
   private static final Duration READY_WITHIN = Duration.ofMinutes(5);
   private static final long LOOK_MILLIS = 500;
@@ -46,7 +46,7 @@ final class AgentHost {
 
   static AgentOptions options(CommandSpec spec, Optional<String> endpoint) {
     if (new UnixSystem().getUid() != 0) {
-      throw new ParameterException(spec.commandLine(), "only root can do that");
+      throw new ParameterException(spec.commandLine(), "this command must be run as root");
     }
     String command = System.getenv("BATON_COMMAND");
     return new AgentOptions(
@@ -141,7 +141,7 @@ final class AgentHost {
       if (System.nanoTime() - end > 0 || !agent.isRunning()) {
         say.accept(
             "the agent "
-                + (agent.isRunning() ? "goes on, and not all is well yet" : "has ended")
+                + (agent.isRunning() ? "is running, but some checks have not passed yet" : "has exited")
                 + ": see "
                 + options.paths().log().resolve("agent.log")
                 + " or journalctl -u baton-agent");

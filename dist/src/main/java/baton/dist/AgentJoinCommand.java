@@ -24,9 +24,8 @@ import picocli.CommandLine.Spec;
     name = "join",
     mixinStandardHelpOptions = true,
     description = {
-      "Makes this machine one of the cluster, with the token that 'baton agent add' printed for"
-          + " it.",
-      "Returns when all is well here: mesh, munge's key, slurm.conf, slurmd."
+      "Joins this machine to the cluster, using the token from 'baton agent add'.",
+      "Returns when all checks pass: mesh, munge key, slurm.conf, slurmd."
     })
 final class AgentJoinCommand implements Callable<Integer> {
   private static final int LONGEST_TOKEN = 16 << 10;
@@ -39,7 +38,7 @@ final class AgentJoinCommand implements Callable<Integer> {
 
   @Option(
       names = "--anew",
-      description = "Give up the identity that is on this disk, as that of a copy.")
+      description = "Discard the identity on this disk, for example after cloning it.")
   private boolean anew;
 
   /** Where the token comes from. */
@@ -48,15 +47,15 @@ final class AgentJoinCommand implements Callable<Integer> {
         names = "--token",
         paramLabel = "TOKEN",
         description = {
-          "The token. It is good once; who sees it in the list of processes before could use it:"
-              + " --token-file hides it."
+          "The single-use token. Other users can see it in the process list, so prefer"
+              + " --token-file."
         })
     private String token;
 
     @Option(
         names = "--token-file",
         paramLabel = "FILE",
-        description = "The same from a file, or with - from standard input.")
+        description = "Read the token from a file; - for standard input.")
     private Path file;
   }
 
@@ -68,7 +67,7 @@ final class AgentJoinCommand implements Callable<Integer> {
             .orElseThrow(
                 () ->
                     new ParameterException(
-                        spec.commandLine(), "that is not a whole token of 'baton agent add'"));
+                        spec.commandLine(), "the token is invalid: copy the whole token from 'baton agent add'"));
     return host.run(
         say -> {
           AgentIdentity identity = new ClusterJoin(options, say).join(token, anew);

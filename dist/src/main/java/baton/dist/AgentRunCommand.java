@@ -34,8 +34,8 @@ import picocli.CommandLine.Spec;
     name = "run",
     mixinStandardHelpOptions = true,
     description = {
-      "Runs the agent of this machine in the foreground; a service does that.",
-      "What it has started runs on when it stops."
+      "Runs this machine's agent in the foreground. The baton-agent service uses this command.",
+      "Daemons that the agent started keep running when it stops."
     })
 final class AgentRunCommand implements Callable<Integer> {
   private static final Logger LOG = LoggerFactory.getLogger(AgentRunCommand.class);
@@ -48,7 +48,7 @@ final class AgentRunCommand implements Callable<Integer> {
       names = "--http",
       paramLabel = "HOST:PORT",
       defaultValue = "127.0.0.1:8081",
-      description = "Serve /healthz and /metrics there; default: ${DEFAULT-VALUE}.")
+      description = "Address for /healthz and /metrics; default: ${DEFAULT-VALUE}.")
   private String http;
 
   /** How things stand, for who waits for them: state, name and detail with tabs between. */
@@ -66,7 +66,7 @@ final class AgentRunCommand implements Callable<Integer> {
     HostFile.directory(HostPaths.DEBIAN.run(), "rwx------", null);
     try (NodeAgent agent = new NodeAgent(host.options());
         HttpEndpoint pages = address.isPresent() ? serve(address.get(), agent) : null) {
-      LOG.info("serves {}", pages == null ? "no figures" : pages.address());
+      LOG.info("metrics endpoint: {}", pages == null ? "none" : pages.address());
       boolean hasBegun = false;
       while (true) {
         long rest;

@@ -34,8 +34,8 @@ import picocli.CommandLine.Mixin;
     name = "status",
     mixinStandardHelpOptions = true,
     description = {
-      "Shows all machines: when each was heard, how it stands, and what to do.",
-      "Exit code 3 if something is not well."
+      "Shows each machine's last report and health, and how to fix problems.",
+      "Exits with code 3 if a machine is not healthy."
     })
 final class AgentStatusCommand implements Callable<Integer> {
   private static final long SILENT_MILLIS = 60_000;
@@ -147,7 +147,8 @@ final class AgentStatusCommand implements Callable<Integer> {
     if (keys.step() != KeyStep.SETTLED
         && machines.stream().anyMatch(one -> state(one).equals("silent"))) {
       out.println(
-          "A key rotation waits for silent machines, unless this leader was told: baton agent rotate "
+          "A key rotation waits for silent machines. To skip them, run this (again after a"
+              + " failover): baton agent rotate "
               + name
               + " --without-silent");
     }

@@ -37,10 +37,9 @@ import picocli.CommandLine.Spec;
     name = "backup",
     mixinStandardHelpOptions = true,
     description = {
-      "Writes the cluster's state to a file, with all scripts and environments, while its"
-          + " controllers run.",
-      "baton restore begins with it when all controllers are lost. Whoever reads the file knows"
-          + " what users submitted: it is for its owner alone."
+      "Backs up a running cluster's state to a file, with all job scripts and environments.",
+      "Use it with baton restore if all controllers are lost. The file contains everything that"
+          + " users submitted, so keep it private."
     },
     footer = {
       "",
@@ -52,7 +51,7 @@ final class BackupCommand implements Callable<Integer> {
 
   @Mixin private GroupAccess access;
 
-  @Parameters(paramLabel = "FILE", description = "What is written; an older one is replaced.")
+  @Parameters(paramLabel = "FILE", description = "The backup file. An existing file is replaced.")
   private Path file;
 
   @Override
@@ -67,7 +66,7 @@ final class BackupCommand implements Callable<Integer> {
         RunningControllers.open(access.addresses(), access.slurmConf().file(), Release.NEWEST)) {
       ClusterState state = controllers.state();
       if (!state.facts().ownership().runs()) {
-        err.println("these controllers do not run the cluster, and so have none of its jobs");
+        err.println("no backup was made: these controllers do not run the cluster, so they have no jobs");
         return ExitCode.UNSAFE;
       }
       Set<BlobId> names = new TreeSet<>();
@@ -103,7 +102,7 @@ final class BackupCommand implements Callable<Integer> {
     for (Job job : state.jobs().values()) {
       if (lost.contains(job.request().script()) || lost.contains(job.request().environment())) {
         err.println(
-            "job " + job.id() + " is in it without its script or environment: that is lost");
+            "job " + job.id() + " was backed up without its script or environment, which is lost");
       }
     }
   }

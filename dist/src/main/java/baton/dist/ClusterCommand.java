@@ -12,22 +12,22 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
-/** {@code baton cluster}: who belongs to the group of controllers. */
+/** {@code baton cluster}: manages the controller group's members. */
 @Command(
     name = "cluster",
     mixinStandardHelpOptions = true,
     synopsisSubcommandLabel = "COMMAND",
     description = {
       "Shows and changes the group of controllers of a cluster.",
-      "Asks any running controller, as root or SlurmUser; the leader carries it out."
+      "Run it as root or SlurmUser. It contacts any controller; the leader makes the change."
     })
 final class ClusterCommand implements Runnable {
   private static final String HOW_TO_JOIN =
       """
-      The group lets %s in within the hour. On its machine, with an empty data directory:
+      Controller %s can join within one hour. On its machine, with an empty data directory:
       - where munge has the cluster's key: add %s=%s to the list of peers, and start the controller
-      - elsewhere: put the token above into a file that others cannot read, within a quarter of an
-        hour, and start baton controller --data DIR --join-file FILE\
+      - elsewhere: put the token above into a file that others cannot read, within 15 minutes,
+        and start baton controller --data DIR --join-file FILE\
       """;
 
   @Spec private CommandSpec spec;
@@ -40,7 +40,7 @@ final class ClusterCommand implements Runnable {
   @Command(
       name = "members",
       mixinStandardHelpOptions = true,
-      description = "Lists the controllers: role, address, how far behind, when last heard of.")
+      description = "Lists the controllers: role, address, replication lag and last contact.")
   int members(@Mixin GroupAccess access) {
     return access.report(GroupReport::table);
   }
@@ -49,14 +49,15 @@ final class ClusterCommand implements Runnable {
       name = "add",
       mixinStandardHelpOptions = true,
       description = {
-        "Lets a new controller in within the hour, and prints a token, good for a quarter of it.",
-        "On its machine: baton controller --data DIR --join-file FILE with the token in it; or,"
-            + " where munge runs with the cluster's key, --id ID --peers with the addresses of all."
+        "Allows a new controller to join within one hour. Prints a token valid for 15 minutes.",
+        "On its machine, save the token in FILE and run baton controller --data DIR --join-file"
+            + " FILE. If munge runs there with the cluster's key, you can instead use --id ID"
+            + " --peers with all addresses."
       })
   int add(
       @Mixin GroupAccess access,
       @Parameters(paramLabel = "ID") String id,
-      @Parameters(paramLabel = "HOST:PORT", description = "Where the others reach it.")
+      @Parameters(paramLabel = "HOST:PORT", description = "Its host and peer port.")
           String address) {
     return access.ask(
         Map.of(
@@ -84,10 +85,10 @@ final class ClusterCommand implements Runnable {
       name = "remove",
       mixinStandardHelpOptions = true,
       description = {
-        "Removes a controller, running or lost. Removed, it ends.",
-        "Refused (exit code 4) when too few of the others answer to go on without it.",
-        "Its disk holds the key of the group's authority: destroy it, or baton cluster rotate"
-            + " --authority."
+        "Removes a running or lost controller. A running controller then exits.",
+        "Refuses (exit code 4) if the remaining controllers would have no quorum.",
+        "Its disk holds the certificate authority's key. Destroy the disk, or run baton cluster"
+            + " rotate --authority."
       })
   int remove(@Mixin GroupAccess access, @Parameters(paramLabel = "ID") String id) {
     return access.ask(
@@ -100,8 +101,9 @@ final class ClusterCommand implements Runnable {
               "A running job reports its end only to the controllers that it started with. If none"
                   + " of them is left, bring one back, or the job may be requeued.");
           err.println(
-              "Its disk holds munge's key and the key of the group's authority. If others may get at"
-                  + " it: change munge's key, then baton cluster rotate --authority");
+              "The removed controller's disk holds the munge key and the certificate authority's"
+                  + " key. If others can access it, rotate the munge key, then run baton"
+                  + " cluster rotate --authority");
           err.flush();
         });
   }
@@ -109,7 +111,7 @@ final class ClusterCommand implements Runnable {
   @Command(
       name = "transfer",
       mixinStandardHelpOptions = true,
-      description = "Hands the lead to another controller, or to the one that is furthest.")
+      description = "Transfers leadership to controller ID, or to the most up-to-date one.")
   int transfer(
       @Mixin GroupAccess access, @Parameters(paramLabel = "ID", arity = "0..1") String id) {
     Map<String, String> fields = new HashMap<>();
@@ -126,26 +128,26 @@ final class ClusterCommand implements Runnable {
       name = "rotate",
       mixinStandardHelpOptions = true,
       description = {
-        "Lets every controller make itself a new key and certificate, without a pause.",
-        "With --authority the key that signs them is replaced, too: what a removed controller's"
-            + " disk holds is worth nothing then."
+        "Rotates every controller's key and certificate without downtime.",
+        "With --authority it also replaces the certificate authority. This invalidates the"
+            + " certificate keys on a removed controller's disk."
       })
   int rotate(
       @Mixin GroupAccess access,
       @Option(
               names = "--authority",
               description = {
-                "Replace the group's authority, and seal by its key what controllers keep secret.",
-                "All controllers must run. If it was interrupted, type it again."
+                "Replace the certificate authority and re-encrypt the controllers' secrets.",
+                "All controllers must be running. If interrupted, run the command again."
               })
           boolean authority) {
     return authority
         ? access.ask(
             Map.of(ControlField.OPERATION, ControlField.REPLACE_AUTHORITY),
             (out, answer) ->
-                out.println("the group has another authority; the old one counts no more"))
+                out.println("the certificate authority was replaced; the old one is no longer trusted"))
         : access.ask(
             Map.of(ControlField.OPERATION, ControlField.ROTATE),
-            (out, answer) -> out.println("all have new certificates"));
+            (out, answer) -> out.println("all controllers have new certificates"));
   }
 }

@@ -49,8 +49,8 @@ import picocli.CommandLine.Spec;
     mixinStandardHelpOptions = true,
     description = {
       "Runs a controller in the foreground, in slurmctld's place.",
-      "Prints one line that starts with 'ready' when it serves. SIGTERM stops it, SIGHUP makes it"
-          + " read slurm.conf again."
+      "Prints a line that starts with 'ready' once it is serving. SIGTERM stops it. SIGHUP"
+          + " reloads slurm.conf."
     })
 final class ControllerCommand implements Callable<Integer> {
   static final String CHECK = "--check";
@@ -68,34 +68,35 @@ final class ControllerCommand implements Callable<Integer> {
       names = "--data",
       paramLabel = "DIR",
       required = true,
-      description = "Where log, snapshots, scripts and environments are kept; made if not there.")
+      description = "Directory for log, snapshots, scripts and environments; created if missing.")
   private Path data;
 
   @Option(
       names = "--http",
       paramLabel = "HOST:PORT",
       defaultValue = "127.0.0.1:8080",
-      description = "Serve /healthz, /readyz and /metrics there; default: ${DEFAULT-VALUE}.")
+      description = "Address for /healthz, /readyz and /metrics; default: ${DEFAULT-VALUE}.")
   private String http;
 
   @Option(
       names = "--listen",
       paramLabel = "HOST:PORT",
-      description = "Serve clients and nodes there; default: the ports of slurm.conf.")
+      description = "Address for clients and nodes; default: the ports in slurm.conf.")
   private String listen;
 
   @Option(
       names = "--id",
       paramLabel = "ID",
-      description = "Which of the --peers this controller is.")
+      description = "This controller's ID in --peers.")
   private String id;
 
   @Option(
       names = "--peers",
       paramLabel = "ID=HOST:PORT,...",
       description = {
-        "All controllers of the cluster, the same list on each: they form one group by themselves.",
-        "The port is for controllers only. After the first start the data directory knows them."
+        "All controllers of the cluster. Use the same list on each; they form a group"
+            + " automatically.",
+        "PORT is the peer port. The first start saves the list in the data directory."
       })
   private String peers;
 
@@ -103,8 +104,8 @@ final class ControllerCommand implements Callable<Integer> {
       names = "--join",
       paramLabel = "TOKEN",
       description = {
-        "Join a group with what 'baton cluster add' printed.",
-        "Other users of this host can see it in the list of processes: better is --join-file."
+        "Join a group with the token from 'baton cluster add'.",
+        "Other users can see the token in the process list, so prefer --join-file."
       })
   private String join;
 
@@ -112,16 +113,16 @@ final class ControllerCommand implements Callable<Integer> {
       names = "--join-file",
       paramLabel = "FILE",
       description = {
-        "The same from a file, or with - from standard input.",
-        "Not read any more once this controller has joined."
+        "Read the join token from a file; - for standard input.",
+        "Ignored once this controller has joined."
       })
   private Path joinFile;
 
   @Option(
       names = "--standby",
       description = {
-        "Stand by beside a slurmctld that runs the cluster: serve nobody until baton takeover.",
-        "Counts at the first start; afterwards the controllers know who runs it."
+        "Start in standby next to a running slurmctld. Serve no requests until baton takeover.",
+        "Applies to the first start only. Later starts use the saved state."
       })
   private boolean standby;
 
@@ -129,7 +130,7 @@ final class ControllerCommand implements Callable<Integer> {
       names = "--snapshot-every",
       paramLabel = "CHANGES",
       description = {
-        "Write a snapshot after so many changes; the log is kept back to the one before.",
+        "Write a snapshot after this many changes. The log is kept back to the previous one.",
         "Default: " + ReplicationSettings.SNAPSHOT_COMMANDS + "."
       })
   private long snapshotEvery = ReplicationSettings.SNAPSHOT_COMMANDS;
@@ -139,8 +140,8 @@ final class ControllerCommand implements Callable<Integer> {
       paramLabel = "MILLIS",
       defaultValue = "${env:BATON_ELECTION:-" + ReplicationSettings.ELECTION_MILLIS + "}",
       description = {
-        "Choose another leader when this one has been silent for so long, the same on each"
-            + " controller. Longer is for machines or networks that stall.",
+        "Elect a new leader after the leader is silent for this long. Use the same value on each"
+            + " controller. Increase it if machines or networks stall.",
         "Default: BATON_ELECTION, else " + ReplicationSettings.ELECTION_MILLIS + "."
       })
   private int election;
@@ -149,9 +150,9 @@ final class ControllerCommand implements Callable<Integer> {
       names = "--slurm-version",
       paramLabel = "VERSION",
       description = {
-        "The version to stand in for.",
-        "Default: that which the cluster was taken over from, with --standby that of its slurmctld,"
-            + " else that of the slurmctld or slurmd that is installed here, else "
+        "The Slurm version to emulate.",
+        "Default: the version that Baton took over from (with --standby, that of the cluster's"
+            + " slurmctld), else that of the installed slurmctld or slurmd, else "
             + SlurmVersion.DEFAULT
             + "."
       })
@@ -160,7 +161,7 @@ final class ControllerCommand implements Callable<Integer> {
   @Option(
       names = CHECK,
       description = {
-        "Start nothing: only check these options and slurm.conf.",
+        "Check these options and slurm.conf, then exit.",
         "Without BATON_CONF it checks /etc/baton/baton.yaml, as the service reads it."
       })
   private boolean check;
@@ -235,11 +236,11 @@ final class ControllerCommand implements Callable<Integer> {
             .thenAccept(
                 outcome -> {
                   if (outcome == SlurmError.SLURM_SUCCESS) {
-                    LOG.info("slurm.conf was read again, and is in force");
+                    LOG.info("slurm.conf was reloaded and is in force");
                   } else {
                     LOG.error(
-                        "slurm.conf was read again, and is not in force: the log says why above."
-                            + " scontrol reconfigure does the same, and tells whether it did");
+                        "slurm.conf could not be reloaded. Fix the error logged above, then run"
+                            + " scontrol reconfigure, which reports the result");
                   }
                 });
   }
@@ -291,7 +292,7 @@ final class ControllerCommand implements Callable<Integer> {
   private void requireKnown(String version) {
     if (ControllerOptions.releaseOf(version).isEmpty()) {
       throw new ParameterException(
-          spec.commandLine(), "--slurm-version: no release that Baton knows is " + version);
+          spec.commandLine(), "--slurm-version: unsupported Slurm version " + version);
     }
   }
 
@@ -330,7 +331,7 @@ final class ControllerCommand implements Callable<Integer> {
   private long snapshots() {
     if (snapshotEvery < 1) {
       throw new ParameterException(
-          spec.commandLine(), "--snapshot-every must be 1 or more, and is " + snapshotEvery);
+          spec.commandLine(), "--snapshot-every must be 1 or more, not " + snapshotEvery);
     }
     return snapshotEvery;
   }
@@ -339,7 +340,7 @@ final class ControllerCommand implements Callable<Integer> {
     if (election < SHORTEST_ELECTION || election > ReplicationSettings.LONGEST_ELECTION_MILLIS) {
       throw new ParameterException(
           spec.commandLine(),
-          "--election must be %d to %d milliseconds, and is %d"
+          "--election must be %d to %d milliseconds, not %d"
               .formatted(SHORTEST_ELECTION, ReplicationSettings.LONGEST_ELECTION_MILLIS, election));
     }
     return election;
@@ -348,7 +349,7 @@ final class ControllerCommand implements Callable<Integer> {
   private Map<String, String> peers() {
     if (id != null && !MemberName.isId(id)) {
       throw new ParameterException(
-          spec.commandLine(), "--id must be of letters, digits, - and _, and is " + id);
+          spec.commandLine(), "--id may contain only letters, digits, - and _: " + id);
     }
     if (peers == null) {
       return Map.of();
@@ -358,9 +359,9 @@ final class ControllerCommand implements Callable<Integer> {
             .orElseThrow(
                 () ->
                     new ParameterException(
-                        spec.commandLine(), "--peers must be ID=HOST:PORT,..., and is " + peers));
+                        spec.commandLine(), "--peers must be ID=HOST:PORT,..., not " + peers));
     if (id == null || !all.containsKey(id)) {
-      throw new ParameterException(spec.commandLine(), "--peers needs an --id that is among them");
+      throw new ParameterException(spec.commandLine(), "--peers needs an --id that is in the list");
     }
     return all;
   }

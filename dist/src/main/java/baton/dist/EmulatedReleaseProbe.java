@@ -18,9 +18,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Which slurmctld a controller that stands by will stand in for, where nobody says it: that which
- * runs the cluster, which saved its state here last, or which the data directory remembers. It may
- * come later than the controller, and may be upgraded while that stands by.
+ * Detects which Slurm version a standby controller emulates if none is configured. It uses the data
+ * directory, the running slurmctld or its saved state. slurmctld may start after the controller, or
+ * be upgraded during standby.
  */
 final class EmulatedReleaseProbe {
   private static final Logger LOG = LoggerFactory.getLogger(EmulatedReleaseProbe.class);
@@ -71,7 +71,7 @@ final class EmulatedReleaseProbe {
           known = now;
           if (!now.get().equals(version)) {
             version = now.get();
-            LOG.info("slurmctld is {}: this controller will stand in for that", version);
+            LOG.info("slurmctld is {}: this controller will emulate that version", version);
             controller.standIn(version).toCompletableFuture().join();
           }
           remember();
@@ -90,7 +90,7 @@ final class EmulatedReleaseProbe {
     try {
       SlurmVersion.remember(data, version);
     } catch (IOException e) {
-      LOG.warn("what this controller stands in for is not kept: {}", e.getMessage());
+      LOG.warn("cannot save the emulated Slurm version: {}", e.getMessage());
     }
   }
 

@@ -40,17 +40,17 @@ import picocli.CommandLine.Spec;
     name = "export",
     mixinStandardHelpOptions = true,
     description = {
-      "Writes the state of a cluster as a StateSaveLocation that slurmctld loads at its start: all"
-          + " jobs, those that Baton accepted too, and all that slurmctld had saved beside them.",
-      "It is a copy: as long as the controllers run the cluster, or may be started again, slurmctld"
-          + " must not be started on it. baton handback moves a cluster.",
-      "Jobs that slurmctld would end at its start do not stop it: they are named, with what to do"
-          + " first."
+      "Writes the cluster's state as a StateSaveLocation that slurmctld can load. It contains"
+          + " all jobs, including those submitted to Baton, and slurmctld's other saved state.",
+      "The export is a copy. Do not start slurmctld on it while the controllers run the cluster"
+          + " or may restart. To migrate a cluster, use baton handback.",
+      "Jobs that slurmctld would kill at startup do not stop the export. It lists them with a"
+          + " fix."
     },
     footer = {
       "",
-      "Exit codes: 0 done, 1 failed, 2 wrong usage or configuration, 4 refused: there is something"
-          + " in the directory already."
+      "Exit codes: 0 done, 1 failed, 2 wrong usage or configuration, 4 refused: the directory is"
+          + " not empty."
     })
 final class ExportCommand implements Callable<Integer> {
   @Spec private CommandSpec spec;
@@ -65,14 +65,14 @@ final class ExportCommand implements Callable<Integer> {
     @Option(
         names = "--data",
         paramLabel = "DIR",
-        description = "The data directory of the only controller, which does not run.")
+        description = "Data directory of the only controller, which must be stopped.")
     private Path data;
 
     @Option(
         names = "--controller",
         paramLabel = "HOST:PORT",
         split = ",",
-        description = "Controllers that run, the first that answers: addresses of --peers.")
+        description = "Running controllers, as in --peers. The first to respond is used.")
     private List<String> controllers;
   }
 
@@ -80,14 +80,14 @@ final class ExportCommand implements Callable<Integer> {
       names = "--slurm-release",
       paramLabel = "RELEASE",
       required = true,
-      description = "The release of the slurmctld that is to load it, such as 24.11.")
+      description = "Release of the slurmctld that will load the state, such as 24.11.")
   private String slurmRelease;
 
   @Option(
       names = "--state",
       paramLabel = "DIR",
       required = true,
-      description = "An empty directory; what is written belongs to its owner.")
+      description = "An empty output directory. Its owner will own the files.")
   private Path directory;
 
   @Option(names = "--json", description = "Print JSON.")
@@ -102,7 +102,7 @@ final class ExportCommand implements Callable<Integer> {
                 () ->
                     new ParameterException(
                         spec.commandLine(),
-                        "--slurm-release: no release that Baton knows is " + slurmRelease));
+                        "--slurm-release: unsupported Slurm release " + slurmRelease));
     if (isFilled(directory)) {
       return fail(err, ExitCode.UNSAFE, directory + " is not empty: it may be slurmctld's own");
     }
@@ -139,10 +139,10 @@ final class ExportCommand implements Callable<Integer> {
       all.add(
           new Danger(
               List.of(),
-              "these controllers do not have the cluster, so this is not its state: slurmctld would"
-                  + " kill the jobs that are missing, and run others again",
-              "start slurmctld on its own StateSaveLocation; after a takeover that ended on the"
-                  + " way, run baton handback"));
+              "these controllers do not run the cluster, so the export is not its state:"
+                  + " slurmctld would kill the missing jobs and run others again",
+              "start slurmctld on its own StateSaveLocation; after an interrupted takeover, run"
+                  + " baton handback"));
     }
     for (Node node : state.nodes().values()) {
       if (UnknownWork.isOn(node)) {
@@ -150,7 +150,7 @@ final class ExportCommand implements Callable<Integer> {
             new Danger(
                 List.of(),
                 "node %s %s: slurmctld would kill it".formatted(node.name(), node.reason()),
-                "wait until it has ended there"));
+                "wait until that work has finished on the node"));
       }
     }
     try {
@@ -159,9 +159,9 @@ final class ExportCommand implements Callable<Integer> {
           slurmConf
               .load(release)
               .map(conf -> StrandedJobs.dangers(state, conf))
-              .orElseGet(() -> unchecked("it cannot be used")));
+              .orElseGet(() -> unchecked("the file cannot be loaded")));
     } catch (RuntimeException bug) {
-      all.addAll(unchecked("a fault of Baton: " + bug));
+      all.addAll(unchecked("internal error in Baton: " + bug));
     }
     return all;
   }
@@ -180,7 +180,7 @@ final class ExportCommand implements Callable<Integer> {
       return RunningControllers.open(source.controllers, slurmConf.file(), release);
     }
     if (!Files.isDirectory(source.data)) {
-      throw new IOException(source.data + " is no directory");
+      throw new IOException(source.data + " is not a directory");
     }
     return StoppedController.open(
         DataImport.options(slurmConf.file(), source.data, slurmRelease + ".0"),

@@ -32,7 +32,7 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 
-/** What all commands to a running group have in common. */
+/** Shared code of commands that contact controllers. */
 final class GroupAccess {
   private final Set<String> warned = new HashSet<>();
 
@@ -45,15 +45,15 @@ final class GroupAccess {
       names = "--controller",
       paramLabel = "HOST:PORT",
       split = ",",
-      description = "Ask the controller there, or the first that answers: addresses of --peers.")
+      description = "Controllers to contact, as in --peers. The first to respond is used.")
   private List<String> controllers = List.of();
 
   @Option(
       names = "--data",
       paramLabel = "DIR",
       description = {
-        "Ask the controllers that this data directory of one of them knows.",
-        "Default: that of /etc/baton/baton.yaml."
+        "Read the controllers' addresses from this data directory.",
+        "Default: the data directory in /etc/baton/baton.yaml."
       })
   private Path data;
 
@@ -95,7 +95,7 @@ final class GroupAccess {
         out.flush();
         return ExitCode.DONE;
       }
-      err.println(answer.getOrDefault(ControlField.WHY, "no answer that is understood here"));
+      err.println(answer.getOrDefault(ControlField.WHY, "the controller sent an unexpected response"));
       return outcome.equals(ControlField.REFUSED) ? ExitCode.UNSAFE : ExitCode.FAILED;
     } catch (StartRefused refused) {
       refused.lines().forEach(err::println);
@@ -103,8 +103,8 @@ final class GroupAccess {
     } catch (AccessDeniedException denied) {
       err.println(
           FailureText.of(denied)
-              + ". Run this as root, or as SlurmUser with --controller HOST:PORT: nobody else is"
-              + " answered");
+              + ". Run this as root, or as SlurmUser with --controller HOST:PORT. Other users"
+              + " have no access");
       return ExitCode.FAILED;
     } catch (IOException e) {
       err.println(FailureText.of(e));
@@ -141,7 +141,7 @@ final class GroupAccess {
     for (String controller : controllers) {
       if (!PeerAddress.isValid(controller)) {
         throw new ParameterException(
-            spec.commandLine(), "--controller must be HOST:PORT, and is " + controller);
+            spec.commandLine(), "--controller must be HOST:PORT, not " + controller);
       }
     }
     if (!controllers.isEmpty()) {

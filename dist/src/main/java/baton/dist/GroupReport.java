@@ -11,7 +11,7 @@ import java.util.List;
 import java.util.Map;
 import picocli.CommandLine.Help.Ansi;
 
-/** A group's status for people and for programs. */
+/** Prints a group's status as text or JSON. */
 final class GroupReport {
   /** Who runs the cluster, as these controllers know it. */
   static final String PHASE = "phase";
@@ -74,7 +74,7 @@ final class GroupReport {
       out.println(
           "last failover: "
               + status.get("failover-at")
-              + ", nobody led for "
+              + ", no leader for "
               + status.get("failover-millis")
               + " ms");
     }
@@ -95,7 +95,7 @@ final class GroupReport {
   }
 
   private static String leaderless(Map<String, String> status) {
-    return "none; " + status.getOrDefault(MISSING, "the controllers choose one");
+    return "none; " + status.getOrDefault(MISSING, "an election is in progress");
   }
 
   private static String summary(Map<String, String> status) {
@@ -113,9 +113,9 @@ final class GroupReport {
       case "active" -> "run by these controllers";
       case STANDBY -> standby(status.getOrDefault(SLURMCTLD, ""));
       case "importing" ->
-          "run by nobody: a takeover is under way, or ended on the way (run it again)";
+          "run by nobody: a takeover is in progress or was interrupted (if so, run it again)";
       case "closing", "handed-back" ->
-          "run by nobody: a handback is under way, or ended on the way (run it again)";
+          "run by nobody: a handback is in progress or was interrupted (if so, run it again)";
       default -> phase;
     };
   }

@@ -11,14 +11,14 @@ import picocli.CommandLine.Option;
     name = "handback",
     mixinStandardHelpOptions = true,
     description = {
-      "Moves a cluster back to slurmctld, with all jobs, those that were submitted meanwhile too.",
-      "The controllers stop serving, slurmctld is given their state, and started. If it does not"
-          + " answer, the controllers go on. It can be run again at any time."
+      "Migrates a cluster back to slurmctld with all jobs, including those submitted to Baton.",
+      "The controllers stop serving, and slurmctld starts with their state. If slurmctld does"
+          + " not respond, the controllers resume. You can rerun this command at any time."
     },
     footer = {
       "",
-      "To be run as root or SlurmUser where slurmctld's StateSaveLocation is. What stood there is"
-          + " kept beside it.",
+      "Run it as root or SlurmUser on the host with slurmctld's StateSaveLocation. The previous"
+          + " state is kept next to it.",
       "Exit codes: 0 slurmctld runs the cluster, 1 failed, 2 wrong usage or configuration, 4"
           + " refused as unsafe."
     })
@@ -28,11 +28,11 @@ final class HandbackCommand implements Callable<Integer> {
   @Option(
       names = "--without-slurmdbd",
       description =
-          "Goes on while slurmdbd is down. Associations and QOS that were added since the"
-              + " takeover lose their usage.")
+          "Proceed even if slurmdbd is down. Associations and QOS added since the takeover lose"
+              + " their usage.")
   private boolean withoutSlurmdbd;
 
-  @Option(names = "--in-rehearsal", hidden = true, description = "Waits for no node.")
+  @Option(names = "--in-rehearsal", hidden = true, description = "Do not wait for nodes.")
   private boolean inRehearsal;
 
   @Override

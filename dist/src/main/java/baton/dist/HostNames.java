@@ -21,7 +21,7 @@ final class HostNames {
     for (String name : names) {
       if (!MachineName.isLegal(name)) {
         throw new ParameterException(
-            spec.commandLine(), "a host name without a domain is expected, and not " + name);
+            spec.commandLine(), "expected a host name without a domain, not " + name);
       }
     }
     return names;

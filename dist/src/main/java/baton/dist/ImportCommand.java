@@ -38,16 +38,16 @@ import picocli.CommandLine.Spec;
     name = "import",
     mixinStandardHelpOptions = true,
     description = {
-      "Reads what slurmctld saved, and prints file by file what is in it, what is damaged, and what"
-          + " will be otherwise under Baton.",
-      "With --data it becomes the state of a controller that is started there afterwards.",
-      "The directory is not changed. No slurmctld may run on it meanwhile: it may be a copy."
+      "Reads slurmctld's saved state. Reports each file's contents, any damage, and what will"
+          + " differ under Baton.",
+      "With --data it imports the state into a data directory for a new controller.",
+      "The state directory is only read. Stop slurmctld first, or use a copy."
     },
     footer = {
       "",
-      "Exit codes: 0 done, 1 failed, 2 wrong usage or configuration, 4 refused: with --data the"
-          + " state is of another cluster, or jobs or what they need cannot be read, or the data"
-          + " directory has jobs; with --strict anything is damaged."
+      "Exit codes: 0 done, 1 failed, 2 wrong usage or configuration, 4 refused. With --data it"
+          + " refuses another cluster's state, unreadable jobs or job data, and a data"
+          + " directory that has jobs. With --strict it refuses any damage."
     })
 final class ImportCommand implements Callable<Integer> {
   @Spec private CommandSpec spec;
@@ -64,15 +64,15 @@ final class ImportCommand implements Callable<Integer> {
   @Option(
       names = "--data",
       paramLabel = "DIR",
-      description = "A controller's data directory to be made; one that has jobs is refused.")
+      description = "Controller data directory to create. It must not contain jobs.")
   private Path data;
 
   @Option(
       names = "--slurm-version",
       paramLabel = "VERSION",
       description = {
-        "With --data: the version that controllers started there stand in for, such as 24.11.5.",
-        "Default: the first of the release that saved."
+        "With --data: the Slurm version to emulate, such as 24.11.5.",
+        "Default: the first version of the release that saved the state."
       })
   private String slurmVersion;
 
@@ -82,8 +82,8 @@ final class ImportCommand implements Callable<Integer> {
   @Option(
       names = "--without-lost",
       description =
-          "With --data: also if jobs or reservations cannot be taken over. Those that run are"
-              + " killed.")
+          "With --data: proceed even if jobs or reservations cannot be imported. Such jobs are"
+              + " killed if running.")
   private boolean withoutLost;
 
   @Option(names = "--json", description = "Print JSON.")
@@ -93,7 +93,7 @@ final class ImportCommand implements Callable<Integer> {
   public Integer call() throws InterruptedException {
     PrintWriter err = spec.commandLine().getErr();
     if (!Files.isDirectory(directory) || !Files.isReadable(directory)) {
-      return fail(err, ExitCode.FAILED, directory + " is no directory that can be read");
+      return fail(err, ExitCode.FAILED, directory + " is not a readable directory");
     }
     Progress progress = Progress.on(Progress.isTerminal() ? err : null, directory);
     StateSource source =
@@ -101,7 +101,7 @@ final class ImportCommand implements Callable<Integer> {
             progress.watch(StateSource.of(directory)), Runtime.getRuntime().maxMemory() / 8);
     Optional<StateDirectory> state = StateDirectory.open(source);
     if (state.isEmpty()) {
-      return fail(err, ExitCode.FAILED, directory + " holds no file of a release that Baton knows");
+      return fail(err, ExitCode.FAILED, directory + " contains no state file from a supported Slurm release");
     }
     Optional<SlurmConf> conf = slurmConf.load(state.get().release());
     if (conf.isEmpty()) {
@@ -130,7 +130,7 @@ final class ImportCommand implements Callable<Integer> {
         return fail(
             err,
             ExitCode.FAILED,
-            "the import did not come to its end, run it again: " + FailureText.of(e));
+            "the import did not finish, run it again: " + FailureText.of(e));
       }
     }
     List<Finding> differences =

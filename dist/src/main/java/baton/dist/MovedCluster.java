@@ -57,7 +57,7 @@ final class MovedCluster {
       paramLabel = "RELEASE",
       description = {
         "The release of the cluster's slurmctld, such as 24.11.",
-        "Default: that of the slurmctld that runs or is to be started, or of what it has saved."
+        "Default: detected from slurmctld or its saved state."
       })
   private String slurmRelease;
 
@@ -65,7 +65,7 @@ final class MovedCluster {
       names = "--stop",
       paramLabel = "COMMAND",
       description = {
-        "What stops slurmctld, and returns when it is gone.",
+        "Command that stops slurmctld and waits until it has exited.",
         "Default: systemctl stop slurmctld."
       })
   private String stop;
@@ -74,13 +74,13 @@ final class MovedCluster {
       names = "--start",
       paramLabel = "COMMAND",
       description = {
-        "What starts slurmctld; default: systemctl start slurmctld.",
-        "$SLURMCTLD_OPTIONS in it stands for -R, by which slurmctld keeps partitions and settings"
-            + " made by scontrol. Systemd's unit and a plain slurmctld get it by themselves."
+        "Command that starts slurmctld; default: systemctl start slurmctld.",
+        "$SLURMCTLD_OPTIONS in it expands to -R, which keeps partitions and settings made with"
+            + " scontrol. The systemd unit and a plain slurmctld get -R automatically."
       })
   private String start;
 
-  @Option(names = "--dry-run", description = "Look at both sides, and say what would be done.")
+  @Option(names = "--dry-run", description = "Check slurmctld and Baton, and print what would be done.")
   private boolean dryRun;
 
   /** One of the two directions. */
@@ -263,7 +263,7 @@ final class MovedCluster {
     }
     Path directory = place(first.get());
     if (!Site.isPlace(directory)) {
-      throw new ParameterException(spec.commandLine(), directory + " is no directory");
+      throw new ParameterException(spec.commandLine(), directory + " is not a directory");
     }
     try {
       Path place = directory.toRealPath();
@@ -285,7 +285,7 @@ final class MovedCluster {
     return Release.ofLabel(label)
         .orElseThrow(
             () ->
-                new ParameterException(spec.commandLine(), "--slurm-release: not known: " + label));
+                new ParameterException(spec.commandLine(), "--slurm-release: unsupported Slurm release " + label));
   }
 
   private void tell(String step) {

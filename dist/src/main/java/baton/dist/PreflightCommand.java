@@ -47,9 +47,9 @@ import picocli.CommandLine.Spec;
     name = "preflight",
     mixinStandardHelpOptions = true,
     description = {
-      "Can Baton take this cluster over? Run it on the controller's host, beside slurmctld.",
-      "It changes nothing: it reads slurm.conf and what slurmctld saved, asks slurmctld twice as a"
-          + " client does, and speaks to no node."
+      "Checks whether Baton can take over this cluster. Run it on the slurmctld host.",
+      "It changes nothing. It reads slurm.conf and the saved state, sends slurmctld two client"
+          + " queries, and contacts no nodes."
     },
     footer = {
       "",
@@ -67,13 +67,13 @@ final class PreflightCommand implements Callable<Integer> {
   @Option(
       names = "--state",
       paramLabel = "DIR",
-      description = "A copy of StateSaveLocation; default: that of slurm.conf.")
+      description = "A copy of StateSaveLocation; default: the directory in slurm.conf.")
   private Path copy;
 
   @Option(
       names = "--data",
       paramLabel = "DIR",
-      description = "Where Baton's data are to be: looks at the room there.")
+      description = "Baton's data directory, to check its free space.")
   private Path data;
 
   @Option(names = "--json", description = "Print JSON.")

@@ -37,13 +37,13 @@ import picocli.CommandLine.Spec;
     name = "restore",
     mixinStandardHelpOptions = true,
     description = {
-      "Makes the data directory of a first controller from what baton backup wrote; others join"
+      "Creates the first controller's data directory from a backup. Other controllers then join"
           + " it.",
-      "On a machine with an agent it brings back the whole cluster: machines, mesh and munge key.",
-      "Only for when all controllers are lost: one that is left has more than any backup.",
-      "What the cluster did since the backup is not known. So jobs that waited then are held, with"
-          + " the reason: scontrol release starts those that have not run. Those that ran go on, or"
-          + " have ended. Nodes that run jobs of later are drained, and the jobs left alone."
+      "On a machine with an agent it restores the whole cluster: machines, mesh and munge key.",
+      "Use it only if all controllers are lost. A surviving one has newer state than any backup.",
+      "Changes since the backup are lost. Jobs that were pending are held with a reason: run"
+          + " scontrol release for those that have not run. Jobs that were running continue or"
+          + " have ended. Nodes that run newer jobs are drained, and those jobs keep running."
     },
     footer = {
       "",
@@ -61,20 +61,20 @@ final class RestoreCommand implements Callable<Integer> {
 
   @Mixin private ConfOption slurmConf;
 
-  @Parameters(paramLabel = "FILE", description = "What baton backup wrote.")
+  @Parameters(paramLabel = "FILE", description = "A file written by baton backup.")
   private Path file;
 
   @Option(
       names = "--data",
       paramLabel = "DIR",
       required = true,
-      description = "The data directory to be made: empty, or not there yet.")
+      description = "Data directory to create. If it exists, it must be empty.")
   private Path data;
 
   @Option(
       names = "--nothing-since",
       description =
-          "The cluster has stood still since the backup: jobs wait and run as they did then.")
+          "Assume that nothing changed since the backup: jobs stay pending or running.")
   private boolean nothingSince;
 
   @Option(
@@ -82,8 +82,9 @@ final class RestoreCommand implements Callable<Integer> {
       paramLabel = "COUNT",
       defaultValue = "" + IDS_SKIPPED,
       description = {
-        "How many job ids may have been given out since the backup; default: ${DEFAULT-VALUE}.",
-        "Running jobs with later ids are killed. An earlier restore of this backup has used as many."
+        "Maximum number of job ids issued since the backup; default: ${DEFAULT-VALUE}.",
+        "Running jobs with later ids are killed. Count ids skipped by earlier restores of this"
+            + " backup too."
       })
   private int skipIds;
 
@@ -96,7 +97,7 @@ final class RestoreCommand implements Callable<Integer> {
     if (skipIds < 1 || skipIds > MOST_IDS_SKIPPED) {
       throw new ParameterException(
           spec.commandLine(),
-          "--skip-ids must be 1 to " + MOST_IDS_SKIPPED + ", and is " + skipIds);
+          "--skip-ids must be 1 to " + MOST_IDS_SKIPPED + ", not " + skipIds);
     }
     String[] there = data.toFile().list((directory, name) -> !name.equals("lost+found"));
     if (there != null && there.length > 0) {
@@ -104,7 +105,8 @@ final class RestoreCommand implements Callable<Integer> {
           err,
           ExitCode.UNSAFE,
           data
-              + " is not empty: a controller's data may be in it. After an interrupted restore, empty it");
+              + " is not empty and may contain a controller's data. If a restore was"
+              + " interrupted, empty it");
     }
     try {
       BackupFile backup = BackupFile.open(file);
@@ -128,8 +130,8 @@ final class RestoreCommand implements Callable<Integer> {
       throws StartRefused, IOException, InterruptedException {
     if (!state.machines().members().isEmpty()) {
       err.println(
-          "warning: the cluster has agents, and they will not know this controller. To keep them,"
-              + " restore into "
+          "warning: the cluster has agents, and they will not trust this controller. To keep"
+              + " them, restore into "
               + ServiceConf.installedPaths().data()
               + " on a machine that still has its agent");
       err.flush();

@@ -29,7 +29,7 @@ import java.util.function.Consumer;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** What is in a StateSaveLocation: counts by file, and faults. Jobs are read one at a time. */
+/** Summarizes a StateSaveLocation: counts by file, and faults. Jobs are read one at a time. */
 final class SavedState {
   private static final Pattern SCRIPT =
       Pattern.compile("hash\\.\\d/job\\.(\\d{1,9})/(script|environment)");
@@ -168,7 +168,7 @@ final class SavedState {
     boolean other = !cluster.isEmpty() && !cluster.equalsIgnoreCase(configured);
     if (other) {
       faults.add(
-          Fault.of(ClusterName.FILE, "is of " + cluster + ", and slurm.conf of " + configured));
+          Fault.of(ClusterName.FILE, "belongs to cluster " + cluster + ", but slurm.conf names " + configured));
     }
     return other;
   }

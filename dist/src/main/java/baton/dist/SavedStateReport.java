@@ -18,7 +18,7 @@ import java.util.StringJoiner;
 import java.util.TreeSet;
 import picocli.CommandLine.Help.Ansi;
 
-/** A saved state for people and for programs. */
+/** Prints a saved state as text or JSON. */
 final class SavedStateReport {
   private SavedStateReport() {}
 
@@ -28,7 +28,7 @@ final class SavedStateReport {
    * @param differences what will be otherwise under Baton
    */
   static void table(PrintWriter out, SavedState saved, List<Finding> differences) {
-    out.println("cluster: " + (saved.cluster().isEmpty() ? "not told" : saved.cluster()));
+    out.println("cluster: " + (saved.cluster().isEmpty() ? "unknown" : saved.cluster()));
     out.println("release: " + saved.release());
     out.println();
     Columns table = new Columns(Ansi.OFF, 0, 0, 0);
@@ -42,11 +42,11 @@ final class SavedStateReport {
     out.println();
     list(out, saved.faults(), "no damage was found", "damage:");
     if (!saved.faults().isEmpty()) {
-      out.println("What stands before damage in a file was read; what stands behind it was not.");
+      out.println("Damaged files were read only up to the damage.");
     }
     if (!differences.isEmpty()) {
       out.println();
-      out.println("otherwise under Baton:");
+      out.println("differences under Baton:");
       PreflightReport.lines(out, differences, Ansi.AUTO);
     }
   }
@@ -55,7 +55,7 @@ final class SavedStateReport {
   static void made(PrintWriter out, ClusterImport result, Path data) {
     out.println();
     list(out, result.left(), "everything was taken over", "left out:");
-    list(out, result.changes(), "nothing changes for a job", "otherwise from now on:");
+    list(out, result.changes(), "nothing changes for a job", "changed by the import:");
     out.println(
         result.jobs() + " records of jobs are in " + data + ": start baton controller there");
   }
@@ -63,7 +63,7 @@ final class SavedStateReport {
   /** What became of a cluster's state in a StateSaveLocation. */
   static void exported(
       PrintWriter out, int jobs, List<Fault> behind, List<Danger> dangers, Path state) {
-    list(out, behind, "everything is in it", "stays behind:");
+    list(out, behind, "everything was exported", "not exported:");
     if (!dangers.isEmpty()) {
       out.println("BEFORE SLURMCTLD IS STARTED:");
     }
@@ -73,7 +73,7 @@ final class SavedStateReport {
       out.println("  " + whose + PreflightReport.printable(danger.reason()));
       out.println("    -> " + danger.remedy());
     }
-    String first = dangers.isEmpty() ? "" : "settle the above, and only then ";
+    String first = dangers.isEmpty() ? "" : "fix the problems above, and only then ";
     out.println(
         jobs + " records of jobs are in " + state + ": " + first + "start slurmctld there with -R");
   }

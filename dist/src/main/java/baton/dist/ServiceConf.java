@@ -35,9 +35,9 @@ import picocli.CommandLine.Model.ArgSpec;
 import picocli.CommandLine.Model.OptionSpec;
 
 /**
- * {@code baton.yaml}: what a controller that runs as a service is told, where slurm.conf has no
- * word for it. Its keys are options of {@code baton controller}; the command line goes before it.
- * Commands to a running group find that by the data directory that it names.
+ * {@code baton.yaml}: service settings that slurm.conf has no key for. Its keys are options of
+ * {@code baton controller}, and the command line overrides them. Other commands find the running
+ * controllers through the data directory that it names.
  */
 final class ServiceConf {
   private static final Path INSTALLED = Path.of("/etc/baton/baton.yaml");
@@ -138,9 +138,9 @@ final class ServiceConf {
       if (!KEYS.contains(key)) {
         throw wrong(
             entry.getKeyNode().getStartMark(),
-            "there is no key "
+            "unknown key "
                 + key
-                + "; there are "
+                + "; valid keys are "
                 + String.join(", ", KEYS.stream().sorted().toList()));
       }
       String value =
@@ -148,7 +148,7 @@ final class ServiceConf {
               ? list(peers)
               : text(entry.getValueNode());
       if (values.put(key, value) != null) {
-        throw wrong(entry.getKeyNode().getStartMark(), key + " is there twice");
+        throw wrong(entry.getKeyNode().getStartMark(), key + " is set twice");
       }
     }
     values.values().removeIf(String::isEmpty);

@@ -35,9 +35,10 @@ import picocli.CommandLine.Spec;
     name = "shadow",
     mixinStandardHelpOptions = true,
     description = {
-      "Runs beside a live slurmctld and compares what Baton would tell with what slurmctld does.",
-      "Changes nothing: it reads StateSaveLocation and asks as a client does. Run it as SlurmUser,"
-          + " where slurmctld runs. Prints one line that starts with 'ready'; SIGTERM stops it."
+      "Runs next to a live slurmctld and compares Baton's responses with slurmctld's.",
+      "It changes nothing: it reads StateSaveLocation and sends client queries. Run it as"
+          + " SlurmUser on the slurmctld host. Prints a line that starts with 'ready'. SIGTERM"
+          + " stops it."
     })
 final class ShadowCommand implements Callable<Integer> {
   @Spec private CommandSpec spec;
@@ -48,7 +49,7 @@ final class ShadowCommand implements Callable<Integer> {
       names = "--data",
       paramLabel = "DIR",
       required = true,
-      description = "Where the report is kept, so that a restart goes on; made if not there.")
+      description = "Directory that keeps the report across restarts; created if missing.")
   private Path data;
 
   @Option(
@@ -56,7 +57,7 @@ final class ShadowCommand implements Callable<Integer> {
       paramLabel = "HOST:PORT",
       defaultValue = "127.0.0.1:8080",
       description = {
-        "Serve the report there, and /healthz, /metrics and /api/v1/shadow.",
+        "Address for the report, /healthz, /metrics and /api/v1/shadow.",
         "Default: ${DEFAULT-VALUE}."
       })
   private String http;
@@ -65,9 +66,9 @@ final class ShadowCommand implements Callable<Integer> {
       names = "--relay",
       paramLabel = "HOST:PORT",
       description = {
-        "Listen there, and pass all that comes on to slurmctld unchanged: what clients of it are"
-            + " answered is compared too. A slurm.conf whose SlurmctldHost and SlurmctldPort name"
-            + " this address brings them here."
+        "Listen on this address, forward requests to slurmctld unchanged, and compare the"
+            + " responses too. To use it, point SlurmctldHost and SlurmctldPort in the clients'"
+            + " slurm.conf here."
       })
   private String relay;
 
@@ -75,8 +76,8 @@ final class ShadowCommand implements Callable<Integer> {
       names = "--questions",
       paramLabel = "NUMBER",
       description = {
-        "Ask slurmctld for jobs, nodes or partitions at most so many times a minute; less while it"
-            + " is slow.",
+        "Maximum job, node and partition queries to slurmctld per minute. The rate drops while"
+            + " slurmctld is slow.",
         "Default: " + ShadowOptions.QUESTIONS_PER_MINUTE + "."
       })
   private int questions = ShadowOptions.QUESTIONS_PER_MINUTE;
@@ -84,35 +85,35 @@ final class ShadowCommand implements Callable<Integer> {
   @Option(
       names = "--record",
       paramLabel = "DAYS",
-      description = "Keep what slurmctld saves for so many days, so that --replay can play it.")
+      description = "Record slurmctld's saved state for --replay, and keep it for DAYS days.")
   private int recordedDays;
 
   @Option(
       names = "--replay",
       description = {
-        "Let Baton's scheduler decide once more about all that was recorded in --data, and end.",
-        "Prints when and where it would have started the jobs, against what slurmctld did."
+        "Replay the recording in --data through Baton's scheduler, then exit.",
+        "Prints when and where Baton would have started the jobs, compared with slurmctld."
       })
   private boolean replay;
 
-  @Option(names = "--report", description = "Print the report in --data, and end.")
+  @Option(names = "--report", description = "Print the report in --data, then exit.")
   private boolean report;
 
-  @Option(names = "--json", description = "With --report: print it as /api/v1/shadow has it.")
+  @Option(names = "--json", description = "With --report: print the same JSON as /api/v1/shadow.")
   private boolean json;
 
   @Option(
       names = "--since",
       paramLabel = "DATE",
-      description = "With --report: leave out differences that were not seen since that day.")
+      description = "With --report: omit differences last seen before DATE.")
   private LocalDate since;
 
   @Option(
       names = "--accept",
       paramLabel = "NAME",
       description = {
-        "Accept a kind of difference or an ignored setting from now on, and end. NAME is what the"
-            + " report calls it, such as JobInfo.comment or PreemptType."
+        "Accept a kind of difference or an ignored setting, then exit. Copy NAME from the"
+            + " report, such as JobInfo.comment or PreemptType."
       })
   private String accepted;
 
@@ -128,7 +129,7 @@ final class ShadowCommand implements Callable<Integer> {
         return accept(accepted.strip(), out, err);
       }
       if (!report && (json || since != null)) {
-        throw new ParameterException(spec.commandLine(), "--json and --since go with --report");
+        throw new ParameterException(spec.commandLine(), "--json and --since require --report");
       }
       return report ? print(out) : run(out);
     } catch (StartRefused refused) {
@@ -223,11 +224,11 @@ final class ShadowCommand implements Callable<Integer> {
   private int run(PrintWriter out) throws StartRefused, IOException, InterruptedException {
     if (questions < 1) {
       throw new ParameterException(
-          spec.commandLine(), "--questions must be 1 or more, and is " + questions);
+          spec.commandLine(), "--questions must be 1 or more, not " + questions);
     }
     if (recordedDays < 0) {
       throw new ParameterException(
-          spec.commandLine(), "--record must be a number of days, and is " + recordedDays);
+          spec.commandLine(), "--record must be a number of days, not " + recordedDays);
     }
     ShadowOptions options =
         new ShadowOptions(

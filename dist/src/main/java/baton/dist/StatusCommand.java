@@ -15,7 +15,8 @@ import picocli.CommandLine.Mixin;
     name = "status",
     mixinStandardHelpOptions = true,
     description =
-        "Who runs the cluster, who leads, how far each controller is, and the last failover.")
+        "Shows whether Baton or slurmctld runs the cluster, the leader, replication lag and the"
+            + " last failover.")
 final class StatusCommand implements Callable<Integer> {
   @Mixin private GroupAccess access;
 

@@ -18,14 +18,14 @@ import picocli.CommandLine.Spec;
     name = "takeover",
     mixinStandardHelpOptions = true,
     description = {
-      "Moves a cluster from slurmctld to the controllers that stand by (baton controller --standby),"
-          + " with its jobs running.",
-      "slurmctld is stopped, and what it saved is given to the controllers. If anything fails before"
-          + " they own the cluster, slurmctld is started again. It can be run again at any time."
+      "Migrates a cluster from slurmctld to the standby controllers (baton controller"
+          + " --standby). Jobs keep running.",
+      "It stops slurmctld and imports its saved state. If a step fails before the controllers"
+          + " own the cluster, it restarts slurmctld. You can rerun this command at any time."
     },
     footer = {
       "",
-      "To be run as root or SlurmUser where slurmctld's StateSaveLocation is.",
+      "Run it as root or SlurmUser on the host with slurmctld's StateSaveLocation.",
       "Exit codes: 0 the controllers run the cluster, 1 failed, 2 wrong usage or configuration, 4"
           + " refused as unsafe."
     })
@@ -38,29 +38,30 @@ final class TakeoverCommand implements Callable<Integer> {
       names = "--wait",
       paramLabel = "HOST",
       description = {
-        "Stand there as slurmctld's backup, and take over when 'scontrol takeover' says so.",
-        "A SlurmctldHost of slurm.conf, but the first; slurmctld is asked to end over the network."
+        "Act as slurmctld's backup on HOST, and take over on 'scontrol takeover'.",
+        "HOST is any SlurmctldHost except the first. slurmctld is shut down over the network."
       })
   private String waitAt;
 
   @Option(
       names = "--when-silent",
       description =
-          "With --wait: take over also when slurmctld is silent for SlurmctldTimeout, and leaves no"
-              + " heartbeat in StateSaveLocation any more.")
+          "With --wait: also take over if slurmctld does not respond for SlurmctldTimeout and"
+              + " its heartbeat in StateSaveLocation has stopped.")
   private boolean whenSilent;
 
   @Option(
       names = "--without-lost",
-      description = "Also if jobs or reservations cannot be taken over. Those that run are killed.")
+      description = "Proceed even if jobs or reservations cannot be imported. Such jobs are killed if"
+              + " running.")
   private boolean withoutLost;
 
   @Option(
       names = "--rehearse",
       description =
-          "Look ahead whether all jobs would start and end, then play takeover and handback with"
-              + " copies of state and configuration, and slurmctld itself, where neither nodes nor"
-              + " files can be reached; no controllers are needed.")
+          "Simulate whether all jobs would start and finish. Then rehearse takeover and handback"
+              + " with a real slurmctld on copies of the state and configuration, isolated from"
+              + " the cluster's nodes and files. Needs no running controllers.")
   private boolean rehearse;
 
   @Override
@@ -88,7 +89,7 @@ final class TakeoverCommand implements Callable<Integer> {
     if (index < 1) {
       throw new ParameterException(
           spec.commandLine(),
-          "--wait: no SlurmctldHost after the first is " + waitAt + "; they are " + hosts);
+          "--wait must name a SlurmctldHost after the first, not " + waitAt + "; slurm.conf lists " + hosts);
     }
     return index;
   }

@@ -92,7 +92,7 @@ final class BatonTest {
             "a",
             "--peers",
             peers));
-    assertTrue(err.toString().contains("and is " + peers), err::toString);
+    assertTrue(err.toString().contains("not " + peers), err::toString);
   }
 
   @Test

@@ -53,8 +53,8 @@ final class ServiceConfTest {
   @CsvSource(
       delimiter = '|',
       value = {
-        "data: /d%ndatta: /e   | 2 | there is no key datta",
-        "data: /d%ndata: /e    | 2 | data is there twice",
+        "data: /d%ndatta: /e   | 2 | unknown key datta",
+        "data: /d%ndata: /e    | 2 | data is set twice",
         "data: [a, b]          | 1 | one value is expected",
         "data /d               | 1 | 'key: value'",
         "data: /d%n%thttp: x:1 | 2 | ",

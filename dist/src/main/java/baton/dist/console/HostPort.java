@@ -5,7 +5,7 @@ import java.util.Optional;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.ParameterException;
 
-/** Addresses as options give them: {@code HOST:PORT}; without a host, all of this one's. */
+/** Parses {@code HOST:PORT} options. An empty host means all local addresses. */
 public final class HostPort {
   private static final int MAX_PORT = 65535;
 
@@ -24,7 +24,7 @@ public final class HostPort {
     String port = text.substring(colon + 1);
     if (colon < 0 || !port.matches("[0-9]{1,5}") || Integer.parseInt(port) > MAX_PORT) {
       throw new ParameterException(
-          spec.commandLine(), option + " must be HOST:PORT, and is " + text);
+          spec.commandLine(), option + " must be HOST:PORT, not " + text);
     }
     String host = text.substring(0, colon).replaceAll("^\\[|]$", "");
     InetSocketAddress address =
@@ -32,7 +32,7 @@ public final class HostPort {
             ? new InetSocketAddress(Integer.parseInt(port))
             : new InetSocketAddress(host, Integer.parseInt(port));
     if (address.isUnresolved()) {
-      throw new ParameterException(spec.commandLine(), option + ": no host is called " + host);
+      throw new ParameterException(spec.commandLine(), option + ": cannot resolve host " + host);
     }
     return Optional.of(address);
   }

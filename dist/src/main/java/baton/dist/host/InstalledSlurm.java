@@ -11,8 +11,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * What a controller stands in for that has taken no cluster over: the Slurm of this machine, since
- * slurmdbd talks to no release that is much older or newer than itself.
+ * Detects the installed Slurm version, which a controller emulates if it took over no cluster.
+ * slurmdbd rejects releases much older or newer than its own.
  */
 public final class InstalledSlurm {
   /** They tell it without a slurm.conf, and others do not. */
@@ -42,8 +42,8 @@ public final class InstalledSlurm {
     Release nearest =
         installed.compareTo(Release.OLDEST.label()) < 0 ? Release.OLDEST : Release.NEWEST;
     LOG.warn(
-        "Slurm {} is installed here, which this Baton does not know ({} to {}). It stands in for"
-            + " {}: slurm-version in baton.yaml, or --slurm-version, names another",
+        "the installed Slurm {} is not supported (supported: {} to {}). Baton emulates {}. To"
+            + " change that, set slurm-version in baton.yaml or use --slurm-version",
         installed,
         Release.OLDEST,
         Release.NEWEST,
