@@ -32,7 +32,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
 
-/** Makes the first machine of a new cluster: munge, slurm.conf with itself alone, a controller. */
+/** Sets up a new cluster's first machine: munge, a one-node slurm.conf and a controller. */
 public final class ClusterBootstrap {
   private static final int SLURMCTLD_PORT = 6817;
   private static final int TRIES = 120;
@@ -77,10 +77,10 @@ public final class ClusterBootstrap {
             .endpoint()
             .or(ClusterBootstrap::ownAddress)
             .orElseThrow(
-                () -> new AgentRefused("this machine has no address but its own: --endpoint"));
+                () -> new AgentRefused("cannot find this machine's network address: specify --endpoint"));
     requireNoCluster(host);
     MungeReconciler.begin(options.paths());
-    say.accept("munge runs");
+    say.accept("munge is running");
     writeConf(settings, host, address);
     SlurmctldGuard.shutOut();
     String control = Endpoint.of(address, ControllerReconciler.PORT);
@@ -90,7 +90,7 @@ public final class ClusterBootstrap {
       controller.start();
     }
     awaitLeader(control, controller);
-    say.accept("a controller runs here");
+    say.accept("the controller is running");
     return control;
   }
 
@@ -105,8 +105,8 @@ public final class ClusterBootstrap {
     if (!conf.startsWith(SlurmFiles.HEAD)
         && (isInUse(SLURMCTLD_PORT) || isInUse(ControllerReconciler.PORT))) {
       throw new AgentRefused(
-          "a controller listens here, and a new cluster would end its jobs. To keep its cluster,"
-              + " name its data directory in "
+          "a controller listens here, and a new cluster would kill its jobs. To keep its"
+              + " cluster, set its data directory in "
               + HostPaths.BATON_CONF
               + ". To start a new one, stop it");
     }
@@ -120,8 +120,9 @@ public final class ClusterBootstrap {
     if (hasOthers) {
       throw new AgentRefused(
           HostPaths.SLURM_CONF
-              + " is of a cluster with other machines, whose jobs would end. To bring it back: baton"
-              + " restore on one of them. To start a new cluster, remove the file");
+              + " belongs to a cluster with other machines, whose jobs would be killed. To"
+              + " recover it, run baton restore on one of them. To start a new cluster, remove"
+              + " the file");
     }
   }
 
@@ -190,7 +191,7 @@ public final class ClusterBootstrap {
       }
     }
     throw new IOException(
-        "the controller does not start: see "
+        "the controller failed to start: see "
             + options.paths().log().resolve("controller.log")
             + " or journalctl -u baton");
   }

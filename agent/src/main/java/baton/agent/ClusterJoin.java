@@ -26,7 +26,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
 
-/** How a machine becomes one of the cluster: with a token that was made for it. */
+/** Joins this machine to the cluster with a token that was issued for it. */
 public final class ClusterJoin {
   private static final int TRIES = 60;
   private static final long PAUSE_MILLIS = 1000;
@@ -58,8 +58,8 @@ public final class ClusterJoin {
     Optional<AgentIdentity> known = anew ? Optional.empty() : AgentIdentity.load(state);
     if (known.filter(own -> !own.authority().equals(token.authority())).isPresent()) {
       throw new AgentRefused(
-          "this machine belongs to another cluster, or has not heard that the controllers have"
-              + " another authority. To join all the same: --anew");
+          "this machine belongs to another cluster, or missed a change of certificate authority."
+              + " To join anyway, use --anew");
     }
     requireNoOtherGroup(options.paths().data(), token);
     HostFile.directory(state, "rwx------", null);
@@ -101,8 +101,8 @@ public final class ClusterJoin {
         .isPresent()) {
       throw new AgentRefused(
           data
-              + " holds a controller of another cluster or authority. Run systemctl disable --now"
-              + " baton-agent baton, move that directory away, and join again");
+              + " holds a controller of another cluster or certificate authority. Run systemctl"
+              + " disable --now baton-agent baton, move that directory away, and join again");
     }
   }
 
@@ -120,7 +120,7 @@ public final class ClusterJoin {
             fields);
       } catch (IOException e) {
         if (last == null) {
-          say.accept("waits: " + e.getMessage());
+          say.accept("retrying: " + e.getMessage());
         }
         last = e;
         Thread.sleep(PAUSE_MILLIS);

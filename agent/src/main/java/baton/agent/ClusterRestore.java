@@ -74,7 +74,7 @@ public final class ClusterRestore {
         throw new AgentRefused(
             "a controller answers at "
                 + address
-                + ". It has more than any backup: see baton status");
+                + ". Its state is newer than any backup: see baton status");
       }
     }
     String id = own.name().value();
@@ -117,7 +117,8 @@ public final class ClusterRestore {
                 .isPresent();
     if (own == null || isBehind) {
       throw new AgentRefused(
-          "this machine has missed changes of the cluster. Restore on one that was up until the loss");
+          "this machine has missed changes to the cluster. Restore on one that was up until the"
+              + " controllers were lost");
     }
     if (own.endpoint() == null) {
       throw new AgentRefused(
@@ -126,9 +127,9 @@ public final class ClusterRestore {
     String cluster = roster.settings().clusterName();
     if (then.clusterName() != null && !then.clusterName().equals(cluster)) {
       throw new AgentRefused(
-          "the backup is of cluster "
+          "the backup is from cluster "
               + then.clusterName()
-              + ", and this machine belongs to "
+              + ", but this machine belongs to "
               + cluster);
     }
     return own;
@@ -190,8 +191,8 @@ public final class ClusterRestore {
     return k3s.version() == null
         ? Optional.empty()
         : Optional.of(
-            "K3s runs on, but the controllers lack its secrets. On a k3s-server: baton agent set"
-                + " --k3s-token-file /etc/rancher/k3s/token"
+            "K3s keeps running, but the controllers lack its secrets. On a k3s-server, run:"
+                + " baton agent set --k3s-token-file /etc/rancher/k3s/token"
                 + (k3s.datastore() > 0 ? " --k3s-datastore-file FILE" : ""));
   }
 }

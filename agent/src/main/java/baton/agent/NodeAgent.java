@@ -46,8 +46,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The agent of one machine: tells the group how it stands, is told how things are to be, and lets
- * each reconciler see to its part. What it starts runs on without it. For one thread.
+ * The agent of one machine. It reports status to the controllers, receives the desired state and
+ * runs each reconciler. Daemons that it starts outlive it. Not thread-safe.
  */
 public final class NodeAgent implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(NodeAgent.class);
@@ -100,7 +100,8 @@ public final class NodeAgent implements AutoCloseable {
             .orElseThrow(
                 () ->
                     new AgentRefused(
-                        "this machine belongs to no cluster yet: baton agent join, with a token"));
+                        "this machine has not joined a cluster: run baton agent join with a"
+                            + " token"));
     this.roster = RosterFile.load(state, identity.name());
     this.savedIdentity = identity;
     this.savedSettings = roster.isWhole() ? roster.settings() : null;
@@ -143,7 +144,7 @@ public final class NodeAgent implements AutoCloseable {
       isConfirmed = true;
     } catch (IOException e) {
       // what was decided last holds on, also after a start: nodes run jobs without controllers
-      found.add(Checks.warning("group", e.getMessage(), "look after the controllers"));
+      found.add(Checks.warning("group", e.getMessage(), "check the controllers: baton status"));
     }
     try {
       save();
@@ -152,7 +153,7 @@ public final class NodeAgent implements AutoCloseable {
           Checks.failed(
               "state",
               "cannot be saved: " + e.getMessage(),
-              "make room in " + state + " before a reboot"));
+              "free up space in " + state + " before a reboot"));
     }
     if (roster.isWhole() && (isConfirmed || isSameHardware())) {
       for (Reconciler reconciler : reconcilers) {
@@ -206,7 +207,7 @@ public final class NodeAgent implements AutoCloseable {
         renewing.save(state);
         identity = renewing;
       } catch (IOException e) {
-        LOG.debug("the key is renewed later: {}", e.getMessage());
+        LOG.debug("identity key rotation failed and will be retried: {}", e.getMessage());
       }
     }
   }
@@ -222,7 +223,7 @@ public final class NodeAgent implements AutoCloseable {
     }
     if (identity.next().isPresent()) {
       identity = identity.renewed(Instant.now());
-      LOG.info("a new key proves who this machine is");
+      LOG.info("rotated this machine's identity key");
     }
     if (!contact.answered().equals(contact.spoken())) {
       // the first answer is in the oldest format, and lacks later settings
@@ -367,7 +368,7 @@ public final class NodeAgent implements AutoCloseable {
     try {
       return HostFacts.processors();
     } catch (IOException e) {
-      LOG.warn("cannot read CPUs and memory, so the last values stay: {}", e.getMessage());
+      LOG.warn("cannot read CPUs and memory, keeping the previous values: {}", e.getMessage());
       return roster.own().map(Machine::facts);
     }
   }

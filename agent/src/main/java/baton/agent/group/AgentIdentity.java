@@ -16,10 +16,10 @@ import java.util.Optional;
 import java.util.Properties;
 
 /**
- * Who this machine is: the file {@code identity}, for root alone.
+ * This machine's identity: the file {@code identity}, root only.
  *
- * @param authority SHA-256 of the cluster's authority, in hex: only its controllers are believed
- * @param controllers where the control endpoint is, as it was heard last
+ * @param authority SHA-256 of the cluster's authority, in hex: only its controllers are trusted
+ * @param controllers the last known control endpoints
  * @param next the key that takes the place of {@code key}, until the group is known to have it
  * @param since when {@code key} was made
  */
@@ -94,7 +94,7 @@ public record AgentIdentity(
               Instant.parse(all.getProperty("since"))));
     } catch (RuntimeException damaged) {
       throw new IOException(
-          file + " is damaged: let this machine join anew (baton agent join --anew)", damaged);
+          file + " is damaged: rejoin this machine with baton agent join --anew", damaged);
     }
   }
 

@@ -14,8 +14,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * What the agent knew last, for a start while no controller answers: the file {@code machines}, the
- * number of a format and in the next line orders in that.
+ * Caches the roster so that the agent can start without a controller. The file {@code machines}
+ * holds a format number, then a line of orders in that format.
  */
 public final class RosterFile {
   private static final Logger LOG = LoggerFactory.getLogger(RosterFile.class);
@@ -34,7 +34,7 @@ public final class RosterFile {
       MachineOrders orders = MachineWire.orders(lines.get(1), MachineWire.format(lines.get(0)));
       return Roster.of(self).with(orders.toBuilder().leader("").build());
     } catch (IOException | RuntimeException unusable) {
-      LOG.warn("{} is of no use: {}", file, unusable.getMessage());
+      LOG.warn("ignoring unreadable file {}: {}", file, unusable.getMessage());
       return Roster.of(self);
     }
   }

@@ -8,13 +8,13 @@ import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
 
-/** What the agent's /metrics says. Thread-safe. */
+/** The agent's /metrics page. Thread-safe. */
 public final class AgentMetrics {
   private final PrometheusMeterRegistry registry =
       new PrometheusMeterRegistry(PrometheusConfig.DEFAULT);
   private final MultiGauge checks =
       MultiGauge.builder("baton.agent.check")
-          .description("How a check stands: 0 good, 1 warning, 2 failed")
+          .description("Health check state: 0 good, 1 warning, 2 failed")
           .register(registry);
   private final AtomicLong reported = new AtomicLong();
   private final AtomicLong unreachable = new AtomicLong();

@@ -9,7 +9,7 @@ import baton.controller.model.machine.MachineFacts;
 import baton.controller.model.machine.MachineRole;
 import java.util.List;
 
-/** How a machine differs from what the cluster knows it as. */
+/** Compares a machine's hardware with the cluster's record. */
 public final class MachineChanges {
   private MachineChanges() {}
 
@@ -25,7 +25,8 @@ public final class MachineChanges {
             Checks.failed(
                 "hardware",
                 "has " + String.join(", ", missing),
-                "repair it or load the driver. If the rest is gone for good: baton agent accept-hardware "
+                "repair the hardware or load its driver. If it was removed permanently, run"
+                    + " baton agent accept-hardware "
                     + roster.self()));
   }
 }

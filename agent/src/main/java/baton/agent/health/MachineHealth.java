@@ -9,7 +9,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Looks at what no program of the cluster would tell of: disks and the clock. */
+/** Checks what no cluster daemon reports: disk space and the clock. */
 public final class MachineHealth {
   private static final int FULL_PERCENT = 95;
   private static final int NEARLY_FULL_PERCENT = 85;
@@ -43,7 +43,7 @@ public final class MachineHealth {
       said.add(place + " " + percent + " % full");
     }
     String detail = String.join(", ", said);
-    String advice = "make room: jobs fail, and daemons stop, on a full disk";
+    String advice = "free up space: a full disk makes jobs fail and daemons stop";
     if (worst >= FULL_PERCENT) {
       return Checks.failed("disk", detail, advice);
     }
@@ -55,7 +55,7 @@ public final class MachineHealth {
   static MachineCheck clock(long aheadMillis) {
     long off = Math.abs(aheadMillis);
     String detail = off + " ms " + (aheadMillis < 0 ? "behind" : "ahead of") + " the leader's";
-    String advice = "let chrony or systemd-timesyncd set it: munge needs clocks that agree";
+    String advice = "synchronize the clock with chrony or systemd-timesyncd: munge requires it";
     if (off >= CLOCK_FAILS_MILLIS) {
       return Checks.failed("clock", detail, advice);
     }

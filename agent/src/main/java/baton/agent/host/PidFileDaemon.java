@@ -16,11 +16,11 @@ import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 
 /**
- * A daemon of a machine without systemd, known by its pid file. The agent may be started anew
+ * A daemon of a machine without systemd, known by its pid file. The agent may be restarted
  * meanwhile, and finds it again.
  *
  * @param command how it is started
- * @param pidFile where it writes its number, or the agent does
+ * @param pidFile written by the daemon or by the agent
  * @param forks whether the command returns when the daemon runs
  */
 public record PidFileDaemon(
@@ -130,16 +130,16 @@ public record PidFileDaemon(
   private void awaitFork(Process process) throws IOException, InterruptedException {
     if (!process.waitFor(ENDS_WITHIN.toSeconds(), TimeUnit.SECONDS)) {
       process.destroyForcibly();
-      throw new IOException(name + " does not start: see " + log);
+      throw new IOException(name + " did not start in time: see " + log);
     }
     if (process.exitValue() != 0) {
       throw new IOException(
-          name + " does not start (exit code " + process.exitValue() + "): " + lastLine());
+          name + " failed to start (exit code " + process.exitValue() + "): " + lastLine());
     }
     long end = System.nanoTime() + STARTS_WITHIN.toNanos();
     while (!isRunning()) {
       if (System.nanoTime() - end > 0) {
-        throw new IOException(name + " has ended at once: " + lastLine());
+        throw new IOException(name + " exited right after starting: " + lastLine());
       }
       Thread.sleep(PAUSE_MILLIS);
     }
@@ -147,7 +147,7 @@ public record PidFileDaemon(
 
   private String lastLine() throws IOException {
     List<String> lines = Files.readAllLines(log);
-    return lines.isEmpty() ? "it said nothing" : lines.get(lines.size() - 1);
+    return lines.isEmpty() ? "its log is empty" : lines.get(lines.size() - 1);
   }
 
   @Override

@@ -11,7 +11,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 
-/** Runs programs of the machine. They get no shell, no input, and no secret as an argument. */
+/** Runs local programs with no shell, no input, and no secrets in arguments. */
 public final class Programs {
   private static final Duration PATIENCE = Duration.ofSeconds(30);
   private static final int LONGEST_OUTPUT = 1 << 20;
@@ -62,7 +62,7 @@ public final class Programs {
       Process process = builder.start();
       if (!process.waitFor(patience.toSeconds(), TimeUnit.SECONDS)) {
         process.destroyForcibly();
-        throw new IOException(command.get(0) + " does not come to an end");
+        throw new IOException(command.get(0) + " timed out and was killed");
       }
       return new Result(process.exitValue(), read(output), read(errors));
     } catch (InterruptedException e) {

@@ -23,9 +23,9 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
 
 /**
- * Keeps K3s running on machines with its roles: the version that the group wants, as server or
- * agent, with the group's token. Upgrades, and restarts of etcd's members, go machine by machine.
- * {@link #keep} blocks and is for one thread; any thread may call the rest.
+ * Keeps K3s running on machines with a K3s role, with the configured version and token. Upgrades
+ * and etcd member restarts proceed one machine at a time. {@link #keep} blocks and is for one
+ * thread; the other methods are thread-safe.
  */
 public final class K3sReconciler implements Reconciler {
   /** After the version: the leader then gives this machine a turn, as for an upgrade. */
@@ -33,7 +33,7 @@ public final class K3sReconciler implements Reconciler {
 
   private static final int REMOVAL_LOOKS = 100;
   private static final int LOOK_MILLIS = 200;
-  private static final String SEE_LOG = "if this lasts: journalctl -u k3s";
+  private static final String SEE_LOG = "if this persists, see journalctl -u k3s";
 
   private final K3sService service;
   private final Supplier<String> meshDevice;
@@ -100,8 +100,8 @@ public final class K3sReconciler implements Reconciler {
       return List.of(
           Checks.warning(
               name(),
-              "waits for " + (device.isEmpty() ? "the mesh" : "the cluster's token"),
-              "if this lasts after baton restore: baton agent set --k3s-token-file"));
+              "waiting for " + (device.isEmpty() ? "the mesh" : "the cluster's token"),
+              "if this persists after baton restore, run baton agent set --k3s-token-file"));
     }
     return run(roster, device, last);
   }
@@ -121,7 +121,7 @@ public final class K3sReconciler implements Reconciler {
       version = isRunning ? last.get().version() : null;
       return List.of(
           Checks.failed(
-              name(), "version " + next + " is not here", "put it at " + K3sService.place(next)));
+              name(), "version " + next + " is not installed", "install it at " + K3sService.place(next)));
     }
     boolean isServer = K3sConf.isServer(roster);
     String conf = K3sConf.of(roster, device, datastore(k3s, isServer));
@@ -143,7 +143,7 @@ public final class K3sReconciler implements Reconciler {
       // the version stays as it was until the next round, so no other machine gets a turn meanwhile
       restart(last, wanted, conf, k3s);
       version = isRunning ? version : next;
-      return List.of(Checks.warning(name(), "starts as " + wanted.mode() + " " + next, SEE_LOG));
+      return List.of(Checks.warning(name(), "starting as " + wanted.mode() + " " + next, SEE_LOG));
     }
     version = isCurrent ? next : next + RESTART_DUE;
     if (isServer && !isReady) {
@@ -154,7 +154,7 @@ public final class K3sReconciler implements Reconciler {
     checks.add(
         k3s.version().equals(version)
             ? Checks.good(name(), detail)
-            : Checks.warning(name(), detail + ", waits for its turn", null));
+            : Checks.warning(name(), detail + ", waiting for its turn to restart", null));
     // a roster from the disk does not tell where jobs run
     if (isServer && roster.self().equals(k3s.server()) && !roster.leader().isEmpty()) {
       checks.add(keepNodes(roster, kubectl));
@@ -234,11 +234,11 @@ public final class K3sReconciler implements Reconciler {
         }
       }
       return shared.isEmpty()
-          ? Checks.good(MachineWire.K3S_NODES_CHECK, "follow the machines")
+          ? Checks.good(MachineWire.K3S_NODES_CHECK, "in sync with the machines")
           : Checks.warning(
               MachineWire.K3S_NODES_CHECK,
               "pods still run beside jobs on " + String.join(" ", shared),
-              "the drain is repeated. If this lasts, look for a PodDisruptionBudget");
+              "the agent retries the drain. If this persists, check for a PodDisruptionBudget");
     } catch (IOException e) {
       return Checks.failed(MachineWire.K3S_NODES_CHECK, String.valueOf(e.getMessage()), SEE_LOG);
     }

@@ -22,8 +22,8 @@ import java.util.Optional;
 import java.util.TreeMap;
 
 /**
- * Keeps this machine on the mesh. While keys change there are two interfaces: packets are taken
- * from both, and go out through the new one when all machines have it, so that none is lost.
+ * Keeps this machine on the mesh. Key rotation uses two interfaces to avoid packet loss: both
+ * receive, and the new one sends once all machines have it.
  */
 public final class MeshReconciler implements Reconciler {
   /** WireGuard agrees anew every two minutes where something is sent. */
@@ -185,9 +185,9 @@ public final class MeshReconciler implements Reconciler {
         : Checks.failed(
             name(),
             detail + ", no answer from " + String.join(" ", lost),
-            "look whether these run, and whether UDP port "
+            "check that these machines are up, and that UDP port "
                 + roster.settings().meshPort()
-                + " and the next are open between them and here");
+                + " and the next port are open between them and this machine");
   }
 
   @Override

@@ -10,8 +10,8 @@ import java.nio.ByteOrder;
 import java.nio.charset.StandardCharsets;
 
 /**
- * Sockets of the file system where it matters who is at the other end: munged goes by the user that
- * connects. Java tells users by name alone, and connects as the process' own.
+ * Unix sockets with peer credentials, which munged uses to identify its clients. Java identifies
+ * peers by name only, and connects only as the process's user.
  */
 final class LocalSockets {
   private static final int AF_UNIX = 1;
@@ -66,7 +66,7 @@ final class LocalSockets {
   private static byte[] address(String path) throws IOException {
     byte[] name = path.getBytes(StandardCharsets.UTF_8);
     if (name.length >= PATH_BYTES) {
-      throw new IOException("the path of a socket is too long: " + path);
+      throw new IOException("socket path is too long: " + path);
     }
     ByteBuffer address =
         ByteBuffer.allocate(Short.BYTES + PATH_BYTES).order(ByteOrder.nativeOrder());
@@ -163,7 +163,7 @@ final class LocalSockets {
         throw new IOException(e.getMessage(), e);
       }
       if (count <= 0) {
-        throw new IOException("the other end is gone");
+        throw new IOException("the peer closed the connection");
       }
       if (filled > 0) {
         System.arraycopy(part, 0, all, filled, count);

@@ -4,8 +4,8 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 
 /**
- * What a client and munged say to each other, as munge 0.5 does: magic (u32), version, type and
- * number of tries (u8 each), length (u32), then the body. That of an answer begins with a status.
+ * A munge 0.5 request or response: magic (u32), version, type and retry count (u8 each), length
+ * (u32), then the body. A response body begins with a status.
  */
 @SuppressWarnings("ArrayRecordComponent") // never compared
 record MungeMessage(byte[] head, byte[] body) {
@@ -22,7 +22,7 @@ record MungeMessage(byte[] head, byte[] body) {
     ByteBuffer fields = ByteBuffer.wrap(head);
     int length = fields.getInt(LENGTH_AT);
     if (fields.getInt(0) != MAGIC || length < 0 || length > LONGEST) {
-      throw new IOException("that is not munge's protocol");
+      throw new IOException("received an invalid munge message");
     }
     return new MungeMessage(head, LocalSockets.read(socket, length));
   }

@@ -30,8 +30,8 @@ import java.util.Map;
 /**
  * Keeps munged running with the cluster's key.
  *
- * <p>While the key changes a second munged has the next one, and a {@link MungeRelay} stands before
- * both. In the end munged itself is started with the new key, behind the relay's back.
+ * <p>During key rotation a second munged has the next key, and a {@link MungeRelay} forwards to
+ * both. Finally the main munged restarts with the new key.
  */
 public final class MungeReconciler implements Reconciler {
   private static final String KEY_MODE = "r--------";
@@ -81,7 +81,7 @@ public final class MungeReconciler implements Reconciler {
   /** The cluster's key as this machine has it, and the next one during a rotation. */
   public static List<Bytes> keysInPlace(HostPaths paths, KeyChange keys) throws IOException {
     if (!new MungeReconciler(paths, List.of()).isInPlace(keys.generation())) {
-      throw new IOException("this machine lacks the cluster's current munge key: use another");
+      throw new IOException("this machine lacks the cluster's current munge key: restore on another machine");
     }
     Bytes key = Bytes.owning(Files.readAllBytes(HostPaths.MUNGE_KEY));
     Path next = DIRECTORY.resolve("new.key");
@@ -215,7 +215,7 @@ public final class MungeReconciler implements Reconciler {
   private boolean keepNext(KeyChange wanted, List<GroupSecret> missing) throws IOException {
     long next = wanted.generation() + 1;
     if (!LocalSockets.isPossible()) {
-      throw new IOException("munge's key can be changed on x86-64 and ARM alone");
+      throw new IOException("munge key rotation is supported only on x86-64 and ARM64");
     }
     HostFile.directory(DIRECTORY, "rwxr-xr-x", Munged.USER);
     Daemon aside = Munged.aside(DIRECTORY, nextKey, paths.log());
@@ -265,7 +265,7 @@ public final class MungeReconciler implements Reconciler {
     long end = System.nanoTime() + RELAY_WITHIN.toNanos();
     while (!Files.exists(own) || !isSame(own, SOCKET)) {
       if (System.nanoTime() - end > 0 || !relay().isRunning()) {
-        throw new IOException("the relay for munge does not start: see " + paths.log());
+        throw new IOException("the munge relay failed to start: see " + paths.log());
       }
       Pause.ofMillis(LOOK_MILLIS);
     }
@@ -305,7 +305,7 @@ public final class MungeReconciler implements Reconciler {
     if (!missing.isEmpty()) {
       return Checks.warning(
           name(),
-          "waits for the cluster's key",
+          "waiting for the cluster's key",
           "if no controller can start, copy " + HostPaths.MUNGE_KEY + " from another machine");
     }
     Programs.Result sealed = Programs.run("munge", "--no-input");

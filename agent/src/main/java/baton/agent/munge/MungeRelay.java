@@ -13,11 +13,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Stands in munged's place while its key changes: two munged are behind it, one with each key. What
- * one cannot open the other may, so credentials of both keys are good; new ones are made with the
- * key that the file {@link #USE_NEW} decides.
+ * Serves munged's socket during key rotation and forwards to two munged, one per key. Credentials
+ * of either key are valid. The file {@link #USE_NEW} selects the key for new ones.
  *
- * <p>A process of its own, so that it goes on when the agent is started anew.
+ * <p>It runs as a separate process, so it survives an agent restart.
  */
 public final class MungeRelay {
   /** Beside the sockets: while it is there, new credentials are made with the new key. */
@@ -66,7 +65,7 @@ public final class MungeRelay {
             try {
               answer(client);
             } catch (IOException | LastErrorException e) {
-              LOG.warn("a client of munge was not answered: {}", e.getMessage());
+              LOG.warn("cannot relay a munge request: {}", e.getMessage());
             } finally {
               LocalSockets.close(client);
               room.release();

@@ -6,8 +6,8 @@ import java.io.IOException;
 import java.util.List;
 
 /**
- * Keeps one thing on the machine as the group wants it. Called again and again, from one thread: it
- * looks how things are, changes what is otherwise, and tells.
+ * Keeps one part of the machine in the desired state. One thread calls it repeatedly to inspect
+ * that part, fix differences and report the result.
  */
 public interface Reconciler extends AutoCloseable {
   /**
@@ -30,7 +30,7 @@ public interface Reconciler extends AutoCloseable {
       return keep(roster);
     } catch (IOException | RuntimeException e) {
       String why = e.getMessage() == null ? e.toString() : e.getMessage();
-      return List.of(Checks.failed(name(), why, "it is tried again by itself"));
+      return List.of(Checks.failed(name(), why, "the agent retries automatically"));
     }
   }
 }

@@ -22,8 +22,8 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Keeps slurm.conf, cgroup.conf and gres.conf, where they are the group's to write. A new text is
- * read as a controller would read it before it takes the old one's place.
+ * Writes slurm.conf, cgroup.conf and gres.conf if the agents manage them. New files must pass the
+ * controller's validation before they replace the old ones.
  */
 public final class ConfReconciler implements Reconciler {
   private final HostPaths paths;
@@ -73,7 +73,7 @@ public final class ConfReconciler implements Reconciler {
     if (!next.equals(digest)) {
       // the first machines may be controllers alone, and a cluster without nodes does not start
       if (!SlurmFiles.hasNodes(roster) && Files.exists(HostPaths.SLURM_CONF)) {
-        return List.of(Checks.good(name(), "as it was, until a machine runs jobs"));
+        return List.of(Checks.good(name(), "unchanged until a machine has the role node"));
       }
       try {
         checked = check(files);
@@ -119,7 +119,7 @@ public final class ConfReconciler implements Reconciler {
           Checks.warning(
               name(),
               "cannot mark StateSaveLocation against slurmctld: " + e.getMessage(),
-              "let root write there, and keep slurmctld disabled"));
+              "make it writable by root, and keep slurmctld disabled"));
     }
   }
 
@@ -169,7 +169,7 @@ public final class ConfReconciler implements Reconciler {
       return LoadedConfiguration.quietly(trial.resolve("slurm.conf"), Release.NEWEST);
     } catch (StartRefused refused) {
       throw new IOException(
-          "the new slurm.conf would not do, and the old one stays: "
+          "the new slurm.conf is invalid, so the old one stays: "
               + String.join("; ", refused.lines()),
           refused);
     }

@@ -38,8 +38,8 @@ import java.util.StringJoiner;
 import java.util.function.Supplier;
 
 /**
- * Keeps a controller running where one is to run, and lets the one that leads read slurm.conf again
- * when the group has written another.
+ * Keeps a controller running on machines with that role, and makes the leader reload slurm.conf
+ * when it changes.
  */
 public final class ControllerReconciler implements Reconciler {
   public static final int PORT = 6900;
@@ -113,7 +113,7 @@ public final class ControllerReconciler implements Reconciler {
               Checks.failed(
                   name(),
                   "is stopped: it was removed from the group",
-                  "take its role away (baton agent roles), or empty "
+                  "remove its controller role (baton agent roles), or empty "
                       + paths.data()
                       + " to let it join again"))
           : List.of();
@@ -127,7 +127,7 @@ public final class ControllerReconciler implements Reconciler {
           Checks.failed(
               name(),
               "this machine no longer has the controller's address " + member.get().address(),
-              "give it back, or run baton cluster remove "
+              "restore that address, or run baton cluster remove "
                   + member.get().id()
                   + " on another controller"));
     }
@@ -138,7 +138,7 @@ public final class ControllerReconciler implements Reconciler {
     Daemon controller = daemon(paths, baton);
     if (!controller.isRunning()) {
       if (!Files.exists(HostPaths.SLURM_CONF)) {
-        return List.of(Checks.warning(name(), "waits for slurm.conf", null));
+        return List.of(Checks.warning(name(), "waiting for slurm.conf", null));
       }
       if (!Files.exists(memberFile)) {
         if (roster.leader().isEmpty()) {
@@ -146,7 +146,7 @@ public final class ControllerReconciler implements Reconciler {
               Checks.failed(
                   name(),
                   "has no data, and no other controller answers",
-                  "if all are lost: baton restore FILE --data " + paths.data()));
+                  "if all controllers are lost, run baton restore FILE --data " + paths.data()));
         }
         prepare(roster);
         HostFile.write(mayJoin, "", HostFile.SECRET);
@@ -219,7 +219,7 @@ public final class ControllerReconciler implements Reconciler {
               trust);
       if (!ControlField.DONE.equals(answer.get(ControlField.OUTCOME))) {
         throw new IOException(
-            "the group lets no controller in here: " + answer.get(ControlField.WHY));
+            "cannot add this controller to the group: " + answer.get(ControlField.WHY));
       }
       Map<String, String> members =
           GroupClient.ask(

@@ -29,8 +29,8 @@ import java.util.Optional;
 import java.util.function.Supplier;
 
 /**
- * Keeps slurmd running on nodes. Where the site's slurm.conf is on controllers alone, slurmd has it
- * from them.
+ * Keeps slurmd running on nodes. In configless mode, slurmd fetches slurm.conf from the
+ * controllers.
  */
 public final class SlurmdReconciler implements Reconciler {
   private static final Duration WAKE_DRIVER_EVERY = Duration.ofMinutes(1);
@@ -70,7 +70,7 @@ public final class SlurmdReconciler implements Reconciler {
     boolean isFromControllers =
         source == ConfSource.CONTROLLERS && !roster.has(MachineRole.CONTROLLER);
     if (isFromControllers && port.isEmpty()) {
-      return List.of(Checks.warning(name(), "waits for a controller", null));
+      return List.of(Checks.warning(name(), "waiting for a controller", null));
     }
     Daemon slurmd = daemon(isFromControllers ? servers(roster) : "");
     if (source == ConfSource.SITE) {
@@ -90,7 +90,7 @@ public final class SlurmdReconciler implements Reconciler {
       return List.of(
           Checks.warning(
               name(),
-              "the agent's old slurm.conf hides the controllers' one",
+              "the agent's old slurm.conf overrides the one from the controllers",
               "remove " + HostPaths.SLURM_CONF + ", and restart slurmd"));
     }
     return List.of(look(slurmd));
@@ -117,7 +117,7 @@ public final class SlurmdReconciler implements Reconciler {
     }
     if (HardwareFacts.lacksGpus(roster.own().orElseThrow(), HostFacts.gpus().orElse(null))) {
       wakeDriver();
-      return Optional.of(Checks.warning(name(), "waits for the GPUs' device files", null));
+      return Optional.of(Checks.warning(name(), "waiting for the GPUs' device files", null));
     }
     return Optional.empty();
   }
@@ -163,7 +163,7 @@ public final class SlurmdReconciler implements Reconciler {
   private MachineCheck look(Daemon slurmd) throws IOException {
     return slurmd.isRunning()
         ? Checks.good(name(), "runs")
-        : Checks.failed(name(), "does not run", "start it, and see its log");
+        : Checks.failed(name(), "is not running", "check its log, then start it");
   }
 
   /** slurmd refuses to start on a machine that slurm.conf does not name. */
