@@ -15,9 +15,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
-/**
- * The machines that hold Kubernetes' data at one moment, and what may be done without losing it.
- */
+/** A snapshot of the K3s servers. Decides which changes are safe for Kubernetes' data. */
 final class K3sServers {
   private static final Pattern VERSION = Pattern.compile("v1\\.([0-9]{1,4})");
 
@@ -89,8 +87,8 @@ final class K3sServers {
         ? Optional.of(
             "etcd has no quorum without "
                 + name
-                + ". Take its role k3s-server away first (baton agent roles),"
-                + " and wait until its server has stopped. To give up the quorum: --force")
+                + ". Remove its k3s-server role first (baton agent roles), and wait until its"
+                + " server has stopped. To accept losing the quorum, use --force")
         : refusalToLose(name);
   }
 
@@ -100,8 +98,8 @@ final class K3sServers {
         servers().stream().filter(one -> !isReady(one)).map(MachineName::value).toList();
     return down.size() < servers().size() && restartCostsQuorum()
         ? Optional.of(
-            "the K3s servers must restart for this, and etcd would lose its quorum. Bring these"
-                + " back first, or take their role k3s-server away: "
+            "the K3s servers must restart for this, and etcd would lose its quorum. First start"
+                + " these servers or remove their k3s-server role: "
                 + String.join(" ", down))
         : Optional.empty();
   }
@@ -205,8 +203,8 @@ final class K3sServers {
                 .noneMatch(one -> one.name().equals(Secrets.K3S_DATASTORE));
     if (request.containsKey(MachineWire.K3S_DATASTORE) && !isLost) {
       return Optional.of(
-          "K3s does not move its data to another datastore: Kubernetes would start empty. If that"
-              + " is meant, or only the password or address has changed: --force");
+          "K3s does not migrate its data to another datastore: Kubernetes would start empty. If"
+              + " you intend that, or only the password or address has changed, use --force");
     }
     String wanted = request.get(MachineWire.K3S_VERSION);
     if (wanted == null || wanted.equals(k3s.version())) {
@@ -221,7 +219,8 @@ final class K3sServers {
             .findFirst()
             .map(
                 from ->
-                    "K3s is at %s, and takes only the same or the next minor release. To use %s all the same: --force"
+                    ("K3s is at %s and can change only to the same or the next minor release. To"
+                        + " set %s anyway, use --force")
                         .formatted(from, wanted));
   }
 

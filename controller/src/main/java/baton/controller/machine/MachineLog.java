@@ -14,7 +14,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
-/** Commits commands about machines for who waits for the answer. Thread-safe; blocks. */
+/** Commits machine commands and waits for the result. Thread-safe; blocks. */
 record MachineLog(ClusterLog log) {
   private static final Duration COMMIT_WITHIN = Duration.ofSeconds(10);
 
@@ -40,12 +40,12 @@ record MachineLog(ClusterLog log) {
             ? Optional.of(rejected.text())
             : Optional.empty();
       }
-      throw new IOException("the group could not decide it: try again");
+      throw new IOException("the controllers did not confirm the change: check baton status and try again");
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
       throw new InterruptedIOException("stopped");
     } catch (ExecutionException | TimeoutException e) {
-      throw new IOException("the group could not decide it: try again", e);
+      throw new IOException("the controllers did not confirm the change: check baton status and try again", e);
     }
   }
 }

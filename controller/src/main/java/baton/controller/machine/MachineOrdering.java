@@ -30,7 +30,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 
-/** What a machine that reports is told, and what administrators are told of all. */
+/** Builds the responses to agent reports and to administrators' status requests. */
 final class MachineOrdering {
   /** How many machines fit into an answer at the control endpoint. */
   private static final int MACHINES_AT_ONCE = 80;
@@ -75,7 +75,7 @@ final class MachineOrdering {
           facts.gres()
         }) {
       if (text != null && (text.length() > LONGEST_FACT || !text.matches("[ -~]*"))) {
-        throw new IOException("what the machine tells of itself is too long, or no plain text");
+        throw new IOException("the machine's report has a field that is too long or not printable ASCII");
       }
     }
     return facts;

@@ -11,8 +11,8 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * What machines said last to this leader, in memory alone: the log has what was decided, not how
- * everybody feels. A new leader hears of all within one round of reports.
+ * Each machine's latest report to this leader. Reports stay in memory and are not replicated. A new
+ * leader receives them all within one round.
  *
  * <p>Thread-safe.
  */
@@ -108,16 +108,16 @@ final class MachineReports {
       return Optional.of(
           new Doubt(
               true,
-              "this is other hardware than "
+              "this hardware differs from the record for "
                   + known.name()
-                  + " had: whether that one runs still is known in a minute"));
+                  + ": waiting up to a minute to see whether the original machine still runs"));
     }
     if (isCopy) {
       return doubt(
           "this machine has the identity of "
               + known.name()
-              + ", which is another machine: its disk is a copy. Give it a name of its own, then:"
-              + " baton agent add NAME, and here: baton agent join --anew");
+              + ", which is another machine: its disk is a copy. Give it a unique host name, run"
+              + " baton agent add NAME, then run baton agent join --anew here");
     }
     Deque<String> former = last == null ? new ArrayDeque<>() : last.formerRuns();
     if (former.contains(report.run())) {

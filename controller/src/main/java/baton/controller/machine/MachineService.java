@@ -33,8 +33,8 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BooleanSupplier;
 
 /**
- * Where the leader answers machines, and administrators who ask about them. What is decided goes
- * through the log. Thread-safe; blocks.
+ * Handles agent requests and machine administration on the leader. Changes go through the
+ * replicated log. Thread-safe; blocks.
  */
 public final class MachineService implements MachineHost {
   private static final String MUNGE = "munge";
@@ -87,7 +87,7 @@ public final class MachineService implements MachineHost {
       return sealAnew();
     }
     if (!log.state().facts().format().atLeast(MachineWire.FIRST)) {
-      return ControlReplies.waitFor("not every controller is of a version that knows machines");
+      return ControlReplies.waitFor("some controllers are too old to support agents: finish the rolling upgrade");
     }
     reports.leads(group.term(), time.monotonicNanos());
     return switch (operation) {
@@ -100,14 +100,14 @@ public final class MachineService implements MachineHost {
       case MachineWire.SET -> warned(set(request));
       case MachineWire.ROTATE -> rotate(request);
       case MachineWire.STATUS -> warned(orders.status(request));
-      default -> ControlReplies.refused("what is asked is not known here");
+      default -> ControlReplies.refused("this controller does not support the requested operation");
     };
   }
 
   /** Whether the group can be given another authority without losing machines or secrets. */
   private Map<String, String> ready() {
     if (!log.state().facts().format().atLeast(FIFTH)) {
-      return ControlReplies.waitFor("not every controller is of a version that can do this");
+      return ControlReplies.waitFor("some controllers are too old for this operation: finish the rolling upgrade");
     }
     List<String> old =
         unfollowing.stream()
@@ -118,8 +118,8 @@ public final class MachineService implements MachineHost {
     return old.isEmpty()
         ? ControlReplies.done()
         : ControlReplies.refused(
-            "the agents of these machines are of an earlier version, which would not know the"
-                + " controllers any more. Upgrade them first: "
+            "the agents on these machines are too old to accept a new certificate authority."
+                + " Upgrade them first: "
                 + String.join(" ", old));
   }
 
@@ -176,7 +176,7 @@ public final class MachineService implements MachineHost {
     }
     if (!which.equals(MUNGE) && !which.equals(MESH)) {
       return ControlReplies.refused(
-          "there are keys of munge and of the mesh, and K3s' token of agents");
+          "the key to rotate must be munge, mesh or k3s");
     }
     List<String> silent =
         machines().members().stream()
@@ -185,9 +185,9 @@ public final class MachineService implements MachineHost {
             .toList();
     if (!silent.isEmpty() && !request.containsKey(MachineWire.WITHOUT_SILENT)) {
       return ControlReplies.refused(
-          "these do not answer, and would have old keys until they are back: "
+          "these machines do not respond, and would keep the old keys until they return: "
               + String.join(" ", silent)
-              + ". To change keys all the same: --without-silent");
+              + ". To rotate anyway, use --without-silent");
     }
     MachineSettings settings = machines().settings();
     boolean mesh = which.equals(MESH);
@@ -215,10 +215,10 @@ public final class MachineService implements MachineHost {
   private Map<String, String> rotateAgentToken() throws IOException {
     K3sSettings now = machines().settings().k3s();
     if (now.version() == null) {
-      return ControlReplies.refused("there is no K3s: baton agent set --k3s-version");
+      return ControlReplies.refused("K3s is not enabled: run baton agent set --k3s-version");
     }
     if (!log.state().facts().format().atLeast(FIFTH)) {
-      return ControlReplies.waitFor("not every controller is of a version that can do this");
+      return ControlReplies.waitFor("some controllers are too old for this operation: finish the rolling upgrade");
     }
     K3sSettings next = now.toBuilder().agentTokens(now.agentTokens() + 1).build();
     return commits.answer(SetMachines.builder().time(log.now()).k3s(List.of(next)).build());
@@ -230,7 +230,7 @@ public final class MachineService implements MachineHost {
     Bytes identity = bytes(request, MachineWire.IDENTITY);
     if (!MachineName.isLegal(name)
         || !SigningKey.isBy(identity, proof, request.get(ControlField.DIGEST))) {
-      return ControlReplies.refused("the machine does not have the key that it shows");
+      return ControlReplies.refused("the join request has an invalid machine name or signature");
     }
     String invitation = MachineToken.digest(request.getOrDefault(MachineWire.TOKEN, ""));
     Optional<Machine> invited =
@@ -238,11 +238,11 @@ public final class MachineService implements MachineHost {
     if (invited.isEmpty()) {
       // strangers write nothing into the log
       return ControlReplies.refused(
-          "the token is not one for " + name + ", or another came after it");
+          "the token is not valid for " + name + ", or a newer token replaced it. Get a new one with baton agent add");
     }
     MachineFacts facts = MachineOrdering.bounded(reportOf(request).facts());
     if (invited.get().invitedUntil() != null && !handOverK3s(invited.get().name())) {
-      return ControlReplies.waitFor("another server of K3s must be ready first");
+      return ControlReplies.waitFor("another K3s server must be ready first");
     }
     Optional<String> refusal =
         commits.submit(
@@ -294,7 +294,7 @@ public final class MachineService implements MachineHost {
     try {
       return Bytes.owning(Base64.getDecoder().decode(request.getOrDefault(name, "")));
     } catch (IllegalArgumentException e) {
-      throw new IOException(name + " is not understood", e);
+      throw new IOException(name + " is not valid Base64", e);
     }
   }
 
@@ -309,7 +309,7 @@ public final class MachineService implements MachineHost {
         || !SigningKey.isBy(known.get().identity(), proof, request.get(ControlField.DIGEST))) {
       return ControlReplies.refused(
           name
-              + " does not belong to the cluster with this key. To let it in: baton agent add "
+              + " does not belong to the cluster with this key. To add it, run baton agent add "
               + name);
     }
     if (request.containsKey(MachineWire.AUTHORITY)) {

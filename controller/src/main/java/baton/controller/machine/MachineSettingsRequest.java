@@ -20,7 +20,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 
-/** What an administrator wishes for all machines, checked and made a command. */
+/** Validates a change to the machine settings and turns it into a command. */
 final class MachineSettingsRequest {
   private static final int LONGEST_CONF = 32 << 10;
 
@@ -42,7 +42,7 @@ final class MachineSettingsRequest {
     }
     String conf = request.get(MachineWire.SLURM_CONF);
     if (conf != null && conf.length() > LONGEST_CONF) {
-      throw new IOException("lines for slurm.conf: at most 32 KiB");
+      throw new IOException("--conf-lines must not exceed 32 KiB");
     }
     // a cluster that got its agents later has its name only in the site's slurm.conf
     String unrecordedName = now.clusterName() == null ? log.state().config().clusterName() : null;
@@ -71,8 +71,9 @@ final class MachineSettingsRequest {
     return replaces
             && state.jobs().values().stream().anyMatch(job -> !JobLifecycle.isCompleted(job))
         ? Optional.of(
-            "the agents would replace slurm.conf. Jobs would end on nodes without an agent, and in"
-                + " partitions that --conf-lines lacks. Wait until the queue is empty, or: --force")
+            "the agents would replace slurm.conf. Jobs would be killed on nodes without an"
+                + " agent, and in partitions that --conf-lines lacks. Wait until the queue is"
+                + " empty, or use --force")
         : Optional.empty();
   }
 
@@ -88,14 +89,14 @@ final class MachineSettingsRequest {
     try {
       return ConfSource.valueOf(text.toUpperCase(Locale.ROOT));
     } catch (IllegalArgumentException e) {
-      throw new IOException("slurm.conf comes from site, controllers or group", e);
+      throw new IOException("--conf must be site, controllers or group", e);
     }
   }
 
   static long number(Map<String, String> request, String name) throws IOException {
     String text = request.getOrDefault(name, "0");
     if (!text.matches("[0-9]{1,9}")) {
-      throw new IOException(name + " is no number: " + text);
+      throw new IOException(name + " is not a valid number: " + text);
     }
     return Long.parseLong(text);
   }
@@ -112,7 +113,8 @@ final class MachineSettingsRequest {
     if (token != null) {
       if (hasToken && !request.containsKey(MachineWire.FORCE)) {
         throw new IOException(
-            "K3s has a token, and cannot read its data with another. To replace it: --force");
+            "K3s already has a token and cannot read its data with another. To replace it, use"
+                + " --force");
       }
       secrets.add(
           vault.lock(Secrets.K3S_TOKEN, 1, Bytes.owning(token.getBytes(StandardCharsets.UTF_8))));
@@ -150,7 +152,7 @@ final class MachineSettingsRequest {
     K3sSettings wished = next.build();
     if (wished.followsLeader() && wished.datastore() == 0) {
       throw new IOException(
-          "K3s' server can move with the leader only if its state is where all can reach it:"
+          "the K3s server can follow the leader only with an external datastore: set"
               + " --k3s-datastore-file");
     }
     return wished;

@@ -17,9 +17,8 @@ import java.util.Base64;
 import java.util.function.Consumer;
 
 /**
- * The values that go through the control endpoint as text: their bytes are those of a format of the
- * log, whose number stands beside them, so that agents and controllers may be of different
- * versions.
+ * Encodes values as text for the control endpoint. Each uses a log format and carries its number,
+ * so agents and controllers can run different versions.
  */
 public final class MachineWire {
   /** What machines ask. */
@@ -127,7 +126,7 @@ public final class MachineWire {
     try {
       return Format.of(Long.parseLong(number));
     } catch (IllegalArgumentException unknown) {
-      throw new IOException("the other end speaks format " + number + ", unknown here", unknown);
+      throw new IOException("the peer uses format " + number + ", which this version does not support", unknown);
     }
   }
 
@@ -152,7 +151,7 @@ public final class MachineWire {
       return value;
     } catch (WireException | IllegalArgumentException malformed) {
       throw new IOException(
-          "what was said is not understood: " + malformed.getMessage(), malformed);
+          "cannot decode the message: " + malformed.getMessage(), malformed);
     }
   }
 }

@@ -24,7 +24,7 @@ import java.util.Optional;
 final class MemberChanges {
   private static final Duration TOKEN_LIFE = Duration.ofHours(1);
   private static final String ROLES_WANTED =
-      "a machine has its host name, without a domain, and roles: controller, node, login,"
+      "specify a host name without a domain, and roles from: controller, node, login,"
           + " k3s-server, k3s-agent";
   private static final Duration LONGEST_TOKEN_LIFE = Duration.ofDays(30);
 
@@ -65,8 +65,7 @@ final class MemberChanges {
           && !request.containsKey(MachineWire.REPLACE)) {
         return ControlReplies.refused(
             name
-                + " is a machine of the cluster, and answers. If another is to take its place:"
-                + " --replace");
+                + " is already in the cluster and is responding. To replace it, use --replace");
       }
       // roles count at once, and the machine that joins may have an empty disk
       Optional<String> loss =
@@ -119,7 +118,7 @@ final class MemberChanges {
   Map<String, String> remove(Map<String, String> request) throws IOException {
     String name = request.getOrDefault(MachineWire.NAME, "");
     if (!MachineName.isLegal(name)) {
-      return ControlReplies.refused("no machine is called " + name);
+      return ControlReplies.refused("invalid machine name: " + name);
     }
     MachineName machine = MachineName.of(name);
     Optional<String> loss = refusalOf(name, MachineRoles.of()).or(() -> dataLoss(machine, request));
@@ -129,7 +128,7 @@ final class MemberChanges {
     if (servers().isNeededByEtcd(machine) && !request.containsKey(MachineWire.FORCE)) {
       return ControlReplies.refused(
           name
-              + " must leave etcd while it is on the mesh. Take its role k3s-server away first"
+              + " must leave etcd while it is on the mesh. Remove its k3s-server role first"
               + " (baton agent roles), and wait until its server has stopped");
     }
     reports.forget(machine);
@@ -165,7 +164,7 @@ final class MemberChanges {
         group.memberOn(
             machines().get(machine).orElseGet(() -> Machine.builder().name(machine).build()));
     if (member.isPresent() && !roles.has(MachineRole.CONTROLLER)) {
-      return Optional.of("a controller runs there. Before: baton cluster remove " + member.get());
+      return Optional.of("a controller runs on that machine. First run baton cluster remove " + member.get());
     }
     return runsJobs(name) && !roles.has(MachineRole.NODE)
         ? Optional.of(drainFirst(name))
@@ -185,11 +184,11 @@ final class MemberChanges {
   }
 
   private static String drainFirst(String name) {
-    return "jobs run there, and would end. Before: scontrol update NodeName="
+    return "jobs on that machine would be killed. First run scontrol update NodeName="
         + name
-        + " State=DRAIN Reason=leaves, until squeue -w "
+        + " State=DRAIN Reason=maintenance, and wait until squeue -w "
         + name
-        + " shows none";
+        + " shows no jobs";
   }
 
   private K3sServers servers() {

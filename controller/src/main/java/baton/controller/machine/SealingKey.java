@@ -10,7 +10,7 @@ import org.bouncycastle.crypto.hpke.HPKE;
 import org.bouncycastle.crypto.params.AsymmetricKeyParameter;
 import org.bouncycastle.crypto.params.X25519PrivateKeyParameters;
 
-/** What secrets for one machine are sealed for (HPKE, RFC 9180: X25519 and ChaCha20-Poly1305). */
+/** Encrypts secrets for one machine (HPKE, RFC 9180: X25519 and ChaCha20-Poly1305). */
 public final class SealingKey {
   private static final byte[] NOTHING = new byte[0];
 
@@ -63,7 +63,7 @@ public final class SealingKey {
           .key(Bytes.owning(sealed[1]))
           .build();
     } catch (InvalidCipherTextException | IllegalArgumentException e) {
-      throw new IOException("the machine's key is none", e);
+      throw new IOException("the machine's public key is invalid", e);
     }
   }
 
@@ -86,7 +86,7 @@ public final class SealingKey {
                   null,
                   null));
     } catch (InvalidCipherTextException | IllegalArgumentException e) {
-      throw new IOException("the secret " + sealed.name() + " is not for this machine", e);
+      throw new IOException("the secret " + sealed.name() + " cannot be decrypted with this machine's key", e);
     }
   }
 }

@@ -19,9 +19,8 @@ import javax.crypto.spec.GCMParameterSpec;
 import javax.crypto.spec.SecretKeySpec;
 
 /**
- * Secrets stand in the log under a key that follows from the authority's, which every member has:
- * who reads a log, a snapshot or a backup alone learns none. When the authority is replaced they
- * are sealed anew.
+ * Encrypts secrets with a key derived from the certificate authority's, which every member has. A
+ * log, snapshot or backup alone reveals none. Replacing the authority re-encrypts them.
  */
 final class SecretVault {
   private static final int NONCE_BYTES = 12;
@@ -48,8 +47,8 @@ final class SecretVault {
   GroupSecret lock(String name, long generation, Bytes secret) throws IOException {
     if (formerKey.get().isPresent()) {
       throw new IOException(
-          "the controllers' authority is being replaced: try again. If that lasts, baton cluster"
-              + " rotate --authority says for whom it waits");
+          "the certificate authority is being replaced: try again. If this persists, run baton"
+              + " cluster rotate --authority to see what it is waiting for");
     }
     return lock(name, generation, secret, authority());
   }
@@ -72,7 +71,7 @@ final class SecretVault {
   private PrivateKey authority() throws IOException {
     return authorityKey
         .get()
-        .orElseThrow(() -> new IOException("this controller waits for the authority's key"));
+        .orElseThrow(() -> new IOException("this controller has not received the certificate authority's key yet"));
   }
 
   Bytes open(GroupSecret secret) throws IOException {
@@ -130,7 +129,7 @@ final class SecretVault {
       cipher.updateAAD((name + " " + generation).getBytes(StandardCharsets.UTF_8));
       return cipher.doFinal(text);
     } catch (GeneralSecurityException e) {
-      throw new IOException("the group's secret " + name + " cannot be read here", e);
+      throw new IOException("the group's secret " + name + " cannot be decrypted on this controller", e);
     }
   }
 }

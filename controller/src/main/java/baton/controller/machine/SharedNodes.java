@@ -25,7 +25,7 @@ final class SharedNodes {
         try {
           nodes.addAll(HostList.parse(partition.get().nodes()).hosts());
         } catch (HostListException e) {
-          throw new IllegalStateException("partition " + name + " has odd nodes", e);
+          throw new IllegalStateException("partition " + name + " has an invalid node list", e);
         }
       }
     }

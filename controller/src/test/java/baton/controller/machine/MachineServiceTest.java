@@ -304,7 +304,7 @@ final class MachineServiceTest {
   void strangersWriteNothingIntoTheLog() throws IOException {
     join("n1");
     int before = log.commands().size();
-    assertRefused("not one for n2", joining("n2", "no token"));
+    assertRefused("not valid for n2", joining("n2", "no token"));
     assertRefused("does not belong", by("n2", MachineWire.REPORT, report("n2").build()));
     keys.put("n1", SigningKey.generate());
     assertRefused("with this key", by("n1", MachineWire.REPORT, report("n1").build()));
@@ -430,7 +430,7 @@ final class MachineServiceTest {
     join("n1");
     assertDone(about(MachineWire.ROLES_OF, "n1", MachineWire.ROLES, "controller,node"));
     assertRefused(
-        "a controller runs there", about(MachineWire.ADD, "n1", MachineWire.ROLES, "node"));
+        "a controller runs on that machine", about(MachineWire.ADD, "n1", MachineWire.ROLES, "node"));
     assertDone(
         about(MachineWire.ADD, "n1", MachineWire.ROLES, "node", MachineWire.KEEP_ROLES, "1"));
     assertEquals("controller,node", machine("n1").roles().toString());
@@ -447,7 +447,7 @@ final class MachineServiceTest {
     clock.seconds += 80_000;
     assertDone(joining("n3", secret));
     assertRefused("used already", joining("n3", secret));
-    assertRefused("not one for n4", joining("n4", secret));
+    assertRefused("not valid for n4", joining("n4", secret));
     clock.seconds += 80_000;
     assertRefused("good no more", joining("n2", secret));
   }
@@ -551,7 +551,7 @@ final class MachineServiceTest {
     assertFalse(serves("n2", "v1.30.4").changesK3s());
     for (String which : List.of("mesh", "k3s")) {
       assertRefused(
-          "k3s-server away: n4",
+          "k3s-server role: n4",
           about(MachineWire.ROTATE, "", MachineWire.KEYS, which, MachineWire.WITHOUT_SILENT, "1"));
     }
     serves("n4", "v1.30.4");
