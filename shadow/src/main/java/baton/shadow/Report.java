@@ -47,7 +47,7 @@ public record Report(
     List<String> problems,
     List<IgnoredSetting> ignoredSettings) {
   private static final String WITHHELD =
-      "PrivateData is set: jobs, nodes and values are told by baton shadow --report alone.";
+      "PrivateData is set: only baton shadow --report shows jobs, nodes and values.";
 
   public Report {
     // reports of earlier versions have none

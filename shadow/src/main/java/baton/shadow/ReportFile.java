@@ -20,7 +20,7 @@ import java.time.DateTimeException;
 import java.time.Instant;
 import java.util.Optional;
 
-/** The latest report, as {@code report.json} in the data directory. For its owner's eyes. */
+/** The latest report: {@code report.json} in the data directory, private to its owner. */
 public final class ReportFile {
   private static final String NAME = "report.json";
 
@@ -49,7 +49,7 @@ public final class ReportFile {
       try {
         return Instant.parse(parser.getText());
       } catch (DateTimeException e) {
-        throw new IOException(parser.getText() + " is no time", e);
+        throw new IOException(parser.getText() + " is not a valid time", e);
       }
     }
   }
@@ -68,7 +68,7 @@ public final class ReportFile {
     if (!Files.exists(file)) {
       return Optional.empty();
     }
-    String damaged = file + " is damaged. Remove it, and the comparison begins anew.";
+    String damaged = file + " is damaged. Remove it to restart the comparison.";
     try {
       Report report = json.readValue(file.toFile(), Report.class);
       if (report == null || report.cluster() == null || report.decisions() == null) {

@@ -103,7 +103,7 @@ final class ReportLayout {
 
   private void explained(List<DifferenceGroup> findings) {
     if (!findings.isEmpty()) {
-      blocks.add(new Heading("Explained differences, which do not count against a move"));
+      blocks.add(new Heading("Explained differences, which do not block a migration"));
       findings.forEach(finding -> blocks.add(item(finding, "Why: " + finding.reason())));
     }
   }
@@ -216,7 +216,7 @@ final class ReportLayout {
     blocks.add(new Heading("What was compared"));
     say("state: " + counts(report.state()));
     say("answers to clients: " + counts(report.answers()));
-    say(report.dropped() + " answers were not compared, for lack of room or of a saved state.");
+    say(report.dropped() + " answers were not compared, because a queue was full or no saved state matched.");
     say(
         "slurmctld was asked "
             + load.questions()

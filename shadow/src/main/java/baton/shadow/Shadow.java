@@ -137,8 +137,8 @@ public final class Shadow implements AutoCloseable {
                 () ->
                     new IOException(
                         saveLocation
-                            + " (StateSaveLocation) holds no file that can be read here: run this"
-                            + " as SlurmUser, where slurmctld runs"));
+                            + " (StateSaveLocation) has no readable state file: run this"
+                                + " as SlurmUser on slurmctld's host"));
     configuration = LoadedConfiguration.read(options.slurmConf(), release.label() + ".0");
     PrivateFiles.keep(options.data());
     before = file.read().filter(this::isOfThisCluster).orElseGet(this::nothing);
@@ -326,7 +326,7 @@ public final class Shadow implements AutoCloseable {
     } catch (IOException e) {
       LOG.error("the report cannot be written: {}", e.toString());
     } catch (RuntimeException fault) {
-      LOG.error("the shadow ends", fault);
+      LOG.error("the shadow stops after an internal error", fault);
       stop.run();
     }
   }
@@ -382,7 +382,7 @@ public final class Shadow implements AutoCloseable {
       try {
         toClose.pop().close();
       } catch (Exception e) {
-        LOG.warn("not closed cleanly", e);
+        LOG.warn("a component did not close cleanly", e);
       }
     }
   }

@@ -151,7 +151,9 @@ final class SlurmctldFollower {
   private void found(SavedStates.Found found, Instant from) {
     if (found.release() != release) {
       throw new IllegalStateException(
-          "slurmctld is of release " + found.release() + " now: the shadow must be started anew");
+          "slurmctld now runs release "
+              + found.release()
+              + ": restart the shadow");
     }
     recentStates.add(found.state(), from, found.written());
     partitionsMayHaveChanged |= found.written().contains(History.Part.PARTITIONS);

@@ -103,7 +103,7 @@ final class ReportTest {
   void aDamagedFileIsNamedWithWhatToDo(String text, @TempDir Path data) throws IOException {
     Path file = Files.writeString(data.resolve("report.json"), text);
     assertEquals(
-        file + " is damaged. Remove it, and the comparison begins anew.",
+        file + " is damaged. Remove it to restart the comparison.",
         assertThrows(IOException.class, new ReportFile(data)::read).getMessage());
   }
 }

@@ -103,7 +103,7 @@ record DifferenceRule(
       }
       releases.add(
           Release.ofLabel(word)
-              .orElseThrow(() -> new IllegalArgumentException(word + " is no release")));
+              .orElseThrow(() -> new IllegalArgumentException(word + " is not a known release")));
     }
     return releases;
   }
@@ -120,7 +120,7 @@ record DifferenceRule(
     try {
       return text.isEmpty() ? null : Pattern.compile(text, Pattern.DOTALL);
     } catch (PatternSyntaxException e) {
-      throw new IllegalArgumentException(text + " is no expression: " + e.getDescription(), e);
+      throw new IllegalArgumentException(text + " is not a valid regular expression: " + e.getDescription(), e);
     }
   }
 

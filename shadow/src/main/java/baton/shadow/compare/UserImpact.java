@@ -8,9 +8,9 @@ public enum UserImpact {
   FAULT("Baton would fail"),
   NO_START("jobs would not start"),
   REFUSED("requests would be refused"),
-  EARLY_START("jobs would start that slurmctld lets wait"),
+  EARLY_START("jobs would start that slurmctld keeps pending"),
   ELSEWHERE("jobs would start elsewhere"),
-  OTHER_RESULT("commands would end otherwise"),
+  OTHER_RESULT("commands would have a different result"),
   OTHER_RECORDS("commands would show too much, or too little"),
   OTHER_VALUE("commands would show another value"),
   JSON_VALUE("JSON would have another value");

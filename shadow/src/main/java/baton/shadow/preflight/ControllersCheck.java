@@ -54,31 +54,34 @@ public final class ControllersCheck implements Check {
             NAME,
             version
                 + " answers at "
-                + place
-                + "; baton controller --slurm-version "
-                + version
-                + " stands in for it")
+                    + place
+                    + "; baton controller --slurm-version "
+                    + version
+                    + " emulates it")
         : Finding.noGo(
             NAME,
             version + " answers at " + place,
-            "Baton stands in for releases from "
+            "Baton emulates only releases "
                 + Release.OLDEST
                 + " to "
                 + Release.NEWEST
-                + " only.",
-            "Bring the cluster to one of them first.");
+                + ".",
+            "Install a supported Slurm release first.");
   }
 
   private Finding sameFile(ClusterConfiguration configuration) {
     boolean told = configuration.hashValue() != NoVal.NO_VAL;
     if (!told || configuration.hashValue() == Integer.toUnsignedLong(conf.hash())) {
-      return Finding.go(NAME, "it runs with " + conf.file() + " as it is now");
+      return Finding.go(NAME, "slurmctld runs with the current "
+          + conf.file());
     }
     return Finding.warn(
         NAME,
-        "it read another slurm.conf than " + conf.file() + " is now",
+        "slurmctld loaded a slurm.conf that differs from "
+            + conf.file(),
         "Baton would start with settings that the cluster does not run with yet.",
-        "scontrol reconfigure, or restart slurmctld, and look whether all is well.");
+        "Run scontrol reconfigure or restart slurmctld, then check that the cluster is"
+            + " healthy.");
   }
 
   /** What was told between question and answer agrees, however long a busy host took for it. */
@@ -95,38 +98,41 @@ public final class ControllersCheck implements Check {
                 + " s "
                 + (ahead > 0 ? "ahead of" : "behind")
                 + " that of this host",
-            "Munge refuses what was made five minutes ago or later than now: nodes fall silent.",
-            "Let NTP set the clocks of all hosts.");
+            "Munge rejects credentials that are expired or dated in the future, so nodes"
+                + " stop responding.",
+            "Synchronize the clocks of all hosts with NTP.");
   }
 
   private static Finding silent(Response answer) {
     SendFailure why = answer.silence().orElseThrow();
-    String found = "none answers at " + answer.place() + ": " + why.detail();
+    String found = "no slurmctld answers at "
+        + answer.place()
+        + ": " + why.detail();
     return why.reason().mayHaveArrived()
         ? Finding.noGo(
             NAME,
             found,
-            "Something listens there that is no slurmctld, or one that does not trust this host:"
-                + " Baton could not take its port over.",
+            "The process on that port is not slurmctld, or does not trust this host."
+                + " Baton could not take over the port.",
             "See what it is (ss -ltnp), and whether munge has the cluster's key.")
         : Finding.warn(
             NAME,
             found,
-            "Its release, its nodes and the clocks could not be looked at.",
-            "Run this beside the running slurmctld.");
+            "The release, nodes and clocks were not checked.",
+            "Run this command on slurmctld's host while slurmctld is running.");
   }
 
   /** Baton's controllers need such lines too: a backup is who answers there. */
   private Finding backups() {
     if (running.standbys().isEmpty()) {
       List<String> names = conf.controllers().stream().skip(1).map(ControllerHost::name).toList();
-      return Finding.go(NAME, "none stands by on " + String.join(", ", names) + ": start none");
+      return Finding.go(NAME, "no backup is running on " + String.join(", ", names) + ": do not start one");
     }
     return Finding.warn(
         NAME,
-        "a backup stands by at " + String.join(", ", running.standbys()),
+        "a backup is running at " + String.join(", ", running.standbys()),
         "When the first slurmctld is stopped, a backup takes the cluster, and two controllers would"
             + " run it.",
-        "Stop slurmctld on the backups first, and see that nothing starts it again.");
+        "Stop and disable slurmctld on the backup hosts first.");
   }
 }

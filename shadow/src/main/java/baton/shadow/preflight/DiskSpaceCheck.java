@@ -11,7 +11,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/** The place where Baton's data are to be: room, files, and what is there already. */
+/** Checks the data directory: free space, inodes and existing contents. */
 public final class DiskSpaceCheck implements Check {
   private static final String NAME = "data";
 
@@ -45,7 +45,8 @@ public final class DiskSpaceCheck implements Check {
             Finding.warn(
                 NAME,
                 there + " is on " + store.type(),
-                "Each job waits for the disk: over a network that takes longer, and may be untrue.",
+                "Each job waits for a disk sync. On a network file system, syncs are"
+                    + " slower and may not be durable.",
                 "Use a local disk."));
       }
       if (there.equals(directory) && !isEmpty(there)) {
@@ -53,7 +54,7 @@ public final class DiskSpaceCheck implements Check {
             Finding.warn(
                 NAME,
                 there + " is not empty",
-                "A controller started there goes on with what it holds.",
+                "A controller started there resumes from the existing data.",
                 "Name an empty directory, or one that does not exist."));
       }
       return findings;
@@ -61,7 +62,9 @@ public final class DiskSpaceCheck implements Check {
       return List.of(
           Finding.noGo(
               NAME,
-              "cannot look at " + there + ": " + e.getMessage(),
+              "cannot inspect "
+                  + there
+                  + ": " + e.getMessage(),
               "Baton could not start there.",
               "Name another directory."));
     }
@@ -72,10 +75,12 @@ public final class DiskSpaceCheck implements Check {
     if (free >= GOOD_BYTES) {
       return Finding.go(NAME, found);
     }
-    String remedy = "Make room: " + (GOOD_BYTES >> 30) + " GiB are enough for most clusters.";
+    String remedy = "Free some space: "
+        + (GOOD_BYTES >> 30)
+        + " GiB is enough for most clusters.";
     return free < LEAST_BYTES
-        ? Finding.noGo(NAME, found, "Baton takes no jobs with less than 256 MiB.", remedy)
-        : Finding.warn(NAME, found, "Below 256 MiB Baton takes no jobs.", remedy);
+        ? Finding.noGo(NAME, found, "Baton rejects new jobs when less than 256 MiB is free.", remedy)
+        : Finding.warn(NAME, found, "Baton rejects new jobs when less than 256 MiB is free.", remedy);
   }
 
   private static Optional<Finding> freeFiles(Path there) throws IOException {
@@ -92,8 +97,13 @@ public final class DiskSpaceCheck implements Check {
         : Optional.of(
             Finding.warn(
                 NAME,
-                "the disk of " + there + " has room for " + free + " more files",
-                "Baton keeps a file for each script: without room for them it takes no jobs.",
+                "the disk of "
+                    + there
+                    + " has "
+                    + free
+                    + " free inodes",
+                "Baton stores each script in a file, and rejects new jobs when inodes run"
+                    + " out.",
                 "Use a file system with more inodes."));
   }
 

@@ -8,7 +8,7 @@ import java.net.InetAddress;
 import java.net.NetworkInterface;
 import java.util.List;
 
-/** This host and this process: whether Baton could run here, and whether all can be looked at. */
+/** Checks that Baton could run on this host, and that this user can run all checks. */
 public final class HostCheck implements Check {
   private static final String NAME = "host";
 
@@ -26,14 +26,15 @@ public final class HostCheck implements Check {
   private Finding place() {
     for (ControllerHost host : conf.controllers()) {
       if (isHere(host.address())) {
-        return Finding.go(NAME, "this is " + host.name() + " of SlurmctldHost");
+        return Finding.go(NAME, "this host is SlurmctldHost "
+            + host.name());
       }
     }
     return Finding.warn(
         NAME,
-        "this is none of SlurmctldHost",
+        "this host is not a SlurmctldHost",
         "Clients and nodes would look for Baton at " + conf.controllers().get(0).address() + ".",
-        "Run Baton, and this, on that host.");
+        "Run Baton and this command on that host.");
   }
 
   private static boolean isHere(String address) {
@@ -52,7 +53,7 @@ public final class HostCheck implements Check {
         : Finding.warn(
             NAME,
             "this runs as uid " + uid + ", SlurmUser is " + slurmUser,
-            "What is for SlurmUser alone could not be looked at.",
+            "Data that only SlurmUser can read was not checked.",
             "Run this as root or as SlurmUser.");
   }
 }

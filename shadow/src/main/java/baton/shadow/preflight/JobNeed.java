@@ -11,7 +11,7 @@ import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
 /**
- * What a job that has not ended may want of its controller, and Baton does not give.
+ * A feature that an unfinished job may need and Baton lacks.
  *
  * @param verdict what it means
  * @param what in words that follow on "jobs"
@@ -30,8 +30,8 @@ record JobNeed(
           Verdict.NO_GO,
           "that ask for a burst buffer",
           job -> isSet(job.burstBuffer()),
-          "Those that wait go on waiting until the cluster goes back to slurmctld;"
-              + " data of those that run are not staged out.",
+          "Pending jobs stay pending until a handback. The data of running jobs is not"
+              + " staged out.",
           "Let them end before the takeover, or cancel them.");
 
   /** All else that is looked for, the worst first. */
@@ -45,29 +45,29 @@ record JobNeed(
               "Take the cluster out of the federation first, and let them end."),
           new JobNeed(
               Verdict.WARN,
-              "that wait for a limit of accounting",
+              "that wait for an accounting limit",
               job -> isIn(job, JobState.PENDING) && !isKnownReason(job.stateReason()),
-              "The limit holds them back no longer: they start as soon as there is room.",
+              "The limit no longer applies: they start as soon as resources are free.",
               "Hold them (scontrol hold) before the takeover, if the limit matters."),
           new JobNeed(
               Verdict.WARN,
               "that ask for few switches (--switches)",
               job -> job.requiredSwitches() != 0,
-              "They start wherever there are nodes.",
+              "They start on any available nodes.",
               "Name nodes of one switch: scontrol update JobId=... ReqNodeList=...."),
           new JobNeed(
               Verdict.WARN,
               "that are suspended",
               job -> isIn(job, JobState.SUSPENDED),
-              "Those that slurmctld itself suspended for others stay so: Baton resumes nothing by"
-                  + " itself.",
+              "Jobs that slurmctld suspended for other jobs stay suspended: Baton does"
+                  + " not resume them automatically.",
               "After the takeover: scontrol resume."),
           new JobNeed(
               Verdict.WARN,
               "that are being preempted",
               job -> job.preemptTime() != 0 && isIn(job, JobState.RUNNING),
-              "They run on, and what is to replace them waits.",
-              "Let that come to its end before the takeover."));
+              "They keep running, and the preempting jobs stay pending.",
+              "Let the preemption finish before the takeover."));
 
   boolean isOf(SavedJob job) {
     return has.test(job);

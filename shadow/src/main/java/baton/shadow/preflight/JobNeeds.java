@@ -11,8 +11,8 @@ import java.util.Map;
 import java.util.function.Consumer;
 
 /**
- * Counts what saved jobs want and would not get. Takes the jobs one by one, keeps no job, and looks
- * only at those that have not ended. For one thread.
+ * Counts the unfinished jobs that need unsupported features. Streams the jobs and keeps none. Not
+ * thread-safe.
  */
 public final class JobNeeds implements Consumer<SavedJob> {
   private static final String NAME = "jobs";
@@ -60,9 +60,9 @@ public final class JobNeeds implements Consumer<SavedJob> {
 
   /** How many wait, run, and are suspended, in words. */
   String summary() {
-    return "jobs that have not ended: "
+    return "unfinished jobs: "
         + states.getOrDefault(JobState.PENDING, 0L)
-        + " waiting, "
+        + " pending, "
         + states.getOrDefault(JobState.RUNNING, 0L)
         + " running, "
         + states.getOrDefault(JobState.SUSPENDED, 0L)

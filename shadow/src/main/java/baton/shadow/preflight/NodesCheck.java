@@ -22,7 +22,7 @@ import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
 /**
- * Whether all nodes can be found from here, and what slurmctld knows of them. No node is spoken to.
+ * Checks that node addresses resolve, and what slurmctld reports of the nodes. Contacts no node.
  */
 public final class NodesCheck implements Check {
   private static final String NAME = "nodes";
@@ -74,10 +74,16 @@ public final class NodesCheck implements Check {
       }
     }
     return unknown.isEmpty()
-        ? Finding.go(NAME, "addresses looked up here: " + looked + ", all known")
+        ? Finding.go(NAME, "node addresses checked: "
+            + looked
+            + ", all resolved")
         : Finding.noGo(
             NAME,
-            "no address is known here of " + list(unknown) + ", of " + looked + " looked up",
+            "this host cannot resolve "
+                + list(unknown)
+                + " ("
+                + looked
+                + " checked)",
             "Baton could not reach them, and would requeue their jobs as lost.",
             "Put them into /etc/hosts or DNS, or set NodeAddr.");
   }
@@ -106,12 +112,12 @@ public final class NodesCheck implements Check {
                     : Finding.noGo(
                         NAME,
                         "slurmd " + version + " on " + list(names),
-                        "Baton speaks to slurmd from "
+                        "Baton supports only slurmd "
                             + Release.OLDEST
                             + " to "
                             + Release.NEWEST
-                            + " only: their jobs would be lost.",
-                        "Bring these slurmd to one of those releases first.")));
+                            + ". Jobs on these nodes would be lost.",
+                        "Install a supported slurmd release on these nodes first.")));
     return findings;
   }
 
@@ -135,18 +141,20 @@ public final class NodesCheck implements Check {
                     Finding.warn(
                         NAME,
                         "down or not answering: " + names,
-                        "Baton takes them as they are: no job starts there, and nobody can say what"
-                            + " runs there still.",
-                        "Repair them, or see that nothing runs there, before the takeover.")));
+                        "Baton keeps their state. No job starts on them, and it is"
+                            + " unknown which jobs still run there.",
+                        "Before the takeover, fix these nodes or make sure that no jobs"
+                            + " run on them.")));
     named(nodes, node -> node.slurmdStartTime() > nowSeconds + MOST_SKEW_SECONDS)
         .ifPresent(
             names ->
                 findings.add(
                     Finding.warn(
                         NAME,
-                        "started later than now, by their own clocks: " + names,
-                        "Munge refuses what was made in the future: they cannot talk to Baton.",
-                        "Let NTP set the clocks of all hosts.")));
+                        "slurmd start time is in the future: " + names,
+                        "Munge rejects credentials dated in the future, so these nodes"
+                            + " cannot talk to Baton.",
+                        "Synchronize the clocks of all hosts with NTP.")));
     return findings;
   }
 

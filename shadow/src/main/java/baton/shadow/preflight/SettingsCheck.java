@@ -22,7 +22,9 @@ public final class SettingsCheck implements Check {
   public List<Finding> look() {
     List<Finding> findings = differences();
     return findings.isEmpty()
-        ? List.of(Finding.go(NAME, "all " + settings.size() + " settings of slurm.conf hold"))
+        ? List.of(Finding.go(NAME, "all "
+            + settings.size()
+            + " settings of slurm.conf are supported"))
         : findings;
   }
 

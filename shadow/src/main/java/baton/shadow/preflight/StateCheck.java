@@ -23,8 +23,8 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * What slurmctld saves, and what the jobs in it want. Scripts are not read. A slurmctld may write
- * meanwhile: what does not fit counts only if it does not fit in a second reading either.
+ * Checks slurmctld's saved state and its jobs' needs, without reading scripts. slurmctld may be
+ * writing, so an inconsistency counts only if a second read confirms it.
  */
 public final class StateCheck implements Check {
   private static final String NAME = "state";
@@ -60,7 +60,7 @@ public final class StateCheck implements Check {
           Finding.warn(
               NAME,
               directory + " may not be read by this user",
-              "What slurmctld knows of jobs could not be looked at.",
+              "The saved jobs were not checked.",
               "Run this as root or SlurmUser, or name a copy with --state."));
     }
     Optional<Reading> first = read().or(this::later);
@@ -69,11 +69,11 @@ public final class StateCheck implements Check {
           Finding.noGo(
               NAME,
               directory
-                  + " holds no file of a release from "
-                  + Release.OLDEST
-                  + " to "
+                  + " has no state file of a release from "
+                      + Release.OLDEST
+                      + " to "
                   + Release.NEWEST,
-              "What slurmctld knows of jobs could not be taken.",
+              "Baton could not import slurmctld's jobs.",
               "Run this on the controller's host, or name a copy of StateSaveLocation with"
                   + " --state."));
     }
@@ -90,7 +90,9 @@ public final class StateCheck implements Check {
     findings.add(
         Finding.go(
             NAME,
-            directory + " is of " + reading.state().release() + "; " + reading.needs().summary()));
+            directory + " is from Slurm "
+                + reading.state().release()
+                + "; " + reading.needs().summary()));
     if (!damage.isEmpty()) {
       findings.add(damaged(damage));
     }
@@ -151,12 +153,11 @@ public final class StateCheck implements Check {
         "Jobs that cannot be read would be lost.",
         "baton import --state "
             + directory
-            + " lists all; slurmctld writes a file anew when"
-            + " something in it changes.");
+            + " lists all errors. slurmctld rewrites a file when its contents change.");
   }
 
   private Finding unfit(List<Fault> faults) {
-    String found = "files that do not fit each other: ";
+    String found = "inconsistent state files: ";
     String all = found + some(faults, faults.size());
     String brief = found + some(faults, MOST_FAULTS);
     return pause.isZero()
@@ -165,14 +166,17 @@ public final class StateCheck implements Check {
             Verdict.NO_GO,
             all,
             brief,
-            "Part of a file is missing, and with it maybe jobs.",
-            "baton import --state " + directory + " lists all.")
+            "Part of a file is missing, so jobs may be missing too.",
+            "baton import --state "
+                + directory
+                + " lists all errors.")
         : new Finding(
             NAME,
             Verdict.WARN,
             all,
             brief,
-            "A slurmctld that was started just now has not saved all files; else one is cut off.",
+            "Either slurmctld has just started and has not saved all files yet, or a file"
+                + " is truncated.",
             "Run this again in five minutes, when all files have been saved.");
   }
 
@@ -187,9 +191,11 @@ public final class StateCheck implements Check {
       findings.add(
           Finding.noGo(
               NAME,
-              "it is of cluster " + name + ", slurm.conf of " + conf.clusterName(),
+              "the state belongs to cluster "
+                  + name
+                  + ", but slurm.conf names " + conf.clusterName(),
               "Baton would take jobs of another cluster.",
-              "Name the slurm.conf and the state of one cluster."));
+              "Use a slurm.conf and a state directory from the same cluster."));
     }
     boolean federated =
         reading

@@ -14,7 +14,7 @@ import java.io.IOException;
 import java.time.Instant;
 import java.util.List;
 
-/** Which jobs and reservations a takeover would have to leave behind: it is made, for nobody. */
+/** Finds the jobs and reservations that a takeover would lose, by a trial import. */
 public final class TakenState {
   private static final String NAME = "jobs";
   private static final int MOST_NAMED = 3;
@@ -48,7 +48,8 @@ public final class TakenState {
         Verdict.NO_GO,
         found + Finding.list(reasons, reasons.size()),
         found + Finding.list(reasons, MOST_NAMED),
-        "baton takeover refuses. With --without-lost it goes on, and those that run are killed.",
+        "baton takeover refuses. With --without-lost it continues, and any of these jobs"
+            + " that are running are killed.",
         "Let them end first, or give slurm.conf the nodes and partitions that they need.");
   }
 }

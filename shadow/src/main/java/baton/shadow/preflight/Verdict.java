@@ -28,7 +28,7 @@ public enum Verdict {
         return verdict;
       }
     }
-    throw new IllegalArgumentException("no verdict is " + label);
+    throw new IllegalArgumentException("unknown verdict: " + label);
   }
 
   /** The worst of all; {@link #GO} of none. */

@@ -325,7 +325,7 @@ public record RunningController(
       if (address.isUnresolved()) {
         return CompletableFuture.completedStage(
             new SendFailure(
-                SendFailure.Reason.UNREACHABLE, "no host is called " + address.getHostString()));
+                SendFailure.Reason.UNREACHABLE, "cannot resolve host " + address.getHostString()));
       }
       SendOptions options = SendOptions.to(Audience.anyone()).within(PATIENCE);
       return client.send(address, release, new Message(type, body), options);
@@ -345,7 +345,7 @@ public record RunningController(
               ? ", but error " + reply.returnCode().getAsLong()
               : "";
       return new SendFailure(
-          SendFailure.Reason.MALFORMED, "it does not tell its configuration" + code);
+          SendFailure.Reason.MALFORMED, "it did not return its configuration" + code);
     }
   }
 }

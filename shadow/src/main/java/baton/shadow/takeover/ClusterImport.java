@@ -20,7 +20,7 @@ import java.util.Optional;
 import java.util.UUID;
 
 /**
- * What came of an import that lost nothing on the way.
+ * The result of a completed import.
  *
  * @param jobs records of jobs that were taken
  * @param left what could not be taken
@@ -84,7 +84,9 @@ public record ClusterImport(int jobs, List<Fault> left, List<Fault> changes, Lis
   public static Optional<String> obstacle(ClusterState state) {
     int jobs = state.jobs().size();
     return state.facts().ownership().runs() && jobs > 0
-        ? Optional.of("the controllers run the cluster already, and have " + jobs + " jobs")
+        ? Optional.of("the controllers already run the cluster and have "
+            + jobs
+            + " jobs")
         : Optional.empty();
   }
 
@@ -172,6 +174,6 @@ public record ClusterImport(int jobs, List<Fault> left, List<Fault> changes, Lis
 
   static StateDirectory open(StateSource source) throws IOException {
     return StateDirectory.open(source)
-        .orElseThrow(() -> new IOException("no release that is known"));
+        .orElseThrow(() -> new IOException("no state file of a supported Slurm release was found"));
   }
 }

@@ -19,9 +19,9 @@ import java.util.OptionalInt;
 import java.util.Set;
 
 /**
- * Keeps slurmctld from starting on a StateSaveLocation whose cluster runs elsewhere. slurmctld of
- * every release compares the file {@code clustername} with slurm.conf before it reads anything, and
- * ends with a message that shows both names when they differ; so the name there says who runs it.
+ * Keeps slurmctld from starting on a StateSaveLocation whose cluster runs elsewhere. Every release
+ * first compares the file {@code clustername} with slurm.conf, and exits with both names if they
+ * differ. So the name in that file says what runs the cluster.
  */
 final class ClusterMark {
   /** Why slurmctld must not start. */
@@ -94,7 +94,7 @@ final class ClusterMark {
       byte[] bytes = Files.readAllBytes(directory.resolve(ClusterName.FILE));
       Optional<ClusterName> name = ClusterName.parse(bytes);
       if (name.isEmpty()) {
-        throw new IOException(directory.resolve(ClusterName.FILE) + " is no name of a cluster");
+        throw new IOException(directory.resolve(ClusterName.FILE) + " does not contain a valid cluster name");
       }
       return name;
     } catch (NoSuchFileException none) {

@@ -19,10 +19,9 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Ends a slurmctld on another host, as its own backups do. It answers REQUEST_SHUTDOWN at once, and
- * saves its state afterwards; from 24.11 on REQUEST_CONTROL tells no more, since its answer comes
- * before the state is saved. So the files tell: a slurmctld that ends writes all of {@link #SAVED},
- * whether anything has changed or not. Blocks; for one thread.
+ * Stops a slurmctld on another host, as its backups do. It answers REQUEST_SHUTDOWN (and, from
+ * 24.11, REQUEST_CONTROL) before it saves its state. So this class watches the files: at shutdown
+ * slurmctld writes all of {@link #SAVED}, changed or not. Blocking; not thread-safe.
  */
 final class DistantSlurmctld {
   private static final Duration ENDED_WITHIN = Duration.ofMinutes(2);
@@ -101,7 +100,8 @@ final class DistantSlurmctld {
       }
       if (isPast(began, within.plus(QUIET_FOR.multipliedBy(2)))) {
         throw new IOException(
-            "slurmctld at %s was asked to end, and has not saved its state in %s for %d s"
+            ("slurmctld at %s was asked to shut down, but has not saved its state in %s"
+                + " after %d s")
                 .formatted(place, site.state(), within.toSeconds()));
       }
       Thread.sleep(LOOK_MILLIS);
@@ -157,7 +157,9 @@ final class DistantSlurmctld {
         RootMessages.send(
             site, live.address(), site.release(), new Message(MessageType.REQUEST_SHUTDOWN, alone));
     if (!(outcome instanceof Replied reply) || reply.returnCode().orElse(-1) != 0) {
-      throw new IOException("slurmctld at " + live.place() + " was asked to end: " + outcome);
+      throw new IOException("the shutdown request to slurmctld at "
+          + live.place()
+          + " failed: " + outcome);
     }
   }
 }

@@ -12,8 +12,8 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * Whether slurmctld saved its jobs when it ended. It knows more than its files say, ends whether it
- * can write them or not, and says so in its log alone.
+ * Checks that slurmctld saved its jobs at shutdown. It exits even if the save fails, and reports
+ * the failure only in its log.
  */
 final class FinalSaveCheck {
   private static final long MORE_BYTES = 1 << 20;
@@ -51,7 +51,8 @@ final class FinalSaveCheck {
     long free = Files.getFileStore(state).getUsableSpace();
     if (free < wanted) {
       throw new MigrationRefused(
-          "%s has %d KiB left, and slurmctld needs some %d KiB to save its state when it ends: jobs would be lost. Make room there first."
+          ("%s has %d KiB free, but slurmctld needs about %d KiB to save its state at"
+              + " shutdown. Jobs would be lost. Free some space there first.")
               .formatted(state, free >> 10, wanted >> 10));
     }
   }

@@ -26,8 +26,8 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * From the controllers back to slurmctld, which is not running. Any step can be interrupted, and
- * all be begun again. For one thread.
+ * Migrates the cluster from the controllers back to a stopped slurmctld. Safe to interrupt and
+ * rerun at any step. Not thread-safe.
  */
 public final class Handback {
   private static final Duration CLOSED_WITHIN = Duration.ofSeconds(5);
@@ -84,16 +84,17 @@ public final class Handback {
       return;
     }
     if (owner == Ownership.STANDBY && move.slurmctld().answering().isPresent()) {
-      move.say("slurmctld runs the cluster already");
+      move.say("slurmctld already runs the cluster");
       return;
     }
     if (!owner.runs() && owner != Ownership.HANDED_BACK) {
       throw new MigrationRefused(
           "the controllers do not have the cluster: "
               + (owner == Ownership.STANDBY
-                  ? "they stand by, and slurmctld does not answer. Start it, or run baton takeover."
-                      + " Without -R slurmctld ends the jobs of partitions that slurm.conf lacks"
-                  : "a takeover ended on the way. Run baton takeover again"));
+                  ? "they are on standby, and slurmctld does not answer. Start it, or run"
+                      + " baton takeover. Without -R, slurmctld ends the jobs of partitions"
+                      + " that slurm.conf lacks"
+                  : "a takeover was interrupted. Run baton takeover again"));
     }
     move.site().requireOwnHost(Optional.empty());
     HandMadePartitions made = HandMadePartitions.of(before, move.site().conf());
@@ -109,14 +110,14 @@ public final class Handback {
       exportAhead(before);
       new UncertainLaunches(move).tellAhead(before);
       move.say(
-          "would end their service, write %s anew for slurmctld %s, and start that (%s)",
+          "would stop serving, rewrite %s for slurmctld %s, and start slurmctld (%s)",
           move.site().state(), move.site().release(), move.site().start().orElse("left to you"));
       return;
     }
     Optional<ClusterState> last = Optional.empty();
     boolean given = owner == Ownership.HANDED_BACK && move.mark().reason().isEmpty();
     if (given && StateSwap.isUsed(move.site().state())) {
-      move.say("slurmctld has run on with what was handed back");
+      move.say("slurmctld has already run with the state that was handed back");
       start(System.nanoTime());
       new UncertainLaunches(move).tellLeft(before);
       last = Optional.of(before);
@@ -125,7 +126,7 @@ public final class Handback {
       try (FetchedBlobs blobs = new FetchedBlobs(move.controllers()::blob)) {
         ClusterState settled = hasNodes ? new UncertainLaunches(move).settled(before) : before;
         Set<Fault> told = tellAhead(export(settled, blobs, ahead));
-        move.say("they can be given to slurmctld");
+        move.say("the jobs can be handed back to slurmctld");
         last = Optional.of(give(blobs, told));
       } finally {
         abandon(ahead);
@@ -134,8 +135,8 @@ public final class Handback {
     standBy();
     if (!made.names().isEmpty() && !HandMadePartitions.areKeptBy(move.site().conf())) {
       move.say(
-          "slurm.conf does not have %s: add this there before slurmctld is started again or"
-              + " reconfigured, as it would lose it then",
+          "slurm.conf does not have %s: update it before slurmctld is restarted or"
+              + " reconfigured, or slurmctld will drop them",
           made);
     }
     if (hasNodes && last.isPresent() && move.site().start().isPresent()) {
@@ -149,9 +150,10 @@ public final class Handback {
       move.own(Ownership.STANDBY);
     } catch (IOException silent) {
       throw new IOException(
-          "the cluster is slurmctld's, but the controllers were not told to stand by: "
+          "the cluster was handed back to slurmctld, but the controllers did not switch"
+              + " to standby: "
               + FailureText.of(silent)
-              + "\nRun this again when they answer; baton status is wrong until then.",
+              + "\nRun this command again when they answer. Until then, baton status is wrong.",
           silent);
     }
   }
@@ -217,7 +219,7 @@ public final class Handback {
 
   /** Ends a takeover that came to no end: what slurmctld had saved is the latest still. */
   private void giveUp(boolean dryRun) throws IOException, InterruptedException {
-    move.say("a takeover ended on the way: slurmctld goes on from what it had saved");
+    move.say("a takeover was interrupted: slurmctld resumes from its saved state");
     if (!dryRun) {
       move.own(Ownership.STANDBY); // a last part that is still under way is void from now on
       move.mark().clear();
@@ -241,7 +243,7 @@ public final class Handback {
       boolean full = Files.getFileStore(swap.next()).getUsableSpace() < LITTLE_ROOM;
       throw full
           ? new IOException(
-              "there is no room for the state of slurmctld in "
+              "not enough free space for slurmctld's state in "
                   + swap.next().getParent()
                   + ": "
                   + failure.getMessage(),
@@ -298,11 +300,11 @@ public final class Handback {
     } catch (IOException silent) {
       throw new IOException(
           FailureText.of(silent)
-              + "\nIt is not known whether the controllers still serve. Run this again, or baton"
-              + " takeover to let them go on.",
+              + "\nThe controllers may have stopped serving. Run this command again, or"
+                  + " run baton takeover to keep the cluster on Baton.",
           silent);
     }
-    move.say("the controllers serve no more: %d ms", Migration.millisSince(began));
+    move.say("the controllers stopped serving: %d ms", Migration.millisSince(began));
     try {
       ClusterState last = move.controllers().state();
       List<Fault> behind = export(last, blobs, swap);
@@ -317,7 +319,7 @@ public final class Handback {
       if (hasNodes) {
         new UncertainLaunches(move).tellLeft(last);
       }
-      move.say("what stood there before is in %s", swap.before());
+      move.say("the previous state files are in %s", swap.before());
       return last;
     } catch (IOException failure) {
       throw takeBack(swap, failure);
@@ -347,7 +349,7 @@ public final class Handback {
     }
     move.interruption().check(); // whoever interrupted it was told that the cluster goes back
     move.interruption().arrives(Runner.SLURMCTLD);
-    move.say("slurmctld answers: %d ms after the controllers ended", Migration.millisSince(began));
+    move.say("slurmctld answers: %d ms after the controllers stopped serving", Migration.millisSince(began));
   }
 
   /** Whether slurmctld has saved something since that can be taken over. */
@@ -360,7 +362,7 @@ public final class Handback {
       LastSaved.whole(StateSource.of(state));
       return true;
     } catch (DamagedState damage) {
-      move.say("what slurmctld saved since is not taken: %s", damage.places());
+      move.say("ignoring the damaged state that slurmctld saved after the handback: %s", damage.places());
       return false;
     }
   }
@@ -378,11 +380,11 @@ public final class Handback {
       second.addSuppressed(failure);
       boolean isSlurmctlds = move.slurmctld().answering().isPresent();
       return new IOException(
-          (isSlurmctlds ? "slurmctld may run the cluster: " : "NOBODY RUNS THE CLUSTER: ")
+          (isSlurmctlds ? "slurmctld may run the cluster: " : "No controller is running this cluster: ")
               + failure.getMessage()
-              + ". And "
-              + second.getMessage()
-              + "\nMend that, and run baton handback again.",
+              + ". Recovery also failed: "
+                  + second.getMessage()
+                  + "\nFix these errors, then run baton handback again.",
           second);
     }
     move.interruption().arrives(Runner.CONTROLLERS);

@@ -3,9 +3,9 @@ package baton.shadow.takeover;
 import java.io.IOException;
 
 /**
- * What Ctrl-C does to a move. Before and after the moments in which nobody runs the cluster the
- * command ends at once. In between it goes back to who ran the cluster before, by the same way as
- * after a failure; a second Ctrl-C ends it there all the same. Thread-safe.
+ * Handles Ctrl-C during a migration. While a controller runs the cluster, the command exits at
+ * once. Otherwise it first rolls back, as after a failure; a second Ctrl-C exits anyway.
+ * Thread-safe.
  */
 public final class Interruption {
   private String stands = "nothing has been changed";
@@ -21,7 +21,7 @@ public final class Interruption {
   public enum Runner {
     SLURMCTLD("slurmctld runs"),
     CONTROLLERS("the controllers run"),
-    NOBODY("nobody runs");
+    NOBODY("no controller runs");
 
     private final String runs;
 
@@ -92,16 +92,16 @@ public final class Interruption {
     }
     if (asked) {
       return new Reply(
-          "NOBODY RUNS THE CLUSTER: run baton takeover to let Baton run it, or baton handback for"
-              + " slurmctld. Jobs that run go on.",
+          "No controller is running this cluster. Run baton takeover to start Baton, or"
+              + " baton handback to start slurmctld. Running jobs continue.",
           true);
     }
     asked = true;
     return new Reply(
         "interrupted: "
             + stands
-            + ", wait for that. (Ctrl-C again ends this command at once, and leaves the cluster to"
-            + " nobody.)",
+            + ". Please wait. (A second Ctrl-C exits at once and leaves the cluster without a"
+            + " controller.)",
         false);
   }
 }

@@ -13,7 +13,7 @@ import java.util.Locale;
 import java.util.Optional;
 import java.util.function.Consumer;
 
-/** Both sides of a move, and where its steps are told. For one thread. */
+/** Both sides of a migration, and its progress output. Not thread-safe. */
 public final class Migration {
   private static final long HEAP_MIB = Runtime.getRuntime().maxMemory() >> 20;
 
@@ -48,7 +48,7 @@ public final class Migration {
     try {
       conf = LoadedConfiguration.quietly(site.conf().file(), site.release());
     } catch (StartRefused unusable) {
-      say("slurm.conf cannot be used now, and counts as it was: %s", unusable.getMessage());
+      say("cannot reload slurm.conf, using the version read earlier: %s", unusable.getMessage());
       return this;
     }
     Site now =
@@ -90,9 +90,10 @@ public final class Migration {
   static IOException failure(Throwable thrown) {
     String what =
         thrown instanceof OutOfMemoryError
-            ? "this command has too little memory for the cluster's jobs; give it more than its %d MiB, such as with BATON_JAVA_OPTS=-Xmx%dm"
+            ? ("this command ran out of memory. Raise its heap limit of %d MiB, for"
+                + " example with BATON_JAVA_OPTS=-Xmx%dm")
                 .formatted(HEAP_MIB, 4 * HEAP_MIB)
-            : "a fault of Baton: " + thrown;
+            : "internal error in Baton: " + thrown;
     return new IOException(what, thrown);
   }
 

@@ -21,8 +21,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 
 /**
- * The controllers, for the one command that moves the cluster now: what it changes is a step of its
- * move, and refused if another has taken that over. Steps are for one thread.
+ * Gives one command the exclusive right to migrate the cluster. The controllers refuse its changes
+ * once another command takes the lease. Run steps on one thread.
  */
 final class MigrationLease implements ClusterAccess {
   private static final long SAY_SECONDS = 5;
@@ -90,7 +90,7 @@ final class MigrationLease implements ClusterAccess {
           HostProcess.parse(facts.moverProcess()).filter(HostProcess::isOfThisHost);
       boolean isAlive = mover.isPresent() && mover.get().isAlive();
       if (isAlive || (facts.move() == other && !facts.moverHeard().equals(heard))) {
-        throw new MigrationRefused(refusal.get() + ": wait for its end");
+        throw new MigrationRefused(refusal.get() + ": wait for it to finish");
       }
       other = facts.move();
       heard = facts.moverHeard();
@@ -127,7 +127,7 @@ final class MigrationLease implements ClusterAccess {
       say(); // this process may have stood still, as after Ctrl-Z
     }
     if (lost.isPresent()) {
-      throw new IOException("this command was taken for dead, and ends: " + lost.get());
+      throw new IOException("this command lost its migration lease and stops: " + lost.get());
     }
   }
 

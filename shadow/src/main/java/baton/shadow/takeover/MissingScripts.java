@@ -98,9 +98,9 @@ final class MissingScripts {
       return;
     }
     move.say(
-        "%s has not confirmed the start of %s. slurmctld runs the cluster; in %d s it is made to"
-            + " check that. If you interrupt this, or one ends as TIMEOUT first, look for its output,"
-            + " and requeue or submit again what has none",
+        "%s has not confirmed the start of %s. slurmctld runs the cluster; in %d s this"
+            + " command makes it check. If you interrupt this command, or a job ends as TIMEOUT"
+            + " first, requeue or resubmit each job that has no output",
         nodes(),
         (jobs.size() == 1 ? "job " : "jobs ") + String.join(", ", jobs),
         mayStart.toSeconds());
@@ -114,16 +114,17 @@ final class MissingScripts {
         }
       }
       if (open.isEmpty()) {
-        move.say("slurmctld has checked, and queues again what did not start");
+        move.say("slurmctld has checked, and requeues the jobs that did not start");
         if (!onlyOnce.isEmpty()) {
           move.say(
-              "not so with --no-requeue: if job %s is NODE_FAIL now, it never ran; submit it again",
+              "jobs with --no-requeue are not requeued: if job %s is NODE_FAIL now, it"
+                  + " never ran; submit it again",
               String.join(", ", onlyOnce));
         }
         return;
       }
       if (System.nanoTime() - end > 0) {
-        move.say("%s does not answer: slurmctld queues its jobs again once it is DOWN", nodes());
+        move.say("%s does not answer: slurmctld requeues its jobs once it is DOWN", nodes());
         return;
       }
       Thread.sleep(AGAIN_AFTER.toMillis());

@@ -9,8 +9,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 
 /**
- * Gives a cluster the parts of an import in turn: one is under way while the next is read. For one
- * thread; the cluster is used by another, until {@link #await} has returned.
+ * Sends the parts of an import in order, one while the next is read. Not thread-safe; a background
+ * thread uses the cluster until {@link #await} returns.
  */
 final class PartSender {
   private final ClusterAccess target;
@@ -69,7 +69,7 @@ final class PartSender {
     private static final long serialVersionUID = 1;
 
     private PartRefused(String why) {
-      super("a part was refused: " + why);
+      super("the controllers refused a part of the import: " + why);
     }
   }
 

@@ -42,9 +42,9 @@ import java.util.function.Predicate;
 import java.util.regex.Pattern;
 
 /**
- * A whole takeover and handback with copies of the site's state and configuration, and its own
- * slurmctld, in namespaces that reach nobody: no node hears of it, and no file but its own changes.
- * For root, on slurmctld's host; blocks; for one thread.
+ * Runs a takeover and handback with the site's slurmctld on copies of its state and configuration.
+ * Namespaces isolate it from the nodes and the site's files. Needs root on slurmctld's host.
+ * Blocking; not thread-safe.
  */
 public final class Rehearsal {
   private static final String SCRIPT = "rehearse.sh";
@@ -146,8 +146,8 @@ public final class Rehearsal {
         && storage.toLowerCase(Locale.ROOT).endsWith("slurmdbd")
         && !Files.exists(site.state().resolve(StateFormats.ASSOCIATIONS.fileName()))) {
       throw new MigrationRefused(
-          "slurmctld has not saved its accounts yet, and a rehearsal reaches no slurmdbd: try again"
-              + " in five minutes. Nothing was changed");
+          "slurmctld has not saved its accounts yet, and a rehearsal cannot reach"
+              + " slurmdbd. Try again in five minutes. Nothing was changed");
     }
   }
 
@@ -197,7 +197,7 @@ public final class Rehearsal {
     Instant from = Instant.now();
     Forecast.Outlook outlook = Forecast.of(cluster.state(), from, Rehearsal::budget);
     say(
-        "of the jobs that wait, "
+        "of the pending jobs, "
             + outlook.started()
             + " would start"
             + (outlook.whole()

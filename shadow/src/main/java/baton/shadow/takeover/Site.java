@@ -16,7 +16,7 @@ import java.util.Locale;
 import java.util.Optional;
 
 /**
- * slurmctld's side of a move.
+ * slurmctld's side of a migration.
  *
  * @param release the one that it is of
  * @param state its StateSaveLocation
@@ -94,8 +94,8 @@ public record Site(
           "slurmctld "
               + running.map(place -> "runs at " + place.getHostAddress()).orElse("belongs on ")
               + (running.isPresent() ? "" : first.name())
-              + ", and this is another host: run this there, or say with --stop and --start how it"
-              + " is stopped and started from here");
+              + ", not on this host. Run this command there, or use --stop and --start to"
+                  + " give commands that stop and start it from here");
     }
   }
 

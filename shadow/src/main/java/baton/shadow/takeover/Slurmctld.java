@@ -19,9 +19,7 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.function.Function;
 import java.util.function.Supplier;
 
-/**
- * The site's slurmctld: how it is stopped and started here, and whether it answers. For one thread.
- */
+/** Stops, starts and probes the site's slurmctld. Not thread-safe. */
 final class Slurmctld {
   private static final Duration COMMAND_WITHIN = Duration.ofMinutes(5);
   private static final Duration ANSWER_WITHIN = Duration.ofMinutes(1);
@@ -88,7 +86,7 @@ final class Slurmctld {
 
   /** How it is stopped, for people. */
   String way() {
-    return site.stop().orElse("it is asked to end");
+    return site.stop().orElse("a shutdown request");
   }
 
   /**
@@ -121,7 +119,9 @@ final class Slurmctld {
     }
     Optional<String> place = answering();
     if (place.isPresent()) {
-      throw new IOException("a controller answers still at " + place.get() + ", after: " + way());
+      throw new IOException("a controller still answers at "
+          + place.get()
+          + " after: " + way());
     }
     return whole;
   }
@@ -193,7 +193,7 @@ final class Slurmctld {
     long end = System.nanoTime() + COMMAND_WITHIN.toNanos();
     while (process.filter(SlurmctldProcess::runs).isPresent()) {
       if (System.nanoTime() - end > 0) {
-        throw new IOException("slurmctld runs still, as process " + process.get().pid());
+        throw new IOException("slurmctld is still running as process " + process.get().pid());
       }
       Thread.sleep(ENDS_MILLIS);
     }
@@ -207,8 +207,10 @@ final class Slurmctld {
       throw new IOException(
           "slurmctld does not answer, but "
               + (last.isEmpty()
-                  ? "whether it lives cannot be told: " + site.state() + " has no heartbeat"
-                  : "it lives: its heartbeat goes on"));
+                  ? "it may still be running: "
+                      + site.state()
+                      + " has no heartbeat"
+                  : "it is still running: it updates its heartbeat file"));
     }
   }
 
@@ -222,7 +224,7 @@ final class Slurmctld {
   String again() {
     return site.start().isPresent()
         ? "which runs again"
-        : "which must be started again where it was, if it is gone";
+        : "which you must restart on its host if it has exited";
   }
 
   /** Whether it goes on with all that it is given, not with the partitions of slurm.conf. */
@@ -318,12 +320,16 @@ final class Slurmctld {
       if (System.nanoTime() - end > 0) {
         process.destroy();
         throw new IOException(
-            "it did not end within " + COMMAND_WITHIN.toMinutes() + " minutes: " + line);
+            "command did not finish within "
+                + COMMAND_WITHIN.toMinutes()
+                + " minutes: " + line);
       }
       check.goOn();
     }
     if (process.exitValue() != 0) {
-      throw new IOException("exit code " + process.exitValue() + " of: " + line);
+      throw new IOException("exit code "
+          + process.exitValue()
+          + " from command: " + line);
     }
   }
 
@@ -345,7 +351,8 @@ final class Slurmctld {
         throw new MigrationRefused(
             "this host cannot look up SlurmctldHost "
                 + host.address().getHostString()
-                + ", so it cannot tell what runs there: check DNS or /etc/hosts, or take a host that is gone out of slurm.conf, and run this again");
+                + ", so it cannot check what runs there. Check DNS or /etc/hosts, or remove the"
+                + " host from slurm.conf if it no longer exists. Then run this command again");
       }
     }
   }

@@ -9,8 +9,8 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Which release the site's slurmctld is of. What is there tells it; what an administrator says must
- * agree, for a slurmctld that cannot read its state is found out when nobody runs the cluster.
+ * Detects the release of the site's slurmctld. A release given as an option must match: otherwise
+ * slurmctld would fail to read its state while no controller is running.
  */
 public final class SlurmctldRelease {
   private static final Pattern PROGRAM =
@@ -38,8 +38,8 @@ public final class SlurmctldRelease {
               .formatted(
                   told.get(),
                   running.isPresent()
-                      ? "the slurmctld that runs is of"
-                      : "what slurmctld has saved is of",
+                      ? "the running slurmctld is release"
+                      : "slurmctld's saved state is from release",
                   found.get()));
     }
     return found.or(() -> told).orElseThrow(SlurmctldRelease::unknown);
@@ -58,7 +58,7 @@ public final class SlurmctldRelease {
     if (program.isPresent()) {
       if (told.isPresent() && !program.get().knows(told.get())) {
         throw new MigrationRefused(
-            "the slurmctld that would be started is of %s, and cannot read a state of %s: leave"
+            "the slurmctld to be started is release %s and cannot read state from %s: leave"
                     .formatted(program.get(), told.get())
                 + " --slurm-release out");
       }
@@ -66,17 +66,17 @@ public final class SlurmctldRelease {
     }
     if (told.isPresent() && saved.isPresent() && !told.equals(saved)) {
       throw new MigrationRefused(
-          "--slurm-release says %s, but the last slurmctld here was of %s. Leave the option out:"
+          "--slurm-release says %s, but the last slurmctld here was release %s."
                   .formatted(told.get(), saved.get())
-              + " a newer slurmctld reads that state too. If it is much newer, name the program in"
-              + " --start with its whole path.");
+              + " Leave the option out: a newer slurmctld reads that state too. If it is much"
+              + " newer, give its full path in --start.");
     }
     return told.or(() -> saved).orElseThrow(SlurmctldRelease::unknown);
   }
 
   private static MigrationRefused unknown() {
     return new MigrationRefused(
-        "nothing here tells the release of slurmctld: --slurm-release is needed");
+        "cannot detect the release of slurmctld: --slurm-release is needed");
   }
 
   /**

@@ -9,10 +9,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;
 
-/**
- * Waits in the place of slurmctld's backup, and takes the cluster over when it is time. For one
- * thread.
- */
+/** Acts as slurmctld's backup, and takes over on request or failure. Not thread-safe. */
 public final class StandbyTakeover {
   private static final Duration LOOK_AGAIN = Duration.ofSeconds(10);
 
@@ -49,8 +46,8 @@ public final class StandbyTakeover {
     try (BackupResponder post = BackupResponder.at(conf, index, move.site().state())) {
       move.takesPost(host + ":" + conf.slurmctldPort());
       move.say(
-          "waits at %s for scontrol takeover%s",
-          host, whenSilent ? ", and for slurmctld's end" : "");
+          "waiting at %s for scontrol takeover%s",
+          host, whenSilent ? ", or for slurmctld to fail" : "");
       while (await(post)) {
         try {
           // it may have waited for months
@@ -62,7 +59,7 @@ public final class StandbyTakeover {
           Thread.sleep(LOOK_AGAIN.toMillis());
         }
       }
-      move.say("ended: slurmctld runs the cluster on");
+      move.say("stopped waiting: no takeover was made");
     }
   }
 

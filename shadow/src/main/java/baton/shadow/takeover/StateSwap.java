@@ -174,7 +174,7 @@ final class StateSwap {
       Files.move(place, before);
     } catch (DirectoryNotEmptyException e) {
       throw new IOException(
-          place + " cannot be renamed, as a directory of a container's image: make it a volume", e);
+          place + " cannot be renamed. If it is part of a container image, make it a volume", e);
     }
     committed = true;
     Files.move(next, place);

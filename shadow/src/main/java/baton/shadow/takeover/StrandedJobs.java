@@ -66,8 +66,8 @@ public final class StrandedJobs {
                   .map(one -> line(one.getValue(), one.getKey()))
                   .collect(Collectors.joining())
               + (jobsByLack.size() > MOST_NAMED ? "and more jobs, for other such reasons\n" : "")
-              + "Put that back into slurm.conf, or let these jobs end; those that wait can be"
-              + " changed with scontrol update, or cancelled");
+              + "Put that back into slurm.conf, or let these jobs finish. You can also"
+                  + " cancel pending jobs, or change them with scontrol update");
     }
     List<Danger> dropped = DroppedRecords.of(state, conf);
     if (!dropped.isEmpty()) {

@@ -29,8 +29,8 @@ import java.util.Optional;
 import java.util.function.Function;
 
 /**
- * From slurmctld, which runs or has ended, to the controllers. Who owns the cluster is what they
- * have committed: any step can be interrupted, and all be begun again. For one thread.
+ * Migrates the cluster from a running or stopped slurmctld to the controllers. Their committed
+ * state decides ownership, so it is safe to interrupt and rerun. Not thread-safe.
  */
 public final class Takeover {
   private static final Duration ANSWER_WITHIN = Duration.ofMinutes(1);
@@ -104,7 +104,7 @@ public final class Takeover {
     }
     requireItsConf(configured, seen.live().isPresent());
     Optional<String> running = seen.live().map(RunningController.Response::place);
-    move.say("the controllers stand by for %d nodes", configured.nodes().size());
+    move.say("the controllers are on standby with %d nodes", configured.nodes().size());
     move.say("slurmctld %s", running.map(place -> "answers at " + place).orElse("does not answer"));
     List<PartitionInfo> told = seen.live().map(partitions).orElse(List.of());
     manner = new ClusterImport.Manner(false, manner.withoutLost()).telling(told);
@@ -133,9 +133,11 @@ public final class Takeover {
     if (manner.end() == SlurmctldEnd.DIED) {
       // started again, it would know no more than its files, and kill what they lack
       move.say(
-          "slurmctld has ended without saving its state: its log says why. The nodes are asked what they run. Jobs that may have run are held: look for them with squeue");
+          "slurmctld exited without saving its state: see its log. Baton asks the nodes"
+              + " which jobs they run. Jobs that may have run are held: look for them with"
+              + " squeue");
     } else if (running.isPresent()) {
-      move.say("slurmctld has saved its state and ended: %d ms", Migration.millisSince(began));
+      move.say("slurmctld saved its state and exited: %d ms", Migration.millisSince(began));
     }
     boolean mayHaveDied = running.isEmpty() || manner.end() == SlurmctldEnd.DIED;
     if (mayHaveDied && SlurmctldLog.isMissing(move.site().conf(), move.site().release())) {
@@ -153,7 +155,7 @@ public final class Takeover {
         () ->
             move.say(
                 "slurmctld is starting or ending jobs: waiting up to %d s for a pause", seconds))) {
-      move.say("it does not pause: jobs that it starts last may be queued again");
+      move.say("slurmctld is still busy: the last jobs that it starts may be requeued");
     }
   }
 
@@ -169,9 +171,9 @@ public final class Takeover {
     List<String> backups = seen.standbys().stream().filter(place -> !move.isPost(place)).toList();
     if (!backups.isEmpty()) {
       throw new MigrationRefused(
-          "slurmctld stands by at "
+          "a backup slurmctld is running at "
               + String.join(", ", backups)
-              + ", and would run the cluster too some day: stop it there first, for good");
+              + ", and could take control alongside Baton. Stop and disable it first");
     }
   }
 
@@ -184,7 +186,8 @@ public final class Takeover {
             .toList();
     if (!unknown.isEmpty()) {
       throw new MigrationRefused(
-          "the controllers stand by with an older slurm.conf, which lacks %d nodes, such as %s: start them anew (systemctl restart baton), and run this again"
+          ("the standby controllers have an older slurm.conf, which lacks %d nodes, such"
+              + " as %s. Restart them (systemctl restart baton), then run this command again")
               .formatted(unknown.size(), unknown.get(0)));
     }
   }
@@ -207,15 +210,15 @@ public final class Takeover {
       return;
     }
     String differs =
-        "the controllers stand by with another slurm.conf, which differs in: "
+        "the standby controllers have another slurm.conf, which differs in: "
             + ConfDifference.of(theirs, now);
     if (runs) {
       throw new MigrationRefused(
           differs
-              + ". Copy this one to their hosts, let them read it (systemctl reload baton), and run"
-              + " this again");
+              + ". Copy this slurm.conf to their hosts, reload them (systemctl reload"
+                  + " baton), then run this command again");
     }
-    move.say("%s. Run scontrol reconfigure when they have the cluster", differs);
+    move.say("%s. Run scontrol reconfigure after the takeover", differs);
   }
 
   /** It saves its state where slurm.conf said when it started, and not where that says now. */
@@ -231,9 +234,9 @@ public final class Takeover {
       throw new MigrationRefused(
           "slurmctld saves its state in "
               + its.get()
-              + ", and slurm.conf says "
+              + ", but slurm.conf now says "
               + now
-              + " since: start slurmctld anew first, with the state in its new place");
+              + ". Restart slurmctld with its state in the new location first");
     }
   }
 
@@ -248,7 +251,7 @@ public final class Takeover {
       if (!dryRun) {
         move.own(Ownership.ACTIVE);
       }
-      move.say("the controllers %s with their %d jobs", dryRun ? "would go on" : "go on", jobs);
+      move.say("the controllers %s with their %d jobs", dryRun ? "would resume" : "resume", jobs);
       return true;
     }
     if (owner.runs() && (marked || jobs > 0)) {
@@ -256,19 +259,20 @@ public final class Takeover {
         move.own(Ownership.ACTIVE);
         move.mark(ClusterMark.Reason.ELSEWHERE);
       }
-      move.say("the controllers run the cluster already, with %d jobs", jobs);
+      move.say("the controllers already run the cluster, with %d jobs", jobs);
       return true;
     }
     if (owner.runs()) {
       throw new MigrationRefused(
-          "the controllers do not stand by, but serve a cluster without jobs: start them with"
-              + " --standby and empty data directories");
+          "the controllers are not on standby: they serve a cluster without jobs. Start"
+              + " them with --standby and empty data directories");
     }
     if (owner == Ownership.STANDBY && marked) {
       throw new MigrationRefused(
           move.site().state()
-              + " says that Baton runs the cluster, and these controllers do not: find those that"
-              + " do. If there are none, take .runs-on-baton out of the file clustername there.");
+              + " says that Baton runs the cluster, but these controllers do not run it."
+                  + " Find the controllers that do. If there are none, remove .runs-on-baton"
+                  + " from the clustername file in that directory.");
     }
     return false;
   }
@@ -290,7 +294,7 @@ public final class Takeover {
                   return ClusterImport.ahead(
                       move.controllers(), configured, saved, manner, review());
                 });
-    move.say("what it saved last the controllers have: %d jobs", ahead.jobs().size());
+    move.say("copied slurmctld's last saved state to the controllers: %d jobs", ahead.jobs().size());
   }
 
   private JobReview review() {
@@ -303,7 +307,7 @@ public final class Takeover {
 
   private void tell(ClusterImport made) {
     move.tell("left out", made.left());
-    move.tell("otherwise from now on", made.changes());
+    move.tell("changed by the takeover", made.changes());
     move.tell("damaged, but no job needs it", made.notes());
   }
 
@@ -343,9 +347,9 @@ public final class Takeover {
     if (!ran && move.slurmctld().answering().isEmpty()) {
       move.interruption().arrives(Runner.NOBODY);
       throw new IOException(
-          "NOBODY RUNS THE CLUSTER, as before this command: "
+          "No controller is running this cluster, as before this command: "
               + failure.getMessage()
-              + "\nMend that, and run this again or start slurmctld.",
+              + "\nFix the error above, then start slurmctld or run this command again.",
           failure);
     }
     startAgain(failure);
@@ -362,11 +366,11 @@ public final class Takeover {
       move.slurmctld().start();
     } catch (IOException second) {
       throw new IOException(
-          "NOBODY RUNS THE CLUSTER: "
+          "No controller is running this cluster: "
               + failure.getMessage()
-              + ". And "
+              + ". Recovery also failed: "
               + second.getMessage()
-              + "\nMend that and start slurmctld, or run this again.",
+              + "\nFix these errors, then start slurmctld or run this command again.",
           second);
     }
   }
@@ -394,7 +398,8 @@ public final class Takeover {
     }
     move.interruption().arrives(Runner.NOBODY);
     throw new IOException(
-        "NOBODY RUNS THE CLUSTER, and its jobs run on: %s. %s.\nThen run baton handback; or run this again."
+        ("No controller is running this cluster, but running jobs continue: %s. %s.\nThen"
+            + " run baton handback. Or run this command again to retry the takeover.")
             .formatted(failure.getMessage(), loss.get()),
         failure);
   }
@@ -443,7 +448,7 @@ public final class Takeover {
               });
       move.interruption().arrives(Runner.CONTROLLERS);
       move.say(
-          "the cluster is the controllers', with %d jobs: %d ms",
+          "the controllers took over the cluster, with %d jobs: %d ms",
           made.jobs(), Migration.millisSince(began));
       tell(made);
     } catch (IOException failure) {
@@ -453,7 +458,7 @@ public final class Takeover {
     }
     owned.run();
     awaitControllers();
-    move.say("they answer: %d ms after slurmctld was asked to end", Migration.millisSince(began));
+    move.say("the controllers answer: %d ms after slurmctld was asked to stop", Migration.millisSince(began));
   }
 
   /**
@@ -464,12 +469,12 @@ public final class Takeover {
     try {
       if (move.change(Ownership.STANDBY).isPresent()) {
         move.interruption().arrives(Runner.CONTROLLERS);
-        move.say("the cluster is the controllers'");
+        move.say("the controllers took over the cluster");
         return;
       }
     } catch (IOException silent) {
       throw new IOException(
-          "the controllers do not say whether they have the cluster; run this again: "
+          "the controllers did not confirm the takeover. Run this command again. Cause: "
               + failure.getMessage(),
           silent);
     }

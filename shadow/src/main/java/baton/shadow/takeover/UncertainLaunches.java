@@ -16,9 +16,8 @@ import java.util.Set;
 import java.util.function.Predicate;
 
 /**
- * Launches of which nobody knows yet whether they reached their node, as the controller that sent
- * them has failed. slurmctld would take such a job for one that runs, and find out only minutes
- * later; the controllers ask the node and know it sooner.
+ * Launches that may not have reached their node, because the sending controller failed. slurmctld
+ * would treat such a job as running for minutes; the controllers ask the node and find out sooner.
  *
  * <p>And scripts that are held back for prologs: slurmctld would never send them, so their jobs go
  * back as waiting ones.
@@ -53,12 +52,12 @@ final class UncertainLaunches {
       last = move.controllers().state();
       open.retainAll(of(last));
       if (!open.isEmpty() && !told) {
-        say("waiting until it is known whether %s came to start", sending(last, open));
+        say("waiting for confirmation that %s started", sending(last, open));
         say("waiting for the prologs of %s", inProlog(last, open));
         told = true;
       }
     }
-    say("not known whether %s came to start: the node does not show it", sending(last, open));
+    say("cannot confirm that %s started: the node has not reported it", sending(last, open));
     return last;
   }
 
@@ -72,25 +71,26 @@ final class UncertainLaunches {
   /** Names the jobs that lost their start, as slurmctld was given this state. */
   void tellLeft(ClusterState given) {
     say(
-        "prologs still ran for %s: each is queued again",
+        "prologs were still running for %s: each is requeued",
         given.jobs().values().stream()
             .filter(job -> JobLifecycle.isPending(job) && job.launchState() == LaunchState.OWED)
             .map(job -> job.id().toString())
             .toList());
     say(
-        "prologs still ran for %s: slurmctld starts each anew, and no epilog follows the first prolog",
+        "prologs were still running for %s: slurmctld restarts each, and no epilog"
+            + " follows the first prolog",
         inProlog(given, of(given)));
     say(
-        "no node has shown the script of %s since the takeover: if there is no output once the"
-            + " prolog is over, scontrol requeue it",
+        "no node has reported the script of %s since the takeover. If there is no output"
+            + " after the prolog, run scontrol requeue",
         given.jobs().values().stream()
             .filter(job -> UnseenScript.is(job) && !isInDoubt(given, job))
             .map(job -> job.id().toString())
             .toList());
     say(
-        "no node has shown the script of %s since slurmctld died, and it may have run: it goes"
-            + " back with Requeue=0. If it ends as NODE_FAIL or TIMEOUT and has left no output,"
-            + " submit it again",
+        "no node has reported the script of %s since slurmctld died, and it may have run."
+            + " It is handed back with Requeue=0. If it ends as NODE_FAIL or TIMEOUT without"
+            + " output, submit it again",
         given.jobs().values().stream()
             .filter(job -> UnseenScript.mayHaveEnded(given.facts(), job))
             .map(job -> job.id().toString())

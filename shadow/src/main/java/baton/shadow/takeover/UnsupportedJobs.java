@@ -8,7 +8,7 @@ import baton.shadow.preflight.JobNeeds;
 import java.io.IOException;
 import java.util.StringJoiner;
 
-/** What some jobs want of their controller cannot be had of Baton, and they would suffer. */
+/** Refuses a takeover if jobs need features that Baton lacks. */
 final class UnsupportedJobs implements JobReview {
   private final JobNeeds needs;
 
@@ -30,6 +30,6 @@ final class UnsupportedJobs implements JobReview {
     for (Finding one : needs.obstacles()) {
       all.add(one.found() + "\n  " + one.otherwise() + "\n  -> " + one.remedy());
     }
-    throw new IOException(all + "\n--without-lost goes on all the same.");
+    throw new IOException(all + "\nUse --without-lost to continue anyway.");
   }
 }

@@ -12,7 +12,7 @@ while read -r _ place kind _; do
   place=$(printf '%b' "$place")
   # what another mount covers cannot be reached
   if [ "$kind" = autofs ] || ! mountpoint -q "$place"; then continue; fi
-  mount -o remount,bind,ro "$place" || { echo "cannot be kept from changes: $place" >&2; exit 1; }
+  mount -o remount,bind,ro "$place" || { echo "cannot remount read-only: $place" >&2; exit 1; }
 done </proc/self/mounts
 
 first=${HOSTS%%=*}
@@ -49,7 +49,7 @@ failed() { echo "$1" >&2; tail -n 40 "$WORK/baton.log" "$WORK/slurmctld.log" >&2
 
 version=$(slurmctld -V 2>/dev/null) || true
 if [[ $version != *" $RELEASE."* ]]; then
-  echo "the cluster is of Slurm $RELEASE, and the first slurmctld in PATH is ${version:-missing}: put the cluster's own first" >&2
+  echo "the cluster runs Slurm $RELEASE, but the first slurmctld in PATH is ${version:-missing}: put the cluster's own first" >&2
   exit 1
 fi
 echo "-- slurmctld starts on a copy"
@@ -58,13 +58,13 @@ echo "-- slurmctld starts on a copy"
 # It may end after it has gone to the background; a large queue takes minutes to load.
 deadline=$((SECONDS + 600))
 until timeout 5 squeue -h -n none >/dev/null 2>&1; do
-  grep -qsx slurmctld /proc/[0-9]*/comm || failed "slurmctld has ended at its start"
+  grep -qsx slurmctld /proc/[0-9]*/comm || failed "slurmctld exited during startup"
   [ $SECONDS -lt $deadline ] || failed "slurmctld does not answer within ten minutes"
   sleep 0.1
 done
 before=$(queue PD,R,S) || failed "slurmctld does not answer"
 ran=$(running)
-echo "it has $(grep -c . <<<"$before" || true) jobs that wait or run, counting each task of an array"
+echo "it has $(grep -c . <<<"$before" || true) unfinished jobs, counting each task of an array"
 
 : >"$WORK/baton.log"
 "$WORK/baton" controller --standby --slurm-conf "$SLURM_CONF" --data "$WORK/data" --id rehearsal \
@@ -93,11 +93,11 @@ missing=$({ echo "$missing"; gone "$before" "$(queue all)"; } | sed '/^$/d' | so
 kill $controller
 wait $controller || true
 if [ -n "$otherwise" ]; then
-  echo "jobs that ran otherwise under Baton, as slurmctld had them:"
+  echo "jobs that ran differently under Baton, as slurmctld had them:"
   echo "$otherwise"
 fi
 if [ -n "$missing" ]; then
-  echo "jobs that were otherwise afterwards, or gone:"
+  echo "jobs that were changed or missing afterwards:"
   echo "$missing"
   exit 3
 fi

@@ -76,7 +76,7 @@ final class ControllersCheckTest {
 
   @Test
   void aFileThatWasChangedSinceIsTold() throws Exception {
-    says(Verdict.WARN, "another slurm.conf", look(runs("24.11.5", 1), 0).get(1));
+    says(Verdict.WARN, "a slurm.conf that differs", look(runs("24.11.5", 1), 0).get(1));
   }
 
   @Test
@@ -99,8 +99,8 @@ final class ControllersCheckTest {
   /** Where nobody listens Baton can; where something else does it cannot. */
   @Test
   void aFreePortIsNoObstacleAndAStrangerIs() throws Exception {
-    says(Verdict.WARN, "none answers", look(silent(SendFailure.Reason.REFUSED), 0).get(0));
-    says(Verdict.NO_GO, "none answers", look(silent(SendFailure.Reason.MALFORMED), 0).get(0));
+    says(Verdict.WARN, "no slurmctld answers", look(silent(SendFailure.Reason.REFUSED), 0).get(0));
+    says(Verdict.NO_GO, "no slurmctld answers", look(silent(SendFailure.Reason.MALFORMED), 0).get(0));
   }
 
   @Test
@@ -108,8 +108,8 @@ final class ControllersCheckTest {
     SendFailure failure = new SendFailure(SendFailure.Reason.MALFORMED, "it stands by");
     String backup = "SlurmctldHost=ctl2(127.0.0.1)";
     List<Finding> findings = look(answer(Optional.empty(), Optional.of(failure), true), 0, backup);
-    says(Verdict.WARN, "a backup stands by at ctl:6817", findings.get(findings.size() - 1));
+    says(Verdict.WARN, "a backup is running at ctl:6817", findings.get(findings.size() - 1));
     List<Finding> none = look(runs("24.11.5", NoVal.NO_VAL), 0, backup);
-    says(Verdict.GO, "none stands by on ctl2", none.get(none.size() - 1));
+    says(Verdict.GO, "no backup is running on ctl2", none.get(none.size() - 1));
   }
 }

@@ -49,7 +49,7 @@ final class NodesCheckTest {
   void nodesOfOneReleaseAreOneFinding() throws Exception {
     List<Finding> findings = look(node("n1"), node("n2"));
     assertEquals(Verdict.GO, Verdict.of(findings), findings::toString);
-    says(Verdict.GO, "addresses looked up here: 2, all known", node("n1"));
+    says(Verdict.GO, "node addresses checked: 2, all resolved", node("n1"));
     says(Verdict.GO, "slurmd 24.11.5 on n[1-2]", node("n1"), node("n2"));
   }
 
@@ -68,7 +68,7 @@ final class NodesCheckTest {
         node("n2").nodeState(IDLE | NodeFlag.NO_RESPOND));
     says(
         Verdict.WARN,
-        "started later than now, by their own clocks: n1",
+        "slurmd start time is in the future: n1",
         node("n1").slurmdStartTime(NOW + 60));
   }
 }

@@ -42,8 +42,8 @@ final class StateCheckTest {
   @Test
   void itsJobsAreCounted() throws Exception {
     List<Finding> findings = look(FIXTURE, Duration.ZERO);
-    says(Verdict.GO, "is of 24.11; jobs that have not ended: ", findings);
-    says(Verdict.NO_GO, "it is of cluster state2411, slurm.conf of one", findings);
+    says(Verdict.GO, "is from Slurm 24.11; unfinished jobs: ", findings);
+    says(Verdict.NO_GO, "the state belongs to cluster state2411, but slurm.conf names one", findings);
   }
 
   @Test
@@ -51,7 +51,7 @@ final class StateCheckTest {
     Path empty = Files.createDirectory(directory.resolve("empty"));
     List<Finding> findings = look(empty, Duration.ZERO);
     assertEquals(1, findings.size(), findings::toString);
-    says(Verdict.NO_GO, empty + " holds no file of a release from 22.05 to 26.05", findings);
+    says(Verdict.NO_GO, empty + " has no state file of a release from 22.05 to 26.05", findings);
   }
 
   @Test
@@ -68,7 +68,7 @@ final class StateCheckTest {
   void filesThatDoNotFitMayBeMendedByASlurmctldThatRuns() throws Exception {
     Path state = copy();
     Files.delete(state.resolve("job_state"));
-    says(Verdict.NO_GO, "files that do not fit each other: ", look(state, Duration.ZERO));
-    says(Verdict.WARN, "files that do not fit each other: ", look(state, Duration.ofMillis(1)));
+    says(Verdict.NO_GO, "inconsistent state files: ", look(state, Duration.ZERO));
+    says(Verdict.WARN, "inconsistent state files: ", look(state, Duration.ofMillis(1)));
   }
 }

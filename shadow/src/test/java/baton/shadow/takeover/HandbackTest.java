@@ -87,7 +87,7 @@ final class HandbackTest {
           1, beside.filter(path -> path.getFileName().toString().contains(".before-")).count());
     }
     handBack();
-    assertTrue(site.said().endsWith("slurmctld runs the cluster already"), site::said);
+    assertTrue(site.said().endsWith("slurmctld already runs the cluster"), site::said);
   }
 
   /** One that is cut off answers with an error code in the place of its configuration. */
@@ -129,7 +129,7 @@ final class HandbackTest {
     new Takeover(site.move()).run(false);
     site.heard =
         step -> {
-          if (step.startsWith("the controllers serve no more")) {
+          if (step.startsWith("the controllers stopped serving")) {
             newDirectories().forEach(HandbackTest::spoil);
           }
         };
@@ -292,7 +292,7 @@ final class HandbackTest {
     site.stop = "true";
     String failure = assertThrows(IOException.class, this::handBack).getMessage();
     assertTrue(failure.startsWith("the cluster stayed with the controllers"), failure);
-    assertTrue(site.said().contains("slurmctld saved since is not taken: job_state at byte "));
+    assertTrue(site.said().contains("slurmctld saved after the handback: job_state at byte "));
     assertEquals(Ownership.ACTIVE, site.ownership());
     assertEquals(jobs, site.controllers.state().jobs().size());
     assertEquals(Optional.of(ClusterMark.Reason.ELSEWHERE), site.mark());
@@ -316,7 +316,7 @@ final class HandbackTest {
     String said = site.said();
     assertTrue(site.isRunning());
     assertTrue(said.contains(lost), said);
-    assertTrue(said.indexOf(lost) < said.indexOf("they can be given to slurmctld"), said);
+    assertTrue(said.indexOf(lost) < said.indexOf("the jobs can be handed back to slurmctld"), said);
     assertEquals(said.indexOf(lost), said.lastIndexOf(lost), said);
   }
 
@@ -324,13 +324,13 @@ final class HandbackTest {
   @Test
   void whoMayNotHaveStartedIsWaitedFor() throws Exception {
     new Takeover(site.move()).run(false);
-    String wait = "waiting until it is known whether job ";
+    String wait = "waiting for confirmation that job ";
     site.view = state -> site.said().contains(wait) ? state : PlayedSite.launching(state);
     handBack();
     String said = site.said();
     assertTrue(said.contains(wait), said);
-    assertTrue(said.indexOf(wait) < said.indexOf("they can be given to slurmctld"), said);
-    assertFalse(said.contains("not known whether"), said);
+    assertTrue(said.indexOf(wait) < said.indexOf("the jobs can be handed back to slurmctld"), said);
+    assertFalse(said.contains("cannot confirm that"), said);
     assertTrue(site.isRunning());
   }
 
@@ -351,7 +351,7 @@ final class HandbackTest {
           }
         };
     assertThrows(InterruptedException.class, this::handBack, site::said);
-    assertTrue(site.said().contains("slurmctld has run on"), site::said);
+    assertTrue(site.said().contains("slurmctld has already run"), site::said);
   }
 
   @Test
@@ -363,15 +363,15 @@ final class HandbackTest {
     assertTrue(site.said().contains("at most for the prologs of job "), site::said);
     handBack();
     assertTrue(site.said().contains(wait), site::said);
-    assertFalse(site.said().contains("prologs still ran"), site::said);
+    assertFalse(site.said().contains("prologs were still running"), site::said);
   }
 
   @Test
   void aJobWhosePrologBeganTooLateIsNamed() throws Exception {
     new Takeover(site.move()).run(false);
-    site.view = state -> site.said().contains("can be given") ? PlayedSite.inProlog(state) : state;
+    site.view = state -> site.said().contains("can be handed back") ? PlayedSite.inProlog(state) : state;
     handBack();
-    assertTrue(site.said().contains("prologs still ran for job "), site::said);
+    assertTrue(site.said().contains("prologs were still running for job "), site::said);
   }
 
   @Test
@@ -386,7 +386,7 @@ final class HandbackTest {
                 .map(next -> PlayedSite.withProlog(next, true))
                 .orElse(state);
     handBack();
-    assertTrue(site.said().contains("no node has shown the script of job"), site::said);
+    assertTrue(site.said().contains("no node has reported the script of job"), site::said);
   }
 
   /** Its launch was dropped when slurmctld ended. Given back as running, it would time out. */
@@ -395,11 +395,11 @@ final class HandbackTest {
     new Takeover(site.move()).run(false);
     site.view =
         state ->
-            site.said().contains("waiting until it is known whether job")
+            site.said().contains("waiting for confirmation that job")
                 ? state
                 : PlayedSite.withUnseenScript(state);
     handBack();
-    assertTrue(site.said().contains("waiting until it is known whether job"), site::said);
+    assertTrue(site.said().contains("waiting for confirmation that job"), site::said);
   }
 
   @Test
@@ -528,7 +528,7 @@ final class HandbackTest {
     new Handback(site.move()).run(true);
     assertFalse(site.isRunning());
     assertEquals(Ownership.ACTIVE, site.ownership());
-    assertTrue(site.said().contains("would end their service"), site::said);
+    assertTrue(site.said().contains("would stop serving"), site::said);
   }
 
   @Test

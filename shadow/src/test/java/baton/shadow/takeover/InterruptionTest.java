@@ -26,7 +26,7 @@ final class InterruptionTest {
     assertDoesNotThrow(interruption::check, "the way back is not interrupted");
     Reply second = interruption.signal();
     assertTrue(second.ends());
-    assertTrue(second.text().startsWith("NOBODY RUNS THE CLUSTER"), second.text());
+    assertTrue(second.text().startsWith("No controller is running this cluster"), second.text());
   }
 
   /** The boot units must follow the cluster, or nobody runs it after a reboot. */

@@ -116,7 +116,7 @@ final class MigrationLeaseTest {
     move.slurmctld().isDead();
     move.alone("baton takeover", () -> {});
     String said = assertThrows(IOException.class, move.slurmctld()::stop).getMessage();
-    assertTrue(said.contains("whether it lives cannot be told"), said);
+    assertTrue(said.contains("it may still be running"), said);
   }
 
   @Test

@@ -36,7 +36,7 @@ final class MissingScriptsTest {
           .find(Duration.ZERO, node -> asked.add(node.name()) && asked.size() > 1);
       assertEquals(List.of(sent.batchHost(), sent.batchHost()), asked, "until it answers");
       assertTrue(site.steps.get(before).contains("job " + sent.id()), site::said);
-      assertTrue(site.said().endsWith("queues again what did not start"), site::said);
+      assertTrue(site.said().endsWith("requeues the jobs that did not start"), site::said);
     }
   }
 

@@ -82,10 +82,10 @@ final class TakeoverTest {
     assertEquals(Optional.of(ClusterMark.Reason.ELSEWHERE), site.mark());
     int jobs = site.controllers.state().jobs().size();
     assertTrue(jobs > 0);
-    assertTrue(site.said().contains("the controllers', with " + jobs + " jobs"), site::said);
+    assertTrue(site.said().contains("took over the cluster, with " + jobs + " jobs"), site::said);
     assertFalse(site.said().contains("damaged"), site::said);
     takeOver();
-    assertTrue(site.said().endsWith("run the cluster already, with " + jobs + " jobs"), site::said);
+    assertTrue(site.said().endsWith("already run the cluster, with " + jobs + " jobs"), site::said);
   }
 
   @Test
@@ -141,7 +141,7 @@ final class TakeoverTest {
     staysWithSlurmctld();
     assertThrows(MigrationRefused.class, () -> new Takeover(site.move()).run(true));
     withoutLost().run(true);
-    assertTrue(site.said().contains("otherwise from now on:"), site::said);
+    assertTrue(site.said().contains("changed by the takeover:"), site::said);
     staysWithSlurmctld();
     withoutLost().run(false);
     assertEquals(Ownership.ACTIVE, site.ownership());
@@ -186,7 +186,7 @@ final class TakeoverTest {
     byte[] whole = Files.readAllBytes(site.state.resolve("job_state"));
     site.stop += " && truncate -s 100 '" + site.state + "/job_state'";
     String failure = assertThrows(IOException.class, this::takeOver).getMessage();
-    assertTrue(failure.startsWith("NOBODY RUNS THE CLUSTER, and its jobs run on"), failure);
+    assertTrue(failure.startsWith("No controller is running this cluster, but running jobs continue"), failure);
     assertTrue(failure.contains("would lose partition main, with jobs "), failure);
     assertTrue(site.said().contains("if this fails, slurmctld is not started again"), site::said);
     assertFalse(site.isRunning());
@@ -206,12 +206,12 @@ final class TakeoverTest {
     // the mark cannot be written, as on a full disk
     site.heard =
         step -> {
-          if (step.startsWith("what it saved last")) {
+          if (step.startsWith("copied slurmctld's last saved state")) {
             block(site.state.resolve("clustername"));
           }
         };
     String failure = assertThrows(IOException.class, this::takeOver).getMessage();
-    assertTrue(failure.startsWith("NOBODY RUNS THE CLUSTER, as before"), failure);
+    assertTrue(failure.startsWith("No controller is running this cluster, as before"), failure);
   }
 
   private static void block(Path file) {
@@ -228,7 +228,7 @@ final class TakeoverTest {
   void aSlurmctldThatStillAnswersKeepsTheCluster() throws Exception {
     site.stop = "true";
     String failure = assertThrows(IOException.class, this::takeOver).getMessage();
-    assertTrue(failure.contains("a controller answers still at ctl:6817"), failure);
+    assertTrue(failure.contains("a controller still answers at ctl:6817"), failure);
     staysWithSlurmctld();
   }
 
@@ -237,7 +237,7 @@ final class TakeoverTest {
   void aSlurmctldThatEndsWithoutSavingIsTakenForDead() throws Exception {
     site.stop = "rm '" + directory.resolve("running") + "'";
     takeOver();
-    assertTrue(site.said().contains("slurmctld has ended without saving its state"), site::said);
+    assertTrue(site.said().contains("slurmctld exited without saving its state"), site::said);
     assertFalse(site.isRunning());
     assertNotNull(site.controllers.state().facts().unsavedAt());
   }
@@ -322,7 +322,7 @@ final class TakeoverTest {
     Files.delete(directory.resolve("running"));
     site.stop = "true";
     new Takeover(site.move()).run(true);
-    assertTrue(site.said().contains("Run scontrol reconfigure when they have"), site::said);
+    assertTrue(site.said().contains("Run scontrol reconfigure after the takeover"), site::said);
   }
 
   @Test
@@ -359,7 +359,7 @@ final class TakeoverTest {
   @Test
   void aBackupWouldRunTheClusterToo() throws Exception {
     site.hasBackup = true;
-    assertTrue(refusal().startsWith("slurmctld stands by at ctl:6817"), this::refusal);
+    assertTrue(refusal().startsWith("a backup slurmctld is running at ctl:6817"), this::refusal);
     staysWithSlurmctld();
   }
 
@@ -368,7 +368,7 @@ final class TakeoverTest {
   void whatRunsOnBatonAlreadyIsNotTakenByOthers() throws Exception {
     Files.delete(directory.resolve("running"));
     new ClusterMark(site.state).set(ClusterMark.Reason.ELSEWHERE, "state2411");
-    assertTrue(refusal().contains("find those that do"), this::refusal);
+    assertTrue(refusal().contains("Find the controllers that do"), this::refusal);
     assertEquals(Ownership.STANDBY, site.ownership());
   }
 

@@ -37,6 +37,7 @@ public final class DisplacedScripts {
                 jobs.stream().map(JobId::toString).toList(),
                 "slurmctld would kill such a job within half an hour: it counts the job's nodes in"
                     + " another order, and looks for the script on the wrong one",
-                "wait for its end, and keep new jobs of several nodes from starting meanwhile"));
+                "wait for the job to finish, and keep new multi-node jobs from starting"
+                    + " meanwhile"));
   }
 }

@@ -84,8 +84,8 @@ public final class DroppedRecords {
     return dynamic == 0 || (most != NoVal.NO_VAL && needed <= most)
         ? Optional.empty()
         : danger(
-            "slurmctld would lose dynamic nodes, and end their jobs: MaxNodeCount has no room for"
-                + " them",
+            "slurmctld would lose dynamic nodes, and end their jobs: MaxNodeCount is too"
+                + " low",
             "set MaxNodeCount=" + needed + " or more in slurm.conf");
   }
 

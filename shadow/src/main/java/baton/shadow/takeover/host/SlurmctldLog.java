@@ -14,7 +14,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.regex.Pattern;
 
-/** What slurmctld writes to its log from a moment on: why it does not start stands there. */
+/** Reads slurmctld's log from a given point, to explain a failed start. */
 public final class SlurmctldLog {
   private static final int MOST_BYTES = 64 << 10;
 
@@ -100,8 +100,7 @@ public final class SlurmctldLog {
   /** The last of it, for people: what slurmctld complained of, if it did. */
   public String end() {
     if (file.isEmpty()) {
-      return "Why stands in its log: slurm.conf names no SlurmctldLogFile, so look at journalctl -u"
-          + " slurmctld.";
+      return "slurm.conf sets no SlurmctldLogFile. For the cause, see journalctl -u slurmctld.";
     }
     List<String> all = lines();
     List<String> faults =
