@@ -31,7 +31,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 
-/** What slurmctld goes on with towards slurmdbd. */
+/** Exports the accounting state for slurmctld. */
 final class ExportedAccounting {
 
   /** What names a record in the database while it has no number. */
@@ -86,7 +86,9 @@ final class ExportedAccounting {
           messages.add(packed);
         }
       } catch (RuntimeException | StackOverflowError thrown) {
-        String reason = "message " + message.id() + " cannot be said in " + files.release();
+        String reason = "message "
+            + message.id()
+            + " cannot be encoded for " + files.release();
         files.aside().add(DbdMessages.FILE, reason, message, thrown);
       }
     }
@@ -114,14 +116,16 @@ final class ExportedAccounting {
         messages.add(packed);
       }
     } catch (RuntimeException | StackOverflowError thrown) {
-      String reason = "slurmdbd cannot be told that job " + job.id() + " waits again";
+      String reason = "cannot report to slurmdbd that job "
+          + job.id()
+          + " is pending again";
       files.aside().add(DbdMessages.FILE, reason, job, thrown);
     }
   }
 
   /** Writes which resources are counted; returns the path. */
   String tres(SavedTres counted) throws IOException {
-    files.write(StateFormats.TRES, header(), List.of(counted), all -> "what is counted");
+    files.write(StateFormats.TRES, header(), List.of(counted), all -> "the TRES list");
     return StateFormats.TRES.fileName();
   }
 

@@ -6,8 +6,8 @@ import java.util.List;
 import java.util.stream.Collectors;
 
 /**
- * Jobs that have not ended, or reservations, which cannot be taken over. Their nodes would kill
- * those that run, as nobody knows them any more.
+ * Unfinished jobs or reservations that cannot be taken over. Nodes would kill the running jobs, as
+ * the controller would not know them.
  */
 public final class LeftBehind extends IOException {
   private static final long serialVersionUID = 1;
@@ -23,7 +23,8 @@ public final class LeftBehind extends IOException {
                 .map(fault -> "  " + fault.toString().replaceAll("\\p{Cntrl}", "?") + "\n")
                 .collect(Collectors.joining())
             + (losses.size() > MOST_NAMED ? "  and more\n" : "")
-            + "Let these jobs end, or give slurm.conf what they need, and run this again."
-            + " --without-lost goes on without them: those that run are killed.");
+            + "Let these jobs finish, or add what they need to slurm.conf, then run this"
+                + " command again. --without-lost continues without them, and the running"
+                + " ones are killed.");
   }
 }

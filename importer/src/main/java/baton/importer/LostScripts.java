@@ -61,7 +61,7 @@ record LostScripts(ClusterState state, List<Fault> losses, List<Fault> changes) 
           changes.add(told(name + " cannot start, and is cancelled: " + one.getValue()));
           next = cancelled(next.with(runsOnce(job)), job.id(), time);
         } else {
-          changes.add(told(name + " runs on, but not again: " + one.getValue()));
+          changes.add(told(name + " keeps running, but cannot be requeued: " + one.getValue()));
           next = next.with(runsOnce(job));
         }
       }

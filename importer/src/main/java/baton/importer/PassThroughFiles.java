@@ -20,9 +20,9 @@ import java.util.OptionalInt;
 import java.util.Set;
 
 /**
- * What Baton kept for slurmctld and does not honour: accounting, federation and the like. For the
- * release that saved it goes back byte for byte; for another each record is said anew, as far as
- * that release has words for it.
+ * Files that Baton keeps for slurmctld but does not use, such as accounting and federation. The
+ * release that saved them gets the same bytes; for another, each record is re-encoded as far as
+ * possible.
  */
 final class PassThroughFiles {
   private static final Set<StateFormat<?, ?>> OF_BATON =
@@ -127,7 +127,7 @@ final class PassThroughFiles {
               ? DbdMessages.parse(bytes.get(), new ArrayList<>()).messages().size()
                   + " messages to slurmdbd stay behind"
               : "stays behind";
-      aside.name(path, what + ": it is of " + kept.release());
+      aside.name(path, what + ": saved by Slurm " + kept.release());
     }
   }
 }

@@ -15,7 +15,7 @@ import baton.protocol.type.NoVal;
 import java.util.List;
 import java.util.function.Consumer;
 
-/** Reboots that slurmctld was asked for, and that Baton cannot bring to their end. */
+/** Reboots requested from slurmctld that Baton cannot complete. */
 final class SavedReboots {
   private SavedReboots() {}
 
@@ -67,7 +67,7 @@ final class SavedReboots {
                 StateFormats.NODES.fileName(),
                 "node "
                     + node.name()
-                    + " is not rebooted, as was asked for"
+                    + " will not get its requested reboot"
                     + (NodeLifecycle.has(node, NodeFlag.DRAIN) ? "; it stays drained" : "")));
       }
     }

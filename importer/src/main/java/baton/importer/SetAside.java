@@ -13,8 +13,8 @@ import java.util.Collections;
 import java.util.List;
 
 /**
- * What slurmctld is not given, or not whole: each is named in the report, and stands as Baton has
- * it in a file of the StateSaveLocation, for people. slurmctld leaves that alone. For one thread.
+ * Records that slurmctld does not get in full. Each is reported, and written as text to a file in
+ * the StateSaveLocation that slurmctld ignores. Not thread-safe.
  */
 final class SetAside {
   /** Its path there; an import does not keep it. */
@@ -57,7 +57,7 @@ final class SetAside {
   void writeTo(StateWriter target) throws IOException {
     if (!text.toString().isEmpty()) {
       target.write(FILE, text.toString().getBytes(StandardCharsets.UTF_8));
-      name(FILE, "has them as Baton has them");
+      name(FILE, "contains Baton's copy of these records");
     }
   }
 

@@ -164,7 +164,7 @@ public final class StateImporter {
         // a crontab that the cluster has is the cluster's to change, and to delete
         paths.remove(path);
       } else {
-        faults.add(Fault.of(path, "is too large to be shown by scrontab; its jobs go on"));
+        faults.add(Fault.of(path, "is too large for scrontab to show; its jobs continue"));
       }
     }
     keep(paths, parts);

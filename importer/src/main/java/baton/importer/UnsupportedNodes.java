@@ -13,7 +13,7 @@ import baton.protocol.type.Behaviour;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Nodes that Baton would expect an answer of, and set down with their jobs. */
+/** Nodes that would not respond, so Baton would set them down and end their jobs. */
 final class UnsupportedNodes {
   private static final long OFF =
       NodeFlag.POWERED_DOWN | NodeFlag.POWERING_DOWN | NodeFlag.POWERING_UP | NodeFlag.POWER_DOWN;
@@ -45,7 +45,7 @@ final class UnsupportedNodes {
   static List<Fault> mapped(ClusterState state) {
     return state.nodes().values().stream()
         .filter(node -> NodeLifecycle.has(node, NodeFlag.DYNAMIC_FUTURE))
-        .map(node -> fault(node, "came by slurmd -F: from now on start it with -N " + node.name()))
+        .map(node -> fault(node, "registered with slurmd -F: from now on start it with -N " + node.name()))
         .toList();
   }
 

@@ -43,7 +43,7 @@ final class ArrayFacts {
     try {
       return BitString.parseHex(Math.toIntExact(saved.bitCount()), mask);
     } catch (IllegalArgumentException | ArithmeticException e) {
-      throw new Unmappable("stands for tasks of an array that cannot be read: " + e.getMessage());
+      throw new Unmappable("has an unreadable list of array tasks: " + e.getMessage());
     }
   }
 

@@ -12,7 +12,7 @@ import java.util.List;
 import java.util.function.Function;
 
 /**
- * How a saved value and the model's stand for each other.
+ * Converts between a saved value and the model's.
  *
  * @param <V> as saved
  * @param <T> as in the model
@@ -74,7 +74,7 @@ record Conversion<V, T>(Function<V, T> reader, Function<T, V> writer) {
           ? List.of()
           : HostList.parse(list).hosts().stream().map(NodeName::of).toList();
     } catch (HostListException e) {
-      throw new Unmappable("names nodes wrongly: " + e.getMessage());
+      throw new Unmappable("has an invalid node list: " + e.getMessage());
     }
   }
 

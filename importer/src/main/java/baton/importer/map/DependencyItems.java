@@ -33,7 +33,8 @@ final class DependencyItems {
     }
     String words = ofItems(saved.dependencies());
     if (words == null || DependencyExpression.parse(words) == null) {
-      throw new Unmappable("depends on others by " + saved.dependency() + ", which makes no sense");
+      throw new Unmappable("has an invalid dependency: "
+          + saved.dependency());
     }
     return words;
   }

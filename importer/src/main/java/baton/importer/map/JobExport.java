@@ -44,8 +44,8 @@ import java.util.Objects;
 import java.util.function.Consumer;
 
 /**
- * Makes of a job, and of what slurmctld had saved of it, what slurmctld is to load. A part of it
- * that throws is left out and noted: slurmctld kills a job that it is not told of.
+ * Builds slurmctld's record from a job and its earlier saved record. A part that throws is omitted
+ * and reported, because slurmctld kills a job that has no record.
  */
 final class JobExport {
   /** Begins what is told of a record; a part of it follows. */
@@ -104,9 +104,9 @@ final class JobExport {
     parts.put(
         "part of its request",
         (now, was, saved, own) -> RequestFacts.update(now.request(), was, saved));
-    parts.put("which of its partitions are left", (now, was, saved, own) -> partitions(now, saved));
+    parts.put("its remaining partitions", (now, was, saved, own) -> partitions(now, saved));
     parts.put(
-        "part of where it stands",
+        "part of its status",
         (now, was, saved, own) -> {
           JobFacts.update(now, was, saved);
           priority(now, was, saved);
@@ -116,19 +116,19 @@ final class JobExport {
         (now, was, saved, own) ->
             inDetails(saved, details -> JobFacts.update(now, was.details(), details)));
     parts.put(
-        "part of what it asked for",
+        "some of its request details",
         (now, was, saved, own) ->
             inDetails(saved, details -> DetailFacts.update(now.request(), was.details(), details)));
     parts.put(
-        "whose its nodes are",
+        "its node sharing mode",
         (now, was, saved, own) -> saved.details(SharingFacts.in(release, saved.details())));
     parts.put(
-        "part of what else it asked for",
+        "some of its additional options",
         (now, was, saved, own) ->
             inDetails(saved, details -> LaterFacts.update(now.request(), was.details(), details)));
     parts.put("the features that it runs with", (now, was, saved, own) -> features(now, saved));
-    parts.put("that its memory is settled", (now, was, saved, own) -> memory(now, saved));
-    parts.put("that it may have ended", (now, was, saved, own) -> mayHaveEnded(now, saved));
+    parts.put("its resolved memory request", (now, was, saved, own) -> memory(now, saved));
+    parts.put("the mark that it may have ended", (now, was, saved, own) -> mayHaveEnded(now, saved));
     parts.put("its distribution", (now, was, saved, own) -> distribution(saved));
     parts.put("its dependency", (now, was, saved, own) -> dependency(now, saved));
     parts.put("its reservation", this::reservation);
@@ -140,23 +140,23 @@ final class JobExport {
     parts.put(
         "its array", (now, was, saved, own) -> saved.arrayTasks(arrays.of(now, was.arrayTasks())));
     parts.put("its SLUID", (now, was, saved, own) -> sluid(now, was, saved));
-    parts.put("that slurmdbd knows it", (now, was, saved, own) -> told(now, was, saved));
+    parts.put("its slurmdbd registration", (now, was, saved, own) -> told(now, was, saved));
     parts.put("the digest of its script", (now, was, saved, own) -> digests(now, was, saved));
-    parts.put("that nobody preempts it", (now, was, saved, own) -> endPreemption(now, was, saved));
+    parts.put("the reset of its preemption", (now, was, saved, own) -> endPreemption(now, was, saved));
     parts.put("its prologs", this::prologs);
-    parts.put("what it holds", allocations::hold);
-    parts.put("what is counted of it", allocations::count);
+    parts.put("its allocation", allocations::hold);
+    parts.put("its TRES counts", allocations::count);
     parts.put(
-        "what is counted of it since the takeover",
+        "its counts of TRES added since the takeover",
         (now, was, saved, own) -> allocations.countAdded(now, saved));
     parts.put(
         "its energy",
         (now, was, saved, own) ->
             saved.tresAllocated(tres.withJoules(saved.tresAllocated(), now.consumedJoules())));
-    parts.put("when it ends", (now, was, saved, own) -> allocations.end(now, was, saved));
+    parts.put("its end time", (now, was, saved, own) -> allocations.end(now, was, saved));
     parts.put("its steps", (now, was, saved, own) -> steps(now, was, saved));
-    parts.put("who makes its steps", this::stepManager);
-    parts.put("that it has ended", (now, was, saved, own) -> nodeFailed(now, was, saved));
+    parts.put("its step manager", this::stepManager);
+    parts.put("its final state", (now, was, saved, own) -> nodeFailed(now, was, saved));
     parts.put("its generic resources", (now, was, saved, own) -> gres(now, was, saved));
   }
 

@@ -259,7 +259,7 @@ final class JobFacts {
 
   static void take(SavedJob saved, Job.Builder job) {
     if (saved.details() == null) {
-      throw new Unmappable("says nothing of what was asked for");
+      throw new Unmappable("has no job details");
     }
     TABLE.take(saved, job);
     DETAILS.take(saved.details(), job);
@@ -333,7 +333,8 @@ final class JobFacts {
     try {
       return JobState.of(value & JobFlag.BASE_STATE);
     } catch (IllegalArgumentException e) {
-      throw new Unmappable("has state " + (value & JobFlag.BASE_STATE) + ", which is none");
+      throw new Unmappable("has unknown state "
+          + (value & JobFlag.BASE_STATE));
     }
   }
 

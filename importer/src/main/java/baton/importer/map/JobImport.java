@@ -24,9 +24,7 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 
-/**
- * Makes a job of what slurmctld saved of it; its steps, and what its array has in common, apart.
- */
+/** Builds a job from its saved record, without steps and array-wide data. */
 public final class JobImport {
   /** {@code --prefer} and not {@code --constraint} chose the nodes. */
   private static final int PREFERRED = 2;
@@ -129,7 +127,7 @@ public final class JobImport {
     return List.of(
         CronEntries.schedule(details.cronEntry())
             .filter(Cron::isValid)
-            .orElseThrow(() -> new Unmappable("comes from a crontab, at times that are none")));
+            .orElseThrow(() -> new Unmappable("has an invalid crontab schedule")));
   }
 
   /** Up to 25.05 it stands only as the index in the database; a count from before 24.11 is none. */

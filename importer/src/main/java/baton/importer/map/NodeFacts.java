@@ -289,7 +289,7 @@ final class NodeFacts {
       NodeState base = NodeState.of(state & NodeFlag.BASE_STATE);
       return base == NodeState.ALLOCATED || base == NodeState.MIXED ? NodeState.IDLE : base;
     } catch (IllegalArgumentException e) {
-      throw new Unmappable("has state " + (state & NodeFlag.BASE_STATE) + ", which is none");
+      throw new Unmappable("has unknown state " + (state & NodeFlag.BASE_STATE));
     }
   }
 }

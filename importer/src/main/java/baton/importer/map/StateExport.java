@@ -293,7 +293,7 @@ public final class StateExport {
         return Optional.of(ways[i].get());
       } catch (RuntimeException | StackOverflowError thrown) {
         boolean last = i == ways.length - 1;
-        String loss = last ? "stays behind" : "goes back without some of what has changed of it";
+        String loss = last ? "stays behind" : "goes back without some of its changes";
         failures.add(loss, subject, record, thrown);
       }
     }

@@ -179,10 +179,10 @@ public final class StateImport {
       boolean lost = taken.partition() != null && !partitions.containsKey(taken.partition());
       boolean bare = taken.nodes().isEmpty() && saved.nodeCount() != 0;
       if (lost || bare) {
-        throw new Unmappable("is of a partition or of nodes that are not there");
+        throw new Unmappable("uses a partition or nodes that do not exist");
       }
       if (reservations.get(taken.name()).isPresent()) {
-        throw new Unmappable("stands there twice; the first is taken");
+        throw new Unmappable("appears twice; the first is imported");
       }
       reservations = reservations.with(taken.name(), taken);
     } catch (Unmappable e) {
@@ -218,7 +218,7 @@ public final class StateImport {
         check(job);
         arrays.note(job, saved.arrayTasks());
         if (jobs.putIfAbsent(job.id(), job) != null) {
-          throw new Unmappable("stands there twice; the first is taken");
+          throw new Unmappable("appears twice; the first is imported");
         }
         note(saved);
         for (SavedStep step : saved.steps()) {
@@ -309,7 +309,9 @@ public final class StateImport {
   private void check(Job job) {
     for (PartitionName partition : job.request().partitions()) {
       if (!partitions.containsKey(partition) && !JobLifecycle.isCompleted(job)) {
-        throw new Unmappable("is in partition " + partition + ", which is not there");
+        throw new Unmappable("is in partition "
+            + partition
+            + ", which does not exist");
       }
     }
     for (String nodes :
@@ -359,9 +361,9 @@ public final class StateImport {
               StateFormats.JOBS.fileName(),
               "job "
                   + saved.jobId()
-                  + " waits for reason "
+                  + " is pending for reason "
                   + saved.stateReason()
-                  + ", a limit that is not honoured yet: it is judged anew"));
+                  + ", a limit that Baton does not enforce yet: the job is re-evaluated"));
     }
   }
 

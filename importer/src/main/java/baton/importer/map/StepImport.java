@@ -166,7 +166,8 @@ final class StepImport {
     try {
       return JobState.of(saved.state() & JobFlag.BASE_STATE);
     } catch (IllegalArgumentException e) {
-      throw new Unmappable("has a step of state " + saved.state() + ", which is none");
+      throw new Unmappable("has a step in unknown state "
+          + saved.state());
     }
   }
 

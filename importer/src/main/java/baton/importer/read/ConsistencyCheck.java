@@ -79,14 +79,18 @@ public final class ConsistencyCheck {
   }
 
   private void otherNodes(long told) {
-    findings.tell(files.nodes().path(), told + " nodes told, " + files.nodes().count() + " found");
+    findings.tell(files.nodes().path(), told + " nodes declared, "
+        + files.nodes().count()
+        + " found");
   }
 
   private void add(String path, Set<String> names, String name, String kind) {
     if (name == null || name.isEmpty()) {
       findings.tell(path, "a " + kind + " without name");
     } else if (!names.add(name)) {
-      findings.tell(path, kind + " " + name + " stands there twice");
+      findings.tell(path, kind + " "
+          + name
+          + " appears twice");
     }
   }
 
@@ -94,11 +98,11 @@ public final class ConsistencyCheck {
   public void accept(SavedJob job) {
     JobId id = job.jobId();
     if (id.value() == 0 || id.value() >= NoVal.NO_VAL) {
-      findings.tell(id, "is no id of a job");
+      findings.tell(id, "is not a valid job id");
     }
     long submitted = job.restartCount() == 0 ? job.details().submitTime() : REQUEUED;
     if (jobs.put(id, submitted) != null) {
-      findings.tell(id, "stands there twice");
+      findings.tell(id, "appears twice");
     }
     owners.add(id);
     if (job.arrayJobId().value() != 0) {
@@ -180,17 +184,21 @@ public final class ConsistencyCheck {
     for (SavedTrigger trigger : files.triggers().records()) {
       String owner = "trigger " + trigger.triggerId();
       if (!ids.add(trigger.triggerId())) {
-        findings.tell(path, owner + " stands there twice");
+        findings.tell(path, owner + " appears twice");
       }
       String of = trigger.resourceId() == null ? "" : trigger.resourceId();
       if (trigger.resourceType() == TRIGGER_OF_JOB && trigger.state() == 0) {
         if (!ID.matcher(of).matches() || !jobs.containsKey(JobId.of(Long.parseLong(of)))) {
-          findings.tell(path, owner + " is of job " + of + ", which does not exist");
+          findings.tell(path, owner + " refers to job "
+              + of
+              + ", which does not exist");
         }
       } else if (trigger.resourceType() == TRIGGER_OF_NODE && !of.equals("*")) {
         for (String node : findings.hosts(path, owner, of)) {
           if (!nodes.contains(node)) {
-            findings.tell(path, owner + " is of node " + node + ", which does not exist");
+            findings.tell(path, owner + " refers to node "
+                + node
+                + ", which does not exist");
           }
         }
       }

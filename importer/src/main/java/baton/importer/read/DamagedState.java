@@ -6,8 +6,8 @@ import java.util.List;
 import java.util.stream.Collectors;
 
 /**
- * What slurmctld saved cannot be read to its end. slurmctld does not start with such files either,
- * unless it is told to go on without what it cannot read.
+ * slurmctld's saved state is partly unreadable. slurmctld also refuses such files, unless it is
+ * started with {@code -i}.
  */
 public final class DamagedState extends IOException {
   private static final long serialVersionUID = 1;
@@ -18,11 +18,11 @@ public final class DamagedState extends IOException {
   private DamagedState(String places) {
     super(
         places
-            + ". What cannot be read would be lost.\n"
-            + "A slurmctld that runs has it still, and saves all anew within five minutes: do not"
-            + " stop it before.\n"
-            + "If it has ended and does not start any more: put the file's last generation (.old)"
-            + " in its place, or start it with -i, which gives up what cannot be read");
+            + ". The unreadable records would be lost.\nIf slurmctld is running, do not"
+                + " stop it yet: it still has them and rewrites its state within five"
+                + " minutes.\nIf slurmctld no longer starts, replace the file with its"
+                + " previous version (.old), or start it with -i to discard the unreadable"
+                + " records");
     this.places = places;
   }
 

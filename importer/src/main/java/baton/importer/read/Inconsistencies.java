@@ -10,7 +10,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 
-/** What the comparison of files has found until now. For one thread. */
+/** The inconsistencies found so far. Not thread-safe. */
 final class Inconsistencies {
 
   private final List<Fault> faults = new ArrayList<>();
@@ -37,7 +37,7 @@ final class Inconsistencies {
     try {
       return list == null ? List.of() : HostList.parse(list).hosts();
     } catch (HostListException e) {
-      tell(path, owner + " names nodes wrongly: " + e.getMessage());
+      tell(path, owner + " has an invalid node list: " + e.getMessage());
       return List.of();
     }
   }

@@ -51,7 +51,7 @@ final class JobGroups {
     boolean standsForTasks = job.arrayTasks().bitCount() != NoVal.NO_VAL;
     if (job.arrayJobId().value() == 0) {
       if (isTask || standsForTasks) {
-        findings.tell(id, "is part of an array, but of none that has an id");
+        findings.tell(id, "is part of an array, but has no array id");
       }
       return;
     }
@@ -60,12 +60,17 @@ final class JobGroups {
       tasks.hasOwnRecord = true;
       tasks.mask = mask(id, job.arrayTasks());
     } else if (standsForTasks) {
-      findings.tell(id, "stands for tasks of array " + job.arrayJobId() + ", whose id it lacks");
+      findings.tell(id, "holds pending tasks of array "
+          + job.arrayJobId()
+          + ", but has a different id");
     } else if (!isTask) {
-      findings.tell(id, "is of array " + job.arrayJobId() + ", but no task of it");
+      findings.tell(id, "belongs to array "
+          + job.arrayJobId()
+          + ", but has no task id");
     }
     if (isTask && !tasks.own.add(job.arrayTaskId())) {
-      findings.tell(id, "is task " + job.arrayTaskId() + ", which another job is");
+      findings.tell(id, "duplicates array task "
+          + job.arrayTaskId());
     }
   }
 
@@ -73,7 +78,9 @@ final class JobGroups {
     boolean empty = array.bitCount() == NoVal.NO_VAL || array.bitCount() == 0;
     String mask = empty || array.taskIds() == null ? "" : array.taskIds().replaceFirst("^0x", "");
     if (!mask.matches("[0-9A-Fa-f]*") || mask.length() > (array.bitCount() + 3) / 4) {
-      findings.tell(id, "stands for tasks that are no mask of " + array.bitCount() + " bits");
+      findings.tell(id, "has a task list that is not a mask of "
+          + array.bitCount()
+          + " bits");
       return "";
     }
     return mask;
@@ -103,7 +110,9 @@ final class JobGroups {
     }
     if (!components.offsets.add(job.hetJobOffset())
         || id.equals(leader) != (job.hetJobOffset() == 0)) {
-      findings.tell(id, "is wrongly component " + job.hetJobOffset() + " of " + leader.value());
+      findings.tell(id, "has invalid component offset "
+          + job.hetJobOffset()
+          + " in job " + leader.value());
     }
   }
 
@@ -131,7 +140,7 @@ final class JobGroups {
     }
     Set<JobId> named = new HashSet<>();
     if (!parse(components.idSet, named)) {
-      findings.tell(leader, "leads a heterogeneous job of no ids: " + components.idSet);
+      findings.tell(leader, "has an invalid list of heterogeneous components: " + components.idSet);
       return;
     }
     for (JobId id : named) {

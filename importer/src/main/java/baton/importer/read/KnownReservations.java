@@ -31,10 +31,11 @@ final class KnownReservations {
       if (reservation.name() == null || reservation.name().isEmpty()) {
         findings.tell(path, "a reservation without name");
       } else if (idByName.put(reservation.name(), reservation.reservationId()) != null) {
-        findings.tell(path, owner + " stands there twice");
+        findings.tell(path, owner + " appears twice");
       }
       if (reservation.reservationId() == 0 || !ids.add(reservation.reservationId())) {
-        findings.tell(path, owner + " has number " + reservation.reservationId() + " wrongly");
+        findings.tell(path, owner + " has invalid or duplicate id "
+            + reservation.reservationId());
       }
       for (String node : findings.hosts(path, owner, reservation.nodeList())) {
         if (!nodes.contains(node)) {

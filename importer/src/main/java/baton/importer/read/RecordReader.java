@@ -61,13 +61,14 @@ public final class RecordReader<H, R> implements AutoCloseable {
             ? window.peek((reader, any) -> reader.string("tag", 64), usual)
             : TAG;
     if (!TAG.equals(tag)) {
-      fault = new Fault(path, 0, "does not begin as such a file does");
+      fault = new Fault(path, 0, "has an invalid header");
       return null;
     }
     int version = window.peek(this::version, usual);
     Optional<Release> known = Release.of(version);
     if (known.isEmpty()) {
-      fault = new Fault(path, 0, "is of protocol version " + version + ", which is not known");
+      fault = new Fault(path, 0, "has unknown protocol version "
+          + version);
     }
     return known.orElse(null);
   }

@@ -27,9 +27,9 @@ import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.function.Consumer;
 
 /**
- * A StateSaveLocation that is read. Whatever is wrong becomes a {@link Fault}; nothing is written,
- * and nothing that stands in the files ends the reading of the others. No slurmctld may write there
- * meanwhile. For one thread.
+ * Reads a StateSaveLocation and never writes to it. Each error becomes a {@link Fault}, and a
+ * damaged file does not stop the reading of others. slurmctld must not write meanwhile. Not
+ * thread-safe.
  */
 public final class StateDirectory {
 
@@ -179,7 +179,9 @@ public final class StateDirectory {
         .ifPresent(
             other ->
                 faults.add(
-                    Fault.of(path, "is of release " + other + " among those of " + release)));
+                    Fault.of(path, "is from release "
+                        + other
+                        + ", but the other files are from " + release)));
     for (R record = reader.next(); record != null; record = reader.next()) {
       records.accept(record);
     }
@@ -200,7 +202,10 @@ public final class StateDirectory {
     if (!Behaviour.OLD_STATE_IS_READ.in(release)) {
       lose(
           format,
-          Fault.of(name, "is missing; of release " + release + " " + previous + " is not read"));
+          Fault.of(name, "is missing; release "
+              + release
+              + " does not fall back to "
+              + previous));
       return name;
     }
     lose(format, Fault.of(name, "is missing; " + previous + " is read instead"));
@@ -220,7 +225,7 @@ public final class StateDirectory {
     Optional<byte[]> bytes = whole(ClusterName.FILE);
     Optional<ClusterName> name = bytes.flatMap(ClusterName::parse);
     if (bytes.isPresent() && name.isEmpty()) {
-      faults.add(new Fault(ClusterName.FILE, 0, "is no name of a cluster"));
+      faults.add(new Fault(ClusterName.FILE, 0, "does not contain a valid cluster name"));
     }
     return name;
   }
@@ -331,7 +336,7 @@ public final class StateDirectory {
       if (bytes.length <= MOST_BYTES) {
         return Optional.of(bytes);
       }
-      faults.add(new Fault(path, MOST_BYTES, "is longer than such a file may be"));
+      faults.add(new Fault(path, MOST_BYTES, "exceeds the maximum file size"));
     } catch (IOException e) {
       faults.add(Fault.of(path, "cannot be read: " + e.getMessage()));
     }

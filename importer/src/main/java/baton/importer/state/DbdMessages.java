@@ -62,7 +62,7 @@ public record DbdMessages(int protocolVersion, List<Bytes> messages) {
     byte[] record = new byte[length];
     in.get(record);
     if (in.getInt() != MAGIC) {
-      throw new IllegalArgumentException("a record that does not end with its fixed word");
+      throw new IllegalArgumentException("a record that does not end with the magic number");
     }
     return record;
   }
@@ -72,7 +72,7 @@ public record DbdMessages(int protocolVersion, List<Bytes> messages) {
     String text = new String(record, StandardCharsets.ISO_8859_1);
     Matcher version = VERSION.matcher(text.length() < 4 ? "" : text.substring(4));
     if (!version.matches() || ByteBuffer.wrap(record).getInt() != record.length - 4) {
-      throw new IllegalArgumentException("the first record does not tell the version");
+      throw new IllegalArgumentException("the first record does not contain the version");
     }
     int number = Integer.parseInt(version.group(1));
     if (number == 0) {

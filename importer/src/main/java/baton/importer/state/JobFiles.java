@@ -72,7 +72,7 @@ public record JobFiles(Optional<Bytes> script, Optional<List<Bytes>> environment
   public static Optional<Bytes> parseScript(String path, byte[] file, List<Fault> faults) {
     int end = indexOfNul(file, 0);
     if (end < 0 || end != file.length - 1) {
-      faults.add(new Fault(path, end < 0 ? file.length : end, "no NUL at the end and only there"));
+      faults.add(new Fault(path, end < 0 ? file.length : end, "must contain exactly one NUL, at the end"));
       return Optional.empty();
     }
     return Optional.of(Bytes.of(Arrays.copyOf(file, end)));
@@ -105,12 +105,12 @@ public record JobFiles(Optional<Bytes> script, Optional<List<Bytes>> environment
   public static Optional<SavedCrontab> parseCrontab(String path, byte[] file, List<Fault> faults) {
     int end = indexOfNul(file, 0);
     if (end < 0) {
-      faults.add(new Fault(path, file.length, "no NUL behind the text"));
+      faults.add(new Fault(path, file.length, "no NUL after the text"));
       return Optional.empty();
     }
     String lines = new String(file, end + 1, file.length - end - 1, StandardCharsets.US_ASCII);
     if (!DISABLED.matcher(lines).matches()) {
-      faults.add(new Fault(path, end + 1, "no lines that are disabled stand behind the text"));
+      faults.add(new Fault(path, end + 1, "invalid list of disabled lines after the text"));
       return Optional.empty();
     }
     return Optional.of(new SavedCrontab(Bytes.of(Arrays.copyOf(file, end)), lines));
@@ -137,7 +137,9 @@ public record JobFiles(Optional<Bytes> script, Optional<List<Bytes>> environment
     }
     if (count != variables.size()) {
       String told = Integer.toUnsignedString(count);
-      faults.add(new Fault(path, 0, told + " variables told, " + variables.size() + " found"));
+      faults.add(new Fault(path, 0, told + " variables declared, "
+          + variables.size()
+          + " found"));
       return Optional.empty();
     }
     return Optional.of(List.copyOf(variables));

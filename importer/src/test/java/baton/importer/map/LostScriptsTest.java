@@ -71,7 +71,7 @@ class LostScriptsTest {
     assertEquals(JobState.RUNNING, taken.state());
     assertFalse(taken.request().requeue());
     assertTrue(
-        importer.changes().toString().contains("job " + runs.id() + " runs on"),
+        importer.changes().toString().contains("job " + runs.id() + " keeps running"),
         importer.changes()::toString);
   }
 

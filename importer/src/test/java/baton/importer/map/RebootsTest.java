@@ -69,7 +69,7 @@ class RebootsTest {
         nodes.stream().filter(node -> NodeLifecycle.has(node, NodeFlag.REBOOT_REQUESTED)).count());
     assertEquals(
         1 - kept,
-        importer.changes().stream().filter(one -> one.reason().contains("not rebooted")).count());
+        importer.changes().stream().filter(one -> one.reason().contains("requested reboot")).count());
   }
 
   @Test
@@ -80,7 +80,7 @@ class RebootsTest {
     ClusterConfig config = configured.config().toBuilder().parameters(List.of(own)).build();
     StateImporter importer = importer(flagged(NodeName.of("n1"), NodeFlag.REBOOT_REQUESTED));
     importer.after(SlurmctldEnd.ORDERLY).read(configured.toBuilder().config(config).build());
-    assertTrue(importer.changes().toString().contains("node n1 is not rebooted"));
+    assertTrue(importer.changes().toString().contains("node n1 will not get its requested reboot"));
   }
 
   @Test

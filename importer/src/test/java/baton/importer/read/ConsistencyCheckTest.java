@@ -66,12 +66,12 @@ class ConsistencyCheckTest {
   @Test
   void accounting() {
     one(
-        "job_state: job 43 is of association 70, which does not exist",
+        "job_state: job 43 refers to association 70, which does not exist",
         with(43, job -> job.associationId(70)));
     one(
-        "job_state: job 43 is of account physics, but its association 5 of chemistry",
+        "job_state: job 43 has account physics, but its association 5 has chemistry",
         with(43, job -> job.associationId(5)));
-    one("job_state: job 43 is of QOS 9, which does not exist", with(43, job -> job.qosId(9)));
+    one("job_state: job 43 refers to QOS 9, which does not exist", with(43, job -> job.qosId(9)));
   }
 
   /** What slurmctld 22.05 saved of accounting on a cluster that has none. */
@@ -94,7 +94,7 @@ class ConsistencyCheckTest {
         };
     StateDirectory state = StateDirectory.open(source).orElseThrow();
     one(
-        "last_tres: holds no TRES, and assoc_mgr_state tells of accounting",
+        "last_tres: holds no TRES, but assoc_mgr_state has accounting data",
         found(state, JobStateHeader.DEFAULT, List.of()));
   }
 
@@ -116,7 +116,7 @@ class ConsistencyCheckTest {
     one(
         "job_state: job 8 stands for task 7, which has a record of its own",
         with(17, job -> job.arrayTaskId(7)));
-    one("job_state: job 17 is task 4, which another job is", with(17, job -> job.arrayTaskId(4)));
+    one("job_state: job 17 duplicates array task 4", with(17, job -> job.arrayTaskId(4)));
     assertTrue(
         with(17, job -> job.arrayJobId(JobId.of(30)))
             .contains("job_state: job 30 is an array that has tasks, and no record of its own"));
