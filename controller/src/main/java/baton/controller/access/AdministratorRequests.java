@@ -71,13 +71,13 @@ public final class AdministratorRequests implements AutoCloseable {
         case AdministratorWire.CARRY_OUT -> carryOut(CommandCodec.decode(rest));
         case AdministratorWire.READ_STATE -> completed(state(in.getLong(), in.getLong()));
         case AdministratorWire.READ_BLOB -> completed(blob(AdministratorWire.text(in)));
-        default -> completed(AdministratorWire.refused("a question of kind " + kind));
+        default -> completed(AdministratorWire.refused("unknown request kind " + kind));
       };
     } catch (IOException e) {
       return completed(AdministratorWire.refused(e.getMessage()));
     } catch (RuntimeException e) {
       if (AdministratorWire.isWrong(e)) {
-        return completed(AdministratorWire.refused("the question is wrong: " + e.getMessage()));
+        return completed(AdministratorWire.refused("the request is invalid: " + e.getMessage()));
       }
       throw e;
     }
@@ -134,7 +134,7 @@ public final class AdministratorRequests implements AutoCloseable {
     if (number == 0) {
       begin();
     } else if (number != reading || read == null) {
-      throw new IOException("another has begun to read the state");
+      throw new IOException("another command has started to read the state");
     }
     ByteBuffer piece = ByteBuffer.allocate(PIECE_BYTES);
     int count = read.read(piece, offset);

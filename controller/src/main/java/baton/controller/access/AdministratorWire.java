@@ -83,7 +83,7 @@ public final class AdministratorWire {
   /** Why it was refused; empty if it was not. */
   static Optional<String> refusal(byte[] answer) throws IOException {
     if (answer.length == 0 || (answer[0] != DONE && answer[0] != REFUSED)) {
-      throw new IOException("an answer that is not understood");
+      throw new IOException("the controller's reply is malformed");
     }
     return answer[0] == DONE
         ? Optional.empty()
@@ -95,7 +95,7 @@ public final class AdministratorWire {
       ByteBuffer in = ByteBuffer.wrap(answer, 1, answer.length - 1);
       return new Piece(in.getLong(), in.getLong(), in.slice());
     } catch (BufferUnderflowException e) {
-      throw new IOException("an answer that is cut short", e);
+      throw new IOException("the controller's reply is truncated", e);
     }
   }
 

@@ -55,6 +55,6 @@ public interface ClusterAccess extends AutoCloseable {
       return restored.toBuilder().time(time).build();
     }
     throw new IllegalArgumentException(
-        command.getClass().getSimpleName() + " is not for administrators");
+        command.getClass().getSimpleName() + " is not an administrator command");
   }
 }

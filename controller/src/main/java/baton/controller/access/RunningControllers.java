@@ -189,7 +189,7 @@ public final class RunningControllers implements ClusterAccess {
     long end = System.nanoTime() + AGREED_WITHIN.toNanos();
     while (!format().atLeast(Format.V2)) {
       if (System.nanoTime() - end > 0) {
-        throw new IOException("some of the controllers are of an older Baton: update these first");
+        throw new IOException("some controllers run an older Baton: upgrade them first");
       }
       format = null;
       Pause.ofMillis(REST_MILLIS);
@@ -208,7 +208,7 @@ public final class RunningControllers implements ClusterAccess {
   private Format formatInForce() throws IOException {
     String told = awaitLeader().get(ControlField.FORMAT);
     if (told == null) {
-      throw new IOException("the controller that leads is still starting: run this again");
+      throw new IOException("the leader is still starting: run this again");
     }
     return Format.of(Long.parseLong(told));
   }

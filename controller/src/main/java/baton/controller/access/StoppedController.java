@@ -150,7 +150,8 @@ public final class StoppedController implements ClusterAccess {
                 + " is not the state of a single controller of cluster "
                 + clusterName
                 + ":",
-            "put the file member back if it is gone, or ClusterName if it has changed in slurm.conf.");
+            "restore the file 'member' if it is missing, or ClusterName if it has changed"
+                + " in slurm.conf.");
       }
       return alone;
     }
@@ -159,7 +160,7 @@ public final class StoppedController implements ClusterAccess {
       throw oneOfSeveral(data);
     }
     if (!Replicator.isBegun(data, own.group())) {
-      throw refused(data + " has the file member, but no log: it holds no state of a cluster");
+      throw refused(data + " has the file 'member' but no log, so it holds no cluster state");
     }
     return asOnlyMember(alone, own);
   }
@@ -176,8 +177,8 @@ public final class StoppedController implements ClusterAccess {
 
   private static StartRefused oneOfSeveral(Path data) {
     return refused(
-        data + " is of one of several controllers, and the others may know more:",
-        "ask them while they run, with --controller HOST:PORT.");
+        data + " belongs to one of several controllers, and the others may have newer state:",
+        "connect to a running controller with --controller HOST:PORT.");
   }
 
   private static StartRefused refused(String... lines) {
@@ -213,7 +214,7 @@ public final class StoppedController implements ClusterAccess {
           ? Optional.of(String.valueOf(rejected.text()))
           : Optional.empty();
     }
-    throw new IOException("it cannot be written: " + submission);
+    throw new IOException("the change cannot be committed: " + submission);
   }
 
   @Override

@@ -312,7 +312,8 @@ public final class ClusterConfigs {
     } catch (NameServiceFailure failure) {
       isSilent = true;
       LOG.warn(
-          "The members of AllowGroups cannot be looked up: those that were known stay. {}",
+          "The members of AllowGroups cannot be looked up; keeping the last known members."
+              + " {}",
           failure.getMessage());
       return Longs.EMPTY;
     }

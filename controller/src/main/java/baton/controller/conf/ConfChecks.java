@@ -84,7 +84,9 @@ final class ConfChecks {
       boolean local = host.name().equalsIgnoreCase("localhost");
       ControllerHost next = new ControllerHost(local ? ownHostname : host.name(), host.address());
       if (named.stream().anyMatch(other -> other.name().equals(next.name()))) {
-        problems.error(file, "SlurmctldHost " + next.name() + " stands twice");
+        problems.error(file, "SlurmctldHost "
+                + next.name()
+                + " is listed twice");
       }
       named.add(next);
     }
@@ -153,7 +155,9 @@ final class ConfChecks {
   int slurmdPort() {
     long port = values.number("SlurmdPort", release);
     if (port < 1 || port > NoVal.INFINITE16) {
-      problems.error(table.setting("SlurmdPort").line(), "SlurmdPort=" + port + " is no port");
+      problems.error(table.setting("SlurmdPort").line(), "SlurmdPort="
+              + port
+              + " is not a valid port");
       return 1;
     }
     return (int) port;
@@ -166,7 +170,9 @@ final class ConfChecks {
     if (max > MAX_JOB_ID) {
       problems.warning(
           table.setting("MaxJobId").line(),
-          "MaxJobId is at most " + MAX_JOB_ID + ", which is taken");
+          "MaxJobId is at most "
+              + MAX_JOB_ID
+              + "; using that value");
       max = MAX_JOB_ID;
     }
     if (first == 0 || first > max) {
@@ -212,7 +218,7 @@ final class ConfChecks {
     long seconds = values.number("MinJobAge", release);
     if (seconds < 2) {
       problems.warning(
-          table.setting("MinJobAge").line(), "MinJobAge is at least 2, which is taken");
+          table.setting("MinJobAge").line(), "MinJobAge is at least 2; using that value");
       return 2;
     }
     return seconds;
@@ -222,7 +228,7 @@ final class ConfChecks {
     int width = (int) values.number("TreeWidth", release);
     if (width == 0) {
       problems.warning(
-          table.setting("TreeWidth").line(), "TreeWidth=0 makes no sense; the default is taken");
+          table.setting("TreeWidth").line(), "TreeWidth=0 is invalid; using the default");
       return Integer.parseInt(
           ConfKeys.get().find(ConfSection.TOP, "TreeWidth").orElseThrow().defaultFor(release));
     }
@@ -280,7 +286,11 @@ final class ConfChecks {
     String type = values.text("PreemptType", release);
     boolean preempts = type != null && !type.equals("preempt/none");
     if (preempts == (PreemptModes.mode(mode) == PreemptModes.OFF)) {
-      problems.error(file, "PreemptType=" + type + " and PreemptMode=" + text + " do not fit");
+      problems.error(file, "PreemptType="
+              + type
+              + " and PreemptMode="
+              + text
+              + " are incompatible");
     }
     return mode;
   }
@@ -294,7 +304,9 @@ final class ConfChecks {
     if (parsed.isEmpty()) {
       problems.error(
           table.setting(key).line(),
-          key + "=" + text + ": a word is unknown, or words exclude others");
+          key + "="
+                  + text
+                  + ": unknown or conflicting options");
     }
     return parsed.orElse(absent);
   }

@@ -108,7 +108,9 @@ final class Getent {
     try {
       byte[] text = output.get(atMost.toNanos(), TimeUnit.NANOSECONDS);
       if (text.length > MOST_BYTES) {
-        throw new NameServiceFailure(asked + " says more than " + MOST_BYTES + " bytes");
+        throw new NameServiceFailure(asked + " returned more than "
+                + MOST_BYTES
+                + " bytes");
       }
       if (!process.waitFor(end - System.nanoTime(), TimeUnit.NANOSECONDS)) {
         throw new TimeoutException();
@@ -127,7 +129,7 @@ final class Getent {
       throw new NameServiceFailure(asked + " cannot be read", e);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
-      throw new NameServiceFailure(asked + " was given up", e);
+      throw new NameServiceFailure(asked + " was interrupted", e);
     }
   }
 

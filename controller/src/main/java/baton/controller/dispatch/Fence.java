@@ -25,7 +25,7 @@ final class Fence {
   }
 
   private static SendFailure heldBack() {
-    return new SendFailure(SendFailure.Reason.STOPPED, "it is not proven that this member leads");
+    return new SendFailure(SendFailure.Reason.STOPPED, "this controller's leadership is not confirmed");
   }
 
   NodeChannel before(NodeChannel nodes) {

@@ -188,7 +188,9 @@ public final class Quarantine {
     known.againNanos = now + Math.min(pause, LONGEST_PAUSE_NANOS);
     known.isOver = false;
     return isNew
-        ? key.task() + " " + key.subject() + " failed: it is set aside, and all others go on"
+        ? key.task() + " "
+                + key.subject()
+                + " failed: it is set aside, and other work continues"
         : null;
   }
 

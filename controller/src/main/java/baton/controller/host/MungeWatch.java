@@ -61,7 +61,7 @@ public final class MungeWatch implements AutoCloseable {
     try {
       ask();
     } catch (RuntimeException fault) {
-      LOG.error("munged is not looked after this time", fault);
+      LOG.error("the munged health check failed", fault);
     }
   }
 
@@ -86,7 +86,8 @@ public final class MungeWatch implements AutoCloseable {
     }
     long now = time.monotonicNanos();
     if (!isAway()) {
-      LOG.warn("{}. This controller serves nobody until it is back: systemctl start munge", why);
+      LOG.warn("{}. This controller cannot serve requests until munged is back. Run: systemctl"
+              + " start munge", why);
       away = why;
       handOverNanos = now;
       changed.accept(true);

@@ -59,7 +59,8 @@ public final class PrivateFiles {
     }
     if (!Files.isWritable(directory) || !Files.isExecutable(directory)) {
       throw refused(
-          "%s cannot be written by %s, it belongs to %s: give it to %s (chown -R), or name another"
+          ("%s cannot be written by %s because it belongs to %s. Change its owner to %s"
+              + " (chown -R), or use another directory")
               .formatted(directory, user(), owner(directory), user()));
     }
   }
@@ -80,7 +81,7 @@ public final class PrivateFiles {
   static void requireOwn(Path directory) throws StartRefused, IOException {
     int mode = (Integer) Files.getAttribute(directory, "unix:mode");
     if ((mode & 01000) != 0 || directory.toRealPath().getParent() == null) {
-      throw refused(directory + " is for all users: name a directory of its own below it");
+      throw refused(directory + " is shared by all users: use a dedicated subdirectory");
     }
   }
 
@@ -169,14 +170,14 @@ public final class PrivateFiles {
     void tell(Path directory) {
       if (taken > 0) {
         LOG.warn(
-            "{}: other users could read {} files and directories there, and cannot any more",
+            "{}: removed other users' access to {} files and directories",
             directory,
             taken);
       }
       if (left > 0) {
         LOG.warn(
-            "{}: {} files and directories belong to another user, and their modes stay ({}):"
-                + " chown them to {}",
+            "{}: cannot restrict {} files and directories that belong to another user"
+                + " ({}): chown them to {}",
             directory,
             left,
             firstLeft,

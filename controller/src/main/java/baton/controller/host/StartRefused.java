@@ -28,8 +28,8 @@ public final class StartRefused extends Exception {
     List<String> lines = new ArrayList<>(List.of("This controller cannot start: " + reason));
     if (reason.contains(NO_DESCRIPTORS)) {
       lines.add(
-          "It may have no more files and connections open. Raise the limit: LimitNOFILE= in its"
-              + " systemd unit, or ulimit -n in the shell that starts it.");
+          "It has reached its limit of open files and connections. Raise the limit:"
+              + " LimitNOFILE= in its systemd unit, or ulimit -n in the shell that starts it.");
     }
     StartRefused refused = new StartRefused(false, lines);
     refused.initCause(failure);

@@ -84,7 +84,7 @@ final class HttpThreads implements Executor, AutoCloseable {
   HttpAnswer make(HttpEndpoint.Page page) throws IOException {
     synchronized (this) {
       if (!waiting.remove(Thread.currentThread())) {
-        throw new IOException("the client was given up");
+        throw new IOException("the client connection was dropped");
       }
     }
     try {

@@ -203,11 +203,13 @@ public final class StateCodec {
     for (int kind = data.readUnsignedByte(); kind != END; kind = data.readUnsignedByte()) {
       int length = data.readInt();
       if (length < 0 || length > MAX_RECORD_BYTES) {
-        throw new IOException("a record of " + Integer.toUnsignedString(length) + " bytes");
+        throw new IOException("invalid record length: "
+                + Integer.toUnsignedString(length)
+                + " bytes");
       }
       byte[] bytes = data.readNBytes(length);
       if (bytes.length < length) {
-        throw new IOException("a record is cut short");
+        throw new IOException("a record is truncated");
       }
       try {
         ByteBuf content = Unpooled.wrappedBuffer(bytes);
@@ -220,7 +222,7 @@ public final class StateCodec {
         tables.add(layout, from, format);
         from.expectEnd("record");
       } catch (WireException malformed) {
-        throw new IOException("a record of kind " + kind, malformed);
+        throw new IOException("malformed record of kind " + kind, malformed);
       }
     }
     return tables.toState();
@@ -305,7 +307,8 @@ public final class StateCodec {
           Machine machine = MachineCodec.decode(from, format);
           machines.put(machine.name(), machine);
         }
-        default -> throw new IOException("a record of kind " + kind + ", unknown here");
+        default -> throw new IOException("unknown record kind "
+                + kind);
       }
     }
 

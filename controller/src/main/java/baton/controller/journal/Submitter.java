@@ -95,7 +95,7 @@ public final class Submitter {
 
   /** What a command that was carried out in part has failed with for one. */
   public static Throwable failure(Command command) {
-    return new CommandFailed(command, " is carried out without it, as the replica's log explains");
+    return new CommandFailed(command, " was applied without this item; see the earlier error in the log");
   }
 
   /**

@@ -58,7 +58,7 @@ final class Administrator implements Administration {
   public void doubtLaunch(Job job) {
     ClusterConfig config = configuration.config();
     long grace = (long) config.batchStartTimeoutSeconds() + config.messageTimeoutSeconds() + 1;
-    LOG.warn("job {}: a node says that a launch of it failed", job.id());
+    LOG.warn("job {}: a node reported a failed launch", job.id());
     if (job.batchHost() != null) {
       workers.watch().askLater(job.batchHost(), Duration.ofSeconds(grace));
     }

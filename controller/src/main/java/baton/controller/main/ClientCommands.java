@@ -66,8 +66,8 @@ final class ClientCommands {
     return switch (((CommitOutcome.Refused<Reply>) submission).refusal()) {
       case NO_SPACE -> CompletableFuture.completedStage(NO_SPACE);
       case TOO_LARGE -> CompletableFuture.completedStage(TOO_LARGE);
-      case OVERLOADED -> notCommitted("too many changes wait for the log");
-      case NOT_LEADER -> notCommitted("no controller leads");
+      case OVERLOADED -> notCommitted("too many changes are waiting to be committed");
+      case NOT_LEADER -> notCommitted("there is no leader");
       case STOPPED -> notCommitted("this controller is stopping");
       case UNDETERMINED -> notCommitted("the leader did not confirm it; it may yet take effect");
     };

@@ -288,14 +288,14 @@ public final class Controller implements AutoCloseable {
   }
 
   private void stepAside(String other) {
-    LOG.error("{} This controller ends: two must not run the cluster.", other);
+    LOG.error("{} This controller is stopping to prevent a split brain.", other);
     rival = Optional.of(other);
     stop.run();
   }
 
   /** Clients and nodes are sent on to the others until then. */
   private void leave() {
-    LOG.warn("{}: it ends", REMOVED);
+    LOG.warn("{}: stopping", REMOVED);
     removed = true;
     stop.run();
   }
@@ -525,7 +525,7 @@ public final class Controller implements AutoCloseable {
       if (System.nanoTime() - end > 0) {
         throw new StartRefused(
             false,
-            List.of("no controller has led for %d minutes".formatted(SERVE_WITHIN.toMinutes())));
+            List.of("there has been no leader for %d minutes".formatted(SERVE_WITHIN.toMinutes())));
       }
       Thread.sleep(LOOK_MILLIS);
     }
@@ -536,8 +536,10 @@ public final class Controller implements AutoCloseable {
       throw new StartRefused(
           false,
           List.of(
-              "An import into " + options.data() + " did not come to its end.",
-              "Run baton import again: it begins anew."));
+              "An import into "
+                  + options.data()
+                  + " did not finish.",
+              "Run baton import again. It starts from the beginning."));
     }
   }
 
@@ -548,7 +550,7 @@ public final class Controller implements AutoCloseable {
     }
     GroupView view = replicator.group().view();
     if (view.leader().isPresent() || view.members().size() < 2) {
-      pages.waitsFor("this controller comes up to date");
+      pages.waitsFor("this controller is catching up");
       return;
     }
     String all =
@@ -557,7 +559,7 @@ public final class Controller implements AutoCloseable {
             .collect(Collectors.joining(", "));
     pages.waitsForOthers(
         () ->
-            "no controller leads yet: a majority of them must run ("
+            "no leader yet: a quorum of the controllers must be running ("
                 + all
                 + ")\n"
                 + groupStanding());
@@ -662,7 +664,7 @@ public final class Controller implements AutoCloseable {
   /** Stops in the order that lets what came in be answered. */
   @Override
   public void close() {
-    pages.waitsFor("this controller is ending");
+    pages.waitsFor("this controller is stopping");
     settleLaunches();
     membership.ifPresent(ControllerGroup::handOver);
     if (ports != null) {

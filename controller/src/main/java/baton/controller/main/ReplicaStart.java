@@ -81,7 +81,7 @@ final class ReplicaStart {
     try {
       ControllerGroup entered = ControllerGroup.enter(asked, trust, this::say);
       toClose.accept(entered);
-      pages.waitsFor("this controller reads its log");
+      pages.waitsFor("this controller is reading its log");
       return new Started(
           entered.start(alone, new ReplicatedCluster(), faults), Optional.of(entered));
     } catch (GroupRefused refused) {
@@ -97,10 +97,11 @@ final class ReplicaStart {
           false,
           List.of(
               other.get()
-                  + " holds the state of a group, and the file member that says which is gone.",
-              "One of several controllers: put the file back, or baton cluster remove it, and start"
-                  + " it with an empty directory. One that was always alone: ClusterName has"
-                  + " changed in slurm.conf."));
+                  + " holds the state of a group, but the file 'member' that identifies"
+                          + " the group is missing.",
+              "If this is one of several controllers, restore the file, or run baton"
+                  + " cluster remove and start it with an empty directory. If it was always a"
+                  + " single controller, ClusterName has changed in slurm.conf."));
     }
     try {
       return Replicator.start(alone, new ReplicatedCluster(), faults);
@@ -109,10 +110,10 @@ final class ReplicaStart {
           false,
           List.of(
               "the data is damaged: " + damage.getMessage(),
-              "This controller is the only one of its cluster: nobody has a copy. Put a sound copy"
-                  + " of "
+              "This is the cluster's only controller, so there is no replica to recover"
+                  + " from. Restore "
                   + options.data()
-                  + " back, and start again."));
+                  + " from a backup, then restart the controller."));
     }
   }
 

@@ -118,16 +118,16 @@ final class ServicePorts implements StateFollower<ClusterState, Delta>, AutoClos
     if (isOwned() && !paused && servers.size() < addresses.size()) {
       try {
         open();
-        LOG.info("the cluster is these controllers' to run: serving");
+        LOG.info("Baton controls the cluster: the Slurm ports are open");
       } catch (IOException e) {
         // who had the ports may need a moment to let them go
-        LOG.warn("the cluster is these controllers' to run, but {}", e.getMessage());
+        LOG.warn("Baton controls the cluster, but {}", e.getMessage());
         rest();
         lookSoon();
       }
     }
     if (!isOwned() && !servers.isEmpty()) {
-      LOG.info("the cluster is not these controllers' to run any more");
+      LOG.info("Baton no longer controls the cluster: closing the Slurm ports");
       drain();
     } else if (paused) {
       drain();

@@ -70,7 +70,7 @@ public final class MemoryWatch implements Worker {
       LOG.error("{}", sentence(now));
     } else if (isShort && now < ENOUGH) {
       isShort = false;
-      LOG.info("the heap has room again");
+      LOG.info("heap usage is back to normal");
     }
     return 0;
   }
@@ -88,8 +88,8 @@ public final class MemoryWatch implements Worker {
   private static String sentence(double used) {
     return String.format(
         Locale.ROOT,
-        "%.0f %% of the heap (%d MiB) is in use after garbage collection. This controller ends when"
-            + " it is full: give it more with -Xmx in BATON_JAVA_OPTS, and restart it",
+        "%.0f %% of the heap (%d MiB) is in use after garbage collection. This controller"
+            + " exits if the heap fills up. Raise -Xmx in BATON_JAVA_OPTS and restart it",
         100 * used,
         Runtime.getRuntime().maxMemory() >> 20);
   }

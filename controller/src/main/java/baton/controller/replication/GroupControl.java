@@ -188,7 +188,7 @@ public final class GroupControl {
     if (!comesToLead(name)) {
       RaftPeerId leader = lead.get().leader();
       throw new IOException(
-          name + " has not taken the lead: " + (leader == null ? "nobody" : leader) + " leads",
+          name + " did not become leader (current leader: " + (leader == null ? "none" : leader) + ")",
           failure);
     }
   }

@@ -220,7 +220,7 @@ final class LogSender extends LogAppenderBase {
   }
 
   private static RaftLogIOException replacedBySnapshot(long index) {
-    return new RaftLogIOException("a snapshot has just taken the place of entry " + index);
+    return new RaftLogIOException("a snapshot has just replaced entry " + index);
   }
 
   private AppendEntriesReplyProto call(AppendEntriesRequestProto request, boolean heartbeat)
@@ -236,10 +236,10 @@ final class LogSender extends LogAppenderBase {
 
   private void failed(Exception failure) throws InterruptedException {
     if (refused) {
-      LOG.debug("{} does not take the log", getFollowerId(), failure);
+      LOG.debug("log replication to {} failed", getFollowerId(), failure);
     } else {
       refused = true;
-      LOG.warn("{} does not take the log: {}", getFollowerId(), FailureText.of(failure));
+      LOG.warn("log replication to {} failed: {}", getFollowerId(), FailureText.of(failure));
     }
     if (isRunning()) {
       getServer().properties().rpcSleepTime().sleep();
@@ -262,8 +262,9 @@ final class LogSender extends LogAppenderBase {
       case INCONSISTENCY -> {
         if (hasLost(request, reply)) {
           LOG.warn(
-              "{} had acknowledged the log up to {}, and has it up to {} only: its data directory"
-                  + " was put back from an older copy, or lost something. It is sent the rest again",
+              "{} had acknowledged the log up to {}, but its log now ends at {}. Its data"
+                  + " directory was restored from an older copy or lost data. Resending the"
+                  + " missing entries",
               getFollowerId(),
               follower.getMatchIndex(),
               reply.getNextIndex() - 1);
@@ -279,7 +280,7 @@ final class LogSender extends LogAppenderBase {
         follower.setNextIndex(getNextIndexForInconsistency(first, reply.getNextIndex()));
       }
       case NOT_LEADER -> onFollowerTerm(reply.getTerm());
-      case UNRECOGNIZED -> LOG.warn("{} answers in words of a later version", getFollowerId());
+      case UNRECOGNIZED -> LOG.warn("{} sent an unknown reply; it may run a newer version of Baton", getFollowerId());
     }
     getLeaderState().onAppendEntriesReply(this, reply);
   }
@@ -339,7 +340,7 @@ final class LogSender extends LogAppenderBase {
   private void sendSnapshot(SnapshotInfo snapshot) throws InterruptedException, IOException {
     long index = snapshot.getTermIndex().getIndex();
     LOG.info(
-        "{} is sent the snapshot at {}: the log here begins at {}",
+        "sending {} the snapshot at {}: the local log begins at {}",
         getFollowerId(),
         index,
         getRaftLog().getStartIndex());
@@ -350,7 +351,9 @@ final class LogSender extends LogAppenderBase {
     } catch (InterruptedIOException e) {
       throw e;
     } catch (IOException | RuntimeException e) {
-      failed(new IOException("the snapshot at " + index + " was not sent whole", e));
+      failed(new IOException("the transfer of the snapshot at "
+              + index
+              + " did not complete", e));
       return;
     } finally {
       reader.shutdown();
@@ -402,7 +405,7 @@ final class LogSender extends LogAppenderBase {
     try {
       return reader.submit(pieces::next).get();
     } catch (ExecutionException e) {
-      throw new IOException("a piece cannot be read", e.getCause());
+      throw new IOException("cannot read a snapshot chunk", e.getCause());
     }
   }
 }

@@ -39,7 +39,7 @@ public final class PlantedState {
     LogPosition last;
     try (Replicator<S, R, D> empty = Replicator.start(settings, replicated, faults)) {
       if (!empty.awaitLeading(LEAD_WITHIN)) {
-        throw new IOException(settings.directory() + ": no log can be begun there");
+        throw new IOException(settings.directory() + ": cannot create a Raft log there");
       }
       last = empty.stateAt().position();
     }

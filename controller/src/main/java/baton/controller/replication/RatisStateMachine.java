@@ -365,9 +365,10 @@ final class RatisStateMachine<S, R, D>
   public void notInstalled(Throwable why) {
     if (lifeCycle.getCurrentState() == LifeCycle.State.PAUSED) {
       faults.fatal(
-          "the snapshot from the leader could not take the place of "
+          "the snapshot from the leader could not replace "
               + directory
-              + ". The next start puts the former state back, and the leader sends another",
+              + ". Restart this controller: it restores its previous state, and the leader sends"
+              + " a new snapshot",
           why);
     }
   }
@@ -557,9 +558,9 @@ final class RatisStateMachine<S, R, D>
             + refusal.number()
             + ": "
             + refusal.command()
-            + " at "
+            + " at log position "
             + position
-            + " of the log was refused, and nothing else changed",
+            + " was refused, and nothing else changed",
         refusal.cause());
   }
 
@@ -661,7 +662,7 @@ final class RatisStateMachine<S, R, D>
     }
     if (allServer) {
       faults.fatal(
-          "the replica was stopped by Ratis", new IllegalStateException("see its log before this"));
+          "the replica was stopped by Ratis", new IllegalStateException("see the earlier Ratis log lines"));
       return;
     }
     stopping();

@@ -60,7 +60,9 @@ final class RatisStop {
       awaitUninterruptibly(closing, patience);
     } catch (TimeoutException e) {
       faults.report(
-          "Ratis has not stopped in " + patience.toSeconds() + " s; the stop goes on without it",
+          "Ratis has not stopped in "
+              + patience.toSeconds()
+              + " s; shutdown continues",
           e);
     } catch (ExecutionException e) {
       faults.report("Ratis did not stop cleanly", e.getCause());

@@ -229,11 +229,11 @@ final class ReplicaComparison {
     if (agreed.isEmpty()) {
       // to stop one of them would be a guess
       faults.report(
-          "the controllers' states differ (I4), and no majority agrees",
+          "the controllers' states differ (I4), and no quorum agrees",
           new IllegalStateException(finding.toString()));
       return CompletableFuture.completedStage(finding);
     }
-    LOG.error("the controllers' states differ (I4): {}. The odd one stops", finding);
+    LOG.error("the controllers' states differ (I4): {}. The controller that diverged stops", finding);
     return log.apply(LogFrame.Kind.VERIFY, DigestChecks.encode(agreed.get()))
         .thenApply(verified -> finding);
   }

@@ -139,7 +139,7 @@ final class ReplicaWatch implements AutoCloseable {
       lookForStandstill();
       compare.run();
     } catch (IOException | RuntimeException e) {
-      LOG.warn("looking after the replica failed, and is tried again", e);
+      LOG.warn("the replica health check failed; retrying", e);
     }
   }
 
@@ -147,7 +147,7 @@ final class ReplicaWatch implements AutoCloseable {
     closedLooks = division.getInfo().getLifeCycleState().isClosingOrClosed() ? closedLooks + 1 : 0;
     if (closedLooks == CLOSED_LOOKS) {
       faults.fatal(
-          "the replica was closed by Ratis", new IllegalStateException("see its log before this"));
+          "the replica was closed by Ratis", new IllegalStateException("see the earlier Ratis log lines"));
     }
   }
 
@@ -164,8 +164,8 @@ final class ReplicaWatch implements AutoCloseable {
     }
     LOG.warn(
         ended
-            ? "an election ended without an outcome: the term could not be written. Trying again"
-            : "the leader is silent, and no election was begun here. Beginning one");
+            ? "the election failed: the term could not be written to disk. Retrying"
+            : "the leader is not responding and no election has started. Starting one");
     followInLaterTerm();
   }
 
@@ -186,7 +186,8 @@ final class ReplicaWatch implements AutoCloseable {
     overtakenLooks = overtaken ? overtakenLooks + 1 : 0;
     lastFlushed = flushed;
     if (overtakenLooks >= OVERTAKEN_LOOKS) {
-      LOG.warn("the disk does not write the log, and a follower's does: giving up the lead");
+      LOG.warn("log writes are stalled on this disk but not on a follower's: giving up"
+              + " leadership");
       followInLaterTerm();
     }
   }
@@ -241,10 +242,10 @@ final class ReplicaWatch implements AutoCloseable {
     }
     if (nanos > SLOW_NANOS && !slow) {
       slow = true;
-      LOG.warn("the disk has been writing the log for over a second: changes wait for it");
+      LOG.warn("a log write has taken over a second: changes are waiting for the disk");
     } else if (nanos == 0 && slow) {
       slow = false;
-      LOG.info("the disk writes the log again");
+      LOG.info("log writes are no longer stalled");
     }
   }
 
@@ -260,8 +261,8 @@ final class ReplicaWatch implements AutoCloseable {
     lastApplied = applied;
     if (standingLooks == STANDING_LOOKS) {
       faults.fatal(
-          "this replica stays behind: nothing has been applied for over a minute, though the leader"
-              + " is heard",
+          "this replica is stuck: it has applied no log entry for over a minute, although"
+              + " the leader is reachable",
           new IllegalStateException("it has applied up to " + applied));
     }
   }

@@ -82,8 +82,9 @@ public final class DbdQueueLog implements StateFollower<ClusterState, Delta> {
     boolean standsStill = now - firstSinceNanos >= EVERY_NANOS;
     if ((standsStill || waiting > most / 2) && now - warnedNanos >= EVERY_NANOS) {
       warn.accept(
-          "%d records wait for slurmdbd%s, and there is room for %d (MaxDBDMsgs): check slurmdbd and its database"
-              .formatted(waiting, standsStill ? ", which has taken none for a minute" : "", most));
+          ("%d records are queued for slurmdbd%s. The limit is %d (MaxDBDMsgs): check"
+              + " slurmdbd and its database")
+              .formatted(waiting, standsStill ? ", which has accepted none for a minute" : "", most));
       warnedNanos = now;
     }
   }

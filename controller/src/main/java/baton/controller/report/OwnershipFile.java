@@ -56,10 +56,11 @@ public final class OwnershipFile implements StateFollower<ClusterState, Delta> {
   private static String inWords(Ownership ownership) {
     return switch (ownership) {
       case ACTIVE -> "these controllers run the cluster";
-      case IMPORTING -> "the cluster is taken over from slurmctld";
-      case STANDBY -> "slurmctld runs the cluster, and these controllers stand by";
-      case CLOSING -> "these controllers take nothing new: the cluster is handed back";
-      case HANDED_BACK -> "nobody runs the cluster: slurmctld is given its state";
+      case IMPORTING -> "takeover from slurmctld is in progress";
+      case STANDBY -> "slurmctld runs the cluster; these controllers are on standby";
+      case CLOSING -> "handback is in progress: these controllers accept no new work";
+      case HANDED_BACK -> "no controller is running the cluster: its state is being handed back to"
+              + " slurmctld";
     };
   }
 

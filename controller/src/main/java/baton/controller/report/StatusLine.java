@@ -19,7 +19,7 @@ public final class StatusLine {
     return group
         .leader()
         .map(leader -> "follows " + MemberName.id(leader))
-        .orElse("no controller leads: a majority of them must run");
+        .orElse("no leader: a quorum of the controllers must be running");
   }
 
   private static String cluster(ClusterState state) {
@@ -27,7 +27,7 @@ public final class StatusLine {
     int jobs = state.jobs().size();
     return switch (state.facts().ownership()) {
       case ACTIVE -> "runs cluster %s, %d %s".formatted(name, jobs, jobs == 1 ? "job" : "jobs");
-      case STANDBY -> "stands by for cluster %s: baton takeover moves it here".formatted(name);
+      case STANDBY -> "on standby for cluster %s: run baton takeover to migrate it".formatted(name);
       case IMPORTING -> "takes over cluster " + name;
       case CLOSING, HANDED_BACK -> "hands back cluster " + name;
     };

@@ -76,7 +76,7 @@ public final class SystemdNotifier implements AutoCloseable {
     try {
       tell(status.get());
     } catch (RuntimeException e) {
-      LOG.warn("what this controller does cannot be told to systemd", e);
+      LOG.warn("cannot report this controller's status to systemd", e);
     }
   }
 
@@ -115,7 +115,7 @@ public final class SystemdNotifier implements AutoCloseable {
       long sent =
           library.sendto(descriptor, bytes, bytes.length, NO_SIGNAL, address, address.length);
       if (sent != bytes.length) {
-        LOG.debug("systemd was not told: {}", message);
+        LOG.debug("cannot notify systemd: {}", message);
       }
       return sent == bytes.length;
     } finally {

@@ -51,10 +51,14 @@ final class BlobFormat {
    */
   static byte[] decode(BlobId id, byte[] encoded, int maxBytes) throws SnapshotDamagedException {
     if (encoded.length < HEADER_BYTES) {
-      throw new SnapshotDamagedException("blob " + id + " is cut short");
+      throw new SnapshotDamagedException("blob "
+              + id
+              + " is truncated");
     }
     if (!isHeader(encoded, 0, maxBytes)) {
-      throw new SnapshotDamagedException("blob " + id + " has a header that is not known");
+      throw new SnapshotDamagedException("blob "
+              + id
+              + " has an unknown header");
     }
     Inflater inflater = new Inflater();
     try {
@@ -64,7 +68,9 @@ final class BlobFormat {
       }
       return content;
     } catch (DataFormatException e) {
-      throw new SnapshotDamagedException("blob " + id + " does not inflate: " + e.getMessage());
+      throw new SnapshotDamagedException("blob "
+              + id
+              + " cannot be decompressed: " + e.getMessage());
     } finally {
       inflater.end();
     }
@@ -85,7 +91,7 @@ final class BlobFormat {
     while (filled < content.length) {
       int count = inflater.inflate(content, filled, content.length - filled);
       if (count == 0) {
-        throw new DataFormatException("it is cut short");
+        throw new DataFormatException("it is truncated");
       }
       filled += count;
     }

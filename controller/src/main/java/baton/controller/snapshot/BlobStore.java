@@ -390,7 +390,7 @@ public final class BlobStore implements AutoCloseable {
           putTogether(some);
         }
       } catch (IOException e) {
-        faults.report("scripts and environments keep more room than they need", e);
+        faults.report("cannot reclaim the disk space of unused scripts and environments", e);
       }
       return forgotten;
     }

@@ -131,7 +131,7 @@ final class PackFile {
     try (FileChannel channel = FileChannel.open(path, StandardOpenOption.READ)) {
       while (part.hasRemaining()) {
         if (channel.read(part, offset + part.position()) < 0) {
-          throw new SnapshotDamagedException(path + " is cut short");
+          throw new SnapshotDamagedException(path + " is truncated");
         }
       }
     }
@@ -153,13 +153,15 @@ final class PackFile {
             new DataInputStream(
                 new BufferedInputStream(new DigestInputStream(raw, digest), 1 << 18))) {
       if (!Arrays.equals(in.readNBytes(MAGIC.length), MAGIC)) {
-        throw new SnapshotDamagedException(file + " does not begin as a pack");
+        throw new SnapshotDamagedException(file + " has no valid pack header");
       }
       int version = in.readInt();
       if (version != VERSION) {
         in.transferTo(OutputStream.nullOutputStream());
         checkDigest(file, digest);
-        throw new IOException(file + " has version " + version + ", known is " + VERSION);
+        throw new IOException(file + " has version "
+                + version
+                + "; this Baton supports version " + VERSION);
       }
       long offset = HEADER_BYTES;
       byte[] name = in.readNBytes(Digests.SHA256_BYTES);
@@ -176,7 +178,7 @@ final class PackFile {
         name = in.readNBytes(Digests.SHA256_BYTES);
       }
     } catch (EOFException e) {
-      throw new SnapshotDamagedException(file + " is cut short");
+      throw new SnapshotDamagedException(file + " is truncated");
     }
     checkDigest(file, digest);
   }

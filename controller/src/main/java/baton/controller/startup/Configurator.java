@@ -173,12 +173,12 @@ public final class Configurator implements StateFollower<ClusterState, Delta> {
       } else if (!difference().equals(warned)) {
         warned = difference();
         LOG.warn(
-            "slurm.conf here is not what another controller has put in force. It differs in: {}."
-                + " Copy the right file to this host",
+            "slurm.conf on this host does not match the configuration that another"
+                + " controller applied. It differs in: {}. Copy the correct file to this host",
             difference());
       }
     } catch (StartRefused e) {
-      LOG.error("slurm.conf here is not taken over: {}", e.getMessage());
+      LOG.error("slurm.conf on this host was not applied: {}", e.getMessage());
     }
   }
 
@@ -196,8 +196,9 @@ public final class Configurator implements StateFollower<ClusterState, Delta> {
       inForce = true;
       if (!isInForceHere()) {
         LOG.warn(
-            "slurm.conf here is not what is in force. It differs in: {}. Copy the right file to"
-                + " this host; or, if it is right, scontrol reconfigure takes it over",
+            "slurm.conf on this host does not match the active configuration. It differs"
+                + " in: {}. Copy the correct file to this host, or run scontrol reconfigure to"
+                + " apply this one",
             difference());
       }
       return;
@@ -247,7 +248,7 @@ public final class Configurator implements StateFollower<ClusterState, Delta> {
             tellNodes();
             return SlurmError.SLURM_SUCCESS;
           } catch (StartRefused e) {
-            LOG.error("slurm.conf is not taken over: {}", e.getMessage());
+            LOG.error("slurm.conf was not applied: {}", e.getMessage());
             return SlurmError.SLURM_ERROR;
           }
         },
@@ -272,7 +273,8 @@ public final class Configurator implements StateFollower<ClusterState, Delta> {
             && machines.confInForce() != null
             && !machines.confInForce().equals(configuration.digest());
     if (isOld) {
-      LOG.warn("slurm.conf here is not what was in force, which stays so");
+      LOG.warn("slurm.conf on this host does not match the active configuration and was not"
+              + " applied");
     }
     boolean committed =
         isOld
@@ -292,14 +294,14 @@ public final class Configurator implements StateFollower<ClusterState, Delta> {
     MissingInUse missing = MissingInUse.of(log.state(), configuration.config());
     String why =
         missing.isEmpty()
-            ? "it was replaced by a later one before"
+            ? "a newer version has already replaced it"
             : "jobs use nodes or partitions that it lacks (" + missing + ")";
     return configuration.conf().file()
-        + " is not taken over at this start: "
-        + why
-        + ". The configuration that was in force stays. If this file is right, run scontrol"
-        + " reconfigure: it takes the file over"
-        + (missing.isEmpty() ? "" : ", and these jobs lose what it lacks");
+        + " was not applied at startup: "
+                + why
+                + ". The active configuration is unchanged. If this file is correct, run"
+                + " scontrol reconfigure to apply it"
+        + (missing.isEmpty() ? "" : ". These jobs then lose the missing nodes or partitions");
   }
 
   private Configure configure(ClusterConfig config, String digest, boolean start) {
@@ -328,8 +330,8 @@ public final class Configurator implements StateFollower<ClusterState, Delta> {
           submitted.toCompletableFuture().get(COMMIT_WITHIN.toSeconds(), TimeUnit.SECONDS);
       if (outcome.equals(CommitOutcome.refused(CommitOutcome.Refusal.TOO_LARGE))) {
         LOG.error(
-            "slurm.conf cannot be put in force: it takes more than 16 MiB with the nodes of each"
-                + " partition. Define fewer or smaller partitions");
+            "slurm.conf cannot be applied: it exceeds 16 MiB with each partition's node"
+                + " list expanded. Define fewer or smaller partitions");
       }
       return outcome instanceof CommitOutcome.Committed<Reply>;
     } catch (InterruptedException e) {

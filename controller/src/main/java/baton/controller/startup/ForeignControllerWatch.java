@@ -61,7 +61,7 @@ public final class ForeignControllerWatch implements AutoCloseable {
     } catch (InterruptedException stopping) {
       Thread.currentThread().interrupt();
     } catch (RuntimeException fault) {
-      LOG.error("other controllers are not looked for this time", fault);
+      LOG.error("the check for foreign controllers failed", fault);
     }
   }
 

@@ -61,10 +61,10 @@ public final class ForeignControllers {
       Optional<String> rival = inCharge(ownMayAnswer ? strangers(all) : all);
       if (rival.isEmpty() && begins) {
         // a cluster that runs already is safer with this controller than without it
-        rival = at(all, Role.STANDS_BY, "slurmctld stands by to run this cluster, at %s.");
+        rival = at(all, Role.STANDS_BY, "A standby slurmctld for this cluster is running at %s.");
       }
       Optional<String> silent =
-          at(all, Role.SILENT, "Something listens at %s, and does not say what it is.");
+          at(all, Role.SILENT, "An unidentified program is listening at %s.");
       if (rival.isPresent() || silent.isEmpty() || ownMayAnswer) {
         return rival;
       }

@@ -56,7 +56,7 @@ public final class FormatAdoption implements Worker {
               .join();
       if (outcome instanceof CommitOutcome.Committed) {
         LOG.info(
-            "all controllers know format {} of the log: it is used from now on", known.value());
+            "all controllers support log format {}: switching to it", known.value());
       }
     }
   }

@@ -129,10 +129,10 @@ public final class LoadedConfiguration implements SharedConfiguration {
           List.of(
               place
                   + ": error: AuthType="
-                  + conf.authType()
-                  + ": Baton proves who asks by "
-                  + MUNGE
-                  + " alone, and would answer nobody"));
+                          + conf.authType()
+                          + ": Baton supports only "
+                          + MUNGE
+                          + " and would reject every request"));
     }
   }
 

@@ -69,7 +69,7 @@ public final class MungeTrust implements Trust, AutoCloseable {
         if (!last.equals(e.getMessage())) {
           last = e.getMessage();
           say.accept("waits for munged: " + last);
-          LOG.warn("{}. This controller waits for it: systemctl start munge", last);
+          LOG.warn("{}. This controller is waiting for munged. Run: systemctl start munge", last);
         }
         Thread.sleep(AGAIN_MILLIS);
       }
@@ -80,7 +80,7 @@ public final class MungeTrust implements Trust, AutoCloseable {
   public String seal(byte[] payload, long reader) throws IOException {
     MungeEncoded encoded = get(munge.encode(Bytes.of(payload), reader));
     if (!encoded.succeeded()) {
-      throw new IOException("munge makes no credential here: " + encoded.detail());
+      throw new IOException("munge cannot create a credential on this host: " + encoded.detail());
     }
     return encoded.credential();
   }

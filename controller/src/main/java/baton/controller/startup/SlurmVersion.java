@@ -31,7 +31,7 @@ public final class SlurmVersion {
     }
     String version = Files.size(file) > LONGEST ? "" : Files.readString(file).strip();
     if (ControllerOptions.releaseOf(version).isEmpty()) {
-      throw new IOException(file + " holds no version of Slurm that is known");
+      throw new IOException(file + " does not contain a supported Slurm version");
     }
     return Optional.of(version);
   }

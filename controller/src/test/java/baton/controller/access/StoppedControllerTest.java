@@ -151,7 +151,7 @@ final class StoppedControllerTest {
     Files.createDirectory(data());
     String waiting =
         assertThrows(IOException.class, () -> GroupClient.addresses(data())).getMessage();
-    assertTrue(waiting.contains("waits for the other controllers"), waiting);
+    assertTrue(waiting.contains("waiting for the other controllers"), waiting);
     open("c").close();
     String alone =
         assertThrows(IOException.class, () -> GroupClient.addresses(data())).getMessage();

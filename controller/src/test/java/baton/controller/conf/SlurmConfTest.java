@@ -160,20 +160,22 @@ class SlurmConfTest {
       quoteCharacter = '`',
       value = {
         "KillWait=abc | KillWait=abc is not a number",
-        "KillWait=30 MinJobAge=5 | after KillWait=30 stands \"MinJobAge=5\"; one key to a line",
+        "KillWait=30 MinJobAge=5 | unexpected text after KillWait=30: "
+            + "\"MinJobAge=5\"; put one key on each line",
         "KillWait | not a Key=Value statement: \"KillWait\"",
         "KillWait= | not a Key=Value statement: \"KillWait=\"",
         "SlurmctldPort=6817-6816 | SlurmctldPort=6817-6816 must be a port or a range first-last",
         "SlurmctldPort=x | SlurmctldPort=x must be a port or a range first-last",
-        "SlurmdPort=70000 | SlurmdPort=70000 is no port",
+        "SlurmdPort=70000 | SlurmdPort=70000 is not a valid port",
         "SlurmctldHost=a(b | SlurmctldHost=a(b must be name or name(address)",
         "SlurmUser=nobody-here | SlurmUser=nobody-here: there is no such user",
         "MaxJobCount=0 | MaxJobCount=0 allows no jobs",
-        "SelectTypeParameters=CR_CPU,CR_Core | SelectTypeParameters=CR_CPU,CR_Core: a word is"
-            + " unknown, or words exclude others",
-        "PrologFlags=Alloc,Foo | PrologFlags=Alloc,Foo: a word is unknown, or words exclude others",
-        "EnforcePartLimits=some | EnforcePartLimits=some: a word is unknown, or words exclude"
-            + " others",
+        "SelectTypeParameters=CR_CPU,CR_Core | SelectTypeParameters=CR_CPU,CR_Core: "
+            + "unknown or conflicting options",
+        "PrologFlags=Alloc,Foo | PrologFlags=Alloc,Foo: unknown or conflicting "
+            + "options",
+        "EnforcePartLimits=some | EnforcePartLimits=some: unknown or conflicting "
+            + "options",
         "PreemptMode=SUSPEND | PreemptMode=SUSPEND must be one of OFF, CANCEL, REQUEUE, or"
             + " SUSPEND,GANG",
         "NodeName=n5 CPUs=x | CPUs=x is not a number",
@@ -181,15 +183,17 @@ class SlurmConfTest {
         "NodeName=n[5 | NodeName: '[' without ']' in host list: \"n[5\"",
         "NodeName=n4 | node n4 is defined twice, first at slurm.conf:3",
         "NodeName=ALL | NodeName=ALL: a node cannot have that name",
-        "NodeName=n5 State=BROKEN | State=BROKEN is no node state",
-        "NodeName=n[5-9] Port=1,2 | Port has 2 values for 5 nodes; give one or as many",
-        "NodeName=n5 Port=0 | Port=0: 0 is no port",
-        "NodeName=n[5-9] NodeAddr=a[1-2] | NodeAddr has 2 values for 5 nodes; give one or as many",
+        "NodeName=n5 State=BROKEN | State=BROKEN is not a node state",
+        "NodeName=n[5-9] Port=1,2 | Port has 2 values for 5 nodes; give one value, or"
+            + " one per node",
+        "NodeName=n5 Port=0 | Port=0: 0 is not a valid port",
+        "NodeName=n[5-9] NodeAddr=a[1-2] | NodeAddr has 2 values for 5 nodes; give "
+            + "one value, or one per node",
         "NodeName=DEFAULT NodeAddr=x | NodeAddr is not allowed with NodeName=DEFAULT",
         "PartitionName=p Nodes=n9 | node n9 is in no NodeName line",
         "PartitionName=debug | partition debug is defined twice, first at slurm.conf:4",
-        "PartitionName=p MaxTime=x | MaxTime=x is no time (minutes, h:m:s, days-hours or"
-            + " UNLIMITED)",
+        "PartitionName=p MaxTime=x | MaxTime=x is not a valid time (minutes, h:m:s, "
+            + "days-hours or UNLIMITED)",
         "PartitionName=p State=MAYBE | State=MAYBE must be UP, DOWN, DRAIN or INACTIVE",
         "PartitionName=p OverSubscribe=SOME | OverSubscribe=SOME must be NO, EXCLUSIVE, YES[:jobs]"
             + " or FORCE[:jobs]",
@@ -216,8 +220,8 @@ class SlurmConfTest {
         problems(directory, load(directory, "FirstJobId=5\nMaxJobId=4\n")));
     assertEquals(
         List.of(
-            "slurm.conf: error: no node is defined; add NodeName lines, as nodes that register by"
-                + " themselves (slurmd -Z) are not taken yet",
+            "slurm.conf: error: no node is defined; add NodeName lines. Dynamic nodes "
+            + "(slurmd -Z) are not supported yet",
             "slurm.conf: warning: no partition has Default=YES; jobs must name one"),
         problems(directory, load(directory, "ClusterName=t\nSlurmctldHost=c\nPartitionName=p\n")));
     assertEquals(
@@ -246,14 +250,15 @@ class SlurmConfTest {
     assertInstanceOf(ConfOutcome.Loaded.class, outcome);
     assertEquals(
         List.of(
-            "slurm.conf:5: warning: unknown key Gadget: without effect here,"
-                + " and slurmctld and slurmd do not start with it",
+            "slurm.conf:5: warning: unknown key Gadget: Baton ignores it, but slurmctld "
+            + "and slurmd do not start with it",
             "slurm.conf:7: note: JobCompType is not honoured by Baton yet",
             "slurm.conf:9: warning: KillWait was set before (slurm.conf:8); the last value counts",
-            "slurm.conf:10: warning: unknown key Color on NodeName lines: without effect here,"
-                + " and slurmctld and slurmd do not start with it",
+            "slurm.conf:10: warning: unknown key Color on NodeName lines: Baton ignores "
+            + "it, but slurmctld and slurmd do not start with it",
             "slurm.conf:10: note: TRESWeights on NodeName lines is not honoured by Baton yet",
-            "slurm.conf:10: warning: CPUs stands twice on the line; the last value counts"),
+            "slurm.conf:10: warning: CPUs appears twice on the line; the last value "
+            + "counts"),
         problems(directory, outcome));
     SlurmConf conf = ((ConfOutcome.Loaded) outcome).conf();
     assertEquals(Duration.ofSeconds(20), conf.killWait());
@@ -300,25 +305,25 @@ class SlurmConfTest {
     String saved = "\ufeff# the lab's cluster\n" + SMALL;
     assertEquals(
         List.of(
-            "slurm.conf:1: error: it begins with a byte-order mark, which Slurm takes for a part of"
-                + " the first line: save it as UTF-8 without one"),
+            "slurm.conf:1: error: it begins with a byte-order mark, which Slurm reads as "
+            + "part of the first line: save it as UTF-8 without one"),
         problems(directory, load(directory, saved)));
     Path file =
         SampleConf.write(
             directory, "slurm.conf", saved.getBytes(java.nio.charset.StandardCharsets.UTF_16LE));
     assertEquals(
         List.of(
-            "slurm.conf:1: error: it is in UTF-16, or no text, which Slurm cannot read: save it as"
-                + " UTF-8"),
+            "slurm.conf:1: error: it is in UTF-16 or binary, which Slurm cannot read: "
+            + "save it as UTF-8"),
         problems(directory, SlurmConf.load(file, Release.V22_05, SampleConf.HOST)));
     assertEquals(
         List.of(
-            "slurm.conf:5: error: not a Key=Value statement: \"\u00a0KillWait=40\"; there is a"
-                + " blank that is none to Slurm (U+00A0)",
-            "slurm.conf:6: error: NodeName=n5\u00a0CPUs=2 names none; there is a blank that is none"
-                + " to Slurm (U+00A0)",
-            "slurm.conf:7: error: not a Key=Value: \"yet\u201d\"; there is a quotation mark that is"
-                + " none to Slurm (U+201C)"),
+            "slurm.conf:5: error: not a Key=Value statement: \"\u00a0KillWait=40\"; there"
+            + " is a space character that Slurm does not recognize (U+00A0)",
+            "slurm.conf:6: error: NodeName=n5\u00a0CPUs=2 names none; there is a space "
+            + "character that Slurm does not recognize (U+00A0)",
+            "slurm.conf:7: error: not a Key=Value: \"yet\u201d\"; there is a quotation "
+            + "mark that Slurm does not recognize (U+201C)"),
         problems(
             directory,
             load(
@@ -332,8 +337,8 @@ class SlurmConfTest {
   void linesThatAreNoneToSlurmAreNamed() {
     assertEquals(
         List.of(
-            "slurm.conf:1: error: its lines end in CR alone, which is a blank to Slurm: save it"
-                + " with LF"),
+            "slurm.conf:1: error: its lines end in CR alone, which Slurm reads as a "
+            + "space: save it with LF"),
         problems(directory, load(directory, SMALL.replace("\n", "\r"))));
   }
 

@@ -121,7 +121,7 @@ final class PrivateFilesTest {
     Path shared = Files.createDirectory(directory.resolve("tmp"));
     Files.setAttribute(shared, "unix:mode", 01777);
     StartRefused refused = assertThrows(StartRefused.class, () -> PrivateFiles.keep(shared));
-    assertTrue(refused.getMessage().contains("is for all users"), refused.getMessage());
+    assertTrue(refused.getMessage().contains("is shared by all users"), refused.getMessage());
     assertEquals("rwxrwxrwx", mode(shared));
   }
 }

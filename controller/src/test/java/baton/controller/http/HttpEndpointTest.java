@@ -103,6 +103,6 @@ final class HttpEndpointTest {
   void anAddressThatIsTakenIsNamed() {
     ListenFailure failure =
         assertThrows(ListenFailure.class, () -> HttpEndpoint.start(endpoint.address(), Map.of()));
-    assertTrue(failure.getMessage().contains(":" + endpoint.address().getPort() + ": another"));
+    assertTrue(failure.getMessage().contains(":" + endpoint.address().getPort() + ": the port is in use"));
   }
 }

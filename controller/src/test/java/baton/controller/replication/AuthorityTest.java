@@ -184,7 +184,7 @@ final class AuthorityTest {
     stolen.save(group.data(former));
     // on a busy machine nobody may answer it in time: it waits for a leader then
     String refusal = group.refusedAfterAll(former);
-    assertTrue(refusal.contains("another authority since"), refusal);
+    assertTrue(refusal.contains("authority was rotated after"), refusal);
 
     // it may have been copied before the group had taken that controller in
     new MemberIdentity(
@@ -201,7 +201,7 @@ final class AuthorityTest {
             stolen.key())
         .save(group.data(former));
     refusal = group.refusedAfterAll(former);
-    assertTrue(refusal.contains("another authority since"), refusal);
+    assertTrue(refusal.contains("authority was rotated after"), refusal);
   }
 
   @Test
@@ -342,9 +342,9 @@ final class AuthorityTest {
     ControlMessage answer;
     do {
       answer = ControlClient.ask(record("a").address(), request, removed, ANSWER_WITHIN);
-    } while (answer.get(ControlField.WHY).contains("was heard a moment ago"));
+    } while (answer.get(ControlField.WHY).contains("was still responding a moment ago"));
     assertEquals(ControlField.WAIT, answer.get(ControlField.OUTCOME));
     assertTrue(
-        answer.get(ControlField.WHY).contains("does not vouch"), answer.get(ControlField.WHY));
+        answer.get(ControlField.WHY).contains("cannot authenticate"), answer.get(ControlField.WHY));
   }
 }

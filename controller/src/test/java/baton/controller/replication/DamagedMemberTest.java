@@ -215,7 +215,7 @@ final class DamagedMemberTest {
     group.member(behind);
     group.await(
         "it waits",
-        () -> group.saidBy(lost).anyMatch(word -> word.contains("no controller leads now")));
+        () -> group.saidBy(lost).anyMatch(word -> word.contains("there is no leader at the moment")));
     Thread.sleep(3000);
     assertFalse(group.isLeader(behind), "nobody may lead");
     assertFalse(group.isStarted(lost), "it has no replica that could vote");
@@ -263,7 +263,7 @@ final class DamagedMemberTest {
     for (String id : List.of("b", "c")) {
       String text = group.refusal(id);
       assertTrue(text.contains("/log_") && text.contains(" at byte "), text);
-      assertTrue(text.contains("these are damaged: "), text);
+      assertTrue(text.contains("Members with damaged data: "), text);
       assertFalse(Files.exists(group.data(id).resolve("damaged")), "nothing was changed");
     }
     for (Map.Entry<Path, byte[]> one : sound.entrySet()) {

@@ -186,7 +186,7 @@ final class SentSnapshotTest {
       start("c");
       await(() -> !faults.fatalFaults().isEmpty());
       String fault = faults.fatalFaults().get(0);
-      assertTrue(fault.contains("could not take the place"), fault);
+      assertTrue(fault.contains("could not replace"), fault);
       group.remove("c").close();
       Files.deleteIfExists(root("c").resolve("tmp"));
       start("c");

@@ -336,7 +336,7 @@ final class SickReplicaTest implements WatchedNetwork.Watcher {
     append("two");
     await(() -> !faults.get(sick).fatalFaults().isEmpty());
     assertTrue(
-        faults.get(sick).fatalFaults().get(0).contains("stays behind"),
+        faults.get(sick).fatalFaults().get(0).contains("is stuck"),
         faults.get(sick).fatalFaults().toString());
     append("the others go on");
   }
@@ -358,7 +358,7 @@ final class SickReplicaTest implements WatchedNetwork.Watcher {
       assertThrows(InvocationTargetException.class, () -> toLeader.invoke(member));
     }
     assertTrue(
-        faults.get(sick).fatalFaults().get(0).contains("must not lead"),
+        faults.get(sick).fatalFaults().get(0).contains("must not become leader"),
         faults.get(sick).fatalFaults().toString());
     group.remove(sick).close();
     start(sick, new Notebook());

@@ -42,18 +42,18 @@ final class DbdQueueLogTest {
   @Test
   void aQueueThatIsMoreThanHalfFullIsToldOnceAMinute() {
     assertEquals(List.of(), told(5_000, 0));
-    assertEquals(List.of("5001 records wait for slurmdbd"), told(5_001, 0));
+    assertEquals(List.of("5001 records are queued for slurmdbd"), told(5_001, 0));
     assertEquals(List.of(), told(6_000, 0));
     time.pass(Duration.ofMinutes(1));
-    assertEquals(List.of("7000 records wait for slurmdbd"), told(7_000, 0));
+    assertEquals(List.of("7000 records are queued for slurmdbd"), told(7_000, 0));
   }
 
   @Test
   void aQueueThatStandsStillIsTold() {
     told(1, 0);
     time.pass(Duration.ofMinutes(1));
-    assertEquals(List.of("2 records wait for slurmdbd"), told(2, 0));
-    assertTrue(lines.get(0).contains("has taken none for a minute"), lines.get(0));
+    assertEquals(List.of("2 records are queued for slurmdbd"), told(2, 0));
+    assertTrue(lines.get(0).contains("has accepted none for a minute"), lines.get(0));
     time.pass(Duration.ofMinutes(1));
     assertEquals(List.of(), told(0, 0));
   }

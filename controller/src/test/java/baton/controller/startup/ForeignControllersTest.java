@@ -78,7 +78,7 @@ final class ForeignControllersTest {
   void whatSaysNothingKeepsAClusterFromBeingRunUnlessItMayBeOfTheGroup()
       throws InterruptedException {
     assertEquals(
-        Optional.of("Something listens at ctl:6817, and does not say what it is."),
+        Optional.of("An unidentified program is listening at ctl:6817."),
         beforeStart(false, SILENT));
     assertEquals(Optional.empty(), beforeStart(true, SILENT));
   }
@@ -88,7 +88,7 @@ final class ForeignControllersTest {
     assertEquals(Optional.empty(), beforeStart(false, STANDBY));
     state = ClusterState.empty();
     assertEquals(
-        Optional.of("slurmctld stands by to run this cluster, at ctl2:6817."),
+        Optional.of("A standby slurmctld for this cluster is running at ctl2:6817."),
         beforeStart(true, STANDBY));
   }
 

@@ -32,8 +32,8 @@ final class LoadedConfigurationTest {
     assertEquals(
         List.of(
             file
-                + ":4: error: AuthType=auth/none: Baton proves who asks by auth/munge alone, and"
-                + " would answer nobody"),
+                + ":4: error: AuthType=auth/none: Baton supports only auth/munge and would "
+            + "reject every request"),
         refused.lines());
   }
 }

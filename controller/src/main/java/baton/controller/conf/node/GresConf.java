@@ -50,7 +50,7 @@ public final class GresConf {
       for (ConfProblem problem : own.all()) {
         problems.warning(
             file,
-            problem.message() + "; powered-down nodes are taken to have what slurm.conf says");
+            problem.message() + "; powered-down nodes use the values in slurm.conf");
       }
     }
     return conf;
@@ -82,7 +82,7 @@ public final class GresConf {
           String nodes = values.get("nodename");
           lines.add(new Line(nodes == null ? null : HostList.parse(nodes), has(values, files)));
         } catch (HostListException broken) {
-          problems.warning(line, broken.getMessage() + "; the line is left out");
+          problems.warning(line, broken.getMessage() + "; line ignored");
         }
       }
     }

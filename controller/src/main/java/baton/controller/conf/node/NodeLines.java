@@ -49,7 +49,11 @@ final class NodeLines {
     if (sockets < boards) {
       problems.warning(
           entry.line(),
-          "Sockets=" + sockets + " is less than Boards=" + boards + "; Boards=1 is taken");
+          "Sockets="
+              + sockets
+              + " is less than Boards="
+              + boards
+              + "; using Boards=1");
       boards = 1;
     }
     long allThreads = (long) sockets * cores * threads;
@@ -64,10 +68,9 @@ final class NodeLines {
           entry.line(),
           "CPUs="
               + cpus
-              + " is neither Sockets, nor Sockets x CoresPerSocket, nor Sockets x"
-              + " CoresPerSocket x ThreadsPerCore; CPUs="
-              + allThreads
-              + " is taken");
+              + " is neither Sockets, nor Sockets x CoresPerSocket, nor Sockets x CoresPerSocket"
+              + " x ThreadsPerCore; using CPUs="
+              + allThreads);
     }
     int count = (int) (fits ? cpus : allThreads);
     MemoryMiB memory = new MemoryMiB(mebibytes(entry, "RealMemory", 1));
@@ -97,7 +100,9 @@ final class NodeLines {
   private int atLeastOne(ConfEntry entry, String key, int absent) {
     long value = entry.number(key, absent);
     if (value == 0) {
-      problems.warning(entry.line(), key + "=0 makes no sense; " + key + "=1 is taken");
+      problems.warning(entry.line(), key + "=0 is invalid; using "
+              + key
+              + "=1");
     }
     return (int) Math.max(1, value);
   }
@@ -113,7 +118,7 @@ final class NodeLines {
       int perBoard = atLeastOne(entry, "SocketsPerBoard", 1);
       if (entry.has("Sockets")) {
         problems.warning(
-            entry.line(), "both Sockets and SocketsPerBoard; SocketsPerBoard is taken");
+            entry.line(), "both Sockets and SocketsPerBoard are set; using SocketsPerBoard");
       }
       return boards * perBoard;
     }
@@ -141,7 +146,9 @@ final class NodeLines {
     return ConfiguredNodeState.parse(text)
         .orElseGet(
             () -> {
-              problems.error(entry.line(), "State=" + text + " is no node state");
+              problems.error(entry.line(), "State="
+                      + text
+                      + " is not a node state");
               return ConfiguredNodeState.UNKNOWN;
             });
   }
@@ -150,11 +157,15 @@ final class NodeLines {
     int count = (int) entry.number("CoreSpecCount", 0);
     if (count >= cores) {
       problems.warning(
-          entry.line(), "CoreSpecCount=" + count + " leaves no core of " + cores + "; 1 is taken");
+          entry.line(), "CoreSpecCount="
+                  + count
+                  + " leaves no core of "
+                  + cores
+                  + "; using 1");
       count = 1;
     }
     if (count > 0 && cpuSpecList != null) {
-      problems.warning(entry.line(), "both CoreSpecCount and CPUSpecList; CPUSpecList is taken");
+      problems.warning(entry.line(), "both CoreSpecCount and CPUSpecList are set; using CPUSpecList");
       count = 0;
     }
     return count;
@@ -166,7 +177,11 @@ final class NodeLines {
       return list;
     }
     problems.warning(
-        entry.line(), "CPUSpecList=" + list + " is no list of CPUs below " + cpus + "; ignored");
+        entry.line(), "CPUSpecList="
+                + list
+                + " is not a list of CPUs below "
+                + cpus
+                + "; ignored");
     return null;
   }
 
@@ -174,7 +189,9 @@ final class NodeLines {
     long limit = mebibytes(entry, "MemSpecLimit", 0);
     if (limit >= memory.value() && limit > 0) {
       problems.warning(
-          entry.line(), "MemSpecLimit=" + limit + " is not below RealMemory; 0 is taken");
+          entry.line(), "MemSpecLimit="
+                  + limit
+                  + " is not below RealMemory; using 0");
       limit = 0;
     }
     return new MemoryMiB(limit);
@@ -199,7 +216,7 @@ final class NodeLines {
               + ports.size()
               + " values for "
               + names.size()
-              + " nodes; give one or as many");
+              + " nodes; give one value, or one per node");
       counted = false;
     }
     if (!counted || hosts.isEmpty() || addrs.isEmpty()) {
@@ -239,7 +256,11 @@ final class NodeLines {
     if (!fits) {
       problems.error(
           entry.line(),
-          key + " has " + count + " values for " + names + " nodes; give one or as many");
+          key + " has "
+                  + count
+                  + " values for "
+                  + names
+                  + " nodes; give one value, or one per node");
     }
     return fits;
   }
@@ -263,7 +284,11 @@ final class NodeLines {
     List<Integer> ports = new ArrayList<>();
     for (String port : hosts(entry, "Port", bare ? "[" + text + "]" : text)) {
       if (!port.matches("0*[1-9][0-9]{0,4}") || Integer.parseInt(port) > NoVal.INFINITE16) {
-        problems.error(entry.line(), "Port=" + text + ": " + port + " is no port");
+        problems.error(entry.line(), "Port="
+                + text
+                + ": "
+                + port
+                + " is not a valid port");
         return List.of(defaultPort);
       }
       ports.add(Integer.parseInt(port));

@@ -36,8 +36,8 @@ public record NodesAndPartitions(
     if (nodes.isEmpty() && !problems.refused()) {
       problems.error(
           file,
-          "no node is defined; add NodeName lines, as nodes that register by themselves (slurmd -Z)"
-              + " are not taken yet");
+          "no node is defined; add NodeName lines. Dynamic nodes (slurmd -Z) are not"
+              + " supported yet");
     }
     List<NodeSetLine> sets = new ArrayList<>();
     for (ConfEntry entry : table.entries(ConfSection.NODE_SET)) {
@@ -67,7 +67,9 @@ public record NodesAndPartitions(
       ConfiguredNodeState parsed =
           state == null ? ConfiguredNodeState.DOWN : ConfiguredNodeState.parse(state).orElse(null);
       if (parsed == null) {
-        problems.warning(entry.line(), "State=" + state + " is no node state; line ignored");
+        problems.warning(entry.line(), "State="
+                + state
+                + " is not a node state; line ignored");
         continue;
       }
       List<String> members = new ArrayList<>();

@@ -128,7 +128,9 @@ final class PartitionLines {
     long minutes = ConfTime.minutes(text);
     if (minutes == NoVal.NO_VAL) {
       problems.error(
-          entry.line(), key + "=" + text + " is no time (minutes, h:m:s, days-hours or UNLIMITED)");
+          entry.line(), key + "="
+                  + text
+                  + " is not a valid time (minutes, h:m:s, days-hours or UNLIMITED)");
     }
     return minutes;
   }
@@ -136,7 +138,7 @@ final class PartitionLines {
   private long defaultTime(ConfEntry entry, long maxTime) {
     long time = minutes(entry, "DefaultTime", NoVal.NO_VAL);
     if (time != NoVal.NO_VAL && time > maxTime) {
-      problems.warning(entry.line(), "DefaultTime exceeds MaxTime; MaxTime is taken");
+      problems.warning(entry.line(), "DefaultTime exceeds MaxTime; using MaxTime");
       return NoVal.NO_VAL;
     }
     return time;
@@ -168,7 +170,9 @@ final class PartitionLines {
     if (force || word.equals("YES")) {
       int jobs = colon < 0 ? DEFAULT_SHARE : leadingNumber(text.substring(colon + 1));
       if (jobs < (force ? 1 : 2)) {
-        problems.warning(entry.line(), key + "=" + text + " makes no sense; NO is taken");
+        problems.warning(entry.line(), key + "="
+                + text
+                + " is invalid; using NO");
         return new PartitionLine.Share(1, false);
       }
       return new PartitionLine.Share(jobs, force);
@@ -201,7 +205,9 @@ final class PartitionLines {
     }
     int minutes = leadingNumber(text);
     if (minutes < 0) {
-      problems.warning(entry.line(), "OverTimeLimit=" + text + " is no number; ignored");
+      problems.warning(entry.line(), "OverTimeLimit="
+              + text
+              + " is not a number; ignored");
       return NoVal.NO_VAL16;
     }
     return minutes >= NoVal.NO_VAL16 ? NoVal.INFINITE16 : minutes;
@@ -251,7 +257,9 @@ final class PartitionLines {
       return NoVal.INFINITE;
     }
     if (!text.matches("[0-9]{1,10}") || Long.parseLong(text) > NoVal.INFINITE) {
-      problems.error(entry.line(), "SuspendTime=" + text + " is no number of seconds");
+      problems.error(entry.line(), "SuspendTime="
+              + text
+              + " is not a number of seconds");
       return NoVal.NO_VAL;
     }
     return Long.parseLong(text);

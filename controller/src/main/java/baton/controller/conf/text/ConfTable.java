@@ -87,13 +87,13 @@ public final class ConfTable implements ConfReader.Sink {
     if (!rest.isBlank() && !lineOfKeys) {
       problems.error(
           line,
-          "after "
+          "unexpected text after "
               + pair.key()
               + "="
               + pair.value()
-              + " stands "
+              + ": "
               + quoted(rest)
-              + "; one key to a line"
+              + "; put one key on each line"
               + lookalike(line.text()));
       return;
     }
@@ -172,7 +172,7 @@ public final class ConfTable implements ConfReader.Sink {
         valid = false;
       } else if (own.put(pair.lowerKey(), new ConfAssignment(key.get().name(), pair.value(), line))
           != null) {
-        problems.warning(line, pair.key() + " stands twice on the line; the last value counts");
+        problems.warning(line, pair.key() + " appears twice on the line; the last value counts");
       }
     }
     return valid;
@@ -193,7 +193,7 @@ public final class ConfTable implements ConfReader.Sink {
           "unknown key "
               + pair.key()
               + where
-              + ": without effect here, and slurmctld and slurmd do not start with it");
+              + ": Baton ignores it, but slurmctld and slurmd do not start with it");
     } else if (key.get().status() == ConfKey.Status.NOT_YET) {
       problems.key(
           Severity.NOTE,

@@ -51,15 +51,15 @@ public final class ConfText {
     int second = content.length > 1 ? content[1] & 0xff : 0;
     if (first == 0xef && second == 0xbb) {
       return Optional.of(
-          "it begins with a byte-order mark, which Slurm takes for a part of the first line: save"
-              + " it as UTF-8 without one");
+          "it begins with a byte-order mark, which Slurm reads as part of the first line:"
+              + " save it as UTF-8 without one");
     }
     boolean marked = (first == 0xff && second == 0xfe) || (first == 0xfe && second == 0xff);
     if (marked || has(content, '\0')) {
-      return Optional.of("it is in UTF-16, or no text, which Slurm cannot read: save it as UTF-8");
+      return Optional.of("it is in UTF-16 or binary, which Slurm cannot read: save it as UTF-8");
     }
     return has(content, '\r') && !has(content, '\n')
-        ? Optional.of("its lines end in CR alone, which is a blank to Slurm: save it with LF")
+        ? Optional.of("its lines end in CR alone, which Slurm reads as a space: save it with LF")
         : Optional.empty();
   }
 
@@ -79,10 +79,10 @@ public final class ConfText {
     for (int i = 0; i < text.length(); i++) {
       char c = text.charAt(i);
       if ((Character.isSpaceChar(c) && c != ' ') || c == '\u200b' || c == '\ufeff') {
-        return Optional.of("a blank that is none to Slurm (U+%04X)".formatted((int) c));
+        return Optional.of("a space character that Slurm does not recognize (U+%04X)".formatted((int) c));
       }
       if (c >= '\u2018' && c <= '\u201f') {
-        return Optional.of("a quotation mark that is none to Slurm (U+%04X)".formatted((int) c));
+        return Optional.of("a quotation mark that Slurm does not recognize (U+%04X)".formatted((int) c));
       }
     }
     return Optional.empty();

@@ -215,7 +215,7 @@ public final class ClientEffects {
       debt.dueNanos = now + AGAIN_NANOS;
       timers.add(debt);
     } else if (grant && nobody && debt.neverTaken) {
-      LOG.warn("job {}: nobody waits for its allocation any more; ending it", effect.jobId());
+      LOG.warn("job {}: no client is waiting for its allocation; ending the job", effect.jobId());
       tell(debt, true);
     } else if (nobody && effect.kind() == EffectKind.CLIENT_STEP_MISSING) {
       LOG.warn(

@@ -96,7 +96,7 @@ final class ClientMessages {
           RUN_EPILOG,
           RUN_TRIGGER,
           SEND_MAIL ->
-          throw new IllegalStateException(effect.kind() + " is not owed to a client");
+          throw new IllegalStateException(effect.kind() + " is not a client effect");
     };
   }
 

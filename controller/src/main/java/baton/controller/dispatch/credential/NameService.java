@@ -129,8 +129,8 @@ public final class NameService implements IdentitySource {
 
   private static Identity unknown(Uid user, Identity.Builder builder) {
     LOG.warn(
-        "user {} is not known on this host: nodes cannot start his jobs. Like slurmctld's host, this"
-            + " one needs the site's users",
+        "user {} is not known on this host, so this user's jobs cannot start. The"
+            + " controller host must resolve all cluster users (getent passwd USER)",
         user);
     return builder.build();
   }
@@ -169,7 +169,10 @@ public final class NameService implements IdentitySource {
   static boolean isThere(int error, boolean found, String who) {
     if (error != 0 && !NOT_THERE.contains(error)) {
       throw new NameServiceFailure(
-          "the name service cannot look " + who + " up: error " + error + " of the C library");
+          "the name service cannot look up "
+              + who
+              + ": C library error "
+              + error);
     }
     return error == 0 && found;
   }

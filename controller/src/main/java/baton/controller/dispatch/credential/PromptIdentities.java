@@ -48,7 +48,9 @@ public final class PromptIdentities implements JobOwners {
         .orElseThrow(
             () ->
                 new NameServiceFailure(
-                    "the name service has not said yet who user " + user + " is"));
+                    "the name service has not resolved user "
+                        + user
+                        + " yet"));
   }
 
   /**

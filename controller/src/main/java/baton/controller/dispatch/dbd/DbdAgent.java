@@ -162,7 +162,7 @@ public final class DbdAgent implements Worker {
       return 0;
     }
     if (session != null && !address.equals(ConfiguredSlurmdbd.addressIn(state.config()))) {
-      LOG.info("slurm.conf names another slurmdbd");
+      LOG.info("the slurmdbd address in slurm.conf has changed");
       disconnect();
       tried = false;
     }
@@ -224,8 +224,9 @@ public final class DbdAgent implements Worker {
     if (AccountingSettings.endsWhenFull(state.config())
         && waiting >= AccountingSettings.mostMessages(state.config())) {
       LOG.error(
-          "{} messages wait for slurmdbd, which is MaxDBDMsgs: this controller ends, as"
-              + " SlurmctldParameters=max_dbd_msg_action=exit asks for. Start slurmdbd first.",
+          "{} messages are queued for slurmdbd, which reaches MaxDBDMsgs. This controller"
+              + " is stopping because of SlurmctldParameters=max_dbd_msg_action=exit. Start"
+              + " slurmdbd first.",
           waiting);
       stop.run();
     }
@@ -251,7 +252,7 @@ public final class DbdAgent implements Worker {
     }
     lists.readAllAgain();
     read();
-    LOG.info("slurmdbd knows this controller; {} messages wait", log.state().dbdMessages().size());
+    LOG.info("registered with slurmdbd; {} messages are queued", log.state().dbdMessages().size());
     return true;
   }
 
@@ -306,7 +307,7 @@ public final class DbdAgent implements Worker {
     addedNanos = time.monotonicNanos();
     long code = returnCode(MessageType.DBD_ADD_TRES, DbdTresList.builder().tres(missing).build());
     if (code != 0) {
-      LOG.warn("slurmdbd does not count {}: error {}", missing, code);
+      LOG.warn("slurmdbd did not add the TRES {}: error {}", missing, code);
     }
     return code == 0;
   }
@@ -335,7 +336,7 @@ public final class DbdAgent implements Worker {
     boolean isNews = first || code == NODES_CHANGED || code == TRES_CHANGED;
     if (code != 0 && !isNews) {
       if (!clusterRefused) {
-        LOG.warn("slurmdbd does not take the cluster's nodes: error {}; trying again", code);
+        LOG.warn("slurmdbd rejected the cluster's node list: error {}; retrying", code);
       }
       clusterRefused = true;
       refusedNanos = time.monotonicNanos();
@@ -368,14 +369,14 @@ public final class DbdAgent implements Worker {
       CommitOutcome<Reply> outcome =
           log.submit(command).toCompletableFuture().get(COMMIT.toSeconds(), TimeUnit.SECONDS);
       if (!(outcome instanceof CommitOutcome.Committed<Reply> committed)) {
-        throw new IOException("the log does not take it: " + outcome);
+        throw new IOException("the change was not committed: " + outcome);
       }
       if (committed.reply() instanceof Reply.Rejected refusal
           && refusal.error() == SlurmError.ESLURM_INTERNAL) {
         throw new RefusedCommand(command.getClass().getSimpleName() + ": " + refusal.text());
       }
     } catch (ExecutionException | TimeoutException failed) {
-      throw new IOException("the log does not take it", failed);
+      throw new IOException("the change was not committed", failed);
     } catch (InterruptedException stopped) {
       Thread.currentThread().interrupt();
       throw new IOException("stopped", stopped);

@@ -256,7 +256,7 @@ final class DbdSender {
     /** It will never be sent. */
     private void leaveOut(DbdMessage message, Throwable why) {
       refused++;
-      LOG.error("{} cannot be told to slurmdbd: it is left out", whole(message), why);
+      LOG.error("{} cannot be sent to slurmdbd and is dropped", whole(message), why);
       done(message);
     }
 
@@ -277,7 +277,7 @@ final class DbdSender {
             code);
       } else if (code != 0) {
         refused++;
-        LOG.error("slurmdbd refuses {} with error {}: it is left out", whole(message), code);
+        LOG.error("slurmdbd refuses {} with error {}: the record is dropped", whole(message), code);
       }
       done(message);
       return true;
@@ -351,7 +351,7 @@ final class DbdSender {
     refusals = message.id().equals(refused) ? refusals + 1 : 1;
     refused = message.id();
     if (Integer.bitCount(refusals) == 1) {
-      LOG.warn("message {} does not get to slurmdbd now: {}", message.id(), why);
+      LOG.warn("message {} cannot be delivered to slurmdbd yet: {}", message.id(), why);
     }
     return refusals >= TRIES && code != DATABASE_IS_AWAY;
   }

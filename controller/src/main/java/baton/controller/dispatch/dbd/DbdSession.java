@@ -33,7 +33,7 @@ public interface DbdSession extends Closeable {
     try {
       return read(call(PersistentMessage.encode(message, release())));
     } catch (WireException unsayable) {
-      throw new IOException(message.type() + " cannot be said in " + release(), unsayable);
+      throw new IOException(message.type() + " cannot be encoded for " + release(), unsayable);
     }
   }
 
@@ -52,6 +52,6 @@ public interface DbdSession extends Closeable {
     if (answer.body() instanceof PersistReturnCode told) {
       why = "error " + told.returnCode() + (told.comment() == null ? "" : ", " + told.comment());
     }
-    return new IOException(question + " is answered with " + why);
+    return new IOException(question + " failed: slurmdbd returned " + why);
   }
 }

@@ -40,7 +40,7 @@ final class DbdSuspensions {
         JobCondition.builder().clusters(List.of(cluster)).steps(List.of(job)).build();
     Message answer = session.call(new Message(MessageType.DBD_GET_JOBS_COND, condition));
     if (!(answer.body() instanceof DbdJobList told) || told.jobs() == null) {
-      throw DbdSession.refusal("the question for job " + message.jobId(), answer);
+      throw DbdSession.refusal("the query for job " + message.jobId(), answer);
     }
     certain = true;
     for (AccountedJob record : told.jobs()) {

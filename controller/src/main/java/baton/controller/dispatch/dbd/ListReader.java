@@ -228,7 +228,7 @@ final class ListReader {
     } catch (RemovalConfirmation.IncompleteList doubt) {
       // Only a full read follows: a quick one could fail for ever on what is stale in the state.
       LOG.warn(
-          "slurmdbd: {}, and all is read again. Its log may name a failed query.",
+          "slurmdbd: {}. Reloading all lists. Check the slurmdbd log for a failed query.",
           doubt.getMessage());
       unread.addAll();
       return false;

@@ -114,7 +114,7 @@ final class LoginAudit {
         }
       }
     } catch (RuntimeException failure) {
-      LOG.warn("Users of slurmdbd are not looked up for now: {}", failure.getMessage());
+      LOG.warn("Cannot look up slurmdbd's users at the moment: {}", failure.getMessage());
     }
     right.entrySet().removeAll(known.entrySet());
     return right;

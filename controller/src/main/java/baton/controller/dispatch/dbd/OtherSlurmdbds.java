@@ -110,12 +110,12 @@ public final class OtherSlurmdbds implements Worker {
         throw DbdSession.refusal(MessageType.DBD_REGISTER_CTLD, answer);
       }
       if (told.returnCode() == ACCESS_DENIED) {
-        LOG.warn("slurmdbd of {} does not let this cluster in; it is not asked again", address);
+        LOG.warn("slurmdbd at {} denied access to this cluster; not retrying", address);
         refused.add(address);
         session.close();
         return;
       }
-      LOG.info("slurmdbd of {} knows this controller", address);
+      LOG.info("registered with slurmdbd at {}", address);
       away.remove(address);
       sessions.put(address, session);
     } catch (IOException failed) {

@@ -47,7 +47,7 @@ final class RefusedScripts {
     while (bytes > MOST_BYTES) {
       RefusedScript oldest = waiting.remove();
       bytes -= oldest.bytes();
-      LOG.error("The script or environment of job {} is not stored: too many wait", oldest.job());
+      LOG.error("The script or environment of job {} is not stored: the retry queue is full", oldest.job());
     }
   }
 

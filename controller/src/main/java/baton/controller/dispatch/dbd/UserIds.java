@@ -81,9 +81,9 @@ final class UserIds {
     try {
       told = users.uids(asked);
     } catch (NameServiceFailure failure) {
-      LOG.warn("Users of slurmdbd are not looked up for now: {}", failure.getMessage());
+      LOG.warn("Cannot look up slurmdbd's users at the moment: {}", failure.getMessage());
     } catch (RuntimeException one) {
-      LOG.debug("each is looked up alone", one);
+      LOG.debug("looking up users one at a time", one);
       return;
     }
     if (!Collections.disjoint(LargeSets.copyOf(told.values()), ids.values())) {

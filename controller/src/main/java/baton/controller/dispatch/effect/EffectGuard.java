@@ -32,7 +32,11 @@ public final class EffectGuard {
 
     @Override
     public String toString() {
-      return kind + " of job " + jobId + " (debt " + id + ")";
+      return kind + " of job "
+              + jobId
+              + " (effect "
+              + id
+              + ")";
     }
   }
 

@@ -127,7 +127,7 @@ public final class Launches {
     launches.put(launch.effectId, launch);
     if (marked) {
       LOG.warn(
-          "job {}: another leader was about to launch it on {}; looking for it there",
+          "job {}: a previous leader was about to launch it on {}; checking that node",
           launch.jobId,
           launch.node);
       wonder(state, launch, false, now);
@@ -211,7 +211,7 @@ public final class Launches {
   private void act(ClusterState state, Launch launch, long now) {
     if (launch.stage == Launch.Stage.NEW) {
       if (launch.isUnanswered(state, now)) {
-        giveUp(launch, "no word of its last run");
+        giveUp(launch, "the end of its previous run is unconfirmed");
       } else {
         marker.add(launch);
       }
@@ -268,7 +268,7 @@ public final class Launches {
     if (launch.unmade < MOST_UNMADE) {
       backOff(launch, now);
     } else {
-      giveUp(launch, "its launch cannot be made");
+      giveUp(launch, "cannot build the request to launch it");
     }
   }
 
@@ -315,7 +315,7 @@ public final class Launches {
       backOff(launch, now);
     } else {
       askNode.accept(launch.node); // if it is dead, no further job is to go there
-      giveUp(launch, "its launch does not arrive");
+      giveUp(launch, "cannot deliver the request to launch it");
     }
   }
 
@@ -327,11 +327,11 @@ public final class Launches {
   private void inquire(ClusterState state, Launch launch, long now) {
     switch (recovery.look(state, launch, now)) {
       case THERE -> {
-        LOG.info("job {}: its script is on {}", launch.jobId, launch.node);
+        LOG.info("job {}: found its batch script on {}", launch.jobId, launch.node);
         launch.answer = 0;
         tell(launch);
       }
-      case NOWHERE -> giveUp(launch, "no sign of its script");
+      case NOWHERE -> giveUp(launch, "its batch script was not found");
       case OPEN -> at(launch, launch.inquiry.nextNanos());
     }
   }

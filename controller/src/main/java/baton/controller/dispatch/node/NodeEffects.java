@@ -247,7 +247,7 @@ public final class NodeEffects {
       owners.of(job.request());
       return false;
     } catch (NameServiceFailure silent) {
-      LOG.warn("job {}: its prolog waits: {}", job.id(), silent.getMessage());
+      LOG.warn("job {}: its prolog is delayed: {}", job.id(), silent.getMessage());
       return true;
     }
   }

@@ -118,7 +118,7 @@ final class NodeOrders {
       boolean heard) {
     return switch (effect.kind()) {
       case LAUNCH_BATCH, RUN_POWER_PROGRAM, RUN_PROLOG, RUN_EPILOG, RUN_TRIGGER, SEND_MAIL ->
-          throw new IllegalStateException(effect.kind() + " is not paid here");
+          throw new IllegalStateException(effect.kind() + " is not handled here");
       case LAUNCH_PROLOG ->
           withAddresses(
               NodeMessages.prologLaunch(state, job, owners.bestKnown(job.request()), release),
@@ -147,7 +147,7 @@ final class NodeOrders {
           CLIENT_STEP_SIGNAL,
           CLIENT_CANCEL_STEP,
           CLIENT_STEP_MISSING ->
-          throw new IllegalStateException("clients are told elsewhere");
+          throw new IllegalStateException("client effects are handled elsewhere");
     };
   }
 

@@ -60,7 +60,7 @@ final class PowerCall {
     try {
       return HostList.parse(nodes(owed)).hosts();
     } catch (HostListException notHosts) {
-      throw new IllegalStateException("a power program is owed for no list of nodes", notHosts);
+      throw new IllegalStateException("a power program has an invalid node list", notHosts);
     }
   }
 

@@ -86,7 +86,7 @@ public final class ProcessScripts implements ScriptRunner {
       } catch (IOException cannotStart) {
         LOG.error("{}: {}", command.get(0), cannotStart.getMessage());
       } catch (RuntimeException unexpected) {
-        LOG.error("{} was not started, or not awaited", command.get(0), unexpected);
+        LOG.error("cannot start or wait for {}", command.get(0), unexpected);
         kill();
       } catch (InterruptedException stopping) {
         kill();
@@ -140,7 +140,7 @@ public final class ProcessScripts implements ScriptRunner {
         return false;
       }
       if (started.exitValue() != 0) {
-        LOG.error("{} ended with code {}", command.get(0), started.exitValue());
+        LOG.error("{} exited with code {}", command.get(0), started.exitValue());
       }
       return started.exitValue() == 0;
     }

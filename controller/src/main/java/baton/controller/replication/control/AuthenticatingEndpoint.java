@@ -90,7 +90,7 @@ public final class AuthenticatingEndpoint implements ControlEndpoint {
   public byte[] enter(Visitor visitor, byte[] body) throws IOException {
     ControlMessage request = ControlMessage.decode(body);
     long uid = check(visitor, request);
-    LOG.info("uid {} is let in", uid);
+    LOG.info("control endpoint: uid {} is authorized", uid);
     return sealed(visitor, request, ControlReplies.done(), uid);
   }
 
@@ -99,8 +99,8 @@ public final class AuthenticatingEndpoint implements ControlEndpoint {
     Trust.Opened opened = trust.open(request.proof());
     byte[] said = digest(visitor, request);
     if (!trust.isAdministrator(opened.uid()) || !MessageDigest.isEqual(opened.payload(), said)) {
-      LOG.warn("uid {} is turned away at the door", opened.uid());
-      throw new IOException("only root and SlurmUser are answered here");
+      LOG.warn("control endpoint: access denied for uid {}", opened.uid());
+      throw new IOException("access denied: only root and SlurmUser may use the control endpoint");
     }
     return opened.uid();
   }

@@ -179,7 +179,7 @@ public final class ControlClient {
     } catch (GeneralSecurityException e) {
       throw new IOException(e);
     } catch (IllegalArgumentException unresolved) {
-      throw new IOException("no host is called so: " + address, unresolved);
+      throw new IOException("unknown host: " + address, unresolved);
     } finally {
       if (!connected) {
         plain.close();
@@ -191,7 +191,7 @@ public final class ControlClient {
     try {
       socket.connect(PeerAddress.resolve(address), CONNECT_MILLIS);
     } catch (SocketTimeoutException e) {
-      throw new ConnectException("no host answers there"); // unlike one that is slow afterwards
+      throw new ConnectException("the host does not respond"); // unlike one that is slow afterwards
     }
   }
 
@@ -242,7 +242,9 @@ public final class ControlClient {
     DataInputStream in = new DataInputStream(socket.getInputStream());
     int length = in.readInt();
     if (length < HEAD_BYTES || length > longest) {
-      throw new IOException("an answer of " + length + " bytes");
+      throw new IOException("invalid reply length: "
+              + length
+              + " bytes");
     }
     int answered = in.readUnsignedByte();
     in.readLong();
@@ -270,7 +272,7 @@ public final class ControlClient {
       if (!trust.isAdministrator(opened.uid())
           || !MessageDigest.isEqual(
               opened.payload(), bare.digest(ControlField.ANSWER, fingerprint, nonce))) {
-        throw new IOException("what answered is no controller of this cluster");
+        throw new IOException("the peer is not a controller of this cluster");
       }
     }
   }
@@ -342,7 +344,7 @@ public final class ControlClient {
     } catch (CertificateException e) {
       throw new IOException(e.getMessage(), e);
     } catch (GeneralSecurityException e) {
-      throw new IOException("its certificate is not good: " + e.getMessage(), e);
+      throw new IOException("its certificate is invalid: " + e.getMessage(), e);
     }
   }
 

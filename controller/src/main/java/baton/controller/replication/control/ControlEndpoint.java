@@ -24,7 +24,7 @@ public interface ControlEndpoint {
    * @throws IOException with a sentence for the visitor, if he is none
    */
   default byte[] enter(Visitor visitor, byte[] request) throws IOException {
-    throw new IOException("nobody is let in here");
+    throw new IOException("this control endpoint accepts no requests");
   }
 
   /**

@@ -22,7 +22,7 @@ public final class ControlReplies {
         ControlField.LEADERLESS,
         "1",
         ControlField.WHY,
-        "no controller leads now: run this again");
+        "there is no leader at the moment: run this again");
   }
 
   /** Tells whether the same question is to be asked again in a moment. */

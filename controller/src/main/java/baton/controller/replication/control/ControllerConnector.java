@@ -29,8 +29,8 @@ final class ControllerConnector {
   private static final long REST_MILLIS = 200;
 
   private static final String NO_PORT =
-      ". If it runs: a controller that was started without --peers has no port for this command;"
-          + " start it anew with --id 0 --peers 0=HOST:PORT";
+      ". A controller that was started without --peers has no peer port for this command."
+          + " If it is running, restart it with --id 0 --peers 0=HOST:PORT";
 
   private ControllerConnector() {}
 

@@ -58,7 +58,7 @@ public record Frame(Kind kind, long number, byte[] body) {
           return kind;
         }
       }
-      throw new CorruptedFrameException("a frame of kind " + code);
+      throw new CorruptedFrameException("unknown frame kind " + code);
     }
   }
 
@@ -92,7 +92,9 @@ public record Frame(Kind kind, long number, byte[] body) {
       }
       int length = in.getInt(in.readerIndex());
       if (length < HEAD_BYTES || length > longest) {
-        throw new CorruptedFrameException("a frame of " + length + " bytes");
+        throw new CorruptedFrameException("invalid frame length: "
+                + length
+                + " bytes");
       }
       if (in.readableBytes() < Integer.BYTES + length) {
         return;

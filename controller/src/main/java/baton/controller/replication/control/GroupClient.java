@@ -48,22 +48,24 @@ public final class GroupClient {
   /** What is to be done where a data directory names no controllers. */
   private static String whyUnknown(Path data) throws IOException {
     if (!Files.exists(data)) {
-      return "Baton has not run on this host: there is no "
-          + data
-          + ". Start it (systemctl start baton), or name a controller that runs: --controller"
-          + " HOST:PORT";
+      return "Baton has not run on this host: "
+              + data
+              + " does not exist. Start it (systemctl start baton), or specify a running"
+              + " controller: --controller HOST:PORT";
     }
     if (!Files.isExecutable(data)) {
-      return data + " is for root and SlurmUser alone: run this as root";
+      return data + " is readable only by root and SlurmUser: run this as root";
     }
     if (hasLog(data)) {
       return data
-          + " is of a single controller that has not been started with --peers, so it has no port"
-          + " at which this command could ask. Stop it if it runs, and start it with --id 0 --peers"
-          + " 0=HOST:6900, or as the service (systemctl start baton); jobs run on meanwhile";
+          + " belongs to a single controller that has not been started with --peers, so"
+                  + " it has no peer port for this command. Restart it with --id 0 --peers"
+                  + " 0=HOST:6900, or as the service (systemctl start baton). Jobs keep running"
+                  + " during the restart";
     }
-    return "the controller of this host belongs to no group yet. If it runs, it waits for the other"
-        + " controllers: systemctl status baton. If not: systemctl start baton";
+    return "the controller on this host belongs to no group yet. If it is running, it is"
+            + " waiting for the other controllers: see systemctl status baton. Otherwise run:"
+            + " systemctl start baton";
   }
 
   /** One that waits for its group has no log yet. */
@@ -96,12 +98,12 @@ public final class GroupClient {
       Map<String, String> status = answer.fields();
       Optional<String> missing = MissingMajority.look(status, trust);
       if (missing.isPresent()) {
-        throw new IOException("no controller leads: " + missing.get());
+        throw new IOException("there is no leader: " + missing.get());
       }
       if (System.nanoTime() - end > 0) {
         throw new IOException(
-            "no controller leads: "
-                + status.getOrDefault(ControlField.WHY, "they have not chosen one yet"));
+            "there is no leader: "
+                + status.getOrDefault(ControlField.WHY, "the election has not finished"));
       }
       Pause.ofMillis(AGAIN_MILLIS);
     }
@@ -139,7 +141,7 @@ public final class GroupClient {
         Optional<String> missing = missing(status, trust);
         if (missing.isPresent()) {
           Map<String, String> explained = new TreeMap<>(answer);
-          explained.put(ControlField.WHY, "no controller leads: " + missing.get());
+          explained.put(ControlField.WHY, "there is no leader: " + missing.get());
           return explained;
         }
       }
@@ -160,8 +162,8 @@ public final class GroupClient {
       return ControlClient.ask(controller, fields, trust).fields();
     } catch (SocketException | SSLException | EOFException | SocketTimeoutException e) {
       throw new IOException(
-          "a controller was asked, and may do it, but its answer was cut off: look before you ask"
-              + " again ("
+          "the reply was cut off, but the controller may still carry out the request."
+              + " Check the result before you retry ("
               + FailureText.of(e)
               + ")",
           e);

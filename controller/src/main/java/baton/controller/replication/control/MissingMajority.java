@@ -39,7 +39,7 @@ final class MissingMajority {
     return members.isEmpty() || answering >= needed
         ? Optional.empty()
         : Optional.of(
-            "%d of %d controllers %s, and %d are needed. Start baton at %s"
+            "%d of %d controllers %s, and a quorum needs %d. Start baton at %s"
                 .formatted(
                     answering,
                     members.size(),

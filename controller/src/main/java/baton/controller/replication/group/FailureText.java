@@ -29,12 +29,14 @@ public final class FailureText {
         return message;
       }
     }
-    return "no reason is given (" + failure.getClass().getSimpleName() + ")";
+    return "unknown cause ("
+            + failure.getClass().getSimpleName()
+            + ")";
   }
 
   private static String known(Throwable cause) {
     if (cause instanceof TimeoutException) {
-      return "there was no answer in time";
+      return "the request timed out";
     } else if (cause instanceof AccessDeniedException denied) {
       return denied.getFile() + ": permission denied";
     } else if (cause instanceof NoSuchFileException missing) {
@@ -42,15 +44,15 @@ public final class FailureText {
     } else if (cause instanceof FileSystemException file && file.getReason() == null) {
       return file.getFile() + ": cannot be used (" + file.getClass().getSimpleName() + ")";
     } else if (cause instanceof UnknownHostException unknown) {
-      return "no host is called " + unknown.getMessage();
+      return "unknown host " + unknown.getMessage();
     } else if (cause instanceof ClosedChannelException || cause instanceof EOFException) {
       return "the connection was closed";
     } else if (cause instanceof NotLeaderException) {
-      return "this controller does not lead any more";
+      return "this controller is no longer the leader";
     } else if (cause instanceof LeaderNotReadyException) {
-      return "this controller has only begun to lead";
+      return "this controller has just become leader and is not ready";
     } else if (cause instanceof ReconfigurationInProgressException) {
-      return "another change of the group is under way";
+      return "another membership change is in progress";
     } else if (cause instanceof ReconfigurationTimeoutException) {
       return "the new member has not caught up in time";
     }

@@ -39,7 +39,7 @@ public record CertificateAuthority(
   public CertificateAuthority {
     ancestors = List.copyOf(ancestors);
     if (formerKey.isPresent() && ancestors.isEmpty()) {
-      throw new IllegalArgumentException("the key of no authority");
+      throw new IllegalArgumentException("the key does not belong to a certificate authority");
     }
   }
 

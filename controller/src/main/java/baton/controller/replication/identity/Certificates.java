@@ -59,8 +59,8 @@ public final class Certificates {
 
   /** What to do when certificates and clocks do not agree. */
   public static final String SET_CLOCKS =
-      "set the clocks of both machines right (timedatectl), then restart the controller whose clock"
-          + " was wrong";
+      "correct the clocks of both machines (timedatectl), then restart the controller"
+          + " whose clock was wrong";
 
   private static final String SIGNATURE = "SHA256withECDSA";
   private static final int SERIAL_BITS = 120;
@@ -196,7 +196,7 @@ public final class Certificates {
     try {
       return privateKey(Base64.getDecoder().decode(base64));
     } catch (IllegalArgumentException | GeneralSecurityException e) {
-      throw new IOException("the key is none", e);
+      throw new IOException("the key is invalid", e);
     }
   }
 
@@ -207,12 +207,12 @@ public final class Certificates {
   /** Says when a certificate is good, and what time it is here: one of two clocks is wrong. */
   public static String times(X509Certificate certificate, Instant now) {
     return "the certificate of "
-        + memberOf(certificate)
-        + " is good from "
-        + certificate.getNotBefore().toInstant()
-        + " to "
-        + certificate.getNotAfter().toInstant()
-        + ", and the clock of this machine says "
+            + memberOf(certificate)
+            + " is valid from "
+            + certificate.getNotBefore().toInstant()
+            + " to "
+            + certificate.getNotAfter().toInstant()
+            + ", and the clock of this machine says "
         + now.truncatedTo(ChronoUnit.SECONDS);
   }
 
@@ -227,7 +227,7 @@ public final class Certificates {
       if (early || cause instanceof CertificateExpiredException) {
         return Optional.of(
             "its certificate is "
-                + (early ? "not good yet" : "good no more")
+                + (early ? "not valid yet" : "no longer valid")
                 + " ("
                 + cause.getMessage()
                 + ") by the clock of this machine, which says "
@@ -266,7 +266,7 @@ public final class Certificates {
     }
     for (int i = 0; i < top; i++) {
       if (shown[i + 1].getBasicConstraints() < 0) {
-        throw new CertificateException("its certificate is not of an authority");
+        throw new CertificateException("its certificate is not from a certificate authority");
       }
       shown[i].verify(shown[i + 1].getPublicKey());
     }

@@ -189,10 +189,10 @@ public record MemberIdentity(
       all.load(new StringReader(new String(Files.readAllBytes(file), StandardCharsets.UTF_8)));
       String sum = all.getProperty(SUM);
       if (sum != null && !sum.equals(sum(all))) {
-        throw new DamagedDataException(file, "it does not match its sum");
+        throw new DamagedDataException(file, "its checksum does not match");
       }
       if (sum != null && !FORMAT.equals(all.getProperty("format"))) {
-        throw new IOException(file + ": its format is not one that this version knows");
+        throw new IOException(file + ": this version of Baton does not support the file's format");
       }
       return Optional.of(read(all));
     } catch (IllegalArgumentException | GeneralSecurityException e) {

@@ -81,7 +81,7 @@ final class AuthorityChange {
     }
     Instant now = Instant.now();
     group.change(member -> member.under(member.authority().next(now), now));
-    LOG.info("the group is given another authority");
+    LOG.info("certificate authority rotation started");
     return finish();
   }
 
@@ -96,13 +96,13 @@ final class AuthorityChange {
         return;
       }
       Map<String, String> ended = finish();
-      now = isDone(ended) ? "the group has one authority again" : ended.get(ControlField.WHY);
+      now = isDone(ended) ? "complete; only the new authority is trusted" : ended.get(ControlField.WHY);
     } catch (IOException | RuntimeException e) {
       now = FailureText.of(e);
     }
     if (!now.equals(said)) {
       said = now;
-      LOG.info("the authority is replaced: {}", now);
+      LOG.info("certificate authority rotation: {}", now);
     }
   }
 
@@ -134,10 +134,10 @@ final class AuthorityChange {
         tellOthers(
             ControlField.TAKE_AUTHORITY,
             lacking ->
-                "all controllers must take part, and these do not: "
+                "the rotation needs all controllers, and these are missing: "
                     + lacking
-                    + ". Start them, or baton cluster remove those that are lost; then the same"
-                    + " again");
+                    + ". Start them, or run baton cluster remove for those that are lost. Then"
+                    + " run this command again");
     if (!isDone(taken)) {
       return taken;
     }
@@ -151,13 +151,15 @@ final class AuthorityChange {
     Map<String, String> settled =
         tellOthers(
             ControlField.SETTLE_AUTHORITY,
-            behind -> "these accept the old authority still: " + behind + ". It goes on by itself");
+            behind -> "these controllers still trust the old certificate authority: "
+                    + behind
+                    + ". The rotation continues automatically");
     if (!isDone(settled)) {
       return settled;
     }
     return group.settleAuthority(group.identity().authority().fingerprint())
         ? ControlReplies.done()
-        : ControlReplies.waitFor("the authority has changed again");
+        : ControlReplies.waitFor("the certificate authority has changed again");
   }
 
   /**
@@ -208,7 +210,7 @@ final class AuthorityChange {
     } catch (InterruptedIOException stopped) {
       throw stopped;
     } catch (IOException once) {
-      LOG.debug("{} is asked again", member, once);
+      LOG.debug("retrying the request to {}", member, once);
       Pause.ofMillis(RECONNECT_MILLIS);
       return group.network().ask(member, request, TAKE_WITHIN).fields();
     }

@@ -61,7 +61,7 @@ public final class ClockWatch implements Worker {
           ahead.add(Duration.between(own.plusNanos(half), its));
         }
       } catch (IOException | NumberFormatException e) {
-        LOG.debug("{} does not say what time it is", member, e);
+        LOG.debug("{} did not report its time", member, e);
       }
     }
     return ahead;
@@ -69,11 +69,11 @@ public final class ClockWatch implements Worker {
 
   private void tell(Duration ahead) {
     if (ahead.isZero() && wrong) {
-      LOG.info("the clock of this machine is right again");
+      LOG.info("the clock of this machine is in sync again");
     } else if (!ahead.isZero() && !wrong) {
       LOG.warn(
-          "the clock of this machine is {} s {} those of the other controllers, and theirs count:"
-              + " set it right (chronyc tracking, timedatectl)",
+          "the clock of this machine is {} s {} those of the other controllers. Baton uses"
+              + " their time. Correct this clock (chronyc tracking, timedatectl)",
           ahead.abs().toSeconds(),
           ahead.isNegative() ? "ahead of" : "behind");
     }

@@ -223,7 +223,7 @@ public final class ControllerGroup implements AutoCloseable {
         renew();
       }
     } catch (IOException | RuntimeException e) {
-      LOG.warn("what a member does from time to time failed", e);
+      LOG.warn("periodic membership maintenance failed", e);
     }
   }
 
@@ -247,7 +247,7 @@ public final class ControllerGroup implements AutoCloseable {
       if (hasRoom(member)) {
         replicator.group().transfer(member, LEAD_WITHIN);
         LOG.warn(
-            "the disk is {} here: {} leads now",
+            "the disk is {} here: transferred leadership to {}",
             replicator.hasRoom() ? "slow" : "full",
             MemberName.id(member));
         return;
@@ -259,7 +259,7 @@ public final class ControllerGroup implements AutoCloseable {
     try {
       return Boolean.parseBoolean(probe(member, ControlField.ROOM));
     } catch (IOException e) {
-      LOG.debug("{} does not say whether it has room", member, e);
+      LOG.debug("{} did not report its free space", member, e);
       return false;
     }
   }
@@ -320,7 +320,7 @@ public final class ControllerGroup implements AutoCloseable {
           List.of(given.fingerprint()));
       change(own -> own.taking(given, now));
     } catch (IllegalArgumentException | GeneralSecurityException e) {
-      throw new IOException("the authority that was told is none: " + e.getMessage(), e);
+      throw new IOException("received an invalid certificate authority: " + e.getMessage(), e);
     }
   }
 
@@ -346,7 +346,7 @@ public final class ControllerGroup implements AutoCloseable {
       throw new IOException(answer.get(ControlField.WHY));
     }
     take(answer);
-    LOG.info("{} has given another authority", MemberName.id(leader));
+    LOG.info("received a new certificate authority from {}", MemberName.id(leader));
   }
 
   /** From now on the authority of that fingerprint counts alone, if this member has it. */
@@ -359,7 +359,7 @@ public final class ControllerGroup implements AutoCloseable {
       // not at once: who asked for the change through another member is answered on such a one
       ScheduledFuture<?> unused =
           authorityTimer.schedule(network::endOutdated, OUTDATED_SECONDS, TimeUnit.SECONDS);
-      LOG.info("the old authority counts no more");
+      LOG.info("the old certificate authority is no longer trusted");
     }
     return true;
   }
@@ -382,7 +382,7 @@ public final class ControllerGroup implements AutoCloseable {
       } catch (IOException e) {
         why = FailureText.of(e);
       }
-      LOG.info("{} does not {}: {}", peer.getKey(), request.get(ControlField.OPERATION), why);
+      LOG.info("{} did not complete the {} request: {}", peer.getKey(), request.get(ControlField.OPERATION), why);
     }
     return Optional.empty();
   }
@@ -425,10 +425,10 @@ public final class ControllerGroup implements AutoCloseable {
   /** Makes a new key and certificate; new connections are made with them. */
   synchronized void renew() throws IOException {
     if (identity.authorityKey().isEmpty()) {
-      throw new IOException("it waits for the authority's key");
+      throw new IOException("the controller is waiting for the certificate authority's key");
     }
     change(own -> own.renewed(Instant.now()));
-    LOG.info("a new certificate, good until {}", identity.certificate().getNotAfter());
+    LOG.info("renewed this controller's certificate, valid until {}", identity.certificate().getNotAfter());
   }
 
   /**
@@ -463,9 +463,9 @@ public final class ControllerGroup implements AutoCloseable {
       if (answer.get(ControlField.OUTCOME).equals(ControlField.DONE)) {
         return true;
       }
-      LOG.warn("the lead was asked for, and not given: {}", answer.get(ControlField.WHY));
+      LOG.warn("the leadership transfer was refused: {}", answer.get(ControlField.WHY));
     } catch (IOException e) {
-      LOG.info("the leader did not say whether it gives the lead: {}", FailureText.of(e));
+      LOG.info("the leader did not answer the leadership transfer request: {}", FailureText.of(e));
     }
     return running.replicator().group().comesToLead(view.self());
   }
@@ -522,7 +522,7 @@ public final class ControllerGroup implements AutoCloseable {
       // one that says nothing is of the first release
       return format.isEmpty() ? Format.V1 : Format.upTo(Long.parseLong(format));
     } catch (IOException | NumberFormatException e) {
-      LOG.debug("{} does not say which format it knows", member, e);
+      LOG.debug("{} did not report its supported log format", member, e);
       return Format.V1;
     }
   }
@@ -601,12 +601,12 @@ public final class ControllerGroup implements AutoCloseable {
     public void leading(long term) {
       long heard = network.requests().leaderHeardNanos();
       if (heard == 0) {
-        LOG.info("leads, in term {}", term);
+        LOG.info("became leader in term {}", term);
         return;
       }
       long millis = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - heard);
       failover = new GroupStatus.Failover(Instant.now(), millis);
-      LOG.info("leads, in term {}; the last leader was heard of {} ms ago", term, millis);
+      LOG.info("became leader in term {}; last contact with the previous leader was {} ms ago", term, millis);
     }
   }
 }

@@ -91,8 +91,8 @@ public final class GroupBootstrap implements AuthenticatingEndpoint.Host {
     if (hasLoneData && !id.equals(MemberName.id(ReplicationSettings.ALONE))) {
       throw new GroupRefused(
           options.data()
-              + " holds the state of a controller that was alone: its id is 0. Call it 0 in the"
-              + " list of peers, and start it with --id 0");
+              + " holds the state of a single controller: its id is 0. List it as 0 in"
+                      + " --peers, and start it with --id 0");
     }
     while (true) {
       Optional<MemberIdentity> identity = round();
@@ -139,35 +139,40 @@ public final class GroupBootstrap implements AuthenticatingEndpoint.Host {
     for (PeerResponse answer : answers) {
       if (!answer.wire().get(ControlField.ID).equals(answer.id())) {
         tell(
-            "at "
+            "the controller at "
                 + answer.address()
-                + " is "
+                + " has id "
                 + answer.wire().get(ControlField.ID)
                 + ", not "
                 + answer.id());
         return Optional.empty();
       }
       if (!answer.wire().get(ControlField.PEERS).equals(list)) {
-        tell(answer.id() + " was given other --peers: " + answer.wire().get(ControlField.PEERS));
+        tell(answer.id() + " was started with different --peers: " + answer.wire().get(ControlField.PEERS));
         return Optional.empty();
       }
       if (answer.is(ControlField.ALONE) && hasLoneData) {
         throw new GroupRefused(
             "this controller and "
                 + answer.id()
-                + " both hold the state of a cluster: which is it?");
+                + " both hold the state of a cluster. Choose the one to keep, and start the"
+                + " other with an empty data directory");
       }
       if (!answer.is(ControlField.EMPTY)) {
-        tell("waiting for " + answer.id() + " to found the group");
+        tell("waiting for "
+                + answer.id()
+                + " to create the group");
         return Optional.empty();
       }
     }
     String first = options.peers().keySet().iterator().next();
     if (!hasLoneData && !first.equals(id)) {
-      tell("waiting for " + first + " to found the group");
+      tell("waiting for "
+              + first
+              + " to create the group");
       return Optional.empty();
     }
-    say.accept("founds a group");
+    say.accept("creating a group");
     return Optional.of(
         hasLoneData
             ? MemberIdentity.found(
@@ -213,7 +218,7 @@ public final class GroupBootstrap implements AuthenticatingEndpoint.Host {
         MemberIdentity joined = joined(answer, id, options.peers().get(id), keys);
         // left by an attempt to join that came to nothing
         DurableFile.deleteTree(options.data().resolve(joined.group().toString()));
-        say.accept("joins the group as " + joined.name());
+        say.accept("joining the group as " + joined.name());
         return Optional.of(joined);
       }
       case ControlField.REFUSED -> throw new GroupRefused(answer.get(ControlField.WHY));
@@ -238,7 +243,8 @@ public final class GroupBootstrap implements AuthenticatingEndpoint.Host {
             trust,
             say);
     if (formation.hasLoneData) {
-      throw new GroupRefused(options.data() + " holds a cluster's state: it cannot join another");
+      throw new GroupRefused(options.data() + " already holds a cluster's state. Use an empty data directory to join another"
+              + " cluster");
     }
     // one for all tries: the token is good for one newcomer, who is known by it
     KeyPair keys = Certificates.newKeys();
@@ -283,7 +289,7 @@ public final class GroupBootstrap implements AuthenticatingEndpoint.Host {
           Certificates.parse(base64.decode(answer.get("certificate"))),
           keys.getPrivate());
     } catch (IllegalArgumentException | GeneralSecurityException e) {
-      throw new IOException("the answer is none: " + e.getMessage(), e);
+      throw new IOException("the reply is invalid: " + e.getMessage(), e);
     }
   }
 

@@ -81,8 +81,9 @@ final class GroupEntry {
     if (options.id().isEmpty() || options.peers().size() < 2) {
       throw new GroupRefused(
           damage.getMessage()
-              + "\nIt says who this controller is. Start it with --id and --peers, as the others"
-              + " know it, and it comes back from them; or put a sound copy of the file back.");
+              + "\nThis file holds the controller's identity. Start the controller with"
+                      + " its original --id and --peers to recover from the other controllers,"
+                      + " or restore the file from a backup.");
     }
     return damage;
   }
@@ -93,7 +94,7 @@ final class GroupEntry {
     }
     return Optional.of(
         JoinToken.parse(options.token().get())
-            .orElseThrow(() -> new GroupRefused("--join: that is not a whole token")));
+            .orElseThrow(() -> new GroupRefused("--join: the token is incomplete or invalid")));
   }
 
   private static String id(
@@ -105,7 +106,8 @@ final class GroupEntry {
           && !options.id().get().equals(own)
           && !isSame(options.peers().get(options.id().get()), known.get().address())) {
         throw new GroupRefused(
-            "%s is the data of controller %s at %s, and this one was started as %s. Call it %s in the list of peers"
+            ("%s is the data of controller %s at %s, but this controller was started as %s."
+                + " List it as %s in --peers")
                 .formatted(options.data(), own, known.get().address(), options.id().get(), own));
       }
       return own;
@@ -115,7 +117,7 @@ final class GroupEntry {
     }
     return options
         .id()
-        .orElseThrow(() -> new GroupRefused("--peers needs --id, to know which of them this is"));
+        .orElseThrow(() -> new GroupRefused("--peers needs --id to identify this controller"));
   }
 
   /**
@@ -149,7 +151,9 @@ final class GroupEntry {
     }
     String address = token.isPresent() ? token.get().address() : options.peers().get(id);
     if (address == null) {
-      throw new GroupRefused("--peers does not say where " + id + " itself is");
+      throw new GroupRefused("--peers has no address for this controller (id "
+              + id
+              + ")");
     }
     return address;
   }
@@ -202,7 +206,7 @@ final class GroupEntry {
     }
     MemberIdentity own = known.withPeers(peers);
     if (own.isFromFuture(Instant.now()) && own.authorityKey().isPresent()) {
-      say.accept(own.outOfTime(Instant.now()) + ": makes a new one");
+      say.accept(own.outOfTime(Instant.now()) + ": renewing the certificate");
       own = own.renewed(Instant.now());
       own.save(options.data());
     }
@@ -265,7 +269,7 @@ final class GroupEntry {
       told = told.and(GroupStatus.committed(answer));
       return answer.get(ControlField.OUTCOME).equals(ControlField.DONE);
     } catch (IOException e) {
-      LOG.info("{} does not say whether this is a member still: {}", address, FailureText.of(e));
+      LOG.info("{} did not confirm this controller's membership: {}", address, FailureText.of(e));
       refuseOutdated(own, address);
       return false;
     }
@@ -276,14 +280,15 @@ final class GroupEntry {
     try {
       if (ControlClient.isLater(address, own, trust, STAND_WITHIN)) {
         throw new GroupRefused(
-            "the group has another authority since "
+            "the certificate authority was rotated after "
                 + options.data()
-                + " was written, and does not believe this controller any more: baton cluster remove "
+                + " was written, so the group no longer trusts this controller. If it is still a"
+                + " member, run baton cluster remove "
                 + own.id()
-                + ", if it is a member still; then baton cluster add, and start it with an empty directory");
+                + ". Then run baton cluster add, and start it with an empty data directory");
       }
     } catch (IOException e) {
-      LOG.debug("{} does not say which authority it has", address, e);
+      LOG.debug("{} did not report its certificate authority", address, e);
     }
   }
 }

@@ -113,7 +113,9 @@ final class GroupOperations {
     return invited.isFirst(forOne.get(), request.get(ControlField.KEY))
         ? withoutKey(sign(id, address, request))
         : ControlReplies.refused(
-            "the token was used already. For another: baton cluster add " + id + " " + address);
+            "the token was used already. To get a new one, run: baton cluster add "
+                + id
+                + " " + address);
   }
 
   /** Who has no munge key could make himself any member by it: it comes with membership. */
@@ -125,7 +127,7 @@ final class GroupOperations {
 
   private static Map<String, String> withoutKey() {
     return ControlReplies.waitFor(
-        "this controller leads, and waits for the authority's key itself");
+        "the leader is still waiting for the certificate authority's key");
   }
 
   /**
@@ -147,9 +149,9 @@ final class GroupOperations {
 
   private static Map<String, String> unvouched(String name) {
     return ControlReplies.waitFor(
-        "munge does not vouch for "
+        "munge cannot authenticate "
             + name
-            + ": munged must run there with the cluster's key, and Baton of this version");
+            + ": that host must run munged with the cluster's key, and this version of Baton");
   }
 
   /**
@@ -199,7 +201,7 @@ final class GroupOperations {
   }
 
   private static Map<String, String> answersStill(String name) {
-    return ControlReplies.waitFor(name + " was heard a moment ago");
+    return ControlReplies.waitFor(name + " was still responding a moment ago");
   }
 
   private static List<String> formers(ControlMessage request) {
@@ -238,7 +240,7 @@ final class GroupOperations {
       LOG.info("{} at {} may join as {}", id, address, name);
       return answer;
     } catch (IllegalArgumentException | GeneralSecurityException e) {
-      return ControlReplies.refused("the key is none");
+      return ControlReplies.refused("the key is invalid");
     }
   }
 
@@ -248,11 +250,11 @@ final class GroupOperations {
         ? Optional.empty()
         : Optional.of(
             ControlReplies.waitFor(
-                "the token was good until "
+                "the token expired at "
                     + end
                     + ", and the clock of the leader says "
                     + now.truncatedTo(ChronoUnit.SECONDS)
-                    + ". For another: baton cluster add "
+                    + ". To get a new one, run: baton cluster add "
                     + token.id()
                     + " "
                     + token.address()));
@@ -260,11 +262,11 @@ final class GroupOperations {
 
   private static Map<String, String> unexpected(String id, String address) {
     return ControlReplies.waitFor(
-        "the group expects no "
+        "the group does not expect "
             + id
             + " at "
             + address
-            + ". To let it in: baton cluster add "
+            + ". To add it, run: baton cluster add "
             + id
             + " "
             + address);
@@ -325,8 +327,8 @@ final class GroupOperations {
           insteadOf.map(o -> " instead of " + o).orElse(""));
       return ControlReplies.done();
     } catch (IOException e) {
-      LOG.warn("{} at {} could not be taken in: {}", name, address, e.getMessage());
-      return ControlReplies.waitFor("it could not be taken in yet: " + e.getMessage());
+      LOG.warn("{} at {} could not be added to the group: {}", name, address, e.getMessage());
+      return ControlReplies.waitFor("the controller could not be added yet: " + e.getMessage());
     }
   }
 
@@ -344,10 +346,10 @@ final class GroupOperations {
     return ControlReplies.refused(
         id
             + " was removed from the group as "
-            + name
-            + ": to let it join anew, empty its data directory and run baton cluster add "
-            + id
-            + " HOST:PORT");
+                    + name
+                    + ". To rejoin, empty its data directory and run baton cluster add "
+                    + id
+                    + " HOST:PORT");
   }
 
   synchronized Map<String, String> remove(ControlMessage request) {
@@ -368,11 +370,11 @@ final class GroupOperations {
             .count();
     if (alive <= left / 2) {
       return ControlReplies.refused(
-          "of the "
+          "the group would lose its quorum: "
               + left
-              + " members that would be left only "
+              + " members would remain, with only "
               + alive
-              + " answer: the group could do nothing any more");
+              + " responding");
     }
     if (name.equals(view.self())) {
       // a leader that leaves would leave clients without one until the others have noticed
@@ -432,9 +434,9 @@ final class GroupOperations {
             to -> {
               try {
                 control.transfer(to.name(), HAND_OVER_WITHIN);
-                LOG.info("{} leads now", MemberName.id(to.name()));
+                LOG.info("transferred leadership to {}", MemberName.id(to.name()));
               } catch (IOException e) {
-                LOG.info("the lead is not handed over: {}", e.getMessage());
+                LOG.info("the leadership transfer failed: {}", e.getMessage());
               }
             });
   }

@@ -80,7 +80,7 @@ final class MemberEndpoint implements AuthenticatingEndpoint.Host {
     }
     boolean isForwarded = member.isPresent() && !request.get(ControlField.FORWARDED).isEmpty();
     if (operation.startsWith(ControlField.OF_MACHINE) && !isForwarded) {
-      return ControlReplies.refused("only machines ask that, by keys of their own");
+      return ControlReplies.refused("this request must be authenticated with a machine key");
     }
     if (operation.equals(ControlField.AUTHORITY_KEY) && member.isPresent() && now != null) {
       boolean isVouched = !isForwarded && !request.get(ControlField.VOUCHED).isEmpty();
@@ -108,7 +108,7 @@ final class MemberEndpoint implements AuthenticatingEndpoint.Host {
     if (request.get(ControlField.OPERATION).equals(ControlField.TAKE_AUTHORITY)) {
       group.takeAuthority(member.get(), wanted);
     } else if (!group.settleAuthority(wanted)) {
-      return ControlReplies.waitFor("it has another authority");
+      return ControlReplies.waitFor("the controller has a different certificate authority");
     }
     return ControlReplies.done();
   }
@@ -116,7 +116,7 @@ final class MemberEndpoint implements AuthenticatingEndpoint.Host {
   @Override
   public Map<String, String> join(JoinToken token, ControlMessage request) throws IOException {
     if (!request.get(ControlField.OPERATION).equals(ControlField.JOIN)) {
-      return ControlReplies.refused("a token is good for joining only");
+      return ControlReplies.refused("a token is valid only for joining");
     }
     return led(Optional.empty(), request, Optional.of(token));
   }
@@ -130,7 +130,7 @@ final class MemberEndpoint implements AuthenticatingEndpoint.Host {
     fields.put(ControlField.SEEN_AT, visitor.address());
     return request.get(ControlField.OPERATION).startsWith(ControlField.OF_MACHINE)
         ? led(Optional.empty(), new ControlMessage(fields, ""), Optional.empty())
-        : ControlReplies.refused("a machine cannot ask that");
+        : ControlReplies.refused("a machine key does not authorize this request");
   }
 
   /** Answers if this member leads, else passes the question on to who does. */
@@ -163,8 +163,8 @@ final class MemberEndpoint implements AuthenticatingEndpoint.Host {
             || (member.isPresent() && request.get(ControlField.VOUCHED).isEmpty()))) {
       // who has the old key could come as a member, for the new one
       return ControlReplies.waitFor(
-          "the group's authority is being replaced. If that lasts: baton cluster rotate --authority"
-              + " says for whom it waits");
+          "a certificate authority rotation is in progress. If it does not finish, run"
+              + " baton cluster rotate --authority to see what it is waiting for");
     }
     if (!isForwarded) {
       return carryOut(now.operations(), member, request, token);
@@ -249,7 +249,7 @@ final class MemberEndpoint implements AuthenticatingEndpoint.Host {
       default ->
           operation.startsWith(ControlField.MACHINE)
               ? group.machines().answer(request.fields())
-              : ControlReplies.refused("what is asked is not known here");
+              : ControlReplies.refused("this controller does not support the request");
     };
   }
 
@@ -283,6 +283,6 @@ final class MemberEndpoint implements AuthenticatingEndpoint.Host {
     group.renew();
     return failed.isEmpty()
         ? ControlReplies.done()
-        : ControlReplies.waitFor("these have the old certificate still:" + failed);
+        : ControlReplies.waitFor("these controllers still have the old certificate:" + failed);
   }
 }

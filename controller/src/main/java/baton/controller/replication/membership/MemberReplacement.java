@@ -148,20 +148,22 @@ final class MemberReplacement {
     }
     String who =
         voters().size() == 1
-            ? "This controller is the only member of its group: nobody has a copy."
-            : "Of the members "
-                + String.join(", ", voters())
-                + " these are damaged: "
-                + String.join(", ", damaged)
-                + ". The others are no majority, and may lack what was acknowledged.";
+            ? "This controller is the only member of its group, so there is no replica"
+                    + " to recover from."
+            : "Members: "
+                    + String.join(", ", voters())
+                    + ". Members with damaged data: "
+                    + String.join(", ", damaged)
+                    + ". The others do not form a quorum and may lack acknowledged changes.";
     throw new GroupRefused(
         "the data is damaged: "
             + damage.getMessage()
             + "\n"
             + who
-            + "\nNothing was changed. Put a sound copy of "
+            + "\nNothing was changed. Restore "
             + options.data()
-            + " back (of the file that is named, where the rest is sound), and start again.");
+            + " from a backup (or only the named file, if the rest is intact), then restart the"
+            + " controller.");
   }
 
   /** Returns who is damaged, this member among them. */
@@ -212,7 +214,7 @@ final class MemberReplacement {
           throw new GroupRefused(
               "the data is damaged: " + damage.getMessage() + "\n" + answer.get(ControlField.WHY));
       default -> {
-        tell("waits to be replaced: " + answer.get(ControlField.WHY));
+        tell("waiting to be replaced: " + answer.get(ControlField.WHY));
         return Optional.empty();
       }
     }
@@ -230,7 +232,9 @@ final class MemberReplacement {
           StandardCopyOption.COPY_ATTRIBUTES);
     }
     next.save(options.data());
-    say.accept("the damaged data is in " + aside + "; comes back as " + next.name());
+    say.accept("moved the damaged data to "
+            + aside
+            + "; rejoining as " + next.name());
     return next;
   }
 
@@ -248,10 +252,10 @@ final class MemberReplacement {
     }
     if (names.size() > MOST_FORMERS) {
       throw new GroupRefused(
-          "the data was damaged again and again before the group took this member back: look after"
-              + " its disk, then empty "
+          "the data was damaged repeatedly before this controller could rejoin. Check its"
+              + " disk, empty "
               + options.data()
-              + ", and baton cluster remove "
+              + ", and run baton cluster remove "
               + id);
     }
     return List.copyOf(names);

@@ -45,7 +45,7 @@ final class ClientWire {
           return type;
         }
       }
-      throw new IOException("a request of type " + code);
+      throw new IOException("unknown request type " + code);
     }
   }
 
@@ -70,7 +70,7 @@ final class ClientWire {
           return outcome;
         }
       }
-      throw new IOException("a reply of kind " + code);
+      throw new IOException("unknown reply kind " + code);
     }
   }
 
@@ -117,7 +117,9 @@ final class ClientWire {
           .setMessage(Message.valueOf(UnsafeByteOperations.unsafeWrap(in)))
           .build();
     } catch (BufferUnderflowException e) {
-      throw new IOException("a request of " + body.length + " bytes", e);
+      throw new IOException("malformed request of "
+              + body.length
+              + " bytes", e);
     }
   }
 

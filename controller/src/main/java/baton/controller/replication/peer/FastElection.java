@@ -130,7 +130,7 @@ final class FastElection implements AutoCloseable {
                   boolean lives = !refused && heard && before > 0;
                   if (refused && !heard) {
                     looking.set(false);
-                    LOG.info("{} led, and its process has ended", loss.leader());
+                    LOG.info("the process of leader {} has exited", loss.leader());
                     CompletableFuture<Void> unusedElection =
                         turn.thenAccept(number -> later(number * turnMillis, () -> elect(loss)));
                   } else if (!lives && before < LOOK_AGAIN_MILLIS.size()) {
@@ -216,7 +216,7 @@ final class FastElection implements AutoCloseable {
     if (!loss.isLast()) {
       return;
     }
-    LOG.info("asks to succeed {}", loss.leader());
+    LOG.info("failover: starting an election to replace {}", loss.leader());
     StartLeaderElectionReplyProto begun =
         server.startLeaderElection(
             StartLeaderElectionRequestProto.newBuilder()
@@ -246,7 +246,7 @@ final class FastElection implements AutoCloseable {
     try {
       ScheduledFuture<?> unused = timer.schedule(() -> take(step), millis, TimeUnit.MILLISECONDS);
     } catch (RejectedExecutionException closed) {
-      LOG.debug("this member ends, and succeeds nobody");
+      LOG.debug("no election: this controller is stopping");
     }
   }
 
@@ -255,7 +255,7 @@ final class FastElection implements AutoCloseable {
       step.take();
     } catch (IOException | RuntimeException e) {
       looking.set(false);
-      LOG.info("no election before the leader's silence: {}", e.toString());
+      LOG.info("fast failover failed; waiting for the election timeout: {}", e.toString());
     }
   }
 

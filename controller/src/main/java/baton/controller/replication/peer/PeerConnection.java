@@ -69,9 +69,9 @@ final class PeerConnection extends SimpleChannelInboundHandler<Frame> {
         greet(context);
       } else {
         if (handshake.cause() instanceof ClosedChannelException) {
-          LOG.debug("{} only looked whether this port is open", context.channel().remoteAddress());
+          LOG.debug("{} closed the connection before the TLS handshake", context.channel().remoteAddress());
         } else {
-          LOG.info("{} is turned away: {}", context.channel().remoteAddress(), reason(handshake));
+          LOG.info("peer port: rejected the connection from {}: {}", context.channel().remoteAddress(), reason(handshake));
         }
         ChannelFuture unusedEnd = context.close();
       }
@@ -113,7 +113,7 @@ final class PeerConnection extends SimpleChannelInboundHandler<Frame> {
     String name = Certificates.memberOf(member);
     if (!MemberName.isName(name)
         || own.member().filter(m -> m.cluster().equals(Certificates.cluster(member))).isEmpty()) {
-      LOG.warn("{} shows a certificate for '{}'", context.channel().remoteAddress(), name);
+      LOG.warn("{} presented a certificate for '{}'", context.channel().remoteAddress(), name);
       ChannelFuture unusedEnd = context.close();
       return;
     }
@@ -152,7 +152,7 @@ final class PeerConnection extends SimpleChannelInboundHandler<Frame> {
     if (outstanding >= MOST_OUTSTANDING) {
       ChannelFuture unusedWrite =
           context.writeAndFlush(
-              Frame.failure(frame.number(), "too much is asked at once").encode());
+              Frame.failure(frame.number(), "too many concurrent requests").encode());
       return;
     }
     outstanding++;

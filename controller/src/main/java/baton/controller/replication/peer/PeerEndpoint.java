@@ -76,15 +76,15 @@ final class PeerEndpoint implements RaftServerRpc {
             division.getRaftStorage().getStorageDir().getRoot().toPath(),
             "the log is committed up to "
                 + committed
-                + " here, and the group goes on from "
+                + " here, but the group continues from "
                 + known.index()
-                + ": the other controllers were put back from older copies");
+                + ": the other controllers were restored from older copies");
       }
       if (last < known.acknowledged()) {
         LOG.warn(
-            "this controller had acknowledged the log up to {}, and has it up to {} only: its data"
-                + " directory was put back from an older copy, or lost something. It gets the rest"
-                + " from the leader; until then it cannot lead",
+            "this controller had acknowledged the log up to {}, but its log now ends at"
+                + " {}. Its data directory was restored from an older copy or lost data. It"
+                + " cannot become leader until it has received the missing entries",
             known.acknowledged(),
             last);
       }

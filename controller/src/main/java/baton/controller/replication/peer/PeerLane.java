@@ -141,7 +141,7 @@ final class PeerLane implements AutoCloseable {
             .thenAccept(to -> connect(to, result))
             .exceptionally(
                 fault -> {
-                  failed(result, new IOException(member + " cannot be looked for", fault));
+                  failed(result, new IOException(member + " cannot be looked up", fault));
                   return null;
                 });
     return result;
@@ -186,15 +186,15 @@ final class PeerLane implements AutoCloseable {
 
   private String unknown(TlsIdentity own, InetSocketAddress to) {
     if (own.client() == null) {
-      return "this controller has no certificate yet, and cannot ask " + member;
+      return "this controller has no certificate yet and cannot connect to " + member;
     }
     return to == null
         ? "the address of " + member + " is not known yet"
         : "the host name "
-            + to.getHostString()
-            + " of "
-            + member
-            + " cannot be resolved: look at DNS or /etc/hosts here";
+                + to.getHostString()
+                + " of "
+                + member
+                + " cannot be resolved: check DNS or /etc/hosts on this host";
   }
 
   private void failed(CompletableFuture<Link> result, IOException why) {
@@ -217,7 +217,7 @@ final class PeerLane implements AutoCloseable {
     pauseNanos = 0;
     if (unreachable) {
       unreachable = false;
-      LOG.info("{} is reached again", member);
+      LOG.info("{} is reachable again", member);
     }
   }
 
@@ -264,7 +264,7 @@ final class PeerLane implements AutoCloseable {
 
     void send(Frame.Kind kind, byte[] body, CompletableFuture<byte[]> answer) {
       if (outstanding.size() >= MOST_OUTSTANDING) {
-        answer.completeExceptionally(new IOException("too much is under way to " + member));
+        answer.completeExceptionally(new IOException("too many requests are in flight to " + member));
         return;
       }
       long number = numbers.incrementAndGet();
@@ -312,7 +312,7 @@ final class PeerLane implements AutoCloseable {
       } else if (sent
           ? System.nanoTime() - silentSinceNanos > silenceNanos
           : System.nanoTime() - askedNanos > LONGEST_HELD_NANOS) {
-        LOG.info("{} is silent: the connection is given up", member);
+        LOG.info("{} is not responding: closing the connection", member);
         dropAndClose();
       }
       heard = false;
@@ -366,7 +366,7 @@ final class PeerLane implements AutoCloseable {
         } else {
           String why =
               Certificates.wrongClock(handshake.cause(), Instant.now())
-                  .orElse("it did not prove its name");
+                  .orElse("it failed to authenticate");
           failed(ready, new IOException(member + ": " + why, handshake.cause()));
           ChannelFuture unusedEnd = context.close();
         }
@@ -417,7 +417,7 @@ final class PeerLane implements AutoCloseable {
     private void tellOfClock(MemberIdentity shown) {
       Instant now = Instant.now();
       if (shown.isFromFuture(now) || shown.certificate().getNotAfter().toInstant().isBefore(now)) {
-        LOG.warn("{} refuses: {}; a new one is made", member, shown.outOfTime(now));
+        LOG.warn("{} refused the connection: {}. The certificate will be renewed", member, shown.outOfTime(now));
       }
     }
 

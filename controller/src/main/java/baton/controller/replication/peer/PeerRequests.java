@@ -44,7 +44,7 @@ public final class PeerRequests implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(PeerRequests.class);
   private static final int MOST_THREADS = 128;
   private static final long IDLE_SECONDS = 10;
-  private static final String NOT_RUNNING = "this member does not run yet";
+  private static final String NOT_RUNNING = "this member is not running yet";
 
   private final ControlEndpoint control;
   private final int longestFrame;
@@ -107,7 +107,7 @@ public final class PeerRequests implements AutoCloseable {
       String candidate = request.getServerRequest().getRequestorId().toStringUtf8();
       String why = candidate + " must not lead: " + objection.get();
       if (!objection.get().equals(objections.put(candidate, objection.get()))) {
-        LOG.warn("{}. The group waits for a controller that has all of it", why);
+        LOG.warn("{}. The group is waiting for a controller with the complete log", why);
       }
       throw new IOException(why);
     }
@@ -293,7 +293,7 @@ public final class PeerRequests implements AutoCloseable {
     BiFunction<String, byte[], CompletionStage<byte[]>> asked =
         visitor.administrator() ? administration : questions;
     if (asked == null) {
-      throw new IOException("this controller is starting, and answers no questions yet");
+      throw new IOException("this controller is starting and accepts no requests yet");
     }
     reply(asked.apply(visitor.member(), frame.body()), frame, answer);
   }

@@ -53,7 +53,7 @@ public final class LogFrame {
           return kind;
         }
       }
-      throw new IllegalArgumentException("a log entry of kind " + number);
+      throw new IllegalArgumentException("unknown log entry kind " + number);
     }
   }
 
@@ -114,7 +114,9 @@ public final class LogFrame {
     while (in.hasRemaining()) {
       int length = in.remaining() < Integer.BYTES ? -1 : in.getInt();
       if (length < 0 || length > in.remaining()) {
-        throw new IllegalArgumentException("a batch with a command of " + length + " bytes");
+        throw new IllegalArgumentException("invalid command length in a batch: "
+                + length
+                + " bytes");
       }
       byte[] command = new byte[length];
       in.get(command);
@@ -159,11 +161,13 @@ public final class LogFrame {
    */
   public static LogFrame decode(ByteBuffer frame) {
     if (frame.remaining() < HEAD_BYTES) {
-      throw new IllegalArgumentException("a log entry of " + frame.remaining() + " bytes");
+      throw new IllegalArgumentException("invalid log entry length: "
+              + frame.remaining()
+              + " bytes");
     }
     int version = frame.get();
     if (version != VERSION) {
-      throw new IllegalArgumentException("a log entry of version " + version);
+      throw new IllegalArgumentException("unsupported log entry version " + version);
     }
     Kind kind = Kind.of(frame.get());
     int encoding = frame.get();
@@ -175,7 +179,7 @@ public final class LogFrame {
         yield new LogFrame(kind, stamp, payload);
       }
       case ZLIB -> new LogFrame(kind, stamp, inflate(frame));
-      default -> throw new IllegalArgumentException("a log entry of encoding " + encoding);
+      default -> throw new IllegalArgumentException("unsupported log entry encoding " + encoding);
     };
   }
 
@@ -198,7 +202,9 @@ public final class LogFrame {
   private static byte[] inflate(ByteBuffer frame) {
     int length = frame.remaining() < Integer.BYTES ? -1 : frame.getInt();
     if (length < 0 || length > ReplicationSettings.MAX_COMMAND_BYTES) {
-      throw new IllegalArgumentException("a log entry with a payload of " + length + " bytes");
+      throw new IllegalArgumentException("invalid log entry payload length: "
+              + length
+              + " bytes");
     }
     Inflater inflater = new Inflater();
     try {
@@ -208,13 +214,13 @@ public final class LogFrame {
       while (filled < length) {
         int count = inflater.inflate(payload, filled, length - filled);
         if (count == 0) {
-          throw new IllegalArgumentException("a log entry whose payload is cut short");
+          throw new IllegalArgumentException("the payload of a log entry is truncated");
         }
         filled += count;
       }
       return payload;
     } catch (DataFormatException e) {
-      throw new IllegalArgumentException("a log entry whose payload does not inflate", e);
+      throw new IllegalArgumentException("the payload of a log entry cannot be decompressed", e);
     } finally {
       inflater.end();
     }

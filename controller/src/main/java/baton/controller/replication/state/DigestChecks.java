@@ -84,7 +84,7 @@ public final class DigestChecks<S> {
 
   private void compare(StateDigest majoritys, StateDigest own, Throwable failure) {
     if (failure != null) {
-      faults.report("the state could not be digested", failure);
+      faults.report("cannot compute the state digest", failure);
     } else if (!own.equals(majoritys)) {
       onDifference.accept(
           "the state at log position "

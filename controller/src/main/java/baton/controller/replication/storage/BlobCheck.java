@@ -35,11 +35,11 @@ final class BlobCheck {
 
   void check(List<SnapshotFile> snapshots) throws IOException {
     for (Path pack : blobs.damaged()) {
-      DamagedDataException damage = new DamagedDataException(pack, "it is not what was written");
+      DamagedDataException damage = new DamagedDataException(pack, "its content has changed since it was written");
       if (!alone) {
         throw damage;
       }
-      faults.report("what can be read of a pack of scripts and environments is kept", damage);
+      faults.report("a pack of job scripts and environments is damaged; keeping the readable part", damage);
     }
     blobs.salvage();
     Set<BlobId> all = new HashSet<>();
@@ -75,6 +75,6 @@ final class BlobCheck {
     if (!alone) {
       throw damage;
     }
-    faults.report("a script or an environment of jobs is lost", damage);
+    faults.report("a job script or environment is lost", damage);
   }
 }

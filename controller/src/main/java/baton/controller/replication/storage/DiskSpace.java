@@ -68,7 +68,7 @@ public final class DiskSpace {
             return store.getUsableSpace();
           } catch (IOException e) {
             // who writes next will say what is wrong
-            LOG.warn("the space of {} cannot be read", directory, e);
+            LOG.warn("cannot read the free space of {}", directory, e);
             return Long.MAX_VALUE;
           }
         },
@@ -110,10 +110,10 @@ public final class DiskSpace {
     if (found != before) {
       String consequence =
           switch (found) {
-            case ENOUGH -> "all is accepted again";
-            case SCARCE -> "what clients ask to be changed is refused";
-            case TIGHT -> "what nodes say is refused too";
-            case NONE -> "nothing is logged any more until there is room";
+            case ENOUGH -> "all changes are accepted again";
+            case SCARCE -> "changes from clients are refused; free some space";
+            case TIGHT -> "changes from clients and reports from nodes are refused; free some space";
+            case NONE -> "all Raft log writes are refused until you free some space";
           };
       LOG.warn("{} MiB are left on the disk of {}: {}", usable / MIB, directory, consequence);
     }

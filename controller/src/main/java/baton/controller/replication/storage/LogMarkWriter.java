@@ -185,7 +185,7 @@ public final class LogMarkWriter implements Promises, AutoCloseable {
   private synchronized void failed(Exception e) {
     if (!failed && !closed) {
       failed = true;
-      faults.report("how far the log is on disk could not be noted", e);
+      faults.report("cannot record the last log position on disk", e);
     }
   }
 
@@ -199,7 +199,7 @@ public final class LogMarkWriter implements Promises, AutoCloseable {
     try {
       file.close();
     } catch (IOException e) {
-      faults.report("the mark could not be closed", e);
+      faults.report("cannot close the log mark file", e);
     }
   }
 }

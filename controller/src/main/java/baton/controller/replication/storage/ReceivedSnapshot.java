@@ -172,7 +172,7 @@ public final class ReceivedSnapshot implements AutoCloseable {
     try {
       deleteGivenUp(Instant.now());
     } catch (IOException | RuntimeException e) {
-      faults.report("what is left of a snapshot from the leader could not be deleted", e);
+      faults.report("cannot delete leftover files of a snapshot from the leader", e);
     }
   }
 

@@ -65,7 +65,7 @@ public record SegmentFile(
     if (closed.matches() || open.matches()) {
       return Long.parseLong(closed.matches() ? closed.group(1) : open.group(1));
     }
-    throw new IllegalArgumentException(file + " is no segment");
+    throw new IllegalArgumentException(file + " is not a log segment");
   }
 
   /**
@@ -77,7 +77,7 @@ public record SegmentFile(
   public static SegmentFile read(Path file) throws IOException {
     long size = Files.size(file);
     if (size > MAX_SEGMENT_BYTES) {
-      throw new DamagedDataException(file, size, "no segment is as long as that");
+      throw new DamagedDataException(file, size, "the file is too large for a log segment");
     }
     return new Scan(file, Files.readAllBytes(file)).run();
   }
@@ -131,7 +131,7 @@ public record SegmentFile(
     private boolean hasHeader() throws DamagedDataException {
       int length = Math.min(HEADER.length, written);
       if (!Arrays.equals(bytes, 0, length, HEADER, 0, length)) {
-        throw new DamagedDataException(file, 0, "a segment of a log does not begin so");
+        throw new DamagedDataException(file, 0, "the log segment header is invalid");
       }
       if (written < HEADER.length && closedAt.isPresent()) {
         throw new DamagedDataException(file, written, "it ends before entry " + first);
@@ -143,7 +143,9 @@ public record SegmentFile(
       boolean damaged =
           closedAt.isPresent() ? last != closedAt.get() || end < written : wholeEntryAfterEnd();
       if (damaged) {
-        throw new DamagedDataException(file, end, "entry " + (last + 1) + " is not whole");
+        throw new DamagedDataException(file, end, "entry "
+                + (last + 1)
+                + " is incomplete or corrupt");
       }
     }
 
@@ -160,7 +162,10 @@ public record SegmentFile(
       }
       if (index != last + 1) {
         throw new DamagedDataException(
-            file, end, "entry " + index + " is where entry " + (last + 1) + " belongs");
+            file, end, "found entry "
+                    + index
+                    + " instead of entry "
+                    + (last + 1));
       }
       if (in.hasRemaining() && in.get(in.position()) == CONFIGURATION_TAG) {
         configurations.put(index, entry);

@@ -135,7 +135,7 @@ public final class SnapshotTaker<S> {
     StateAt<S> at = current.get();
     try {
       if (isStopped()) {
-        throw new IOException("there is one from the leader");
+        throw new IOException("a snapshot from the leader supersedes it");
       }
       if (at.position().compareTo(newest()) > 0) {
         quarantine.failed(disk.write(at));
@@ -149,7 +149,7 @@ public final class SnapshotTaker<S> {
                 + at.position()
                 + " ("
                 + e.getMessage()
-                + "): it is tried again, and until then the log grows",
+                + "). The log grows until a retry succeeds",
             e);
       }
       result.completeExceptionally(e);

@@ -115,9 +115,9 @@ public final class StoredLog {
     if (first.isPresent() && first.getAsLong() > loaded + 1) {
       throw new DamagedDataException(
           current,
-          "entries are missing: it begins at "
+          "entries are missing: the log begins at "
               + first.getAsLong()
-              + ", and the snapshots that are whole end at "
+              + ", and the intact snapshots end at "
               + loaded);
     }
   }
@@ -283,7 +283,11 @@ public final class StoredLog {
     if (metadata.term() < least) {
       throw new DamagedDataException(
           current.resolve(StoredMetadata.TERM_FILE),
-          "it tells term " + metadata.term() + ", but term " + least + " had begun");
+          "it records term "
+              + metadata.term()
+              + ", but term "
+              + least
+              + " had begun");
     }
   }
 
@@ -302,6 +306,6 @@ public final class StoredLog {
             + " bytes of "
             + segment
             + " are an unfinished entry",
-        new IOException("cut off, and kept in " + aside));
+        new IOException("removed from the log and saved in " + aside));
   }
 }

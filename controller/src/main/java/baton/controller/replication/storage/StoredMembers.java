@@ -80,7 +80,7 @@ final class StoredMembers {
           file, "it is entry " + index + ", but was entry " + mark.configuration());
     }
     if (index == mark.configuration() && metadata.checksum() != mark.checksum()) {
-      throw new DamagedDataException(file, "it is not what was written");
+      throw new DamagedDataException(file, "its content has changed since it was written");
     }
     if (!run.isEmpty() && run.get(0).first() <= index && !isAhead(metadata)) {
       throw new DamagedDataException(file, "it differs from entry " + index + " of the log");

@@ -99,6 +99,6 @@ public record StoredMetadata(long term, String vote, long configuration, byte[] 
     } catch (IllegalArgumentException e) {
       throw new DamagedDataException(file, "it cannot be read: " + e.getMessage());
     }
-    throw new DamagedDataException(file, "it tells no term and vote");
+    throw new DamagedDataException(file, "it contains no term and vote");
   }
 }

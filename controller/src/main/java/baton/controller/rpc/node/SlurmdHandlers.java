@@ -120,7 +120,7 @@ public final class SlurmdHandlers {
         command,
         reply -> {
           if (reply instanceof Reply.Rejected) {
-            LOG.warn("node {} registers, and is not in slurm.conf", said.nodeName());
+            LOG.warn("node {} tried to register but is not in slurm.conf", said.nodeName());
           }
           return (said.flags() & WANTS_TRES) == 0
               ? Answer.success()

@@ -37,14 +37,17 @@ class NodeLinesTest {
         "Sockets=2 CoresPerSocket=4 ThreadsPerCore=2 | 16 1 2 4 2 |",
         "Boards=2 SocketsPerBoard=2 CoresPerSocket=2 | 8 2 4 2 1 |",
         "CPUs=2 Sockets=2 CoresPerSocket=4 | 2 1 2 4 1 |",
-        "CPUs=6 Sockets=2 CoresPerSocket=4 | 8 1 2 4 1 | CPUs=6 is neither Sockets, nor Sockets x"
-            + " CoresPerSocket, nor Sockets x CoresPerSocket x ThreadsPerCore; CPUs=8 is taken",
-        "CPUs=3 CoresPerSocket=2 | 2 1 1 2 1 | CPUs=3 is neither Sockets, nor Sockets x"
-            + " CoresPerSocket, nor Sockets x CoresPerSocket x ThreadsPerCore; CPUs=2 is taken",
-        "CPUs=0 | 1 1 1 1 1 | CPUs=0 makes no sense; CPUs=1 is taken",
-        "Boards=4 Sockets=2 | 2 1 2 1 1 | Sockets=2 is less than Boards=4; Boards=1 is taken",
-        "Sockets=4 SocketsPerBoard=2 | 2 1 2 1 1 | both Sockets and SocketsPerBoard;"
-            + " SocketsPerBoard is taken",
+        "CPUs=6 Sockets=2 CoresPerSocket=4 | 8 1 2 4 1 | CPUs=6 is neither Sockets, "
+            + "nor Sockets x CoresPerSocket, nor Sockets x CoresPerSocket x ThreadsPerCore;"
+            + " using CPUs=8",
+        "CPUs=3 CoresPerSocket=2 | 2 1 1 2 1 | CPUs=3 is neither Sockets, nor Sockets"
+            + " x CoresPerSocket, nor Sockets x CoresPerSocket x ThreadsPerCore; using "
+            + "CPUs=2",
+        "CPUs=0 | 1 1 1 1 1 | CPUs=0 is invalid; using CPUs=1",
+        "Boards=4 Sockets=2 | 2 1 2 1 1 | Sockets=2 is less than Boards=4; using "
+            + "Boards=1",
+        "Sockets=4 SocketsPerBoard=2 | 2 1 2 1 1 | both Sockets and SocketsPerBoard "
+            + "are set; using SocketsPerBoard",
       })
   void processors(String keys, String expected, String warning) {
     String line = "NodeName=x " + (keys == null ? "" : keys);
@@ -140,10 +143,11 @@ class NodeLinesTest {
                 """);
     assertEquals(
         List.of(
-            "slurm.conf:5: warning: CoreSpecCount=4 leaves no core of 4; 1 is taken",
-            "slurm.conf:5: warning: MemSpecLimit=100 is not below RealMemory; 0 is taken",
-            "slurm.conf:6: warning: both CoreSpecCount and CPUSpecList; CPUSpecList is taken",
-            "slurm.conf:7: warning: CPUSpecList=4 is no list of CPUs below 4; ignored"),
+            "slurm.conf:5: warning: CoreSpecCount=4 leaves no core of 4; using 1",
+            "slurm.conf:5: warning: MemSpecLimit=100 is not below RealMemory; using 0",
+            "slurm.conf:6: warning: both CoreSpecCount and CPUSpecList are set; using "
+            + "CPUSpecList",
+            "slurm.conf:7: warning: CPUSpecList=4 is not a list of CPUs below 4; ignored"),
         problems(directory, outcome));
   }
 

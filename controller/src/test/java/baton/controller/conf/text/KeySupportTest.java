@@ -40,12 +40,12 @@ final class KeySupportTest {
   @Test
   void whatWasMeantIsNamed() {
     assertEquals(
-        "Is it SchedulerType? Correct it, or take it out.",
+        "Did you mean SchedulerType? Correct it or remove it.",
         of(ConfSection.TOP, "schedulertyp", "x", "24.11").remedy());
     assertEquals(
-        "Is it RealMemory? Correct it, or take it out.",
+        "Did you mean RealMemory? Correct it or remove it.",
         of(ConfSection.NODE, "RealMemry", "4000", "24.11").remedy());
     assertEquals(
-        "Correct it, or take it out.", of(ConfSection.TOP, "Gadget", "1", "24.11").remedy());
+        "Correct it or remove it.", of(ConfSection.TOP, "Gadget", "1", "24.11").remedy());
   }
 }

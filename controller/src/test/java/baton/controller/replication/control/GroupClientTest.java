@@ -113,8 +113,8 @@ final class GroupClientTest {
     }
     assertTrue(
         why.startsWith(
-            "no controller leads: 1 of 2 controllers answers, and 2 are needed. Start baton at"
-                + " 127.0.0.1:1 ("),
+            "there is no leader: 1 of 2 controllers answers, and a quorum needs 2. Start "
+            + "baton at 127.0.0.1:1 ("),
         why);
   }
 
@@ -134,7 +134,7 @@ final class GroupClientTest {
                         Map.of(ControlField.OPERATION, ControlField.STATUS),
                         seal))
             .getMessage();
-    assertTrue(why.endsWith("no host is called no-such-host.invalid"), why);
+    assertTrue(why.endsWith("unknown host no-such-host.invalid"), why);
   }
 
   @Test
@@ -142,7 +142,7 @@ final class GroupClientTest {
     String fresh = whyNoAddresses(data.resolve("none"));
     assertTrue(fresh.contains("systemctl start baton"), fresh);
     String waits = whyNoAddresses(data);
-    assertTrue(waits.contains("waits for the other controllers"), waits);
+    assertTrue(waits.contains("waiting for the other controllers"), waits);
   }
 
   /** Root may enter every directory: a file that nobody may execute stands for a closed one. */
@@ -150,7 +150,7 @@ final class GroupClientTest {
   void whoMayNotLookIntoTheDirectoryIsToldSo(@TempDir Path directory) throws IOException {
     Path closed = Files.createFile(directory.resolve("data"));
     assertEquals(
-        closed + " is for root and SlurmUser alone: run this as root", whyNoAddresses(closed));
+        closed + " is readable only by root and SlurmUser: run this as root", whyNoAddresses(closed));
   }
 
   private static String whyNoAddresses(Path data) {

@@ -49,8 +49,8 @@ final class KnownCommitTest {
 
   @Test
   void aReasonIsNeverNull() {
-    assertEquals("there was no answer in time", FailureText.of(new TimeoutException()));
+    assertEquals("the request timed out", FailureText.of(new TimeoutException()));
     assertEquals("no route", FailureText.of(new IOException(new IOException("no route"))));
-    assertEquals("no reason is given (IOException)", FailureText.of(new IOException()));
+    assertEquals("unknown cause (IOException)", FailureText.of(new IOException()));
   }
 }

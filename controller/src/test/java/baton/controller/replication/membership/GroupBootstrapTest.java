@@ -107,7 +107,7 @@ final class GroupBootstrapTest {
     awaitWord("b", "waiting for c=");
     assertEquals(0, records());
     start("c", peers);
-    awaitWord("a", "founds a group");
+    awaitWord("a", "creating a group");
     assertEquals(1, entered("a"));
   }
 
@@ -140,8 +140,8 @@ final class GroupBootstrapTest {
     start("a", peers);
     start("b", other);
     start("c", peers);
-    awaitWord("a", "b was given other --peers");
-    awaitWord("b", "was given other --peers");
+    awaitWord("a", "b was started with different --peers");
+    awaitWord("b", "was started with different --peers");
     assertEquals(0, records());
   }
 
@@ -153,7 +153,7 @@ final class GroupBootstrapTest {
     Files.createDirectories(data("0").resolve(ALONE.toString()));
     start("a", list);
     start("0", list);
-    awaitWord("0", "founds a group");
+    awaitWord("0", "creating a group");
     entering.get("0").get(PATIENCE_SECONDS, TimeUnit.SECONDS);
     awaitWord("a", "starting");
   }
@@ -173,7 +173,7 @@ final class GroupBootstrapTest {
     start("a", peers);
     String refusal = refusal("a").getMessage();
     assertTrue(refusal.contains("is the data of controller b at "), refusal);
-    assertTrue(refusal.endsWith("Call it b in the list of peers"), refusal);
+    assertTrue(refusal.endsWith("List it as b in --peers"), refusal);
   }
 
   /** A service that began alone is known by its host's name; the list may call it otherwise. */

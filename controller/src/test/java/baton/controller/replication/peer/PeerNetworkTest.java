@@ -331,7 +331,7 @@ final class PeerNetworkTest {
             // nobody is let in here, and who was turned away asks nothing more
             socket.getInputStream().skipNBytes(Integer.BYTES);
             assertEquals(Frame.Kind.FAILURE.code(), socket.getInputStream().read());
-            socket.getInputStream().readNBytes(8 + "nobody is let in here".length());
+            socket.getInputStream().readNBytes(8 + "this control endpoint accepts no requests".length());
             socket.getOutputStream().write(Frames.bytes(new Frame(Frame.Kind.QUESTION, 2, WORD)));
           }
           assertEquals(-1, socket.getInputStream().read(), kind.toString());
@@ -381,7 +381,7 @@ final class PeerNetworkTest {
     PeerNetwork b = client(RelayedPeers.identity(a, "b", Instant.now()));
     b.learn("c", "127.0.0.1:" + server.port());
     ExecutionException failure = assertThrows(ExecutionException.class, () -> ask(b, "c"));
-    assertTrue(failure.getMessage().contains("did not prove its name"), failure.getMessage());
+    assertTrue(failure.getMessage().contains("failed to authenticate"), failure.getMessage());
   }
 
   @Test
@@ -425,7 +425,7 @@ final class PeerNetworkTest {
         (kind, body) -> {
           ExecutionException early =
               assertThrows(ExecutionException.class, () -> b.call("a", kind, body, PATIENCE).get());
-          assertTrue(early.getMessage().contains("does not run yet"), early.getMessage());
+          assertTrue(early.getMessage().contains("is not running yet"), early.getMessage());
         });
   }
 

@@ -213,7 +213,7 @@ final class Exchange extends ChannelInboundHandlerAdapter {
         }
         replied(assembler.take());
       }
-      case BAD_LENGTH -> fail(Reason.MALFORMED, "a frame of no sensible length from " + peer);
+      case BAD_LENGTH -> fail(Reason.MALFORMED, "invalid frame length from " + peer);
       case NO_ROOM -> fail(Reason.MALFORMED, "replies take too much memory");
     }
   }

@@ -74,7 +74,7 @@ public record IncomingMessage(
     WireReader in = new WireReader(frame);
     MessageHeader header = MessageHeaderCodec.decode(in, release);
     if (header.returnCount() > 0 && !mayGather) {
-      throw in.error("MessageHeader.returnCount", "a request gathers no answers");
+      throw in.error("MessageHeader.returnCount", "a request must not contain replies");
     }
     List<ReturnItem> gathered = gathered(in, header, release);
     Optional<InetSocketAddress> origin = SocketAddresses.of(AddressCodec.decode(in, release));
@@ -82,7 +82,7 @@ public record IncomingMessage(
     if (!HeaderFlags.withoutCredential(header.flags(), release)) {
       auth = AuthSection.decode(in);
       if (auth.isEmpty()) {
-        throw in.error("auth.plugin", "not a plugin that we know");
+        throw in.error("auth.plugin", "unknown plugin");
       }
     }
     if (header.bodyLength() != in.remaining()) {

@@ -25,7 +25,7 @@ public final class ListenFailure extends IOException {
     boolean taken =
         cause instanceof BindException && String.valueOf(cause.getMessage()).contains("in use");
     return taken
-        ? "another program does (ss -ltnp shows which)"
+        ? "the port is in use by another program (ss -ltnp shows which)"
         : String.valueOf(cause.getMessage());
   }
 }

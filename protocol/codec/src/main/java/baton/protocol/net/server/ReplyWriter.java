@@ -133,7 +133,7 @@ final class ReplyWriter {
     try {
       body = OutgoingMessage.body(channel.alloc(), told, release);
     } catch (WireException notEncodable) {
-      log.error("{} cannot be told to {}: {}", told.type(), release, notEncodable.getMessage());
+      log.error("{} cannot be encoded for {}: {}", told.type(), release, notEncodable.getMessage());
       context.counters().count(Event.NOT_ENCODABLE);
       told = Message.returnCode(SlurmError.ESLURM_INTERNAL);
       body = OutgoingMessage.body(channel.alloc(), told, release);

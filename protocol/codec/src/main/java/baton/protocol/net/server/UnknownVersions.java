@@ -25,8 +25,8 @@ final class UnknownVersions {
   void say(SocketAddress peer, int version) {
     if (isNews(version, System.nanoTime())) {
       LOG.warn(
-          "{} was refused: it speaks protocol version {}, of a Slurm that is {} than any that this"
-              + " Baton knows ({} to {}). {}",
+          "{} was refused: it uses protocol version {}, from a Slurm release {} than those"
+              + " this Baton supports ({} to {}). {}",
           peer,
           version,
           version > Release.NEWEST.protocolVersion() ? "newer" : "older",
