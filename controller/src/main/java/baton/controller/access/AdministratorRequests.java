@@ -30,9 +30,8 @@ import java.util.zip.Deflater;
 import java.util.zip.DeflaterOutputStream;
 
 /**
- * Answers administrators who move the cluster to these controllers or away: any member can be
- * asked. A state that is read is kept in a file that has no name, one at a time. Thread-safe; reads
- * and writes files.
+ * Serves takeover and handback requests on any member. One state at a time is buffered for reading
+ * in an unlinked file. Thread-safe; does file I/O.
  */
 public final class AdministratorRequests implements AutoCloseable {
   private static final Duration PATIENCE = Duration.ofSeconds(30);

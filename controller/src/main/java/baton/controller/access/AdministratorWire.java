@@ -9,7 +9,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.Optional;
 
 /**
- * What an administrator asks a running controller, and how it answers; big-endian.
+ * The wire format of administrator requests and replies; big-endian.
  *
  * <p>Questions: kind (u8), then for {@link #CARRY_OUT} a command as in the log; for {@link
  * #READ_STATE} the reading's number (u64, 0 begins one) and where to go on (u64); for {@link

@@ -12,9 +12,8 @@ import java.time.Instant;
 import java.util.Optional;
 
 /**
- * The state of a cluster, for commands that move it to Baton and back: of controllers that run
- * ({@link RunningControllers}), or of one that does not ({@link StoppedController}). Blocks; for
- * one thread.
+ * Gives migration commands access to the cluster state, through {@link RunningControllers} or a
+ * {@link StoppedController}. Blocks; not thread-safe.
  */
 public interface ClusterAccess extends AutoCloseable {
 

@@ -34,7 +34,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Predicate;
 import java.util.zip.InflaterInputStream;
 
-/** Controllers that run, asked by root or SlurmUser over their own port. */
+/** Peer port access to running controllers, for root or SlurmUser. */
 public final class RunningControllers implements ClusterAccess {
   private static final Duration ANSWERED_WITHIN = Duration.ofSeconds(30);
   private static final Duration AGREED_WITHIN = Duration.ofSeconds(10);

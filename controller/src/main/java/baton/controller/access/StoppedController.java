@@ -37,9 +37,9 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The state of a controller that is alone, or the only member of its group, and does not run, for
- * commands that read or fill its data directory: nothing listens, nothing is sent. When it is
- * closed all belongs to SlurmUser. For one thread.
+ * Opens a stopped single controller or one-member group for commands that read or fill its data
+ * directory. It uses no network. Closing it makes SlurmUser the owner of all files. Not
+ * thread-safe.
  */
 public final class StoppedController implements ClusterAccess {
   private static final Duration LEAD_WITHIN = Duration.ofMinutes(5);

@@ -37,7 +37,7 @@ import java.util.TreeSet;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** What of slurm.conf goes into the log: that on which the replicas must agree. */
+/** The replicated part of slurm.conf, on which all replicas must agree. */
 public final class ClusterConfigs {
   private static final Logger LOG = LoggerFactory.getLogger(ClusterConfigs.class);
   private static final Set<String> SCRIPTS = Set.of("PrologSlurmctld", "EpilogSlurmctld");

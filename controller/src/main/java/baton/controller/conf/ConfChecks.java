@@ -25,8 +25,8 @@ import java.util.OptionalLong;
 import java.util.function.Function;
 
 /**
- * Reads and checks the cluster-wide values that Baton itself uses. Every refusal of slurmctld that
- * concerns one of these is one here.
+ * Reads and validates the cluster-wide values that Baton uses. It rejects those that slurmctld
+ * rejects.
  *
  * <p>Source of the behaviour: 22.05-26.05 src/common/read_config.c.
  */

@@ -14,8 +14,8 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 
 /**
- * Asks once more before each message whether it may be sent: the process may have been stopped
- * since that was decided, and another may lead. What is held back is certain not to have arrived.
+ * Rechecks leadership before each message: the process may have been paused through a failover. A
+ * blocked message is guaranteed not to have arrived.
  */
 final class Fence {
   private final BooleanSupplier maySend;

@@ -10,9 +10,9 @@ import java.util.function.Function;
 import java.util.function.LongSupplier;
 
 /**
- * Keeps a bug to the record that it is about. Where something is done for many jobs, nodes or
- * effects, the one that makes the code throw is set aside: it is named once, with the stack trace,
- * and tried again after a pause that grows, or as soon as its record is another. All others go on.
+ * Confines a bug to one record. A job, node or effect that causes an exception is set aside and
+ * logged once, with the stack trace. It is retried with backoff, or as soon as its record changes.
+ * Other work continues.
  *
  * <p>What is set aside is not done, and nothing else: whoever uses this must find the work again in
  * the state. A controller has one quarantine for all that it does. Thread-safe.

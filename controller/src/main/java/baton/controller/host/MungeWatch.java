@@ -13,9 +13,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Leaves the cluster to the other controllers while this host's munged is away. Without it nobody
- * is answered or reached from here, but the group notices nothing, and clients and nodes stay with
- * the first controller that takes their connection.
+ * Fails over to the other controllers while the local munged is down. This controller then cannot
+ * serve, but Raft does not notice, and clients and nodes stay with the first controller that
+ * accepts their connection.
  */
 public final class MungeWatch implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(MungeWatch.class);

@@ -18,9 +18,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Keeps what a process writes to its data directory from all other users: scripts and environments
- * of jobs are in it, and keys. slurmctld does the same for StateSaveLocation, file by file; here
- * most files are made by libraries, so it is the process that makes none that others can read.
+ * Hides the data directory from other users: it holds job scripts, environments and keys. slurmctld
+ * protects StateSaveLocation file by file. Here libraries create most files, so the restriction
+ * applies to the whole process.
  */
 public final class PrivateFiles {
   private static final Logger LOG = LoggerFactory.getLogger(PrivateFiles.class);

@@ -19,8 +19,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Becomes SlurmUser, as slurmctld does when root starts it. Not for safety alone: clients seal
- * credentials that SlurmUser only may open.
+ * Drops from root to SlurmUser, as slurmctld does. This is required: clients create credentials
+ * that only SlurmUser may decode.
  */
 public final class Privileges {
   private static final Logger LOG = LoggerFactory.getLogger(Privileges.class);

@@ -9,9 +9,8 @@ import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 
 /**
- * The threads of the HTTP server, each of which waits for its client: until the request is whole,
- * and until the answer is taken. When none is free, the one that has waited longest gives its
- * client up. So clients that never finish keep nobody else from an answer. Thread-safe.
+ * The HTTP server's threads. Each blocks on one client's request and reply. When none is free, the
+ * longest-waiting client is dropped, so stalled clients cannot block others. Thread-safe.
  */
 final class HttpThreads implements Executor, AutoCloseable {
   private static final int MOST = 8;

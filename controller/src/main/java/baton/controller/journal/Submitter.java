@@ -16,8 +16,8 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 
 /**
- * An agent's way to the log and back: what comes on other threads waits here until the agent's own
- * thread takes it up. Thread-safe.
+ * Submits a worker's commands to the log, and queues results from other threads for the worker's
+ * own thread. Thread-safe.
  *
  * <p>A command that cannot be carried out because of a bug is told apart from one that was not
  * committed: it would fail again, so its subject is to be set aside.

@@ -37,9 +37,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Lets those who came into a Unix group or left it into and out of what is for that group, on the
- * leader alone: members are a fact of a host, so they are looked up here, every GroupUpdateTime,
- * and what has changed goes into the log.
+ * Updates access when Unix group membership changes. Membership depends on the host, so only the
+ * leader looks it up, every GroupUpdateTime, and commits the changes.
  */
 public final class GroupWatch implements Worker {
   private static final Logger LOG = LoggerFactory.getLogger(GroupWatch.class);

@@ -13,9 +13,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Hands the lead to another controller when most nodes have fallen silent to this one. It may be
- * this one that is cut off, or cannot look up their addresses; and after SlurmdTimeout it would
- * take the nodes down, with all jobs there.
+ * Transfers leadership when most nodes are unreachable. This controller may be isolated or unable
+ * to resolve their addresses, and after SlurmdTimeout it would set them DOWN and lose their jobs.
  *
  * <p>The next leader asks them at once. If they are silent to that one as well, the nodes are at
  * fault, and the lead stays: only silence that began under this leader counts.

@@ -15,7 +15,7 @@ import java.util.concurrent.CompletionStage;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** What an administrator asks of a controller by Slurm's own commands. Thread-safe. */
+/** Handles administrative requests from Slurm's commands. Thread-safe. */
 final class Administrator implements Administration {
   private static final Logger LOG = LoggerFactory.getLogger(Administrator.class);
 

@@ -18,7 +18,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.function.Supplier;
 
-/** Takes to the log what clients ask for, and refuses it while there is no room. Thread-safe. */
+/** Submits client commands to the log, or refuses them while space is low. Thread-safe. */
 final class ClientCommands {
   private static final Reply NO_SPACE = Reply.rejected(SlurmError.ESLURM_WRITING_TO_FILE);
   private static final Reply TOO_LARGE = Reply.rejected(SlurmError.ESLURM_PATHNAME_TOO_LONG);

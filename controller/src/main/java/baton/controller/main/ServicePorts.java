@@ -24,9 +24,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Slurm's ports: open while the cluster is these controllers' to run, closed while it is
- * slurmctld's, which may need them on the same host. Thread-safe; ports are opened and closed on a
- * thread of their own.
+ * Opens Slurm's ports while Baton runs the cluster and closes them otherwise, since slurmctld may
+ * need them on the same host. Thread-safe; uses its own thread.
  */
 final class ServicePorts implements StateFollower<ClusterState, Delta>, AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(ServicePorts.class);

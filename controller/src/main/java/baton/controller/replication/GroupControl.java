@@ -29,8 +29,8 @@ import org.apache.ratis.rpc.CallId;
 import org.apache.ratis.server.RaftServer;
 
 /**
- * Who belongs to the group, and the means to change it. Changes are made one at a time, by the
- * leader; Ratis takes a newcomer in only once its log has caught up.
+ * Reads and changes group membership. The leader makes one change at a time; Ratis adds a member
+ * only once its log has caught up.
  *
  * <p>Thread-safe; changes block.
  */

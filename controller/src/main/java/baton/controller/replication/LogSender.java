@@ -33,9 +33,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Sends the log to one follower while this member leads. One append, or one piece of a snapshot, is
- * under way at a time. While it is, a second thread sends heartbeats: a follower answers an append
- * when it is on its disk, and a slow disk must not cost the leader its lead.
+ * Replicates the leader's log to one follower, one append or snapshot chunk at a time. A second
+ * thread sends heartbeats meanwhile: a follower replies only after its disk write, and a slow disk
+ * must not cause a failover.
  *
  * <p>What the leader concludes from an answer, and why it may:
  *

@@ -11,10 +11,7 @@ import baton.controller.snapshot.LogPosition;
 import java.io.IOException;
 import java.time.Duration;
 
-/**
- * Makes the data of a replica that is alone, and begins with a state instead of an empty one: as if
- * a leader had sent it a snapshot.
- */
+/** Creates a single replica's data with an initial state, as if a leader had sent it a snapshot. */
 public final class PlantedState {
   private static final Duration LEAD_WITHIN = Duration.ofMinutes(1);
 

@@ -12,8 +12,7 @@ import java.util.concurrent.TimeoutException;
 import org.apache.ratis.protocol.RaftGroupMemberId;
 
 /**
- * Stops Ratis within bounds: all that was acknowledged is on disk, so nothing is worth waiting for
- * without end.
+ * Stops Ratis with a timeout. This is safe because every acknowledged change is on disk.
  *
  * <p>In 3.3.0 it can wait for itself. {@code SegmentedRaftLog.close} takes the log's lock and then
  * waits for the thread that empties the log's cache, and that thread may be waiting for the lock.

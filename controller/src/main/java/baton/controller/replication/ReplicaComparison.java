@@ -38,10 +38,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Compares the members' states (I4), on the leader. All members digest their state at a mark in the
- * log, and the leader asks for the digests. Where they differ, what a majority has goes into the
- * log, and each member with another digest stops. That may be the leader: what it says of the state
- * counts no more than what others say.
+ * Compares the members' states (I4), on the leader. Each member digests its state at a mark in the
+ * log. If the digests differ, the quorum's digest is committed, and every member with a different
+ * one stops, even the leader.
  */
 final class ReplicaComparison {
   private static final Logger LOG = LoggerFactory.getLogger(ReplicaComparison.class);

@@ -4,7 +4,7 @@ import baton.controller.model.ClusterState;
 import baton.controller.replication.group.GroupView;
 import baton.controller.replication.identity.MemberName;
 
-/** What a controller that serves does, in one line: for {@code systemctl status}. */
+/** A serving controller's one-line status for {@code systemctl status}. */
 public final class StatusLine {
   private StatusLine() {}
 

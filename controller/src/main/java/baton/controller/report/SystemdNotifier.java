@@ -10,9 +10,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Tells systemd when the start of this controller is done, and what it does, for {@code systemctl
- * status}: datagrams to the socket that NOTIFY_SOCKET names, as sd_notify(3) describes them. Looks
- * once a second on a thread of its own.
+ * Reports readiness and status to systemd through NOTIFY_SOCKET, as sd_notify(3) describes. Polls
+ * once a second on its own thread.
  */
 public final class SystemdNotifier implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(SystemdNotifier.class);

@@ -44,7 +44,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Puts slurm.conf in force: at a start, and when somebody asks for it.
+ * Applies slurm.conf at startup and on request.
  *
  * <p>A start is when nobody led before: who leads first after it takes its own slurm.conf over, as
  * slurmctld does at its start. Who only takes the lead over from another leaves in force what is,

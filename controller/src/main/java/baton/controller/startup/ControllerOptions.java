@@ -10,7 +10,7 @@ import java.util.Optional;
 import java.util.function.Function;
 
 /**
- * What a controller is told beside slurm.conf.
+ * A controller's options outside slurm.conf.
  *
  * @param slurmConf the configuration
  * @param data the directory that holds log, snapshots, scripts and environments

@@ -11,8 +11,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Looks for {@link ForeignControllers} while the cluster is run from here: one may come back that
- * was away.
+ * Checks for {@link ForeignControllers} while Baton runs the cluster, since a stopped one may
+ * restart.
  */
 public final class ForeignControllerWatch implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(ForeignControllerWatch.class);

@@ -9,9 +9,9 @@ import java.util.Optional;
 import java.util.function.Supplier;
 
 /**
- * Other controllers of this cluster: slurmctld, or some that are of no group with this one. Two
- * would both start what waits, and each end the jobs that only the other knows. So nobody begins to
- * run the cluster while another answers at a SlurmctldHost, and who finds one later ends. Blocks.
+ * Detects slurmctld or controllers of another group on this cluster. Both sides would start pending
+ * jobs and end each other's jobs. A controller does not start serving while one answers at a
+ * SlurmctldHost, and stops if it finds one later. Blocks.
  */
 public final class ForeignControllers {
   private static final Duration SILENT_FOR = Duration.ofMinutes(1);

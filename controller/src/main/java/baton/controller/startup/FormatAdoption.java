@@ -13,8 +13,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Lets the group go over to a later format of its log once every member knows it (ADR 0051). Until
- * then members of different versions of Baton work side by side in the older one.
+ * Switches to a newer log format once every member supports it (ADR 0051). During a rolling
+ * upgrade, all members use the older format.
  */
 public final class FormatAdoption implements Worker {
   private static final Logger LOG = LoggerFactory.getLogger(FormatAdoption.class);

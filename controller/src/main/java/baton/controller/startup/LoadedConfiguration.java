@@ -33,7 +33,7 @@ import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** slurm.conf and its kin as last read from disk. Thread-safe. */
+/** The configuration files as last read. Thread-safe. */
 public final class LoadedConfiguration implements SharedConfiguration {
   private static final Logger LOG = LoggerFactory.getLogger(LoadedConfiguration.class);
 

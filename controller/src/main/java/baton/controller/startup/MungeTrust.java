@@ -20,7 +20,7 @@ import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Controllers and commands know each other by munge, as all of a Slurm cluster do. Thread-safe. */
+/** Authenticates controllers and commands with munge, as Slurm does. Thread-safe. */
 public final class MungeTrust implements Trust, AutoCloseable {
   private static final Duration PATIENCE = Duration.ofSeconds(2);
 

@@ -6,9 +6,8 @@ import java.nio.file.Path;
 import java.util.Optional;
 
 /**
- * Which slurmctld a cluster was taken over from, such as {@code 24.11.5}: a controller stands in
- * for that one unless it is told otherwise. A line of text in the file {@code slurm-version} of the
- * data directory.
+ * The version of the slurmctld that Baton took over from, such as {@code 24.11.5}, which it
+ * emulates by default. Stored as one line in {@code slurm-version} in the data directory.
  */
 public final class SlurmVersion {
   /** What a cluster without a past is told. */

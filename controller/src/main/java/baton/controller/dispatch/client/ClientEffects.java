@@ -30,9 +30,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Tells waiting sruns and sallocs what they are owed, and gives up as slurmctld does: a notice that
- * finds nobody is dropped; a grant is tried for MessageTimeout, and if the client's port stays
- * closed its job ends, so that nodes are not held for nobody.
+ * Notifies waiting sruns and sallocs, and gives up as slurmctld does. An undeliverable notice is
+ * dropped. A grant is retried for MessageTimeout; if the client's port stays closed, the job ends
+ * and frees its nodes.
  *
  * <p>That last is done only where it is certain that the client never had the grant, since it
  * closes its port when it has it: this leader saw the effect arise, and each attempt was refused.

@@ -21,9 +21,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Users as this host's C library knows them, LDAP and the like included. Entries are kept for a
- * while, since a storm of starts asks for the same few users; while the name service fails, for as
- * long as that lasts. Blocks; thread-safe.
+ * Resolves users through the C library, including LDAP. Entries are cached, since bursts of starts
+ * need the same few users, and do not expire while the name service is down. Blocks; thread-safe.
  *
  * <p>The layout of {@code struct passwd} is that of Linux on 64 bits (glibc, musl).
  */

@@ -12,8 +12,8 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 
 /**
- * Users for who must not wait: all jobs are launched and ended by one thread, and a name service
- * that hangs must hold up no step.
+ * User lookups for callers that must not wait: one thread launches and ends all jobs, and a hung
+ * name service must not delay steps.
  */
 public final class PromptIdentities implements JobOwners {
   /** srun gives up after MessageTimeout, and its step would hold the job's CPUs for good. */

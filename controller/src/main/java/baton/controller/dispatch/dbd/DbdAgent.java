@@ -42,9 +42,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Speaks with slurmdbd while this controller leads: registers, reads what slurmdbd keeps, and tells
- * it what the state has for it, from the first message that was not answered (ADR 0054). Its calls
- * wait for answers, so it has a thread for itself.
+ * The leader's link to slurmdbd: registers, reads its lists, and sends queued messages, starting at
+ * the first unanswered one (ADR 0054). Its calls block, so it has its own thread.
  */
 public final class DbdAgent implements Worker {
   private static final Logger LOG = LoggerFactory.getLogger(DbdAgent.class);

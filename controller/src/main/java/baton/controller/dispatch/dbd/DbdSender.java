@@ -33,10 +33,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Tells slurmdbd what the state has for it, in order, many messages at once. slurmdbd answers alike
- * to what it can never take and when its database takes nothing for a while. So what it has refused
- * some times waits until slurmdbd takes another job; if it still refuses it then, the message is
- * told in the log and left aside, so that it does not hold up the others.
+ * Sends queued messages to slurmdbd in order, in batches. slurmdbd returns the same error for an
+ * invalid message and a database outage. A repeatedly refused message therefore waits until
+ * slurmdbd accepts another job. If it is still refused, it is logged and dropped to unblock the
+ * queue.
  */
 final class DbdSender {
   /** Commits a command and waits for that. */

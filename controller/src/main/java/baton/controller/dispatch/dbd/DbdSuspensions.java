@@ -12,9 +12,9 @@ import java.io.IOException;
 import java.util.List;
 
 /**
- * That a job stops or goes on must be told once: slurmdbd takes the time of each such message from
- * that of the last, and a second one would leave decades. Whether the first of a connection came
- * through before is asked.
+ * Ensures that a suspend or resume is reported once: slurmdbd subtracts successive times, so a
+ * duplicate would record decades. On a new connection, it checks whether the first message had
+ * already arrived.
  */
 final class DbdSuspensions {
   private final DbdSession session;

@@ -15,9 +15,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Finds users whose id in the state is wrong: their login has come, or has another id, or is gone
- * and somebody else has the id, who would get their accounts and rights. A login that is merely not
- * found proves nothing, since a name service that is down says the same.
+ * Finds users whose stored uid is wrong: the login is new, its uid changed, or its uid went to
+ * another user, who would inherit the accounts and rights. A missing login alone proves nothing: a
+ * name service outage looks the same.
  *
  * <p>Thousands of users take long, so it looks on another thread: at all of them each hour and when
  * asked; at those without an id after a minute, two, four, and so on. For the agent's thread, but

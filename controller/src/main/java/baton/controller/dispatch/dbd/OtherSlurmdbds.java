@@ -23,9 +23,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Makes the controller that leads known to the slurmdbd of AccountingStorageExternalHost, so that
- * clients of their clusters find this one with {@code -M}. They are told nothing else. Connecting
- * waits, so this has a thread for itself.
+ * Registers the leader with each AccountingStorageExternalHost, so that their clients find this
+ * cluster with {@code -M}. It sends nothing else. Connecting blocks, so it has its own thread.
  */
 public final class OtherSlurmdbds implements Worker {
   /** Opens connections. */

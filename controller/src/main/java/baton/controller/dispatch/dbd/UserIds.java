@@ -17,10 +17,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The ids that slurmdbd's users have on this host. A user is looked up when he is met first. From
- * then on the state has his id, or that he has none, until a {@link LoginAudit} corrects it: so a
- * name service that is down locks nobody out, and a slow one holds nothing up. For the agent's
- * thread alone, but for {@link #lookAnew}.
+ * The local uids of slurmdbd's users. Each user is looked up once. The state keeps the result until
+ * a {@link LoginAudit} corrects it, so a failed or slow name service causes no lockout or delay.
+ * Agent thread only, except {@link #lookAnew}.
  */
 final class UserIds {
   private static final Logger LOG = LoggerFactory.getLogger(UserIds.class);

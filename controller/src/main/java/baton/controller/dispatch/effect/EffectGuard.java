@@ -16,10 +16,9 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /**
- * Keeps a bug to the effect that it is about. What this leader knew of such an effect is forgotten,
- * since it may be half done; after a pause the effect is taken up as a new leader would find it in
- * the state, so that nothing is lost and no launch is sent twice. For the dispatcher's thread
- * alone.
+ * Confines a bug to one effect. The leader discards its progress on that effect and, after a pause,
+ * resumes it from the state as a new leader would. Nothing is lost and no launch is sent twice.
+ * Dispatcher thread only.
  */
 public final class EffectGuard {
   private static final String TASK = "paying";

@@ -41,8 +41,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Pays all effects but launches: sends each until its nodes have answered, kills until their
- * epilogs are over. Any of these may arrive twice without harm. For the dispatcher's thread alone.
+ * Delivers node effects other than launches. Each is resent until its nodes answer, a kill until
+ * its epilogs finish. All are idempotent. Dispatcher thread only.
  */
 public final class NodeEffects {
   private static final Logger LOG = LoggerFactory.getLogger(NodeEffects.class);

@@ -22,10 +22,7 @@ import java.util.EnumSet;
 import java.util.List;
 import java.util.Set;
 
-/**
- * What a node is told so that it pays an effect, and when it may be told: by the kind of the
- * effect.
- */
+/** Decides which message a node gets for each kind of effect, and when. */
 final class NodeOrders {
   /** They end a job on its nodes, and are repeated until its epilog is told. */
   private static final Set<EffectKind> KILLS =

@@ -15,9 +15,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Programs as processes of this one's user, without input; what they print is dropped. Of two
- * variables the value is this host's affair: SLURM_CONF, if it is empty, names its slurm.conf, and
- * SLURM_RESUME_FILE a file with the text that is given.
+ * Runs programs as the controller's user, with no input and discarded output. Two variables are set
+ * locally: an empty SLURM_CONF names this host's slurm.conf, and SLURM_RESUME_FILE names a file
+ * with the given text.
  */
 public final class ProcessScripts implements ScriptRunner {
   private static final Logger LOG = LoggerFactory.getLogger(ProcessScripts.class);

@@ -11,8 +11,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Lets in who proves to be a member, root or SlurmUser of this Slurm cluster, or the bearer of a
- * token, and seals the answer the same way. Thread-safe.
+ * Authenticates members, root, SlurmUser and token holders, and authenticates the reply the same
+ * way. Thread-safe.
  */
 public final class AuthenticatingEndpoint implements ControlEndpoint {
   private static final Logger LOG = LoggerFactory.getLogger(AuthenticatingEndpoint.class);

@@ -37,8 +37,8 @@ import javax.net.ssl.TrustManager;
 import javax.net.ssl.X509ExtendedTrustManager;
 
 /**
- * Asks at another controller's control endpoint, one question a connection; blocks. Who is asked
- * proves itself by a credential over the certificate of the very connection, or by its authority.
+ * A blocking control endpoint client, one request per connection. The server authenticates with a
+ * credential bound to the connection's certificate, or by its certificate authority.
  */
 public final class ControlClient {
   private static final int CONNECT_MILLIS = 1000;

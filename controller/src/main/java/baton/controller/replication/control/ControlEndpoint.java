@@ -3,8 +3,8 @@ package baton.controller.replication.control;
 import java.io.IOException;
 
 /**
- * Answers what is asked at the control endpoint: by guests, who prove themselves in the request,
- * and members. It may block.
+ * Handles control requests from members, and from guests, whose requests carry a credential. It may
+ * block.
  */
 public interface ControlEndpoint {
 

@@ -15,9 +15,8 @@ import java.util.Collection;
 import javax.net.ssl.SSLException;
 
 /**
- * How an administrator's command comes to a controller: to the first of several that answers, and
- * with patience. One may just be starting, and on a busy machine a connection is made and runs out
- * of time before anybody has looked at it. Blocks.
+ * Connects an administrator's command to the first controller that answers. It retries, since a
+ * controller may be starting or too busy to answer in time. Blocks.
  */
 final class ControllerConnector {
   /** Where nobody is, nobody may come. */

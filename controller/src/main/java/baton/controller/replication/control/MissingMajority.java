@@ -9,9 +9,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/**
- * Why no controller leads: says which of a group do not answer. Blocks for some seconds at most.
- */
+/** Explains a lost quorum by listing unreachable members. Blocks for a few seconds at most. */
 final class MissingMajority {
   private static final Duration ANSWER_WITHIN = Duration.ofSeconds(2);
 

@@ -12,7 +12,7 @@ import org.apache.ratis.protocol.exceptions.NotLeaderException;
 import org.apache.ratis.protocol.exceptions.ReconfigurationInProgressException;
 import org.apache.ratis.protocol.exceptions.ReconfigurationTimeoutException;
 
-/** What a person is told of an exception: many have no message, or one for programmers. */
+/** Describes exceptions for administrators, since many have no useful message. */
 public final class FailureText {
   private FailureText() {}
 

@@ -4,10 +4,9 @@ import java.util.Optional;
 import org.apache.ratis.proto.RaftProtos.RequestVoteRequestProto;
 
 /**
- * How far the group was when a member started, as the others told it. Its own data directory may be
- * an older copy that was put back: then it lacks entries that it had acknowledged, and the vote
- * that it gave in a later term. With its vote, a candidate could be elected that lacks these
- * entries too.
+ * The group's commit position when this member started, as the others reported it. A data directory
+ * restored from an older copy lacks acknowledged entries and later votes. This member could then
+ * help elect a candidate that also lacks those entries.
  *
  * <p>So a member neither votes for a candidate whose log ends before that, nor stands for election
  * itself. That holds up no election that may succeed: whoever may lead has all committed entries.

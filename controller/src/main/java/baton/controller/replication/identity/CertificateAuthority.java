@@ -14,8 +14,8 @@ import java.util.TreeMap;
 import java.util.stream.Stream;
 
 /**
- * Who signs the certificates of a cluster's members. It can be replaced: the next one is signed by
- * the one before, so that whoever knows an earlier one can tell who came after it.
+ * Signs the members' certificates. On rotation the old authority signs the new one, so a peer that
+ * trusts an earlier one can verify its successors.
  *
  * @param certificate its certificate
  * @param key its key. Every member can take others in; who joined by a token has none until the

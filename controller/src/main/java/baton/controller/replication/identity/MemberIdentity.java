@@ -29,8 +29,8 @@ import java.util.TreeSet;
 import java.util.UUID;
 
 /**
- * Who a member is: the file {@code member} in its data directory, readable by SlurmUser alone. It
- * is replaced as a whole, so there is never half of one.
+ * A member's identity: the file {@code member} in its data directory, readable only by SlurmUser
+ * and replaced atomically.
  *
  * @param cluster the cluster's identity, in every certificate of it
  * @param group the identity of the replicated group

@@ -19,9 +19,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Gives the group another authority, as its leader. All members take the new one and show
- * certificates of it, secrets are sealed anew, and only then the one before counts no more: it
- * signed the new one, so that members, and machines, of both know each other meanwhile.
+ * Rotates the certificate authority, on the leader. The old one is trusted until all members use
+ * the new one and secrets are resealed. It signs the new one, so members and machines can
+ * authenticate each other throughout.
  *
  * <p>The leader's authority is right: whoever has another takes that. So each step can be done
  * again, by this leader or the next, whatever was done before. Thread-safe; blocks.

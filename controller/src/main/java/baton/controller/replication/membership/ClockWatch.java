@@ -11,7 +11,7 @@ import java.util.List;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Asks the other members for their time once a second, and tells when this machine's is wrong. */
+/** Polls the other members' clocks once a second and warns if the local clock is wrong. */
 public final class ClockWatch implements Worker {
   private static final Logger LOG = LoggerFactory.getLogger(ClockWatch.class);
   private static final long ROUND_NANOS = Duration.ofSeconds(1).toNanos();

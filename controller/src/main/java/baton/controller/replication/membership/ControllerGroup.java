@@ -50,8 +50,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A controller's place in its group: its port, its certificate, and what is asked at the control
- * endpoint (ADR 0033). Made before the replica, whose network it is; {@link #begin} when that runs.
+ * A controller's membership: its peer port, certificate and control endpoint (ADR 0033). Create it
+ * before the replica, which uses its network, then call {@link #begin}.
  *
  * <p>Thread-safe.
  */

@@ -32,9 +32,9 @@ import java.util.UUID;
 import java.util.function.Consumer;
 
 /**
- * How a controller whose directory names no group comes to one (ADR 0033). Exactly one of those
- * that are listed may found it, and only when all others answer that they have none and have the
- * same list; so two can never be founded. All others are taken in by who founded it.
+ * Creates or joins a group when the data directory has none (ADR 0033). To prevent two groups, only
+ * one listed controller may create it, and only after all others report no group and the same peer
+ * list. It then adds the others.
  */
 public final class GroupBootstrap implements AuthenticatingEndpoint.Host {
   private static final Duration ANSWER_WITHIN = Duration.ofSeconds(5);

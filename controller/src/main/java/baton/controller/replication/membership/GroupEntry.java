@@ -24,8 +24,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * How a controller finds its place in a group: by the record in its directory, or by joining with a
- * token, or by forming the group with those that it is given.
+ * Finds a controller's group: from its data directory, by joining with a token, or by forming one
+ * with the listed peers.
  */
 final class GroupEntry {
   private static final Logger LOG = LoggerFactory.getLogger(GroupEntry.class);

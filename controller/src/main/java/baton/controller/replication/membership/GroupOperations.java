@@ -32,8 +32,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * What the leader does when it is asked at the control endpoint: it takes members in, removes them,
- * hands its lead over. One change at a time. Thread-safe; blocks.
+ * The leader's control operations: add a member, remove one, transfer leadership. One change at a
+ * time. Thread-safe; blocks.
  */
 final class GroupOperations {
   private static final Logger LOG = LoggerFactory.getLogger(GroupOperations.class);

@@ -24,7 +24,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
-/** What is answered at the control endpoint of a member. Thread-safe; blocks. */
+/** Handles requests at a member's control endpoint. Thread-safe; blocks. */
 final class MemberEndpoint implements AuthenticatingEndpoint.Host {
   private static final Duration PROVE_WITHIN = Duration.ofSeconds(2);
   private static final Duration RENEW_WITHIN = Duration.ofSeconds(2);

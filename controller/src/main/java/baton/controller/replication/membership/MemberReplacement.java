@@ -26,11 +26,10 @@ import java.util.Set;
 import java.util.function.Consumer;
 
 /**
- * How a member comes back whose data is damaged: as another one, in its own place (ADR 0036). What
- * it had promised as a voter is in that data, so under its old name it must not vote any more. The
- * order is: a leader signs another name; the data is set aside; the record of the new name is
- * written; its empty replica asks to be taken in, and the old name leaves the group in the same
- * change. Who dies between finds damage again, or a record that says whose place it takes.
+ * Rejoins a member with damaged data under a new name (ADR 0036). Its votes were in that data, so
+ * the old name must not vote again. In order: the leader signs a new name; the data is moved aside;
+ * the new identity is saved; one membership change replaces the old name with the empty replica.
+ * After a crash, the member finds either the damage or the new identity.
  */
 final class MemberReplacement {
   private static final Duration ANSWER_WITHIN = Duration.ofSeconds(5);

@@ -30,10 +30,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Begins an election at once when the leader's process has ended, where Raft would wait for its
- * silence. The process has ended when its connection to this member is closed <em>and</em> its
- * machine refuses a new one. A leader that drops a connection, or has a new certificate, takes the
- * new one. A machine without power and a cut network refuse nothing: for them silence is the rule.
+ * Starts an election as soon as the leader's process exits, ahead of Raft's timeout. An exit is
+ * assumed when the connection closes <em>and</em> the host refuses a new one; a live leader would
+ * accept it. A power failure or network partition refuses nothing, so the timeout applies there.
  *
  * <p>Such an election has no pre-vote, so it must not be begun by two at a time. The members that
  * are left ask each other how far their logs are: the furthest goes first, or else the first by

@@ -26,7 +26,7 @@ import javax.net.ssl.SSLSession;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** A connection that came in. Everything here runs on its event loop, but answers. */
+/** An inbound connection. All but request handling runs on its event loop. */
 final class PeerConnection extends SimpleChannelInboundHandler<Frame> {
   private static final Logger LOG = LoggerFactory.getLogger(PeerConnection.class);
   private static final long GUEST_SECONDS = 10;

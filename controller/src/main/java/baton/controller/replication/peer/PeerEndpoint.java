@@ -25,7 +25,7 @@ import org.apache.ratis.server.RaftServerRpc;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Ratis' end of the network. What it asks of other members blocks, within bounds. */
+/** Ratis' network endpoint. Calls to other members block, with a timeout. */
 final class PeerEndpoint implements RaftServerRpc {
   private static final Logger LOG = LoggerFactory.getLogger(PeerEndpoint.class);
 

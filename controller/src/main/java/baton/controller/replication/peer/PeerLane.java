@@ -34,8 +34,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A connection to another member, made when it is needed and made again when it is lost. Calls fail
- * rather than wait for long: who calls tries again.
+ * A connection to another member, opened on demand and reopened when lost. Calls fail fast; the
+ * caller retries.
  *
  * <p>How long an answer takes says nothing about the connection: it may wait for a slow disk. So
  * while answers are awaited and nothing comes, the other end is asked for a word that waits for

@@ -35,8 +35,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Hands what members and guests ask to Ratis and to the control endpoint, off the event loops. A
- * member's request must carry the very name that its certificate proves.
+ * Passes requests to Ratis and the control endpoint, off the event loops. A member's request must
+ * carry the name in its certificate.
  *
  * <p>Thread-safe.
  */

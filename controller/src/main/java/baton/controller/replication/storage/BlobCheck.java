@@ -14,7 +14,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 
-/** Looks at a start whether each blob is there that a snapshot names. */
+/** Checks at startup that every blob in a snapshot exists. */
 final class BlobCheck {
   private final BlobStore blobs;
   private final BlobFiles files;

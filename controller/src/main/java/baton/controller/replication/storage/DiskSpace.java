@@ -11,9 +11,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Whether the disk has room for what may yet come. Commands are refused before it is full, since a
- * log that cannot be written stops the replica: what is kept back lets what runs come to its end,
- * and a snapshot be taken, after which the log shrinks. Thread-safe.
+ * Tracks free space. Commands are refused before the disk is full, since a failed log write stops
+ * the replica. The reserve lets running jobs finish and a snapshot shrink the log. Thread-safe.
  */
 public final class DiskSpace {
   private static final Logger LOG = LoggerFactory.getLogger(DiskSpace.class);

@@ -22,8 +22,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The snapshot that members are sent which are too far behind. Its list of files is made before
- * anybody asks, since Ratis asks on the thread that also sends heartbeats.
+ * The snapshot for members that are too far behind. Its file list is built in advance, since Ratis
+ * requests it on the heartbeat thread.
  *
  * <p>Ratis does not say when it is done. But it asks for the list with each piece that it sends: a
  * member for which nobody has asked for a while has what it wanted, or was given up.

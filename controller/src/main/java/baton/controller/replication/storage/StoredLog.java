@@ -19,9 +19,8 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Looks at a group's directory before Ratis does. A member whose log lost what it had acknowledged
- * must not vote: it would elect a leader that lacks it. So whatever cannot be told from that is
- * damage (ADR 0036).
+ * Validates a group's directory before Ratis opens it. A member that lost acknowledged entries must
+ * not vote: it could elect a leader without them. Any possible loss counts as damage (ADR 0036).
  *
  * <p>No damage is a torn tail: an entry that was being written when the process or the machine
  * died. Ratis reads over one that ends with the file; but it preallocates its segments with zeros,

@@ -10,9 +10,8 @@ import org.apache.ratis.proto.RaftProtos.RaftConfigurationProto;
 import org.apache.ratis.thirdparty.com.google.protobuf.InvalidProtocolBufferException;
 
 /**
- * Whether {@code raft-meta.conf}, which has no checksum, tells the group's members. It is an entry
- * of the log, and the log has checksums: while that entry is there, it counts. After that the mark
- * vouches for the file.
+ * Validates {@code raft-meta.conf}, which has no checksum. It is compared with its checksummed log
+ * entry while that exists, and with the log mark afterwards.
  *
  * <p>With each piece of a snapshot Ratis writes the leader's latest configuration to the file. Such
  * an entry has no term. It may come long before the log gets there, and need not ever be committed.

@@ -48,8 +48,8 @@ import org.slf4j.LoggerFactory;
 import org.slf4j.event.Level;
 
 /**
- * Answers slurmd and slurmstepd, once what they say is committed. When it cannot be committed they
- * get no answer, and say it again: any return code would be the last word for them.
+ * Answers slurmd and slurmstepd once their report is committed. If the commit fails they get no
+ * answer and retry; they would treat any return code as final.
  */
 public final class SlurmdHandlers {
   private static final Logger LOG = LoggerFactory.getLogger(SlurmdHandlers.class);

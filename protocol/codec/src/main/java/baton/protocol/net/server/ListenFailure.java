@@ -4,7 +4,7 @@ import java.io.IOException;
 import java.net.BindException;
 import java.net.InetSocketAddress;
 
-/** Nobody can listen on an address; the message says why, for who chose it. */
+/** A failure to listen on an address. The message gives the reason. */
 public final class ListenFailure extends IOException {
   private static final long serialVersionUID = 1;
 

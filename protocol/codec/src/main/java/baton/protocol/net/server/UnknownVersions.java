@@ -9,9 +9,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Names in the log who speaks a protocol version that is not known here: programs of a release that
- * came after this Baton, or of one before Slurm 22.05. Each version once an hour, as such a node
- * comes again and again. Thread-safe.
+ * Logs peers with an unsupported protocol version: newer than this Baton, or older than Slurm
+ * 22.05. Each version is logged once an hour, since such nodes keep retrying. Thread-safe.
  */
 final class UnknownVersions {
   private static final Logger LOG = LoggerFactory.getLogger(UnknownVersions.class);
