@@ -75,7 +75,7 @@ new_bridge() {
   stop_agent n5
   on n5 rm /run/baton-agent/checks
   run_agent n5
-  come_back n5 && ! on n5 grep -E 'is a copy|other hardware' /var/log/baton/agent.log
+  come_back n5 && ! on n5 grep -E 'is a copy|hardware differs' /var/log/baton/agent.log
 }
 
 load_driver() { on n5 sh -c 'mknod /dev/nvidia0 c 1 3 && mknod /dev/nvidia1 c 1 5'; }
@@ -179,7 +179,7 @@ restored_again() {
   local host
   on n4 sbatch -w n5 -o /dev/null --wrap 'exec sleep 777' && until_true 60 on n5 pgrep -fx 'sleep 777' || return 1
   echo 'PartitionName=gone Nodes=n9' | cat "$work/lines" - >"$work/unusable"
-  on n4 "$baton" agent set --conf-lines "$work/unusable" && until_true 30 on n5 grep 'would not do' /run/baton-agent/checks || return 1
+  on n4 "$baton" agent set --conf-lines "$work/unusable" && until_true 30 on n5 grep 'new slurm.conf is invalid' /run/baton-agent/checks || return 1
   for host in n1 n2 n3 n4; do hosts cut "$name" "$host"; done
   on n5 "$baton" restore "$work/backup" --data /var/lib/baton || return 1
   is_spared() { on n5 sinfo -h -n n5 -o %E | grep -E '[0-9]{6}'; }

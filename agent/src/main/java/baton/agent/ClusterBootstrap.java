@@ -77,7 +77,9 @@ public final class ClusterBootstrap {
             .endpoint()
             .or(ClusterBootstrap::ownAddress)
             .orElseThrow(
-                () -> new AgentRefused("cannot find this machine's network address: specify --endpoint"));
+                () ->
+                    new AgentRefused(
+                        "cannot find this machine's network address: specify --endpoint"));
     requireNoCluster(host);
     MungeReconciler.begin(options.paths());
     say.accept("munge is running");

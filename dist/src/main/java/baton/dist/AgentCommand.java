@@ -129,7 +129,8 @@ final class AgentCommand implements Runnable {
   int roles(
       @Mixin GroupAccess access,
       @Parameters(paramLabel = "NAME") String name,
-      @Parameters(paramLabel = "ROLE,...", description = "The complete list of roles.") String roles,
+      @Parameters(paramLabel = "ROLE,...", description = "The complete list of roles.")
+          String roles,
       @Option(names = "--force", description = FORCE) boolean force) {
     Map<String, String> fields = about(MachineWire.ROLES_OF, name, force);
     fields.put(MachineWire.ROLES, roles);
@@ -211,7 +212,8 @@ final class AgentCommand implements Runnable {
           int linger,
       @Option(
               names = "--without-silent",
-              description = "Proceed even if machines do not respond. They get the keys when they return.")
+              description =
+                  "Proceed even if machines do not respond. They get the keys when they return.")
           boolean withoutSilent) {
     Map<String, String> fields = new HashMap<>();
     fields.put(ControlField.OPERATION, MachineWire.ROTATE);
@@ -220,7 +222,8 @@ final class AgentCommand implements Runnable {
     if (withoutSilent) {
       fields.put(MachineWire.WITHOUT_SILENT, "1");
     }
-    return access.ask(fields, (out, answer) -> out.println("key rotation for " + keys + " has started"));
+    return access.ask(
+        fields, (out, answer) -> out.println("key rotation for " + keys + " has started"));
   }
 
   @Command(
@@ -242,7 +245,10 @@ final class AgentCommand implements Runnable {
               paramLabel = "FILE",
               description = "Extra lines for the generated slurm.conf; - for none.")
           Path lines,
-      @Option(names = "--mesh-port", paramLabel = "PORT", description = "UDP port of the mesh. PORT+1 is used too.")
+      @Option(
+              names = "--mesh-port",
+              paramLabel = "PORT",
+              description = "UDP port of the mesh. PORT+1 is used too.")
           Integer port,
       @Option(
               names = "--k3s-version",

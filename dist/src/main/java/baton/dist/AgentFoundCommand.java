@@ -65,7 +65,10 @@ final class AgentFoundCommand implements Callable<Integer> {
       description = "Address range reserved for the mesh; default: ${DEFAULT-VALUE}.")
   private String mesh;
 
-  @Option(names = "--mesh6", paramLabel = "NETWORK", description = "IPv6 address range of the mesh.")
+  @Option(
+      names = "--mesh6",
+      paramLabel = "NETWORK",
+      description = "IPv6 address range of the mesh.")
   private String mesh6;
 
   @Option(
@@ -106,7 +109,8 @@ final class AgentFoundCommand implements Callable<Integer> {
     List<String> others = machines == null ? List.of() : HostNames.expand(spec, machines);
     List<String> leading = controllers == null ? List.of() : HostNames.expand(spec, controllers);
     if (!others.containsAll(leading)) {
-      throw new ParameterException(spec.commandLine(), "every host in --controllers must also be in --machines");
+      throw new ParameterException(
+          spec.commandLine(), "every host in --controllers must also be in --machines");
     }
     checkNetwork("--mesh", mesh);
     checkNetwork("--mesh6", mesh6);
@@ -184,7 +188,8 @@ final class AgentFoundCommand implements Callable<Integer> {
       answer = GroupClient.ask(controls, fields, trust);
     }
     if (!ControlField.DONE.equals(answer.get(ControlField.OUTCOME))) {
-      throw new AgentRefused(answer.getOrDefault(ControlField.WHY, "the controllers refused the request"));
+      throw new AgentRefused(
+          answer.getOrDefault(ControlField.WHY, "the controllers refused the request"));
     }
     return answer;
   }

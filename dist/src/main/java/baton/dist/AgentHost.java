@@ -141,7 +141,9 @@ final class AgentHost {
       if (System.nanoTime() - end > 0 || !agent.isRunning()) {
         say.accept(
             "the agent "
-                + (agent.isRunning() ? "is running, but some checks have not passed yet" : "has exited")
+                + (agent.isRunning()
+                    ? "is running, but some checks have not passed yet"
+                    : "has exited")
                 + ": see "
                 + options.paths().log().resolve("agent.log")
                 + " or journalctl -u baton-agent");

@@ -67,7 +67,8 @@ final class AgentJoinCommand implements Callable<Integer> {
             .orElseThrow(
                 () ->
                     new ParameterException(
-                        spec.commandLine(), "the token is invalid: copy the whole token from 'baton agent add'"));
+                        spec.commandLine(),
+                        "the token is invalid: copy the whole token from 'baton agent add'"));
     return host.run(
         say -> {
           AgentIdentity identity = new ClusterJoin(options, say).join(token, anew);

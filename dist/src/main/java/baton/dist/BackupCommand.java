@@ -66,7 +66,8 @@ final class BackupCommand implements Callable<Integer> {
         RunningControllers.open(access.addresses(), access.slurmConf().file(), Release.NEWEST)) {
       ClusterState state = controllers.state();
       if (!state.facts().ownership().runs()) {
-        err.println("no backup was made: these controllers do not run the cluster, so they have no jobs");
+        err.println(
+            "no backup was made: these controllers do not run the cluster, so they have no jobs");
         return ExitCode.UNSAFE;
       }
       Set<BlobId> names = new TreeSet<>();

@@ -145,7 +145,8 @@ final class ClusterCommand implements Runnable {
         ? access.ask(
             Map.of(ControlField.OPERATION, ControlField.REPLACE_AUTHORITY),
             (out, answer) ->
-                out.println("the certificate authority was replaced; the old one is no longer trusted"))
+                out.println(
+                    "the certificate authority was replaced; the old one is no longer trusted"))
         : access.ask(
             Map.of(ControlField.OPERATION, ControlField.ROTATE),
             (out, answer) -> out.println("all controllers have new certificates"));

@@ -84,10 +84,7 @@ final class ControllerCommand implements Callable<Integer> {
       description = "Address for clients and nodes; default: the ports in slurm.conf.")
   private String listen;
 
-  @Option(
-      names = "--id",
-      paramLabel = "ID",
-      description = "This controller's ID in --peers.")
+  @Option(names = "--id", paramLabel = "ID", description = "This controller's ID in --peers.")
   private String id;
 
   @Option(

@@ -95,7 +95,8 @@ final class GroupAccess {
         out.flush();
         return ExitCode.DONE;
       }
-      err.println(answer.getOrDefault(ControlField.WHY, "the controller sent an unexpected response"));
+      err.println(
+          answer.getOrDefault(ControlField.WHY, "the controller sent an unexpected response"));
       return outcome.equals(ControlField.REFUSED) ? ExitCode.UNSAFE : ExitCode.FAILED;
     } catch (StartRefused refused) {
       refused.lines().forEach(err::println);

@@ -101,7 +101,10 @@ final class ImportCommand implements Callable<Integer> {
             progress.watch(StateSource.of(directory)), Runtime.getRuntime().maxMemory() / 8);
     Optional<StateDirectory> state = StateDirectory.open(source);
     if (state.isEmpty()) {
-      return fail(err, ExitCode.FAILED, directory + " contains no state file from a supported Slurm release");
+      return fail(
+          err,
+          ExitCode.FAILED,
+          directory + " contains no state file from a supported Slurm release");
     }
     Optional<SlurmConf> conf = slurmConf.load(state.get().release());
     if (conf.isEmpty()) {
@@ -128,9 +131,7 @@ final class ImportCommand implements Callable<Integer> {
         refused = true;
       } catch (IOException e) {
         return fail(
-            err,
-            ExitCode.FAILED,
-            "the import did not finish, run it again: " + FailureText.of(e));
+            err, ExitCode.FAILED, "the import did not finish, run it again: " + FailureText.of(e));
       }
     }
     List<Finding> differences =

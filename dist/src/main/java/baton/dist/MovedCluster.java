@@ -80,7 +80,9 @@ final class MovedCluster {
       })
   private String start;
 
-  @Option(names = "--dry-run", description = "Check slurmctld and Baton, and print what would be done.")
+  @Option(
+      names = "--dry-run",
+      description = "Check slurmctld and Baton, and print what would be done.")
   private boolean dryRun;
 
   /** One of the two directions. */
@@ -285,7 +287,8 @@ final class MovedCluster {
     return Release.ofLabel(label)
         .orElseThrow(
             () ->
-                new ParameterException(spec.commandLine(), "--slurm-release: unsupported Slurm release " + label));
+                new ParameterException(
+                    spec.commandLine(), "--slurm-release: unsupported Slurm release " + label));
   }
 
   private void tell(String step) {

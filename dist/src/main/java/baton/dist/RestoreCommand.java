@@ -73,8 +73,7 @@ final class RestoreCommand implements Callable<Integer> {
 
   @Option(
       names = "--nothing-since",
-      description =
-          "Assume that nothing changed since the backup: jobs stay pending or running.")
+      description = "Assume that nothing changed since the backup: jobs stay pending or running.")
   private boolean nothingSince;
 
   @Option(
@@ -96,8 +95,7 @@ final class RestoreCommand implements Callable<Integer> {
     PrintWriter err = spec.commandLine().getErr();
     if (skipIds < 1 || skipIds > MOST_IDS_SKIPPED) {
       throw new ParameterException(
-          spec.commandLine(),
-          "--skip-ids must be 1 to " + MOST_IDS_SKIPPED + ", not " + skipIds);
+          spec.commandLine(), "--skip-ids must be 1 to " + MOST_IDS_SKIPPED + ", not " + skipIds);
     }
     String[] there = data.toFile().list((directory, name) -> !name.equals("lost+found"));
     if (there != null && there.length > 0) {

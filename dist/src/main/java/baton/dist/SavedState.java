@@ -168,7 +168,9 @@ final class SavedState {
     boolean other = !cluster.isEmpty() && !cluster.equalsIgnoreCase(configured);
     if (other) {
       faults.add(
-          Fault.of(ClusterName.FILE, "belongs to cluster " + cluster + ", but slurm.conf names " + configured));
+          Fault.of(
+              ClusterName.FILE,
+              "belongs to cluster " + cluster + ", but slurm.conf names " + configured));
     }
     return other;
   }

@@ -52,7 +52,8 @@ final class TakeoverCommand implements Callable<Integer> {
 
   @Option(
       names = "--without-lost",
-      description = "Proceed even if jobs or reservations cannot be imported. Such jobs are killed if"
+      description =
+          "Proceed even if jobs or reservations cannot be imported. Such jobs are killed if"
               + " running.")
   private boolean withoutLost;
 
@@ -89,7 +90,10 @@ final class TakeoverCommand implements Callable<Integer> {
     if (index < 1) {
       throw new ParameterException(
           spec.commandLine(),
-          "--wait must name a SlurmctldHost after the first, not " + waitAt + "; slurm.conf lists " + hosts);
+          "--wait must name a SlurmctldHost after the first, not "
+              + waitAt
+              + "; slurm.conf lists "
+              + hosts);
     }
     return index;
   }

@@ -116,7 +116,8 @@ final class ImportCommandTest {
     configure("other");
     assertEquals(ExitCode.UNSAFE, run(FIXTURES.resolve("24.11"), "--strict"));
     assertTrue(
-        out.toString().contains("clustername: belongs to cluster state2411, but slurm.conf names other"),
+        out.toString()
+            .contains("clustername: belongs to cluster state2411, but slurm.conf names other"),
         out::toString);
   }
 

@@ -58,7 +58,7 @@ final class PreflightCommandTest {
     String few = conf("state2411", "").replace("n[1-4]", "n[1-2]");
     int code = run(few, "--state", FIXTURES.resolve("24.11").toString());
     assertEquals(ExitCode.UNSAFE, code, () -> "" + out + err);
-    says("is of 24.11; jobs that have not ended: ");
+    says("is from Slurm 24.11; unfinished jobs: ");
     says("no-go  jobs       cannot be taken over: ");
     says("job 3 held [n4], not in slurm.conf: now COMPLETE");
   }
@@ -66,13 +66,13 @@ final class PreflightCommandTest {
   @Test
   void withoutMungeNothingCanBeTakenOver() throws IOException {
     assertEquals(ExitCode.UNSAFE, run(conf("c", "")));
-    says("no-go  munge      munged does not seal at /nowhere");
+    says("no-go  munge      munged cannot encode a credential at /nowhere");
   }
 
   @Test
   void theStateOfAnotherClusterIsTold() throws IOException {
     run(conf("other", ""), "--state", FIXTURES.resolve("26.05").toString());
-    says("no-go  state      it is of cluster state2605, slurm.conf of other");
+    says("no-go  state      the state belongs to cluster state2605, but slurm.conf names other");
   }
 
   @Test
@@ -92,7 +92,7 @@ final class PreflightCommandTest {
   void keysForWhichSlurmRefusesTheFileAreNoGo() throws IOException {
     run(conf("c", "SchedulerTyp=sched/backfill\nNodeName=n9 NodeAddr=127.0.0.1 RealMemry=4000\n"));
     says("no-go  settings   " + directory + "/slurm.conf:8 SchedulerTyp=sched/backfill");
-    says("-> Is it SchedulerType? Correct it, or take it out.");
+    says("-> Did you mean SchedulerType? Correct it or remove it.");
     says("no-go  settings   " + directory + "/slurm.conf:9 RealMemry=4000");
   }
 

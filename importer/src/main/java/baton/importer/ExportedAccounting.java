@@ -86,9 +86,7 @@ final class ExportedAccounting {
           messages.add(packed);
         }
       } catch (RuntimeException | StackOverflowError thrown) {
-        String reason = "message "
-            + message.id()
-            + " cannot be encoded for " + files.release();
+        String reason = "message " + message.id() + " cannot be encoded for " + files.release();
         files.aside().add(DbdMessages.FILE, reason, message, thrown);
       }
     }
@@ -116,9 +114,7 @@ final class ExportedAccounting {
         messages.add(packed);
       }
     } catch (RuntimeException | StackOverflowError thrown) {
-      String reason = "cannot report to slurmdbd that job "
-          + job.id()
-          + " is pending again";
+      String reason = "cannot report to slurmdbd that job " + job.id() + " is pending again";
       files.aside().add(DbdMessages.FILE, reason, job, thrown);
     }
   }

@@ -24,7 +24,7 @@ public final class LeftBehind extends IOException {
                 .collect(Collectors.joining())
             + (losses.size() > MOST_NAMED ? "  and more\n" : "")
             + "Let these jobs finish, or add what they need to slurm.conf, then run this"
-                + " command again. --without-lost continues without them, and the running"
-                + " ones are killed.");
+            + " command again. --without-lost continues without them, and the running"
+            + " ones are killed.");
   }
 }

@@ -45,7 +45,10 @@ final class UnsupportedNodes {
   static List<Fault> mapped(ClusterState state) {
     return state.nodes().values().stream()
         .filter(node -> NodeLifecycle.has(node, NodeFlag.DYNAMIC_FUTURE))
-        .map(node -> fault(node, "registered with slurmd -F: from now on start it with -N " + node.name()))
+        .map(
+            node ->
+                fault(
+                    node, "registered with slurmd -F: from now on start it with -N " + node.name()))
         .toList();
   }
 

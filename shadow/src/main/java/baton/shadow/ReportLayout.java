@@ -216,7 +216,9 @@ final class ReportLayout {
     blocks.add(new Heading("What was compared"));
     say("state: " + counts(report.state()));
     say("answers to clients: " + counts(report.answers()));
-    say(report.dropped() + " answers were not compared, because a queue was full or no saved state matched.");
+    say(
+        report.dropped()
+            + " answers were not compared, because a queue was full or no saved state matched.");
     say(
         "slurmctld was asked "
             + load.questions()

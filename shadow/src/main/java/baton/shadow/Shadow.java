@@ -138,7 +138,7 @@ public final class Shadow implements AutoCloseable {
                     new IOException(
                         saveLocation
                             + " (StateSaveLocation) has no readable state file: run this"
-                                + " as SlurmUser on slurmctld's host"));
+                            + " as SlurmUser on slurmctld's host"));
     configuration = LoadedConfiguration.read(options.slurmConf(), release.label() + ".0");
     PrivateFiles.keep(options.data());
     before = file.read().filter(this::isOfThisCluster).orElseGet(this::nothing);

@@ -151,9 +151,7 @@ final class SlurmctldFollower {
   private void found(SavedStates.Found found, Instant from) {
     if (found.release() != release) {
       throw new IllegalStateException(
-          "slurmctld now runs release "
-              + found.release()
-              + ": restart the shadow");
+          "slurmctld now runs release " + found.release() + ": restart the shadow");
     }
     recentStates.add(found.state(), from, found.written());
     partitionsMayHaveChanged |= found.written().contains(History.Part.PARTITIONS);

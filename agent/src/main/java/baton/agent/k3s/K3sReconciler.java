@@ -121,7 +121,9 @@ public final class K3sReconciler implements Reconciler {
       version = isRunning ? last.get().version() : null;
       return List.of(
           Checks.failed(
-              name(), "version " + next + " is not installed", "install it at " + K3sService.place(next)));
+              name(),
+              "version " + next + " is not installed",
+              "install it at " + K3sService.place(next)));
     }
     boolean isServer = K3sConf.isServer(roster);
     String conf = K3sConf.of(roster, device, datastore(k3s, isServer));

@@ -81,7 +81,8 @@ public final class MungeReconciler implements Reconciler {
   /** The cluster's key as this machine has it, and the next one during a rotation. */
   public static List<Bytes> keysInPlace(HostPaths paths, KeyChange keys) throws IOException {
     if (!new MungeReconciler(paths, List.of()).isInPlace(keys.generation())) {
-      throw new IOException("this machine lacks the cluster's current munge key: restore on another machine");
+      throw new IOException(
+          "this machine lacks the cluster's current munge key: restore on another machine");
     }
     Bytes key = Bytes.owning(Files.readAllBytes(HostPaths.MUNGE_KEY));
     Path next = DIRECTORY.resolve("new.key");

@@ -312,8 +312,7 @@ public final class ClusterConfigs {
     } catch (NameServiceFailure failure) {
       isSilent = true;
       LOG.warn(
-          "The members of AllowGroups cannot be looked up; keeping the last known members."
-              + " {}",
+          "The members of AllowGroups cannot be looked up; keeping the last known members." + " {}",
           failure.getMessage());
       return Longs.EMPTY;
     }

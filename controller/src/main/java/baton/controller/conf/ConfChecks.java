@@ -84,9 +84,7 @@ final class ConfChecks {
       boolean local = host.name().equalsIgnoreCase("localhost");
       ControllerHost next = new ControllerHost(local ? ownHostname : host.name(), host.address());
       if (named.stream().anyMatch(other -> other.name().equals(next.name()))) {
-        problems.error(file, "SlurmctldHost "
-                + next.name()
-                + " is listed twice");
+        problems.error(file, "SlurmctldHost " + next.name() + " is listed twice");
       }
       named.add(next);
     }
@@ -155,9 +153,8 @@ final class ConfChecks {
   int slurmdPort() {
     long port = values.number("SlurmdPort", release);
     if (port < 1 || port > NoVal.INFINITE16) {
-      problems.error(table.setting("SlurmdPort").line(), "SlurmdPort="
-              + port
-              + " is not a valid port");
+      problems.error(
+          table.setting("SlurmdPort").line(), "SlurmdPort=" + port + " is not a valid port");
       return 1;
     }
     return (int) port;
@@ -170,9 +167,7 @@ final class ConfChecks {
     if (max > MAX_JOB_ID) {
       problems.warning(
           table.setting("MaxJobId").line(),
-          "MaxJobId is at most "
-              + MAX_JOB_ID
-              + "; using that value");
+          "MaxJobId is at most " + MAX_JOB_ID + "; using that value");
       max = MAX_JOB_ID;
     }
     if (first == 0 || first > max) {
@@ -286,11 +281,8 @@ final class ConfChecks {
     String type = values.text("PreemptType", release);
     boolean preempts = type != null && !type.equals("preempt/none");
     if (preempts == (PreemptModes.mode(mode) == PreemptModes.OFF)) {
-      problems.error(file, "PreemptType="
-              + type
-              + " and PreemptMode="
-              + text
-              + " are incompatible");
+      problems.error(
+          file, "PreemptType=" + type + " and PreemptMode=" + text + " are incompatible");
     }
     return mode;
   }
@@ -303,10 +295,7 @@ final class ConfChecks {
     Optional<T> parsed = parser.apply(text);
     if (parsed.isEmpty()) {
       problems.error(
-          table.setting(key).line(),
-          key + "="
-                  + text
-                  + ": unknown or conflicting options");
+          table.setting(key).line(), key + "=" + text + ": unknown or conflicting options");
     }
     return parsed.orElse(absent);
   }

@@ -108,9 +108,7 @@ final class Getent {
     try {
       byte[] text = output.get(atMost.toNanos(), TimeUnit.NANOSECONDS);
       if (text.length > MOST_BYTES) {
-        throw new NameServiceFailure(asked + " returned more than "
-                + MOST_BYTES
-                + " bytes");
+        throw new NameServiceFailure(asked + " returned more than " + MOST_BYTES + " bytes");
       }
       if (!process.waitFor(end - System.nanoTime(), TimeUnit.NANOSECONDS)) {
         throw new TimeoutException();

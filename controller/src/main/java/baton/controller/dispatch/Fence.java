@@ -25,7 +25,8 @@ final class Fence {
   }
 
   private static SendFailure heldBack() {
-    return new SendFailure(SendFailure.Reason.STOPPED, "this controller's leadership is not confirmed");
+    return new SendFailure(
+        SendFailure.Reason.STOPPED, "this controller's leadership is not confirmed");
   }
 
   NodeChannel before(NodeChannel nodes) {

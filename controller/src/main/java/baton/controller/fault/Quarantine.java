@@ -188,9 +188,7 @@ public final class Quarantine {
     known.againNanos = now + Math.min(pause, LONGEST_PAUSE_NANOS);
     known.isOver = false;
     return isNew
-        ? key.task() + " "
-                + key.subject()
-                + " failed: it is set aside, and other work continues"
+        ? key.task() + " " + key.subject() + " failed: it is set aside, and other work continues"
         : null;
   }
 

@@ -86,8 +86,10 @@ public final class MungeWatch implements AutoCloseable {
     }
     long now = time.monotonicNanos();
     if (!isAway()) {
-      LOG.warn("{}. This controller cannot serve requests until munged is back. Run: systemctl"
-              + " start munge", why);
+      LOG.warn(
+          "{}. This controller cannot serve requests until munged is back. Run: systemctl"
+              + " start munge",
+          why);
       away = why;
       handOverNanos = now;
       changed.accept(true);

@@ -60,7 +60,7 @@ public final class PrivateFiles {
     if (!Files.isWritable(directory) || !Files.isExecutable(directory)) {
       throw refused(
           ("%s cannot be written by %s because it belongs to %s. Change its owner to %s"
-              + " (chown -R), or use another directory")
+                  + " (chown -R), or use another directory")
               .formatted(directory, user(), owner(directory), user()));
     }
   }
@@ -169,10 +169,7 @@ public final class PrivateFiles {
 
     void tell(Path directory) {
       if (taken > 0) {
-        LOG.warn(
-            "{}: removed other users' access to {} files and directories",
-            directory,
-            taken);
+        LOG.warn("{}: removed other users' access to {} files and directories", directory, taken);
       }
       if (left > 0) {
         LOG.warn(

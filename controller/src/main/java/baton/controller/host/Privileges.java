@@ -71,9 +71,7 @@ public final class Privileges {
         PrivateFiles.requireOwn(data);
         give(data.toRealPath(), user.uid().value(), group);
       } catch (IOException e) {
-        throw refused(data + ": cannot change the owner to "
-                + user.name()
-                + ": " + e.getMessage());
+        throw refused(data + ": cannot change the owner to " + user.name() + ": " + e.getMessage());
       }
     }
     become(user, group);
@@ -85,7 +83,10 @@ public final class Privileges {
       return;
     }
     if (current != 0) {
-      LOG.warn("running as uid {}, but SlurmUser is {}: client credentials may be rejected", current, user);
+      LOG.warn(
+          "running as uid {}, but SlurmUser is {}: client credentials may be rejected",
+          current,
+          user);
       return;
     }
     LibC library = Native.load("c", LibC.class);

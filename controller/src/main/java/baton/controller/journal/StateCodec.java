@@ -203,9 +203,8 @@ public final class StateCodec {
     for (int kind = data.readUnsignedByte(); kind != END; kind = data.readUnsignedByte()) {
       int length = data.readInt();
       if (length < 0 || length > MAX_RECORD_BYTES) {
-        throw new IOException("invalid record length: "
-                + Integer.toUnsignedString(length)
-                + " bytes");
+        throw new IOException(
+            "invalid record length: " + Integer.toUnsignedString(length) + " bytes");
       }
       byte[] bytes = data.readNBytes(length);
       if (bytes.length < length) {
@@ -307,8 +306,7 @@ public final class StateCodec {
           Machine machine = MachineCodec.decode(from, format);
           machines.put(machine.name(), machine);
         }
-        default -> throw new IOException("unknown record kind "
-                + kind);
+        default -> throw new IOException("unknown record kind " + kind);
       }
     }
 

@@ -95,7 +95,8 @@ public final class Submitter {
 
   /** What a command that was carried out in part has failed with for one. */
   public static Throwable failure(Command command) {
-    return new CommandFailed(command, " was applied without this item; see the earlier error in the log");
+    return new CommandFailed(
+        command, " was applied without this item; see the earlier error in the log");
   }
 
   /**

@@ -180,12 +180,17 @@ public final class GroupWatch implements Worker {
       long now = time.monotonicNanos();
       long since = emptySince.computeIfAbsent(groups, first -> now);
       if (since == now) {
-        LOG.warn("The groups {} have no members. If they stay empty, their former members lose"
-                + " access in an hour", groups);
+        LOG.warn(
+            "The groups {} have no members. If they stay empty, their former members lose"
+                + " access in an hour",
+            groups);
       }
       return now - since < BELIEVED_AFTER.toNanos() ? Optional.empty() : Optional.of(found);
     } catch (NameServiceFailure failure) {
-      LOG.warn("Cannot look up the members of {}; keeping the last known members: {}", groups, failure.getMessage());
+      LOG.warn(
+          "Cannot look up the members of {}; keeping the last known members: {}",
+          groups,
+          failure.getMessage());
       return Optional.empty();
     }
   }

@@ -71,7 +71,10 @@ public final class NodeReachabilityWatch implements Worker {
       }
     }
     if (2 * lost > known) {
-      LOG.warn("{} of {} nodes are unreachable from this controller: requesting a failover", lost, known);
+      LOG.warn(
+          "{} of {} nodes are unreachable from this controller: requesting a failover",
+          lost,
+          known);
       handOver.run();
       roundNanos = now + AGAIN_NANOS; // there may be none that can
       return 1;

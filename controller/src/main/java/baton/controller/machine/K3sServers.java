@@ -220,7 +220,7 @@ final class K3sServers {
             .map(
                 from ->
                     ("K3s is at %s and can change only to the same or the next minor release. To"
-                        + " set %s anyway, use --force")
+                            + " set %s anyway, use --force")
                         .formatted(from, wanted));
   }
 

@@ -40,12 +40,14 @@ record MachineLog(ClusterLog log) {
             ? Optional.of(rejected.text())
             : Optional.empty();
       }
-      throw new IOException("the controllers did not confirm the change: check baton status and try again");
+      throw new IOException(
+          "the controllers did not confirm the change: check baton status and try again");
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
       throw new InterruptedIOException("stopped");
     } catch (ExecutionException | TimeoutException e) {
-      throw new IOException("the controllers did not confirm the change: check baton status and try again", e);
+      throw new IOException(
+          "the controllers did not confirm the change: check baton status and try again", e);
     }
   }
 }

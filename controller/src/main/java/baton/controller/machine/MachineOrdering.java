@@ -75,7 +75,8 @@ final class MachineOrdering {
           facts.gres()
         }) {
       if (text != null && (text.length() > LONGEST_FACT || !text.matches("[ -~]*"))) {
-        throw new IOException("the machine's report has a field that is too long or not printable ASCII");
+        throw new IOException(
+            "the machine's report has a field that is too long or not printable ASCII");
       }
     }
     return facts;

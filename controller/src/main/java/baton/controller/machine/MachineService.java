@@ -87,7 +87,8 @@ public final class MachineService implements MachineHost {
       return sealAnew();
     }
     if (!log.state().facts().format().atLeast(MachineWire.FIRST)) {
-      return ControlReplies.waitFor("some controllers are too old to support agents: finish the rolling upgrade");
+      return ControlReplies.waitFor(
+          "some controllers are too old to support agents: finish the rolling upgrade");
     }
     reports.leads(group.term(), time.monotonicNanos());
     return switch (operation) {
@@ -107,7 +108,8 @@ public final class MachineService implements MachineHost {
   /** Whether the group can be given another authority without losing machines or secrets. */
   private Map<String, String> ready() {
     if (!log.state().facts().format().atLeast(FIFTH)) {
-      return ControlReplies.waitFor("some controllers are too old for this operation: finish the rolling upgrade");
+      return ControlReplies.waitFor(
+          "some controllers are too old for this operation: finish the rolling upgrade");
     }
     List<String> old =
         unfollowing.stream()
@@ -175,8 +177,7 @@ public final class MachineService implements MachineHost {
       return rotateAgentToken();
     }
     if (!which.equals(MUNGE) && !which.equals(MESH)) {
-      return ControlReplies.refused(
-          "the key to rotate must be munge, mesh or k3s");
+      return ControlReplies.refused("the key to rotate must be munge, mesh or k3s");
     }
     List<String> silent =
         machines().members().stream()
@@ -218,7 +219,8 @@ public final class MachineService implements MachineHost {
       return ControlReplies.refused("K3s is not enabled: run baton agent set --k3s-version");
     }
     if (!log.state().facts().format().atLeast(FIFTH)) {
-      return ControlReplies.waitFor("some controllers are too old for this operation: finish the rolling upgrade");
+      return ControlReplies.waitFor(
+          "some controllers are too old for this operation: finish the rolling upgrade");
     }
     K3sSettings next = now.toBuilder().agentTokens(now.agentTokens() + 1).build();
     return commits.answer(SetMachines.builder().time(log.now()).k3s(List.of(next)).build());
@@ -238,7 +240,9 @@ public final class MachineService implements MachineHost {
     if (invited.isEmpty()) {
       // strangers write nothing into the log
       return ControlReplies.refused(
-          "the token is not valid for " + name + ", or a newer token replaced it. Get a new one with baton agent add");
+          "the token is not valid for "
+              + name
+              + ", or a newer token replaced it. Get a new one with baton agent add");
     }
     MachineFacts facts = MachineOrdering.bounded(reportOf(request).facts());
     if (invited.get().invitedUntil() != null && !handOverK3s(invited.get().name())) {

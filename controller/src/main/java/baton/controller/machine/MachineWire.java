@@ -126,7 +126,8 @@ public final class MachineWire {
     try {
       return Format.of(Long.parseLong(number));
     } catch (IllegalArgumentException unknown) {
-      throw new IOException("the peer uses format " + number + ", which this version does not support", unknown);
+      throw new IOException(
+          "the peer uses format " + number + ", which this version does not support", unknown);
     }
   }
 
@@ -150,8 +151,7 @@ public final class MachineWire {
       in.expectEnd("value");
       return value;
     } catch (WireException | IllegalArgumentException malformed) {
-      throw new IOException(
-          "cannot decode the message: " + malformed.getMessage(), malformed);
+      throw new IOException("cannot decode the message: " + malformed.getMessage(), malformed);
     }
   }
 }

@@ -64,8 +64,7 @@ final class MemberChanges {
       if (reports.isHeard(machine, time.monotonicNanos())
           && !request.containsKey(MachineWire.REPLACE)) {
         return ControlReplies.refused(
-            name
-                + " is already in the cluster and is responding. To replace it, use --replace");
+            name + " is already in the cluster and is responding. To replace it, use --replace");
       }
       // roles count at once, and the machine that joins may have an empty disk
       Optional<String> loss =
@@ -164,7 +163,8 @@ final class MemberChanges {
         group.memberOn(
             machines().get(machine).orElseGet(() -> Machine.builder().name(machine).build()));
     if (member.isPresent() && !roles.has(MachineRole.CONTROLLER)) {
-      return Optional.of("a controller runs on that machine. First run baton cluster remove " + member.get());
+      return Optional.of(
+          "a controller runs on that machine. First run baton cluster remove " + member.get());
     }
     return runsJobs(name) && !roles.has(MachineRole.NODE)
         ? Optional.of(drainFirst(name))

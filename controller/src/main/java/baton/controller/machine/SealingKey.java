@@ -86,7 +86,8 @@ public final class SealingKey {
                   null,
                   null));
     } catch (InvalidCipherTextException | IllegalArgumentException e) {
-      throw new IOException("the secret " + sealed.name() + " cannot be decrypted with this machine's key", e);
+      throw new IOException(
+          "the secret " + sealed.name() + " cannot be decrypted with this machine's key", e);
     }
   }
 }

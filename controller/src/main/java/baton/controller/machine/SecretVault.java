@@ -71,7 +71,10 @@ final class SecretVault {
   private PrivateKey authority() throws IOException {
     return authorityKey
         .get()
-        .orElseThrow(() -> new IOException("this controller has not received the certificate authority's key yet"));
+        .orElseThrow(
+            () ->
+                new IOException(
+                    "this controller has not received the certificate authority's key yet"));
   }
 
   Bytes open(GroupSecret secret) throws IOException {
@@ -129,7 +132,8 @@ final class SecretVault {
       cipher.updateAAD((name + " " + generation).getBytes(StandardCharsets.UTF_8));
       return cipher.doFinal(text);
     } catch (GeneralSecurityException e) {
-      throw new IOException("the group's secret " + name + " cannot be decrypted on this controller", e);
+      throw new IOException(
+          "the group's secret " + name + " cannot be decrypted on this controller", e);
     }
   }
 }

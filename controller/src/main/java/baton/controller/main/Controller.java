@@ -536,9 +536,7 @@ public final class Controller implements AutoCloseable {
       throw new StartRefused(
           false,
           List.of(
-              "An import into "
-                  + options.data()
-                  + " did not finish.",
+              "An import into " + options.data() + " did not finish.",
               "Run baton import again. It starts from the beginning."));
     }
   }

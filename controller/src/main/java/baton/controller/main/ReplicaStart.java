@@ -98,7 +98,7 @@ final class ReplicaStart {
           List.of(
               other.get()
                   + " holds the state of a group, but the file 'member' that identifies"
-                          + " the group is missing.",
+                  + " the group is missing.",
               "If this is one of several controllers, restore the file, or run baton"
                   + " cluster remove and start it with an empty directory. If it was always a"
                   + " single controller, ClusterName has changed in slurm.conf."));

@@ -188,7 +188,10 @@ public final class GroupControl {
     if (!comesToLead(name)) {
       RaftPeerId leader = lead.get().leader();
       throw new IOException(
-          name + " did not become leader (current leader: " + (leader == null ? "none" : leader) + ")",
+          name
+              + " did not become leader (current leader: "
+              + (leader == null ? "none" : leader)
+              + ")",
           failure);
     }
   }

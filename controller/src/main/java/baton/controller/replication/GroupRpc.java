@@ -65,7 +65,8 @@ final class GroupRpc implements RpcType {
       IllegalStateException unelected =
           new IllegalStateException(
               "it has no quorum of votes in term " + member.getInfo().getCurrentTerm());
-      faults.fatal("this controller stalled after an election and must not become leader", unelected);
+      faults.fatal(
+          "this controller stalled after an election and must not become leader", unelected);
       throw unelected;
     }
   }

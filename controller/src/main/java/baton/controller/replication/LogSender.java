@@ -280,7 +280,9 @@ final class LogSender extends LogAppenderBase {
         follower.setNextIndex(getNextIndexForInconsistency(first, reply.getNextIndex()));
       }
       case NOT_LEADER -> onFollowerTerm(reply.getTerm());
-      case UNRECOGNIZED -> LOG.warn("{} sent an unknown reply; it may run a newer version of Baton", getFollowerId());
+      case UNRECOGNIZED ->
+          LOG.warn(
+              "{} sent an unknown reply; it may run a newer version of Baton", getFollowerId());
     }
     getLeaderState().onAppendEntriesReply(this, reply);
   }
@@ -351,9 +353,7 @@ final class LogSender extends LogAppenderBase {
     } catch (InterruptedIOException e) {
       throw e;
     } catch (IOException | RuntimeException e) {
-      failed(new IOException("the transfer of the snapshot at "
-              + index
-              + " did not complete", e));
+      failed(new IOException("the transfer of the snapshot at " + index + " did not complete", e));
       return;
     } finally {
       reader.shutdown();

@@ -662,7 +662,8 @@ final class RatisStateMachine<S, R, D>
     }
     if (allServer) {
       faults.fatal(
-          "the replica was stopped by Ratis", new IllegalStateException("see the earlier Ratis log lines"));
+          "the replica was stopped by Ratis",
+          new IllegalStateException("see the earlier Ratis log lines"));
       return;
     }
     stopping();

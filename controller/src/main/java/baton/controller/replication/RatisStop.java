@@ -59,10 +59,7 @@ final class RatisStop {
       awaitUninterruptibly(closing, patience);
     } catch (TimeoutException e) {
       faults.report(
-          "Ratis has not stopped in "
-              + patience.toSeconds()
-              + " s; shutdown continues",
-          e);
+          "Ratis has not stopped in " + patience.toSeconds() + " s; shutdown continues", e);
     } catch (ExecutionException e) {
       faults.report("Ratis did not stop cleanly", e.getCause());
     }

@@ -232,7 +232,8 @@ final class ReplicaComparison {
           new IllegalStateException(finding.toString()));
       return CompletableFuture.completedStage(finding);
     }
-    LOG.error("the controllers' states differ (I4): {}. The controller that diverged stops", finding);
+    LOG.error(
+        "the controllers' states differ (I4): {}. The controller that diverged stops", finding);
     return log.apply(LogFrame.Kind.VERIFY, DigestChecks.encode(agreed.get()))
         .thenApply(verified -> finding);
   }

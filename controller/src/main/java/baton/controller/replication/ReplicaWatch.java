@@ -147,7 +147,8 @@ final class ReplicaWatch implements AutoCloseable {
     closedLooks = division.getInfo().getLifeCycleState().isClosingOrClosed() ? closedLooks + 1 : 0;
     if (closedLooks == CLOSED_LOOKS) {
       faults.fatal(
-          "the replica was closed by Ratis", new IllegalStateException("see the earlier Ratis log lines"));
+          "the replica was closed by Ratis",
+          new IllegalStateException("see the earlier Ratis log lines"));
     }
   }
 
@@ -186,8 +187,8 @@ final class ReplicaWatch implements AutoCloseable {
     overtakenLooks = overtaken ? overtakenLooks + 1 : 0;
     lastFlushed = flushed;
     if (overtakenLooks >= OVERTAKEN_LOOKS) {
-      LOG.warn("log writes are stalled on this disk but not on a follower's: giving up"
-              + " leadership");
+      LOG.warn(
+          "log writes are stalled on this disk but not on a follower's: giving up" + " leadership");
       followInLaterTerm();
     }
   }

@@ -83,8 +83,9 @@ public final class DbdQueueLog implements StateFollower<ClusterState, Delta> {
     if ((standsStill || waiting > most / 2) && now - warnedNanos >= EVERY_NANOS) {
       warn.accept(
           ("%d records are queued for slurmdbd%s. The limit is %d (MaxDBDMsgs): check"
-              + " slurmdbd and its database")
-              .formatted(waiting, standsStill ? ", which has accepted none for a minute" : "", most));
+                  + " slurmdbd and its database")
+              .formatted(
+                  waiting, standsStill ? ", which has accepted none for a minute" : "", most));
       warnedNanos = now;
     }
   }

@@ -51,14 +51,10 @@ final class BlobFormat {
    */
   static byte[] decode(BlobId id, byte[] encoded, int maxBytes) throws SnapshotDamagedException {
     if (encoded.length < HEADER_BYTES) {
-      throw new SnapshotDamagedException("blob "
-              + id
-              + " is truncated");
+      throw new SnapshotDamagedException("blob " + id + " is truncated");
     }
     if (!isHeader(encoded, 0, maxBytes)) {
-      throw new SnapshotDamagedException("blob "
-              + id
-              + " has an unknown header");
+      throw new SnapshotDamagedException("blob " + id + " has an unknown header");
     }
     Inflater inflater = new Inflater();
     try {
@@ -68,9 +64,8 @@ final class BlobFormat {
       }
       return content;
     } catch (DataFormatException e) {
-      throw new SnapshotDamagedException("blob "
-              + id
-              + " cannot be decompressed: " + e.getMessage());
+      throw new SnapshotDamagedException(
+          "blob " + id + " cannot be decompressed: " + e.getMessage());
     } finally {
       inflater.end();
     }

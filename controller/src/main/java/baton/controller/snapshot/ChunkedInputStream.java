@@ -51,9 +51,7 @@ final class ChunkedInputStream extends InputStream {
     }
     left = in.readInt();
     if (left < 0 || left > ChunkedOutputStream.CHUNK_BYTES) {
-      throw new SnapshotDamagedException("invalid chunk length: "
-              + left
-              + " bytes");
+      throw new SnapshotDamagedException("invalid chunk length: " + left + " bytes");
     }
     ended = left == 0;
     return !ended;

@@ -159,9 +159,8 @@ final class PackFile {
       if (version != VERSION) {
         in.transferTo(OutputStream.nullOutputStream());
         checkDigest(file, digest);
-        throw new IOException(file + " has version "
-                + version
-                + "; this Baton supports version " + VERSION);
+        throw new IOException(
+            file + " has version " + version + "; this Baton supports version " + VERSION);
       }
       long offset = HEADER_BYTES;
       byte[] name = in.readNBytes(Digests.SHA256_BYTES);

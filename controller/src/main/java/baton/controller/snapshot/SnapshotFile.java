@@ -109,9 +109,8 @@ public final class SnapshotFile {
       }
       int version = in.readInt();
       if (version != FORMAT_VERSION) {
-        throw new IOException(file + " has format "
-                + version
-                + "; this Baton supports format " + FORMAT_VERSION);
+        throw new IOException(
+            file + " has format " + version + "; this Baton supports format " + FORMAT_VERSION);
       }
       long term = in.readLong();
       long index = in.readLong();

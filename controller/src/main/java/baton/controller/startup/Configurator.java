@@ -273,7 +273,8 @@ public final class Configurator implements StateFollower<ClusterState, Delta> {
             && machines.confInForce() != null
             && !machines.confInForce().equals(configuration.digest());
     if (isOld) {
-      LOG.warn("slurm.conf on this host does not match the active configuration and was not"
+      LOG.warn(
+          "slurm.conf on this host does not match the active configuration and was not"
               + " applied");
     }
     boolean committed =
@@ -298,9 +299,9 @@ public final class Configurator implements StateFollower<ClusterState, Delta> {
             : "jobs use nodes or partitions that it lacks (" + missing + ")";
     return configuration.conf().file()
         + " was not applied at startup: "
-                + why
-                + ". The active configuration is unchanged. If this file is correct, run"
-                + " scontrol reconfigure to apply it"
+        + why
+        + ". The active configuration is unchanged. If this file is correct, run"
+        + " scontrol reconfigure to apply it"
         + (missing.isEmpty() ? "" : ". These jobs then lose the missing nodes or partitions");
   }
 

@@ -46,7 +46,8 @@ public record ControllerOptions(
   /** The release of {@link #slurmVersion}. */
   public Release release() {
     return releaseOf(slurmVersion)
-        .orElseThrow(() -> new IllegalArgumentException("unsupported Slurm version " + slurmVersion));
+        .orElseThrow(
+            () -> new IllegalArgumentException("unsupported Slurm version " + slurmVersion));
   }
 
   /** The release of a version such as {@code 22.05.8}; empty if it is not known. */

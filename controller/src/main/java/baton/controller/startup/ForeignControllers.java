@@ -63,8 +63,7 @@ public final class ForeignControllers {
         // a cluster that runs already is safer with this controller than without it
         rival = at(all, Role.STANDS_BY, "A standby slurmctld for this cluster is running at %s.");
       }
-      Optional<String> silent =
-          at(all, Role.SILENT, "An unidentified program is listening at %s.");
+      Optional<String> silent = at(all, Role.SILENT, "An unidentified program is listening at %s.");
       if (rival.isPresent() || silent.isEmpty() || ownMayAnswer) {
         return rival;
       }

@@ -55,8 +55,7 @@ public final class FormatAdoption implements Worker {
               .toCompletableFuture()
               .join();
       if (outcome instanceof CommitOutcome.Committed) {
-        LOG.info(
-            "all controllers support log format {}: switching to it", known.value());
+        LOG.info("all controllers support log format {}: switching to it", known.value());
       }
     }
   }

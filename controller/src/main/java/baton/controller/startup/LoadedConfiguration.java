@@ -129,10 +129,10 @@ public final class LoadedConfiguration implements SharedConfiguration {
           List.of(
               place
                   + ": error: AuthType="
-                          + conf.authType()
-                          + ": Baton supports only "
-                          + MUNGE
-                          + " and would reject every request"));
+                  + conf.authType()
+                  + ": Baton supports only "
+                  + MUNGE
+                  + " and would reject every request"));
     }
   }
 

@@ -172,10 +172,8 @@ class SlurmConfTest {
         "MaxJobCount=0 | MaxJobCount=0 allows no jobs",
         "SelectTypeParameters=CR_CPU,CR_Core | SelectTypeParameters=CR_CPU,CR_Core: "
             + "unknown or conflicting options",
-        "PrologFlags=Alloc,Foo | PrologFlags=Alloc,Foo: unknown or conflicting "
-            + "options",
-        "EnforcePartLimits=some | EnforcePartLimits=some: unknown or conflicting "
-            + "options",
+        "PrologFlags=Alloc,Foo | PrologFlags=Alloc,Foo: unknown or conflicting " + "options",
+        "EnforcePartLimits=some | EnforcePartLimits=some: unknown or conflicting " + "options",
         "PreemptMode=SUSPEND | PreemptMode=SUSPEND must be one of OFF, CANCEL, REQUEUE, or"
             + " SUSPEND,GANG",
         "NodeName=n5 CPUs=x | CPUs=x is not a number",
@@ -221,7 +219,7 @@ class SlurmConfTest {
     assertEquals(
         List.of(
             "slurm.conf: error: no node is defined; add NodeName lines. Dynamic nodes "
-            + "(slurmd -Z) are not supported yet",
+                + "(slurmd -Z) are not supported yet",
             "slurm.conf: warning: no partition has Default=YES; jobs must name one"),
         problems(directory, load(directory, "ClusterName=t\nSlurmctldHost=c\nPartitionName=p\n")));
     assertEquals(
@@ -251,14 +249,13 @@ class SlurmConfTest {
     assertEquals(
         List.of(
             "slurm.conf:5: warning: unknown key Gadget: Baton ignores it, but slurmctld "
-            + "and slurmd do not start with it",
+                + "and slurmd do not start with it",
             "slurm.conf:7: note: JobCompType is not honoured by Baton yet",
             "slurm.conf:9: warning: KillWait was set before (slurm.conf:8); the last value counts",
             "slurm.conf:10: warning: unknown key Color on NodeName lines: Baton ignores "
-            + "it, but slurmctld and slurmd do not start with it",
+                + "it, but slurmctld and slurmd do not start with it",
             "slurm.conf:10: note: TRESWeights on NodeName lines is not honoured by Baton yet",
-            "slurm.conf:10: warning: CPUs appears twice on the line; the last value "
-            + "counts"),
+            "slurm.conf:10: warning: CPUs appears twice on the line; the last value " + "counts"),
         problems(directory, outcome));
     SlurmConf conf = ((ConfOutcome.Loaded) outcome).conf();
     assertEquals(Duration.ofSeconds(20), conf.killWait());
@@ -306,7 +303,7 @@ class SlurmConfTest {
     assertEquals(
         List.of(
             "slurm.conf:1: error: it begins with a byte-order mark, which Slurm reads as "
-            + "part of the first line: save it as UTF-8 without one"),
+                + "part of the first line: save it as UTF-8 without one"),
         problems(directory, load(directory, saved)));
     Path file =
         SampleConf.write(
@@ -314,16 +311,16 @@ class SlurmConfTest {
     assertEquals(
         List.of(
             "slurm.conf:1: error: it is in UTF-16 or binary, which Slurm cannot read: "
-            + "save it as UTF-8"),
+                + "save it as UTF-8"),
         problems(directory, SlurmConf.load(file, Release.V22_05, SampleConf.HOST)));
     assertEquals(
         List.of(
             "slurm.conf:5: error: not a Key=Value statement: \"\u00a0KillWait=40\"; there"
-            + " is a space character that Slurm does not recognize (U+00A0)",
+                + " is a space character that Slurm does not recognize (U+00A0)",
             "slurm.conf:6: error: NodeName=n5\u00a0CPUs=2 names none; there is a space "
-            + "character that Slurm does not recognize (U+00A0)",
+                + "character that Slurm does not recognize (U+00A0)",
             "slurm.conf:7: error: not a Key=Value: \"yet\u201d\"; there is a quotation "
-            + "mark that Slurm does not recognize (U+201C)"),
+                + "mark that Slurm does not recognize (U+201C)"),
         problems(
             directory,
             load(
@@ -338,7 +335,7 @@ class SlurmConfTest {
     assertEquals(
         List.of(
             "slurm.conf:1: error: its lines end in CR alone, which Slurm reads as a "
-            + "space: save it with LF"),
+                + "space: save it with LF"),
         problems(directory, load(directory, SMALL.replace("\n", "\r"))));
   }
 

@@ -103,6 +103,7 @@ final class HttpEndpointTest {
   void anAddressThatIsTakenIsNamed() {
     ListenFailure failure =
         assertThrows(ListenFailure.class, () -> HttpEndpoint.start(endpoint.address(), Map.of()));
-    assertTrue(failure.getMessage().contains(":" + endpoint.address().getPort() + ": the port is in use"));
+    assertTrue(
+        failure.getMessage().contains(":" + endpoint.address().getPort() + ": the port is in use"));
   }
 }

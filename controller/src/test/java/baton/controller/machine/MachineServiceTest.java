@@ -430,7 +430,8 @@ final class MachineServiceTest {
     join("n1");
     assertDone(about(MachineWire.ROLES_OF, "n1", MachineWire.ROLES, "controller,node"));
     assertRefused(
-        "a controller runs on that machine", about(MachineWire.ADD, "n1", MachineWire.ROLES, "node"));
+        "a controller runs on that machine",
+        about(MachineWire.ADD, "n1", MachineWire.ROLES, "node"));
     assertDone(
         about(MachineWire.ADD, "n1", MachineWire.ROLES, "node", MachineWire.KEEP_ROLES, "1"));
     assertEquals("controller,node", machine("n1").roles().toString());

@@ -215,7 +215,8 @@ final class DamagedMemberTest {
     group.member(behind);
     group.await(
         "it waits",
-        () -> group.saidBy(lost).anyMatch(word -> word.contains("there is no leader at the moment")));
+        () ->
+            group.saidBy(lost).anyMatch(word -> word.contains("there is no leader at the moment")));
     Thread.sleep(3000);
     assertFalse(group.isLeader(behind), "nobody may lead");
     assertFalse(group.isStarted(lost), "it has no replica that could vote");

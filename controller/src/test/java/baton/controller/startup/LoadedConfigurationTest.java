@@ -33,7 +33,7 @@ final class LoadedConfigurationTest {
         List.of(
             file
                 + ":4: error: AuthType=auth/none: Baton supports only auth/munge and would "
-            + "reject every request"),
+                + "reject every request"),
         refused.lines());
   }
 }

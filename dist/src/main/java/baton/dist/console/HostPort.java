@@ -23,8 +23,7 @@ public final class HostPort {
     int colon = text.lastIndexOf(':');
     String port = text.substring(colon + 1);
     if (colon < 0 || !port.matches("[0-9]{1,5}") || Integer.parseInt(port) > MAX_PORT) {
-      throw new ParameterException(
-          spec.commandLine(), option + " must be HOST:PORT, not " + text);
+      throw new ParameterException(spec.commandLine(), option + " must be HOST:PORT, not " + text);
     }
     String host = text.substring(0, colon).replaceAll("^\\[|]$", "");
     InetSocketAddress address =

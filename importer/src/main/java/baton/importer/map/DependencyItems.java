@@ -33,8 +33,7 @@ final class DependencyItems {
     }
     String words = ofItems(saved.dependencies());
     if (words == null || DependencyExpression.parse(words) == null) {
-      throw new Unmappable("has an invalid dependency: "
-          + saved.dependency());
+      throw new Unmappable("has an invalid dependency: " + saved.dependency());
     }
     return words;
   }

@@ -128,7 +128,8 @@ final class JobExport {
             inDetails(saved, details -> LaterFacts.update(now.request(), was.details(), details)));
     parts.put("the features that it runs with", (now, was, saved, own) -> features(now, saved));
     parts.put("its resolved memory request", (now, was, saved, own) -> memory(now, saved));
-    parts.put("the mark that it may have ended", (now, was, saved, own) -> mayHaveEnded(now, saved));
+    parts.put(
+        "the mark that it may have ended", (now, was, saved, own) -> mayHaveEnded(now, saved));
     parts.put("its distribution", (now, was, saved, own) -> distribution(saved));
     parts.put("its dependency", (now, was, saved, own) -> dependency(now, saved));
     parts.put("its reservation", this::reservation);
@@ -142,7 +143,8 @@ final class JobExport {
     parts.put("its SLUID", (now, was, saved, own) -> sluid(now, was, saved));
     parts.put("its slurmdbd registration", (now, was, saved, own) -> told(now, was, saved));
     parts.put("the digest of its script", (now, was, saved, own) -> digests(now, was, saved));
-    parts.put("the reset of its preemption", (now, was, saved, own) -> endPreemption(now, was, saved));
+    parts.put(
+        "the reset of its preemption", (now, was, saved, own) -> endPreemption(now, was, saved));
     parts.put("its prologs", this::prologs);
     parts.put("its allocation", allocations::hold);
     parts.put("its TRES counts", allocations::count);

@@ -333,8 +333,7 @@ final class JobFacts {
     try {
       return JobState.of(value & JobFlag.BASE_STATE);
     } catch (IllegalArgumentException e) {
-      throw new Unmappable("has unknown state "
-          + (value & JobFlag.BASE_STATE));
+      throw new Unmappable("has unknown state " + (value & JobFlag.BASE_STATE));
     }
   }
 

@@ -309,9 +309,7 @@ public final class StateImport {
   private void check(Job job) {
     for (PartitionName partition : job.request().partitions()) {
       if (!partitions.containsKey(partition) && !JobLifecycle.isCompleted(job)) {
-        throw new Unmappable("is in partition "
-            + partition
-            + ", which does not exist");
+        throw new Unmappable("is in partition " + partition + ", which does not exist");
       }
     }
     for (String nodes :

@@ -166,8 +166,7 @@ final class StepImport {
     try {
       return JobState.of(saved.state() & JobFlag.BASE_STATE);
     } catch (IllegalArgumentException e) {
-      throw new Unmappable("has a step in unknown state "
-          + saved.state());
+      throw new Unmappable("has a step in unknown state " + saved.state());
     }
   }
 

@@ -79,18 +79,15 @@ public final class ConsistencyCheck {
   }
 
   private void otherNodes(long told) {
-    findings.tell(files.nodes().path(), told + " nodes declared, "
-        + files.nodes().count()
-        + " found");
+    findings.tell(
+        files.nodes().path(), told + " nodes declared, " + files.nodes().count() + " found");
   }
 
   private void add(String path, Set<String> names, String name, String kind) {
     if (name == null || name.isEmpty()) {
       findings.tell(path, "a " + kind + " without name");
     } else if (!names.add(name)) {
-      findings.tell(path, kind + " "
-          + name
-          + " appears twice");
+      findings.tell(path, kind + " " + name + " appears twice");
     }
   }
 
@@ -189,16 +186,12 @@ public final class ConsistencyCheck {
       String of = trigger.resourceId() == null ? "" : trigger.resourceId();
       if (trigger.resourceType() == TRIGGER_OF_JOB && trigger.state() == 0) {
         if (!ID.matcher(of).matches() || !jobs.containsKey(JobId.of(Long.parseLong(of)))) {
-          findings.tell(path, owner + " refers to job "
-              + of
-              + ", which does not exist");
+          findings.tell(path, owner + " refers to job " + of + ", which does not exist");
         }
       } else if (trigger.resourceType() == TRIGGER_OF_NODE && !of.equals("*")) {
         for (String node : findings.hosts(path, owner, of)) {
           if (!nodes.contains(node)) {
-            findings.tell(path, owner + " refers to node "
-                + node
-                + ", which does not exist");
+            findings.tell(path, owner + " refers to node " + node + ", which does not exist");
           }
         }
       }

@@ -19,10 +19,10 @@ public final class DamagedState extends IOException {
     super(
         places
             + ". The unreadable records would be lost.\nIf slurmctld is running, do not"
-                + " stop it yet: it still has them and rewrites its state within five"
-                + " minutes.\nIf slurmctld no longer starts, replace the file with its"
-                + " previous version (.old), or start it with -i to discard the unreadable"
-                + " records");
+            + " stop it yet: it still has them and rewrites its state within five"
+            + " minutes.\nIf slurmctld no longer starts, replace the file with its"
+            + " previous version (.old), or start it with -i to discard the unreadable"
+            + " records");
     this.places = places;
   }
 

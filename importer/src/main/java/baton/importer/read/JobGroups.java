@@ -60,17 +60,13 @@ final class JobGroups {
       tasks.hasOwnRecord = true;
       tasks.mask = mask(id, job.arrayTasks());
     } else if (standsForTasks) {
-      findings.tell(id, "holds pending tasks of array "
-          + job.arrayJobId()
-          + ", but has a different id");
+      findings.tell(
+          id, "holds pending tasks of array " + job.arrayJobId() + ", but has a different id");
     } else if (!isTask) {
-      findings.tell(id, "belongs to array "
-          + job.arrayJobId()
-          + ", but has no task id");
+      findings.tell(id, "belongs to array " + job.arrayJobId() + ", but has no task id");
     }
     if (isTask && !tasks.own.add(job.arrayTaskId())) {
-      findings.tell(id, "duplicates array task "
-          + job.arrayTaskId());
+      findings.tell(id, "duplicates array task " + job.arrayTaskId());
     }
   }
 
@@ -78,9 +74,7 @@ final class JobGroups {
     boolean empty = array.bitCount() == NoVal.NO_VAL || array.bitCount() == 0;
     String mask = empty || array.taskIds() == null ? "" : array.taskIds().replaceFirst("^0x", "");
     if (!mask.matches("[0-9A-Fa-f]*") || mask.length() > (array.bitCount() + 3) / 4) {
-      findings.tell(id, "has a task list that is not a mask of "
-          + array.bitCount()
-          + " bits");
+      findings.tell(id, "has a task list that is not a mask of " + array.bitCount() + " bits");
       return "";
     }
     return mask;
@@ -110,9 +104,8 @@ final class JobGroups {
     }
     if (!components.offsets.add(job.hetJobOffset())
         || id.equals(leader) != (job.hetJobOffset() == 0)) {
-      findings.tell(id, "has invalid component offset "
-          + job.hetJobOffset()
-          + " in job " + leader.value());
+      findings.tell(
+          id, "has invalid component offset " + job.hetJobOffset() + " in job " + leader.value());
     }
   }
 

@@ -53,9 +53,7 @@ final class KnownAccounting {
     boolean holdsQos = false;
     for (AccountingSection section : files.associations().records()) {
       if (!sections.add("section " + section.messageType())) {
-        findings.tell(path, "section "
-            + section.messageType()
-            + " appears twice");
+        findings.tell(path, "section " + section.messageType() + " appears twice");
       }
       holdsQos |= section.messageType() == QOS;
       holdsAssociations |= section.messageType() == ASSOCIATIONS;
@@ -71,9 +69,7 @@ final class KnownAccounting {
       findings.tell(path, "holds no section of QOS");
     }
     if (used && tres == 0) {
-      findings.tell(tresPath, "holds no TRES, but "
-          + path
-          + " has accounting data");
+      findings.tell(tresPath, "holds no TRES, but " + path + " has accounting data");
     }
     Set<Long> ofUsers = new HashSet<>();
     associations.values().stream()
@@ -87,18 +83,14 @@ final class KnownAccounting {
     if (section.messageType() == QOS) {
       for (QosRecord record : present(section.qos())) {
         if (!qos.add(record.id())) {
-          findings.tell(path, "QOS "
-              + record.id()
-              + " appears twice");
+          findings.tell(path, "QOS " + record.id() + " appears twice");
         }
       }
     }
     if (section.messageType() == ASSOCIATIONS) {
       for (AssociationRecord record : present(section.associations())) {
         if (associations.put(record.id(), record) != null) {
-          findings.tell(path, "association "
-              + record.id()
-              + " appears twice");
+          findings.tell(path, "association " + record.id() + " appears twice");
         }
         of(record.cluster());
       }
@@ -122,11 +114,7 @@ final class KnownAccounting {
     Set<Long> used = new HashSet<>();
     for (SavedUsage usage : file.records()) {
       if (!used.add(usage.id())) {
-        findings.tell(file.path(), "usage of "
-            + kind
-            + " "
-            + usage.id()
-            + " appears twice");
+        findings.tell(file.path(), "usage of " + kind + " " + usage.id() + " appears twice");
       } else if (comparable && !known.contains(usage.id())) {
         findings.tell(
             file.path(), "usage of " + kind + " " + usage.id() + ", which does not exist");
@@ -190,21 +178,12 @@ final class KnownAccounting {
     if (job.account() != null && account != null && !account.equalsIgnoreCase(job.account())) {
       findings.tell(
           job.jobId(),
-          "has account "
-              + job.account()
-              + ", but its association "
-              + id
-              + " has " + account);
+          "has account " + job.account() + ", but its association " + id + " has " + account);
     }
     long user = association.userId();
     if (association.user() != null && user != NoVal.NO_VAL && user != job.userId().value()) {
       findings.tell(
-          job.jobId(),
-          "has user "
-              + job.userId()
-              + ", but its association "
-              + id
-              + " has " + user);
+          job.jobId(), "has user " + job.userId() + ", but its association " + id + " has " + user);
     }
   }
 
@@ -212,11 +191,7 @@ final class KnownAccounting {
     if (none) {
       findings.tellOnce(path, "holds no " + kind + ", and jobs name some");
     } else {
-      findings.tell(job.jobId(), "refers to "
-          + kind
-          + " "
-          + id
-          + ", which does not exist");
+      findings.tell(job.jobId(), "refers to " + kind + " " + id + ", which does not exist");
     }
   }
 }

@@ -34,8 +34,7 @@ final class KnownReservations {
         findings.tell(path, owner + " appears twice");
       }
       if (reservation.reservationId() == 0 || !ids.add(reservation.reservationId())) {
-        findings.tell(path, owner + " has invalid or duplicate id "
-            + reservation.reservationId());
+        findings.tell(path, owner + " has invalid or duplicate id " + reservation.reservationId());
       }
       for (String node : findings.hosts(path, owner, reservation.nodeList())) {
         if (!nodes.contains(node)) {

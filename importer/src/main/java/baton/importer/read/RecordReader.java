@@ -67,8 +67,7 @@ public final class RecordReader<H, R> implements AutoCloseable {
     int version = window.peek(this::version, usual);
     Optional<Release> known = Release.of(version);
     if (known.isEmpty()) {
-      fault = new Fault(path, 0, "has unknown protocol version "
-          + version);
+      fault = new Fault(path, 0, "has unknown protocol version " + version);
     }
     return known.orElse(null);
   }

@@ -179,9 +179,9 @@ public final class StateDirectory {
         .ifPresent(
             other ->
                 faults.add(
-                    Fault.of(path, "is from release "
-                        + other
-                        + ", but the other files are from " + release)));
+                    Fault.of(
+                        path,
+                        "is from release " + other + ", but the other files are from " + release)));
     for (R record = reader.next(); record != null; record = reader.next()) {
       records.accept(record);
     }
@@ -202,10 +202,7 @@ public final class StateDirectory {
     if (!Behaviour.OLD_STATE_IS_READ.in(release)) {
       lose(
           format,
-          Fault.of(name, "is missing; release "
-              + release
-              + " does not fall back to "
-              + previous));
+          Fault.of(name, "is missing; release " + release + " does not fall back to " + previous));
       return name;
     }
     lose(format, Fault.of(name, "is missing; " + previous + " is read instead"));

@@ -72,7 +72,8 @@ public record JobFiles(Optional<Bytes> script, Optional<List<Bytes>> environment
   public static Optional<Bytes> parseScript(String path, byte[] file, List<Fault> faults) {
     int end = indexOfNul(file, 0);
     if (end < 0 || end != file.length - 1) {
-      faults.add(new Fault(path, end < 0 ? file.length : end, "must contain exactly one NUL, at the end"));
+      faults.add(
+          new Fault(path, end < 0 ? file.length : end, "must contain exactly one NUL, at the end"));
       return Optional.empty();
     }
     return Optional.of(Bytes.of(Arrays.copyOf(file, end)));
@@ -137,9 +138,7 @@ public record JobFiles(Optional<Bytes> script, Optional<List<Bytes>> environment
     }
     if (count != variables.size()) {
       String told = Integer.toUnsignedString(count);
-      faults.add(new Fault(path, 0, told + " variables declared, "
-          + variables.size()
-          + " found"));
+      faults.add(new Fault(path, 0, told + " variables declared, " + variables.size() + " found"));
       return Optional.empty();
     }
     return Optional.of(List.copyOf(variables));

@@ -69,7 +69,9 @@ class RebootsTest {
         nodes.stream().filter(node -> NodeLifecycle.has(node, NodeFlag.REBOOT_REQUESTED)).count());
     assertEquals(
         1 - kept,
-        importer.changes().stream().filter(one -> one.reason().contains("requested reboot")).count());
+        importer.changes().stream()
+            .filter(one -> one.reason().contains("requested reboot"))
+            .count());
   }
 
   @Test

@@ -64,7 +64,8 @@ class StateDirectoryTest {
     assertEquals(Release.V26_05, state.release());
     assertEquals(3, state.read(StateFormats.QOS_USAGE).count());
     assertEquals(
-        List.of(Fault.of("qos_usage", "is from release 22.05, but the other files are from 26.05")), state.faults());
+        List.of(Fault.of("qos_usage", "is from release 22.05, but the other files are from 26.05")),
+        state.faults());
   }
 
   @Test

@@ -120,7 +120,8 @@ record DifferenceRule(
     try {
       return text.isEmpty() ? null : Pattern.compile(text, Pattern.DOTALL);
     } catch (PatternSyntaxException e) {
-      throw new IllegalArgumentException(text + " is not a valid regular expression: " + e.getDescription(), e);
+      throw new IllegalArgumentException(
+          text + " is not a valid regular expression: " + e.getDescription(), e);
     }
   }
 

@@ -54,31 +54,25 @@ public final class ControllersCheck implements Check {
             NAME,
             version
                 + " answers at "
-                    + place
-                    + "; baton controller --slurm-version "
-                    + version
-                    + " emulates it")
+                + place
+                + "; baton controller --slurm-version "
+                + version
+                + " emulates it")
         : Finding.noGo(
             NAME,
             version + " answers at " + place,
-            "Baton emulates only releases "
-                + Release.OLDEST
-                + " to "
-                + Release.NEWEST
-                + ".",
+            "Baton emulates only releases " + Release.OLDEST + " to " + Release.NEWEST + ".",
             "Install a supported Slurm release first.");
   }
 
   private Finding sameFile(ClusterConfiguration configuration) {
     boolean told = configuration.hashValue() != NoVal.NO_VAL;
     if (!told || configuration.hashValue() == Integer.toUnsignedLong(conf.hash())) {
-      return Finding.go(NAME, "slurmctld runs with the current "
-          + conf.file());
+      return Finding.go(NAME, "slurmctld runs with the current " + conf.file());
     }
     return Finding.warn(
         NAME,
-        "slurmctld loaded a slurm.conf that differs from "
-            + conf.file(),
+        "slurmctld loaded a slurm.conf that differs from " + conf.file(),
         "Baton would start with settings that the cluster does not run with yet.",
         "Run scontrol reconfigure or restart slurmctld, then check that the cluster is"
             + " healthy.");
@@ -105,9 +99,7 @@ public final class ControllersCheck implements Check {
 
   private static Finding silent(Response answer) {
     SendFailure why = answer.silence().orElseThrow();
-    String found = "no slurmctld answers at "
-        + answer.place()
-        + ": " + why.detail();
+    String found = "no slurmctld answers at " + answer.place() + ": " + why.detail();
     return why.reason().mayHaveArrived()
         ? Finding.noGo(
             NAME,
@@ -126,7 +118,8 @@ public final class ControllersCheck implements Check {
   private Finding backups() {
     if (running.standbys().isEmpty()) {
       List<String> names = conf.controllers().stream().skip(1).map(ControllerHost::name).toList();
-      return Finding.go(NAME, "no backup is running on " + String.join(", ", names) + ": do not start one");
+      return Finding.go(
+          NAME, "no backup is running on " + String.join(", ", names) + ": do not start one");
     }
     return Finding.warn(
         NAME,

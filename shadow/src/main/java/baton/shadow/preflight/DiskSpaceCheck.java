@@ -62,9 +62,7 @@ public final class DiskSpaceCheck implements Check {
       return List.of(
           Finding.noGo(
               NAME,
-              "cannot inspect "
-                  + there
-                  + ": " + e.getMessage(),
+              "cannot inspect " + there + ": " + e.getMessage(),
               "Baton could not start there.",
               "Name another directory."));
     }
@@ -75,12 +73,12 @@ public final class DiskSpaceCheck implements Check {
     if (free >= GOOD_BYTES) {
       return Finding.go(NAME, found);
     }
-    String remedy = "Free some space: "
-        + (GOOD_BYTES >> 30)
-        + " GiB is enough for most clusters.";
+    String remedy = "Free some space: " + (GOOD_BYTES >> 30) + " GiB is enough for most clusters.";
     return free < LEAST_BYTES
-        ? Finding.noGo(NAME, found, "Baton rejects new jobs when less than 256 MiB is free.", remedy)
-        : Finding.warn(NAME, found, "Baton rejects new jobs when less than 256 MiB is free.", remedy);
+        ? Finding.noGo(
+            NAME, found, "Baton rejects new jobs when less than 256 MiB is free.", remedy)
+        : Finding.warn(
+            NAME, found, "Baton rejects new jobs when less than 256 MiB is free.", remedy);
   }
 
   private static Optional<Finding> freeFiles(Path there) throws IOException {
@@ -97,11 +95,7 @@ public final class DiskSpaceCheck implements Check {
         : Optional.of(
             Finding.warn(
                 NAME,
-                "the disk of "
-                    + there
-                    + " has "
-                    + free
-                    + " free inodes",
+                "the disk of " + there + " has " + free + " free inodes",
                 "Baton stores each script in a file, and rejects new jobs when inodes run"
                     + " out.",
                 "Use a file system with more inodes."));

@@ -26,8 +26,7 @@ public final class HostCheck implements Check {
   private Finding place() {
     for (ControllerHost host : conf.controllers()) {
       if (isHere(host.address())) {
-        return Finding.go(NAME, "this host is SlurmctldHost "
-            + host.name());
+        return Finding.go(NAME, "this host is SlurmctldHost " + host.name());
       }
     }
     return Finding.warn(

@@ -29,18 +29,15 @@ public final class MungeCheck implements Check {
       Bytes payload = Bytes.of("baton preflight".getBytes(StandardCharsets.UTF_8));
       MungeEncoded sealed = munge.encode(payload, MungeDecoded.ANYONE).toCompletableFuture().join();
       if (!sealed.succeeded()) {
-        return List.of(broken("munged cannot encode a credential at "
-            + socket
-            + ": " + sealed.detail()));
+        return List.of(
+            broken("munged cannot encode a credential at " + socket + ": " + sealed.detail()));
       }
       MungeDecoded opened = munge.decode(sealed.credential()).toCompletableFuture().join();
       return List.of(
           opened.succeeded() && opened.payload().equals(payload)
               ? Finding.go(NAME, "munged encodes and decodes credentials at " + socket)
               : broken(
-                  "munged cannot decode its own credential at "
-                      + socket
-                      + ": " + opened.detail()));
+                  "munged cannot decode its own credential at " + socket + ": " + opened.detail()));
     } catch (UnsatisfiedLinkError missing) {
       return List.of(
           Finding.noGo(

@@ -74,16 +74,10 @@ public final class NodesCheck implements Check {
       }
     }
     return unknown.isEmpty()
-        ? Finding.go(NAME, "node addresses checked: "
-            + looked
-            + ", all resolved")
+        ? Finding.go(NAME, "node addresses checked: " + looked + ", all resolved")
         : Finding.noGo(
             NAME,
-            "this host cannot resolve "
-                + list(unknown)
-                + " ("
-                + looked
-                + " checked)",
+            "this host cannot resolve " + list(unknown) + " (" + looked + " checked)",
             "Baton could not reach them, and would requeue their jobs as lost.",
             "Put them into /etc/hosts or DNS, or set NodeAddr.");
   }

@@ -22,9 +22,8 @@ public final class SettingsCheck implements Check {
   public List<Finding> look() {
     List<Finding> findings = differences();
     return findings.isEmpty()
-        ? List.of(Finding.go(NAME, "all "
-            + settings.size()
-            + " settings of slurm.conf are supported"))
+        ? List.of(
+            Finding.go(NAME, "all " + settings.size() + " settings of slurm.conf are supported"))
         : findings;
   }
 

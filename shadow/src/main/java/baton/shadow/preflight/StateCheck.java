@@ -70,8 +70,8 @@ public final class StateCheck implements Check {
               NAME,
               directory
                   + " has no state file of a release from "
-                      + Release.OLDEST
-                      + " to "
+                  + Release.OLDEST
+                  + " to "
                   + Release.NEWEST,
               "Baton could not import slurmctld's jobs.",
               "Run this on the controller's host, or name a copy of StateSaveLocation with"
@@ -90,9 +90,11 @@ public final class StateCheck implements Check {
     findings.add(
         Finding.go(
             NAME,
-            directory + " is from Slurm "
+            directory
+                + " is from Slurm "
                 + reading.state().release()
-                + "; " + reading.needs().summary()));
+                + "; "
+                + reading.needs().summary()));
     if (!damage.isEmpty()) {
       findings.add(damaged(damage));
     }
@@ -167,9 +169,7 @@ public final class StateCheck implements Check {
             all,
             brief,
             "Part of a file is missing, so jobs may be missing too.",
-            "baton import --state "
-                + directory
-                + " lists all errors.")
+            "baton import --state " + directory + " lists all errors.")
         : new Finding(
             NAME,
             Verdict.WARN,
@@ -193,7 +193,8 @@ public final class StateCheck implements Check {
               NAME,
               "the state belongs to cluster "
                   + name
-                  + ", but slurm.conf names " + conf.clusterName(),
+                  + ", but slurm.conf names "
+                  + conf.clusterName(),
               "Baton would take jobs of another cluster.",
               "Use a slurm.conf and a state directory from the same cluster."));
     }

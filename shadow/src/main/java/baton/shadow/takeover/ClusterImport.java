@@ -84,9 +84,7 @@ public record ClusterImport(int jobs, List<Fault> left, List<Fault> changes, Lis
   public static Optional<String> obstacle(ClusterState state) {
     int jobs = state.jobs().size();
     return state.facts().ownership().runs() && jobs > 0
-        ? Optional.of("the controllers already run the cluster and have "
-            + jobs
-            + " jobs")
+        ? Optional.of("the controllers already run the cluster and have " + jobs + " jobs")
         : Optional.empty();
   }
 

@@ -94,7 +94,8 @@ final class ClusterMark {
       byte[] bytes = Files.readAllBytes(directory.resolve(ClusterName.FILE));
       Optional<ClusterName> name = ClusterName.parse(bytes);
       if (name.isEmpty()) {
-        throw new IOException(directory.resolve(ClusterName.FILE) + " does not contain a valid cluster name");
+        throw new IOException(
+            directory.resolve(ClusterName.FILE) + " does not contain a valid cluster name");
       }
       return name;
     } catch (NoSuchFileException none) {

@@ -101,7 +101,7 @@ final class DistantSlurmctld {
       if (isPast(began, within.plus(QUIET_FOR.multipliedBy(2)))) {
         throw new IOException(
             ("slurmctld at %s was asked to shut down, but has not saved its state in %s"
-                + " after %d s")
+                    + " after %d s")
                 .formatted(place, site.state(), within.toSeconds()));
       }
       Thread.sleep(LOOK_MILLIS);
@@ -157,9 +157,8 @@ final class DistantSlurmctld {
         RootMessages.send(
             site, live.address(), site.release(), new Message(MessageType.REQUEST_SHUTDOWN, alone));
     if (!(outcome instanceof Replied reply) || reply.returnCode().orElse(-1) != 0) {
-      throw new IOException("the shutdown request to slurmctld at "
-          + live.place()
-          + " failed: " + outcome);
+      throw new IOException(
+          "the shutdown request to slurmctld at " + live.place() + " failed: " + outcome);
     }
   }
 }

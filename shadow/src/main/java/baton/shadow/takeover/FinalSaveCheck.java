@@ -52,7 +52,7 @@ final class FinalSaveCheck {
     if (free < wanted) {
       throw new MigrationRefused(
           ("%s has %d KiB free, but slurmctld needs about %d KiB to save its state at"
-              + " shutdown. Jobs would be lost. Free some space there first.")
+                  + " shutdown. Jobs would be lost. Free some space there first.")
               .formatted(state, free >> 10, wanted >> 10));
     }
   }

@@ -301,7 +301,7 @@ public final class Handback {
       throw new IOException(
           FailureText.of(silent)
               + "\nThe controllers may have stopped serving. Run this command again, or"
-                  + " run baton takeover to keep the cluster on Baton.",
+              + " run baton takeover to keep the cluster on Baton.",
           silent);
     }
     move.say("the controllers stopped serving: %d ms", Migration.millisSince(began));
@@ -349,7 +349,9 @@ public final class Handback {
     }
     move.interruption().check(); // whoever interrupted it was told that the cluster goes back
     move.interruption().arrives(Runner.SLURMCTLD);
-    move.say("slurmctld answers: %d ms after the controllers stopped serving", Migration.millisSince(began));
+    move.say(
+        "slurmctld answers: %d ms after the controllers stopped serving",
+        Migration.millisSince(began));
   }
 
   /** Whether slurmctld has saved something since that can be taken over. */
@@ -362,7 +364,9 @@ public final class Handback {
       LastSaved.whole(StateSource.of(state));
       return true;
     } catch (DamagedState damage) {
-      move.say("ignoring the damaged state that slurmctld saved after the handback: %s", damage.places());
+      move.say(
+          "ignoring the damaged state that slurmctld saved after the handback: %s",
+          damage.places());
       return false;
     }
   }
@@ -380,11 +384,13 @@ public final class Handback {
       second.addSuppressed(failure);
       boolean isSlurmctlds = move.slurmctld().answering().isPresent();
       return new IOException(
-          (isSlurmctlds ? "slurmctld may run the cluster: " : "No controller is running this cluster: ")
+          (isSlurmctlds
+                  ? "slurmctld may run the cluster: "
+                  : "No controller is running this cluster: ")
               + failure.getMessage()
               + ". Recovery also failed: "
-                  + second.getMessage()
-                  + "\nFix these errors, then run baton handback again.",
+              + second.getMessage()
+              + "\nFix these errors, then run baton handback again.",
           second);
     }
     move.interruption().arrives(Runner.CONTROLLERS);

@@ -91,7 +91,7 @@ public final class Migration {
     String what =
         thrown instanceof OutOfMemoryError
             ? ("this command ran out of memory. Raise its heap limit of %d MiB, for"
-                + " example with BATON_JAVA_OPTS=-Xmx%dm")
+                    + " example with BATON_JAVA_OPTS=-Xmx%dm")
                 .formatted(HEAP_MIB, 4 * HEAP_MIB)
             : "internal error in Baton: " + thrown;
     return new IOException(what, thrown);

@@ -95,7 +95,7 @@ public record Site(
               + running.map(place -> "runs at " + place.getHostAddress()).orElse("belongs on ")
               + (running.isPresent() ? "" : first.name())
               + ", not on this host. Run this command there, or use --stop and --start to"
-                  + " give commands that stop and start it from here");
+              + " give commands that stop and start it from here");
     }
   }
 

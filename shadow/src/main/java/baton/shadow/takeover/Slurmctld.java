@@ -119,9 +119,7 @@ final class Slurmctld {
     }
     Optional<String> place = answering();
     if (place.isPresent()) {
-      throw new IOException("a controller still answers at "
-          + place.get()
-          + " after: " + way());
+      throw new IOException("a controller still answers at " + place.get() + " after: " + way());
     }
     return whole;
   }
@@ -207,9 +205,7 @@ final class Slurmctld {
       throw new IOException(
           "slurmctld does not answer, but "
               + (last.isEmpty()
-                  ? "it may still be running: "
-                      + site.state()
-                      + " has no heartbeat"
+                  ? "it may still be running: " + site.state() + " has no heartbeat"
                   : "it is still running: it updates its heartbeat file"));
     }
   }
@@ -320,16 +316,12 @@ final class Slurmctld {
       if (System.nanoTime() - end > 0) {
         process.destroy();
         throw new IOException(
-            "command did not finish within "
-                + COMMAND_WITHIN.toMinutes()
-                + " minutes: " + line);
+            "command did not finish within " + COMMAND_WITHIN.toMinutes() + " minutes: " + line);
       }
       check.goOn();
     }
     if (process.exitValue() != 0) {
-      throw new IOException("exit code "
-          + process.exitValue()
-          + " from command: " + line);
+      throw new IOException("exit code " + process.exitValue() + " from command: " + line);
     }
   }
 

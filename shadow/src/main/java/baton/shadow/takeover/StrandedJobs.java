@@ -67,7 +67,7 @@ public final class StrandedJobs {
                   .collect(Collectors.joining())
               + (jobsByLack.size() > MOST_NAMED ? "and more jobs, for other such reasons\n" : "")
               + "Put that back into slurm.conf, or let these jobs finish. You can also"
-                  + " cancel pending jobs, or change them with scontrol update");
+              + " cancel pending jobs, or change them with scontrol update");
     }
     List<Danger> dropped = DroppedRecords.of(state, conf);
     if (!dropped.isEmpty()) {

@@ -187,7 +187,7 @@ public final class Takeover {
     if (!unknown.isEmpty()) {
       throw new MigrationRefused(
           ("the standby controllers have an older slurm.conf, which lacks %d nodes, such"
-              + " as %s. Restart them (systemctl restart baton), then run this command again")
+                  + " as %s. Restart them (systemctl restart baton), then run this command again")
               .formatted(unknown.size(), unknown.get(0)));
     }
   }
@@ -216,7 +216,7 @@ public final class Takeover {
       throw new MigrationRefused(
           differs
               + ". Copy this slurm.conf to their hosts, reload them (systemctl reload"
-                  + " baton), then run this command again");
+              + " baton), then run this command again");
     }
     move.say("%s. Run scontrol reconfigure after the takeover", differs);
   }
@@ -271,8 +271,8 @@ public final class Takeover {
       throw new MigrationRefused(
           move.site().state()
               + " says that Baton runs the cluster, but these controllers do not run it."
-                  + " Find the controllers that do. If there are none, remove .runs-on-baton"
-                  + " from the clustername file in that directory.");
+              + " Find the controllers that do. If there are none, remove .runs-on-baton"
+              + " from the clustername file in that directory.");
     }
     return false;
   }
@@ -294,7 +294,8 @@ public final class Takeover {
                   return ClusterImport.ahead(
                       move.controllers(), configured, saved, manner, review());
                 });
-    move.say("copied slurmctld's last saved state to the controllers: %d jobs", ahead.jobs().size());
+    move.say(
+        "copied slurmctld's last saved state to the controllers: %d jobs", ahead.jobs().size());
   }
 
   private JobReview review() {
@@ -399,7 +400,7 @@ public final class Takeover {
     move.interruption().arrives(Runner.NOBODY);
     throw new IOException(
         ("No controller is running this cluster, but running jobs continue: %s. %s.\nThen"
-            + " run baton handback. Or run this command again to retry the takeover.")
+                + " run baton handback. Or run this command again to retry the takeover.")
             .formatted(failure.getMessage(), loss.get()),
         failure);
   }
@@ -458,7 +459,9 @@ public final class Takeover {
     }
     owned.run();
     awaitControllers();
-    move.say("the controllers answer: %d ms after slurmctld was asked to stop", Migration.millisSince(began));
+    move.say(
+        "the controllers answer: %d ms after slurmctld was asked to stop",
+        Migration.millisSince(began));
   }
 
   /**

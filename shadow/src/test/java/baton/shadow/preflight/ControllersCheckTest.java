@@ -100,7 +100,10 @@ final class ControllersCheckTest {
   @Test
   void aFreePortIsNoObstacleAndAStrangerIs() throws Exception {
     says(Verdict.WARN, "no slurmctld answers", look(silent(SendFailure.Reason.REFUSED), 0).get(0));
-    says(Verdict.NO_GO, "no slurmctld answers", look(silent(SendFailure.Reason.MALFORMED), 0).get(0));
+    says(
+        Verdict.NO_GO,
+        "no slurmctld answers",
+        look(silent(SendFailure.Reason.MALFORMED), 0).get(0));
   }
 
   @Test

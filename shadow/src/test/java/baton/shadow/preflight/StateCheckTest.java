@@ -43,7 +43,10 @@ final class StateCheckTest {
   void itsJobsAreCounted() throws Exception {
     List<Finding> findings = look(FIXTURE, Duration.ZERO);
     says(Verdict.GO, "is from Slurm 24.11; unfinished jobs: ", findings);
-    says(Verdict.NO_GO, "the state belongs to cluster state2411, but slurm.conf names one", findings);
+    says(
+        Verdict.NO_GO,
+        "the state belongs to cluster state2411, but slurm.conf names one",
+        findings);
   }
 
   @Test

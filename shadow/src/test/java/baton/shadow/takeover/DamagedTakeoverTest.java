@@ -124,7 +124,8 @@ final class DamagedTakeoverTest {
     site.stop = "truncate -s -20 '" + site.state.resolve(JOBS) + "'; " + site.stop;
     site.start = "exit 1";
     String failure = assertThrows(IOException.class, this::takeOver).getMessage();
-    assertTrue(failure.startsWith("No controller is running this cluster: job_state at byte "), failure);
+    assertTrue(
+        failure.startsWith("No controller is running this cluster: job_state at byte "), failure);
     assertTrue(failure.contains("replace the file with its previous version (.old)"), failure);
     assertFalse(site.isRunning());
     assertEquals(Ownership.STANDBY, site.ownership());

@@ -369,7 +369,8 @@ final class HandbackTest {
   @Test
   void aJobWhosePrologBeganTooLateIsNamed() throws Exception {
     new Takeover(site.move()).run(false);
-    site.view = state -> site.said().contains("can be handed back") ? PlayedSite.inProlog(state) : state;
+    site.view =
+        state -> site.said().contains("can be handed back") ? PlayedSite.inProlog(state) : state;
     handBack();
     assertTrue(site.said().contains("prologs were still running for job "), site::said);
   }

@@ -186,7 +186,9 @@ final class TakeoverTest {
     byte[] whole = Files.readAllBytes(site.state.resolve("job_state"));
     site.stop += " && truncate -s 100 '" + site.state + "/job_state'";
     String failure = assertThrows(IOException.class, this::takeOver).getMessage();
-    assertTrue(failure.startsWith("No controller is running this cluster, but running jobs continue"), failure);
+    assertTrue(
+        failure.startsWith("No controller is running this cluster, but running jobs continue"),
+        failure);
     assertTrue(failure.contains("would lose partition main, with jobs "), failure);
     assertTrue(site.said().contains("if this fails, slurmctld is not started again"), site::said);
     assertFalse(site.isRunning());

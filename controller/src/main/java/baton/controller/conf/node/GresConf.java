@@ -49,8 +49,7 @@ public final class GresConf {
       new ConfReader(own, conf.new Statements(), release).read(file);
       for (ConfProblem problem : own.all()) {
         problems.warning(
-            file,
-            problem.message() + "; powered-down nodes use the values in slurm.conf");
+            file, problem.message() + "; powered-down nodes use the values in slurm.conf");
       }
     }
     return conf;

@@ -49,11 +49,7 @@ final class NodeLines {
     if (sockets < boards) {
       problems.warning(
           entry.line(),
-          "Sockets="
-              + sockets
-              + " is less than Boards="
-              + boards
-              + "; using Boards=1");
+          "Sockets=" + sockets + " is less than Boards=" + boards + "; using Boards=1");
       boards = 1;
     }
     long allThreads = (long) sockets * cores * threads;
@@ -100,9 +96,7 @@ final class NodeLines {
   private int atLeastOne(ConfEntry entry, String key, int absent) {
     long value = entry.number(key, absent);
     if (value == 0) {
-      problems.warning(entry.line(), key + "=0 is invalid; using "
-              + key
-              + "=1");
+      problems.warning(entry.line(), key + "=0 is invalid; using " + key + "=1");
     }
     return (int) Math.max(1, value);
   }
@@ -146,9 +140,7 @@ final class NodeLines {
     return ConfiguredNodeState.parse(text)
         .orElseGet(
             () -> {
-              problems.error(entry.line(), "State="
-                      + text
-                      + " is not a node state");
+              problems.error(entry.line(), "State=" + text + " is not a node state");
               return ConfiguredNodeState.UNKNOWN;
             });
   }
@@ -157,15 +149,12 @@ final class NodeLines {
     int count = (int) entry.number("CoreSpecCount", 0);
     if (count >= cores) {
       problems.warning(
-          entry.line(), "CoreSpecCount="
-                  + count
-                  + " leaves no core of "
-                  + cores
-                  + "; using 1");
+          entry.line(), "CoreSpecCount=" + count + " leaves no core of " + cores + "; using 1");
       count = 1;
     }
     if (count > 0 && cpuSpecList != null) {
-      problems.warning(entry.line(), "both CoreSpecCount and CPUSpecList are set; using CPUSpecList");
+      problems.warning(
+          entry.line(), "both CoreSpecCount and CPUSpecList are set; using CPUSpecList");
       count = 0;
     }
     return count;
@@ -177,21 +166,14 @@ final class NodeLines {
       return list;
     }
     problems.warning(
-        entry.line(), "CPUSpecList="
-                + list
-                + " is not a list of CPUs below "
-                + cpus
-                + "; ignored");
+        entry.line(), "CPUSpecList=" + list + " is not a list of CPUs below " + cpus + "; ignored");
     return null;
   }
 
   private MemoryMiB memSpecLimit(ConfEntry entry, MemoryMiB memory) {
     long limit = mebibytes(entry, "MemSpecLimit", 0);
     if (limit >= memory.value() && limit > 0) {
-      problems.warning(
-          entry.line(), "MemSpecLimit="
-                  + limit
-                  + " is not below RealMemory; using 0");
+      problems.warning(entry.line(), "MemSpecLimit=" + limit + " is not below RealMemory; using 0");
       limit = 0;
     }
     return new MemoryMiB(limit);
@@ -256,11 +238,12 @@ final class NodeLines {
     if (!fits) {
       problems.error(
           entry.line(),
-          key + " has "
-                  + count
-                  + " values for "
-                  + names
-                  + " nodes; give one value, or one per node");
+          key
+              + " has "
+              + count
+              + " values for "
+              + names
+              + " nodes; give one value, or one per node");
     }
     return fits;
   }
@@ -284,11 +267,7 @@ final class NodeLines {
     List<Integer> ports = new ArrayList<>();
     for (String port : hosts(entry, "Port", bare ? "[" + text + "]" : text)) {
       if (!port.matches("0*[1-9][0-9]{0,4}") || Integer.parseInt(port) > NoVal.INFINITE16) {
-        problems.error(entry.line(), "Port="
-                + text
-                + ": "
-                + port
-                + " is not a valid port");
+        problems.error(entry.line(), "Port=" + text + ": " + port + " is not a valid port");
         return List.of(defaultPort);
       }
       ports.add(Integer.parseInt(port));

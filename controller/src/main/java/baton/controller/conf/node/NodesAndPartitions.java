@@ -67,9 +67,7 @@ public record NodesAndPartitions(
       ConfiguredNodeState parsed =
           state == null ? ConfiguredNodeState.DOWN : ConfiguredNodeState.parse(state).orElse(null);
       if (parsed == null) {
-        problems.warning(entry.line(), "State="
-                + state
-                + " is not a node state; line ignored");
+        problems.warning(entry.line(), "State=" + state + " is not a node state; line ignored");
         continue;
       }
       List<String> members = new ArrayList<>();

@@ -128,9 +128,8 @@ final class PartitionLines {
     long minutes = ConfTime.minutes(text);
     if (minutes == NoVal.NO_VAL) {
       problems.error(
-          entry.line(), key + "="
-                  + text
-                  + " is not a valid time (minutes, h:m:s, days-hours or UNLIMITED)");
+          entry.line(),
+          key + "=" + text + " is not a valid time (minutes, h:m:s, days-hours or UNLIMITED)");
     }
     return minutes;
   }
@@ -170,9 +169,7 @@ final class PartitionLines {
     if (force || word.equals("YES")) {
       int jobs = colon < 0 ? DEFAULT_SHARE : leadingNumber(text.substring(colon + 1));
       if (jobs < (force ? 1 : 2)) {
-        problems.warning(entry.line(), key + "="
-                + text
-                + " is invalid; using NO");
+        problems.warning(entry.line(), key + "=" + text + " is invalid; using NO");
         return new PartitionLine.Share(1, false);
       }
       return new PartitionLine.Share(jobs, force);
@@ -205,9 +202,7 @@ final class PartitionLines {
     }
     int minutes = leadingNumber(text);
     if (minutes < 0) {
-      problems.warning(entry.line(), "OverTimeLimit="
-              + text
-              + " is not a number; ignored");
+      problems.warning(entry.line(), "OverTimeLimit=" + text + " is not a number; ignored");
       return NoVal.NO_VAL16;
     }
     return minutes >= NoVal.NO_VAL16 ? NoVal.INFINITE16 : minutes;
@@ -257,9 +252,7 @@ final class PartitionLines {
       return NoVal.INFINITE;
     }
     if (!text.matches("[0-9]{1,10}") || Long.parseLong(text) > NoVal.INFINITE) {
-      problems.error(entry.line(), "SuspendTime="
-              + text
-              + " is not a number of seconds");
+      problems.error(entry.line(), "SuspendTime=" + text + " is not a number of seconds");
       return NoVal.NO_VAL;
     }
     return Long.parseLong(text);

@@ -79,10 +79,12 @@ public final class ConfText {
     for (int i = 0; i < text.length(); i++) {
       char c = text.charAt(i);
       if ((Character.isSpaceChar(c) && c != ' ') || c == '\u200b' || c == '\ufeff') {
-        return Optional.of("a space character that Slurm does not recognize (U+%04X)".formatted((int) c));
+        return Optional.of(
+            "a space character that Slurm does not recognize (U+%04X)".formatted((int) c));
       }
       if (c >= '\u2018' && c <= '\u201f') {
-        return Optional.of("a quotation mark that Slurm does not recognize (U+%04X)".formatted((int) c));
+        return Optional.of(
+            "a quotation mark that Slurm does not recognize (U+%04X)".formatted((int) c));
       }
     }
     return Optional.empty();

@@ -54,16 +54,12 @@ public record KeySupport(Treatment outcome, String remedy) {
       return refused(
           ConfKeys.get()
               .nearest(setting.section(), setting.key())
-              .map(key -> "Did you mean "
-                      + key.name()
-                      + "? Correct it or remove it.")
+              .map(key -> "Did you mean " + key.name() + "? Correct it or remove it.")
               .orElse("Correct it or remove it."));
     }
     return ConfKey.releasesIn(known.get().releases()).contains(release)
         ? TAKEN
-        : refused("It is a key of "
-                + known.get().releases()
-                + ": remove it.");
+        : refused("It is a key of " + known.get().releases() + ": remove it.");
   }
 
   private static KeySupport refused(String remedy) {

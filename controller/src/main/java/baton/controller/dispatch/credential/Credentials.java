@@ -151,9 +151,7 @@ public final class Credentials {
 
   public static Allocation allocation(Job job) {
     if (job.allocation().isEmpty()) {
-      throw new IllegalStateException("job "
-              + job.id()
-              + " has no allocation");
+      throw new IllegalStateException("job " + job.id() + " has no allocation");
     }
     return job.allocation().get(0);
   }

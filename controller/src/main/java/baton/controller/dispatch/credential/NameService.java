@@ -168,10 +168,7 @@ public final class NameService implements IdentitySource {
   static boolean isThere(int error, boolean found, String who) {
     if (error != 0 && !NOT_THERE.contains(error)) {
       throw new NameServiceFailure(
-          "the name service cannot look up "
-              + who
-              + ": C library error "
-              + error);
+          "the name service cannot look up " + who + ": C library error " + error);
     }
     return error == 0 && found;
   }

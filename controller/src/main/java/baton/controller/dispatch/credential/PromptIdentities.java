@@ -47,10 +47,7 @@ public final class PromptIdentities implements JobOwners {
         .of(new Owner(user, group))
         .orElseThrow(
             () ->
-                new NameServiceFailure(
-                    "the name service has not resolved user "
-                        + user
-                        + " yet"));
+                new NameServiceFailure("the name service has not resolved user " + user + " yet"));
   }
 
   /**

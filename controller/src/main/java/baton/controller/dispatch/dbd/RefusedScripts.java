@@ -47,7 +47,9 @@ final class RefusedScripts {
     while (bytes > MOST_BYTES) {
       RefusedScript oldest = waiting.remove();
       bytes -= oldest.bytes();
-      LOG.error("The script or environment of job {} is not stored: the retry queue is full", oldest.job());
+      LOG.error(
+          "The script or environment of job {} is not stored: the retry queue is full",
+          oldest.job());
     }
   }
 

@@ -31,11 +31,7 @@ public final class EffectGuard {
 
     @Override
     public String toString() {
-      return kind + " of job "
-              + jobId
-              + " (effect "
-              + id
-              + ")";
+      return kind + " of job " + jobId + " (effect " + id + ")";
     }
   }
 

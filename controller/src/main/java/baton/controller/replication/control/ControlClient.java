@@ -242,9 +242,7 @@ public final class ControlClient {
     DataInputStream in = new DataInputStream(socket.getInputStream());
     int length = in.readInt();
     if (length < HEAD_BYTES || length > longest) {
-      throw new IOException("invalid reply length: "
-              + length
-              + " bytes");
+      throw new IOException("invalid reply length: " + length + " bytes");
     }
     int answered = in.readUnsignedByte();
     in.readLong();

@@ -69,9 +69,7 @@ public record ControlMessage(Map<String, String> fields, String proof) {
       }
       int length = in.readInt();
       if (length < 0 || length != in.available()) {
-        throw new IOException("invalid credential length: "
-                + length
-                + " bytes");
+        throw new IOException("invalid credential length: " + length + " bytes");
       }
       return new ControlMessage(fields, new String(in.readNBytes(length), StandardCharsets.UTF_8));
     }

@@ -92,9 +92,7 @@ public record Frame(Kind kind, long number, byte[] body) {
       }
       int length = in.getInt(in.readerIndex());
       if (length < HEAD_BYTES || length > longest) {
-        throw new CorruptedFrameException("invalid frame length: "
-                + length
-                + " bytes");
+        throw new CorruptedFrameException("invalid frame length: " + length + " bytes");
       }
       if (in.readableBytes() < Integer.BYTES + length) {
         return;

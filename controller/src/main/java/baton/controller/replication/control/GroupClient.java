@@ -49,9 +49,9 @@ public final class GroupClient {
   private static String whyUnknown(Path data) throws IOException {
     if (!Files.exists(data)) {
       return "Baton has not run on this host: "
-              + data
-              + " does not exist. Start it (systemctl start baton), or specify a running"
-              + " controller: --controller HOST:PORT";
+          + data
+          + " does not exist. Start it (systemctl start baton), or specify a running"
+          + " controller: --controller HOST:PORT";
     }
     if (!Files.isExecutable(data)) {
       return data + " is readable only by root and SlurmUser: run this as root";
@@ -59,13 +59,13 @@ public final class GroupClient {
     if (hasLog(data)) {
       return data
           + " belongs to a single controller that has not been started with --peers, so"
-                  + " it has no peer port for this command. Restart it with --id 0 --peers"
-                  + " 0=HOST:6900, or as the service (systemctl start baton). Jobs keep running"
-                  + " during the restart";
+          + " it has no peer port for this command. Restart it with --id 0 --peers"
+          + " 0=HOST:6900, or as the service (systemctl start baton). Jobs keep running"
+          + " during the restart";
     }
     return "the controller on this host belongs to no group yet. If it is running, it is"
-            + " waiting for the other controllers: see systemctl status baton. Otherwise run:"
-            + " systemctl start baton";
+        + " waiting for the other controllers: see systemctl status baton. Otherwise run:"
+        + " systemctl start baton";
   }
 
   /** One that waits for its group has no log yet. */

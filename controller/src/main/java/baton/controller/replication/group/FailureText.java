@@ -29,9 +29,7 @@ public final class FailureText {
         return message;
       }
     }
-    return "unknown cause ("
-            + failure.getClass().getSimpleName()
-            + ")";
+    return "unknown cause (" + failure.getClass().getSimpleName() + ")";
   }
 
   private static String known(Throwable cause) {

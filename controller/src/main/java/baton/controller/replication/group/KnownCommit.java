@@ -42,9 +42,8 @@ public record KnownCommit(long term, long index, long acknowledged, boolean led)
           "its log ends at " + last + ", and the group had committed up to " + index);
     }
     return !request.getPreVote() && request.getCandidateTerm() <= term
-        ? Optional.of("term "
-                + request.getCandidateTerm()
-                + " began before this controller started")
+        ? Optional.of(
+            "term " + request.getCandidateTerm() + " began before this controller started")
         : Optional.empty();
   }
 }

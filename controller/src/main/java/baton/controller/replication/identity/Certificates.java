@@ -207,12 +207,12 @@ public final class Certificates {
   /** Says when a certificate is good, and what time it is here: one of two clocks is wrong. */
   public static String times(X509Certificate certificate, Instant now) {
     return "the certificate of "
-            + memberOf(certificate)
-            + " is valid from "
-            + certificate.getNotBefore().toInstant()
-            + " to "
-            + certificate.getNotAfter().toInstant()
-            + ", and the clock of this machine says "
+        + memberOf(certificate)
+        + " is valid from "
+        + certificate.getNotBefore().toInstant()
+        + " to "
+        + certificate.getNotAfter().toInstant()
+        + ", and the clock of this machine says "
         + now.truncatedTo(ChronoUnit.SECONDS);
   }
 

@@ -96,7 +96,10 @@ final class AuthorityChange {
         return;
       }
       Map<String, String> ended = finish();
-      now = isDone(ended) ? "complete; only the new authority is trusted" : ended.get(ControlField.WHY);
+      now =
+          isDone(ended)
+              ? "complete; only the new authority is trusted"
+              : ended.get(ControlField.WHY);
     } catch (IOException | RuntimeException e) {
       now = FailureText.of(e);
     }
@@ -151,7 +154,8 @@ final class AuthorityChange {
     Map<String, String> settled =
         tellOthers(
             ControlField.SETTLE_AUTHORITY,
-            behind -> "these controllers still trust the old certificate authority: "
+            behind ->
+                "these controllers still trust the old certificate authority: "
                     + behind
                     + ". The rotation continues automatically");
     if (!isDone(settled)) {

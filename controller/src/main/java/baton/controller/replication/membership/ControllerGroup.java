@@ -382,7 +382,11 @@ public final class ControllerGroup implements AutoCloseable {
       } catch (IOException e) {
         why = FailureText.of(e);
       }
-      LOG.info("{} did not complete the {} request: {}", peer.getKey(), request.get(ControlField.OPERATION), why);
+      LOG.info(
+          "{} did not complete the {} request: {}",
+          peer.getKey(),
+          request.get(ControlField.OPERATION),
+          why);
     }
     return Optional.empty();
   }
@@ -428,7 +432,9 @@ public final class ControllerGroup implements AutoCloseable {
       throw new IOException("the controller is waiting for the certificate authority's key");
     }
     change(own -> own.renewed(Instant.now()));
-    LOG.info("renewed this controller's certificate, valid until {}", identity.certificate().getNotAfter());
+    LOG.info(
+        "renewed this controller's certificate, valid until {}",
+        identity.certificate().getNotAfter());
   }
 
   /**
@@ -606,7 +612,10 @@ public final class ControllerGroup implements AutoCloseable {
       }
       long millis = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - heard);
       failover = new GroupStatus.Failover(Instant.now(), millis);
-      LOG.info("became leader in term {}; last contact with the previous leader was {} ms ago", term, millis);
+      LOG.info(
+          "became leader in term {}; last contact with the previous leader was {} ms ago",
+          term,
+          millis);
     }
   }
 }

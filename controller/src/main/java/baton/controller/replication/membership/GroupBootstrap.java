@@ -92,7 +92,7 @@ public final class GroupBootstrap implements AuthenticatingEndpoint.Host {
       throw new GroupRefused(
           options.data()
               + " holds the state of a single controller: its id is 0. List it as 0 in"
-                      + " --peers, and start it with --id 0");
+              + " --peers, and start it with --id 0");
     }
     while (true) {
       Optional<MemberIdentity> identity = round();
@@ -148,7 +148,10 @@ public final class GroupBootstrap implements AuthenticatingEndpoint.Host {
         return Optional.empty();
       }
       if (!answer.wire().get(ControlField.PEERS).equals(list)) {
-        tell(answer.id() + " was started with different --peers: " + answer.wire().get(ControlField.PEERS));
+        tell(
+            answer.id()
+                + " was started with different --peers: "
+                + answer.wire().get(ControlField.PEERS));
         return Optional.empty();
       }
       if (answer.is(ControlField.ALONE) && hasLoneData) {
@@ -159,17 +162,13 @@ public final class GroupBootstrap implements AuthenticatingEndpoint.Host {
                 + " other with an empty data directory");
       }
       if (!answer.is(ControlField.EMPTY)) {
-        tell("waiting for "
-                + answer.id()
-                + " to create the group");
+        tell("waiting for " + answer.id() + " to create the group");
         return Optional.empty();
       }
     }
     String first = options.peers().keySet().iterator().next();
     if (!hasLoneData && !first.equals(id)) {
-      tell("waiting for "
-              + first
-              + " to create the group");
+      tell("waiting for " + first + " to create the group");
       return Optional.empty();
     }
     say.accept("creating a group");
@@ -243,7 +242,9 @@ public final class GroupBootstrap implements AuthenticatingEndpoint.Host {
             trust,
             say);
     if (formation.hasLoneData) {
-      throw new GroupRefused(options.data() + " already holds a cluster's state. Use an empty data directory to join another"
+      throw new GroupRefused(
+          options.data()
+              + " already holds a cluster's state. Use an empty data directory to join another"
               + " cluster");
     }
     // one for all tries: the token is good for one newcomer, who is known by it

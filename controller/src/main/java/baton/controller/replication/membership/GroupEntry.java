@@ -82,8 +82,8 @@ final class GroupEntry {
       throw new GroupRefused(
           damage.getMessage()
               + "\nThis file holds the controller's identity. Start the controller with"
-                      + " its original --id and --peers to recover from the other controllers,"
-                      + " or restore the file from a backup.");
+              + " its original --id and --peers to recover from the other controllers,"
+              + " or restore the file from a backup.");
     }
     return damage;
   }
@@ -107,7 +107,7 @@ final class GroupEntry {
           && !isSame(options.peers().get(options.id().get()), known.get().address())) {
         throw new GroupRefused(
             ("%s is the data of controller %s at %s, but this controller was started as %s."
-                + " List it as %s in --peers")
+                    + " List it as %s in --peers")
                 .formatted(options.data(), own, known.get().address(), options.id().get(), own));
       }
       return own;
@@ -151,9 +151,7 @@ final class GroupEntry {
     }
     String address = token.isPresent() ? token.get().address() : options.peers().get(id);
     if (address == null) {
-      throw new GroupRefused("--peers has no address for this controller (id "
-              + id
-              + ")");
+      throw new GroupRefused("--peers has no address for this controller (id " + id + ")");
     }
     return address;
   }

@@ -115,7 +115,8 @@ final class GroupOperations {
         : ControlReplies.refused(
             "the token was used already. To get a new one, run: baton cluster add "
                 + id
-                + " " + address);
+                + " "
+                + address);
   }
 
   /** Who has no munge key could make himself any member by it: it comes with membership. */
@@ -346,10 +347,10 @@ final class GroupOperations {
     return ControlReplies.refused(
         id
             + " was removed from the group as "
-                    + name
-                    + ". To rejoin, empty its data directory and run baton cluster add "
-                    + id
-                    + " HOST:PORT");
+            + name
+            + ". To rejoin, empty its data directory and run baton cluster add "
+            + id
+            + " HOST:PORT");
   }
 
   synchronized Map<String, String> remove(ControlMessage request) {

@@ -148,12 +148,12 @@ final class MemberReplacement {
     String who =
         voters().size() == 1
             ? "This controller is the only member of its group, so there is no replica"
-                    + " to recover from."
+                + " to recover from."
             : "Members: "
-                    + String.join(", ", voters())
-                    + ". Members with damaged data: "
-                    + String.join(", ", damaged)
-                    + ". The others do not form a quorum and may lack acknowledged changes.";
+                + String.join(", ", voters())
+                + ". Members with damaged data: "
+                + String.join(", ", damaged)
+                + ". The others do not form a quorum and may lack acknowledged changes.";
     throw new GroupRefused(
         "the data is damaged: "
             + damage.getMessage()
@@ -231,9 +231,7 @@ final class MemberReplacement {
           StandardCopyOption.COPY_ATTRIBUTES);
     }
     next.save(options.data());
-    say.accept("moved the damaged data to "
-            + aside
-            + "; rejoining as " + next.name());
+    say.accept("moved the damaged data to " + aside + "; rejoining as " + next.name());
     return next;
   }
 

@@ -117,9 +117,7 @@ final class ClientWire {
           .setMessage(Message.valueOf(UnsafeByteOperations.unsafeWrap(in)))
           .build();
     } catch (BufferUnderflowException e) {
-      throw new IOException("malformed request of "
-              + body.length
-              + " bytes", e);
+      throw new IOException("malformed request of " + body.length + " bytes", e);
     }
   }
 

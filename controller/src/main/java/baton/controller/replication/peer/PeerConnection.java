@@ -69,9 +69,14 @@ final class PeerConnection extends SimpleChannelInboundHandler<Frame> {
         greet(context);
       } else {
         if (handshake.cause() instanceof ClosedChannelException) {
-          LOG.debug("{} closed the connection before the TLS handshake", context.channel().remoteAddress());
+          LOG.debug(
+              "{} closed the connection before the TLS handshake",
+              context.channel().remoteAddress());
         } else {
-          LOG.info("peer port: rejected the connection from {}: {}", context.channel().remoteAddress(), reason(handshake));
+          LOG.info(
+              "peer port: rejected the connection from {}: {}",
+              context.channel().remoteAddress(),
+              reason(handshake));
         }
         ChannelFuture unusedEnd = context.close();
       }

@@ -191,10 +191,10 @@ final class PeerLane implements AutoCloseable {
     return to == null
         ? "the address of " + member + " is not known yet"
         : "the host name "
-                + to.getHostString()
-                + " of "
-                + member
-                + " cannot be resolved: check DNS or /etc/hosts on this host";
+            + to.getHostString()
+            + " of "
+            + member
+            + " cannot be resolved: check DNS or /etc/hosts on this host";
   }
 
   private void failed(CompletableFuture<Link> result, IOException why) {
@@ -264,7 +264,8 @@ final class PeerLane implements AutoCloseable {
 
     void send(Frame.Kind kind, byte[] body, CompletableFuture<byte[]> answer) {
       if (outstanding.size() >= MOST_OUTSTANDING) {
-        answer.completeExceptionally(new IOException("too many requests are in flight to " + member));
+        answer.completeExceptionally(
+            new IOException("too many requests are in flight to " + member));
         return;
       }
       long number = numbers.incrementAndGet();
@@ -417,7 +418,10 @@ final class PeerLane implements AutoCloseable {
     private void tellOfClock(MemberIdentity shown) {
       Instant now = Instant.now();
       if (shown.isFromFuture(now) || shown.certificate().getNotAfter().toInstant().isBefore(now)) {
-        LOG.warn("{} refused the connection: {}. The certificate will be renewed", member, shown.outOfTime(now));
+        LOG.warn(
+            "{} refused the connection: {}. The certificate will be renewed",
+            member,
+            shown.outOfTime(now));
       }
     }
 

@@ -114,9 +114,8 @@ public final class LogFrame {
     while (in.hasRemaining()) {
       int length = in.remaining() < Integer.BYTES ? -1 : in.getInt();
       if (length < 0 || length > in.remaining()) {
-        throw new IllegalArgumentException("invalid command length in a batch: "
-                + length
-                + " bytes");
+        throw new IllegalArgumentException(
+            "invalid command length in a batch: " + length + " bytes");
       }
       byte[] command = new byte[length];
       in.get(command);
@@ -161,9 +160,8 @@ public final class LogFrame {
    */
   public static LogFrame decode(ByteBuffer frame) {
     if (frame.remaining() < HEAD_BYTES) {
-      throw new IllegalArgumentException("invalid log entry length: "
-              + frame.remaining()
-              + " bytes");
+      throw new IllegalArgumentException(
+          "invalid log entry length: " + frame.remaining() + " bytes");
     }
     int version = frame.get();
     if (version != VERSION) {
@@ -202,9 +200,7 @@ public final class LogFrame {
   private static byte[] inflate(ByteBuffer frame) {
     int length = frame.remaining() < Integer.BYTES ? -1 : frame.getInt();
     if (length < 0 || length > ReplicationSettings.MAX_COMMAND_BYTES) {
-      throw new IllegalArgumentException("invalid log entry payload length: "
-              + length
-              + " bytes");
+      throw new IllegalArgumentException("invalid log entry payload length: " + length + " bytes");
     }
     Inflater inflater = new Inflater();
     try {

@@ -35,11 +35,13 @@ final class BlobCheck {
 
   void check(List<SnapshotFile> snapshots) throws IOException {
     for (Path pack : blobs.damaged()) {
-      DamagedDataException damage = new DamagedDataException(pack, "its content has changed since it was written");
+      DamagedDataException damage =
+          new DamagedDataException(pack, "its content has changed since it was written");
       if (!alone) {
         throw damage;
       }
-      faults.report("a pack of job scripts and environments is damaged; keeping the readable part", damage);
+      faults.report(
+          "a pack of job scripts and environments is damaged; keeping the readable part", damage);
     }
     blobs.salvage();
     Set<BlobId> all = new HashSet<>();

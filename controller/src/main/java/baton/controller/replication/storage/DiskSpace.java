@@ -111,7 +111,8 @@ public final class DiskSpace {
           switch (found) {
             case ENOUGH -> "all changes are accepted again";
             case SCARCE -> "changes from clients are refused; free some space";
-            case TIGHT -> "changes from clients and reports from nodes are refused; free some space";
+            case TIGHT ->
+                "changes from clients and reports from nodes are refused; free some space";
             case NONE -> "all Raft log writes are refused until you free some space";
           };
       LOG.warn("{} MiB are left on the disk of {}: {}", usable / MIB, directory, consequence);

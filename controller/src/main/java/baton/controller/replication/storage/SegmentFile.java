@@ -143,9 +143,8 @@ public record SegmentFile(
       boolean damaged =
           closedAt.isPresent() ? last != closedAt.get() || end < written : wholeEntryAfterEnd();
       if (damaged) {
-        throw new DamagedDataException(file, end, "entry "
-                + (last + 1)
-                + " is incomplete or corrupt");
+        throw new DamagedDataException(
+            file, end, "entry " + (last + 1) + " is incomplete or corrupt");
       }
     }
 
@@ -162,10 +161,7 @@ public record SegmentFile(
       }
       if (index != last + 1) {
         throw new DamagedDataException(
-            file, end, "found entry "
-                    + index
-                    + " instead of entry "
-                    + (last + 1));
+            file, end, "found entry " + index + " instead of entry " + (last + 1));
       }
       if (in.hasRemaining() && in.get(in.position()) == CONFIGURATION_TAG) {
         configurations.put(index, entry);

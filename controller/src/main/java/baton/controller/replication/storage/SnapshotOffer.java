@@ -124,7 +124,9 @@ final class SnapshotOffer {
     for (FileInfo file : files) {
       try {
         if (!MD5Hash.newInstance(Digests.md5(file.getPath())).equals(file.getFileDigest())) {
-          onDamage.accept(new DamagedDataException(file.getPath(), "its content has changed since it was written"));
+          onDamage.accept(
+              new DamagedDataException(
+                  file.getPath(), "its content has changed since it was written"));
           return;
         }
       } catch (IOException | UncheckedIOException e) {

@@ -282,11 +282,7 @@ public final class StoredLog {
     if (metadata.term() < least) {
       throw new DamagedDataException(
           current.resolve(StoredMetadata.TERM_FILE),
-          "it records term "
-              + metadata.term()
-              + ", but term "
-              + least
-              + " had begun");
+          "it records term " + metadata.term() + ", but term " + least + " had begun");
     }
   }
 

@@ -44,8 +44,7 @@ class NodeLinesTest {
             + " x CoresPerSocket, nor Sockets x CoresPerSocket x ThreadsPerCore; using "
             + "CPUs=2",
         "CPUs=0 | 1 1 1 1 1 | CPUs=0 is invalid; using CPUs=1",
-        "Boards=4 Sockets=2 | 2 1 2 1 1 | Sockets=2 is less than Boards=4; using "
-            + "Boards=1",
+        "Boards=4 Sockets=2 | 2 1 2 1 1 | Sockets=2 is less than Boards=4; using " + "Boards=1",
         "Sockets=4 SocketsPerBoard=2 | 2 1 2 1 1 | both Sockets and SocketsPerBoard "
             + "are set; using SocketsPerBoard",
       })
@@ -146,7 +145,7 @@ class NodeLinesTest {
             "slurm.conf:5: warning: CoreSpecCount=4 leaves no core of 4; using 1",
             "slurm.conf:5: warning: MemSpecLimit=100 is not below RealMemory; using 0",
             "slurm.conf:6: warning: both CoreSpecCount and CPUSpecList are set; using "
-            + "CPUSpecList",
+                + "CPUSpecList",
             "slurm.conf:7: warning: CPUSpecList=4 is not a list of CPUs below 4; ignored"),
         problems(directory, outcome));
   }

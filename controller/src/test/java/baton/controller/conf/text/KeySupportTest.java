@@ -45,7 +45,6 @@ final class KeySupportTest {
     assertEquals(
         "Did you mean RealMemory? Correct it or remove it.",
         of(ConfSection.NODE, "RealMemry", "4000", "24.11").remedy());
-    assertEquals(
-        "Correct it or remove it.", of(ConfSection.TOP, "Gadget", "1", "24.11").remedy());
+    assertEquals("Correct it or remove it.", of(ConfSection.TOP, "Gadget", "1", "24.11").remedy());
   }
 }

@@ -114,7 +114,7 @@ final class GroupClientTest {
     assertTrue(
         why.startsWith(
             "there is no leader: 1 of 2 controllers answers, and a quorum needs 2. Start "
-            + "baton at 127.0.0.1:1 ("),
+                + "baton at 127.0.0.1:1 ("),
         why);
   }
 
@@ -150,7 +150,8 @@ final class GroupClientTest {
   void whoMayNotLookIntoTheDirectoryIsToldSo(@TempDir Path directory) throws IOException {
     Path closed = Files.createFile(directory.resolve("data"));
     assertEquals(
-        closed + " is readable only by root and SlurmUser: run this as root", whyNoAddresses(closed));
+        closed + " is readable only by root and SlurmUser: run this as root",
+        whyNoAddresses(closed));
   }
 
   private static String whyNoAddresses(Path data) {

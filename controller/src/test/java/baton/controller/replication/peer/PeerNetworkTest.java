@@ -331,7 +331,9 @@ final class PeerNetworkTest {
             // nobody is let in here, and who was turned away asks nothing more
             socket.getInputStream().skipNBytes(Integer.BYTES);
             assertEquals(Frame.Kind.FAILURE.code(), socket.getInputStream().read());
-            socket.getInputStream().readNBytes(8 + "this control endpoint accepts no requests".length());
+            socket
+                .getInputStream()
+                .readNBytes(8 + "this control endpoint accepts no requests".length());
             socket.getOutputStream().write(Frames.bytes(new Frame(Frame.Kind.QUESTION, 2, WORD)));
           }
           assertEquals(-1, socket.getInputStream().read(), kind.toString());

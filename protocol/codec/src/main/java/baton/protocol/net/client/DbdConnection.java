@@ -174,9 +174,7 @@ public final class DbdConnection implements Closeable {
     socket.setSoTimeout(Math.toIntExact(within.toMillis()));
     int length = in.readInt();
     if (length < Short.BYTES || length > MOST_BYTES) {
-      throw new IOException("invalid reply length: "
-              + Integer.toUnsignedString(length)
-              + " bytes");
+      throw new IOException("invalid reply length: " + Integer.toUnsignedString(length) + " bytes");
     }
     byte[] bytes = in.readNBytes(length); // takes memory as bytes come, not as they are announced
     if (bytes.length < length) {

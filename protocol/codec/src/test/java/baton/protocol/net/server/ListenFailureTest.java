@@ -23,7 +23,9 @@ final class ListenFailureTest {
                   SlurmServer.bind(
                       loops, new InetSocketAddress(port), null, ServerLimits.DEFAULT, null));
       assertEquals(
-          "cannot listen on *:" + port + ": the port is in use by another program (ss -ltnp shows which)",
+          "cannot listen on *:"
+              + port
+              + ": the port is in use by another program (ss -ltnp shows which)",
           failure.getMessage());
     }
     assertEquals("ctl:6817", ListenFailure.text(InetSocketAddress.createUnresolved("ctl", 6817)));
