@@ -161,7 +161,10 @@ restored() {
   # n5 does not know the new controller, and must get no job.
   is_kept_free() { on n4 sinfo -h -n n5 -o %E | grep 'restored controller'; }
   until_true 60 is_kept_free || return 1
+  # It must follow although it cannot record the loss, as with a full disk.
+  on n5 mkdir -p /var/lib/baton-agent/.lost-groups.new/obstacle
   for host in n1 n2 n3 n5; do run_agent "$host"; done
+  until_true 120 on n5 grep ^SlurmctldHost=n4 /etc/slurm/slurm.conf && on n5 rm -r /var/lib/baton-agent/.lost-groups.new || return 1
   is_fenced() { status | grep 'from before a restore'; }
   until_true 120 is_fenced && on n3 find /var/lib/baton -mindepth 1 -delete && come_back n1 n2 n3 n4 n5 && until_true 60 on n4 timeout 20 srun -N5 true
 }

@@ -74,7 +74,8 @@ public final class ClusterRestore {
         throw new AgentRefused(
             "a controller answers at "
                 + address
-                + ". Its state is newer than any backup: see baton status");
+                + ". If baton status shows a group, its state is newer than any backup. If it has no"
+                + " data, stop it and the agent on its host, and restore again");
       }
     }
     String id = own.name().value();
@@ -180,7 +181,9 @@ public final class ClusterRestore {
 
   /** The data directory is complete: lets this machine's agent know the new group. */
   public void finish() throws IOException {
-    new LostGroups(state).add(identity.authority());
+    LostGroups lost = new LostGroups(state);
+    lost.add(identity.authority());
+    lost.save();
     RosterFile.save(state, roster());
     identity.told(member.authority().known(), List.of(member.address())).save(state);
   }

@@ -63,6 +63,7 @@ public final class NodeAgent implements AutoCloseable {
 
   private final AgentOptions options;
   private final Path state;
+  private final LostGroups lost;
   private final String run = UUID.randomUUID().toString();
   private final GroupContact contact = new GroupContact();
   private final GroupSearch search = new GroupSearch(ControllerReconciler.PORT);
@@ -111,9 +112,10 @@ public final class NodeAgent implements AutoCloseable {
     relay.addAll(List.of("agent", "munge-relay"));
     this.munge = new MungeReconciler(options.paths(), relay);
     this.conf = new ConfReconciler(options.paths());
+    this.lost = new LostGroups(options.paths().state());
     this.controller =
         new ControllerReconciler(
-            options.paths(), options.baton(), conf::digest, () -> identity.controllers());
+            options.paths(), options.baton(), conf::digest, () -> identity.controllers(), lost);
     this.slurmd = new SlurmdReconciler(options.paths(), conf::digestOnDisk);
     this.k3s = new K3sReconciler(options.paths(), mesh::device);
     this.reconcilers =
@@ -189,6 +191,7 @@ public final class NodeAgent implements AutoCloseable {
 
   /** What a full disk has refused is written in a later round. */
   private void save() throws IOException {
+    lost.save(); // first: with the old identity, a restart finds the new group again
     if (!identity.equals(savedIdentity)) {
       identity.save(state);
       savedIdentity = identity;
@@ -266,7 +269,6 @@ public final class NodeAgent implements AutoCloseable {
         throw silent;
       }
       AgentIdentity other = search.next(identity, roster).orElseThrow(() -> silent);
-      LostGroups lost = new LostGroups(state);
       if (lost.contains(other.authority())) {
         throw silent;
       }

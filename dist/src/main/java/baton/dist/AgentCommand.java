@@ -41,6 +41,8 @@ import picocli.CommandLine.Spec;
       "Run found, join and run as root on the machine itself. The others contact any controller."
     })
 final class AgentCommand implements Runnable {
+  private static final int MAX_CONF_LINES_BYTES = 15 << 10;
+
   private static final String FORCE = "Proceed even if Kubernetes may lose its data.";
 
   @Spec private CommandSpec spec;
@@ -283,7 +285,7 @@ final class AgentCommand implements Runnable {
     Map<String, String> fields = new HashMap<>();
     fields.put(ControlField.OPERATION, MachineWire.SET);
     put(fields, MachineWire.SOURCE, source);
-    put(fields, MachineWire.SLURM_CONF, lines == null ? null : text(lines));
+    put(fields, MachineWire.SLURM_CONF, lines == null ? null : confLines(spec, text(lines)));
     put(fields, MachineWire.PORT, port);
     put(fields, MachineWire.K3S_VERSION, k3s);
     put(fields, MachineWire.K3S_FOLLOWS, follows);
@@ -356,5 +358,15 @@ final class AgentCommand implements Runnable {
   /** A secret as a field. */
   static String base64(byte[] bytes) {
     return Base64.getEncoder().encodeToString(bytes);
+  }
+
+  /** The text, if it fits into one request to a controller. */
+  static String confLines(CommandSpec spec, String text) {
+    if (text.getBytes(StandardCharsets.UTF_8).length > MAX_CONF_LINES_BYTES) {
+      throw new ParameterException(
+          spec.commandLine(),
+          "--conf-lines exceeds 15 KiB. Put the rest into a file on every machine, and Include it");
+    }
+    return text;
   }
 }

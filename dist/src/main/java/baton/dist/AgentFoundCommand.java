@@ -135,7 +135,8 @@ final class AgentFoundCommand implements Callable<Integer> {
       controls = GroupClient.addresses(data);
       settings.put(MachineWire.SOURCE, "site");
     } else {
-      String own = lines == null ? null : AgentCommand.fileText(spec, lines);
+      String own =
+          lines == null ? null : AgentCommand.confLines(spec, AgentCommand.fileText(spec, lines));
       MachineSettings known =
           MachineSettings.builder()
               .clusterName(cluster)

@@ -4,14 +4,26 @@ import baton.agent.host.HostFile;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.LinkedHashSet;
+import java.util.Set;
 
 /**
  * The authorities of groups that a restored one has replaced: the file {@code lost-groups}. Their
  * controllers may turn up again, and would start jobs a second time.
- *
- * @param state the agent's directory
  */
-public record LostGroups(Path state) {
+public final class LostGroups {
+  private final Path state;
+
+  /** Known, but not on the disk yet: it may be full. */
+  private final Set<String> unsaved = new LinkedHashSet<>();
+
+  /**
+   * @param state the agent's directory
+   */
+  public LostGroups(Path state) {
+    this.state = state;
+  }
+
   private Path file() {
     return state.resolve("lost-groups");
   }
@@ -21,11 +33,19 @@ public record LostGroups(Path state) {
   }
 
   public boolean contains(String authority) throws IOException {
-    return text().lines().anyMatch(authority::equals);
+    return unsaved.contains(authority) || text().lines().anyMatch(authority::equals);
   }
 
-  public void add(String authority) throws IOException {
-    HostFile.write(file(), text() + authority + "\n", HostFile.SECRET);
+  /** Takes effect at once, and survives a restart after {@link #save}. */
+  public void add(String authority) {
+    unsaved.add(authority);
+  }
+
+  public void save() throws IOException {
+    if (!unsaved.isEmpty()) {
+      HostFile.write(file(), text() + String.join("\n", unsaved) + "\n", HostFile.SECRET);
+      unsaved.clear();
+    }
   }
 
   /** An administrator's token says which group counts. */

@@ -52,6 +52,7 @@ public final class ControllerReconciler implements Reconciler {
   private final List<String> baton;
   private final Supplier<String> confDigest;
   private final Supplier<List<String>> controllers;
+  private final LostGroups lost;
   private String read;
 
   /** The name of the member here that the group has removed; empty for none. */
@@ -66,8 +67,10 @@ public final class ControllerReconciler implements Reconciler {
       HostPaths paths,
       List<String> baton,
       Supplier<String> confDigest,
-      Supplier<List<String>> controllers) {
+      Supplier<List<String>> controllers,
+      LostGroups lost) {
     this.paths = paths;
+    this.lost = lost;
     this.baton = List.copyOf(baton);
     this.confDigest = confDigest;
     this.controllers = controllers;
@@ -99,8 +102,7 @@ public final class ControllerReconciler implements Reconciler {
       Files.deleteIfExists(mayJoin);
     }
     Optional<MemberIdentity> member = member();
-    if (member.isPresent()
-        && new LostGroups(paths.state()).contains(member.get().authority().known())) {
+    if (member.isPresent() && lost.contains(member.get().authority().known())) {
       retire();
       return List.of(
           Checks.failed(

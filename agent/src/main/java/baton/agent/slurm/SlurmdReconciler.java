@@ -41,6 +41,9 @@ public final class SlurmdReconciler implements Reconciler {
   /** Empty until a controller has told it. */
   private String port = "";
 
+  /** What slurmd has read. In memory too, or a full disk would restart it in every round. */
+  private List<String> loaded = List.of();
+
   private long wokeDriverAtNanos = System.nanoTime() - WAKE_DRIVER_EVERY.toNanos();
 
   /**
@@ -138,10 +141,12 @@ public final class SlurmdReconciler implements Reconciler {
   /** What slurmd has read is kept on disk: systemd starts it before the agent has the new files. */
   private void keepCurrent(Daemon slurmd, MachineName self) throws IOException {
     Path file = paths.state().resolve("slurmd");
-    List<String> before = Files.exists(file) ? Files.readAllLines(file) : List.of();
+    if (loaded.isEmpty() && Files.exists(file)) {
+      loaded = Files.readAllLines(file);
+    }
     String digest = confDigest.get();
     boolean isRunning = slurmd.isRunning();
-    if (isRunning && (digest.isEmpty() || before.contains(digest))) {
+    if (isRunning && (digest.isEmpty() || loaded.contains(digest))) {
       return;
     }
     String atStart =
@@ -152,11 +157,12 @@ public final class SlurmdReconciler implements Reconciler {
       HostFile.directory(Path.of("/var/log/slurm"), "rwxr-xr-x", "slurm");
       HostFile.directory(Path.of("/var/lib/slurm/slurmd"), "rwxr-xr-x", null);
       slurmd.start();
-    } else if (before.contains(atStart)) {
+    } else if (loaded.contains(atStart)) {
       slurmd.reload();
     } else {
       slurmd.restart();
     }
+    loaded = List.of(digest, atStart);
     HostFile.write(file, digest + "\n" + atStart + "\n", HostFile.SECRET);
   }
 
