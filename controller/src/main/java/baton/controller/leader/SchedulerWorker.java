@@ -23,6 +23,7 @@ import baton.controller.rules.AccountingSettings;
 import baton.controller.rules.job.HetGroups;
 import baton.controller.rules.job.JobLifecycle;
 import baton.controller.scheduler.Budget;
+import baton.controller.scheduler.CompleteWait;
 import baton.controller.scheduler.Plan;
 import baton.controller.scheduler.SchedulerStatistics;
 import baton.protocol.type.JobId;
@@ -164,7 +165,7 @@ public final class SchedulerWorker implements Worker, StateFollower<ClusterState
       faults.clear();
       return done;
     }
-    if (underWay) {
+    if (underWay || (round == null && CompleteWait.holdsScheduler(log.state(), log.now()))) {
       return done;
     }
     boolean rests = time.monotonicNanos() - notBeforeNanos < 0;

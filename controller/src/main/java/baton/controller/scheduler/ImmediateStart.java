@@ -19,6 +19,7 @@ import baton.controller.scheduler.select.NodePool;
 import baton.controller.scheduler.select.NodeSelector;
 import baton.protocol.error.SlurmError;
 import baton.protocol.type.Behaviour;
+import baton.protocol.type.Uid;
 import java.time.Instant;
 import java.util.HashSet;
 import java.util.List;
@@ -67,6 +68,11 @@ public final class ImmediateStart {
     if (!licensed
         && !Behaviour.LICENSES_ARE_NO_DEPENDENCY.in(EmulatedRelease.of(snapshot.config()))) {
       return hindered(SlurmError.ESLURM_DEPENDENCY);
+    }
+    boolean placedByRoot =
+        job.request().userId().equals(Uid.ROOT) && job.request().requiredNodes() != null;
+    if (!placedByRoot && CompleteWait.isRunning(snapshot, now)) {
+      return hindered(SlurmError.ESLURM_FRAGMENTATION);
     }
     if (isDeferred(snapshot)) {
       return hindered(SlurmError.ESLURM_DEFER);

@@ -9,6 +9,7 @@ import baton.controller.apply.change.Reply;
 import baton.controller.clock.WakeSignal;
 import baton.controller.command.AccountingChanged;
 import baton.controller.command.ApplyPlan;
+import baton.controller.command.BatchScriptCompleted;
 import baton.controller.command.Caller;
 import baton.controller.command.ChangeOwnership;
 import baton.controller.command.Configure;
@@ -373,5 +374,29 @@ final class SchedulerWorkerTest {
             .request(job(unlimited).request().toBuilder().batch(false).build())
             .build();
     assertEquals(List.of(), StartNow.with(log.state().without(unlimited), salloc).starts());
+  }
+
+  @Test
+  void nothingStartsForCompleteWaitWhileAJobIsCompleting() {
+    ClusterConfig config = log.state().config().toBuilder().completeWaitSeconds(30).build();
+    log.apply(Configure.builder().time(time.now()).config(config).build());
+    JobId first = submit(NoVal.NO_VAL);
+    work();
+    log.apply(
+        BatchScriptCompleted.builder()
+            .time(time.now())
+            .caller(ROOT)
+            .jobId(first)
+            .node(job(first).batchHost())
+            .build());
+    JobId second = submit(NoVal.NO_VAL);
+
+    time.pass(Duration.ofSeconds(30));
+    work();
+    assertEquals(JobState.PENDING, job(second).state());
+
+    time.pass(Duration.ofSeconds(1));
+    work();
+    assertEquals(JobState.RUNNING, job(second).state());
   }
 }
