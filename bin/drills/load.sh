@@ -196,7 +196,7 @@ check_held() {
 # finish_drill WHAT: judges; failures counts what was found before.
 finish_drill() {
   check_held
-  check_jobs || failures=$((failures + 1))
+  judge_jobs batch || failures=$((failures + 1))
   [ "$failures" = 0 ] || {
     keep_cluster
     echo "FAILED (files: $home, logs: $dir/log)"

@@ -67,7 +67,7 @@ drill_partition() {
   measure "$at" || faults=1
   printf '%-6s %-10s %18s %18s\n' "" majority "$read" "$write"
   await_controllers || return 1
-  verdict "acknowledged while a majority was cut off" "$acknowledged"
+  ! grep . <<<"$acknowledged" || { echo "these jobs were acknowledged without a quorum"; faults=1; }
   judge_load
 }
 cutting_off_hurts() { "$here/cluster" cut "$hurt"; }

@@ -77,36 +77,21 @@ judge_load() {
   work=$(mktemp -d)
   on "$client" 'touch /var/tmp/load/stop; while systemctl -q is-active load ask; do sleep 0.2; done' </dev/null
   await "the queue is empty" 900 on "$client" '[ -z "$(squeue -h || echo unknown)" ]' || faults=1
-  on "$client" cat /var/tmp/load/ids </dev/null | awk '{ print $1 }' | sort >"$work/ids"
-  on "$client" scontrol -o show jobs </dev/null | sed -nE 's/^JobId=([0-9]+) .* JobState=([A-Z_]+) .*/\1 \2/p' | sort >"$work/jobs"
-  for name in $(names); do on "$name" 'cd /var/tmp/ran && grep -H . * 2>/dev/null' </dev/null || true; done | sort >"$work/ran"
-  printf '%-58s %6s\n' "jobs acknowledged" "$(wc -l <"$work/ids")" "jobs known" "$(wc -l <"$work/jobs")"
-  verdict "acknowledged twice" "$(uniq -d "$work/ids")"
-  verdict "acknowledged, and not known" "$(join -v1 <(sort -u "$work/ids") "$work/jobs")"
-  verdict "known, and otherwise than COMPLETED" "$(join <(sort -u "$work/ids") "$work/jobs" | awk '$2 != "COMPLETED"')"
-  verdict "the same run begun twice" "$(awk -F: '$2 ~ /^begun/' "$work/ran" | sort | uniq -d)"
-  verdict "the same run ended twice" "$(awk -F: '$2 ~ /^ended/' "$work/ran" | sort | uniq -d)"
-  verdict "never came to an end" "$(join -v1 <(sort -u "$work/ids") <(sed -n 's/:ended.*//p' "$work/ran" | sort -u))"
-  # A node that loses power takes its jobs along: they run again, as with slurmctld, under the next number.
-  [ "${1:-}" = nodes-were-lost ] || verdict "run again, though no node was lost" "$(grep -v 'restart=0$' "$work/ran")"
+  mkdir "$work"/{ids,ran,ended}
+  on "$client" cat /var/tmp/load/ids </dev/null | awk '{ print $1 }' >"$work/ids/sbatch"
+  on "$client" scontrol -o show jobs </dev/null >"$work/jobs"
+  for name in $(names); do on "$name" 'cd /var/tmp/ran && grep -H . * 2>/dev/null' </dev/null || true; done |
+    while IFS=': ' read -r id event run; do echo "$run" >>"$work/${event/begun/ran}/$id"; done
   if on "$client" systemctl -q is-active slurmdbd </dev/null; then
     # a clock that went forward leaves jobs of the future
     on "$client" 'cat >/var/tmp/load/records' <<<'sacct -a -n -X -P -S 2000-01-01 -E now+1hour -o JobID,State | tr "|" " "'
     await "accounting has been told" 120 on "$client" 'records=$(sh /var/tmp/load/records) && ! grep -qE "PENDING|RUNNING" <<<"$records"' || faults=1
     on "$client" sh /var/tmp/load/records </dev/null | sort >"$work/records"
-    verdict "without one record of its end in accounting" "$(join -a1 <(sort -u "$work/ids") "$work/records" | sort | uniq -c | awk '$1 != 1 || $3 != "COMPLETED"')"
   fi
+  "$bin/drills/judge" "${1:-machines}" "$work" || faults=1
   [ $faults = 0 ] || cp -r "$work" "$machines/judged"
   rm -rf "$work"
   return $faults
-}
-
-# verdict WHAT LINES: none is as it should be.
-verdict() {
-  local number
-  number=$(grep -c . <<<"$2" || true)
-  printf '%-58s %6s\n' "$1" "$number"
-  [ "$number" = 0 ] || { head -n 5 <<<"$2" | sed 's/^/    /'; faults=1; }
 }
 
 # leader: the machine whose controller leads, by its own figures; nothing while none does.
