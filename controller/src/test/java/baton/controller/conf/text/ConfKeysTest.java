@@ -58,15 +58,15 @@ class ConfKeysTest {
   @Test
   void referencePageIsCurrent() throws IOException {
     String page = page();
-    if (Boolean.getBoolean("baton.docs.write")) {
+    if ("write".equals(System.getProperty("baton.reference"))) {
       Files.createDirectories(PAGE.getParent());
       Files.writeString(PAGE, page);
     }
-    assertTrue(Files.exists(PAGE), "missing; run this test with -Dbaton.docs.write=true");
+    assertTrue(Files.exists(PAGE), "missing; run bin/reference");
     assertEquals(
         page,
         Files.readString(PAGE),
-        "docs/reference/slurm-conf-keys.md is old; run this test with -Dbaton.docs.write=true");
+        "docs/reference/slurm-conf-keys.md is old; run bin/reference");
   }
 
   private static String page() {
