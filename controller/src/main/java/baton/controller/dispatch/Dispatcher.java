@@ -7,18 +7,17 @@ import baton.controller.clock.Worker;
 import baton.controller.dispatch.client.ClientChannel;
 import baton.controller.dispatch.client.ClientEffects;
 import baton.controller.dispatch.client.GuardedClientChannel;
-import baton.controller.dispatch.credential.JobOwners;
 import baton.controller.dispatch.effect.EffectGuard;
 import baton.controller.dispatch.node.GuardedNodeChannel;
 import baton.controller.dispatch.node.Launches;
-import baton.controller.dispatch.node.NodeChannel;
+import baton.controller.dispatch.node.NodeAccess;
 import baton.controller.dispatch.node.NodeEffects;
-import baton.controller.dispatch.node.NodeTargets;
 import baton.controller.dispatch.script.ScriptEffects;
 import baton.controller.dispatch.script.ScriptRunner;
 import baton.controller.fault.Quarantine;
 import baton.controller.journal.ClusterLog;
 import baton.controller.journal.Submitter;
+import baton.controller.journal.WorkerContext;
 import baton.controller.model.ClusterState;
 import baton.controller.model.Effect;
 import baton.controller.model.EffectId;
@@ -83,26 +82,23 @@ public final class Dispatcher implements Worker, StateFollower<ClusterState, Del
    * @param askNode asks a node to register soon; called on this agent's thread
    */
   public Dispatcher(
-      ClusterLog log,
-      NodeChannel channel,
+      WorkerContext context,
+      NodeAccess nodes,
       ClientChannel clientChannel,
-      NodeTargets targets,
-      JobOwners owners,
       ScriptRunner runner,
-      TimeSource time,
       WakeSignal wakeSignal,
-      Consumer<NodeName> askNode,
-      Quarantine quarantine) {
-    this.log = log;
-    this.time = time;
+      Consumer<NodeName> askNode) {
+    Quarantine quarantine = context.quarantine();
+    this.log = context.log();
+    this.time = context.time();
     this.wakeSignal = wakeSignal;
     this.submitter = new Submitter(log, wakeSignal);
     this.guard = new EffectGuard(quarantine, log::state, this::forget);
     Fence fence = new Fence(() -> !deposed && log.isLeader() && log.mayAct(wakeSignal::ring));
-    NodeChannel nodes = fence.before(new GuardedNodeChannel(channel, quarantine));
-    this.launches =
-        new Launches(log, submitter, nodes, targets, owners, time, askNode, guard, quarantine);
-    this.effects = new NodeEffects(log, submitter, nodes, targets, owners, time, askNode, guard);
+    NodeAccess fenced =
+        nodes.withChannel(fence.before(new GuardedNodeChannel(nodes.channel(), quarantine)));
+    this.launches = new Launches(context, submitter, fenced, askNode, guard);
+    this.effects = new NodeEffects(context, submitter, fenced, askNode, guard);
     ClientChannel toClients = fence.before(new GuardedClientChannel(clientChannel, quarantine));
     this.clients = new ClientEffects(log, submitter, toClients, time, guard, quarantine);
     this.scripts = new ScriptEffects(log, submitter, runner, time, guard, quarantine);

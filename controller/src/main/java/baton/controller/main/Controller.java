@@ -21,6 +21,7 @@ import baton.controller.dispatch.dbd.DbdAgent;
 import baton.controller.dispatch.dbd.OtherSlurmdbds;
 import baton.controller.dispatch.names.LookUps;
 import baton.controller.dispatch.names.LookupCache;
+import baton.controller.dispatch.node.NodeAccess;
 import baton.controller.dispatch.node.NodeChannel;
 import baton.controller.dispatch.node.NodeTargets;
 import baton.controller.dispatch.node.SlurmNodeChannel;
@@ -33,6 +34,7 @@ import baton.controller.host.Privileges;
 import baton.controller.host.StartRefused;
 import baton.controller.http.HttpEndpoint;
 import baton.controller.journal.ReplicatorLog;
+import baton.controller.journal.WorkerContext;
 import baton.controller.leader.NodeReachabilityWatch;
 import baton.controller.machine.MachineService;
 import baton.controller.model.ClusterState;
@@ -193,18 +195,7 @@ public final class Controller implements AutoCloseable {
     awaitMunge();
     background = Executors.newSingleThreadExecutor(work -> daemon(work, "background"));
     toClose.push(background::shutdownNow);
-    ReplicaStart.Started replica =
-        new ReplicaStart(options, configuration.conf(), authInfo(), faults, toClose::push, pages)
-            .start();
-    replicator = replica.replicator();
-    quarantine = replicator.quarantine();
-    membership = replica.membership();
-    toClose.push(replicator);
-    CompletionStage<Void> unused = replicator.removal().thenRun(this::leave);
-    if (membership.isPresent()) {
-      membership.get().begin(replicator);
-    }
-    log = new ReplicatorLog(replicator, time);
+    startReplica();
     ExecutorService userLookUps = LookUps.threads();
     toClose.push(userLookUps::shutdownNow);
     owners = new PromptIdentities(names, time, userLookUps);
@@ -222,8 +213,7 @@ public final class Controller implements AutoCloseable {
     configurator =
         new Configurator(
             configuration,
-            options.standby(),
-            membership.isEmpty(),
+            new Configurator.StartMode(options.standby(), membership.isEmpty()),
             foreignControllers,
             log,
             formats,
@@ -243,9 +233,38 @@ public final class Controller implements AutoCloseable {
     configurator.tellThrough(channel);
     clientChannel =
         new SlurmClientChannel(client, addresses, () -> configuration.conf().messageTimeout());
+    startWorkers(formats);
+    startAccounting(authenticator);
+    followState();
+    StepCredentials credentials =
+        new StepCredentials(
+            owners, signer(munge, () -> configuration.conf().slurmdUser().uid().value()));
+    serve(loops, munge, authenticator, client, names, userLookUps, credentials);
+    toClose.push(ForeignControllerWatch.start(foreignControllers, log::isLeader, this::stepAside));
+  }
+
+  private void startReplica() throws StartRefused, IOException, InterruptedException {
+    ReplicaStart.Started replica =
+        new ReplicaStart(options, configuration.conf(), authInfo(), faults, toClose::push, pages)
+            .start();
+    replicator = replica.replicator();
+    quarantine = replicator.quarantine();
+    membership = replica.membership();
+    toClose.push(replicator);
+    CompletionStage<Void> unused = replicator.removal().thenRun(this::leave);
+    if (membership.isPresent()) {
+      membership.get().begin(replicator);
+    }
+    log = new ReplicatorLog(replicator, time);
+  }
+
+  private void startWorkers(FormatAdoption formats) {
     workers =
         new LeaderWorkers(
-            configuration, log, channel, clientChannel, targets, owners, time, quarantine);
+            configuration,
+            workerContext(),
+            new NodeAccess(channel, targets, owners),
+            clientChannel);
     toClose.push(workers);
     workers.run(formats);
     workers.run(memory);
@@ -253,13 +272,24 @@ public final class Controller implements AutoCloseable {
       workers.run(new NodeReachabilityWatch(log, time, membership.get()::handOver));
       workers.run(new ClockWatch(membership.get(), time));
     }
+  }
+
+  private void startAccounting(Authenticator authenticator) {
     ConfiguredSlurmdbd connector =
         new ConfiguredSlurmdbd(() -> log.state().config(), authenticator);
     IntSupplier port = () -> addresses().get(0).getPort();
     Executor reads = Background.threads("slurmdbd-lists");
-    slurmdbd = new DbdAgent(log, connector, new SystemUsers(), port, time, stop, reads, quarantine);
+    slurmdbd = new DbdAgent(workerContext(), connector, new SystemUsers(), port, stop, reads);
     slurmdbdRunner = workers.run(slurmdbd);
     workers.run(new OtherSlurmdbds(log, connector::open, port, time, quarantine));
+  }
+
+  private WorkerContext workerContext() {
+    return new WorkerContext(log, time, quarantine);
+  }
+
+  /** Tells the dispatcher, the scheduler and the log writers of changes from now on. */
+  private void followState() {
     replicator.follow(workers.dispatcher());
     replicator.group().beforeTransfer(this::settleLaunches);
     replicator.follow(workers.scheduler());
@@ -267,11 +297,6 @@ public final class Controller implements AutoCloseable {
     replicator.follow(new JobLog(log::leads, lines, time));
     replicator.follow(
         new DbdQueueLog(log::leads, line -> lines.execute(() -> LOG.warn(line)), time));
-    StepCredentials credentials =
-        new StepCredentials(
-            owners, signer(munge, () -> configuration.conf().slurmdUser().uid().value()));
-    serve(loops, munge, authenticator, client, names, userLookUps, credentials);
-    toClose.push(ForeignControllerWatch.start(foreignControllers, log::isLeader, this::stepAside));
   }
 
   private CompletionStage<Void> accountingChanged(List<AccountingUpdate> told) {
@@ -410,8 +435,7 @@ public final class Controller implements AutoCloseable {
             ports.servers(),
             table.counters(),
             memory,
-            configurator::isInForceHere,
-            quarantine);
+            configurator::isInForceHere);
     pages.serves(
         new ControllerPages.Serving(
             this::isReady, () -> mungeWatch.standing() + groupStanding(), metrics::text));

@@ -8,14 +8,13 @@ import baton.controller.conf.SystemGroups;
 import baton.controller.dispatch.Dispatcher;
 import baton.controller.dispatch.client.ClientChannel;
 import baton.controller.dispatch.client.ClientWatch;
-import baton.controller.dispatch.credential.JobOwners;
-import baton.controller.dispatch.node.NodeChannel;
-import baton.controller.dispatch.node.NodeTargets;
+import baton.controller.dispatch.node.NodeAccess;
 import baton.controller.dispatch.node.NodeWatch;
 import baton.controller.dispatch.script.ProcessScripts;
 import baton.controller.fault.Quarantine;
 import baton.controller.host.PrivateFiles;
-import baton.controller.journal.ReplicatorLog;
+import baton.controller.journal.ClusterLog;
+import baton.controller.journal.WorkerContext;
 import baton.controller.leader.GroupWatch;
 import baton.controller.leader.SchedulerWorker;
 import baton.controller.leader.TimerWorker;
@@ -48,20 +47,18 @@ final class LeaderWorkers implements AutoCloseable {
   /** Starts them all; they rest while this controller does not lead. */
   LeaderWorkers(
       LoadedConfiguration configuration,
-      ReplicatorLog log,
-      NodeChannel nodes,
-      ClientChannel clients,
-      NodeTargets targets,
-      JobOwners owners,
-      TimeSource time,
-      Quarantine quarantine) {
-    this.quarantine = quarantine;
+      WorkerContext context,
+      NodeAccess nodes,
+      ClientChannel clients) {
+    this.quarantine = context.quarantine();
+    ClusterLog log = context.log();
+    TimeSource time = context.time();
     WakeSignal watchBell = new WakeSignal();
     watch =
         new NodeWatch(
             log,
-            nodes,
-            targets,
+            nodes.channel(),
+            nodes.targets(),
             () -> configuration.conf().healthCheck(),
             time,
             watchBell,
@@ -69,16 +66,12 @@ final class LeaderWorkers implements AutoCloseable {
     WakeSignal dispatchBell = new WakeSignal();
     dispatcher =
         new Dispatcher(
-            log,
+            context,
             nodes,
             clients,
-            targets,
-            owners,
             new ProcessScripts(scripts, configuration.conf().file(), PrivateFiles::start),
-            time,
             dispatchBell,
-            watch::ask,
-            quarantine);
+            watch::ask);
     WakeSignal scheduleBell = new WakeSignal();
     scheduler = new SchedulerWorker(log, Scheduler::plan, time, scheduleBell, quarantine);
     GroupWatch groups =

@@ -65,13 +65,12 @@ public final class ControllerMetrics {
       List<SlurmServer> servers,
       RpcCounters rpcs,
       MemoryWatch memory,
-      BooleanSupplier isConfInForce,
-      Quarantine quarantine) {
+      BooleanSupplier isConfInForce) {
     this.replicator = replicator;
     this.servers = servers;
     this.isConfInForce = isConfInForce;
     this.rpcs = rpcs;
-    this.quarantine = quarantine;
+    this.quarantine = replicator.quarantine();
     ofTheState();
     gauge("baton.leader", replicator, log -> log.isLeader() ? 1 : 0);
     gauge("baton.log.index", replicator, log -> log.stateAt().position().index());

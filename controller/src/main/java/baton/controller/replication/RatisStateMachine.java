@@ -109,29 +109,33 @@ final class RatisStateMachine<S, R, D>
   private volatile Questions questions = Questions.NONE;
   private volatile boolean stopping;
 
+  /** This replica as a client of the log: the id on its requests, and its waiting commands. */
+  record Proposer<R>(ClientId clientId, PendingCommands<R> pending) {}
+
+  /** Where failures are reported: those of the replica, and those of a single record. */
+  record FaultSinks(FaultHandler faults, Quarantine quarantine) {}
+
   /**
    * @param forcing brings to disk what a leader has sent
    */
   RatisStateMachine(
       ReplicationSettings settings,
       ReplicatedState<S, R, D> replicated,
-      PendingCommands<R> pending,
-      ClientId clientId,
+      Proposer<R> proposer,
       ChangeFeed<S, D> feed,
       ExecutorService background,
-      FaultHandler faults,
-      Quarantine quarantine,
+      FaultSinks sinks,
       ReceivedSnapshot.Forcing forcing) {
     this.settings = settings;
     this.replicated = replicated;
     this.codec = new SnapshotCodec<>(replicated);
-    this.pending = pending;
-    this.clientId = clientId;
+    this.pending = proposer.pending();
+    this.clientId = proposer.clientId();
     this.feed = feed;
-    this.checks = new DigestChecks<>(codec, background, faults, this::differs);
+    this.checks = new DigestChecks<>(codec, background, sinks.faults(), this::differs);
     this.background = background;
-    this.faults = faults;
-    this.quarantine = quarantine;
+    this.faults = sinks.faults();
+    this.quarantine = sinks.quarantine();
     this.forcing = forcing;
     this.applied = new AppliedIndex(settings.maxOutstanding());
     this.published = new StateAt<>(replicated.initial(), LogPosition.BEFORE_FIRST);

@@ -176,17 +176,7 @@ public final class Replicator<S, R, D> implements AutoCloseable {
             answers);
     this.quarantine = new Quarantine(faults, System::nanoTime);
     this.feed = new ChangeFeed<>(quarantine);
-    this.stateMachine =
-        new RatisStateMachine<>(
-            settings,
-            replicated,
-            pending,
-            clientId,
-            feed,
-            background,
-            new StoppingFaults(),
-            quarantine,
-            ReceivedSnapshot.Forcing.TO_DISK);
+    this.stateMachine = newStateMachine(replicated);
     Files.createDirectories(settings.directory());
     this.directoryLock = DirectoryLock.take(settings.directory());
     RaftServer starting = null;
@@ -198,15 +188,7 @@ public final class Replicator<S, R, D> implements AutoCloseable {
       this.server = starting;
       this.division = startServer();
       LeaderLink others = settings.network().link(selfId);
-      this.proposals =
-          new Proposals<>(
-              clientId,
-              groupId,
-              pending,
-              this::lead,
-              toItself(),
-              others,
-              ProposalTimer.ofMachine("replication-timer"));
+      this.proposals = newProposals(others);
       this.control = new GroupControl(groupId, server, division, this::lead);
       this.proof = new LeadershipProof(groupId, division, this::lead, others);
       this.barrier =
@@ -225,22 +207,8 @@ public final class Replicator<S, R, D> implements AutoCloseable {
       settings.network().introduce(process);
       stateMachine.onApply(mark::applying);
       stateMachine.onCut(mark::cutting);
-      this.comparison =
-          new ReplicaComparison(
-              groupId,
-              division,
-              others,
-              stateMachine.checks(),
-              (kind, payload) -> mark(kind, payload).thenApply(ReplicaComparison::positionOf),
-              faults);
-      this.watch =
-          new ReplicaWatch(
-              server,
-              division,
-              () -> stateMachine.isStopping() || closed.get(),
-              stateMachine::isBehind,
-              this::compareFromTimeToTime,
-              new StoppingFaults());
+      this.comparison = newComparison(others);
+      this.watch = newWatch();
       stateMachine.onFlush(((LongConsumer) watch::flushing).andThen(onFlush));
       watch.start();
       started = true;
@@ -249,6 +217,48 @@ public final class Replicator<S, R, D> implements AutoCloseable {
         abandon(starting);
       }
     }
+  }
+
+  private RatisStateMachine<S, R, D> newStateMachine(ReplicatedState<S, R, D> replicated) {
+    return new RatisStateMachine<>(
+        settings,
+        replicated,
+        new RatisStateMachine.Proposer<>(clientId, pending),
+        feed,
+        background,
+        new RatisStateMachine.FaultSinks(new StoppingFaults(), quarantine),
+        ReceivedSnapshot.Forcing.TO_DISK);
+  }
+
+  private Proposals<R> newProposals(LeaderLink others) {
+    return new Proposals<>(
+        clientId,
+        groupId,
+        pending,
+        this::lead,
+        toItself(),
+        others,
+        ProposalTimer.ofMachine("replication-timer"));
+  }
+
+  private ReplicaComparison newComparison(LeaderLink others) {
+    return new ReplicaComparison(
+        groupId,
+        division,
+        others,
+        stateMachine.checks(),
+        (kind, payload) -> mark(kind, payload).thenApply(ReplicaComparison::positionOf),
+        faults);
+  }
+
+  private ReplicaWatch newWatch() {
+    return new ReplicaWatch(
+        server,
+        division,
+        () -> stateMachine.isStopping() || closed.get(),
+        stateMachine::isBehind,
+        this::compareFromTimeToTime,
+        new StoppingFaults());
   }
 
   private RaftGroupMemberId memberId() {

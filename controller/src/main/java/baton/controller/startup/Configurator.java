@@ -87,22 +87,27 @@ public final class Configurator implements StateFollower<ClusterState, Delta> {
   private long againAt = System.nanoTime();
 
   /**
+   * How this controller was started.
+   *
    * @param standby whether a cluster that has no configuration yet is slurmctld's
    * @param alone whether there is no other controller, whose slurm.conf could be a later one
+   */
+  public record StartMode(boolean standby, boolean alone) {}
+
+  /**
    * @param foreignControllers are looked for before the cluster is run from here
    */
   public Configurator(
       LoadedConfiguration configuration,
-      boolean standby,
-      boolean alone,
+      StartMode mode,
       ForeignControllers foreignControllers,
       ReplicatorLog log,
       FormatAdoption formats,
       NodeTargets targets,
       ExecutorService background) {
     this.configuration = configuration;
-    this.standby = standby;
-    this.alone = alone;
+    this.standby = mode.standby();
+    this.alone = mode.alone();
     this.foreignControllers = foreignControllers;
     this.log = log;
     this.formats = formats;

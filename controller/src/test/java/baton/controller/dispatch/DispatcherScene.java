@@ -11,10 +11,12 @@ import baton.controller.command.SubmitJob;
 import baton.controller.command.UpdateNodes;
 import baton.controller.dispatch.credential.Credentials;
 import baton.controller.dispatch.names.LookupCache;
+import baton.controller.dispatch.node.NodeAccess;
 import baton.controller.dispatch.node.NodeTargets;
 import baton.controller.fault.Quarantine;
 import baton.controller.fault.RecordingFaultHandler;
 import baton.controller.journal.JobText;
+import baton.controller.journal.WorkerContext;
 import baton.controller.model.BlobId;
 import baton.controller.model.Job;
 import baton.controller.model.JobRequest;
@@ -75,25 +77,24 @@ public abstract class DispatcherScene {
     log.forgetFollowers();
     dispatcher =
         new Dispatcher(
-            log,
-            channel,
+            new WorkerContext(log, time, quarantine),
+            new NodeAccess(
+                channel,
+                new NodeTargets(new LookupCache<>(InetAddress::getByName, time, Runnable::run)),
+                job ->
+                    Identity.builder()
+                        .userId(job.userId())
+                        .groupId(job.groupId())
+                        .groupIds(Longs.of(2001))
+                        .build()),
             clients,
-            new NodeTargets(new LookupCache<>(InetAddress::getByName, time, Runnable::run)),
-            job ->
-                Identity.builder()
-                    .userId(job.userId())
-                    .groupId(job.groupId())
-                    .groupIds(Longs.of(2001))
-                    .build(),
             (command, environment, limit, told) -> {
               scripts.add(command);
               told.accept(true);
               return () -> {};
             },
-            time,
             new WakeSignal(),
-            asked::add,
-            quarantine);
+            asked::add);
     log.follow(dispatcher);
   }
 

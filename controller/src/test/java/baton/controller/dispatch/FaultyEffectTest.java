@@ -12,7 +12,9 @@ import baton.controller.command.SignalJob;
 import baton.controller.command.SubmitJob;
 import baton.controller.conf.NameServiceFailure;
 import baton.controller.dispatch.names.LookupCache;
+import baton.controller.dispatch.node.NodeAccess;
 import baton.controller.dispatch.node.NodeTargets;
+import baton.controller.journal.WorkerContext;
 import baton.controller.model.ClusterConfig;
 import baton.controller.model.EffectId;
 import baton.controller.model.JobRequest;
@@ -67,20 +69,21 @@ final class FaultyEffectTest extends DispatcherScene {
     log.forgetFollowers();
     dispatcher =
         new Dispatcher(
-            log,
-            channel,
+            new WorkerContext(log, time, quarantine),
+            new NodeAccess(
+                channel,
+                new NodeTargets(new LookupCache<>(InetAddress::getByName, time, Runnable::run)),
+                job -> {
+                  if (fails && job.userId().equals(ODD)) {
+                    throw lookUpFailure;
+                  }
+                  return Identity.builder()
+                      .userId(job.userId())
+                      .groupId(job.groupId())
+                      .groupIds(Longs.of(1))
+                      .build();
+                }),
             this::toClient,
-            new NodeTargets(new LookupCache<>(InetAddress::getByName, time, Runnable::run)),
-            job -> {
-              if (fails && job.userId().equals(ODD)) {
-                throw lookUpFailure;
-              }
-              return Identity.builder()
-                  .userId(job.userId())
-                  .groupId(job.groupId())
-                  .groupIds(Longs.of(1))
-                  .build();
-            },
             (command, environment, limit, told) -> {
               if (fails && command.contains(ODD_MAIL)) {
                 throw new IllegalStateException("planted");
@@ -89,10 +92,8 @@ final class FaultyEffectTest extends DispatcherScene {
               told.accept(true);
               return () -> {};
             },
-            time,
             new WakeSignal(),
-            asked::add,
-            quarantine);
+            asked::add);
     log.follow(dispatcher);
   }
 

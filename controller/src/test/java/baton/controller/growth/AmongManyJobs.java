@@ -38,249 +38,323 @@ final class AmongManyJobs {
 
   static List<Event> events() {
     return List.of(
-        Event.ofAll(
-            "an array whose ids have a gap is cancelled",
-            size -> {
-              Fixture cluster = Events.cluster(1);
-              JobId array = cluster.accepted(Fixture.batch().arrayIndexes("1-" + 2 * size));
-              split(cluster, array, "1-" + size);
-              // the two runs of ids meet in a table of twice their number
-              cluster.show(
-                  state ->
-                      state.with(state.facts().toBuilder().nextJobId(JobId.of(4L * size)).build()));
-              split(cluster, array, size + "-" + (2 * size - 1));
-              return Events.command(
-                  cluster,
-                  SignalJob.builder()
+        arrayWithGapCancelled(),
+        secondPasses(),
+        jobSubmitted(),
+        jobStarts(),
+        jobEnds(),
+        hetJobEnds(),
+        oneOfManyDependenciesEnds(),
+        timeLimitReached(),
+        planAmongEndedJobs(),
+        nodeGetsFeature(),
+        crontabRemoved(),
+        stepsQueried(),
+        commonDependencyEnds(),
+        endAmongOtherSingletons(),
+        arrayTaskEnds(),
+        singletonSubmitted(),
+        halfOfNodesFail(),
+        backfillBeforeWideJob(),
+        endBeforeOwnSingletons());
+  }
+
+  private static Event arrayWithGapCancelled() {
+    return Event.ofAll(
+        "an array whose ids have a gap is cancelled",
+        size -> {
+          Fixture cluster = Events.cluster(1);
+          JobId array = cluster.accepted(Fixture.batch().arrayIndexes("1-" + 2 * size));
+          split(cluster, array, "1-" + size);
+          // the two runs of ids meet in a table of twice their number
+          cluster.show(
+              state ->
+                  state.with(state.facts().toBuilder().nextJobId(JobId.of(4L * size)).build()));
+          split(cluster, array, size + "-" + (2 * size - 1));
+          return Events.command(
+              cluster,
+              SignalJob.builder()
+                  .time(cluster.now())
+                  .caller(Fixture.ROOT)
+                  .jobId(array)
+                  .signal(9)
+                  .build());
+        });
+  }
+
+  private static Event secondPasses() {
+    return Event.ofOne(
+        "a second passes while jobs wait for another",
+        size -> {
+          Fixture cluster = Events.cluster(1);
+          JobId first = cluster.accepted(Fixture.batch());
+          for (int i = 0; i < size; i++) {
+            cluster.accepted(Fixture.batch().dependency("afterok:" + first));
+          }
+          return () -> Dependents.isDue(cluster.state(), cluster.now());
+        });
+  }
+
+  private static Event jobSubmitted() {
+    return Event.ofOne(
+        "a job is submitted among others",
+        size -> {
+          Fixture cluster = waiting(size);
+          return Events.command(cluster, submission(cluster, Fixture.batch().build()));
+        });
+  }
+
+  private static Event jobStarts() {
+    return Event.ofOne(
+        "a job starts among others",
+        size -> {
+          Fixture cluster = waiting(size);
+          cluster.accepted(Fixture.batch());
+          return Events.command(
+              cluster,
+              Scheduler.plan(cluster.state(), cluster.now(), Budget.unlimited())
+                  .toCommand(cluster.now()));
+        });
+  }
+
+  private static Event jobEnds() {
+    return Event.ofOne(
+        "a job ends among others",
+        size -> {
+          Fixture cluster = waiting(size);
+          JobId id = cluster.accepted(Fixture.batch());
+          cluster.schedule();
+          return Events.command(cluster, end(cluster, id));
+        });
+  }
+
+  private static Event hetJobEnds() {
+    return Event.ofOne(
+        "a heterogeneous job ends among others",
+        size -> {
+          Fixture cluster = waiting(size, 2);
+          SubmitJob component = submission(cluster, Fixture.batch().build());
+          cluster.apply(
+              SubmitHetJob.builder()
+                  .time(cluster.now())
+                  .components(List.of(component, component))
+                  .build());
+          cluster.schedule();
+          return Events.command(cluster, end(cluster, JobId.of(size + 1L)));
+        });
+  }
+
+  private static Event oneOfManyDependenciesEnds() {
+    return Event.ofOne(
+        "a job ends of many that one waits for",
+        size -> {
+          Fixture cluster = waiting(size);
+          JobId id = cluster.accepted(Fixture.batch());
+          cluster.schedule();
+          String all =
+              cluster.state().jobs().keys().stream()
+                  .map(JobId::toString)
+                  .collect(Collectors.joining(":"));
+          cluster.accepted(Fixture.batch().dependency("afterany:" + all));
+          return Events.commands(
+              cluster,
+              List.of(
+                  end(cluster, id),
+                  EpilogCompleted.builder()
                       .time(cluster.now())
-                      .caller(Fixture.ROOT)
-                      .jobId(array)
-                      .signal(9)
-                      .build());
-            }),
-        Event.ofOne(
-            "a second passes while jobs wait for another",
-            size -> {
-              Fixture cluster = Events.cluster(1);
-              JobId first = cluster.accepted(Fixture.batch());
-              for (int i = 0; i < size; i++) {
-                cluster.accepted(Fixture.batch().dependency("afterok:" + first));
-              }
-              return () -> Dependents.isDue(cluster.state(), cluster.now());
-            }),
-        Event.ofOne(
-            "a job is submitted among others",
-            size -> {
-              Fixture cluster = waiting(size);
-              return Events.command(cluster, submission(cluster, Fixture.batch().build()));
-            }),
-        Event.ofOne(
-            "a job starts among others",
-            size -> {
-              Fixture cluster = waiting(size);
-              cluster.accepted(Fixture.batch());
-              return Events.command(
-                  cluster,
-                  Scheduler.plan(cluster.state(), cluster.now(), Budget.unlimited())
-                      .toCommand(cluster.now()));
-            }),
-        Event.ofOne(
-            "a job ends among others",
-            size -> {
-              Fixture cluster = waiting(size);
-              JobId id = cluster.accepted(Fixture.batch());
-              cluster.schedule();
-              return Events.command(cluster, end(cluster, id));
-            }),
-        Event.ofOne(
-            "a heterogeneous job ends among others",
-            size -> {
-              Fixture cluster = waiting(size, 2);
-              SubmitJob component = submission(cluster, Fixture.batch().build());
-              cluster.apply(
-                  SubmitHetJob.builder()
-                      .time(cluster.now())
-                      .components(List.of(component, component))
-                      .build());
-              cluster.schedule();
-              return Events.command(cluster, end(cluster, JobId.of(size + 1L)));
-            }),
-        Event.ofOne(
-            "a job ends of many that one waits for",
-            size -> {
-              Fixture cluster = waiting(size);
-              JobId id = cluster.accepted(Fixture.batch());
-              cluster.schedule();
-              String all =
-                  cluster.state().jobs().keys().stream()
-                      .map(JobId::toString)
-                      .collect(Collectors.joining(":"));
-              cluster.accepted(Fixture.batch().dependency("afterany:" + all));
-              return Events.commands(
-                  cluster,
-                  List.of(
-                      end(cluster, id),
-                      EpilogCompleted.builder()
-                          .time(cluster.now())
-                          .jobId(id)
-                          .node(cluster.job(id).batchHost())
-                          .build()));
-            }),
-        Event.ofOne(
-            "a job reaches its time limit among others",
-            size -> {
-              Fixture cluster = waiting(size);
-              JobId id = cluster.accepted(Fixture.batch().timeLimitMinutes(1));
-              cluster.schedule();
-              return Events.command(
-                  cluster,
-                  TimePassed.builder()
-                      .time(cluster.job(id).endTime())
-                      .limitsHold(true)
-                      .namesJobs(true)
-                      .dueJobs(List.of(id))
-                      .build());
-            }),
-        Event.ofOne(
-            "a plan is made among jobs that have ended",
-            size -> {
-              Fixture cluster = waiting(size);
-              for (JobId id : cluster.state().jobs().keys()) {
-                cluster.apply(
-                    SignalJob.builder()
-                        .time(cluster.now())
-                        .caller(Fixture.ALICE)
-                        .jobId(id)
-                        .signal(SIGKILL)
-                        .build());
-              }
-              cluster.accepted(Fixture.batch());
-              return () -> Scheduler.plan(cluster.state(), cluster.now(), Budget.unlimited());
-            }),
-        Event.ofOne(
-            "a node gets a feature while jobs wait",
-            size -> {
-              Fixture cluster = waiting(size);
-              return Events.command(
-                  cluster,
-                  UpdateNodes.builder()
-                      .time(cluster.now())
-                      .caller(Fixture.ROOT)
-                      .nodes(List.of(NodeName.of("n1")))
-                      .features("fast")
-                      .build());
-            }),
-        Event.ofOne(
-            "a crontab is removed while jobs wait",
-            size -> {
-              Fixture cluster = waiting(size);
-              return Events.command(
-                  cluster,
-                  UpdateCrontab.builder()
-                      .time(cluster.now())
-                      .caller(Fixture.ALICE)
-                      .userId(Fixture.ALICE.uid())
-                      .build());
-            }),
-        Event.ofOne(
-            "the steps of one job are asked for",
-            size -> {
-              Fixture cluster = waiting(size);
-              Requester root =
-                  new Requester(Uid.ROOT, Gid.of(0), true, Release.NEWEST, 0, cluster.now());
-              return () ->
-                  assertTrue(
-                      StepAnswers.of(
-                              cluster.state(), root, JobId.of(1), NoVal.NO_VAL, new Failures())
-                          .isPresent());
-            }),
-        Event.ofAll(
-            "a job ends that all others wait for",
-            size -> {
-              Fixture cluster = Events.cluster(1);
-              JobId id = cluster.accepted(Fixture.batch());
-              cluster.schedule();
-              for (int i = 0; i < size; i++) {
-                cluster.accepted(Fixture.batch().dependency("afterany:" + id));
-              }
-              return Events.command(cluster, end(cluster, id));
-            }),
-        Event.ofOne(
-            "a job ends among singletons of other names",
-            size -> {
-              Fixture cluster = waiting(size);
-              for (int i = 0; i < size; i++) {
-                cluster.accepted(Fixture.batch().name("other" + i).dependency("singleton"));
-              }
-              JobId id = cluster.accepted(Fixture.batch().name("chain"));
-              cluster.schedule();
-              cluster.accepted(Fixture.batch().name("chain").dependency("singleton"));
-              return Events.command(cluster, end(cluster, id));
-            }),
-        Event.ofOne(
-            "a task ends among jobs that wait for its array or for other tasks",
-            size -> {
-              Fixture cluster = Events.cluster(1);
-              JobId array = cluster.accepted(Fixture.batch().arrayIndexes("0-9"));
-              cluster.schedule();
-              for (int i = 0; i < size; i++) {
-                cluster.accepted(
-                    Fixture.batch().dependency("afterok:" + array + (i % 2 == 0 ? "" : "_9")));
-              }
-              return Events.command(
-                  cluster, end(cluster, cluster.state().arrays().task(array, 0).orElseThrow()));
-            }),
-        Event.ofOne(
-            "a singleton is submitted behind many of its name",
-            size -> {
-              Fixture cluster = Events.cluster(1);
-              JobRequest.Builder link = Fixture.batch().dependency("singleton");
-              for (int i = 0; i < size; i++) {
-                cluster.accepted(link);
-              }
-              return Events.command(cluster, submission(cluster, link.build()));
-            }),
-        Event.ofAll(
-            "half of the nodes fail under a job that goes on",
-            size -> {
-              Fixture cluster = Events.cluster(size);
-              cluster.accepted(Fixture.batch().minNodes(size).minCpus(size).killOnNodeFail(false));
-              cluster.schedule();
-              List<NodeName> failed = cluster.state().order().names().subList(size / 2, size);
-              return Events.command(
-                  cluster,
-                  UpdateNodes.builder()
-                      .time(cluster.now())
-                      .caller(Fixture.ROOT)
-                      .nodes(failed)
-                      .state(NodeState.DOWN.value())
-                      .reason("power")
-                      .build());
-            }),
-        Event.ofAll(
-            "backfill starts varied jobs before one that needs all nodes",
-            size -> {
-              Fixture cluster = Events.cluster(size);
-              cluster.configure(config -> config.schedulerType("sched/backfill"));
-              cluster.accepted(Fixture.batch().timeLimitMinutes(600));
-              cluster.accepted(
-                  Fixture.batch().minNodes(size).minCpus(4L * size).timeLimitMinutes(60));
-              for (int i = 0; i < size; i++) {
-                cluster.accepted(Fixture.batch().memoryMiB(10 + i % 4).timeLimitMinutes(30));
-              }
-              return () -> Scheduler.plan(cluster.state(), cluster.now(), Budget.unlimited());
-            }),
-        Event.ofAll(
-            "a job ends whose singletons wait behind as many others",
-            size -> {
-              Fixture cluster = waiting(size);
-              JobId id = cluster.accepted(Fixture.batch().name("chain"));
-              cluster.schedule();
-              for (int i = 0; i < size; i++) {
-                cluster.accepted(Fixture.batch().name("chain").dependency("singleton"));
-              }
-              return Events.command(cluster, end(cluster, id));
-            }));
+                      .jobId(id)
+                      .node(cluster.job(id).batchHost())
+                      .build()));
+        });
+  }
+
+  private static Event timeLimitReached() {
+    return Event.ofOne(
+        "a job reaches its time limit among others",
+        size -> {
+          Fixture cluster = waiting(size);
+          JobId id = cluster.accepted(Fixture.batch().timeLimitMinutes(1));
+          cluster.schedule();
+          return Events.command(
+              cluster,
+              TimePassed.builder()
+                  .time(cluster.job(id).endTime())
+                  .limitsHold(true)
+                  .namesJobs(true)
+                  .dueJobs(List.of(id))
+                  .build());
+        });
+  }
+
+  private static Event planAmongEndedJobs() {
+    return Event.ofOne(
+        "a plan is made among jobs that have ended",
+        size -> {
+          Fixture cluster = waiting(size);
+          for (JobId id : cluster.state().jobs().keys()) {
+            cluster.apply(
+                SignalJob.builder()
+                    .time(cluster.now())
+                    .caller(Fixture.ALICE)
+                    .jobId(id)
+                    .signal(SIGKILL)
+                    .build());
+          }
+          cluster.accepted(Fixture.batch());
+          return () -> Scheduler.plan(cluster.state(), cluster.now(), Budget.unlimited());
+        });
+  }
+
+  private static Event nodeGetsFeature() {
+    return Event.ofOne(
+        "a node gets a feature while jobs wait",
+        size -> {
+          Fixture cluster = waiting(size);
+          return Events.command(
+              cluster,
+              UpdateNodes.builder()
+                  .time(cluster.now())
+                  .caller(Fixture.ROOT)
+                  .nodes(List.of(NodeName.of("n1")))
+                  .features("fast")
+                  .build());
+        });
+  }
+
+  private static Event crontabRemoved() {
+    return Event.ofOne(
+        "a crontab is removed while jobs wait",
+        size -> {
+          Fixture cluster = waiting(size);
+          return Events.command(
+              cluster,
+              UpdateCrontab.builder()
+                  .time(cluster.now())
+                  .caller(Fixture.ALICE)
+                  .userId(Fixture.ALICE.uid())
+                  .build());
+        });
+  }
+
+  private static Event stepsQueried() {
+    return Event.ofOne(
+        "the steps of one job are asked for",
+        size -> {
+          Fixture cluster = waiting(size);
+          Requester root =
+              new Requester(Uid.ROOT, Gid.of(0), true, Release.NEWEST, 0, cluster.now());
+          return () ->
+              assertTrue(
+                  StepAnswers.of(cluster.state(), root, JobId.of(1), NoVal.NO_VAL, new Failures())
+                      .isPresent());
+        });
+  }
+
+  private static Event commonDependencyEnds() {
+    return Event.ofAll(
+        "a job ends that all others wait for",
+        size -> {
+          Fixture cluster = Events.cluster(1);
+          JobId id = cluster.accepted(Fixture.batch());
+          cluster.schedule();
+          for (int i = 0; i < size; i++) {
+            cluster.accepted(Fixture.batch().dependency("afterany:" + id));
+          }
+          return Events.command(cluster, end(cluster, id));
+        });
+  }
+
+  private static Event endAmongOtherSingletons() {
+    return Event.ofOne(
+        "a job ends among singletons of other names",
+        size -> {
+          Fixture cluster = waiting(size);
+          for (int i = 0; i < size; i++) {
+            cluster.accepted(Fixture.batch().name("other" + i).dependency("singleton"));
+          }
+          JobId id = cluster.accepted(Fixture.batch().name("chain"));
+          cluster.schedule();
+          cluster.accepted(Fixture.batch().name("chain").dependency("singleton"));
+          return Events.command(cluster, end(cluster, id));
+        });
+  }
+
+  private static Event arrayTaskEnds() {
+    return Event.ofOne(
+        "a task ends among jobs that wait for its array or for other tasks",
+        size -> {
+          Fixture cluster = Events.cluster(1);
+          JobId array = cluster.accepted(Fixture.batch().arrayIndexes("0-9"));
+          cluster.schedule();
+          for (int i = 0; i < size; i++) {
+            cluster.accepted(
+                Fixture.batch().dependency("afterok:" + array + (i % 2 == 0 ? "" : "_9")));
+          }
+          return Events.command(
+              cluster, end(cluster, cluster.state().arrays().task(array, 0).orElseThrow()));
+        });
+  }
+
+  private static Event singletonSubmitted() {
+    return Event.ofOne(
+        "a singleton is submitted behind many of its name",
+        size -> {
+          Fixture cluster = Events.cluster(1);
+          JobRequest.Builder link = Fixture.batch().dependency("singleton");
+          for (int i = 0; i < size; i++) {
+            cluster.accepted(link);
+          }
+          return Events.command(cluster, submission(cluster, link.build()));
+        });
+  }
+
+  private static Event halfOfNodesFail() {
+    return Event.ofAll(
+        "half of the nodes fail under a job that goes on",
+        size -> {
+          Fixture cluster = Events.cluster(size);
+          cluster.accepted(Fixture.batch().minNodes(size).minCpus(size).killOnNodeFail(false));
+          cluster.schedule();
+          List<NodeName> failed = cluster.state().order().names().subList(size / 2, size);
+          return Events.command(
+              cluster,
+              UpdateNodes.builder()
+                  .time(cluster.now())
+                  .caller(Fixture.ROOT)
+                  .nodes(failed)
+                  .state(NodeState.DOWN.value())
+                  .reason("power")
+                  .build());
+        });
+  }
+
+  private static Event backfillBeforeWideJob() {
+    return Event.ofAll(
+        "backfill starts varied jobs before one that needs all nodes",
+        size -> {
+          Fixture cluster = Events.cluster(size);
+          cluster.configure(config -> config.schedulerType("sched/backfill"));
+          cluster.accepted(Fixture.batch().timeLimitMinutes(600));
+          cluster.accepted(Fixture.batch().minNodes(size).minCpus(4L * size).timeLimitMinutes(60));
+          for (int i = 0; i < size; i++) {
+            cluster.accepted(Fixture.batch().memoryMiB(10 + i % 4).timeLimitMinutes(30));
+          }
+          return () -> Scheduler.plan(cluster.state(), cluster.now(), Budget.unlimited());
+        });
+  }
+
+  private static Event endBeforeOwnSingletons() {
+    return Event.ofAll(
+        "a job ends whose singletons wait behind as many others",
+        size -> {
+          Fixture cluster = waiting(size);
+          JobId id = cluster.accepted(Fixture.batch().name("chain"));
+          cluster.schedule();
+          for (int i = 0; i < size; i++) {
+            cluster.accepted(Fixture.batch().name("chain").dependency("singleton"));
+          }
+          return Events.command(cluster, end(cluster, id));
+        });
   }
 
   /** So many jobs of all kinds of names that are held. */

@@ -9,11 +9,13 @@ import baton.controller.dispatch.Dispatcher;
 import baton.controller.dispatch.client.ClientChannel;
 import baton.controller.dispatch.client.ClientWatch;
 import baton.controller.dispatch.names.LookupCache;
+import baton.controller.dispatch.node.NodeAccess;
 import baton.controller.dispatch.node.NodeChannel;
 import baton.controller.dispatch.node.NodeTargets;
 import baton.controller.dispatch.node.NodeWatch;
 import baton.controller.fault.Quarantine;
 import baton.controller.journal.ClusterLog;
+import baton.controller.journal.WorkerContext;
 import baton.controller.model.ClusterState;
 import baton.controller.replication.state.StateFollower;
 import baton.controller.scheduler.Scheduler;
@@ -55,21 +57,20 @@ public final class LeaderLoops {
     NodeWatch watch = new NodeWatch(log, new Nodes(), targets, () -> none, time, bell, quarantine);
     dispatcher =
         new Dispatcher(
-            log,
-            new Nodes(),
+            new WorkerContext(log, time, quarantine),
+            new NodeAccess(
+                new Nodes(),
+                targets,
+                job ->
+                    Identity.builder()
+                        .userId(job.userId())
+                        .groupId(job.groupId())
+                        .groupIds(Longs.of(2001))
+                        .build()),
             clients,
-            targets,
-            job ->
-                Identity.builder()
-                    .userId(job.userId())
-                    .groupId(job.groupId())
-                    .groupIds(Longs.of(2001))
-                    .build(),
             (command, environment, limit, told) -> () -> {},
-            time,
             bell,
-            watch::ask,
-            quarantine);
+            watch::ask);
     scheduler = new SchedulerWorker(log, Scheduler::plan, time, bell, quarantine);
     agents.add(watch);
     agents.add(dispatcher);

@@ -105,8 +105,7 @@ final class ControllerMetricsTest extends DispatcherScene {
               new Uncountable(),
               new RpcCounters(time.now()),
               new MemoryWatch(TimeSource.system()),
-              () -> false,
-              replicator.quarantine());
+              () -> false);
       String text = text(metrics, "telling of changes of the state the");
       assertHas(text, "baton_set_aside{task=\"ending job\"} 1.0");
       assertHas(text, "baton_connections_open NaN");

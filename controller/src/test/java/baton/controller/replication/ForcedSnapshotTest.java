@@ -88,12 +88,12 @@ final class ForcedSnapshotTest {
             ReplicationSettings.alone(group, "test")
                 .withMembers("a", List.of("a", "b"), new InProcessNetwork()),
             new Notebook(),
-            new PendingCommands<>(1, 1, 1, System::nanoTime, Runnable::run),
-            ClientId.randomId(),
+            new RatisStateMachine.Proposer<>(
+                ClientId.randomId(),
+                new PendingCommands<>(1, 1, 1, System::nanoTime, Runnable::run)),
             feed,
             background,
-            faults,
-            quarantine,
+            new RatisStateMachine.FaultSinks(faults, quarantine),
             disk);
     RaftStorageDirectory directory =
         proxy(RaftStorageDirectory.class, group.resolve("sm").toFile());

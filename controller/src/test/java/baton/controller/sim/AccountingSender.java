@@ -6,6 +6,7 @@ import baton.controller.command.Command;
 import baton.controller.dispatch.dbd.DbdAgent;
 import baton.controller.dispatch.dbd.Slurmdbd;
 import baton.controller.journal.ClusterLog;
+import baton.controller.journal.WorkerContext;
 import baton.controller.replication.proposal.CommitOutcome;
 import baton.controller.snapshot.LogPosition;
 import java.util.OptionalLong;
@@ -24,14 +25,12 @@ final class AccountingSender implements Worker {
   AccountingSender(ControllerLife life, ClusterLog log, Slurmdbd slurmdbd) {
     this.agent =
         new DbdAgent(
-            new AnsweredAtOnce(log),
+            new WorkerContext(new AnsweredAtOnce(log), life.clock(), life.quarantine()),
             slurmdbd,
             name -> OptionalLong.empty(),
             () -> 6817,
-            life.clock(),
             () -> life.fatal("too many messages wait for slurmdbd", null),
-            Runnable::run,
-            life.quarantine());
+            Runnable::run);
   }
 
   @Override

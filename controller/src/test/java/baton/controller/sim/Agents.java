@@ -7,10 +7,12 @@ import baton.controller.conf.value.HealthCheck;
 import baton.controller.dispatch.Dispatcher;
 import baton.controller.dispatch.client.ClientWatch;
 import baton.controller.dispatch.names.LookupCache;
+import baton.controller.dispatch.node.NodeAccess;
 import baton.controller.dispatch.node.NodeTargets;
 import baton.controller.dispatch.node.NodeWatch;
 import baton.controller.fault.Quarantine;
 import baton.controller.journal.ClusterLog;
+import baton.controller.journal.WorkerContext;
 import baton.controller.leader.SchedulerWorker;
 import baton.controller.leader.TimerWorker;
 import baton.controller.model.ClusterState;
@@ -57,25 +59,24 @@ final class Agents {
     WakeSignal dispatchBell = new WakeSignal();
     Dispatcher dispatcher =
         new Dispatcher(
-            log,
-            world.nodeChannel(life),
+            new WorkerContext(log, life.clock(), quarantine),
+            new NodeAccess(
+                world.nodeChannel(life),
+                targets,
+                job -> {
+                  world.moments().lookedUp(life);
+                  return Identity.builder()
+                      .userId(job.userId())
+                      .groupId(job.groupId())
+                      .groupIds(Longs.of(job.groupId().value()))
+                      .build();
+                }),
             world.clientChannel(life),
-            targets,
-            job -> {
-              world.moments().lookedUp(life);
-              return Identity.builder()
-                  .userId(job.userId())
-                  .groupId(job.groupId())
-                  .groupIds(Longs.of(job.groupId().value()))
-                  .build();
-            },
             (command, environment, limit, told) -> {
               throw new IllegalStateException("nothing is configured to run: " + command);
             },
-            life.clock(),
             dispatchBell,
-            watch::ask,
-            quarantine);
+            watch::ask);
     WakeSignal scheduleBell = new WakeSignal();
     SchedulerWorker scheduler =
         new SchedulerWorker(

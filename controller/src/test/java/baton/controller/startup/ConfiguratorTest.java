@@ -71,8 +71,7 @@ final class ConfiguratorTest {
       Configurator configurator =
           new Configurator(
               LoadedConfiguration.read(directory.resolve("slurm.conf"), "24.11.0"),
-              false,
-              alone,
+              new Configurator.StartMode(false, alone),
               new ForeignControllers(List::of, log::state, false),
               log,
               new FormatAdoption(log, Format::newest, time),

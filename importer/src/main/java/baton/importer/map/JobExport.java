@@ -101,6 +101,13 @@ final class JobExport {
     this.arrays = new ArrayExport(state.jobs().values(), failures);
     this.steps = new StepExport(state, release, tres, failures);
     AllocationExport allocations = new AllocationExport(state, release, tres);
+    // The order matters: each part writes over the parts before it.
+    addDescriptionParts();
+    addRunParts(allocations);
+  }
+
+  /** The job's request, status and identity. */
+  private void addDescriptionParts() {
     parts.put(
         "part of its request",
         (now, was, saved, own) -> RequestFacts.update(now.request(), was, saved));
@@ -143,6 +150,10 @@ final class JobExport {
     parts.put("its SLUID", (now, was, saved, own) -> sluid(now, was, saved));
     parts.put("its slurmdbd registration", (now, was, saved, own) -> told(now, was, saved));
     parts.put("the digest of its script", (now, was, saved, own) -> digests(now, was, saved));
+  }
+
+  /** What the job holds and has done since it started. */
+  private void addRunParts(AllocationExport allocations) {
     parts.put(
         "the reset of its preemption", (now, was, saved, own) -> endPreemption(now, was, saved));
     parts.put("its prologs", this::prologs);

@@ -56,20 +56,7 @@ public final class NextRun {
   /** Clears what the last run left, so that the job looks new. */
   static void makeNew(Change change, Job.Builder next) {
     Job draft = next.build();
-    Instant now = change.now();
-    JobRequest request = draft.request();
-    if (change.follows(ReservationRule.RESERVATIONS_ADAPT)) {
-      request = MagneticReservations.left(request);
-    }
-    if (request.beginTime() == null || !request.beginTime().isAfter(now)) {
-      boolean neverSeen =
-          draft.launchState() == LaunchState.SENDING && !isFencedBlindly(change, draft);
-      long delaySeconds =
-          neverSeen && !mayHaveHadProlog(change)
-              ? afterFenceSeconds(change.config(), draft)
-              : lifetimeSeconds(change) + 1;
-      request = request.toBuilder().beginTime(now.plusSeconds(delaySeconds)).build();
-    }
+    JobRequest request = nextRequest(change, draft);
     Instant submitted = submittedAnew(change, draft.submitTime());
     next.request(request)
         .submitTime(submitted)
@@ -115,6 +102,29 @@ public final class NextRun {
       // it would wait for good under a MaxWall
       DerivedTimeLimits.requeued(change, next);
     }
+    renewPriority(change, draft, next);
+  }
+
+  /** The request for the next run, with a begin time in the future. */
+  private static JobRequest nextRequest(Change change, Job draft) {
+    Instant now = change.now();
+    JobRequest request = draft.request();
+    if (change.follows(ReservationRule.RESERVATIONS_ADAPT)) {
+      request = MagneticReservations.left(request);
+    }
+    if (request.beginTime() == null || !request.beginTime().isAfter(now)) {
+      boolean neverSeen =
+          draft.launchState() == LaunchState.SENDING && !isFencedBlindly(change, draft);
+      long delaySeconds =
+          neverSeen && !mayHaveHadProlog(change)
+              ? afterFenceSeconds(change.config(), draft)
+              : lifetimeSeconds(change) + 1;
+      request = request.toBuilder().beginTime(now.plusSeconds(delaySeconds)).build();
+    }
+    return request;
+  }
+
+  private static void renewPriority(Change change, Job draft, Job.Builder next) {
     if (draft.priority() != 0) {
       boolean isFixed =
           draft.prioritySetByAdmin() && change.follows(JobRule.SETTINGS_BY_HAND_SURVIVE_REQUEUES);

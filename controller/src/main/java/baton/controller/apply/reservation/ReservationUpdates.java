@@ -114,6 +114,13 @@ public final class ReservationUpdates {
     if (wanted.groupsBefore() != null && !wanted.groupsBefore().equals(before.groups())) {
       return Reply.ACCEPTED;
     }
+    Reply refusal = refusalOfRequest(change, before, wanted, asked);
+    return refusal != null ? refusal : changeAndStore(change, before, wanted, asked);
+  }
+
+  /** The checks that do not need the changed reservation; null if all pass. */
+  private static Reply refusalOfRequest(
+      Change change, Reservation before, ReservationChanges wanted, long asked) {
     Reply ofCores = ReservationParts.refusalOfCores(change, wanted);
     if (ofCores != null) {
       return ofCores;
@@ -152,6 +159,11 @@ public final class ReservationUpdates {
       return new Reply.Rejected(
           SlurmError.ESLURM_INVALID_PARTITION_NAME, "Reservation partition cannot be removed");
     }
+    return null;
+  }
+
+  private static Reply changeAndStore(
+      Change change, Reservation before, ReservationChanges wanted, long asked) {
     Reservation.Builder next = before.toBuilder().flags(flags(change, before.flags(), asked));
     others(wanted, next);
     SlurmError refusal = changedPartition(change, wanted, next);
@@ -189,9 +201,11 @@ public final class ReservationUpdates {
           SlurmError.ESLURM_RESERVATION_BUSY,
           "Reservation update rejected because of JobId=" + lockedOut.id());
     }
+    boolean inFull = change.follows(ReservationRule.RESERVATIONS_ARE_CHECKED_IN_FULL);
     if (inFull && next.build().nodes().isEmpty() && needsNodes(next.build())) {
       return Reply.rejected(SlurmError.ESLURM_RESERVATION_INVALID);
     }
+    boolean skips = (asked & ReservationFlag.SKIP) != 0;
     if (skips && ReservationTimes.isUsed(change, before)) {
       return Reply.rejected(SlurmError.ESLURM_RESERVATION_BUSY);
     }

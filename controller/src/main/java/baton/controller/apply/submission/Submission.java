@@ -87,6 +87,18 @@ public final class Submission {
     if (refusal != null) {
       return Reply.rejected(refusal);
     }
+    return completeAndAccept(change, command, caller, asked, choice, standing);
+  }
+
+  /** Adds defaults and limits to an admitted request, and checks the result. */
+  private static Reply completeAndAccept(
+      Change change,
+      SubmitJob command,
+      Access caller,
+      JobRequest asked,
+      PartitionChoice.Choice choice,
+      JobAssociation standing) {
+    CountedFor whose = new CountedFor(standing.association(), standing.qos());
     boolean hasTasks =
         (change.follows(JobRule.DERIVED_TASKS_ARE_NOT_GIVEN) ? command.request() : asked)
                 .taskCount()
@@ -98,7 +110,7 @@ public final class Submission {
       return Reply.rejected(SlurmError.ESLURM_INVALID_TASK_MEMORY);
     }
     JobRequest request = RunnableCheck.shaped(change, full, whose);
-    refusal = SubmissionCheck.after(change, request);
+    SlurmError refusal = SubmissionCheck.after(change, request);
     if (refusal != null) {
       return Reply.rejected(refusal);
     }
@@ -225,35 +237,8 @@ public final class Submission {
     }
     JobId id = given.get();
     boolean held = request.priorityAsked() == 0;
-    long priority =
-        held
-            ? 0
-            : Priorities.ofNew(
-                change, request, new CountedFor(standing.association(), standing.qos()));
-    JobRequest kept =
-        request.toBuilder()
-            .dependency(dependency.remaining())
-            .partitions(
-                held
-                    ? request.partitions()
-                    : PartitionOrder.of(change, RunnableCheck.judgedFor(request)))
-            .build();
     Job.Builder job =
-        Job.builder()
-            .id(id)
-            .request(kept)
-            .associationId(standing.association())
-            .qosId(standing.qos())
-            .state(JobState.PENDING)
-            .partition(request.partitions().get(0))
-            .submitTime(change.now())
-            .lastScheduleTime(change.now())
-            .priority(priority)
-            .prioritySetByAdmin(!held && request.priorityAsked() != NoVal.NO_VAL)
-            .timeLimitMinutes(request.timeLimitMinutes())
-            .timeLimitFollows(follows)
-            .dependencySatisfied(dependency.remaining() == null)
-            .expands(dependency.expands());
+        pendingJob(change, id, request, held, dependency, standing).timeLimitFollows(follows);
     BitSet tasks = SubmissionCheck.tasks(change, request);
     if (!tasks.isEmpty()) {
       job.arrayJobId(id)
@@ -303,6 +288,42 @@ public final class Submission {
         held
             ? SlurmError.ESLURM_JOB_HELD
             : note ? SlurmError.ESLURM_REQUESTED_PART_CONFIG_UNAVAILABLE : null);
+  }
+
+  private static Job.Builder pendingJob(
+      Change change,
+      JobId id,
+      JobRequest request,
+      boolean held,
+      Dependencies.Parsed dependency,
+      JobAssociation standing) {
+    long priority =
+        held
+            ? 0
+            : Priorities.ofNew(
+                change, request, new CountedFor(standing.association(), standing.qos()));
+    JobRequest kept =
+        request.toBuilder()
+            .dependency(dependency.remaining())
+            .partitions(
+                held
+                    ? request.partitions()
+                    : PartitionOrder.of(change, RunnableCheck.judgedFor(request)))
+            .build();
+    return Job.builder()
+        .id(id)
+        .request(kept)
+        .associationId(standing.association())
+        .qosId(standing.qos())
+        .state(JobState.PENDING)
+        .partition(request.partitions().get(0))
+        .submitTime(change.now())
+        .lastScheduleTime(change.now())
+        .priority(priority)
+        .prioritySetByAdmin(!held && request.priorityAsked() != NoVal.NO_VAL)
+        .timeLimitMinutes(request.timeLimitMinutes())
+        .dependencySatisfied(dependency.remaining() == null)
+        .expands(dependency.expands());
   }
 
   private static void waiting(

@@ -150,19 +150,7 @@ final class JobFields {
       return null;
     }
     if (!JobLifecycle.isPending(job)) {
-      // A client may name the one size as least and most.
-      boolean sameSize =
-          wanted.maxNodes() == wanted.minNodes()
-              && Behaviour.NEW_SIZE_MAY_BE_NAMED_TWICE.in(EmulatedRelease.of(change.config()));
-      boolean more =
-          (wanted.maxNodes() != NoVal.NO_VAL && !sameSize)
-              || wanted.minCpus() != NoVal.NO_VAL
-              || wanted.maxCpus() != NoVal.NO_VAL
-              || wanted.taskCount() != NoVal.NO_VAL
-              || wanted.cpusPerTask() != NoVal.NO_VAL16;
-      return more || !nodes
-          ? SlurmError.ESLURM_JOB_NOT_PENDING
-          : Resizing.toCount(change, next.build(), wanted.minNodes(), next);
+      return sizeAfterStart(change, wanted, nodes, next);
     }
     JobRequest before = job.request();
     if (change.follows(JobRule.IMPLIED_NODE_LIMITS_GIVE_WAY)
@@ -178,6 +166,30 @@ final class JobFields {
     if (tasksGetCpus) {
       return NewSize.of(before, wanted, request);
     }
+    return sizeWithDerivedCpus(before, wanted, request);
+  }
+
+  /** A job that is no longer pending can change only its node count. */
+  private static SlurmError sizeAfterStart(
+      Change change, JobChanges wanted, boolean nodes, Job.Builder next) {
+    // A client may name the one size as least and most.
+    boolean sameSize =
+        wanted.maxNodes() == wanted.minNodes()
+            && Behaviour.NEW_SIZE_MAY_BE_NAMED_TWICE.in(EmulatedRelease.of(change.config()));
+    boolean more =
+        (wanted.maxNodes() != NoVal.NO_VAL && !sameSize)
+            || wanted.minCpus() != NoVal.NO_VAL
+            || wanted.maxCpus() != NoVal.NO_VAL
+            || wanted.taskCount() != NoVal.NO_VAL
+            || wanted.cpusPerTask() != NoVal.NO_VAL16;
+    return more || !nodes
+        ? SlurmError.ESLURM_JOB_NOT_PENDING
+        : Resizing.toCount(change, next.build(), wanted.minNodes(), next);
+  }
+
+  /** A pending job's new size where {@link NewSize} does not apply. */
+  private static SlurmError sizeWithDerivedCpus(
+      JobRequest before, JobChanges wanted, JobRequest.Builder request) {
     long tasks = or(wanted.taskCount(), before.taskCount());
     long minCpus = or(wanted.minCpus(), before.minCpus());
     int cpusPerTask =

@@ -9,6 +9,7 @@ import baton.controller.command.TellDbdAnew;
 import baton.controller.conf.UserLookup;
 import baton.controller.fault.Quarantine;
 import baton.controller.journal.ClusterLog;
+import baton.controller.journal.WorkerContext;
 import baton.controller.model.ClusterConfig;
 import baton.controller.model.ClusterState;
 import baton.controller.model.Partition;
@@ -104,22 +105,20 @@ public final class DbdAgent implements Worker {
    * @param background runs the reads of all lists, which may take a minute
    */
   public DbdAgent(
-      ClusterLog log,
+      WorkerContext context,
       Slurmdbd slurmdbd,
       UserLookup users,
       IntSupplier port,
-      TimeSource time,
       Runnable stop,
-      Executor background,
-      Quarantine quarantine) {
-    this.log = log;
+      Executor background) {
+    this.log = context.log();
+    this.time = context.time();
+    this.quarantine = context.quarantine();
     this.slurmdbd = slurmdbd;
     this.lists = new ListReader(log, slurmdbd, users, this::commit, background, time, quarantine);
     this.refusedScripts = new RefusedScripts(time);
     this.port = port;
-    this.time = time;
     this.stop = stop;
-    this.quarantine = quarantine;
   }
 
   @Override

@@ -1,11 +1,11 @@
 package baton.controller.dispatch.node;
 
 import baton.controller.clock.TimeSource;
-import baton.controller.dispatch.credential.JobOwners;
 import baton.controller.dispatch.effect.EffectGuard;
 import baton.controller.fault.Quarantine;
 import baton.controller.journal.ClusterLog;
 import baton.controller.journal.Submitter;
+import baton.controller.journal.WorkerContext;
 import baton.controller.model.ClusterState;
 import baton.controller.model.Effect;
 import baton.controller.model.EffectId;
@@ -82,25 +82,21 @@ public final class Launches {
   private int underWay;
 
   public Launches(
-      ClusterLog log,
+      WorkerContext context,
       Submitter submitter,
-      NodeChannel channel,
-      NodeTargets targets,
-      JobOwners owners,
-      TimeSource time,
+      NodeAccess nodes,
       Consumer<NodeName> askNode,
-      EffectGuard guard,
-      Quarantine quarantine) {
-    this.log = log;
+      EffectGuard guard) {
+    this.log = context.log();
     this.submitter = submitter;
-    this.channel = channel;
-    this.targets = targets;
-    this.messages = new LaunchMessages(log, owners);
-    this.time = time;
+    this.channel = nodes.channel();
+    this.targets = nodes.targets();
+    this.messages = new LaunchMessages(log, nodes.owners());
+    this.time = context.time();
     this.askNode = askNode;
     this.marker = new LaunchMarker(log, submitter, guard, this::isKnown, this::at, this::marked);
     this.guard = guard;
-    this.quarantine = quarantine;
+    this.quarantine = context.quarantine();
     this.recovery = new LaunchRecovery(log, submitter, channel, targets, time, askNode, quarantine);
     this.reporter = new LaunchReporter(log, submitter);
   }

@@ -8,6 +8,7 @@ import baton.controller.dispatch.credential.JobOwners;
 import baton.controller.dispatch.effect.EffectGuard;
 import baton.controller.journal.ClusterLog;
 import baton.controller.journal.Submitter;
+import baton.controller.journal.WorkerContext;
 import baton.controller.model.ClusterState;
 import baton.controller.model.Effect;
 import baton.controller.model.EffectId;
@@ -79,20 +80,17 @@ public final class NodeEffects {
   private int underWay;
 
   public NodeEffects(
-      ClusterLog log,
+      WorkerContext context,
       Submitter submitter,
-      NodeChannel channel,
-      NodeTargets targets,
-      JobOwners owners,
-      TimeSource time,
+      NodeAccess nodes,
       Consumer<NodeName> askNode,
       EffectGuard guard) {
-    this.log = log;
+    this.log = context.log();
     this.submitter = submitter;
-    this.channel = channel;
-    this.targets = targets;
-    this.owners = owners;
-    this.time = time;
+    this.channel = nodes.channel();
+    this.targets = nodes.targets();
+    this.owners = nodes.owners();
+    this.time = context.time();
     this.askNode = askNode;
     this.guard = guard;
   }

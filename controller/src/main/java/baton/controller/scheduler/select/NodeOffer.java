@@ -131,6 +131,22 @@ record NodeOffer(
         partition.maxCpusPerNode() == NoVal.INFINITE ? Long.MAX_VALUE : partition.maxCpusPerNode();
     NodeCapacity capacity =
         new NodeCapacity(defined, free, rules.memory(), untouched, byPartition, limit);
+    return ofCapacity(pool, place, request, asked, partition, capacity, exclusive);
+  }
+
+  /** The devices and CPUs that the job can use of what is free, or null if they are too few. */
+  private static NodeOffer ofCapacity(
+      NodePool pool,
+      int place,
+      JobRequest request,
+      GresRequest asked,
+      Partition partition,
+      NodeCapacity available,
+      boolean exclusive) {
+    Node node = pool.nodes().at(place);
+    PlannedNodes.Rules rules = pool.nodes().rules;
+    Resources free = available.free();
+    NodeCapacity capacity = available;
     GresOffer gres = null;
     if (!asked.isNone()) {
       BitSet cores = free.cores().toBitSet();
@@ -141,7 +157,7 @@ record NodeOffer(
       }
       capacity = capacity.withCores(BitString.of(free.cores().size(), cores));
     }
-    int cpus = rules.system().left(request, defined, capacity.cpus(request));
+    int cpus = rules.system().left(request, node.definition(), capacity.cpus(request));
     if (!exclusive) {
       cpus = WholeCores.usable(capacity, request, pool.selectParameters(partition), cpus);
     }

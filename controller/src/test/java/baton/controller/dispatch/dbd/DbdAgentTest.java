@@ -21,6 +21,7 @@ import baton.controller.dispatch.LocalLog;
 import baton.controller.fault.Quarantine;
 import baton.controller.fault.RecordingFaultHandler;
 import baton.controller.journal.JobText;
+import baton.controller.journal.WorkerContext;
 import baton.controller.model.Association;
 import baton.controller.model.ClusterConfig;
 import baton.controller.model.CoordinatedAccount;
@@ -83,14 +84,12 @@ class DbdAgentTest {
   private Executor background = Runnable::run;
   private final DbdAgent agent =
       new DbdAgent(
-          log,
+          new WorkerContext(log, time, quarantine),
           slurmdbd,
           this::uid,
           () -> 6817,
-          time,
           () -> stopped = true,
-          read -> background.execute(read),
-          quarantine);
+          read -> background.execute(read));
 
   private OptionalLong uid(String name) {
     if (isSilent) {
