@@ -33,9 +33,11 @@ class EndToEndIT {
   private static final List<String> TOPICS =
       List.of(
           "accounting",
+          "admission",
           "allocations",
           "arrays",
           "batch",
+          "completing",
           "constraints",
           "counted",
           "dependencies",

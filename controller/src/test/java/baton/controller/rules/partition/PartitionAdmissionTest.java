@@ -2,6 +2,7 @@ package baton.controller.rules.partition;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import baton.controller.apply.Fixture;
 import baton.controller.apply.change.Reply;
@@ -14,11 +15,20 @@ import baton.controller.model.JobState;
 import baton.controller.model.Partition;
 import baton.controller.rpc.job.StartNow;
 import baton.controller.rules.limit.LimitedCluster;
+import baton.protocol.type.Behaviour;
 import baton.protocol.type.JobId;
 import baton.protocol.type.Longs;
+import baton.protocol.type.Release;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.function.UnaryOperator;
+import net.jqwik.api.Arbitraries;
+import net.jqwik.api.Arbitrary;
+import net.jqwik.api.ForAll;
+import net.jqwik.api.Property;
+import net.jqwik.api.Provide;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -53,24 +63,39 @@ final class PartitionAdmissionTest {
     assertEquals(reason, job.reason());
   }
 
-  @Test
-  void batchJobsAllocationsAndHeterogeneousJobsGetOneAnswer() {
-    RULES.forEach(
-        (reason, rule) -> {
-          LimitedCluster limited = new LimitedCluster();
-          Fixture cluster = limited.cluster;
-          limited.partition(rule);
-          check(cluster, reason, cluster.submit(request().build()));
-          SubmitJob found = StartNow.with(cluster.state(), allocation(cluster));
-          check(cluster, reason, cluster.apply(found).reply());
-          SubmitJob leader = allocation(cluster).toBuilder().request(request().build()).build();
-          SubmitHetJob both =
-              SubmitHetJob.builder()
-                  .time(cluster.now())
-                  .components(List.of(leader, allocation(cluster)))
-                  .build();
-          check(cluster, reason, cluster.apply(both).reply());
-        });
+  @Provide
+  Arbitrary<Set<JobReason>> brokenRules() {
+    return Arbitraries.subsetOf(new TreeSet<>(RULES.keySet())).ofMinSize(1);
+  }
+
+  @Property(tries = 300)
+  void everyWayToSubmitGivesTheSameReason(
+      @ForAll("brokenRules") Set<JobReason> broken, @ForAll Release release) {
+    LimitedCluster limited = new LimitedCluster();
+    Fixture cluster = limited.cluster;
+    cluster.configure(config -> config.release(release.label()));
+    broken.forEach(rule -> limited.partition(RULES.get(rule)));
+    JobId batch = cluster.accepted(request());
+    cluster.schedule();
+    JobReason reason = cluster.job(batch).reason();
+    boolean unnamed =
+        broken.contains(JobReason.ACCOUNT_NOT_ALLOWED)
+            && Behaviour.ACCOUNTS_ARE_NOT_NAMED.in(release);
+    assertTrue(
+        broken.contains(reason) || (unnamed && reason == JobReason.PARTITION_CONFIG),
+        reason::toString);
+
+    // salloc and srun send the same request
+    SubmitJob found = StartNow.with(cluster.state(), allocation(cluster));
+    check(cluster, reason, cluster.apply(found).reply());
+
+    SubmitJob leader = allocation(cluster).toBuilder().request(request().build()).build();
+    SubmitHetJob both =
+        SubmitHetJob.builder()
+            .time(cluster.now())
+            .components(List.of(leader, allocation(cluster)))
+            .build();
+    check(cluster, reason, cluster.apply(both).reply());
   }
 
   @Test
