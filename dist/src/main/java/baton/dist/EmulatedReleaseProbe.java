@@ -72,7 +72,7 @@ final class EmulatedReleaseProbe {
           if (!now.get().equals(version)) {
             version = now.get();
             LOG.info("slurmctld is {}: this controller will emulate that version", version);
-            controller.standIn(version).toCompletableFuture().join();
+            controller.emulate(version).toCompletableFuture().join();
           }
           remember();
         }

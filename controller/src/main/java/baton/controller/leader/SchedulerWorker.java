@@ -423,7 +423,7 @@ public final class SchedulerWorker implements Worker, StateFollower<ClusterState
   }
 
   /** Begins to count anew. Any thread. */
-  public void resetFigures() {
+  public void resetStatistics() {
     figures.updateAndGet(SchedulerStatistics::reset);
   }
 

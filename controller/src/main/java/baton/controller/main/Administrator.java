@@ -76,7 +76,7 @@ final class Administrator implements Administration {
 
   @Override
   public void resetScheduling() {
-    workers.scheduler().resetFigures();
+    workers.scheduler().resetStatistics();
   }
 
   @Override

@@ -660,8 +660,8 @@ public final class Controller implements AutoCloseable {
    *
    * @param version as in {@link ControllerOptions#slurmVersion()}
    */
-  public CompletionStage<SlurmError> standIn(String version) {
-    configuration.standIn(version);
+  public CompletionStage<SlurmError> emulate(String version) {
+    configuration.emulate(version);
     return reconfigure();
   }
 

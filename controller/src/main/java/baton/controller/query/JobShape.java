@@ -179,7 +179,7 @@ final class JobShape {
     boolean untried =
         pending
             && ((job.priority() == 0 && job.eligibleTime() == null)
-                || PartitionLimits.isStranger(request, partition()));
+                || PartitionLimits.isOutsideAllowGroups(request, partition()));
     return Behaviour.UNTRIED_JOBS_HAVE_A_MOST.in(release) && untried && !counted
         ? Math.max(askedNodes(), request.maxNodes())
         : request.maxNodes();

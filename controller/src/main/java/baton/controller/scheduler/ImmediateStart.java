@@ -115,8 +115,8 @@ public final class ImmediateStart {
     boolean prefers = job.request().prefer() != null;
     Job asked = prefers ? JobQueue.preferring(job) : job;
     for (Partition partition : partitions) {
-      JobReason barred = partitionFilter.of(job, partition);
-      if (barred == null && job.request().deadline() == null) {
+      JobReason denied = partitionFilter.of(job, partition);
+      if (denied == null && job.request().deadline() == null) {
         Instant end = now.plus(RequestShape.time(job, partition));
         NodeLimit reached = limits.onNodes(job, partition);
         NodePool open = pool.during(now, end);
@@ -146,9 +146,9 @@ public final class ImmediateStart {
                   .build(),
               null);
         }
-        barred = answer.reason();
+        denied = answer.reason();
       }
-      hindrance = hindrance == null ? error(barred) : hindrance;
+      hindrance = hindrance == null ? error(denied) : hindrance;
     }
     return hindered(hindrance == null ? SlurmError.ESLURM_NODES_BUSY : hindrance);
   }

@@ -47,12 +47,12 @@ final class PartitionFilter {
 
   /** Why the partition does not take the job; null if it does. */
   JobReason of(Job job, Partition partition) {
-    PartitionAdmission.Candidate applicant = PartitionAdmission.Candidate.of(snapshot, job);
+    PartitionAdmission.Candidate candidate = PartitionAdmission.Candidate.of(snapshot, job);
     if (job.request().timeMinMinutes() > 0 && !hasAllItsTimeSomewhere(job)) {
-      applicant = applicant.withTimeLimit(JobsPartition.timeLimitMinutes(job, partition));
+      candidate = candidate.withTimeLimit(JobsPartition.timeLimitMinutes(job, partition));
     }
-    PartitionAdmission.Denial bar = admission.bar(applicant, partition);
-    return bar == null ? null : bar.reason();
+    PartitionAdmission.Denial denial = admission.denial(candidate, partition);
+    return denial == null ? null : denial.reason();
   }
 
   private boolean hasAllItsTimeSomewhere(Job job) {
@@ -98,13 +98,13 @@ final class PartitionFilter {
       partitions.add(JobQueue.partition(snapshot, job, name));
     }
     partitions.sort(Comparator.comparingInt(one -> one == null ? 0 : -one.priorityTier()));
-    PartitionAdmission.Candidate applicant = PartitionAdmission.Candidate.of(snapshot, job);
+    PartitionAdmission.Candidate candidate = PartitionAdmission.Candidate.of(snapshot, job);
     for (Partition partition : partitions) {
-      PartitionAdmission.Denial bar = admission.bar(applicant, partition);
-      if (bar != null) {
-        pending.barred(bar.reason(), admission.text(bar, applicant, partition));
+      PartitionAdmission.Denial denial = admission.denial(candidate, partition);
+      if (denial != null) {
+        pending.denied(denial.reason(), admission.text(denial, candidate, partition));
       } else if (pending.reason() != null && GONE_WITH_THE_NEXT.contains(pending.reason())) {
-        pending.barred(null, null);
+        pending.denied(null, null);
       }
     }
     return pending;

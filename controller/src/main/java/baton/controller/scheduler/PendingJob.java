@@ -44,7 +44,7 @@ final class PendingJob {
   }
 
   /** A partition that does not take the job whatever is free. */
-  void barred(JobReason why, String detail) {
+  void denied(JobReason why, String detail) {
     reason = why;
     text = detail;
   }

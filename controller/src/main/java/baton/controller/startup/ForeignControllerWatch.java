@@ -37,8 +37,10 @@ public final class ForeignControllerWatch implements AutoCloseable {
   }
 
   /**
+   * Starts watching.
+   *
    * @param runs whether this controller acts for the cluster
-   * @param found told who else does, once
+   * @param found called once, with the other controller that does
    */
   public static ForeignControllerWatch start(
       ForeignControllers foreignControllers, BooleanSupplier runs, Consumer<String> found) {

@@ -111,7 +111,7 @@ public final class LoadedConfiguration implements SharedConfiguration {
    *
    * @param version of a release that is known
    */
-  public void standIn(String version) {
+  public void emulate(String version) {
     slurmVersion = version;
   }
 

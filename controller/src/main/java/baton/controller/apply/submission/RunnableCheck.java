@@ -44,7 +44,7 @@ final class RunnableCheck {
 
   static Feasibility.Infeasible verdict(Change change, JobRequest request, Job job) {
     if (request.minNodes() != 0
-        && ReservationAccess.barEverywhere(change.state(), JobQos.each(change.state(), job))
+        && ReservationAccess.denialEverywhere(change.state(), JobQos.each(change.state(), job))
             != null) {
       return new Feasibility.Infeasible(
           SlurmError.ESLURM_REQUESTED_NODE_CONFIG_UNAVAILABLE, Reservations.PROBLEM, true);
@@ -145,10 +145,10 @@ final class RunnableCheck {
   }
 
   /** What is said of a job whose owner may be in none of its partitions; null if he may. */
-  static String strangerText(Change change, JobRequest request) {
+  static String allowGroupsText(Change change, JobRequest request) {
     String text = null;
     for (PartitionName name : request.partitions()) {
-      text = PartitionLimits.strangerText(request, change.partition(name));
+      text = PartitionLimits.allowGroupsText(request, change.partition(name));
       if (text == null) {
         return null;
       }
@@ -170,36 +170,37 @@ final class RunnableCheck {
       return request;
     }
     if (change.follows(JobRule.PARTITIONS_ADMIT_ALIKE)) {
-      PartitionAdmission.Denial bar =
+      PartitionAdmission.Denial denial =
           new PartitionAdmission(change.state())
               .limits(
-                  applicant(request, whose),
+                  candidate(request, whose),
                   JobsPartition.of(change.state(), request, whose.qos(), change.partition(first)));
-      if (bar != null) {
+      if (denial != null) {
         return request;
       }
     }
     return withinMemory(change, request, first).orElse(request);
   }
 
-  private static PartitionAdmission.Candidate applicant(JobRequest request, CountedFor whose) {
+  private static PartitionAdmission.Candidate candidate(JobRequest request, CountedFor whose) {
     boolean root = request.userId().value() == 0;
     return new PartitionAdmission.Candidate(request, request.timeLimitMinutes(), whose, root);
   }
 
   /** What keeps the job out of all its partitions; null if one of them takes it. */
-  static PartitionAdmission.Denial bar(Change change, JobRequest request, CountedFor whose) {
+  static PartitionAdmission.Denial denial(Change change, JobRequest request, CountedFor whose) {
     PartitionAdmission admission = new PartitionAdmission(change.state());
-    PartitionAdmission.Candidate job = applicant(request, whose);
+    PartitionAdmission.Candidate job = candidate(request, whose);
     PartitionAdmission.Denial first = null;
     for (PartitionName name : request.partitions()) {
-      PartitionAdmission.Denial bar =
-          admission.bar(
+      PartitionAdmission.Denial denial =
+          admission.denial(
               job, JobsPartition.of(change.state(), request, whose.qos(), change.partition(name)));
-      if (bar == null || (bar.isForOthers() && !change.follows(JobRule.PARTITIONS_ADMIT_ALIKE))) {
+      if (denial == null
+          || (denial.isForOthers() && !change.follows(JobRule.PARTITIONS_ADMIT_ALIKE))) {
         return null;
       }
-      first = first == null ? bar : first;
+      first = first == null ? denial : first;
     }
     return first;
   }
@@ -233,8 +234,8 @@ final class RunnableCheck {
         name -> {
           Partition partition =
               JobsPartition.of(change.state(), request, whose.qos(), change.partition(name));
-          PartitionAdmission.Denial bar = admission.limits(applicant(request, whose), partition);
-          return bar == null || bar.reason() != JobReason.PARTITION_TIME_LIMIT;
+          PartitionAdmission.Denial denial = admission.limits(candidate(request, whose), partition);
+          return denial == null || denial.reason() != JobReason.PARTITION_TIME_LIMIT;
         };
     return inEnough(change, request, within);
   }

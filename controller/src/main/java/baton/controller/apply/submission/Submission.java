@@ -252,11 +252,12 @@ public final class Submission {
     ClusterFacts facts = change.facts();
     int count = Math.max(1, tasks.cardinality());
     change.put(facts.toBuilder().submitted(facts.submitted() + count));
-    PartitionAdmission.Denial bar =
-        RunnableCheck.bar(change, request, new CountedFor(standing.association(), standing.qos()));
-    boolean isForOthers = bar != null && bar.isForOthers();
-    JobReason limit = bar == null || isForOthers ? null : bar.reason();
-    String stranger = RunnableCheck.strangerText(change, request);
+    PartitionAdmission.Denial denial =
+        RunnableCheck.denial(
+            change, request, new CountedFor(standing.association(), standing.qos()));
+    boolean isForOthers = denial != null && denial.isForOthers();
+    JobReason limit = denial == null || isForOthers ? null : denial.reason();
+    String stranger = RunnableCheck.allowGroupsText(change, request);
     boolean judged =
         !held
             && stranger == null

@@ -179,7 +179,8 @@ public final class SubmissionCheck {
     return refusal == SlurmError.ESLURM_ACCESS_DENIED
         || refusal == SlurmError.ESLURM_USER_ID_MISSING
         || (refusal == SlurmError.ESLURM_JOB_MISSING_REQUIRED_PARTITION_GROUP
-            && !Behaviour.STRANGERS_MAY_QUEUE.in(EmulatedRelease.of(change.config())));
+            && !Behaviour.JOBS_OUTSIDE_ALLOW_GROUPS_MAY_QUEUE.in(
+                EmulatedRelease.of(change.config())));
   }
 
   /**
@@ -196,9 +197,9 @@ public final class SubmissionCheck {
     SlurmError last = null;
     int out = 0;
     for (PartitionName name : names) {
-      PartitionAdmission.Denial bar = admission.guests(whose, change.partition(name));
-      out += bar == null ? 0 : 1;
-      last = bar == null ? last : bar.error();
+      PartitionAdmission.Denial denial = admission.accountAndQos(whose, change.partition(name));
+      out += denial == null ? 0 : 1;
+      last = denial == null ? last : denial.error();
     }
     boolean refused = enforced == ALL_LIMITS ? out > 0 : out == names.size();
     return refused ? last : null;

@@ -105,7 +105,7 @@ final class NewPartitions {
   }
 
   /** The refusal of a job that was moved where it could not run as it is now; null for none. */
-  static SlurmError barred(Change change, Job before, Job now) {
+  static SlurmError denied(Change change, Job before, Job now) {
     boolean moved = !before.request().partitions().equals(now.request().partitions());
     return moved && isBarred(change, now, now.partition())
         ? SlurmError.ESLURM_REQUESTED_PART_CONFIG_UNAVAILABLE
@@ -115,14 +115,14 @@ final class NewPartitions {
   /** True if a partition does not take a job that is moved there; too long a job may wait. */
   private static boolean isBarred(Change change, Job job, PartitionName name) {
     Partition partition = JobsPartition.of(change.state(), job, change.partition(name));
-    PartitionAdmission.Denial bar =
+    PartitionAdmission.Denial denial =
         new PartitionAdmission(change.state())
             .limits(PartitionAdmission.Candidate.of(change.state(), job), partition);
     // An owner who is not in the groups of a partition may be no bar to naming it.
     boolean strangerWaits =
-        Behaviour.STRANGERS_MAY_QUEUE.in(EmulatedRelease.of(change.config()))
-            && PartitionLimits.isStranger(job.request(), partition);
-    return bar != null && bar.reason() == JobReason.PARTITION_CONFIG && !strangerWaits;
+        Behaviour.JOBS_OUTSIDE_ALLOW_GROUPS_MAY_QUEUE.in(EmulatedRelease.of(change.config()))
+            && PartitionLimits.isOutsideAllowGroups(job.request(), partition);
+    return denial != null && denial.reason() == JobReason.PARTITION_CONFIG && !strangerWaits;
   }
 
   /** A change may put them in the order in which they are tried: by PriorityTier. */

@@ -159,7 +159,7 @@ final class GroupOperations {
    * Whether who asks has a certificate of no member, and nothing else to show for it: one that was
    * removed has such a certificate for weeks.
    */
-  private boolean isStranger(String name, ControlMessage request) {
+  private boolean isOutsideAllowGroups(String name, ControlMessage request) {
     return control.view().member(name).isEmpty() && request.get(ControlField.VOUCHED).isEmpty();
   }
 
@@ -175,7 +175,7 @@ final class GroupOperations {
     if (!MemberName.isId(id) || !PeerAddress.isValid(address)) {
       return ControlReplies.refused("a member needs an id and an address");
     }
-    if (member.isPresent() && isStranger(member.get(), request)) {
+    if (member.isPresent() && isOutsideAllowGroups(member.get(), request)) {
       return unvouched(member.get());
     }
     Optional<GroupMember> present = named(id);
@@ -297,7 +297,7 @@ final class GroupOperations {
     if (!PeerAddress.isValid(address)) {
       return ControlReplies.refused("no address");
     }
-    if (!joining.containsKey(name) && isStranger(name, request)) {
+    if (!joining.containsKey(name) && isOutsideAllowGroups(name, request)) {
       return unvouched(name);
     }
     String id = MemberName.id(name);

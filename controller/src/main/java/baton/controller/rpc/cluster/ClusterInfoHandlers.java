@@ -45,7 +45,7 @@ public final class ClusterInfoHandlers {
         && RequestAuthorization.isCurrent(asked.lastUpdate(), facts, facts.configChanged())) {
       return Answer.returnCode(SlurmError.SLURM_NO_CHANGE_IN_DATA);
     }
-    Requester requester = context.asker(request, state, 0);
+    Requester requester = context.requester(request, state, 0);
     return Answer.of(
         MessageType.RESPONSE_BUILD_INFO, context.configuration().shown(facts, requester));
   }

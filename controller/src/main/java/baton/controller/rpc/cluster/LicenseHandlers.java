@@ -34,6 +34,6 @@ public final class LicenseHandlers {
     }
     return context.answer(
         MessageType.RESPONSE_LICENSE_INFO,
-        failures -> LicenseAnswers.all(state, context.asker(request, state, 0), failures));
+        failures -> LicenseAnswers.all(state, context.requester(request, state, 0), failures));
   }
 }

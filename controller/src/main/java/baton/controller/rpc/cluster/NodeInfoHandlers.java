@@ -47,7 +47,7 @@ public final class NodeInfoHandlers {
   private Answer nodes(Request request, BulkReads.View view) {
     NodeInfoRequest asked = (NodeInfoRequest) request.body();
     ClusterState state = view.state();
-    Requester requester = context.asker(request, view, asked.showFlags());
+    Requester requester = context.requester(request, view, asked.showFlags());
     if (NodeAnswers.denied(state, requester)) {
       return Answer.returnCode(SlurmError.ESLURM_ACCESS_DENIED);
     }
@@ -77,7 +77,7 @@ public final class NodeInfoHandlers {
   private Answer node(Request request) {
     NodeInfoSingleRequest asked = (NodeInfoSingleRequest) request.body();
     ClusterState state = context.snapshots().current();
-    Requester requester = context.asker(request, state, asked.showFlags());
+    Requester requester = context.requester(request, state, asked.showFlags());
     if (NodeAnswers.denied(state, requester)) {
       return Answer.returnCode(SlurmError.ESLURM_ACCESS_DENIED);
     }
@@ -89,7 +89,7 @@ public final class NodeInfoHandlers {
   private Answer partitions(Request request) {
     PartitionInfoRequest asked = (PartitionInfoRequest) request.body();
     ClusterState state = context.snapshots().current();
-    Requester requester = context.asker(request, state, asked.showFlags());
+    Requester requester = context.requester(request, state, asked.showFlags());
     if (PartitionAnswers.denied(state, requester)) {
       return Answer.returnCode(SlurmError.ESLURM_ACCESS_DENIED);
     }
@@ -105,7 +105,7 @@ public final class NodeInfoHandlers {
   /** Lists without functions stand for themselves. */
   private Answer expanded(Request request) {
     ClusterState state = context.snapshots().current();
-    if (NodeAnswers.denied(state, context.asker(request, state, 0))) {
+    if (NodeAnswers.denied(state, context.requester(request, state, 0))) {
       return Answer.returnCode(SlurmError.ESLURM_ACCESS_DENIED);
     }
     String text =

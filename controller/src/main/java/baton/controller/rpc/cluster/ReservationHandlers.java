@@ -63,7 +63,7 @@ public final class ReservationHandlers {
         lastUpdate, state.facts(), state.facts().reservationsChanged())) {
       return Replies.refusedNow(SlurmError.SLURM_NO_CHANGE_IN_DATA);
     }
-    Requester requester = context.asker(request, state, 0);
+    Requester requester = context.requester(request, state, 0);
     return ReservationAnswers.areWithheld(state, requester)
         ? callerName(request).thenApply(name -> answer(state, requester, name))
         : Replies.now(answer(state, requester, null));

@@ -88,7 +88,7 @@ public final class UnconfiguredFeatureHandlers {
     return Answer.of(
         MessageType.RESPONSE_FRONT_END_INFO,
         FrontEndInfoResponse.builder()
-            .lastUpdate(context.asker(request, state, 0).asOf().getEpochSecond())
+            .lastUpdate(context.requester(request, state, 0).asOf().getEpochSecond())
             .build());
   }
 }

@@ -27,7 +27,7 @@ import java.util.function.Function;
  * @param configuration the configuration files
  * @param administration the controller itself
  * @param identities users of this host
- * @param time this host's clock; handlers take {@link #now} for a command, {@link #asker} for a
+ * @param time this host's clock; handlers take {@link #now} for a command, {@link #requester} for a
  *     question
  * @param quarantine is told of those who cannot be shown
  */
@@ -67,12 +67,12 @@ public record RpcContext(
   }
 
   /** Who asks a question, and when. */
-  public Requester asker(Request request, ClusterState state, int showFlags) {
-    return asker(request, new BulkReads.View(state, time.now()), showFlags);
+  public Requester requester(Request request, ClusterState state, int showFlags) {
+    return requester(request, new BulkReads.View(state, time.now()), showFlags);
   }
 
   /** The same for a state that was read earlier. */
-  public Requester asker(Request request, BulkReads.View view, int showFlags) {
+  public Requester requester(Request request, BulkReads.View view, int showFlags) {
     return new Requester(
         request.caller().uid(),
         request.caller().gid(),

@@ -53,7 +53,7 @@ public final class JobDetailHandlers {
     return context.answer(
         MessageType.RESPONSE_JOB_STATE,
         failures ->
-            JobAnswers.states(state, context.asker(request, state, 0), asked.jobs(), failures));
+            JobAnswers.states(state, context.requester(request, state, 0), asked.jobs(), failures));
   }
 
   private Answer steps(Request request) {
@@ -64,7 +64,7 @@ public final class JobDetailHandlers {
       return Answer.returnCode(SlurmError.SLURM_NO_CHANGE_IN_DATA);
     }
     StepId step = asked.stepId();
-    Requester requester = context.asker(request, state, asked.showFlags());
+    Requester requester = context.requester(request, state, asked.showFlags());
     Failures failures = new Failures();
     Optional<JobStepInfoResponse> steps =
         JobTarget.idOf(state, step.jobId(), step.sluid())

@@ -46,7 +46,7 @@ public final class JobInfoHandlers {
         asked.lastUpdate(), state.facts(), state.facts().jobsChanged())) {
       return Answer.returnCode(SlurmError.SLURM_NO_CHANGE_IN_DATA);
     }
-    Requester requester = context.asker(request, view, asked.showFlags());
+    Requester requester = context.requester(request, view, asked.showFlags());
     return jobs(
         asked.jobIds() == null
             ? answers.all(state, requester)
@@ -57,7 +57,8 @@ public final class JobInfoHandlers {
     JobIdMessage asked = (JobIdMessage) request.body();
     ClusterState state = context.snapshots().current();
     return JobTarget.idOf(state, asked.jobId(), asked.sluid())
-        .flatMap(id -> answers.single(state, context.asker(request, state, asked.showFlags()), id))
+        .flatMap(
+            id -> answers.single(state, context.requester(request, state, asked.showFlags()), id))
         .map(JobInfoHandlers::jobs)
         .orElseGet(() -> Answer.returnCode(SlurmError.ESLURM_INVALID_JOB_ID));
   }
@@ -65,7 +66,7 @@ public final class JobInfoHandlers {
   private Answer ofUser(Request request, BulkReads.View view) {
     JobUserIdMessage asked = (JobUserIdMessage) request.body();
     ClusterState state = view.state();
-    Requester requester = context.asker(request, view, asked.showFlags());
+    Requester requester = context.requester(request, view, asked.showFlags());
     return jobs(answers.ofUser(state, requester, asked.userId()));
   }
 

@@ -31,7 +31,7 @@ public final class PriorityHandlers {
 
   private Answer accounting(Request request) {
     ClusterState state = context.snapshots().current();
-    Requester requester = context.asker(request, state, 0);
+    Requester requester = context.requester(request, state, 0);
     AssociationManagerRequest asked = (AssociationManagerRequest) request.body();
     return context.answer(
         MessageType.RESPONSE_ASSOC_MGR_INFO,
@@ -40,7 +40,7 @@ public final class PriorityHandlers {
 
   private Answer shares(Request request) {
     ClusterState state = context.snapshots().current();
-    Requester requester = context.asker(request, state, 0);
+    Requester requester = context.requester(request, state, 0);
     SharesRequest asked = (SharesRequest) request.body();
     return context.answer(
         MessageType.RESPONSE_SHARE_INFO,
@@ -50,7 +50,7 @@ public final class PriorityHandlers {
   private Answer factors(Request request) {
     PriorityFactorsRequest asked = (PriorityFactorsRequest) request.body();
     ClusterState state = context.snapshots().current();
-    Requester requester = context.asker(request, state, 0);
+    Requester requester = context.requester(request, state, 0);
     return context.answer(
         MessageType.RESPONSE_PRIORITY_FACTORS,
         failures -> PriorityAnswers.of(state, requester, asked, failures));

@@ -60,7 +60,7 @@ public final class WillRunHandlers {
   private CompletionStage<Answer> answer(Request request, ClusterState state, JobRequest job) {
     SubmitJob submission =
         SubmitJob.builder()
-            .time(context.asker(request, state, 0).now())
+            .time(context.requester(request, state, 0).now())
             .caller(RequestAuthorization.caller(request, state))
             .request(job)
             .build();
@@ -80,7 +80,7 @@ public final class WillRunHandlers {
     if (outcome.reply() instanceof Reply.JobFailed failed
         && Reservations.PROBLEM.equals(failed.text())) {
       SlurmError bar =
-          ReservationAccess.barEverywhere(
+          ReservationAccess.denialEverywhere(
               open, JobQos.each(open, outcome.next().jobs().require(failed.jobId())));
       return Answer.returnCode(bar == null ? SlurmError.ESLURM_RESERVATION_INVALID : bar);
     }

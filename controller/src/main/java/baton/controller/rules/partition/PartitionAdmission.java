@@ -36,14 +36,15 @@ public final class PartitionAdmission {
           PartitionAdmission::limits,
           PartitionAdmission::state,
           PartitionAdmission::memory,
-          PartitionAdmission::guests);
+          PartitionAdmission::accountAndQos);
 
   private final ClusterState state;
-  private final boolean strangersAreTold;
+  private final boolean explainsAllowGroups;
 
   public PartitionAdmission(ClusterState state) {
     this.state = state;
-    this.strangersAreTold = Behaviour.STRANGERS_MAY_QUEUE.in(EmulatedRelease.of(state.config()));
+    this.explainsAllowGroups =
+        Behaviour.JOBS_OUTSIDE_ALLOW_GROUPS_MAY_QUEUE.in(EmulatedRelease.of(state.config()));
   }
 
   /** One reason to keep a job out; null if it is none. */
@@ -98,14 +99,14 @@ public final class PartitionAdmission {
    *
    * @param partition as it is for this job ({@link JobsPartition}); null for one that is gone
    */
-  public Denial bar(Candidate job, Partition partition) {
+  public Denial denial(Candidate job, Partition partition) {
     if (partition == null) {
       return new Denial(JobReason.PARTITION_CONFIG, SlurmError.ESLURM_INVALID_PARTITION_NAME);
     }
     for (Check check : CHECKS) {
-      Denial bar = check.of(this, job, partition);
-      if (bar != null) {
-        return bar;
+      Denial denial = check.of(this, job, partition);
+      if (denial != null) {
+        return denial;
       }
     }
     return null;
@@ -119,15 +120,15 @@ public final class PartitionAdmission {
    *     caller passes the rest over
    */
   public SlurmError refusal(Candidate job, Partition partition, boolean enforced) {
-    Denial bar = limits(job, partition);
-    if (bar == null && enforced) {
+    Denial denial = limits(job, partition);
+    if (denial == null && enforced) {
       String mandatory = RequiredNodes.mandatory(job.request(), state.facts().format());
       if (!PartitionLimits.hasAll(state, partition, mandatory)) {
         return SlurmError.ESLURM_REQUESTED_NODES_NOT_IN_PARTITION;
       }
-      bar = guests(job, partition);
+      denial = accountAndQos(job, partition);
     }
-    return bar == null ? null : bar.error();
+    return denial == null ? null : denial.error();
   }
 
   /** Who may come in, how large a job may be and how long. */
@@ -184,23 +185,23 @@ public final class PartitionAdmission {
         : new Denial(JobReason.MAX_MEMORY_PER_LIMIT, SlurmError.ESLURM_INVALID_TASK_MEMORY);
   }
 
-  private Denial guests(Candidate job, Partition partition) {
-    return guests(job.whose(), partition);
+  private Denial accountAndQos(Candidate job, Partition partition) {
+    return accountAndQos(job.whose(), partition);
   }
 
   /** AllowAccounts, AllowQos and their opposites. */
-  public Denial guests(CountedFor whose, Partition partition) {
+  public Denial accountAndQos(CountedFor whose, Partition partition) {
     JobReason reason = AllowedAccounts.reason(state, partition, whose);
     return reason == null ? null : new Denial(reason, AllowedAccounts.error(reason));
   }
 
   /** What is said besides of a job that waits; null for nothing. */
-  public String text(Denial bar, Candidate job, Partition partition) {
-    return switch (bar.reason()) {
+  public String text(Denial denial, Candidate job, Partition partition) {
+    return switch (denial.reason()) {
       case QOS_NOT_ALLOWED -> AllowedAccounts.qosText(state, partition, job.whose());
       case ACCOUNT_NOT_ALLOWED -> AllowedAccounts.accountText(state, partition, job.whose());
       case PARTITION_CONFIG ->
-          strangersAreTold ? PartitionLimits.strangerText(job.request(), partition) : null;
+          explainsAllowGroups ? PartitionLimits.allowGroupsText(job.request(), partition) : null;
       default -> null;
     };
   }

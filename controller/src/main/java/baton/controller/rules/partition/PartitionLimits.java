@@ -92,14 +92,14 @@ public final class PartitionLimits {
     if (PartitionFlag.NO_ROOT.isIn(partition.flags()) && request.userId().value() == 0) {
       return SlurmError.ESLURM_USER_ID_MISSING;
     }
-    if (isStranger(request, partition)) {
+    if (isOutsideAllowGroups(request, partition)) {
       return SlurmError.ESLURM_JOB_MISSING_REQUIRED_PARTITION_GROUP;
     }
     return submitsFrom(partition, request.submitHost()) ? null : SlurmError.ESLURM_ACCESS_DENIED;
   }
 
   /** True if the owner is in none of the groups that the partition is for. */
-  public static boolean isStranger(JobRequest request, Partition partition) {
+  public static boolean isOutsideAllowGroups(JobRequest request, Partition partition) {
     return partition != null
         && request.userId().value() != 0
         && !isFor(partition, request.userId(), request.groupId());
@@ -116,8 +116,8 @@ public final class PartitionLimits {
   }
 
   /** What slurmctld says from 23.02 of a job whose owner is in none of the groups; else null. */
-  public static String strangerText(JobRequest request, Partition partition) {
-    return isStranger(request, partition)
+  public static String allowGroupsText(JobRequest request, Partition partition) {
+    return isOutsideAllowGroups(request, partition)
         ? "uid %d not in group permitted to use this partition (%s). groups allowed: %s"
             .formatted(request.userId().value(), partition.name().value(), partition.allowGroups())
         : null;

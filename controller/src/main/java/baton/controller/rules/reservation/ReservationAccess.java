@@ -203,7 +203,7 @@ public final class ReservationAccess {
    *
    * @param each the job as it would start with each of its QOS
    */
-  public static SlurmError barEverywhere(ClusterState state, List<Job> each) {
+  public static SlurmError denialEverywhere(ClusterState state, List<Job> each) {
     Job job = each.get(0);
     List<Reservation> named = Reservations.namedBy(state.reservations(), job.request()).toList();
     SlurmError last = null;

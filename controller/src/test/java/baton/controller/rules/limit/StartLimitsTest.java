@@ -180,7 +180,8 @@ class StartLimitsTest {
               ? new PartitionAdmission.Denial(
                   JobReason.ACCOUNT_NOT_ALLOWED, SlurmError.ESLURM_INVALID_ACCOUNT)
               : null,
-          new PartitionAdmission(cluster.state()).guests(CountedFor.of(cluster.job(id)), main));
+          new PartitionAdmission(cluster.state())
+              .accountAndQos(CountedFor.of(cluster.job(id)), main));
     }
   }
 

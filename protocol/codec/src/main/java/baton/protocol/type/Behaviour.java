@@ -156,7 +156,7 @@ public enum Behaviour {
   /** Whose account a partition is not for reads the reason alone, and not which ones it is for. */
   ACCOUNTS_ARE_NOT_NAMED(V23_02),
   /** Who is not in the groups of a partition may queue there, and waits. */
-  STRANGERS_MAY_QUEUE(V23_02),
+  JOBS_OUTSIDE_ALLOW_GROUPS_MAY_QUEUE(V23_02),
   /** Nothing is judged in a change of a job that is not the caller's: it is refused. */
   STRANGERS_CHANGE_NOTHING(V23_02),
   /** A step is of the user who asks for it; before, root might name another. */
