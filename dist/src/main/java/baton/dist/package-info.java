@@ -1,2 +1,2 @@
-/** The baton command. */
+/** The {@code baton} command and its subcommands. */
 package baton.dist;

@@ -1,2 +1,5 @@
-/** StateSaveLocation and Baton's state: the edge that reads and writes files. */
+/**
+ * Imports slurmctld's StateSaveLocation into Baton's state and exports it back. Start at {@code
+ * StateImporter} and {@code StateExporter}.
+ */
 package baton.importer;

@@ -1,2 +1,5 @@
-/** Baton beside a live slurmctld: follows it, compares, and disturbs nothing. */
+/**
+ * Shadow mode: follows a live slurmctld and reports where Baton would behave differently, without
+ * changing the cluster. Start at {@code Shadow}.
+ */
 package baton.shadow;

@@ -1,2 +1,5 @@
-/** The machine as the group knows it: who it is, and what it was told. */
+/**
+ * The agent's connection to the controllers: its identity, controller discovery, and the last
+ * roster received.
+ */
 package baton.agent.group;

@@ -1,2 +1,2 @@
-/** How the machine itself stands, and its figures for Prometheus. */
+/** Health checks of the machine, and the agent's Prometheus metrics. */
 package baton.agent.health;

@@ -1,2 +1,2 @@
-/** The machine that the agent runs on: its files, programs and hardware. */
+/** Access to the agent's host: files, programs, daemons and hardware. */
 package baton.agent.host;

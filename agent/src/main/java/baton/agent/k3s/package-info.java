@@ -1,2 +1,2 @@
-/** Kubernetes beside Slurm: K3s' server and agents, joined over the mesh. */
+/** Runs Kubernetes beside Slurm: configures K3s servers and agents over the mesh. */
 package baton.agent.k3s;

@@ -1,2 +1,2 @@
-/** The mesh: WireGuard between all machines, with keys that change without a pause. */
+/** Maintains the WireGuard mesh between all machines, and rotates its keys without downtime. */
 package baton.agent.mesh;

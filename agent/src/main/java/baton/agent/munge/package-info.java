@@ -1,2 +1,2 @@
-/** One key for munge on all machines, changed without a credential that fails. */
+/** Installs the cluster's munge key, and rotates it without rejecting valid credentials. */
 package baton.agent.munge;

@@ -1,2 +1,4 @@
-/** Slurm's configuration and daemons on a machine, and the controller where one is to run. */
+/**
+ * Reconciles a machine's Slurm configuration, its slurmd and, if it has that role, its controller.
+ */
 package baton.agent.slurm;

@@ -1,5 +1,5 @@
 /**
- * How commands and other modules reach the cluster state, in running controllers or in a data
+ * Gives commands and other modules access to the cluster state, in running controllers or in a data
  * directory.
  */
 package baton.controller.access;

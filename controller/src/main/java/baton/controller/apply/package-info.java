@@ -1,6 +1,6 @@
 /**
- * How a command changes the state: {@link baton.controller.apply.StateMachine} finds its rule. Here
- * stand the rules about the cluster as a whole; those about jobs, nodes, steps and reservations
- * have packages of their own, and none of them knows this one.
+ * Applies commands to the state. {@link baton.controller.apply.StateMachine} finds the rule for
+ * each command. This package has the cluster-wide rules. Those for jobs, nodes, steps and
+ * reservations are in subpackages, which do not depend on this one.
  */
 package baton.controller.apply;

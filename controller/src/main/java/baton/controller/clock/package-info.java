@@ -1,2 +1,5 @@
-/** The injected time source, and the loop that background work runs in. */
+/**
+ * The injected {@code TimeSource}, and {@code WorkerRunner}, the loop that runs a background
+ * worker.
+ */
 package baton.controller.clock;

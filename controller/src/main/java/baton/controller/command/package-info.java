@@ -1,5 +1,5 @@
 /**
- * What can be asked of the state machine. The records are generated from {@code
- * src/main/schema/command}.
+ * The commands of the state machine, which are stored in the Raft log. The records are generated
+ * from {@code src/main/schema/command}.
  */
 package baton.controller.command;

@@ -1,5 +1,5 @@
 /**
- * Slurm's configuration files, read as Slurm reads them, as typed values with the file and line of
- * whatever is wrong.
+ * Reads Slurm's configuration files into typed values, as Slurm does. Errors name the file and
+ * line.
  */
 package baton.controller.conf;

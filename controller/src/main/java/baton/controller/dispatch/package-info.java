@@ -1,5 +1,6 @@
 /**
- * What a leader does to nodes: sends what the state owes them until they have answered, and keeps
- * them in view. Nothing here decides; answers become commands.
+ * Executes effects on the leader. An effect is pending work recorded in the state, such as a job
+ * launch; it is retried until it is answered. This package makes no decisions: responses become
+ * commands. Start at {@code Dispatcher}.
  */
 package baton.controller.dispatch;

@@ -1,2 +1,5 @@
-/** What happens when the controller finds itself or its surroundings wrong; injected everywhere. */
+/**
+ * Handles internal errors. {@code FaultHandler} logs a fault or stops the controller; {@code
+ * Quarantine} confines a bug to one record.
+ */
 package baton.controller.fault;

@@ -1,2 +1,4 @@
-/** What is told over HTTP, by a controller and by a shadow. */
+/**
+ * The HTTP server that serves metrics and status pages, for example in a controller or a shadow.
+ */
 package baton.controller.http;

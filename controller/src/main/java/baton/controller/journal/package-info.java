@@ -1,2 +1,5 @@
-/** The state and its commands as bytes, and the log as the controller sees it. */
+/**
+ * Serializes the state and its commands, and provides {@code ClusterLog}, the controller's
+ * interface to the replicated log.
+ */
 package baton.controller.journal;

@@ -1,2 +1,5 @@
-/** What only the leader does by itself: plan, and notice that something is due. */
+/**
+ * Background work of the leader: {@code SchedulerWorker} runs the scheduler, and {@code
+ * TimerWorker} submits commands when deadlines pass.
+ */
 package baton.controller.leader;

@@ -1,5 +1,5 @@
 /**
- * What machines that run an agent and the group say to each other, at the controllers' control
- * endpoint: both ends of it, and what the leader does then.
+ * The protocol between node agents and the control endpoint, and the leader's management of
+ * machines, such as key rotation.
  */
 package baton.controller.machine;

@@ -1,2 +1,5 @@
-/** Puts a controller together; the only place that starts threads and listens. */
+/**
+ * Assembles a controller from its components, starts its threads and opens its ports. Start at
+ * {@code Controller}.
+ */
 package baton.controller.main;

@@ -1,2 +1,5 @@
-/** The state as a value. The records are generated from {@code src/main/schema/model}. */
+/**
+ * The immutable cluster state; {@code ClusterState} is its root. The records are generated from
+ * {@code src/main/schema/model}.
+ */
 package baton.controller.model;

@@ -1,2 +1,5 @@
-/** Answers to questions, made from a snapshot: what each user may see, as his release shows it. */
+/**
+ * Builds responses for squeue, sinfo and other readers from a state snapshot, according to the
+ * user's permissions and the client's release.
+ */
 package baton.controller.query;

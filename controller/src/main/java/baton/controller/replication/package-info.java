@@ -1,6 +1,6 @@
 /**
- * The state, replicated: commands go into a Ratis log, are applied in its order on every replica,
- * and the new state is published as a reference. Nothing of Ratis is visible outside this package
- * (ADR 0022).
+ * Replicates the state with Raft. {@code Replicator} appends commands to a Ratis log; every replica
+ * applies them in order and publishes the new state. No Ratis type is visible outside this package
+ * and its subpackages (ADR 0022).
  */
 package baton.controller.replication;

@@ -1,2 +1,5 @@
-/** What this host is told of its controller: the log of jobs, systemd, the package's scripts. */
+/**
+ * Local reporting: job and request log lines, systemd status, and the ownership file for package
+ * scripts.
+ */
 package baton.controller.report;

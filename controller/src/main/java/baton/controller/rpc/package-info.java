@@ -1,2 +1,5 @@
-/** One handler per message: what comes in becomes a query of the snapshot or a command. */
+/**
+ * Handles Slurm RPCs, with one handler per message type. A request becomes a query of the state
+ * snapshot or a command.
+ */
 package baton.controller.rpc;

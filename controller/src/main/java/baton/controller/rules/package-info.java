@@ -1,2 +1,5 @@
-/** Rules that only read: what is true of a job, a node or a setting, for all who ask. */
+/**
+ * Slurm's semantics as pure, read-only functions, shared by the state machine, the scheduler and
+ * queries.
+ */
 package baton.controller.rules;

@@ -1,5 +1,5 @@
 /**
- * What stands on disk beside the log: snapshot files, and the scripts and environments that are too
- * big for the heap (ADR 0021).
+ * Files beside the Raft log: snapshots, backups, and {@code BlobStore}, which keeps job scripts and
+ * environments off the heap (ADR 0021).
  */
 package baton.controller.snapshot;

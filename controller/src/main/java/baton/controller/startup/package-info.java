@@ -1,5 +1,4 @@
 /**
- * What a controller needs to start or reconfigure: options, slurm.conf, and the check for other
- * controllers.
+ * Startup and reconfiguration: options, loading slurm.conf, and the check for foreign controllers.
  */
 package baton.controller.startup;

@@ -1,2 +1,2 @@
-/** Auditors: they keep books of their own about what happens, and trust nobody else's. */
+/** Auditors for tests. They check invariants against their own independent record of events. */
 package baton.controller.check;

@@ -1,2 +1,2 @@
-/** Compares what real clients print when slurmctld answers them and when Baton does. */
+/** Compares the output of real clients against slurmctld with their output against Baton. */
 package baton.controller.differential;

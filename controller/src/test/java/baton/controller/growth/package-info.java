@@ -1,5 +1,5 @@
 /**
- * What events cost in a cluster of any size: {@code Events} lists them, {@code EventGrowthTest}
- * counts what each looks at, {@code EventGrowthBench} measures its time.
+ * Checks how the cost of events grows with cluster size. {@code Events} lists them, {@code
+ * EventGrowthTest} counts their work, and {@code EventGrowthBench} times them.
  */
 package baton.controller.growth;

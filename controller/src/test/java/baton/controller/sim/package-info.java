@@ -1,5 +1,5 @@
 /**
- * The deterministic simulation: production's controllers among simulated nodes, users, disks and
- * networks, in virtual time and from one seed.
+ * The deterministic simulation. It runs production controllers with simulated nodes, users, disks
+ * and networks, in virtual time and from one seed.
  */
 package baton.controller.sim;

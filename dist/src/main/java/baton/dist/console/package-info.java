@@ -1,2 +1,2 @@
-/** What commands print, read and answer to, whatever they are about. */
+/** Helpers for all subcommands: tables, JSON, progress lines, logging, signals and exit codes. */
 package baton.dist.console;

@@ -1,2 +1,2 @@
-/** What commands do with this host's systemd. */
+/** Access to this host's systemd units and installed Slurm version. */
 package baton.dist.host;

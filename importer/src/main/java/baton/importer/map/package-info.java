@@ -1,2 +1,2 @@
-/** What slurmctld saved, and what the model knows of the same thing. Pure. */
+/** Converts between slurmctld's saved records and Baton's model, without I/O. */
 package baton.importer.map;

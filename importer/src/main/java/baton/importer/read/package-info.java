@@ -1,2 +1,2 @@
-/** StateSaveLocation to records; damage is told, and what is whole is kept. */
+/** Parses a StateSaveLocation into records. It reports damage and keeps the intact records. */
 package baton.importer.read;

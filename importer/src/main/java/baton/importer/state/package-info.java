@@ -1,2 +1,2 @@
-/** The files of a StateSaveLocation: which there are, what each holds, what may be wrong in one. */
+/** Describes the files of a StateSaveLocation: their names, formats and possible faults. */
 package baton.importer.state;

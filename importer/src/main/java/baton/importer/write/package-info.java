@@ -1,2 +1,2 @@
-/** Records to the files that slurmctld of a named release loads. */
+/** Writes records as state files for a given slurmctld release. */
 package baton.importer.write;

@@ -1,5 +1,5 @@
 /**
- * What Baton would have answered against what slurmctld did: field by field, each difference judged
- * by the rules in {@code rules.txt}.
+ * Compares Baton's responses and scheduling decisions with slurmctld's. The rules in {@code
+ * rules.txt} classify each difference.
  */
 package baton.shadow.compare;

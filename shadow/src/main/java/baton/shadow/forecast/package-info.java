@@ -1,2 +1,2 @@
-/** What Baton would do with a copied cluster, in simulated time. */
+/** Runs a copy of the cluster in simulated time to predict how Baton would schedule its jobs. */
 package baton.shadow.forecast;

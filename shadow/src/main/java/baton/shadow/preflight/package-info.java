@@ -1,7 +1,7 @@
 /**
- * What must be known of a cluster before Baton takes it over. Nothing here changes anything.
+ * Read-only checks of whether Baton can take over a cluster.
  *
- * <p>Each {@link baton.shadow.preflight.Check} looks at one side of it; the command and the
- * takeover run the same ones.
+ * <p>Each {@link baton.shadow.preflight.Check} covers one aspect. The preflight and takeover
+ * commands run the same checks.
  */
 package baton.shadow.preflight;

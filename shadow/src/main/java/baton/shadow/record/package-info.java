@@ -1,2 +1,2 @@
-/** What slurmctld saved over days, kept so that it can be played again. */
+/** Archives slurmctld's saved states for later replay. */
 package baton.shadow.record;

@@ -1,5 +1,5 @@
 /**
- * Passes what clients and slurmctld say to each other on, byte for byte, and keeps a copy for the
- * comparison. Nothing here looks into the bytes.
+ * Forwards traffic between clients and slurmctld unchanged, and captures a copy for comparison. It
+ * does not decode messages.
  */
 package baton.shadow.relay;

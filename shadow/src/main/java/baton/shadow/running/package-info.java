@@ -1,5 +1,5 @@
 /**
- * Who runs a cluster now: the controllers of slurm.conf, asked as a client does. Controllers of
- * Baton are asked in the same way.
+ * Finds the active controller, slurmctld or Baton, by querying the hosts in slurm.conf as a client
+ * does.
  */
 package baton.shadow.running;

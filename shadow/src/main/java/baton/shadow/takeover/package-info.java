@@ -1,6 +1,6 @@
 /**
- * A cluster goes from slurmctld to controllers that stand by, and back. Who runs it is a committed
- * fact of the controllers' state, and a mark in slurmctld's StateSaveLocation keeps that one from
- * starting meanwhile (ADR 0039).
+ * Migrates a cluster from slurmctld to standby controllers ({@code Takeover}) and back ({@code
+ * Handback}). Ownership is committed in the replicated state. A marker in StateSaveLocation
+ * prevents slurmctld from starting while Baton runs the cluster (ADR 0039).
  */
 package baton.shadow.takeover;

@@ -1,2 +1,2 @@
-/** What becomes of accounting as the state changes: what slurmdbd is told, and what it tells. */
+/** Queues records for slurmdbd, applies its associations and QOS to the state, and counts usage. */
 package baton.controller.apply.accounting;

@@ -1,2 +1,2 @@
-/** The records that the tasks of a job array have. */
+/** Splits tasks off a job array and maintains their job records. */
 package baton.controller.apply.array;

@@ -1,2 +1,2 @@
-/** What a node is fit for: whether it gets new work, and must be powered up for it. */
+/** Changes a node's availability: draining, faults, reasons and power-up. */
 package baton.controller.apply.health;

@@ -1,2 +1,5 @@
-/** How jobs start, run, stop, end, and go back into the queue. */
+/**
+ * Job state transitions: start, launch, completion and requeue, and their consequences for
+ * dependent jobs.
+ */
 package baton.controller.apply.job;

@@ -1,2 +1,2 @@
-/** Rules for the machines that run an agent: who belongs to the cluster, and with which keys. */
+/** Applies commands about machines that run an agent: membership and keys. */
 package baton.controller.apply.machine;

@@ -1,2 +1,5 @@
-/** What is heard from nodes and said about them, and what it means for the jobs there. */
+/**
+ * Node state transitions and their consequences for jobs: registration, updates, failures, reboots
+ * and power saving.
+ */
 package baton.controller.apply.node;

@@ -1,2 +1,5 @@
-/** Who is to be told of what happens: users by mail, waiting clients, programs of the site. */
+/**
+ * Turns state changes into notifications: mail, messages to waiting clients, triggers and site
+ * scripts.
+ */
 package baton.controller.apply.notice;

@@ -1,2 +1,2 @@
-/** Reservations: made, changed, repeated, and over. */
+/** Creates, updates, repeats and ends reservations. */
 package baton.controller.apply.reservation;

@@ -1,2 +1,2 @@
-/** How large one command may be, so that no entry of the log fills the heap or takes minutes. */
+/** Limits the size of a command, so that no log entry fills the heap or takes minutes to apply. */
 package baton.controller.apply.size;

@@ -1,2 +1,2 @@
-/** Steps of jobs: made, signalled, and ended. */
+/** Creates, signals and ends job steps. */
 package baton.controller.apply.step;

@@ -1,2 +1,5 @@
-/** How jobs come in: one by one, as components of one, or from a crontab. */
+/**
+ * Validates submissions, fills in defaults and creates jobs, including heterogeneous and scrontab
+ * jobs.
+ */
 package baton.controller.apply.submission;

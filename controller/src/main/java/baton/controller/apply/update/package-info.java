@@ -1,2 +1,2 @@
-/** What users and administrators change of jobs, whole arrays included. */
+/** Applies changes that users and administrators make to jobs and job arrays. */
 package baton.controller.apply.update;

@@ -1,2 +1,2 @@
-/** The lines of slurm.conf that define nodes and partitions. */
+/** Parses the node and partition lines of slurm.conf, and gres.conf. */
 package baton.controller.conf.node;

@@ -1,2 +1,2 @@
-/** The configuration as clients are shown it. */
+/** Builds the configuration that {@code scontrol show config} displays. */
 package baton.controller.conf.shown;

@@ -1,2 +1,5 @@
-/** The text of Slurm's files: lines, keys, values, and where each stands. */
+/**
+ * Splits Slurm's configuration files into keys and values with their positions, and lists the known
+ * keys.
+ */
 package baton.controller.conf.text;

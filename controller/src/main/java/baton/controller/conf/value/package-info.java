@@ -1,2 +1,2 @@
-/** Settings that are words of a list, as the values that they stand for. */
+/** Parses settings that are keywords or flag lists, such as DebugFlags and PreemptMode. */
 package baton.controller.conf.value;

@@ -1,2 +1,2 @@
-/** What waiting sruns and sallocs are told, and whether they are still there. */
+/** Notifies waiting srun and salloc clients, and detects those that are gone. */
 package baton.controller.dispatch.client;

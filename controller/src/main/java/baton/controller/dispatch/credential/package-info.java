@@ -1,2 +1,2 @@
-/** The credentials that nodes check before they start anything. */
+/** Builds and signs the credentials that slurmd verifies before it starts a job or step. */
 package baton.controller.dispatch.credential;

@@ -1,2 +1,4 @@
-/** What the leader says to slurmdbd and hears from it. */
+/**
+ * The leader's connection to slurmdbd: sends queued records and loads associations, users and QOS.
+ */
 package baton.controller.dispatch.dbd;

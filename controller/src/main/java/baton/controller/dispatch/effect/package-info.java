@@ -1,4 +1,2 @@
-/**
- * What all who pay effects have in common: a bug costs the effect that it is about, and no other.
- */
+/** Fault isolation for effects: an exception in one effect does not block the others. */
 package baton.controller.dispatch.effect;

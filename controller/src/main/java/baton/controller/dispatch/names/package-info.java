@@ -1,2 +1,2 @@
-/** What the name service says of hosts and users, for those who must not wait for it. */
+/** Caches host and user lookups for threads that must not block on the name service. */
 package baton.controller.dispatch.names;

@@ -1,2 +1,4 @@
-/** What nodes are sent, and what becomes of a launch that was not answered. */
+/**
+ * Sends launches and other requests to slurmd, monitors nodes, and recovers unanswered launches.
+ */
 package baton.controller.dispatch.node;

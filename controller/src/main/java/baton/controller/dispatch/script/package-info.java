@@ -1,2 +1,2 @@
-/** Programs of the site that the leader runs. */
+/** Runs site programs on the leader, such as PrologSlurmctld, MailProg and SuspendProgram. */
 package baton.controller.dispatch.script;

@@ -1,2 +1,2 @@
-/** Numbers and amounts of the accounting database. */
+/** Value types for accounting: database ids and TRES amounts. */
 package baton.controller.model.accounting;

@@ -1,5 +1,5 @@
 /**
- * The immutable tables that the cluster state is made of. The library behind them is named here and
- * nowhere else (ADR 0020).
+ * The immutable tables of the cluster state. Only this package uses the underlying collection
+ * library (ADR 0020).
  */
 package baton.controller.model.collection;

@@ -1,2 +1,2 @@
-/** Bits that Slurm keeps beside the states of jobs, nodes, steps and reservations. */
+/** Types for Slurm's flag bits of jobs, nodes, steps, reservations and settings. */
 package baton.controller.model.flag;

@@ -1,2 +1,2 @@
-/** What a job's request and its place in an array are made of. Knows no stored record. */
+/** Value types for jobs, such as dependencies and array tasks. They depend on no stored record. */
 package baton.controller.model.job;

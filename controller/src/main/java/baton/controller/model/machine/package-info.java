@@ -1,2 +1,2 @@
-/** The machines of a cluster that run an agent. */
+/** The model of machines that run an agent: names, roles, mesh addresses and key rotation steps. */
 package baton.controller.model.machine;

@@ -1,2 +1,2 @@
-/** What can be given out, and how it is added, taken away and compared. Knows no stored record. */
+/** Allocatable resources and their arithmetic. These types depend on no stored record. */
 package baton.controller.model.resource;

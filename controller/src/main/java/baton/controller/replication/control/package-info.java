@@ -1,2 +1,5 @@
-/** The way into the group for those who are no member yet, or only ask. */
+/**
+ * The control endpoint and its clients. It serves non-members, such as joining controllers and
+ * administrative commands.
+ */
 package baton.controller.replication.control;

@@ -1,2 +1,2 @@
-/** Who belongs to a group of controllers, and how they reach one another. */
+/** Shared types of the Raft group: its members, settings, vote counting and network interface. */
 package baton.controller.replication.group;

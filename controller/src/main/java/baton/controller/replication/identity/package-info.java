@@ -1,2 +1,4 @@
-/** Who a controller is: its name, its key, and whom it trusts. */
+/**
+ * A controller's identity: name, key and certificate, the certificate authority, and join tokens.
+ */
 package baton.controller.replication.identity;

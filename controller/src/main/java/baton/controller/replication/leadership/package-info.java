@@ -1,2 +1,5 @@
-/** Who leads, and the proof that he still does. */
+/**
+ * Tracks leadership and confirms it with a quorum, so that a deposed leader does not act on stale
+ * state.
+ */
 package baton.controller.replication.leadership;

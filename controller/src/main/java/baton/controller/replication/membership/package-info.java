@@ -1,2 +1,2 @@
-/** How controllers form a group, join it, leave it, and are replaced. */
+/** Bootstraps a controller group, and adds, removes and replaces its members. */
 package baton.controller.replication.membership;

@@ -1,6 +1,6 @@
 /**
- * How controllers reach each other: one port with TLS 1.3, members known by certificates of the
- * cluster's own authority, and a control endpoint for those that have none yet (ADR 0032, ADR
- * 0033). Netty and Ratis' transport interface are hidden here.
+ * The transport between controllers: one TLS 1.3 peer port. Members authenticate with certificates
+ * from the cluster's certificate authority; others use the control endpoint (ADR 0032, ADR 0033).
+ * Hides Netty and the Ratis transport interface.
  */
 package baton.controller.replication.peer;

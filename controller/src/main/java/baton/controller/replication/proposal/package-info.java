@@ -1,2 +1,2 @@
-/** Commands on their way into the log. */
+/** Batches submitted commands into log entries and tracks their outcomes. */
 package baton.controller.replication.proposal;

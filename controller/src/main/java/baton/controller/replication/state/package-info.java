@@ -1,2 +1,5 @@
-/** The state that is replicated, and those who follow it. */
+/**
+ * The interface to the replicated state, its digest checks, and the feed that notifies listeners of
+ * changes.
+ */
 package baton.controller.replication.state;

@@ -1,2 +1,4 @@
-/** Log and snapshots on the disk: looked through before Ratis opens them. */
+/**
+ * Manages the Raft log and snapshots on disk, and checks them for damage before Ratis opens them.
+ */
 package baton.controller.replication.storage;

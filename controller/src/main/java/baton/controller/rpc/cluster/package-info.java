@@ -1,2 +1,2 @@
-/** Requests about the cluster, its nodes, partitions and reservations. */
+/** Handlers for requests about the cluster, its nodes, partitions and reservations. */
 package baton.controller.rpc.cluster;

@@ -1,2 +1,5 @@
-/** What handlers are made of: the table of them, and what they ask for. */
+/**
+ * Infrastructure for RPC handlers: routing ({@code HandlerTable}), authorization, replies and
+ * response caching.
+ */
 package baton.controller.rpc.handler;

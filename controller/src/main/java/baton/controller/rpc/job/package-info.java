@@ -1,2 +1,2 @@
-/** Requests about jobs and steps. */
+/** Handlers for requests about jobs and steps. */
 package baton.controller.rpc.job;

@@ -1,2 +1,2 @@
-/** What slurmd and slurmstepd tell the controller. */
+/** Handlers for messages from slurmd and slurmstepd, such as registrations and completions. */
 package baton.controller.rpc.node;

@@ -1,2 +1,2 @@
-/** Who may do and see what: one table for those who ask and for the rules of commands. */
+/** Authorization: one permission table for both queries and commands. */
 package baton.controller.rules.access;

@@ -1,4 +1,2 @@
-/**
- * What slurmdbd is told of jobs, steps, nodes and reservations: its messages, made from the state.
- */
+/** Builds slurmdbd messages about jobs, steps, nodes and reservations from the state. */
 package baton.controller.rules.accounting;

@@ -1,2 +1,2 @@
-/** Which nodes could run a job at all. */
+/** Decides which nodes could ever run a job, given its size, features, memory and GRES. */
 package baton.controller.rules.fit;

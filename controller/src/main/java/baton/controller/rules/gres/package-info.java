@@ -1,2 +1,2 @@
-/** Generic resources: what nodes have, what is asked for, and how both are written. */
+/** Generic resources (GRES): parses, validates and formats node inventories and requests. */
 package baton.controller.rules.gres;

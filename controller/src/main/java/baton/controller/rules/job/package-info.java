@@ -1,2 +1,2 @@
-/** What the states of a job mean, and what follows from their change. */
+/** Read-only job rules: state transitions, dependencies, arrays and cron schedules. */
 package baton.controller.rules.job;

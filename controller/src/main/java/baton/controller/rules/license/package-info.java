@@ -1,2 +1,2 @@
-/** Licences: how many there are, and how many are left. */
+/** Counts configured and free licences. */
 package baton.controller.rules.license;

@@ -1,2 +1,2 @@
-/** Limits of associations and QOS: what of them is used, and what they keep from starting. */
+/** Counts usage against association and QOS limits, and checks them at submission and start. */
 package baton.controller.rules.limit;

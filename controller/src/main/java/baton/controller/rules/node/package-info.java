@@ -1,2 +1,2 @@
-/** What the states of a node mean, and what it can hold. */
+/** Read-only node rules: states, capacity, power saving and node lists. */
 package baton.controller.rules.node;

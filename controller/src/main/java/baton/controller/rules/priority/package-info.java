@@ -1,2 +1,2 @@
-/** What a job's priority is made of. */
+/** Computes multifactor job priorities. */
 package baton.controller.rules.priority;

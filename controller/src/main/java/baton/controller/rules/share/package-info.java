@@ -1,2 +1,2 @@
-/** Fair share: what associations have used, and what that makes of their jobs' priorities. */
+/** Computes fair-share factors from association usage, with Fair Tree or the classic algorithm. */
 package baton.controller.rules.share;

@@ -1,2 +1,4 @@
-/** Trackable resources: what a job asks for and holds, counted, and what it is billed. */
+/**
+ * Trackable resources (TRES): computes a job's requested and allocated amounts, and its billing.
+ */
 package baton.controller.rules.tres;

@@ -1,2 +1,5 @@
-/** What is left of the nodes over time, in numbers alone: refuses times and nodes at a glance. */
+/**
+ * Tracks free node resources over time as counts, to rule out start times and nodes before the
+ * costlier node selection.
+ */
 package baton.controller.scheduler.profile;

@@ -1,2 +1,2 @@
-/** Which nodes and cores of them a job gets. */
+/** Selects the nodes and cores for a job. Start at {@code NodeSelector}. */
 package baton.controller.scheduler.select;

@@ -1,2 +1,2 @@
-/** What slurmctld saved of slurmdbd's: accounts, QOS, and what they have used. */
+/** Converts the accounting data that slurmctld saves: associations, QOS and usage. */
 package baton.importer.map.accounting;

@@ -1,2 +1,2 @@
-/** What slurmctld must be kept from doing with devices after a handback. */
+/** Keeps slurmctld from using a node after a handback until the node has reported its devices. */
 package baton.importer.map.device;

@@ -1,2 +1,2 @@
-/** What slurmctld's log knows and its saved state does not. Pure. */
+/** Finds job runs that are in slurmctld's log but missing from its saved state, without I/O. */
 package baton.importer.map.log;

@@ -1,2 +1,2 @@
-/** Triggers, to and from what slurmctld saves. */
+/** Converts triggers to and from slurmctld's saved records. */
 package baton.importer.map.trigger;

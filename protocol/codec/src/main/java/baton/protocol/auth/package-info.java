@@ -1,2 +1,4 @@
-/** Who speaks: credentials of messages, made and checked through munge, behind one interface. */
+/**
+ * Creates and verifies message credentials with munge, behind the {@code Authenticator} interface.
+ */
 package baton.protocol.auth;

@@ -1,2 +1,2 @@
-/** Bounded reading and writing of Slurm's primitives. */
+/** Reads and writes the primitive types of Slurm's wire format, with bounds checks. */
 package baton.protocol.buffer;

@@ -1,2 +1,2 @@
-/** What a peer may be told went wrong, by number and release. */
+/** Slurm's error codes and their numbers in each release. */
 package baton.protocol.error;

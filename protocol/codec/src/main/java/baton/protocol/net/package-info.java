@@ -1,5 +1,5 @@
 /**
- * Slurm's connections over Netty: frames, headers, a server and a client. Bodies are decoded only
- * after their credential was verified, and Netty itself shows nowhere in the interface.
+ * Slurm's network transport on Netty: frames, headers, a server and a client. A body is decoded
+ * only after its credential is verified. The interface exposes no Netty types.
  */
 package baton.protocol.net;

@@ -1,2 +1,5 @@
-/** Ids, quantities and other small immutable values that stand in messages. */
+/**
+ * Small immutable values used in messages, such as ids, host lists and bitmaps. {@code Behaviour}
+ * lists the differences between Slurm releases.
+ */
 package baton.protocol.type;

@@ -1,6 +1,6 @@
 /**
- * A load client for benchmarks and drills: submits jobs and asks for the queue as real clients do,
- * many at a time from one process, where starting an sbatch for each would measure fork and exec.
- * Started by {@code bin/lib/load}; part of the tests, so that it ships nowhere.
+ * A load generator for benchmarks and drills. It submits jobs and queries the queue concurrently
+ * from one process, so that fork and exec do not distort the results. Run by {@code bin/lib/load};
+ * not shipped.
  */
 package baton.protocol.load;

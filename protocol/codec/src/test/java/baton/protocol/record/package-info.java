@@ -1,7 +1,7 @@
 /**
- * The recorder: turns a packet capture of real Slurm programs into golden files.
+ * Turns a packet capture of real Slurm programs into golden files.
  *
- * <p>It knows frames and headers only, and reads them with code of its own: what the generated
- * codec believes must not decide what counts as evidence against it.
+ * <p>It parses only frames and headers, with its own code, so that the golden files are independent
+ * of the generated codec that they test.
  */
 package baton.protocol.record;

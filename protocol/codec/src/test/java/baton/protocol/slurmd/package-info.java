@@ -1,6 +1,5 @@
 /**
- * Thousands of slurmd played by one process, for drills and benchmarks of controllers: they speak
- * as slurmd and slurmstepd do, and run nothing. Started by {@code bin/lib/nodes}; part of the
- * tests, so that it ships nowhere.
+ * Simulates thousands of nodes in one process, for drills and benchmarks. They send the messages of
+ * slurmd and slurmstepd but run no jobs. Run by {@code bin/lib/nodes}; not shipped.
  */
 package baton.protocol.slurmd;

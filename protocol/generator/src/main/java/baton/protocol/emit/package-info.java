@@ -1,2 +1,2 @@
-/** Writes values, codecs, samples and the reference from checked schemas, one emitter for each. */
+/** Generates value classes, codecs, samples and reference pages from validated schemas. */
 package baton.protocol.emit;

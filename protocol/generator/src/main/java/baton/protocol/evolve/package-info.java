@@ -1,2 +1,2 @@
-/** Refuses silent change to a released layout. */
+/** Fails the build if a released layout changes unintentionally. */
 package baton.protocol.evolve;

@@ -1,2 +1,2 @@
-/** The command that the build runs. */
+/** The entry point of the code generator, which the build runs. */
 package baton.protocol.generator;

@@ -1,2 +1,2 @@
-/** Reads and checks schemas: types, ranges, order, conditions, limits. */
+/** Parses and validates schemas: types, ranges, order, conditions and limits. */
 package baton.protocol.schema;

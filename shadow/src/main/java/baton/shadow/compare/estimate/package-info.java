@@ -1,2 +1,2 @@
-/** What a replay needs and no saved state tells: it is estimated from what slurmctld did. */
+/** Estimates replay inputs that the saved state lacks, such as run times and scheduler latency. */
 package baton.shadow.compare.estimate;

@@ -1,2 +1,2 @@
-/** What slurmctld would give up when it starts on a state that Baton has written. */
+/** Predicts what slurmctld would lose when it starts from a state that Baton exported. */
 package baton.shadow.takeover.danger;

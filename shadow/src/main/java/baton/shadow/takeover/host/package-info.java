@@ -1,2 +1,2 @@
-/** What this host tells of slurmctld: its process, its log and its heartbeat. */
+/** Inspects slurmctld on this host: its process, log and heartbeat file. */
 package baton.shadow.takeover.host;

@@ -1,2 +1,2 @@
-/** Which nodes reservations have, and how they change. Starts of jobs need it too. */
+/** Selects and replaces the nodes of reservations. It is separate because job starts use it too. */
 package baton.controller.apply.reservation.nodes;

@@ -1,2 +1,2 @@
-/** Which cores and devices of a node a job gets when it asks for generic resources. */
+/** Selects a node's cores and devices for a job that requests generic resources. */
 package baton.controller.rules.gres.fit;

@@ -1,2 +1,2 @@
-/** Sending to a Slurm program, or to many through one another. */
+/** Sends messages to one Slurm program, or to many nodes through a forwarding tree. */
 package baton.protocol.net.client;

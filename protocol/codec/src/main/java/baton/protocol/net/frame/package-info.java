@@ -1,2 +1,2 @@
-/** Messages as they go over a connection: header, credential, body. */
+/** Encodes and decodes message frames: header, credential and body. */
 package baton.protocol.net.frame;

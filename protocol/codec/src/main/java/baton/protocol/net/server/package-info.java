@@ -1,2 +1,5 @@
-/** Listening to Slurm programs: bounded, checked, answered. */
+/**
+ * The Slurm RPC server: accepts connections, enforces limits, authenticates requests and writes
+ * replies.
+ */
 package baton.protocol.net.server;
