@@ -73,7 +73,7 @@ final class ClientAnswers implements AutoCloseable {
         LOG.debug("a connection is not compared: {}", notSlurm.getMessage());
       } catch (RuntimeException fault) {
         others.incrementAndGet();
-        LOG.warn("a connection is not compared", fault);
+        LOG.warn("skipping the comparison of a connection after an internal error", fault);
       } finally {
         overheard.forgotten().run();
       }

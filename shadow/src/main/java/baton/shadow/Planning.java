@@ -123,7 +123,7 @@ final class Planning {
   }
 
   private void failed(RuntimeException fault, Instant at) {
-    LOG.error("Baton's scheduler failed; its comparison begins with the next state", fault);
+    LOG.error("Baton's scheduler failed; the comparison restarts with the next state", fault);
     findings.addFault(DifferenceGroup.PLAN, fault, release, at);
   }
 
@@ -132,7 +132,7 @@ final class Planning {
       try {
         chronicle.get().add(state, at);
       } catch (IOException e) {
-        LOG.error("states are not recorded any more: {}", e.toString());
+        LOG.error("state recording has stopped: {}", e.toString());
         chronicle = Optional.empty();
       }
     }

@@ -304,7 +304,7 @@ public final class Shadow implements AutoCloseable {
       if (Site.isTakenOver(saveLocation)) {
         LOG.info("Baton's controllers run the cluster now: the comparison has ended");
         if (relay != null) {
-          LOG.warn("The relay closes. Give its clients the cluster's own slurm.conf.");
+          LOG.warn("The relay is closing. Switch its clients back to the cluster's slurm.conf.");
         }
         ended = true;
         stop.run();

@@ -67,14 +67,14 @@ public final class Deadlines {
     part(change, "unfinished jobs", DeferredFollowUps::timePassed);
     part(change, "jobs", same -> jobs(change, command));
     if (!command.limitsHold()) {
-      part(change, "limits on minutes", Deadlines::spentLimits);
+      part(change, "TRES-minute limits", Deadlines::spentLimits);
     }
     if (!command.namesJobs()) {
       part(change, "steps", Deadlines::steps);
     }
     part(change, "reservations", ReservationTimes::timePassed);
     part(change, "triggers", Triggers::timePassed);
-    part(change, "nodes that save power", NodePower::timePassed);
+    part(change, "power saving", NodePower::timePassed);
     part(change, "nodes to reboot", Reboots::timePassed);
     if (!command.namesJobs()) {
       part(change, "dependencies", Dependents::timePassed);
@@ -86,13 +86,13 @@ public final class Deadlines {
 
   /** A part goes through its records one by one; what it cannot do without keeps no other back. */
   private static void part(Change change, String what, Consumer<Change> part) {
-    change.attempt("passing time for", change, same -> what, part);
+    change.attempt("processing the timers of", change, same -> what, part);
   }
 
   private static void jobs(Change change, TimePassed command) {
     List<Job> due = new ArrayList<>();
     change.each(
-        "looking at the time of job",
+        "checking the timers of job",
         command.namesJobs()
             ? command.dueJobs().stream()
                 .distinct()
@@ -106,14 +106,14 @@ public final class Deadlines {
             due.add(job);
           }
         });
-    change.each("doing what time brings to job", due, Job::id, job -> fallDue(change, job));
+    change.each("handling an expired timer of job", due, Job::id, job -> fallDue(change, job));
   }
 
   private static void spentLimits(Change change) {
     Optional<SpentLimits> limits = SpentLimits.of(change.state(), change.now());
     if (limits.isPresent()) {
       change.each(
-          "looking at the limits on minutes of job",
+          "checking the TRES-minute limits of job",
           change.state().index().subsets().timed().values(),
           Job::id,
           job -> {
@@ -126,7 +126,7 @@ public final class Deadlines {
 
   private static void steps(Change change) {
     change.each(
-        "looking at the time of step",
+        "checking the timers of step",
         change.steps().values(),
         StepKey::of,
         step -> {
@@ -141,7 +141,7 @@ public final class Deadlines {
     List<NodeName> silent = new ArrayList<>();
     List<Node> resumed = new ArrayList<>();
     change.each(
-        "looking at the time of node",
+        "checking the timers of node",
         change.state().timedNodes(),
         Node::name,
         node -> {

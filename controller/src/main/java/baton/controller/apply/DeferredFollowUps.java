@@ -24,7 +24,7 @@ final class DeferredFollowUps {
     }
     // whoever cannot be finished now is noted again
     change.put(change.facts().toBuilder().unfinished(List.of()));
-    change.eachUntilDone("making up for job", jobs, id -> id, id -> again(change, id));
+    change.eachUntilDone("retrying deferred work for job", jobs, id -> id, id -> again(change, id));
   }
 
   private static void again(Change change, JobId id) {

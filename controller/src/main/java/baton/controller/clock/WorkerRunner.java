@@ -89,7 +89,7 @@ public final class WorkerRunner implements AutoCloseable {
     try {
       return worker.doWork();
     } catch (RuntimeException | StackOverflowError e) {
-      quarantine.failed("a round of the agent", worker.roleName(), null, e);
+      quarantine.failed("running worker", worker.roleName(), null, e);
       return 0;
     } catch (Error e) {
       quarantine.faults().fatal(worker.roleName(), e);

@@ -118,7 +118,7 @@ public final class SystemUsers implements UserLookup {
       try {
         entries = Getent.ask("passwd", keys, timeout);
       } catch (NameServiceFailure failure) {
-        LOG.warn("The names of {} users are not known: {}", asked.size(), failure.getMessage());
+        LOG.warn("Cannot look up the names of {} users: {}", asked.size(), failure.getMessage());
         return names;
       }
       for (String[] entry : entries) {

@@ -198,7 +198,7 @@ public final class Quarantine {
     }
     wasFull = true;
     fullNanos = now;
-    return "more than " + MOST_REMEMBERED + " are set aside: the others are not named";
+    return "more than " + MOST_REMEMBERED + " records are set aside; further ones are not logged";
   }
 
   private void forgetOld(long now) {

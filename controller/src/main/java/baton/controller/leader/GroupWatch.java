@@ -144,7 +144,7 @@ public final class GroupWatch implements Worker {
     int[] count = new int[1];
     boolean all =
         quarantine.each(
-            "looking at the groups of partition",
+            "resolving the groups of partition",
             seen.partitions().values(),
             Partition::name,
             partition -> {
@@ -156,7 +156,7 @@ public final class GroupWatch implements Worker {
             });
     all &=
         quarantine.each(
-            "looking at the groups of reservation",
+            "resolving the groups of reservation",
             seen.reservations().values(),
             Reservation::name,
             reservation -> {

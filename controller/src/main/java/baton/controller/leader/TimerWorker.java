@@ -47,9 +47,9 @@ import java.util.function.Predicate;
  * the time zone, which is a fact of a host and no part of the state.
  */
 public final class TimerWorker implements Worker {
-  private static final String TASK = "looking whether time brings something to";
+  private static final String TASK = "running the timer for";
   private static final String REPEATING = "repeating reservation";
-  private static final String CRON = "looking for the next run of job";
+  private static final String CRON = "computing the next run of job";
   private static final long ROUND_NANOS = Duration.ofSeconds(1).toNanos();
 
   /** For nodes and clients to answer again, once this controller can ask them. */
@@ -128,7 +128,7 @@ public final class TimerWorker implements Worker {
     }
     attempt("crontabs", () -> startCron(log.state(), instant));
     attempt("reservations", () -> repeatReservations(log.state(), instant));
-    attempt("the period of usage", () -> resetUsage(log.state(), instant));
+    attempt("the usage reset", () -> resetUsage(log.state(), instant));
     return done + underWay - before;
   }
 
@@ -158,7 +158,7 @@ public final class TimerWorker implements Worker {
   }
 
   private void passTime(ClusterState state, Instant now) {
-    boolean spent = isPerhapsDue("limits on minutes", () -> minutes.areSpent(state, now));
+    boolean spent = isPerhapsDue("TRES-minute limits", () -> minutes.areSpent(state, now));
     List<JobId> due = dueJobs(state, now);
     boolean concernsOthers =
         isStepDue(state, now)
@@ -179,7 +179,7 @@ public final class TimerWorker implements Worker {
   private void resetUsage(ClusterState state, Instant now) {
     Instant reset = UsagePeriod.over(state, now, zone);
     if (reset != null) {
-      submit(ResetUsage.builder().time(now).since(reset).build(), failing("the period of usage"));
+      submit(ResetUsage.builder().time(now).since(reset).build(), failing("the usage reset"));
     }
   }
 
@@ -271,7 +271,7 @@ public final class TimerWorker implements Worker {
           due.add(job.id());
         }
       } catch (RuntimeException | StackOverflowError cause) {
-        quarantine.failed("looking at the time of job", job.id(), job, cause);
+        quarantine.failed("checking the timers of job", job.id(), job, cause);
         due.add(job.id()); // the state decides, or it might keep its nodes for ever
       }
     }
@@ -296,8 +296,8 @@ public final class TimerWorker implements Worker {
             state.timedNodes(),
             Node::name,
             node -> Deadlines.isDue(state.config(), node, now))
-        || isPerhapsDue("reservations in force", () -> ReservationTimes.isDue(state, now))
-        || isPerhapsDue("nodes that save power", () -> NodePower.isDue(state, now));
+        || isPerhapsDue("active reservations", () -> ReservationTimes.isDue(state, now))
+        || isPerhapsDue("power saving", () -> NodePower.isDue(state, now));
   }
 
   /** To say that time has passed when nothing is due does no harm: so does who cannot tell. */
@@ -313,7 +313,7 @@ public final class TimerWorker implements Worker {
   /** Whether something is due for any of these. */
   private <T> boolean isAny(
       String kind, Iterable<T> records, Function<T, ?> subject, Predicate<T> isDue) {
-    String task = "looking at the time of " + kind;
+    String task = "checking the timers of " + kind;
     for (T record : records) {
       try {
         if (isDue.test(record)) {

@@ -45,7 +45,7 @@ import java.util.regex.Pattern;
  * with a step, and Kubernetes' server follows the lead where it is to.
  */
 public final class MachineReconciler implements Worker {
-  private static final String TASK = "looking after";
+  private static final String TASK = "reconciling";
   private static final Pattern HARDWARE_REASON =
       Pattern.compile("gres/gpu count |Low (RealMemory|CPUs|socket)");
   private static final Duration RESUME_EVERY = Duration.ofSeconds(2);
@@ -91,9 +91,9 @@ public final class MachineReconciler implements Worker {
     }
     reports.leads(group.term(), time.monotonicNanos());
     K3sSettings k3s = machines.settings().k3s();
-    return attempt("munge's key", () -> moveOn(machines, machines.settings().mungeKeys(), false))
-        + attempt("the mesh's keys", () -> moveOn(machines, machines.settings().meshKeys(), true))
-        + attempt("the place of K3s", () -> placeK3s(machines))
+    return attempt("the munge key", () -> moveOn(machines, machines.settings().mungeKeys(), false))
+        + attempt("the mesh keys", () -> moveOn(machines, machines.settings().meshKeys(), true))
+        + attempt("the K3s servers", () -> placeK3s(machines))
         + attempt("nodes with pods", () -> drainForPods(k3s))
         + attempt("nodes that lack GPUs", () -> drainForGpus(machines))
         + attempt("nodes to resume", () -> resume(machines.settings()));

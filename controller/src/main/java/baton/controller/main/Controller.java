@@ -696,7 +696,7 @@ public final class Controller implements AutoCloseable {
       try {
         toClose.pop().close();
       } catch (Exception e) {
-        LOG.warn("not closed cleanly", e);
+        LOG.warn("a component did not close cleanly", e);
       }
     }
   }

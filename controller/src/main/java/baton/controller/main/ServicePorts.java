@@ -144,7 +144,7 @@ final class ServicePorts implements StateFollower<ClusterState, Delta>, AutoClos
       } catch (InterruptedException e) {
         Thread.currentThread().interrupt();
       } catch (ExecutionException | TimeoutException e) {
-        LOG.warn("connections were cut off", e);
+        LOG.warn("closing client connections that did not finish in time", e);
       }
     }
     servers.forEach(SlurmServer::close);

@@ -42,7 +42,7 @@ public enum Format {
       }
     }
     throw new IllegalArgumentException(
-        "format " + value + " is of a later Baton: this one knows those up to " + newest().value);
+        "format " + value + " needs a newer Baton: this version supports up to " + newest().value);
   }
 
   /** The newest that is known here and is no later than that of a number. */

@@ -40,7 +40,7 @@ import java.util.function.ToLongFunction;
  * and counters that exist anyhow, so between two scrapes nothing is spent on them.
  */
 public final class ControllerMetrics {
-  private static final String TASK = "counting for /metrics";
+  private static final String TASK = "collecting metrics for";
 
   private final PrometheusMeterRegistry registry =
       new PrometheusMeterRegistry(PrometheusConfig.DEFAULT);

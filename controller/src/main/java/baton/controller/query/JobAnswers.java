@@ -21,7 +21,7 @@ import java.util.Set;
 
 /** Which jobs an asker gets to see; {@link JobView} tells how one looks. */
 public final class JobAnswers {
-  private static final String TASK = "deciding who may see job";
+  private static final String TASK = "checking the visibility of job";
 
   /** Beyond so many records an answer repeats none: a short question would fill the heap. */
   private static final int MOST_REPEATED = 100;

@@ -83,7 +83,7 @@ record NodeMarks(
     BitSet planned = new BitSet(state.order().size());
     Set<String> seen = new HashSet<>();
     failures.each(
-        "showing the nodes expected of job",
+        "showing the planned nodes of job",
         state.index().subsets().planned().values(),
         Job::id,
         job -> {

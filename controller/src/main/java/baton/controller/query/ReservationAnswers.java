@@ -43,7 +43,7 @@ public final class ReservationAnswers {
     boolean withheld = areWithheld(state, requester);
     List<ReservationInfo> shown = new ArrayList<>();
     failures.each(
-        "looking whether to show reservation",
+        "checking the visibility of reservation",
         state.reservations().values(),
         Reservation::name,
         reservation -> {

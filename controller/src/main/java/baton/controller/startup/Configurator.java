@@ -344,7 +344,7 @@ public final class Configurator implements StateFollower<ClusterState, Delta> {
       Thread.currentThread().interrupt();
       return false;
     } catch (ExecutionException | TimeoutException e) {
-      LOG.error("{} is not committed", command.getClass().getSimpleName(), e);
+      LOG.error("the commit of {} failed or timed out", command.getClass().getSimpleName(), e);
       return false;
     }
   }

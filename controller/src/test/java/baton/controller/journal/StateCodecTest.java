@@ -149,7 +149,7 @@ final class StateCodecTest {
     IOException refusal =
         assertThrows(IOException.class, () -> StateCodec.read(new ByteArrayInputStream(newer)));
     assertEquals(
-        "format 99 is of a later Baton: this one knows those up to " + Format.newest().value(),
+        "format 99 needs a newer Baton: this version supports up to " + Format.newest().value(),
         refusal.getMessage());
   }
 

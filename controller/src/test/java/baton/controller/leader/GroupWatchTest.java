@@ -153,7 +153,7 @@ final class GroupWatchTest {
     groups.put("chem", List.of(7L, 8L));
     later(Duration.ofMinutes(11));
     assertEquals(Longs.of(0, 7, 8, SLURM), allowed());
-    assertEquals(Map.of("looking at the groups of partition", 1), quarantine.counts());
+    assertEquals(Map.of("resolving the groups of partition", 1), quarantine.counts());
   }
 
   @Test

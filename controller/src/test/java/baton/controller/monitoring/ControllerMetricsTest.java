@@ -106,7 +106,7 @@ final class ControllerMetricsTest extends DispatcherScene {
               new RpcCounters(time.now()),
               new MemoryWatch(TimeSource.system()),
               () -> false);
-      String text = text(metrics, "telling of changes of the state the");
+      String text = text(metrics, "delivering state changes to");
       assertHas(text, "baton_set_aside{task=\"ending job\"} 1.0");
       assertHas(text, "baton_connections_open NaN");
       assertHas(text, "baton_leader 1.0");

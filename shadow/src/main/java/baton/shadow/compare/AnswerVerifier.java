@@ -222,7 +222,7 @@ public final class AnswerVerifier {
       Optional<OverheardMessage> answer = answers.answer(state, exchange, asker, host);
       return answer.map(told -> told.body() == null ? told.type() : told.body()).orElse(null);
     } catch (RuntimeException fault) {
-      LOG.warn("Baton would not have answered {}", exchange.type(), fault);
+      LOG.warn("Baton's handler for {} failed in the comparison", exchange.type(), fault);
       return "a fault: " + fault;
     }
   }

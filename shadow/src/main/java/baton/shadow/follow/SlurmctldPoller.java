@@ -206,7 +206,7 @@ public final class SlurmctldPoller {
       LOG.info("slurmctld answers again");
     } else if (!isUnreachable && outcome instanceof SendFailure failure) {
       isUnreachable = true;
-      LOG.warn("slurmctld cannot be asked, so nothing is compared: {}", failure.detail());
+      LOG.warn("cannot query slurmctld, so nothing is compared: {}", failure.detail());
     }
   }
 

@@ -54,7 +54,7 @@ final class FetchedBlobs implements Contents, AutoCloseable {
       DurableFile.deleteTree(directory);
     } catch (IOException stays) {
       // the handback has steps left that matter more
-      LOG.warn("{} is not needed, and cannot be deleted: {}", directory, stays.toString());
+      LOG.warn("cannot delete unused {}: {}", directory, stays.toString());
     }
   }
 }

@@ -65,7 +65,7 @@ public final class AccountingLists {
     if (!command.associations().isEmpty()) {
       find(change);
       if (!command.moreFollow()) {
-        change.attempt("ranking by usage", change, all -> "associations", UsageCount::rank);
+        change.attempt("computing the fair share of", change, all -> "associations", UsageCount::rank);
       }
     } else if (!command.removedAssociations().isEmpty()
         && change.follows(AccountingRule.JOBS_FALL_BACK_TO_OTHER_ASSOCIATIONS)) {
@@ -109,7 +109,7 @@ public final class AccountingLists {
       BiFunction<Accounting, T, Accounting> rule) {
     Accounting[] next = {start};
     change.each(
-        "taking from slurmdbd " + kind,
+        "applying slurmdbd's " + kind,
         records,
         one -> one,
         one -> next[0] = rule.apply(next[0], one));

@@ -109,7 +109,7 @@ public final class DbdQueue {
       change.removeDbdMessage(id);
     }
     change.each(
-        "noting the record of job",
+        "storing the database index of job",
         command.records(),
         JobRecordIndex::jobId,
         record -> {

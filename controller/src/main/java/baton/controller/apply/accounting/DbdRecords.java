@@ -31,10 +31,10 @@ import java.util.TreeSet;
  * end is told by {@link StepEnds}, since their usage goes with them.
  */
 public final class DbdRecords {
-  private static final String OF_JOB = "telling slurmdbd of job";
-  private static final String OF_STEP = "telling slurmdbd of step";
-  private static final String OF_NODE = "telling slurmdbd of node";
-  private static final String OF_RESERVATION = "telling slurmdbd of reservation";
+  private static final String OF_JOB = "queueing accounting records of job";
+  private static final String OF_STEP = "queueing accounting records of step";
+  private static final String OF_NODE = "queueing accounting records of node";
+  private static final String OF_RESERVATION = "queueing accounting records of reservation";
 
   private final Change change;
   private final Set<JobId> told = new HashSet<>();

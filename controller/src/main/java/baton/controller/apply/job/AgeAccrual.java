@@ -15,7 +15,7 @@ import java.util.List;
 
 /** Which waiting jobs become more urgent with age, where limits let only some. */
 public final class AgeAccrual {
-  private static final String TASK = "counting the age of job";
+  private static final String TASK = "updating the accrue time of job";
 
   private AgeAccrual() {}
 

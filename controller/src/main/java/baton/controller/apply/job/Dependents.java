@@ -34,7 +34,7 @@ import java.util.TreeSet;
  */
 public final class Dependents {
 
-  private static final String TASK = "looking at the dependency of job";
+  private static final String TASK = "checking the dependency of job";
 
   /** For more stirred jobs, reading a long dependency once costs less than searching it. */
   private static final int FEW = 8;
@@ -100,7 +100,7 @@ public final class Dependents {
       change.eachUntilDone(TASK, own, id -> id, id -> update(change, change.job(id)));
     }
     DependentSearch search = new DependentSearch(change);
-    change.eachUntilDone("finding who waits for job", stirred, Job::id, search::add);
+    change.eachUntilDone("finding the dependents of job", stirred, Job::id, search::add);
     change.eachUntilDone(
         TASK, search.found(), id -> id, id -> update(change, change.job(id), stirred));
   }

@@ -74,7 +74,7 @@ public final class JobStarts {
     // if this throws, nothing of the plan may stand: the tasks would be in the record as well
     splits.values().forEach(ArraySplit::finish);
     change.each(
-        "noting why it waits for job",
+        "setting the pending reason of job",
         command.waits(),
         JobWait::jobId,
         wait -> {

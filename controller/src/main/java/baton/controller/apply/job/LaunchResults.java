@@ -35,7 +35,7 @@ public final class LaunchResults {
 
   public static Reply sending(Change change, LaunchesSending command) {
     change.each(
-        "marking as sent launch",
+        "recording the dispatch of launch",
         command.effects(),
         id -> id,
         id -> {

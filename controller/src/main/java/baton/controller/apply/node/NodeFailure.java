@@ -39,7 +39,7 @@ import java.util.function.Predicate;
 
 /** What the failure of a node means for the jobs there. */
 public final class NodeFailure {
-  private static final String TASK = "taking a lost node from job";
+  private static final String TASK = "removing a failed node from job";
 
   private NodeFailure() {}
 

@@ -25,7 +25,7 @@ public final class NodeHealth {
 
   public static Reply responded(Change change, NodesResponded command) {
     change.each(
-        "noting the answer of node",
+        "recording a response from node",
         command.nodes(),
         NodeResponse::node,
         response -> {
@@ -83,7 +83,7 @@ public final class NodeHealth {
 
   public static Reply silent(Change change, NodesSilent command) {
     change.each(
-        "noting the silence of node",
+        "recording a missed response from node",
         command.nodes(),
         NodeSilence::node,
         silence -> silent(change, silence));

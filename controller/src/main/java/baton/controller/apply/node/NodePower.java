@@ -151,7 +151,7 @@ public final class NodePower {
             change.now(),
             change.follows(NodeRule.EXCLUSIONS_KNOW_SETS_AND_JOBS));
     change.each("powering down node", due.off(), Node::name, node -> isOff(change, node));
-    change.each("giving up node", due.late(), Node::name, node -> isLate(change, node));
+    change.each("timing out the power-up of node", due.late(), Node::name, node -> isLate(change, node));
     due.idle().forEach(node -> goDown(change, node));
     due.asked().forEach(node -> change.put(NodePowerUp.comingUp(node, change.now())));
     NodePowerUp.owe(change, PowerSettings.RESUME_FAIL_PROGRAM, names(due.late()), null);
@@ -250,7 +250,7 @@ public final class NodePower {
   /** A node has come up: jobs that wait for nothing else begin. */
   static void cameUp(Change change, NodeName name) {
     change.each(
-        "launching, as its node is up, job",
+        "continuing after power-up with job",
         List.copyOf(change.holdingsOn(name)),
         Holding::jobId,
         holding -> {

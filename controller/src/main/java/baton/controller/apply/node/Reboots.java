@@ -122,7 +122,7 @@ public final class Reboots {
             .filter(node -> isLate(change.config(), node, change.now()))
             .toList();
     change.each("rebooting node", asked, Node::name, node -> reboot(change, node));
-    change.each("giving up the reboot of node", late, Node::name, node -> giveUp(change, node));
+    change.each("timing out the reboot of node", late, Node::name, node -> giveUp(change, node));
   }
 
   private static void reboot(Change change, Node node) {

@@ -51,7 +51,7 @@ final class ReportedWork {
     Set<JobId> told = new HashSet<>();
     Set<JobId> missed = new HashSet<>();
     change.each(
-        "comparing with its node job",
+        "checking a node's report of job",
         said.runningSteps(),
         RunningStep::jobId,
         step -> {
@@ -74,7 +74,7 @@ final class ReportedWork {
           }
         });
     change.each(
-        "comparing with its node job",
+        "checking a node's report of job",
         List.copyOf(change.holdingsOn(node.name())),
         Holding::jobId,
         holding -> {

@@ -29,7 +29,7 @@ public final class WaitingClients {
   /** Wait status of an allocation that nobody was there to take: exit code 1. */
   private static final long ABANDONED_WAIT_STATUS = 1 << 8;
 
-  private static final String SEEN = "noting that there is a client of job";
+  private static final String SEEN = "recording a live client of job";
 
   private WaitingClients() {}
 
@@ -63,7 +63,7 @@ public final class WaitingClients {
   public static Reply told(Change change, ClientsTold command) {
     command.effects().forEach(change::settle);
     change.each(
-        "ending what a client left, debt", command.gone(), id -> id, id -> left(change, id));
+        "cleaning up after the lost client of effect", command.gone(), id -> id, id -> left(change, id));
     return change.accepted();
   }
 
@@ -85,7 +85,7 @@ public final class WaitingClients {
 
   /** What the client would have told of its exit is not known: the highest of its steps stands. */
   public static Reply gone(Change change, ClientsGone command) {
-    change.each("ending without its client job", command.jobs(), id -> id, id -> gone(change, id));
+    change.each("ending abandoned job", command.jobs(), id -> id, id -> gone(change, id));
     return change.accepted();
   }
 

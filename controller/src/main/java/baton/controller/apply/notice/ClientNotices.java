@@ -24,7 +24,7 @@ public final class ClientNotices {
   /** What the command's changes mean for those who wait. */
   public static void update(Change change) {
     change.each(
-        "telling the client of job",
+        "notifying the client of job",
         List.copyOf(change.changedJobs()),
         id -> id,
         id -> {

@@ -74,7 +74,7 @@ public final class Triggers {
     }
     Map<NodeName, Long> events = new TreeMap<>();
     change.each(
-        "looking what happened to node",
+        "checking trigger events of node",
         change.changedNodes(),
         name -> name,
         name -> {
@@ -205,7 +205,7 @@ public final class Triggers {
   /** What becomes of each; null for one that goes. */
   private static void change(Change change, UnaryOperator<EventTrigger> rule) {
     change.each(
-        "looking at trigger",
+        "checking trigger",
         change.triggers().values(),
         EventTrigger::id,
         trigger -> {

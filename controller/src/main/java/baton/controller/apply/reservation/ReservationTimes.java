@@ -113,7 +113,7 @@ public final class ReservationTimes {
   /** Nodes and partitions may have come or gone: a reservation without any goes, too. */
   public static void reconfigured(Change change) {
     change.each(
-        "bringing up to date reservation",
+        "updating reservation",
         change.reservations().values(),
         Reservation::name,
         one -> reconfigured(change, one));
@@ -213,7 +213,7 @@ public final class ReservationTimes {
 
   public static void timePassed(Change change) {
     change.each(
-        "looking at the time of reservation",
+        "checking the timers of reservation",
         change.reservations().values(),
         Reservation::name,
         one -> timePassed(change, one));
@@ -269,7 +269,7 @@ public final class ReservationTimes {
     boolean isNeeded = jobsIn(change.state(), over).anyMatch(job -> isSpared(change.state(), job));
     boolean ended =
         change.each(
-            "ending with its reservation job",
+            "enforcing the reservation end for job",
             jobsIn(change.state(), over)
                 .filter(job -> !namesSeveral(change.state(), job) && !isSpared(change.state(), job))
                 .toList(),

@@ -197,7 +197,7 @@ public final class Steps {
   public static void notSeen(Change change, NodeName node, List<RunningStep> alive, Instant known) {
     for (Holding holding : change.holdingsOn(node)) {
       change.each(
-          "looking on its node for step",
+          "checking a node's report of step",
           change.stepsOf(holding.jobId()),
           StepKey::of,
           step -> {

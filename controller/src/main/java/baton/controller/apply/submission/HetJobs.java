@@ -119,7 +119,7 @@ public final class HetJobs {
 
   private static void followAll(Change change, Job leader) {
     change.eachUntilDone(
-        "ending with its leader job",
+        "ending heterogeneous job component",
         HetGroups.components(change.state(), leader),
         Job::id,
         component -> follow(change, leader, withHold(change, leader, component)));

@@ -30,7 +30,7 @@ import java.util.Optional;
  * looked for in any case ({@link LostClients}).
  */
 public final class ClientWatch implements Worker {
-  private static final String TASK = "asking for the client of job";
+  private static final String TASK = "pinging the client of job";
   private static final long ASKED_AGAIN_NANOS = Duration.ofSeconds(2).toNanos();
   private static final long REPORT_NANOS = Duration.ofSeconds(1).toNanos();
 

@@ -49,8 +49,8 @@ import org.slf4j.LoggerFactory;
 public final class DbdAgent implements Worker {
   private static final Logger LOG = LoggerFactory.getLogger(DbdAgent.class);
   private static final String ROLE = "slurmdbd";
-  private static final String READING = "reading what is kept by";
-  private static final String READING_ALL = "reading all that is kept by";
+  private static final String READING = "loading changes from";
+  private static final String READING_ALL = "loading all lists from";
   private static final Duration COMMIT = Duration.ofSeconds(30);
   private static final long RETRY_NANOS = Duration.ofSeconds(10).toNanos();
 
@@ -183,7 +183,7 @@ public final class DbdAgent implements Worker {
       if (lists.hasReadAll()
           || !log.state().accounting().associations().isEmpty()
           || quarantine.holds(READING_ALL, ROLE, null)) {
-        attempt("telling of the cluster", this::tellCluster);
+        attempt("reporting the cluster to", this::tellCluster);
       }
       refusedScripts.retry(session);
       return sender.sendNext(log.state());
@@ -246,7 +246,7 @@ public final class DbdAgent implements Worker {
     if (number != 0 && number != state.facts().clusterNumber()) {
       Command numbered =
           AccountingChanged.builder().time(log.now()).clusterNumber((int) number).build();
-      attempt("taking the cluster's number from", () -> commit(numbered));
+      attempt("storing the cluster id from", () -> commit(numbered));
     }
     lists.readAllAgain();
     read();

@@ -242,7 +242,7 @@ final class DbdLists {
     try {
       return told.apply(all);
     } catch (RuntimeException unclear) {
-      quarantine.failed("reading from slurmdbd", what, null, unclear);
+      quarantine.failed("reading slurmdbd's", what, null, unclear);
       return known.apply(all);
     }
   }

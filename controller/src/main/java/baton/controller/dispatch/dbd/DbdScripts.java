@@ -79,7 +79,7 @@ final class DbdScripts {
         content = message(job, script, environment);
         packed = PersistentMessage.encode(content, session.release());
       } catch (IOException | RuntimeException unreadable) {
-        quarantine.failed("reading for slurmdbd the script of job", job.id(), null, unreadable);
+        quarantine.failed("loading the script to archive for job", job.id(), null, unreadable);
         continue;
       }
       refused.send(session, job.id(), content, packed);

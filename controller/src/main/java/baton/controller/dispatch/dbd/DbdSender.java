@@ -52,7 +52,7 @@ final class DbdSender {
   }
 
   private static final Logger LOG = LoggerFactory.getLogger(DbdSender.class);
-  private static final String TASK = "telling slurmdbd";
+  private static final String TASK = "processing slurmdbd's";
   private static final int MOST_MESSAGES = 1000;
   private static final long MOST_BYTES = 16 << 20;
   private static final int TRIES = 5;
@@ -159,7 +159,7 @@ final class DbdSender {
       commits.commit(answered);
     } catch (RefusedCommand why) {
       // slurmdbd finds jobs without its numbers for them, too; what it has must not be sent again
-      quarantine.failed(TASK, "slurmdbd's numbers for " + answered.records(), null, why);
+      quarantine.failed(TASK, "indexes for " + answered.records(), null, why);
       commits.commit(answered.toBuilder().records(List.of()).build());
     }
   }
@@ -288,7 +288,7 @@ final class DbdSender {
         return read(message, answer);
       } catch (IOException | RuntimeException unreadable) {
         // it has the message, and must not get it twice
-        quarantine.failed(TASK, "the answer to " + whole(message), null, unreadable);
+        quarantine.failed(TASK, "response to " + whole(message), null, unreadable);
         return 0;
       }
     }

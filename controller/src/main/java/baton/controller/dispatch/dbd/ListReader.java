@@ -246,8 +246,9 @@ final class ListReader {
       wasEmpty = true;
       LOG.error(
           "slurmdbd has no accounts for this cluster. Baton keeps its {} associations and their"
-              + " usage, and holds job records back. Check StorageHost and StorageLoc in slurmdbd.conf. If the empty database"
-              + " is intended, add an account with sacctmgr: Baton then takes over its lists.",
+              + " usage, and holds job records back. Check StorageHost and StorageLoc in"
+            + " slurmdbd.conf. If the empty database"
+              + " is intended, add an account with sacctmgr: Baton then loads its lists.",
           known.associations().size());
     }
     return isTrusted;
@@ -261,7 +262,7 @@ final class ListReader {
       List<AccountingChanged> halves = AccountingDifference.halves(change);
       if (halves.isEmpty()) {
         AccountingChanged record = change.toBuilder().time(Instant.EPOCH).build();
-        quarantine.failed("taking over from slurmdbd", record, null, why);
+        quarantine.failed("importing slurmdbd's", record, null, why);
       }
       for (AccountingChanged half : halves) {
         takeOver(half);

@@ -80,7 +80,7 @@ public final class OtherSlurmdbds implements Worker {
     closeOthers(wanted);
     int before = sessions.size();
     quarantine.each(
-        "registering with slurmdbd of",
+        "registering with slurmdbd at",
         wanted,
         address -> address,
         address -> {
@@ -119,7 +119,7 @@ public final class OtherSlurmdbds implements Worker {
       sessions.put(address, session);
     } catch (IOException failed) {
       if (away.add(address)) {
-        LOG.warn("slurmdbd of {}: {}", address, failed.getMessage());
+        LOG.warn("cannot register with slurmdbd at {}: {}", address, failed.getMessage());
       }
       if (session != null) {
         session.close();

@@ -21,7 +21,7 @@ import java.util.function.Supplier;
  * Dispatcher thread only.
  */
 public final class EffectGuard {
-  private static final String TASK = "paying";
+  private static final String TASK = "dispatching";
 
   /** How an effect is named in the log. */
   private record Owed(EffectId id, EffectKind kind, JobId jobId) {

@@ -290,7 +290,7 @@ public final class Launches {
     boolean isHeldBack =
         outcome instanceof SendFailure own && own.reason() == SendFailure.Reason.STOPPED;
     LOG.atLevel(isHeldBack && launch.failures == 0 ? Level.INFO : Level.WARN)
-        .log("job {}: its launch on {}: {}", launch.jobId, launch.node, outcome);
+        .log("job {}: its launch on {} was not confirmed: {}", launch.jobId, launch.node, outcome);
     if (outcome instanceof SendFailure failure && !failure.reason().mayHaveArrived()) {
       if (failure.reason() == SendFailure.Reason.NOT_ENCODABLE) {
         launch.answer = SlurmError.ESLURM_INTERNAL.wireNumber();

@@ -30,7 +30,7 @@ import java.util.Set;
  * elsewhere runs it again, as slurmctld does after a restart. For the dispatcher's thread alone.
  */
 public final class ScriptEffects {
-  private static final String TASK = "telling the end of the program for debt";
+  private static final String TASK = "recording the script result of effect";
   private static final int MOST_AT_ONCE = 64;
   private static final long AGAIN_NANOS = Duration.ofMillis(500).toNanos();
   private static final Duration MAIL_LIMIT = Duration.ofMinutes(2);

@@ -23,7 +23,7 @@ public final class ChangeFeed<S, D> implements AutoCloseable {
   /** How many deltas may wait. */
   private static final int MAX_WAITING = 65_536;
 
-  private static final String TASK = "telling of changes of the state the";
+  private static final String TASK = "delivering state changes to";
 
   /** How often those that have thrown are looked at while nothing happens. */
   private static final long LOOK_NANOS = Duration.ofMillis(500).toNanos();

@@ -221,7 +221,7 @@ public final class StatisticsHandlers {
     try {
       return context.administration().scheduling();
     } catch (RuntimeException | StackOverflowError cause) {
-      context.quarantine().failed("counting for sdiag", "plans", null, cause);
+      context.quarantine().failed("collecting sdiag statistics for", "plans", null, cause);
       return SchedulerStatistics.NONE;
     }
   }

@@ -290,7 +290,7 @@ public final class SlurmdHandlers {
    * @param answer what the sender is told
    */
   private static CompletionStage<Answer> refused(Request request, Answer answer) {
-    LOG.warn("{} of uid {} is refused", request.type(), request.caller().uid());
+    LOG.warn("{} from uid {}: access denied", request.type(), request.caller().uid());
     return Replies.now(answer);
   }
 

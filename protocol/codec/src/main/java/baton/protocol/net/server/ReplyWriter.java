@@ -172,10 +172,10 @@ final class ReplyWriter {
               }
               body.release();
               if (outcome instanceof AuthRefusal refusal) {
-                log.warn("no credential for a reply: {} {}", refusal.reason(), refusal.detail());
+                log.warn("cannot create a credential for a reply: {} {}", refusal.reason(), refusal.detail());
                 context.counters().count(refusal.reason());
               } else {
-                log.error("making a credential failed", fault);
+                log.error("cannot create a credential", fault);
               }
               return false;
             });
