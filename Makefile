@@ -1,4 +1,4 @@
-# Short names for the usual commands. Each command's --help has its options.
+# Shortcuts for common commands. Run a command with --help to see its options.
 .PHONY: help demo test image usb test-vm vm-status vm-stop
 help:      ; @sed -n 's/^\([a-z-]*: *\); \([bp]\)/make \1\2/p' Makefile
 demo:      ; bin/demo
