@@ -216,6 +216,23 @@ link_goes_down() { on n5 sh -c 'ip link set "$(wg show interfaces)" down' && run
 socket_is_deleted() { on n5 rm /run/munge/munge.socket.2 && until_true 30 on n5 munge -n && runs_jobs n5; }
 conf_is_truncated() { on n5 truncate -s 0 /etc/slurm/slurm.conf && kill_slurmd n5 && runs_jobs n5; }
 
+key_is_misspelled() {
+  echo 'PartitionName=typo Nodes=ALL MaxTiem=60' | cat "$work/lines" - >"$work/typo"
+  on n4 "$baton" agent set --conf-lines "$work/typo" && until_true 30 on n5 grep 'invalid.*MaxTiem' /run/baton-agent/checks &&
+    runs_jobs n5 && on n4 "$baton" agent set --conf-lines "$work/lines" && come_back n5
+}
+
+# n2 lacks the included file, and so keeps its old slurm.conf.
+outdated_controller_leads() {
+  local host
+  for host in n1 n3 n4 n5; do on "$host" sh -c 'echo PartitionName=added Nodes=ALL >/etc/slurm/added.conf'; done
+  echo 'Include /etc/slurm/added.conf' | cat "$work/lines" - >"$work/including"
+  on n4 "$baton" cluster transfer n1 && on n4 "$baton" agent set --conf-lines "$work/including" &&
+    until_true 60 on n4 scontrol show partition added && on n4 "$baton" cluster transfer n2 &&
+    until_true 60 on n2 grep leads /run/baton-agent/checks && runs_jobs n5 && on n4 scontrol show partition added &&
+    on n4 "$baton" agent set --conf-lines "$work/lines" && come_back n2
+}
+
 hardware_probe_hangs() {
   # shellcheck disable=SC2016
   printf '#!/bin/sh\n[ "$1" != -C ] || exec sleep 100\nexec /usr/sbin/slurmd "$@"\n' >"$work/slurmd"
@@ -261,6 +278,8 @@ repairs() {
   write_witness
   check "the mesh's link goes down" across "$all" '' link_goes_down
   check "slurm.conf is truncated" across "$all" '' conf_is_truncated
+  check "a key is misspelled" across "$all" '' key_is_misspelled
+  check "a leader's slurm.conf is outdated" across "$all" '' outdated_controller_leads
   check "baton.yaml is unusable" across "$all" '' service_conf_is_unusable
   check "munge's socket is deleted" across "$all" '' socket_is_deleted
   check "slurmd -C hangs" across "$all" '' hardware_probe_hangs

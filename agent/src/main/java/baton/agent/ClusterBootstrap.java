@@ -146,8 +146,7 @@ public final class ClusterBootstrap {
   }
 
   /** A node comes in with the agent: until then the configuration has none. */
-  private static void writeConf(MachineSettings settings, String host, String address)
-      throws IOException {
+  private void writeConf(MachineSettings settings, String host, String address) throws IOException {
     MachineName name = MachineName.of(host);
     Machine own =
         Machine.builder()
@@ -170,7 +169,9 @@ public final class ClusterBootstrap {
             List.of(),
             false,
             List.of());
-    ConfReconciler.write(SlurmFiles.of(roster), HostPaths.SLURM_CONF.getParent());
+    Map<String, String> files = SlurmFiles.of(roster);
+    ConfReconciler.check(files, options.paths());
+    ConfReconciler.write(files, HostPaths.SLURM_CONF.getParent());
   }
 
   private void awaitLeader(String control, Daemon controller)

@@ -365,7 +365,8 @@ final class AgentCommand implements Runnable {
     if (text.getBytes(StandardCharsets.UTF_8).length > MAX_CONF_LINES_BYTES) {
       throw new ParameterException(
           spec.commandLine(),
-          "--conf-lines exceeds 15 KiB. Put the rest into a file on every machine, and Include it");
+          "--conf-lines exceeds 15 KiB. Put the rest into a file on every machine,"
+              + " and Include it by its absolute path");
     }
     return text;
   }

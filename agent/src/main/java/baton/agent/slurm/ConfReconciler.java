@@ -3,6 +3,7 @@ package baton.agent.slurm;
 import baton.agent.group.Roster;
 import baton.agent.host.HostFile;
 import baton.agent.host.HostPaths;
+import baton.agent.host.Programs;
 import baton.agent.reconcile.Checks;
 import baton.agent.reconcile.Reconciler;
 import baton.controller.conf.SlurmConf;
@@ -26,6 +27,8 @@ import java.util.Optional;
  * controller's validation before they replace the old ones.
  */
 public final class ConfReconciler implements Reconciler {
+  private static final String INVALID = "the new slurm.conf is invalid and was not applied: ";
+
   private final HostPaths paths;
   private String digest = "";
   private String digestOnDisk = "";
@@ -71,12 +74,14 @@ public final class ConfReconciler implements Reconciler {
     String next = Digests.sha256Hex(files.get("slurm.conf").getBytes(StandardCharsets.UTF_8));
     Optional<MachineCheck> hosts = keepHosts(roster);
     if (!next.equals(digest)) {
+      // a leader must not load the outdated file, which may lack nodes that run jobs
+      digest = "";
       // the first machines may be controllers alone, and a cluster without nodes does not start
       if (!SlurmFiles.hasNodes(roster) && Files.exists(HostPaths.SLURM_CONF)) {
         return List.of(Checks.good(name(), "unchanged until a machine has the role node"));
       }
       try {
-        checked = check(files);
+        checked = check(files, paths);
       } catch (IOException unusable) {
         updateControllers(files);
         throw unusable;
@@ -127,7 +132,7 @@ public final class ConfReconciler implements Reconciler {
   public void restore(Roster roster) throws IOException {
     Map<String, String> files = SlurmFiles.of(roster);
     try {
-      checked = check(files);
+      checked = check(files, paths);
     } catch (IOException unusable) {
       updateControllers(files);
       return;
@@ -159,19 +164,37 @@ public final class ConfReconciler implements Reconciler {
     }
   }
 
-  /** Reads them from a place of their own, with all that is between them. */
-  private SlurmConf check(Map<String, String> files) throws IOException {
+  /**
+   * Validates the files in a directory of their own.
+   *
+   * @throws IOException if a controller or the installed Slurm would refuse them
+   */
+  public static SlurmConf check(Map<String, String> files, HostPaths paths) throws IOException {
     Path trial = paths.run().resolve("conf");
     HostFile.directory(paths.run(), "rwx------", null);
     Files.createDirectories(trial);
     write(files, trial);
     try {
-      return LoadedConfiguration.quietly(trial.resolve("slurm.conf"), Release.NEWEST);
+      SlurmConf conf = LoadedConfiguration.quietly(trial.resolve("slurm.conf"), Release.NEWEST);
+      checkWithSlurm(trial.resolve("slurm.conf"));
+      return conf;
     } catch (StartRefused refused) {
-      throw new IOException(
-          "the new slurm.conf is invalid, so the old one stays: "
-              + String.join("; ", refused.lines()),
-          refused);
+      throw new IOException(INVALID + String.join("; ", refused.lines()), refused);
+    }
+  }
+
+  /**
+   * A controller only warns of an unknown key, but slurmd exits. This command contacts no daemon.
+   */
+  private static void checkWithSlurm(Path file) throws IOException {
+    if (Programs.isThere("scontrol")) {
+      Programs.Result parsed =
+          Programs.run(
+              Map.of("SLURM_CONF", file.toString()),
+              List.of("scontrol", "show", "hostnames", "node"));
+      if (!parsed.succeeded()) {
+        throw new IOException(INVALID + parsed.line());
+      }
     }
   }
 }

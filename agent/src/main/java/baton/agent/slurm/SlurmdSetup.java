@@ -40,7 +40,8 @@ final class SlurmdSetup {
         .map(String::strip)
         .filter(
             line ->
-                line.matches("(?i)GresTypes\\s*=.*") || line.startsWith("NodeName=" + node + " "))
+                line.matches("(?i)(GresTypes|SelectType|PluginDir|CoreSpecPlugin)\\s*=.*")
+                    || line.startsWith("NodeName=" + node + " "))
         .collect(Collectors.joining(" "));
   }
 }
