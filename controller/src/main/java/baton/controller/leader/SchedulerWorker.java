@@ -165,8 +165,15 @@ public final class SchedulerWorker implements Worker, StateFollower<ClusterState
       faults.clear();
       return done;
     }
-    if (underWay || (round == null && CompleteWait.holdsScheduler(log.state(), log.now()))) {
+    if (underWay) {
       return done;
+    }
+    if (CompleteWait.holdsScheduler(log.state(), log.now())) {
+      last = null;
+      // a plan in progress goes on, or a busy cluster might never reach its backfill
+      if (round == null) {
+        return done;
+      }
     }
     boolean rests = time.monotonicNanos() - notBeforeNanos < 0;
     // two plans at a time would each give out all that a limit allows

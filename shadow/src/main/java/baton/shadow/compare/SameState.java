@@ -13,6 +13,7 @@ import baton.controller.rules.job.HetGroups;
 import baton.controller.rules.job.JobLifecycle;
 import baton.controller.rules.node.NodeLifecycle;
 import baton.controller.scheduler.Budget;
+import baton.controller.scheduler.CompleteWait;
 import baton.controller.scheduler.Plan;
 import baton.controller.scheduler.Scheduler;
 import baton.protocol.type.JobId;
@@ -262,7 +263,8 @@ public final class SameState {
   /** Jobs that Baton would start in this state, and in each before it for some time. */
   private void lookAtThoseThatWait(
       ClusterState real, Instant now, boolean jobsAreFresh, Budget budget) {
-    List<JobStart> starts = Scheduler.starts(real, now, budget);
+    List<JobStart> starts =
+        CompleteWait.holdsScheduler(real, now) ? List.of() : Scheduler.starts(real, now, budget);
     Map<JobId, String> kinds =
         starts.isEmpty() ? Map.of() : new EarlierStarts(real, now, starts).kinds(budget);
     Set<Task> tasks = new HashSet<>();
