@@ -78,7 +78,7 @@ done
 move() {
   # shellcheck disable=SC2086  # an option or nothing
   "$WORK/baton" "$1" ${2:-} --slurm-conf "$SLURM_CONF" --slurm-release "$RELEASE" --controller 127.0.0.1:6900 \
-    --stop "$WORK/stop" --start "$WORK/start \$SLURMCTLD_OPTIONS" 2>&1 | sed -u "/^what stood there before/d; /^\(At\|For\) the next boot/d; s|$WORK/state|the copy|g; s|$WORK/||g"
+    --stop "$WORK/stop" --start "$WORK/start \$SLURMCTLD_OPTIONS" 2>&1 | sed -u "/^the previous state files/d; /^\(At\|For\) the next boot/d; s|$WORK/state|the copy|g; s|$WORK/||g"
 }
 echo "-- takeover"
 move takeover "$WITHOUT"

@@ -65,7 +65,8 @@ public final class AccountingLists {
     if (!command.associations().isEmpty()) {
       find(change);
       if (!command.moreFollow()) {
-        change.attempt("computing the fair share of", change, all -> "associations", UsageCount::rank);
+        change.attempt(
+            "computing the fair share of", change, all -> "associations", UsageCount::rank);
       }
     } else if (!command.removedAssociations().isEmpty()
         && change.follows(AccountingRule.JOBS_FALL_BACK_TO_OTHER_ASSOCIATIONS)) {

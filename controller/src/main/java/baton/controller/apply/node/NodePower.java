@@ -151,7 +151,8 @@ public final class NodePower {
             change.now(),
             change.follows(NodeRule.EXCLUSIONS_KNOW_SETS_AND_JOBS));
     change.each("powering down node", due.off(), Node::name, node -> isOff(change, node));
-    change.each("timing out the power-up of node", due.late(), Node::name, node -> isLate(change, node));
+    change.each(
+        "timing out the power-up of node", due.late(), Node::name, node -> isLate(change, node));
     due.idle().forEach(node -> goDown(change, node));
     due.asked().forEach(node -> change.put(NodePowerUp.comingUp(node, change.now())));
     NodePowerUp.owe(change, PowerSettings.RESUME_FAIL_PROGRAM, names(due.late()), null);

@@ -63,7 +63,10 @@ public final class WaitingClients {
   public static Reply told(Change change, ClientsTold command) {
     command.effects().forEach(change::settle);
     change.each(
-        "cleaning up after the lost client of effect", command.gone(), id -> id, id -> left(change, id));
+        "cleaning up after the lost client of effect",
+        command.gone(),
+        id -> id,
+        id -> left(change, id));
     return change.accepted();
   }
 

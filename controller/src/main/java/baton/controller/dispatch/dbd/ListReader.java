@@ -247,7 +247,7 @@ final class ListReader {
       LOG.error(
           "slurmdbd has no accounts for this cluster. Baton keeps its {} associations and their"
               + " usage, and holds job records back. Check StorageHost and StorageLoc in"
-            + " slurmdbd.conf. If the empty database"
+              + " slurmdbd.conf. If the empty database"
               + " is intended, add an account with sacctmgr: Baton then loads its lists.",
           known.associations().size());
     }

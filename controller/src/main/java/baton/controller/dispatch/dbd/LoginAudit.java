@@ -109,7 +109,8 @@ final class LoginAudit {
       for (String name : gone) {
         String holder = holders.getOrDefault(Uid.of(known.get(name)), name);
         if (!holder.equalsIgnoreCase(name)) {
-          LOG.warn("slurmdbd user {} no longer has a login; its uid now belongs to {}", name, holder);
+          LOG.warn(
+              "slurmdbd user {} no longer has a login; its uid now belongs to {}", name, holder);
           right.put(name, AccountingRecords.NOBODY);
         }
       }

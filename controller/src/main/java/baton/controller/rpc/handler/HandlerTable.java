@@ -156,7 +156,8 @@ public final class HandlerTable implements MessageHandler {
   private Answer afterFailure(Request request, Throwable fault) {
     Throwable cause = fault instanceof CompletionException ? fault.getCause() : fault;
     if (cause instanceof NameServiceFailure) {
-      LOG.warn("A name lookup failed, so the client must retry its request: {}", cause.getMessage());
+      LOG.warn(
+          "A name lookup failed, so the client must retry its request: {}", cause.getMessage());
       // sbatch, salloc and srun say so, wait, and ask again
       return Answer.returnCode(SlurmError.EAGAIN);
     }

@@ -172,7 +172,10 @@ final class ReplyWriter {
               }
               body.release();
               if (outcome instanceof AuthRefusal refusal) {
-                log.warn("cannot create a credential for a reply: {} {}", refusal.reason(), refusal.detail());
+                log.warn(
+                    "cannot create a credential for a reply: {} {}",
+                    refusal.reason(),
+                    refusal.detail());
                 context.counters().count(refusal.reason());
               } else {
                 log.error("cannot create a credential", fault);
