@@ -28,6 +28,8 @@ final class DocumentationTest {
           "(?<![\\w./$~-])((?:\\.ci|agent|bin|controller|dist|docs|importer|protocol|shadow)/[\\w./*-]*)");
   private static final Pattern DOCUMENT = Pattern.compile("(?<![\\w./])(docs/[\\w./-]*)");
   private static final Pattern DECISION = Pattern.compile("ADR (\\d{4})");
+  private static final Pattern GENERATED =
+      Pattern.compile("reference/(protocol/|commands|goldens|rpc-coverage|slurm-conf-keys)");
   private static final Pattern STEP = Pattern.compile("(?m)^\\d\\. `(\\w+)`");
   private static final Pattern CODE =
       Pattern.compile(
@@ -78,6 +80,22 @@ final class DocumentationTest {
       }
     }
     assertEquals(List.of(), unlisted);
+  }
+
+  /** Tables, code and generated pages keep their lines. */
+  @Test
+  void proseIsWrappedAt100Columns() throws IOException {
+    List<String> tooLong = new ArrayList<>();
+    for (Path page : pages()) {
+      if (!GENERATED.matcher(page.toString()).find()) {
+        Files.readString(page)
+            .replaceAll("(?s)```.*?```", "")
+            .lines()
+            .filter(line -> line.length() > 100 && !line.matches("( {4}| *[|#]).*"))
+            .forEach(line -> tooLong.add(TOP.relativize(page) + ": " + line));
+      }
+    }
+    assertEquals(List.of(), tooLong);
   }
 
   /** The walks through the code go from one file to the next, and are short. */
