@@ -18,7 +18,7 @@ drill_agents() (
 
 boot_with_slurmctld() {
   local job process
-  job=$(on n2 "sbatch --parsable -o /dev/null --wrap 'exec sleep 7777'" </dev/null)
+  job=$(on n2 "sbatch --parsable -o /dev/null --wrap 'exec sleep 7777'" </dev/null) || return 1
   await "the job runs" 120 on n2 "pgrep -fx 'sleep 7777'" || return 1
   process=$(on n2 "pgrep -fx 'sleep 7777'" </dev/null)
   on n1 'systemctl -q enable slurmctld && sync' </dev/null || return 1

@@ -100,7 +100,8 @@ found_by_agents() {
   local name token k3s
   for name in $(names); do on "$name" cloud-init status --wait </dev/null >/dev/null || true; done
   k3s=$(on n1 'ls /usr/local/bin' </dev/null | sed -n 's/^k3s-//p')
-  printf '%s\n' MinJobAge=86400 DefMemPerCPU=50 'PartitionName=main Nodes=ALL Default=YES OverSubscribe=FORCE:4' | on n1 'cat >/root/lines'
+  # Without KVM, a controller that shares its core with an agent and etcd needs over 10 s for its first job.
+  printf '%s\n' MessageTimeout=60 MinJobAge=86400 DefMemPerCPU=50 'PartitionName=main Nodes=ALL Default=YES OverSubscribe=FORCE:4' | on n1 'cat >/root/lines'
   baton_on n1 agent found --cluster machines --endpoint "$(address_of n1)" --conf-lines /root/lines </dev/null
   for name in $(names | tail -n +2); do
     token=$(baton_on n1 agent add "$name" --roles "$(roles_of "$name")" </dev/null | grep -oE 'batonm1[.][A-Za-z0-9_=-]+')
