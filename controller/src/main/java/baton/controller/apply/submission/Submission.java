@@ -3,16 +3,11 @@ package baton.controller.apply.submission;
 import baton.controller.apply.accounting.JobAssociation;
 import baton.controller.apply.change.AccountingRule;
 import baton.controller.apply.change.Change;
-import baton.controller.apply.change.JobIds;
 import baton.controller.apply.change.JobRule;
 import baton.controller.apply.change.Reply;
-import baton.controller.apply.change.ReservationRule;
 import baton.controller.apply.job.Dependents;
 import baton.controller.apply.job.JobStarts;
-import baton.controller.apply.job.PartitionOrder;
-import baton.controller.apply.job.Priorities;
 import baton.controller.command.SubmitJob;
-import baton.controller.model.ClusterFacts;
 import baton.controller.model.CountedFor;
 import baton.controller.model.Job;
 import baton.controller.model.JobReason;
@@ -21,31 +16,19 @@ import baton.controller.model.JobState;
 import baton.controller.model.job.Nice;
 import baton.controller.rules.access.Access;
 import baton.controller.rules.access.Permission;
-import baton.controller.rules.fit.Feasibility;
 import baton.controller.rules.gres.GresCheck;
 import baton.controller.rules.job.Dependencies;
 import baton.controller.rules.job.Expansion;
-import baton.controller.rules.job.JobArrays;
 import baton.controller.rules.job.JobLifecycle;
 import baton.controller.rules.limit.MinuteLimits;
-import baton.controller.rules.limit.SubmitLimits;
 import baton.controller.rules.limit.WallLimits;
-import baton.controller.rules.partition.PartitionAdmission;
-import baton.controller.rules.reservation.Reservations;
 import baton.protocol.error.SlurmError;
-import baton.protocol.type.BitString;
 import baton.protocol.type.Gid;
-import baton.protocol.type.JobId;
 import baton.protocol.type.NoVal;
 import baton.protocol.type.Release;
-import java.util.BitSet;
-import java.util.Optional;
 
 /** Accepts a job, or refuses it as slurmctld would: same checks, same order, same error numbers. */
 public final class Submission {
-
-  /** Wait status that slurmctld gives a job which could never run. */
-  private static final long NEVER_RAN_WAIT_STATUS = 1;
 
   private Submission() {}
 
@@ -145,7 +128,7 @@ public final class Submission {
     if (isDerived && !RunnableCheck.mayHaveTime(change, request, whose)) {
       return Reply.rejected(SlurmError.ESLURM_REQUESTED_PART_CONFIG_UNAVAILABLE);
     }
-    Reply reply = accept(change, request, follows, dependency, standing);
+    Reply reply = JobCreation.accept(change, request, follows, dependency, standing);
     return reply instanceof Reply.JobAccepted accepted && !request.batch()
         ? allocation(change, command, accepted)
         : reply;
@@ -171,7 +154,7 @@ public final class Submission {
         change.put(
             job.toBuilder()
                 .state(JobState.FAILED)
-                .exitCode(NEVER_RAN_WAIT_STATUS)
+                .exitCode(JobCreation.NEVER_RAN_WAIT_STATUS)
                 .reason(JobReason.BAD_CONSTRAINTS)
                 .stateDescription(null)
                 .startTime(change.now())
@@ -220,152 +203,5 @@ public final class Submission {
       return SlurmError.ESLURM_ACCESS_DENIED;
     }
     return null;
-  }
-
-  /**
-   * @param follows whether limits gave it its time limit
-   */
-  private static Reply accept(
-      Change change,
-      JobRequest request,
-      boolean follows,
-      Dependencies.Parsed dependency,
-      JobAssociation standing) {
-    Optional<JobId> given = JobIds.next(change);
-    if (given.isEmpty()) {
-      return Reply.rejected(SlurmError.SLURM_ERROR);
-    }
-    JobId id = given.get();
-    boolean held = request.priorityAsked() == 0;
-    Job.Builder job =
-        pendingJob(change, id, request, held, dependency, standing).timeLimitFollows(follows);
-    BitSet tasks = SubmissionCheck.tasks(change, request);
-    if (!tasks.isEmpty()) {
-      job.arrayJobId(id)
-          .arrayPendingTasks(BitString.of(tasks.length(), tasks))
-          .arrayThrottle(JobArrays.throttle(request.arrayIndexes()));
-    }
-    JobReason refused = SubmitLimits.refusal(change.state(), job.build(), change.now());
-    if (refused != null) {
-      return new Reply.Rejected(SlurmError.ESLURM_ACCOUNTING_POLICY, refused.limit());
-    }
-    ClusterFacts facts = change.facts();
-    int count = Math.max(1, tasks.cardinality());
-    change.put(facts.toBuilder().submitted(facts.submitted() + count));
-    PartitionAdmission.Denial denial =
-        RunnableCheck.denial(
-            change, request, new CountedFor(standing.association(), standing.qos()));
-    boolean isForOthers = denial != null && denial.isForOthers();
-    JobReason limit = denial == null || isForOthers ? null : denial.reason();
-    String stranger = RunnableCheck.allowGroupsText(change, request);
-    boolean judged =
-        !held
-            && stranger == null
-            && !isForOthers
-            && (limit == null || RunnableCheck.isJudged(change, limit));
-    Feasibility.Infeasible verdict =
-        judged ? RunnableCheck.verdict(change, request, job.build()) : null;
-    if (verdict != null
-        && verdict.text() == null
-        && RunnableCheck.isWiderThanAllowed(change, request, standing.qos())) {
-      verdict = null;
-    }
-    if (verdict != null) {
-      boolean free = dependency.remaining() == null && request.beginTime() == null;
-      change.put(
-          job.state(JobState.FAILED)
-              .exitCode(NEVER_RAN_WAIT_STATUS)
-              .reason(JobReason.BAD_CONSTRAINTS)
-              .preferred(request.prefer() != null)
-              .eligibleTime(free ? change.now() : request.beginTime())
-              .startTime(change.now())
-              .endTime(change.now()));
-      return new Reply.JobFailed(id, verdict.error(), verdict.text());
-    }
-    waiting(change, job.stateDescription(held ? null : stranger), held, limit, dependency);
-    boolean note = isForOthers || RunnableCheck.isWorthTelling(change, request, limit);
-    return new Reply.JobAccepted(
-        id,
-        held
-            ? SlurmError.ESLURM_JOB_HELD
-            : note ? SlurmError.ESLURM_REQUESTED_PART_CONFIG_UNAVAILABLE : null);
-  }
-
-  private static Job.Builder pendingJob(
-      Change change,
-      JobId id,
-      JobRequest request,
-      boolean held,
-      Dependencies.Parsed dependency,
-      JobAssociation standing) {
-    long priority =
-        held
-            ? 0
-            : Priorities.ofNew(
-                change, request, new CountedFor(standing.association(), standing.qos()));
-    JobRequest kept =
-        request.toBuilder()
-            .dependency(dependency.remaining())
-            .partitions(
-                held
-                    ? request.partitions()
-                    : PartitionOrder.of(change, RunnableCheck.judgedFor(request)))
-            .build();
-    return Job.builder()
-        .id(id)
-        .request(kept)
-        .associationId(standing.association())
-        .qosId(standing.qos())
-        .state(JobState.PENDING)
-        .partition(request.partitions().get(0))
-        .submitTime(change.now())
-        .lastScheduleTime(change.now())
-        .priority(priority)
-        .prioritySetByAdmin(!held && request.priorityAsked() != NoVal.NO_VAL)
-        .timeLimitMinutes(request.timeLimitMinutes())
-        .dependencySatisfied(dependency.remaining() == null)
-        .expands(dependency.expands());
-  }
-
-  private static void waiting(
-      Change change,
-      Job.Builder job,
-      boolean held,
-      JobReason limit,
-      Dependencies.Parsed dependency) {
-    JobRequest request = job.build().request();
-    boolean later = request.beginTime() != null;
-    boolean free = !held && dependency.remaining() == null;
-    if (free && later) {
-      job.eligibleTime(request.beginTime()).accrueTime(request.beginTime());
-    } else if (free && Priorities.mayAge(change, request)) {
-      job.eligibleTime(change.now());
-      job.accrueTime(limit == null ? change.now() : null);
-    }
-    JobReason reason;
-    if (held) {
-      reason = JobReason.HELD_BY_USER;
-    } else if (limit != null) {
-      reason = limit == JobReason.PARTITION_DOWN ? limit : JobReason.PARTITION_CONFIG;
-    } else if (dependency.never()) {
-      reason = JobReason.DEPENDENCY_NEVER_SATISFIED;
-    } else if (dependency.remaining() != null) {
-      reason = JobReason.DEPENDENCY;
-    } else if (later) {
-      reason = JobReason.BEGIN_TIME;
-    } else {
-      boolean begun =
-          !change.follows(ReservationRule.RESERVATIONS_LIMIT_PROSPECTS)
-              || Reservations.haveBegun(change.reservations(), request, change.now());
-      reason = begun ? JobReason.NONE : JobReason.RESERVATION;
-    }
-    job.reason(reason);
-    if (held || !dependency.never()) {
-      change.put(job);
-      return;
-    }
-    Dependents.stands(change, request, dependency, job);
-    change.put(job);
-    Dependents.tell(change, change.job(job.build().id()));
   }
 }
