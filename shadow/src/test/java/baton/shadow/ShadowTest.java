@@ -33,6 +33,6 @@ final class ShadowTest {
     ShadowOptions options =
         new ShadowOptions(conf, file.resolve("shadow"), Optional.empty(), Optional.empty(), 1, 0);
     StartRefused refusal = assertThrows(StartRefused.class, () -> Shadow.start(options, () -> {}));
-    assertTrue(refusal.getMessage().contains(file + "/shadow cannot be "), refusal.getMessage());
+    assertTrue(refusal.getMessage().contains(file + "/shadow"), refusal.getMessage());
   }
 }

@@ -79,7 +79,9 @@ final class LeadTransferTest {
         assertThrows(
             IOException.class,
             () -> group.member(leader).replicator().group().transfer(name, TOO_SHORT));
-    assertTrue(failure.getMessage().endsWith(group.name(leader) + " leads"), failure.getMessage());
+    assertTrue(
+        failure.getMessage().contains("current leader: " + group.name(leader)),
+        failure.getMessage());
     assertFalse(failure.getMessage().contains("Exception"), failure.getMessage());
   }
 }

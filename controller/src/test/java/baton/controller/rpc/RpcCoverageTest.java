@@ -180,13 +180,9 @@ class RpcCoverageTest {
   private static Set<String> sent() throws IOException {
     Set<String> sent = new TreeSet<>();
     List<Path> sources = new ArrayList<>();
-    for (String part : List.of("dispatch", "main")) {
+    for (String part : List.of("dispatch", "startup")) {
       try (Stream<Path> files = Files.walk(SENDERS.resolve(part))) {
-        // the gate names what it lets in
-        files
-            .filter(file -> file.toString().endsWith(".java"))
-            .filter(file -> !file.endsWith("MemberGate.java"))
-            .forEach(sources::add);
+        files.filter(file -> file.toString().endsWith(".java")).forEach(sources::add);
       }
     }
     for (Path source : sources) {
