@@ -265,6 +265,7 @@ another_cluster() {
   until_true 60 on n6 sinfo || return 1
   on n6 "$baton" agent join --token-file "$work/token-n5" >"$work/refusal" 2>&1
   grep 'controller of another cluster' "$work/refusal" && on n6 "$baton" agent found --cluster site --roles controller &&
+    { on n6 "$baton" agent rotate munge 2>&1 || true; } | grep 'without an agent.* n7' &&
     on n6 sbatch -p main -H --wrap true && ! on n6 "$baton" agent set --conf group && on n6 cmp "$work/site.conf" /etc/slurm/slurm.conf &&
     on n6 "$baton" agent roles n6 controller,node && on n6 "$baton" agent set --conf group --force &&
     until_true 30 on n6 grep ^NodeName=n6 /etc/slurm/slurm.conf && on n6 grep -x ClusterName=site /etc/slurm/slurm.conf &&

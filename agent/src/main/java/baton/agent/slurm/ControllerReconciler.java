@@ -255,7 +255,10 @@ public final class ControllerReconciler implements Reconciler {
         .append("\npeers: ")
         .append(peers)
         .append("\nstandby: false\nhttp: " + HTTP + "\n");
-    String version = Programs.run("slurmd", "-V").output().strip().replaceFirst(".* ", "");
+    String version =
+        Programs.isThere("slurmd")
+            ? Programs.run("slurmd", "-V").output().strip().replaceFirst(".* ", "")
+            : "";
     // of a release that Baton does not know, the controller chooses the nearest and says so
     if (ControllerOptions.releaseOf(version).isPresent()) {
       text.append("slurm-version: ").append(version).append('\n');

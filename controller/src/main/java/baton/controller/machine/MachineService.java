@@ -7,7 +7,9 @@ import baton.controller.command.JoinMachine;
 import baton.controller.command.SetMachines;
 import baton.controller.fault.Quarantine;
 import baton.controller.journal.ClusterLog;
+import baton.controller.model.ClusterConfig;
 import baton.controller.model.Format;
+import baton.controller.model.machine.ConfSource;
 import baton.controller.model.machine.GroupSecret;
 import baton.controller.model.machine.K3sSettings;
 import baton.controller.model.machine.KeyChange;
@@ -31,6 +33,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BooleanSupplier;
+import java.util.stream.Stream;
 
 /**
  * Handles agent requests and machine administration on the leader. Changes go through the
@@ -38,6 +41,7 @@ import java.util.function.BooleanSupplier;
  */
 public final class MachineService implements MachineHost {
   private static final String MUNGE = "munge";
+  private static final int HOSTS_NAMED = 20;
   private static final String MESH = "mesh";
 
   private static final String K3S = "k3s";
@@ -194,6 +198,14 @@ public final class MachineService implements MachineHost {
     boolean mesh = which.equals(MESH);
     KeyChange keys = mesh ? settings.meshKeys() : settings.mungeKeys();
     boolean excuses = request.containsKey(MachineWire.WITHOUT_SILENT);
+    List<String> unmanaged = mesh || excuses ? List.of() : hostsWithoutAgent();
+    if (!unmanaged.isEmpty()) {
+      return ControlReplies.refused(
+          "hosts without an agent would lose contact with the cluster, among them "
+              + String.join(" ", unmanaged)
+              + ". Add them with baton agent add. To copy the new key to them yourself,"
+              + " use --without-silent");
+    }
     reports.excuseSilent(mesh, excuses);
     if (excuses && keys.step() != KeyStep.SETTLED) {
       return ControlReplies.done();
@@ -210,6 +222,18 @@ public final class MachineService implements MachineHost {
           List.of(vault.lock(Secrets.MUNGE_KEY, keys.generation() + 1, Secrets.newMungeKey())));
     }
     return commits.answer(change.build());
+  }
+
+  private List<String> hostsWithoutAgent() {
+    ClusterConfig config = log.state().config();
+    UnmanagedHosts hosts = new UnmanagedHosts(machines().members());
+    // a slurm.conf that the agents write names no other nodes or controllers
+    ConfSource source = machines().settings().source();
+    Stream<String> ofSite =
+        source == ConfSource.SITE || source == ConfSource.CONTROLLERS
+            ? Stream.concat(hosts.controllers(group.addresses()), hosts.nodes(config))
+            : Stream.empty();
+    return Stream.concat(hosts.slurmdbds(config), ofSite).distinct().limit(HOSTS_NAMED).toList();
   }
 
   /** Who runs pods goes on with certificates of its own, and needs the token when it starts. */

@@ -8,10 +8,14 @@ public final class MemberHosts {
 
   /** Whether the controller with that id and host:port runs on the machine. */
   public static boolean runsOn(String id, String address, Machine machine) {
-    String host = address.replaceAll("^\\[|]?:[0-9]+$", "");
+    String host = hostOf(address);
     return id.equals(machine.name().value())
         || host.equals(machine.endpoint())
         || names(host, machine);
+  }
+
+  static String hostOf(String address) {
+    return address.replaceAll("^\\[|]?:[0-9]+$", "");
   }
 
   /** Whether a host name, with or without its domain, is the machine's. */
