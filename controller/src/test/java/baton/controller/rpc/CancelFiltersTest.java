@@ -31,7 +31,7 @@ final class CancelFiltersTest {
   private static final int SIGKILL = 9;
   private static final int SIGUSR1 = 10;
 
-  private final AskedController controller = new AskedController();
+  private final RpcFixture controller = new RpcFixture();
 
   private SubmitJob submission(JobRequest.Builder request) {
     return SubmitJob.builder()

@@ -73,7 +73,7 @@ class EveryRequestTest {
   /** What is wrong with the answer; null if nothing is. */
   private static String fault(Release release, MessageType type, Object body, long uid) {
     try {
-      Answer answer = new AskedController().ask(release, type, body, uid);
+      Answer answer = new RpcFixture().ask(release, type, body, uid);
       answer.messages().forEach(message -> encodes(message, release));
       return answer.messages().isEmpty() ? "no answer" : null;
     } catch (RuntimeException | AssertionError e) {

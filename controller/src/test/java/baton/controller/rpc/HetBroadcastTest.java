@@ -27,7 +27,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 class HetBroadcastTest {
   private static final long OWNER = 2001;
 
-  private final AskedController controller = new AskedController();
+  private final RpcFixture controller = new RpcFixture();
 
   @BeforeEach
   void start() {

@@ -42,7 +42,7 @@ final class HugeRequestTest {
   private static final Message TOO_LONG = Message.returnCode(SlurmError.ESLURM_PATHNAME_TOO_LONG);
   private static final JobId ARRAY = JobId.of(1);
 
-  private final AskedController controller = new AskedController();
+  private final RpcFixture controller = new RpcFixture();
 
   private Message ask(MessageType type, Object body) {
     return controller.ask(Release.NEWEST, type, body, 0).messages().get(0);

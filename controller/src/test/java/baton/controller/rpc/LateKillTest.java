@@ -30,7 +30,7 @@ final class LateKillTest {
   private static final JobId JOB = JobId.of(1);
   private static final long SIGKILL = 9;
 
-  private final AskedController asked = new AskedController();
+  private final RpcFixture asked = new RpcFixture();
 
   @ParameterizedTest
   @CsvSource({

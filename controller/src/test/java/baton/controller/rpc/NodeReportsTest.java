@@ -45,7 +45,7 @@ class NodeReportsTest {
   private static final long SLURMD_USER = 990;
   private static final JobId JOB = JobId.of(7);
 
-  private final AskedController controller = new AskedController();
+  private final RpcFixture controller = new RpcFixture();
 
   private Answer registration(long uid) {
     return controller.ask(
@@ -142,8 +142,7 @@ class NodeReportsTest {
   @Test
   void anEpilogBeforeTheLaunchOfItsJobIsNoEnd() {
     Parameter lifetime = Parameter.builder().name("AuthInfo").value("cred_expire=5").build();
-    ClusterConfig config =
-        AskedController.config().toBuilder().parameters(List.of(lifetime)).build();
+    ClusterConfig config = RpcFixture.config().toBuilder().parameters(List.of(lifetime)).build();
     controller.apply(Configure.builder().time(controller.now()).config(config).build());
     JobId id = cancelledWhileItIsSent();
     tellEpilog(id);

@@ -183,9 +183,9 @@ class RightsTest {
     throw new AssertionError(type);
   }
 
-  private static AskedController controller(Release release) {
-    AskedController asked = new AskedController();
-    ClusterConfig.Builder config = AskedController.config().toBuilder();
+  private static RpcFixture controller(Release release) {
+    RpcFixture asked = new RpcFixture();
+    ClusterConfig.Builder config = RpcFixture.config().toBuilder();
     asked.apply(
         Configure.builder()
             .time(NOW)

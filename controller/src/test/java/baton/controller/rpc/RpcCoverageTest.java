@@ -94,7 +94,7 @@ class RpcCoverageTest {
   }
 
   private static String page() throws IOException {
-    Map<MessageType, HandlerTable.Support> handled = new AskedController().table().standings();
+    Map<MessageType, HandlerTable.Support> handled = new RpcFixture().table().standings();
     Set<String> sent = sent();
     StringBuilder page = new StringBuilder();
     page.append("# Which messages Baton knows\n\n")

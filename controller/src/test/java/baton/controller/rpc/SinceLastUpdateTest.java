@@ -29,7 +29,7 @@ import org.junit.jupiter.api.Test;
 final class SinceLastUpdateTest {
   private static final long ALICE = 2001;
 
-  private final AskedController controller = new AskedController();
+  private final RpcFixture controller = new RpcFixture();
 
   private Message ask(MessageType type, Object question) {
     Answer answer = controller.ask(Release.V22_05, type, question, ALICE);

@@ -29,8 +29,8 @@ class StatisticsTest {
   private static final int RESET = 0;
   private static final int GET = 1;
 
-  private final AskedController leader = new AskedController();
-  private final AskedController follower = new AskedController(Optional.of(leader));
+  private final RpcFixture leader = new RpcFixture();
+  private final RpcFixture follower = new RpcFixture(Optional.of(leader));
 
   @ParameterizedTest
   @EnumSource(Release.class)
@@ -85,12 +85,12 @@ class StatisticsTest {
     return Answer.returnCode(error).messages().get(0);
   }
 
-  private static Answer ask(AskedController asked, Release release, int command, long uid) {
+  private static Answer ask(RpcFixture asked, Release release, int command, long uid) {
     StatisticsRequest request = StatisticsRequest.builder().command(command).build();
     return asked.ask(release, MessageType.REQUEST_STATS_INFO, request, uid);
   }
 
-  private static StatisticsResponse counters(AskedController asked, Release release) {
+  private static StatisticsResponse counters(RpcFixture asked, Release release) {
     Message message = ask(asked, release, GET, USER).messages().get(0);
     assertEquals(MessageType.RESPONSE_STATS_INFO, message.type());
     EncodedBody body = ((EncodedBody) message.body()).joined();

@@ -42,7 +42,7 @@ class StepCreationTest {
   private static final long OWNER = 2001;
   private static final long BLOCK = 2;
 
-  private final AskedController controller = new AskedController();
+  private final RpcFixture controller = new RpcFixture();
 
   private void start() {
     Instant now = Instant.now(); // handlers read the real clock, by which the job must not be over
@@ -76,7 +76,7 @@ class StepCreationTest {
 
   /** n1 is at 10.0.0.1; n2, which the step does not use, is of that kind and at that address. */
   private List<Address> told(long kind, String address, String option) {
-    ClusterConfig config = AskedController.config();
+    ClusterConfig config = RpcFixture.config();
     List<NodeDefinition> placed =
         List.of(
             config.nodes().get(0).toBuilder().address("10.0.0.1").port(0x1aa1).build(),

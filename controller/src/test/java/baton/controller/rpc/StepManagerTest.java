@@ -47,7 +47,7 @@ final class StepManagerTest {
       Answer.of(
           MessageType.RESPONSE_SLURM_REROUTE_MSG, Reroute.builder().stepManager("n1").build());
 
-  private final AskedController controller = new AskedController();
+  private final RpcFixture controller = new RpcFixture();
   private final Instant now = controller.now();
 
   @BeforeEach
@@ -56,7 +56,7 @@ final class StepManagerTest {
         Configure.builder()
             .time(now)
             .config(
-                AskedController.config().toBuilder()
+                RpcFixture.config().toBuilder()
                     .release(Release.V24_11.label())
                     .parameters(List.of(Fixture.SLURMDBD))
                     .build())

@@ -22,7 +22,7 @@ final class SubmittedTextTest {
   private static final long ALICE = 2001;
   private static final long NOBODY = 99;
 
-  private final AskedController controller = new AskedController();
+  private final RpcFixture controller = new RpcFixture();
 
   private static JobDescription.Builder job(long owner) {
     return JobDescription.builder()
@@ -71,7 +71,7 @@ final class SubmittedTextTest {
     controller.apply(
         Configure.builder()
             .time(controller.now())
-            .config(AskedController.config().toBuilder().release("25.11").build())
+            .config(RpcFixture.config().toBuilder().release("25.11").build())
             .build());
     Message refusal = Message.returnCode(SlurmError.ESLURM_AUTH_NOBODY);
     assertEquals(refusal, submit(Release.V25_11, job(NOBODY), NOBODY));

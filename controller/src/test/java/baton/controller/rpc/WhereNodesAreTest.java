@@ -19,11 +19,11 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** srun asks where cloud and dynamic nodes are. */
 class WhereNodesAreTest {
-  private final AskedController controller = new AskedController();
+  private final RpcFixture controller = new RpcFixture();
 
   /** n1 is at an address, n2 at a name that nobody knows. */
   private Answer ask(String nodes) {
-    ClusterConfig config = AskedController.config();
+    ClusterConfig config = RpcFixture.config();
     List<NodeDefinition> placed =
         List.of(
             config.nodes().get(0).toBuilder().address("10.0.0.2").port(0x1aa2).build(),

@@ -30,7 +30,7 @@ final class WhoMayTest {
   private static final long ALICE = 2001;
   private static final long BOB = 2002;
 
-  private final AskedController asked = new AskedController();
+  private final RpcFixture asked = new RpcFixture();
 
   private void configure(String release, String slurmctldParameters) {
     Parameter parameter =
@@ -39,7 +39,7 @@ final class WhoMayTest {
         Configure.builder()
             .time(NOW)
             .config(
-                AskedController.config().toBuilder()
+                RpcFixture.config().toBuilder()
                     .release(release)
                     .parameters(List.of(parameter))
                     .build())

@@ -22,16 +22,16 @@ import org.junit.jupiter.api.Test;
 final class WillRunTest {
   private static final long ALICE = 2001;
 
-  private final AskedController controller = new AskedController();
+  private final RpcFixture controller = new RpcFixture();
 
   @BeforeEach
   void limited() {
-    Partition main = AskedController.config().partitions().get(0);
+    Partition main = RpcFixture.config().partitions().get(0);
     controller.apply(
         Configure.builder()
             .time(Instant.ofEpochSecond(1_700_000_100))
             .config(
-                AskedController.config().toBuilder()
+                RpcFixture.config().toBuilder()
                     .partitions(
                         List.of(main.toBuilder().maxTimeMinutes(60).maxNodes(1).stateUp(1).build()))
                     .build())

@@ -174,7 +174,8 @@ final class TakeoverTest {
     site.stop = "exit 3";
     String failure = assertThrows(IOException.class, this::takeOver).getMessage();
     assertEquals(
-        "the cluster stayed with slurmctld, which runs again: exit code 3 from command: exit 3", failure);
+        "the cluster stayed with slurmctld, which runs again: exit code 3 from command: exit 3",
+        failure);
     staysWithSlurmctld();
   }
 

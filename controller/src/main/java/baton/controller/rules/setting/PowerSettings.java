@@ -4,7 +4,7 @@ import baton.controller.model.ClusterConfig;
 import baton.protocol.type.NoVal;
 import java.util.stream.Stream;
 
-/** Keys for power saving. Counts are declared with default and maximum. */
+/** Keys for power saving. Numbers are declared with default and maximum. */
 public final class PowerSettings {
   private static final long MAX = 999_999_999;
 
@@ -12,17 +12,17 @@ public final class PowerSettings {
   public static final Setting<String> RESUME_PROGRAM = Setting.text("ResumeProgram");
   public static final Setting<String> RESUME_FAIL_PROGRAM = Setting.text("ResumeFailProgram");
   public static final Setting<Long> SUSPEND_TIME_SECONDS =
-      Setting.count("SuspendTime", NoVal.INFINITE, MAX);
+      Setting.number("SuspendTime", NoVal.INFINITE, MAX);
   public static final Setting<Long> SUSPEND_TIMEOUT_SECONDS =
-      Setting.count("SuspendTimeout", 30, MAX);
+      Setting.number("SuspendTimeout", 30, MAX);
   public static final Setting<Long> RESUME_TIMEOUT_SECONDS =
-      Setting.count("ResumeTimeout", 60, MAX);
+      Setting.number("ResumeTimeout", 60, MAX);
   public static final Setting<Boolean> RESUME_TIMEOUT_IS_INFINITE =
-      Setting.oneOf("ResumeTimeout", "INFINITE");
+      Setting.bool("ResumeTimeout", "INFINITE");
 
   // Nodes per minute
-  public static final Setting<Long> SUSPEND_RATE = Setting.count("SuspendRate", 60, MAX);
-  public static final Setting<Long> RESUME_RATE = Setting.count("ResumeRate", 60, MAX);
+  public static final Setting<Long> SUSPEND_RATE = Setting.number("SuspendRate", 60, MAX);
+  public static final Setting<Long> RESUME_RATE = Setting.number("ResumeRate", 60, MAX);
 
   // These stay text, since slurmctld's state files hold them as typed
   public static final Setting<String> SUSPEND_EXC_NODES = Setting.text("SuspendExcNodes");

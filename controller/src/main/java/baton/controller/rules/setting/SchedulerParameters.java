@@ -12,62 +12,64 @@ public final class SchedulerParameters {
 
   // Backfill; 0 means no limit
   public static final Setting<Long> BF_MAX_JOB_TEST =
-      Setting.number(KEY, "bf_max_job_test", 500, 1, 1_000_000);
+      Setting.optionNumber(KEY, "bf_max_job_test", 500, 1, 1_000_000);
   public static final Setting<Long> BF_MAX_JOB_USER =
-      Setting.number(KEY, "bf_max_job_user", 0, 0, 1_000_000);
+      Setting.optionNumber(KEY, "bf_max_job_user", 0, 0, 1_000_000);
   public static final Setting<Long> BF_MAX_JOB_PART =
-      Setting.number(KEY, "bf_max_job_part", 0, 0, 1_000_000);
+      Setting.optionNumber(KEY, "bf_max_job_part", 0, 0, 1_000_000);
   public static final Setting<Long> BF_MAX_JOB_START =
-      Setting.number(KEY, "bf_max_job_start", 0, 0, 1_000_000);
+      Setting.optionNumber(KEY, "bf_max_job_start", 0, 0, 1_000_000);
   public static final Setting<Duration> BF_WINDOW =
-      Setting.number(KEY, "bf_window", 24 * 60, 1, 30 * 24 * 60).map(Duration::ofMinutes);
+      Setting.optionNumber(KEY, "bf_window", 24 * 60, 1, 30 * 24 * 60).map(Duration::ofMinutes);
 
   // Submission
-  public static final Setting<Boolean> DEFER = Setting.substring(KEY, "defer");
-  public static final Setting<Boolean> DEFER_BATCH = Setting.substring(KEY, "defer_batch");
+  public static final Setting<Boolean> DEFER = Setting.optionSubstring(KEY, "defer");
+  public static final Setting<Boolean> DEFER_BATCH = Setting.optionSubstring(KEY, "defer_batch");
   public static final Setting<Boolean> IGNORE_PREFER_VALIDATION =
-      Setting.substring(KEY, "ignore_prefer_validation");
+      Setting.optionSubstring(KEY, "ignore_prefer_validation");
   public static final Setting<Long> MAX_ARRAY_TASKS =
-      Setting.number(KEY, "max_array_tasks", Integer.MAX_VALUE);
+      Setting.optionNumber(KEY, "max_array_tasks", Integer.MAX_VALUE);
   public static final Setting<Long> MAX_SCRIPT_SIZE =
-      Setting.number(KEY, "max_script_size", 4 << 20);
+      Setting.optionNumber(KEY, "max_script_size", 4 << 20);
   public static final Setting<Long> MAX_SUBMIT_LINE_SIZE =
-      Setting.number(KEY, "max_submit_line_size", 1 << 20);
+      Setting.optionNumber(KEY, "max_submit_line_size", 1 << 20);
   public static final Setting<Long> MAX_SWITCH_WAIT_SECONDS =
-      Setting.number(KEY, "max_switch_wait", 300, 0, 999_999_999);
+      Setting.optionNumber(KEY, "max_switch_wait", 300, 0, 999_999_999);
 
   /** Overrides {@link Settings#MAX_DEPEND_DEPTH}. */
   public static final Setting<Optional<Double>> MAX_DEPEND_DEPTH =
-      Setting.decimal(KEY, "max_depend_depth");
+      Setting.optionDecimal(KEY, "max_depend_depth");
 
   // Jobs and steps
-  public static final Setting<Boolean> DISABLE_JOB_SHRINK = Setting.flag(KEY, "disable_job_shrink");
-  public static final Setting<Boolean> ENABLE_USER_TOP = Setting.flag(KEY, "enable_user_top");
+  public static final Setting<Boolean> DISABLE_JOB_SHRINK =
+      Setting.optionFlag(KEY, "disable_job_shrink");
+  public static final Setting<Boolean> ENABLE_USER_TOP = Setting.optionFlag(KEY, "enable_user_top");
   public static final Setting<Boolean> KILL_INVALID_DEPEND =
-      Setting.flag(KEY, "kill_invalid_depend");
+      Setting.optionFlag(KEY, "kill_invalid_depend");
   public static final Setting<Boolean> NOHOLD_ON_PROLOG_FAIL =
-      Setting.flag(KEY, "nohold_on_prolog_fail");
+      Setting.optionFlag(KEY, "nohold_on_prolog_fail");
   public static final Setting<Boolean> PERMIT_JOB_EXPANSION =
-      Setting.flag(KEY, "permit_job_expansion");
+      Setting.optionFlag(KEY, "permit_job_expansion");
   public static final Setting<Boolean> REDUCE_COMPLETING_FRAG =
-      Setting.flag(KEY, "reduce_completing_frag");
+      Setting.optionFlag(KEY, "reduce_completing_frag");
   public static final Setting<Boolean> REQUEUE_ON_RESUME_FAILURE =
-      Setting.flag(KEY, "requeue_on_resume_failure");
+      Setting.optionFlag(KEY, "requeue_on_resume_failure");
   public static final Setting<Boolean> SPEC_CORES_FIRST =
       Setting.text(KEY).named("spec_cores_first").map(text -> text.contains("spec_cores_first"));
   public static final Setting<Long> STEP_RETRY_COUNT =
-      Setting.number(KEY, "step_retry_count", 8, 1, Integer.MAX_VALUE);
+      Setting.optionNumber(KEY, "step_retry_count", 8, 1, Integer.MAX_VALUE);
   public static final Setting<Long> STEP_RETRY_TIME_SECONDS =
-      Setting.number(KEY, "step_retry_time", 60, 1, Integer.MAX_VALUE);
+      Setting.optionNumber(KEY, "step_retry_time", 60, 1, Integer.MAX_VALUE);
 
   // Only the shadow reads these, to predict slurmctld
   public static final Setting<Long> BF_INTERVAL_SECONDS =
-      Setting.number(KEY, "bf_interval", 30, 0, Integer.MAX_VALUE);
-  public static final Setting<Long> BF_MAX_JOB_ASSOC = Setting.number(KEY, "bf_max_job_assoc", 0);
+      Setting.optionNumber(KEY, "bf_interval", 30, 0, Integer.MAX_VALUE);
+  public static final Setting<Long> BF_MAX_JOB_ASSOC =
+      Setting.optionNumber(KEY, "bf_max_job_assoc", 0);
   public static final Setting<Long> BF_MAX_JOB_USER_PART =
-      Setting.number(KEY, "bf_max_job_user_part", 0);
+      Setting.optionNumber(KEY, "bf_max_job_user_part", 0);
   public static final Setting<Long> SCHED_INTERVAL_SECONDS =
-      Setting.number(KEY, "sched_interval", 60, 0, Integer.MAX_VALUE);
+      Setting.optionNumber(KEY, "sched_interval", 60, 0, Integer.MAX_VALUE);
 
   private SchedulerParameters() {}
 }

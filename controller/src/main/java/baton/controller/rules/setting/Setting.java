@@ -90,12 +90,12 @@ public final class Setting<T> {
   }
 
   /** A key that is true for any of these words, in any case. */
-  static Setting<Boolean> oneOf(String key, String... words) {
+  static Setting<Boolean> bool(String key, String... words) {
     return text(key).map(text -> Arrays.stream(words).anyMatch(text.trim()::equalsIgnoreCase));
   }
 
   /** A key's number from 0 to {@code max}. Any other text gives the default. */
-  static Setting<Long> count(String key, long otherwise, long max) {
+  static Setting<Long> number(String key, long otherwise, long max) {
     return text(key)
         .map(
             text ->
@@ -105,17 +105,17 @@ public final class Setting<T> {
   }
 
   /** An option that is one of the key's items, in any case. */
-  static Setting<Boolean> flag(String key, String option) {
+  static Setting<Boolean> optionFlag(String key, String option) {
     return items(key).named(option).map(items -> items.stream().anyMatch(option::equalsIgnoreCase));
   }
 
   /** An option that slurmctld also finds inside a longer word, as "defer" in "defer_batch". */
-  static Setting<Boolean> substring(String key, String option) {
+  static Setting<Boolean> optionSubstring(String key, String option) {
     return text(key).named(option).map(text -> text.toLowerCase(Locale.ROOT).contains(option));
   }
 
   /** The first {@code option=NUMBER} of a key; empty if there is none, or it is no number. */
-  static Setting<Optional<Double>> decimal(String key, String option) {
+  static Setting<Optional<Double>> optionDecimal(String key, String option) {
     String prefix = option + "=";
     return items(key)
         .named(option)
@@ -129,8 +129,8 @@ public final class Setting<T> {
   }
 
   /** The same as a whole number. One outside the range gives the default. */
-  static Setting<Long> number(String key, String option, long otherwise, long min, long max) {
-    return decimal(key, option)
+  static Setting<Long> optionNumber(String key, String option, long otherwise, long min, long max) {
+    return optionDecimal(key, option)
         .map(
             given ->
                 given
@@ -140,8 +140,8 @@ public final class Setting<T> {
   }
 
   /** The same without a range. */
-  static Setting<Long> number(String key, String option, long otherwise) {
-    return decimal(key, option).map(given -> given.map(Double::longValue).orElse(otherwise));
+  static Setting<Long> optionNumber(String key, String option, long otherwise) {
+    return optionDecimal(key, option).map(given -> given.map(Double::longValue).orElse(otherwise));
   }
 
   Setting<T> named(String option) {

@@ -11,7 +11,7 @@ import java.util.regex.Pattern;
 
 /**
  * Keys of slurm.conf that have no field in {@code ClusterConfig} and no catalog of their own in
- * this package. Counts are declared with default and maximum.
+ * this package. Numbers are declared with default and maximum.
  */
 public final class Settings {
   private static final int MAX_PORT = 65_535;
@@ -19,11 +19,11 @@ public final class Settings {
 
   // Resources
   public static final Setting<Boolean> ALLOW_SPEC_RESOURCES_USAGE =
-      Setting.oneOf("AllowSpecResourcesUsage", "yes", "true", "1");
+      Setting.bool("AllowSpecResourcesUsage", "yes", "true", "1");
   public static final Setting<Long> DEF_CPU_PER_GPU =
-      Setting.count("DefCPUPerGPU", 0, Long.MAX_VALUE);
+      Setting.number("DefCPUPerGPU", 0, Long.MAX_VALUE);
   public static final Setting<Long> DEF_MEM_PER_GPU_MIB =
-      Setting.count("DefMemPerGPU", 0, Long.MAX_VALUE);
+      Setting.number("DefMemPerGPU", 0, Long.MAX_VALUE);
   public static final Setting<List<String>> GRES_TYPES =
       Setting.items("GresTypes").map(Settings::distinct);
   public static final Setting<Licenses> LICENSES =
@@ -33,21 +33,21 @@ public final class Settings {
 
   // Jobs and steps
   public static final Setting<Long> CRED_EXPIRE_SECONDS =
-      Setting.number("AuthInfo", "cred_expire", 120);
+      Setting.optionNumber("AuthInfo", "cred_expire", 120);
   public static final Setting<Boolean> KILL_INVALID_DEPEND =
-      Setting.flag("DependencyParameters", "kill_invalid_depend");
+      Setting.optionFlag("DependencyParameters", "kill_invalid_depend");
   public static final Setting<Long> MAX_DEPEND_DEPTH =
-      Setting.number("DependencyParameters", "max_depend_depth", 10);
+      Setting.optionNumber("DependencyParameters", "max_depend_depth", 10);
   public static final Setting<String> JOB_ACCT_GATHER_FREQUENCY =
       Setting.text("JobAcctGatherFrequency", "30");
   public static final Setting<Optional<PortRange>> MPI_PORTS =
       Setting.text("MpiParams").map(Settings::ports);
   public static final Setting<Boolean> SCRON_ENABLE =
-      Setting.substring("ScronParameters", "enable");
+      Setting.optionSubstring("ScronParameters", "enable");
   public static final Setting<Boolean> SCRON_EXPLICIT_SCANCEL =
-      Setting.substring("ScronParameters", "explicit_scancel");
+      Setting.optionSubstring("ScronParameters", "explicit_scancel");
   public static final Setting<Boolean> OOM_KILL_STEP =
-      Setting.flag("TaskPluginParam", "OOMKillStep");
+      Setting.optionFlag("TaskPluginParam", "OOMKillStep");
   public static final Setting<Long> CPU_BIND =
       Setting.items("TaskPluginParam").map(CpuBindFlag::bits);
 
@@ -66,7 +66,7 @@ public final class Settings {
   public static final Setting<List<String>> PROLOG_SLURMCTLD = Setting.lines("PrologSlurmctld");
   public static final Setting<List<String>> EPILOG_SLURMCTLD = Setting.lines("EpilogSlurmctld");
   public static final Setting<Optional<Duration>> PROLOG_EPILOG_TIMEOUT =
-      Setting.count("PrologEpilogTimeout", -1, 65_533)
+      Setting.number("PrologEpilogTimeout", -1, 65_533)
           .map(
               seconds -> seconds < 0 ? Optional.empty() : Optional.of(Duration.ofSeconds(seconds)));
   public static final Setting<Optional<String>> MAIL_PROG =
@@ -75,15 +75,15 @@ public final class Settings {
 
   // Nodes and partitions
   public static final Setting<Boolean> CONFIG_OVERRIDES =
-      Setting.flag("SlurmdParameters", "config_overrides");
+      Setting.optionFlag("SlurmdParameters", "config_overrides");
   public static final Setting<Boolean> KEEP_PART_INFO =
-      Setting.flag("ReconfigFlags", "KeepPartInfo");
+      Setting.optionFlag("ReconfigFlags", "KeepPartInfo");
   public static final Setting<Boolean> KEEP_PART_STATE =
-      Setting.flag("ReconfigFlags", "KeepPartState");
+      Setting.optionFlag("ReconfigFlags", "KeepPartState");
   public static final Setting<Integer> MAX_NODE_COUNT =
-      Setting.count("MaxNodeCount", 0, 999_999).map(Long::intValue);
+      Setting.number("MaxNodeCount", 0, 999_999).map(Long::intValue);
   public static final Setting<Integer> SLURMD_PORT =
-      Setting.count("SlurmdPort", 6818, MAX_PORT).map(Long::intValue);
+      Setting.number("SlurmdPort", 6818, MAX_PORT).map(Long::intValue);
   public static final Setting<Optional<String>> FIRST_SLURMCTLD_PORT =
       Setting.lines("SlurmctldPort")
           .map(
@@ -93,9 +93,9 @@ public final class Settings {
                       .map(ports -> ports.replaceFirst("\\D*([0-9]+).*", "$1")));
   public static final Setting<String> TOPOLOGY_PLUGIN = Setting.text("TopologyPlugin");
   public static final Setting<Boolean> SWITCH_AS_NODE_RANK =
-      Setting.flag("TopologyParam", "SwitchAsNodeRank");
+      Setting.optionFlag("TopologyParam", "SwitchAsNodeRank");
   public static final Setting<Boolean> BLOCK_AS_NODE_RANK =
-      Setting.flag("TopologyParam", "BlockAsNodeRank");
+      Setting.optionFlag("TopologyParam", "BlockAsNodeRank");
 
   private Settings() {}
 

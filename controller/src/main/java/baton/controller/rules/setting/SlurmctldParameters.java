@@ -7,23 +7,26 @@ public final class SlurmctldParameters {
   private static final String KEY = "SlurmctldParameters";
 
   public static final Setting<Boolean> ALLOW_USER_TRIGGERS =
-      Setting.flag(KEY, "allow_user_triggers");
-  public static final Setting<Boolean> CLOUD_DNS = Setting.flag(KEY, "cloud_dns");
-  public static final Setting<Boolean> CLOUD_REG_ADDRS = Setting.flag(KEY, "cloud_reg_addrs");
-  public static final Setting<Boolean> DISABLE_TRIGGERS = Setting.flag(KEY, "disable_triggers");
-  public static final Setting<Boolean> ENABLE_CONFIGLESS = Setting.flag(KEY, "enable_configless");
-  public static final Setting<Boolean> ENABLE_STEPMGR = Setting.flag(KEY, "enable_stepmgr");
+      Setting.optionFlag(KEY, "allow_user_triggers");
+  public static final Setting<Boolean> CLOUD_DNS = Setting.optionFlag(KEY, "cloud_dns");
+  public static final Setting<Boolean> CLOUD_REG_ADDRS = Setting.optionFlag(KEY, "cloud_reg_addrs");
+  public static final Setting<Boolean> DISABLE_TRIGGERS =
+      Setting.optionFlag(KEY, "disable_triggers");
+  public static final Setting<Boolean> ENABLE_CONFIGLESS =
+      Setting.optionFlag(KEY, "enable_configless");
+  public static final Setting<Boolean> ENABLE_STEPMGR = Setting.optionFlag(KEY, "enable_stepmgr");
   public static final Setting<Boolean> IDLE_ON_NODE_SUSPEND =
-      Setting.flag(KEY, "idle_on_node_suspend");
+      Setting.optionFlag(KEY, "idle_on_node_suspend");
   public static final Setting<Boolean> REBOOT_FROM_CONTROLLER =
-      Setting.flag(KEY, "reboot_from_controller");
-  public static final Setting<Boolean> USER_RESV_DELETE = Setting.flag(KEY, "user_resv_delete");
+      Setting.optionFlag(KEY, "reboot_from_controller");
+  public static final Setting<Boolean> USER_RESV_DELETE =
+      Setting.optionFlag(KEY, "user_resv_delete");
   public static final Setting<Boolean> EXIT_AT_MAX_DBD_MSGS =
-      Setting.flag(KEY, "max_dbd_msg_action=exit");
+      Setting.optionFlag(KEY, "max_dbd_msg_action=exit");
 
   /** The default depends on the node. */
   public static final Setting<Optional<Double>> NODE_REG_MEM_PERCENT =
-      Setting.decimal(KEY, "node_reg_mem_percent");
+      Setting.optionDecimal(KEY, "node_reg_mem_percent");
 
   private SlurmctldParameters() {}
 }

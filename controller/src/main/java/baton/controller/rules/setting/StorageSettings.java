@@ -3,7 +3,7 @@ package baton.controller.rules.setting;
 import java.util.List;
 import java.util.Locale;
 
-/** Keys for accounting storage. Counts are declared with default and maximum. */
+/** Keys for accounting storage. Numbers are declared with default and maximum. */
 public final class StorageSettings {
   private static final String FLAGS = "AccountingStoreFlags";
 
@@ -17,7 +17,7 @@ public final class StorageSettings {
   public static final Setting<String> BACKUP_HOST =
       Setting.text("AccountingStorageBackupHost").map(String::trim);
   public static final Setting<Integer> PORT =
-      Setting.count("AccountingStoragePort", 0, 65_535)
+      Setting.number("AccountingStoragePort", 0, 65_535)
           .map(port -> port == 0 ? 6819 : port.intValue());
   public static final Setting<List<String>> EXTERNAL_HOSTS =
       Setting.items("AccountingStorageExternalHost").map(Settings::distinct);
@@ -25,16 +25,16 @@ public final class StorageSettings {
       Setting.items("AccountingStorageTRES")
           .map(names -> names.stream().map(name -> name.toLowerCase(Locale.ROOT)).toList());
   public static final Setting<Boolean> TRACK_WCKEY =
-      Setting.oneOf("TrackWCKey", "yes", "up", "true", "1");
+      Setting.bool("TrackWCKey", "yes", "up", "true", "1");
 
   /** The default, -1, stands for a number that grows with the cluster. */
-  public static final Setting<Long> MAX_DBD_MSGS = Setting.count("MaxDBDMsgs", -1, 9_999_999_999L);
+  public static final Setting<Long> MAX_DBD_MSGS = Setting.number("MaxDBDMsgs", -1, 9_999_999_999L);
 
-  public static final Setting<Boolean> JOB_COMMENT = Setting.flag(FLAGS, "job_comment");
-  public static final Setting<Boolean> JOB_ENV = Setting.flag(FLAGS, "job_env");
-  public static final Setting<Boolean> JOB_EXTRA = Setting.flag(FLAGS, "job_extra");
-  public static final Setting<Boolean> JOB_SCRIPT = Setting.flag(FLAGS, "job_script");
-  public static final Setting<Boolean> NO_STDIO = Setting.flag(FLAGS, "no_stdio");
+  public static final Setting<Boolean> JOB_COMMENT = Setting.optionFlag(FLAGS, "job_comment");
+  public static final Setting<Boolean> JOB_ENV = Setting.optionFlag(FLAGS, "job_env");
+  public static final Setting<Boolean> JOB_EXTRA = Setting.optionFlag(FLAGS, "job_extra");
+  public static final Setting<Boolean> JOB_SCRIPT = Setting.optionFlag(FLAGS, "job_script");
+  public static final Setting<Boolean> NO_STDIO = Setting.optionFlag(FLAGS, "no_stdio");
 
   private StorageSettings() {}
 }

@@ -70,7 +70,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
 /** All handlers over a state of two nodes and one partition, without network, disk or threads. */
-final class AskedController implements ClusterLog {
+final class RpcFixture implements ClusterLog {
   private static final Instant START = Instant.ofEpochSecond(1_700_000_000);
 
   private static final long WITHIN_SECONDS = 60;
@@ -97,14 +97,14 @@ final class AskedController implements ClusterLog {
     }
   }
 
-  AskedController() {
+  RpcFixture() {
     this(Optional.empty());
   }
 
   /**
    * @param leader answers what this one passes on; without it this one leads
    */
-  AskedController(Optional<AskedController> leader) {
+  RpcFixture(Optional<RpcFixture> leader) {
     apply(Configure.builder().time(START).config(config()).start(true).build());
     for (NodeName node : List.copyOf(state.order().names())) {
       NodeRegistration said =
@@ -148,8 +148,7 @@ final class AskedController implements ClusterLog {
                 CompletableFuture.completedStage(
                     Optional.of(HexFormat.of().formatHex(bytes.toByteArray()))));
     NodeTargets targets =
-        new NodeTargets(
-            new LookupCache<>(AskedController::literal, TimeSource.system(), Runnable::run));
+        new NodeTargets(new LookupCache<>(RpcFixture::literal, TimeSource.system(), Runnable::run));
     new StepHandlers(context, credentials, targets).register(builder);
     new NodeAddressHandlers(context, targets, plain, Runnable::run).register(builder);
     table = builder.build(Gate.OPEN, quarantine);
@@ -291,9 +290,9 @@ final class AskedController implements ClusterLog {
 
   /** A controller that cannot be administered. */
   private final class Nothing implements Administration {
-    private final Optional<AskedController> leader;
+    private final Optional<RpcFixture> leader;
 
-    Nothing(Optional<AskedController> leader) {
+    Nothing(Optional<RpcFixture> leader) {
       this.leader = leader;
     }
 
