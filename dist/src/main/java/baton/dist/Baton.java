@@ -4,6 +4,8 @@ import baton.controller.replication.group.FailureText;
 import baton.dist.console.ExitCode;
 import java.io.IOException;
 import java.io.PrintWriter;
+import java.time.LocalDate;
+import java.time.format.DateTimeParseException;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -67,7 +69,16 @@ public final class Baton implements Runnable {
       COMMANDS.forEach(commandLine::addSubcommand);
       commandLine.addSubcommand(new GenerateCompletion()).addSubcommand(new HelpCommand());
     }
+    commandLine.registerConverter(LocalDate.class, Baton::date);
     return commandLine.setParameterExceptionHandler((wrong, all) -> sayWhatIsWrong(wrong));
+  }
+
+  private static LocalDate date(String text) {
+    try {
+      return LocalDate.parse(text);
+    } catch (DateTimeParseException e) {
+      throw new CommandLine.TypeConversionException("'" + text + "' is not a date: use YYYY-MM-DD");
+    }
   }
 
   /** The one line that matters, and not all that the command could be told. */

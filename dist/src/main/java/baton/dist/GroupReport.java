@@ -89,7 +89,7 @@ final class GroupReport {
         .filter(member -> !member.getOrDefault(CONF, "").isEmpty())
         .map(
             member ->
-                "slurm.conf at %s is not the one in force: copy it there again. It differs in: %s"
+                "The configuration at %s is not the active one. Correct it there. It differs in: %s"
                     .formatted(member.get("address"), member.get(CONF)))
         .toList();
   }

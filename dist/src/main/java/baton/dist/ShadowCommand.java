@@ -157,7 +157,7 @@ final class ShadowCommand implements Callable<Integer> {
                     .flush());
     terminal.append("\r\033[K").flush();
     if (played.states() == 0) {
-      err.println("nothing was recorded in " + data + " (--record DAYS)");
+      err.println(data + " has no recorded state yet. Run the shadow with --record DAYS first");
       return ExitCode.FAILED;
     }
     out.print(ReportPage.text(played));

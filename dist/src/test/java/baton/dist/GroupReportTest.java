@@ -59,7 +59,7 @@ final class GroupReportTest {
     assertTrue(said.contains("leader: none; 1 of 2 controllers answers\n"), said);
     assertTrue(
         said.contains(
-            "slurm.conf at ctl2:6819 is not the one in force: copy it there again. It differs in:"
+            "The configuration at ctl2:6819 is not the active one. Correct it there. It differs in:"
                 + " nodes n7\n"),
         said);
   }

@@ -187,8 +187,7 @@ final class ReplicaWatch implements AutoCloseable {
     overtakenLooks = overtaken ? overtakenLooks + 1 : 0;
     lastFlushed = flushed;
     if (overtakenLooks >= OVERTAKEN_LOOKS) {
-      LOG.warn(
-          "log writes are stalled on this disk but not on a follower's: giving up" + " leadership");
+      LOG.warn("log writes are stalled on this disk but not on a follower's: giving up leadership");
       followInLaterTerm();
     }
   }

@@ -60,7 +60,7 @@ public final class OwnershipFile implements StateFollower<ClusterState, Delta> {
       case STANDBY -> "slurmctld runs the cluster; these controllers are on standby";
       case CLOSING -> "handback is in progress: these controllers accept no new work";
       case HANDED_BACK ->
-          "no controller is running the cluster: its state is being handed back to" + " slurmctld";
+          "no controller is running the cluster: its state is being handed back to slurmctld";
     };
   }
 

@@ -170,7 +170,8 @@ public final class SnapshotFile {
         left -= read;
       }
       if (!MessageDigest.isEqual(digest.digest(), in.readNBytes(Digests.SHA256_BYTES))) {
-        throw new SnapshotDamagedException(file + " does not match its digest");
+        throw new SnapshotDamagedException(
+            file + " is damaged or truncated: its digest does not match");
       }
     }
   }

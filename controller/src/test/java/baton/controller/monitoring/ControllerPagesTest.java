@@ -52,7 +52,7 @@ final class ControllerPagesTest {
   @Test
   void lateNewsOfItsGroupLeaveItReady() throws IOException {
     pages.serves(new ControllerPages.Serving(() -> true, () -> "", () -> "meters"));
-    pages.waitsForOthers(() -> "is a member of the group");
+    pages.waitsForOthers(() -> "joined the group");
     assertEquals(200, get("/readyz").status());
     assertEquals("meters", body(get("/metrics")));
   }

@@ -31,5 +31,9 @@ final class ConfDifferenceTest {
     ClusterConfig tuned = now.toBuilder().parameters(List.of(depth)).build();
     assertEquals("SchedulerParameters", ConfDifference.of(now, tuned));
     assertEquals("other settings", ConfDifference.of(now, now.toBuilder().maxJobCount(7).build()));
+    assertEquals(
+        "the emulated Slurm release, 22.05 instead of 24.11 (see --slurm-version)",
+        ConfDifference.of(
+            now.toBuilder().release("24.11").build(), now.toBuilder().release("22.05").build()));
   }
 }

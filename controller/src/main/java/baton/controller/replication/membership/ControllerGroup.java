@@ -293,7 +293,7 @@ public final class ControllerGroup implements AutoCloseable {
             String.join(",", own.formers()));
     if (askOthers(request, ADMIT_WITHIN).isPresent()) {
       keep(MemberIdentity::asAdmitted);
-      say.accept("is a member of the group");
+      say.accept("joined the group");
     }
   }
 

@@ -84,7 +84,7 @@ public final class DroppedRecords {
     return dynamic == 0 || (most != NoVal.NO_VAL && needed <= most)
         ? Optional.empty()
         : danger(
-            "slurmctld would lose dynamic nodes, and end their jobs: MaxNodeCount is too" + " low",
+            "slurmctld would lose dynamic nodes, and end their jobs: MaxNodeCount is too low",
             "set MaxNodeCount=" + needed + " or more in slurm.conf");
   }
 

@@ -37,8 +37,7 @@ final class RestoredRecords {
     return Optional.of(
         new Danger(
             List.of(),
-            "slurmctld would overwrite the accounting records of jobs from the restored backup: "
-                + named,
+            "slurmctld would overwrite the accounting records of these restored jobs: " + named,
             "release or cancel those that are held, cancel those that sacct shows as ended, and"
                 + " wait until squeue -t all no longer shows the ended ones (MinJobAge)"));
   }

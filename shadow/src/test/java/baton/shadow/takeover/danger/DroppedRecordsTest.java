@@ -78,7 +78,7 @@ final class DroppedRecordsTest {
     Job cancelled = unseen.toBuilder().id(JobId.of(4)).state(JobState.CANCELLED).build();
     assertEquals(
         List.of(
-            "slurmctld would overwrite the accounting records of jobs from the restored backup:"
+            "slurmctld would overwrite the accounting records of these restored jobs:"
                 + " 2, 3, 4"),
         reasons(state.with(held).with(unseen).with(cancelled), ""));
   }
