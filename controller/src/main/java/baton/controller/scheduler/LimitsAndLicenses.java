@@ -5,6 +5,7 @@ import baton.controller.model.ClusterState;
 import baton.controller.model.Job;
 import baton.controller.model.JobReason;
 import baton.controller.model.Partition;
+import baton.controller.model.PartitionName;
 import baton.controller.model.resource.Licenses;
 import baton.controller.rules.license.FreeLicenses;
 import baton.controller.rules.limit.NodeLimit;
@@ -19,6 +20,15 @@ import java.util.List;
  * Knows what the plan has started so far. Lives within one planning.
  */
 final class LimitsAndLicenses {
+  /** In slurmctld's order; the first reason wins. Unlike admission, these depend on other jobs. */
+  private static final List<Check> CHECKS =
+      List.of(LimitsAndLicenses::limit, LimitsAndLicenses::license);
+
+  /** Returns a reason to wait, or null. The partition is null if it no longer exists. */
+  private interface Check {
+    JobReason of(LimitsAndLicenses usage, Job job, PartitionName name, Partition partition);
+  }
+
   private final Instant now;
   private final StartLimits limits;
   private final FreeLicenses licenses;
@@ -31,12 +41,12 @@ final class LimitsAndLicenses {
 
   /** Why a job may not start in a partition; null if it may. */
   JobReason refusal(JobQueue.Entry entry) {
-    return refusal(entry.job(), entry.partition(), limits.of(entry.job(), entry.name()));
+    return refusal(entry.job(), entry.name(), entry.partition());
   }
 
   /** The same for a partition that exists. */
   JobReason refusal(Job job, Partition partition) {
-    return refusal(job, partition, limits.of(job, partition.name()));
+    return refusal(job, partition.name(), partition);
   }
 
   /** Why it may not have just this; null if it may. */
@@ -44,9 +54,23 @@ final class LimitsAndLicenses {
     return limits.of(job, partition, allocation);
   }
 
-  private JobReason refusal(Job job, Partition partition, JobReason limit) {
+  private JobReason refusal(Job job, PartitionName name, Partition partition) {
+    for (Check check : CHECKS) {
+      JobReason reason = check.of(this, job, name, partition);
+      if (reason != null) {
+        return reason;
+      }
+    }
+    return null;
+  }
+
+  private JobReason limit(Job job, PartitionName name, Partition unused) {
+    return limits.of(job, name);
+  }
+
+  private JobReason license(Job job, PartitionName unused, Partition partition) {
     boolean asks = job.request().licenses() != null && partition != null;
-    return limit == null && asks && grant(job, partition) == null ? JobReason.LICENSES : limit;
+    return asks && grant(job, partition) == null ? JobReason.LICENSES : null;
   }
 
   private Licenses grant(Job job, Partition partition) {
