@@ -11,6 +11,7 @@ import baton.controller.conf.value.MemoryLimit;
 import baton.controller.conf.value.PreemptModes;
 import baton.controller.model.flag.PrologFlag;
 import baton.controller.model.flag.SelectTypeParameter;
+import baton.controller.model.resource.Licenses;
 import baton.protocol.type.Behaviour;
 import baton.protocol.type.NoVal;
 import baton.protocol.type.Release;
@@ -53,6 +54,18 @@ final class ConfChecks {
 
   /** FirstJobId, MaxJobId and MaxJobCount, made to fit each other. */
   record JobIds(long first, long max, long maxJobs) {}
+
+  /** One invalid item would otherwise remove all licenses. */
+  void licenses() {
+    String text = values.set("Licenses");
+    if (Licenses.parse(text).isEmpty()) {
+      problems.error(
+          table.setting("Licenses").line(),
+          "Licenses="
+              + text
+              + " must be a list of NAME or NAME:COUNT, with counts of up to 9 digits");
+    }
+  }
 
   String clusterName() {
     String name = values.set("ClusterName");

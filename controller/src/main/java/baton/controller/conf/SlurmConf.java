@@ -82,6 +82,7 @@ public final class SlurmConf {
     this.prologFlags = Set.copyOf(checks.prologFlags());
     this.enforcePartLimits = checks.enforcePartLimits();
     this.preemptMode = checks.preemptMode();
+    checks.licenses();
     this.lines =
         NodesAndPartitions.read(
             table,

@@ -3,6 +3,7 @@ package baton.controller.host;
 import baton.controller.clock.TimeSource;
 import baton.controller.conf.SlurmUser;
 import baton.controller.dispatch.credential.NameService;
+import baton.controller.replication.group.FailureText;
 import baton.protocol.type.Gid;
 import com.sun.jna.Library;
 import com.sun.jna.Native;
@@ -71,7 +72,8 @@ public final class Privileges {
         PrivateFiles.requireOwn(data);
         give(data.toRealPath(), user.uid().value(), group);
       } catch (IOException e) {
-        throw refused(data + ": cannot change the owner to " + user.name() + ": " + e.getMessage());
+        throw refused(
+            data + ": cannot make it a directory of " + user.name() + ": " + FailureText.of(e));
       }
     }
     become(user, group);

@@ -69,7 +69,7 @@ public final class MungeTrust implements Trust, AutoCloseable {
         if (!last.equals(e.getMessage())) {
           last = e.getMessage();
           say.accept("waits for munged: " + last);
-          LOG.warn("{}. This controller is waiting for munged. Run: systemctl start munge", last);
+          LOG.warn("{}. This controller is waiting for munged. Run: systemctl restart munge", last);
         }
         Thread.sleep(AGAIN_MILLIS);
       }

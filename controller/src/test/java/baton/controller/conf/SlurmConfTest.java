@@ -172,8 +172,10 @@ class SlurmConfTest {
         "MaxJobCount=0 | MaxJobCount=0 allows no jobs",
         "SelectTypeParameters=CR_CPU,CR_Core | SelectTypeParameters=CR_CPU,CR_Core: "
             + "unknown or conflicting options",
-        "PrologFlags=Alloc,Foo | PrologFlags=Alloc,Foo: unknown or conflicting " + "options",
-        "EnforcePartLimits=some | EnforcePartLimits=some: unknown or conflicting " + "options",
+        "PrologFlags=Alloc,Foo | PrologFlags=Alloc,Foo: unknown or conflicting options",
+        "Licenses=a:1,b:x | Licenses=a:1,b:x must be a list of NAME or NAME:COUNT, with counts of"
+            + " up to 9 digits",
+        "EnforcePartLimits=some | EnforcePartLimits=some: unknown or conflicting options",
         "PreemptMode=SUSPEND | PreemptMode=SUSPEND must be one of OFF, CANCEL, REQUEUE, or"
             + " SUSPEND,GANG",
         "NodeName=n5 CPUs=x | CPUs=x is not a number",
