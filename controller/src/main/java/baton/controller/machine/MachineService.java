@@ -183,6 +183,18 @@ public final class MachineService implements MachineHost {
     if (!which.equals(MUNGE) && !which.equals(MESH)) {
       return ControlReplies.refused("the key to rotate must be munge, mesh or k3s");
     }
+    // first, since the advice for silent machines would skip this check
+    List<String> unmanaged =
+        which.equals(MESH) || request.containsKey(MachineWire.WITHOUT_SILENT)
+            ? List.of()
+            : hostsWithoutAgent();
+    if (!unmanaged.isEmpty()) {
+      return ControlReplies.refused(
+          "hosts without an agent would lose contact with the cluster, among them "
+              + String.join(" ", unmanaged)
+              + ". Add them with baton agent add. To copy the new key to them yourself,"
+              + " use --without-silent");
+    }
     List<String> silent =
         machines().members().stream()
             .filter(machine -> !reports.isHeard(machine.name(), time.monotonicNanos()))
@@ -198,14 +210,6 @@ public final class MachineService implements MachineHost {
     boolean mesh = which.equals(MESH);
     KeyChange keys = mesh ? settings.meshKeys() : settings.mungeKeys();
     boolean excuses = request.containsKey(MachineWire.WITHOUT_SILENT);
-    List<String> unmanaged = mesh || excuses ? List.of() : hostsWithoutAgent();
-    if (!unmanaged.isEmpty()) {
-      return ControlReplies.refused(
-          "hosts without an agent would lose contact with the cluster, among them "
-              + String.join(" ", unmanaged)
-              + ". Add them with baton agent add. To copy the new key to them yourself,"
-              + " use --without-silent");
-    }
     reports.excuseSilent(mesh, excuses);
     if (excuses && keys.step() != KeyStep.SETTLED) {
       return ControlReplies.done();
@@ -227,13 +231,17 @@ public final class MachineService implements MachineHost {
   private List<String> hostsWithoutAgent() {
     ClusterConfig config = log.state().config();
     UnmanagedHosts hosts = new UnmanagedHosts(machines().members());
-    // a slurm.conf that the agents write names no other nodes or controllers
+    // where agents write slurm.conf, they also start all controllers
     ConfSource source = machines().settings().source();
-    Stream<String> ofSite =
+    List<String> controllers =
         source == ConfSource.SITE || source == ConfSource.CONTROLLERS
-            ? Stream.concat(hosts.controllers(group.addresses()), hosts.nodes(config))
-            : Stream.empty();
-    return Stream.concat(hosts.slurmdbds(config), ofSite).distinct().limit(HOSTS_NAMED).toList();
+            ? group.addresses()
+            : List.of();
+    return Stream.of(hosts.slurmdbds(config), hosts.controllers(controllers), hosts.nodes(config))
+        .flatMap(names -> names)
+        .distinct()
+        .limit(HOSTS_NAMED)
+        .toList();
   }
 
   /** Who runs pods goes on with certificates of its own, and needs the token when it starts. */

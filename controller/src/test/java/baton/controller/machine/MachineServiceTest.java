@@ -6,8 +6,10 @@ import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import baton.controller.apply.Fixture;
 import baton.controller.clock.TimeSource;
 import baton.controller.command.ChangeKeys;
+import baton.controller.command.Configure;
 import baton.controller.dispatch.LocalLog;
 import baton.controller.fault.Quarantine;
 import baton.controller.fault.RecordingFaultHandler;
@@ -598,5 +600,19 @@ final class MachineServiceTest {
         MachineReconciler.mayResume(
             node.reason("runs pods of Kubernetes : reboot issued").build(), TemporaryDrain.PODS));
     assertFalse(MachineReconciler.mayResume(node.reason("fan").build(), TemporaryDrain.PODS));
+  }
+
+  @Test
+  void aSilentMachineDoesNotHideANodeWithoutAnAgent() throws IOException {
+    log.apply(
+        Configure.builder()
+            .time(clock.now())
+            .config(Fixture.withNodes(7).state().config())
+            .start(true)
+            .build());
+    join("n6");
+    clock.seconds += 300;
+
+    assertRefused("n5 n7. Add them", about(MachineWire.ROTATE, "", MachineWire.KEYS, "munge"));
   }
 }
