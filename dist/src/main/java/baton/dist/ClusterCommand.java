@@ -25,8 +25,9 @@ final class ClusterCommand implements Runnable {
   private static final String HOW_TO_JOIN =
       """
       Controller %s can join within one hour. On its machine, with an empty data directory:
-      - where munge has the cluster's key: add %s=%s to the list of peers, and start the controller
-      - elsewhere: put the token above into a file that others cannot read, within 15 minutes,
+      - run munged with the cluster's key
+      - then add %s=%s to the list of peers, and start the controller
+      - or put the token above into a file that others cannot read, within 15 minutes,
         and start baton controller --data DIR --join-file FILE\
       """;
 
@@ -51,7 +52,7 @@ final class ClusterCommand implements Runnable {
       description = {
         "Allows a new controller to join within one hour. Prints a token valid for 15 minutes.",
         "On its machine, save the token in FILE and run baton controller --data DIR --join-file"
-            + " FILE. If munge runs there with the cluster's key, you can instead use --id ID"
+            + " FILE. munged must run there with the cluster's key. Or use --id ID"
             + " --peers with all addresses."
       })
   int add(
@@ -76,6 +77,7 @@ final class ClusterCommand implements Runnable {
   static void printToken(
       PrintWriter out, PrintWriter err, String token, String id, String address) {
     out.println(token);
+    out.flush();
     out.flush();
     err.println(HOW_TO_JOIN.formatted(id, id, address));
     err.flush();

@@ -43,8 +43,7 @@ final class BatonTest {
     ClusterCommand.printToken(
         new PrintWriter(out), new PrintWriter(err), "token", "d", "ctl4:6900");
     assertEquals("token\n", out.toString());
-    assertTrue(
-        err.toString().contains("munge has the cluster's key: add d=ctl4:6900"), err::toString);
+    assertTrue(err.toString().contains("then add d=ctl4:6900"), err::toString);
     assertTrue(err.toString().contains("--join-file FILE"), err::toString);
   }
 
