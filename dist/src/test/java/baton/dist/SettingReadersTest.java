@@ -54,7 +54,7 @@ final class SettingReadersTest {
     }
     assertAllIn(
         declared,
-        find("\\b([A-Z]\\w+\\s*\\.[A-Z_]+)\\b", sources(path -> !path.contains(CATALOGS))));
+        find("\\b([A-Z]\\w+\\s*\\.[A-Z0-9_]+)\\b", sources(path -> !path.contains(CATALOGS))));
   }
 
   @Test

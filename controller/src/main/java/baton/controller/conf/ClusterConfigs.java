@@ -6,6 +6,9 @@ import baton.controller.conf.node.DownNodesLine;
 import baton.controller.conf.node.NodeLine;
 import baton.controller.conf.node.NodeSetLine;
 import baton.controller.conf.node.PartitionLine;
+import baton.controller.conf.text.ConfKey;
+import baton.controller.conf.text.ConfKeys;
+import baton.controller.conf.text.ConfSection;
 import baton.controller.conf.text.ConfTime;
 import baton.controller.conf.value.ConfBits;
 import baton.controller.model.ClusterConfig;
@@ -22,6 +25,7 @@ import baton.controller.model.flag.NodeFlag;
 import baton.controller.model.flag.PrologFlag;
 import baton.controller.model.flag.SelectTypeParameter;
 import baton.controller.model.flag.Words;
+import baton.controller.rules.setting.Settings;
 import baton.protocol.type.Behaviour;
 import baton.protocol.type.HostList;
 import baton.protocol.type.HostListException;
@@ -41,6 +45,8 @@ import org.slf4j.LoggerFactory;
 public final class ClusterConfigs {
   private static final Logger LOG = LoggerFactory.getLogger(ClusterConfigs.class);
   private static final Set<String> SCRIPTS = Set.of("PrologSlurmctld", "EpilogSlurmctld");
+  private static final Set<ConfKey.Type> NUMERIC =
+      Set.of(ConfKey.Type.U16, ConfKey.Type.U32, ConfKey.Type.U64);
 
   private static final long SECONDS_A_MINUTE = 60;
   private final SlurmConf conf;
@@ -194,10 +200,24 @@ public final class ClusterConfigs {
         .forEach(
             (name, value) -> {
               boolean each = SCRIPTS.contains(name) && Behaviour.SCRIPT_KEYS_ADD_UP.in(release);
-              List<String> all = each ? conf.values().list(name) : List.of(value);
+              List<String> all = each ? conf.values().list(name) : List.of(inDecimal(name, value));
               all.forEach(one -> parameters.add(Parameter.builder().name(name).value(one).build()));
             });
     return parameters;
+  }
+
+  /** Numeric keys may be typed as UNLIMITED or 4k, and a Setting reads digits alone. */
+  private String inDecimal(String key, String text) {
+    boolean isNumeric =
+        ConfKeys.get()
+            .find(ConfSection.TOP, key)
+            .map(ConfKey::type)
+            .filter(NUMERIC::contains)
+            .isPresent();
+    // an unlimited ResvOverRun is a year, not 65,535 minutes
+    return isNumeric && !text.matches("[0-9]*") && !key.equals(Settings.RESV_OVER_RUN.name())
+        ? Long.toUnsignedString(number(key))
+        : text;
   }
 
   private static Longs exitCodes(String ranges) {

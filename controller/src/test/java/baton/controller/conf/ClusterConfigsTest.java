@@ -7,6 +7,9 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import baton.controller.model.ClusterConfig;
 import baton.controller.model.ClusterState;
 import baton.controller.model.NodeDefinition;
+import baton.controller.rules.setting.PowerSettings;
+import baton.controller.rules.setting.Setting;
+import baton.controller.rules.setting.Settings;
 import baton.protocol.type.Longs;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -17,6 +20,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 class ClusterConfigsTest {
+  private static final String MINIMAL =
+      "ClusterName=c\nSlurmctldHost=h\nSlurmUser=root\nNodeName=n1\nPartitionName=p Nodes=n1\n";
+
   private static final String WITH_GPUS =
       """
       ClusterName=test
@@ -152,5 +158,33 @@ class ClusterConfigsTest {
     ClusterConfig config =
         ClusterConfigs.of(SampleConf.loaded(directory, WITH_GPUS + line), new SystemGroups());
     assertEquals(Longs.of(0), config.partitions().get(1).allowGids());
+  }
+
+  /** Nodes that took over a minute to boot were set down, and their jobs failed. */
+  @Test
+  void numbersMayBeUnlimitedOrHaveASuffix() {
+    ClusterConfig config =
+        config(MINIMAL + "ResumeTimeout=UNLIMITED\nDefMemPerGPU=4k\nResvOverRun=UNLIMITED\n");
+
+    assertEquals(65_535, PowerSettings.RESUME_TIMEOUT_SECONDS.in(config));
+    assertTrue(PowerSettings.RESUME_TIMEOUT_IS_INFINITE.in(config));
+    assertEquals(4096, Settings.DEF_MEM_PER_GPU_MIB.in(config));
+    assertEquals(365, Settings.RESV_OVER_RUN.in(config).toDays());
+  }
+
+  @Test
+  void defaultsOfPowerSavingAreThoseThatScontrolShows() {
+    SlurmConf conf = SampleConf.loaded(directory, MINIMAL);
+    for (Setting<Long> setting :
+        List.of(
+            PowerSettings.RESUME_RATE,
+            PowerSettings.SUSPEND_RATE,
+            PowerSettings.RESUME_TIMEOUT_SECONDS,
+            PowerSettings.SUSPEND_TIMEOUT_SECONDS)) {
+      assertEquals(
+          conf.values().number(setting.name(), conf.release()),
+          setting.in(config(MINIMAL)),
+          setting.name());
+    }
   }
 }

@@ -73,6 +73,9 @@ public enum NodeRule implements FormatRule {
   /** SuspendExcNodes may name a NodeSet or ALL, and its count includes nodes that run jobs. */
   EXCLUSIONS_KNOW_SETS_AND_JOBS(Format.V5),
 
+  /** ResumeRate is 300 by default, as in slurmctld; it was 60. */
+  RESUME_RATE_DEFAULTS_TO_300(Format.V5),
+
   /** A node that is brought back into service is not sent a reboot that had not reached it. */
   RESUMED_NODES_OWE_NO_REBOOT(Format.V5),
 

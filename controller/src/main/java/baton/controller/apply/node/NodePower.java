@@ -16,6 +16,7 @@ import baton.controller.rules.job.JobLifecycle;
 import baton.controller.rules.node.NodeLifecycle;
 import baton.controller.rules.node.PowerSaving;
 import baton.controller.rules.setting.PowerSettings;
+import baton.controller.rules.setting.Setting;
 import baton.controller.rules.setting.SlurmctldParameters;
 import baton.protocol.error.SlurmError;
 import java.time.Duration;
@@ -27,6 +28,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
+import java.util.function.Predicate;
 
 /**
  * Nodes are powered down when nobody has used them for a while, and up again for the jobs that get
@@ -61,7 +63,7 @@ public final class NodePower {
                 state.nodes().values(),
                 state::holdingsOn,
                 now,
-                NodeRule.EXCLUSIONS_KNOW_SETS_AND_JOBS.holdsIn(state))
+                rule -> rule.holdsIn(state))
             .any();
   }
 
@@ -70,7 +72,8 @@ public final class NodePower {
       Collection<Node> nodes,
       Function<NodeName, List<Holding>> holdings,
       Instant now,
-      boolean knowsSetsAndJobs) {
+      Predicate<NodeRule> follows) {
+    boolean knowsSetsAndJobs = follows.test(NodeRule.EXCLUSIONS_KNOW_SETS_AND_JOBS);
     List<Node> idle = new ArrayList<>();
     List<Node> off = new ArrayList<>();
     List<Node> late = new ArrayList<>();
@@ -102,7 +105,11 @@ public final class NodePower {
     }
     idle =
         atMost(idle, saving.rate(PowerSettings.SUSPEND_RATE), nodes, NodeFlag.POWERING_DOWN, now);
-    asked = atMost(asked, saving.rate(PowerSettings.RESUME_RATE), nodes, NodeFlag.POWERING_UP, now);
+    Setting<Long> resumeRate =
+        follows.test(NodeRule.RESUME_RATE_DEFAULTS_TO_300)
+            ? PowerSettings.RESUME_RATE
+            : PowerSettings.RESUME_RATE_BEFORE_V5;
+    asked = atMost(asked, saving.rate(resumeRate), nodes, NodeFlag.POWERING_UP, now);
     return new Due(idle, off, late, asked);
   }
 
@@ -149,7 +156,7 @@ public final class NodePower {
             change.nodes().values(),
             change::holdingsOn,
             change.now(),
-            change.follows(NodeRule.EXCLUSIONS_KNOW_SETS_AND_JOBS));
+            change::follows);
     change.each("powering down node", due.off(), Node::name, node -> isOff(change, node));
     change.each(
         "timing out the power-up of node", due.late(), Node::name, node -> isLate(change, node));

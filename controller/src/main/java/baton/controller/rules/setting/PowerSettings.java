@@ -18,11 +18,12 @@ public final class PowerSettings {
   public static final Setting<Long> RESUME_TIMEOUT_SECONDS =
       Setting.number("ResumeTimeout", 60, MAX);
   public static final Setting<Boolean> RESUME_TIMEOUT_IS_INFINITE =
-      Setting.bool("ResumeTimeout", "INFINITE");
+      Setting.bool("ResumeTimeout", "INFINITE", "65535");
 
   // Nodes per minute
   public static final Setting<Long> SUSPEND_RATE = Setting.number("SuspendRate", 60, MAX);
-  public static final Setting<Long> RESUME_RATE = Setting.number("ResumeRate", 60, MAX);
+  public static final Setting<Long> RESUME_RATE = Setting.number("ResumeRate", 300, MAX);
+  public static final Setting<Long> RESUME_RATE_BEFORE_V5 = Setting.number("ResumeRate", 60, MAX);
 
   // These stay text, since slurmctld's state files hold them as typed
   public static final Setting<String> SUSPEND_EXC_NODES = Setting.text("SuspendExcNodes");
