@@ -137,8 +137,8 @@ final class ControllerCommand implements Callable<Integer> {
       paramLabel = "MILLIS",
       defaultValue = "${env:BATON_ELECTION:-" + ReplicationSettings.ELECTION_MILLIS + "}",
       description = {
-        "Elect a new leader after the leader is silent for this long. Use the same value on each"
-            + " controller. Increase it if machines or networks stall.",
+        "Elect a new leader after the leader is silent for 0.4 to 2 times this long. Use the"
+            + " same value on each controller. Increase it if machines or networks stall.",
         "Default: BATON_ELECTION, else " + ReplicationSettings.ELECTION_MILLIS + "."
       })
   private int election;
@@ -233,7 +233,7 @@ final class ControllerCommand implements Callable<Integer> {
             .thenAccept(
                 outcome -> {
                   if (outcome == SlurmError.SLURM_SUCCESS) {
-                    LOG.info("slurm.conf was reloaded and is in force");
+                    LOG.info("slurm.conf was reloaded and applied");
                   } else {
                     LOG.error(
                         "slurm.conf could not be reloaded. Fix the error logged above, then run"

@@ -21,14 +21,6 @@ public final class ConfDifference {
   /** Such as {@code nodes n4, n5; SchedulerParameters}; for two that are not the same. */
   public static String of(ClusterConfig one, ClusterConfig other) {
     List<String> parts = new ArrayList<>();
-    if (!Objects.equals(one.release(), other.release())) {
-      parts.add(
-          "the emulated Slurm release, "
-              + other.release()
-              + " instead of "
-              + one.release()
-              + " (see --slurm-version)");
-    }
     add(
         parts,
         "nodes ",
@@ -41,6 +33,14 @@ public final class ConfDifference {
         "partitions ",
         names(one.partitions(), other.partitions(), partition -> partition.name().value()));
     add(parts, "", names(one.parameters(), other.parameters(), Parameter::name));
+    if (!Objects.equals(one.release(), other.release())) {
+      parts.add(
+          "the emulated Slurm release, "
+              + other.release()
+              + " instead of "
+              + one.release()
+              + " (see --slurm-version)");
+    }
     return parts.isEmpty() ? "other settings" : String.join("; ", parts);
   }
 
