@@ -112,6 +112,10 @@ class DependencyTest {
     assertEquals(JobState.CANCELLED, cluster.job(killed).state());
     assertEquals(JobReason.DEPENDENCY_NEVER_SATISFIED, cluster.job(killed).reason());
     assertNull(cluster.job(next).request().dependency(), "the end of the killed job counts");
+    settings("SchedulerParameters", "kill_invalid_depend");
+    JobId ignored = cluster.accepted(Fixture.batch().dependency(text));
+    assertEquals(
+        JobState.PENDING, cluster.job(ignored).state(), "slurmctld does not read it there");
     settings("DependencyParameters", "kill_invalid_depend");
     JobId later = cluster.accepted(Fixture.batch().dependency(text));
     JobId stays = cluster.accepted(Fixture.batch().dependency(text).bitFlags(2));

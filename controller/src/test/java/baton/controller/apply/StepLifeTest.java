@@ -364,6 +364,12 @@ class StepLifeTest {
     assertEquals("n2", created(asks(1, 1)).nodeList());
   }
 
+  @Test
+  void otherMpiParamsRefuseNoStep() {
+    ports("disable_slurm_hydra_bootstrap");
+    assertEquals("n1", created(asks(1, 1).reservedPortCount(NoVal.NO_VAL16)).nodeList());
+  }
+
   private void ports(String value) {
     Parameter parameter = Parameter.builder().name("MpiParams").value(value).build();
     cluster.configure(config -> config.parameters(List.of(parameter)));

@@ -203,7 +203,10 @@ public enum JobRule implements FormatRule {
    * A held job that ends while it waits no longer shows as SPECIAL_EXIT, REQUEUE_HOLD or
    * RESV_DEL_HOLD.
    */
-  ENDED_JOBS_ARE_NOT_HELD(Format.V5);
+  ENDED_JOBS_ARE_NOT_HELD(Format.V5),
+
+  /** kill_invalid_depend counts only in DependencyParameters, not in SchedulerParameters. */
+  ONLY_DEPENDENCY_PARAMETERS_KILL(Format.V5);
 
   private final Format since;
 

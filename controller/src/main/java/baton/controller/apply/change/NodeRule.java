@@ -85,7 +85,10 @@ public enum NodeRule implements FormatRule {
   /** Nodes that go down in one command are all down before their jobs end, with one fence. */
   NODES_FAIL_TOGETHER(Format.V5),
   /** A fault replaces the reason of a temporary drain, and that reason ends with its drain. */
-  TEMPORARY_DRAINS_HIDE_NO_FAULT(Format.V5);
+  TEMPORARY_DRAINS_HIDE_NO_FAULT(Format.V5),
+
+  /** SlurmdParameters=config_override counts like config_overrides. */
+  CONFIG_OVERRIDE_MAY_BE_SINGULAR(Format.V5);
 
   private final Format since;
 

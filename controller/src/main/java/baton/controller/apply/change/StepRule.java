@@ -50,7 +50,10 @@ public enum StepRule implements FormatRule {
   REPEATED_ENDS_COUNT_ONCE(Format.V5),
 
   /** Under 22.05 such steps were held to what their job had asked for. */
-  STEPS_MAY_USE_ALL_GRES_OF_WHOLE_NODES(Format.V5);
+  STEPS_MAY_USE_ALL_GRES_OF_WHOLE_NODES(Format.V5),
+
+  /** MpiParams without ports= reserves none by default; before, such steps were refused. */
+  DEFAULT_PORTS_NEED_A_RANGE(Format.V5);
 
   private final Format since;
 

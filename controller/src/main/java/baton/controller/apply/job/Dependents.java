@@ -222,6 +222,7 @@ public final class Dependents {
     }
     return (request.bitFlags() & RequestFlag.KEEP_INVALID_DEPENDENCY) == 0
         && (Settings.KILL_INVALID_DEPEND.in(change.config())
-            || SchedulerParameters.KILL_INVALID_DEPEND.in(change.config()));
+            || (SchedulerParameters.KILL_INVALID_DEPEND.in(change.config())
+                && !change.follows(JobRule.ONLY_DEPENDENCY_PARAMETERS_KILL)));
   }
 }

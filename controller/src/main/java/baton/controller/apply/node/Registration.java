@@ -24,6 +24,7 @@ import baton.controller.rules.gres.GresInventory;
 import baton.controller.rules.node.NodeLifecycle;
 import baton.controller.rules.node.UnknownWork;
 import baton.controller.rules.reservation.Reservations;
+import baton.controller.rules.setting.Setting;
 import baton.controller.rules.setting.Settings;
 import baton.controller.rules.setting.SlurmctldParameters;
 import baton.protocol.error.SlurmError;
@@ -68,8 +69,7 @@ public final class Registration {
     boolean lenient =
         NodeLifecycle.has(node, NodeFlag.CLOUD)
             && change.follows(NodeRule.CLOUD_NODES_MAY_LACK_MEMORY);
-    String fault =
-        fault(change.config(), node.definition(), said, lenient ? CLOUD_MEMORY_PERCENT : 100);
+    String fault = fault(change, node.definition(), said, lenient ? CLOUD_MEMORY_PERCENT : 100);
     if (change.follows(JobRule.GRES_ARE_COUNTED)) {
       GresInventory.Taken gres =
           GresInventory.of(change.config(), next.build(), change.holdingsOn(node.name()));
@@ -108,8 +108,13 @@ public final class Registration {
 
   /** The first thing wrong with each quantity, joined as slurmctld words it; null if none is. */
   private static String fault(
-      ClusterConfig config, NodeDefinition defined, NodeRegistration said, int usualPercent) {
-    if (Settings.CONFIG_OVERRIDES.in(config)) {
+      Change change, NodeDefinition defined, NodeRegistration said, int usualPercent) {
+    ClusterConfig config = change.config();
+    Setting<Boolean> overrides =
+        change.follows(NodeRule.CONFIG_OVERRIDE_MAY_BE_SINGULAR)
+            ? Settings.CONFIG_OVERRIDES
+            : Settings.CONFIG_OVERRIDES_BEFORE_V5;
+    if (overrides.in(config)) {
       return null;
     }
     List<String> faults = new ArrayList<>();

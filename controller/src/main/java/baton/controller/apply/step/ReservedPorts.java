@@ -1,6 +1,7 @@
 package baton.controller.apply.step;
 
 import baton.controller.apply.change.Change;
+import baton.controller.apply.change.StepRule;
 import baton.controller.model.NodeName;
 import baton.controller.model.Step;
 import baton.controller.model.StepRequest;
@@ -40,7 +41,10 @@ final class ReservedPorts {
     Optional<Settings.PortRange> configured = Settings.MPI_PORTS.in(change.config());
     long count = request.reservedPortCount();
     if (count == NoVal.NO_VAL16) {
-      count = configured.isEmpty() ? 0 : 1 + mostTasks(shares);
+      boolean noRange =
+          configured.equals(Optional.of(Settings.PortRange.EMPTY))
+              && change.follows(StepRule.DEFAULT_PORTS_NEED_A_RANGE);
+      count = configured.isEmpty() || noRange ? 0 : 1 + mostTasks(shares);
     }
     if (count == 0) {
       return Assignment.NONE;

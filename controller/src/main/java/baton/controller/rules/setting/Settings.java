@@ -75,6 +75,8 @@ public final class Settings {
 
   // Nodes and partitions
   public static final Setting<Boolean> CONFIG_OVERRIDES =
+      Setting.optionSubstring("SlurmdParameters", "config_override");
+  public static final Setting<Boolean> CONFIG_OVERRIDES_BEFORE_V5 =
       Setting.optionFlag("SlurmdParameters", "config_overrides");
   public static final Setting<Boolean> KEEP_PART_INFO =
       Setting.optionFlag("ReconfigFlags", "KeepPartInfo");

@@ -98,9 +98,10 @@ final class RegistrationTest {
     assertTrue(NodeLifecycle.has(node(), NodeFlag.DRAIN));
   }
 
-  @Test
-  void withConfigOverridesANodeIsWhatSlurmConfSays() {
-    parameter("SlurmdParameters", "config_overrides");
+  @ParameterizedTest
+  @CsvSource({"config_overrides", "config_override"})
+  void withConfigOverridesANodeIsWhatSlurmConfSays(String option) {
+    parameter("SlurmdParameters", option);
     cluster.register(N1, told -> told.cpus(1).realMemoryMiB(1));
     assertEquals(0, node().flags());
   }
