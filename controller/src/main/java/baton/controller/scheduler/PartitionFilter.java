@@ -58,7 +58,12 @@ final class PartitionFilter {
   private boolean hasAllItsTimeSomewhere(Job job) {
     return job.request().partitions().stream()
         .map(name -> JobQueue.partition(snapshot, job, name))
-        .anyMatch(one -> one != null && job.timeLimitMinutes() <= one.maxTimeMinutes());
+        .anyMatch(
+            one ->
+                one != null
+                    && job.timeLimitMinutes() <= one.maxTimeMinutes()
+                    && admission.denial(PartitionAdmission.Candidate.of(snapshot, job), one)
+                        == null);
   }
 
   /**

@@ -13,6 +13,8 @@ import baton.controller.model.JobReason;
 import baton.controller.model.JobRequest;
 import baton.controller.model.JobState;
 import baton.controller.model.Partition;
+import baton.controller.model.PartitionName;
+import baton.controller.model.flag.PartitionStateFlag;
 import baton.controller.rpc.job.StartNow;
 import baton.controller.rules.limit.LimitedCluster;
 import baton.protocol.type.Behaviour;
@@ -118,5 +120,27 @@ final class PartitionAdmissionTest {
     JobId id = cluster.accepted(request());
     cluster.schedule();
     assertEquals(expected, cluster.job(id).state());
+  }
+
+  @Test
+  void aClosedPartitionDoesNotKeepAJobFromAShorterOne() {
+    Fixture cluster = Fixture.withNodes(1);
+    Partition main = cluster.state().config().partitions().get(0);
+    Partition brief = main.toBuilder().maxTimeMinutes(5).build();
+    Partition down =
+        main.toBuilder()
+            .name(PartitionName.of("long"))
+            .flags(0)
+            .stateUp(PartitionStateFlag.SUBMIT.bit())
+            .build();
+    cluster.configure(config -> config.partitions(List.of(brief, down)));
+
+    JobId id =
+        cluster.accepted(
+            request().partitions(List.of(brief.name(), down.name())).timeMinMinutes(2));
+    cluster.schedule();
+
+    assertEquals(JobState.RUNNING, cluster.job(id).state());
+    assertEquals(5, cluster.job(id).timeLimitMinutes());
   }
 }
