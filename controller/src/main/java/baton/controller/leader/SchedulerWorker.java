@@ -25,6 +25,7 @@ import baton.controller.rules.job.JobLifecycle;
 import baton.controller.scheduler.Budget;
 import baton.controller.scheduler.CompleteWait;
 import baton.controller.scheduler.Plan;
+import baton.controller.scheduler.Scheduler;
 import baton.controller.scheduler.SchedulerStatistics;
 import baton.protocol.type.JobId;
 import java.time.Duration;
@@ -43,23 +44,17 @@ import java.util.concurrent.atomic.LongAdder;
  * one plan at a time, off the writer's thread. What came in meanwhile is planned for together.
  *
  * <p>A long plan is made in parts, each of which is put before the state at once, and goes on until
- * every job had its turn. After it the agent rests for some times as long as it took, so that a
- * long queue under a storm of submissions does not take a core for itself; a plan for a short queue
- * takes less than a millisecond, and so does the rest. A job that comes in between starts at once
- * on what the last plan had no use for, unless the limits that this plan has counted have changed.
- * Where limits are enforced, it waits for the end of a plan that is under way.
+ * every job had its turn. {@link PlanPacing} decides when the next one begins. A job that comes in
+ * between starts at once on what the last plan had no use for, unless the limits that this plan has
+ * counted have changed. Where limits are enforced, it waits for the end of a plan that is under
+ * way.
  */
 public final class SchedulerWorker implements Worker, StateFollower<ClusterState, Delta> {
   private static final String TASK = "planning";
   private static final String QUEUE = "the queue";
   private static final long PART_NANOS = Duration.ofMillis(10).toNanos();
   private static final long NANOS_PER_MICRO = 1000;
-  private static final long AGAIN_NANOS = Duration.ofMillis(500).toNanos();
   private static final long AFTER_FAILURE_NANOS = Duration.ofMinutes(1).toNanos();
-  private static final long LONGEST_REST_NANOS = Duration.ofSeconds(1).toNanos();
-
-  /** A plan is followed by a rest of so many times its own duration: a fifth of a core at most. */
-  private static final int REST_FACTOR = 4;
 
   /** More that came in at once are left to the next plan. */
   private static final int MOST_ARRIVED = 1000;
@@ -80,7 +75,10 @@ public final class SchedulerWorker implements Worker, StateFollower<ClusterState
   private volatile boolean changed = true;
   private boolean underWay;
   private Instant nextBegin;
-  private long notBeforeNanos;
+  private final PlanPacing pacing;
+
+  /** Whether only quick plans have seen the latest changes. */
+  private boolean needsFullPlan;
 
   /** Whether some job was passed over since the last plan began, and when that was. */
   private boolean hasFailed;
@@ -89,6 +87,9 @@ public final class SchedulerWorker implements Worker, StateFollower<ClusterState
 
   /** The plan that is being made; null between two. */
   private PlanInProgress round;
+
+  /** A full plan that resumes if the quick one in progress starts nothing; else null. */
+  private PlanInProgress paused;
 
   /** How the last whole plan goes on; null if there was none since this controller leads. */
   private Plan.Sequel last;
@@ -117,7 +118,7 @@ public final class SchedulerWorker implements Worker, StateFollower<ClusterState
     this.quarantine = quarantine;
     this.faults = new PlanningFaults(quarantine);
     this.submitter = new Submitter(log, wakeSignal);
-    this.notBeforeNanos = time.monotonicNanos();
+    this.pacing = new PlanPacing(time.monotonicNanos());
   }
 
   @Override
@@ -130,14 +131,16 @@ public final class SchedulerWorker implements Worker, StateFollower<ClusterState
     final ClusterState state;
     final Instant now;
     final long limitChanges;
+    final boolean isQuick;
     Plan.Sequel sequel;
     long nanos;
     int examined;
     int tried;
     int backfilled;
 
-    PlanInProgress(long limitChanges, ClusterState state, Instant now) {
+    PlanInProgress(long limitChanges, ClusterState state, Instant now, boolean isQuick) {
       this.limitChanges = limitChanges;
+      this.isQuick = isQuick;
       this.state = state;
       this.now = now;
     }
@@ -161,6 +164,7 @@ public final class SchedulerWorker implements Worker, StateFollower<ClusterState
     }
     if (closes || !log.isLeader()) {
       round = null;
+      paused = null;
       last = null;
       faults.clear();
       return done;
@@ -168,14 +172,15 @@ public final class SchedulerWorker implements Worker, StateFollower<ClusterState
     if (underWay) {
       return done;
     }
-    if (CompleteWait.holdsScheduler(log.state(), log.now())) {
+    boolean isHeld = CompleteWait.holdsScheduler(log.state(), log.now());
+    if (isHeld) {
       last = null;
       // a plan in progress goes on, or a busy cluster might never reach its backfill
       if (round == null) {
         return done;
       }
     }
-    boolean rests = time.monotonicNanos() - notBeforeNanos < 0;
+    boolean rests = !pacing.allowsFullPlan(time.monotonicNanos());
     // two plans at a time would each give out all that a limit allows
     boolean usesLast =
         round == null ? rests : !AccountingSettings.enforcesLimits(round.state.config());
@@ -183,30 +188,52 @@ public final class SchedulerWorker implements Worker, StateFollower<ClusterState
       startArrived();
       return done + 1;
     }
-    if (round == null) {
-      Instant now = log.now();
-      boolean begun = nextBegin != null && !nextBegin.isAfter(now);
-      boolean again = hasFailed && time.monotonicNanos() - failedNanos >= AFTER_FAILURE_NANOS;
-      if (rests || !(changed || begun || again) || quarantine.holds(TASK, QUEUE, null)) {
-        return done;
-      }
-      changed = false;
-      arrived.clear();
-      round =
-          new PlanInProgress(
-              limitChanges.count(),
-              ReservationTimes.untilRepeated(faults.without(log.state()), now),
-              now);
-      hasFailed = faults.areLeftOut();
-      failedNanos = time.monotonicNanos();
+    if (round == null && !beginIfDue()) {
+      return done;
+    }
+    if (changed && !isHeld && !round.isQuick && pacing.interruptsFullPlan(time.monotonicNanos())) {
+      paused = round;
+      begin(true);
     }
     plan();
     return done + 1;
   }
 
+  private boolean beginIfDue() {
+    Instant now = log.now();
+    long nanos = time.monotonicNanos();
+    boolean begun = nextBegin != null && !nextBegin.isAfter(now);
+    boolean again = hasFailed && nanos - failedNanos >= AFTER_FAILURE_NANOS;
+    boolean isQuick = !pacing.allowsFullPlan(nanos);
+    boolean isNeeded = changed || begun || again || (needsFullPlan && !isQuick);
+    if (!isNeeded || pacing.restNanos(nanos) > 0 || quarantine.holds(TASK, QUEUE, null)) {
+      return false;
+    }
+    begin(isQuick);
+    return true;
+  }
+
+  private void begin(boolean isQuick) {
+    Instant now = log.now();
+    changed = false;
+    needsFullPlan = isQuick;
+    arrived.clear();
+    round =
+        new PlanInProgress(
+            limitChanges.count(),
+            ReservationTimes.untilRepeated(faults.without(log.state()), now),
+            now,
+            isQuick);
+    hasFailed = faults.areLeftOut();
+    failedNanos = time.monotonicNanos();
+    if (!isQuick) {
+      pacing.fullPlanRuns(time.monotonicNanos());
+    }
+  }
+
   @Override
   public long restNanos() {
-    long left = notBeforeNanos - time.monotonicNanos();
+    long left = pacing.restNanos(time.monotonicNanos());
     return changed && !underWay && left > 0 ? left : Long.MAX_VALUE;
   }
 
@@ -216,9 +243,10 @@ public final class SchedulerWorker implements Worker, StateFollower<ClusterState
     Budget budget = () -> time.monotonicNanos() - start < PART_NANOS;
     Plan part;
     try {
+      Planner kind = round.isQuick ? Scheduler::quickPlan : planner;
       part =
           round.sequel == null
-              ? planner.plan(round.state, round.now, budget)
+              ? kind.plan(round.state, round.now, budget)
               : round.sequel.goOn(budget);
     } catch (RuntimeException | StackOverflowError cause) {
       abandon(cause);
@@ -226,6 +254,9 @@ public final class SchedulerWorker implements Worker, StateFollower<ClusterState
     }
     PlanInProgress made = round;
     round.add(part, time.monotonicNanos() - start);
+    if (round.isQuick && !part.isEmpty()) {
+      dropOutdatedPlans();
+    }
     if (part.complete()) {
       finish();
     }
@@ -233,10 +264,20 @@ public final class SchedulerWorker implements Worker, StateFollower<ClusterState
     submit(part, made.state);
   }
 
+  /** They have not counted a quick plan's starts, and would give out more than limits allow. */
+  private void dropOutdatedPlans() {
+    last = null;
+    if (paused != null) {
+      paused = null;
+      pacing.fullPlanDropped(time.monotonicNanos());
+    }
+  }
+
   /** A plan that cannot be made at all: some record is at fault, and all is planned without it. */
   private void abandon(Throwable cause) {
     PlanInProgress made = round;
     round = null;
+    paused = null;
     last = null;
     changed = true;
     failed();
@@ -287,15 +328,25 @@ public final class SchedulerWorker implements Worker, StateFollower<ClusterState
   }
 
   private void finish() {
-    long took = round.nanos;
-    nextBegin = nextBegin(round.state, round.now);
-    lastPlanNanos = took;
+    PlanInProgress made = round;
+    round = paused;
+    paused = null;
+    if (!made.isQuick || (nextBegin != null && !nextBegin.isAfter(made.now))) {
+      nextBegin = nextBegin(made.state, made.now);
+    }
+    if (made.isQuick) {
+      pacing.quickPlanEnded(time.monotonicNanos(), made.nanos);
+      if (round != null) {
+        pacing.fullPlanRuns(time.monotonicNanos());
+      }
+      return;
+    }
+    lastPlanNanos = made.nanos;
     plans.increment();
-    count(round);
-    last = round.sequel;
-    knownLimitChanges = round.limitChanges;
-    round = null;
-    notBeforeNanos = time.monotonicNanos() + Math.min(REST_FACTOR * took, LONGEST_REST_NANOS);
+    count(made);
+    last = made.sequel;
+    knownLimitChanges = made.limitChanges;
+    pacing.fullPlanEnded(time.monotonicNanos(), made.nanos);
   }
 
   private void startArrived() {
@@ -408,7 +459,7 @@ public final class SchedulerWorker implements Worker, StateFollower<ClusterState
     underWay = false;
     if (!committed) {
       changed = true;
-      notBeforeNanos = time.monotonicNanos() + AGAIN_NANOS;
+      pacing.commitFailed(time.monotonicNanos());
     }
   }
 
@@ -434,7 +485,7 @@ public final class SchedulerWorker implements Worker, StateFollower<ClusterState
     figures.updateAndGet(SchedulerStatistics::reset);
   }
 
-  /** Plans made so far. */
+  /** Full plans made so far. */
   public long plans() {
     return plans.sum();
   }

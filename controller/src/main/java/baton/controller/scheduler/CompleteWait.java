@@ -33,6 +33,6 @@ public final class CompleteWait {
 
   /** With reduce_completing_frag, slurmctld holds only some partitions; Baton then holds none. */
   public static boolean holdsScheduler(ClusterState state, Instant now) {
-    return isRunning(state, now) && !SchedulerParameters.REDUCE_COMPLETING_FRAG.in(state.config());
+    return !SchedulerParameters.REDUCE_COMPLETING_FRAG.in(state.config()) && isRunning(state, now);
   }
 }

@@ -27,6 +27,14 @@ public final class Scheduler {
   }
 
   /**
+   * Starts jobs in priority order, as {@link #plan} does first and like slurmctld's main scheduler.
+   * It does no backfill and gives no reasons, so jobs behind a blocked one cost little.
+   */
+  public static Plan quickPlan(ClusterState snapshot, Instant now, Budget budget) {
+    return new SchedulingCycle(snapshot, now).inOrder(budget);
+  }
+
+  /**
    * The jobs that {@link #plan} starts, without why and how long the others wait. On a full cluster
    * that is much less work.
    *

@@ -84,6 +84,7 @@ final class SchedulingCycle implements Plan.Sequel {
 
   private final Failures failures = new Failures();
   private int settled;
+  private boolean isQuick;
   private boolean isTold;
   private int tried;
 
@@ -158,6 +159,42 @@ final class SchedulingCycle implements Plan.Sequel {
     return starts.take();
   }
 
+  /** The next part of a plan that has only the first turns. */
+  Plan inOrder(Budget budget) {
+    isQuick = true;
+    int examined = 0;
+    while (queue.hasNext() && budget.allowsAnother()) {
+      JobQueue.Entry entry = queue.next();
+      if (!isBehindOthers(entry)) {
+        examined++;
+        attempt(entry, Turn.FIRST);
+      }
+    }
+    return new Plan(
+        takeReplacements(),
+        starts.take(),
+        List.of(),
+        examined,
+        0,
+        !queue.hasNext(),
+        0,
+        this,
+        failures.take());
+  }
+
+  private boolean isBehindOthers(JobQueue.Entry entry) {
+    return entry.partition() != null
+        && blocked.has(entry.partition())
+        && entry.job().request().reservation() == null
+        && !HetGroups.isComponent(entry.job());
+  }
+
+  private List<NodeReplacement> takeReplacements() {
+    List<NodeReplacement> taken = replacements;
+    replacements = List.of();
+    return taken;
+  }
+
   private boolean mayStartNow(JobQueue.Entry entry) {
     try {
       return HetGroups.isComponent(entry.job())
@@ -169,6 +206,9 @@ final class SchedulingCycle implements Plan.Sequel {
 
   @Override
   public Plan goOn(Budget budget) {
+    if (isQuick) {
+      return inOrder(budget);
+    }
     int lookedBefore = looks();
     int startedBefore = places.started();
     int examined = 0;
@@ -194,10 +234,16 @@ final class SchedulingCycle implements Plan.Sequel {
     boolean complete = isTold && pendingReport.isEmpty();
     int looked = looks() - lookedBefore;
     int passed = places.started() - startedBefore;
-    List<NodeReplacement> first = replacements;
-    replacements = List.of();
     return new Plan(
-        first, starts.take(), told, examined, looked, complete, passed, this, failures.take());
+        takeReplacements(),
+        starts.take(),
+        told,
+        examined,
+        looked,
+        complete,
+        passed,
+        this,
+        failures.take());
   }
 
   private int looks() {

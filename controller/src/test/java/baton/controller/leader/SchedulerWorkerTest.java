@@ -30,6 +30,7 @@ import baton.controller.model.BlobId;
 import baton.controller.model.ClusterConfig;
 import baton.controller.model.ClusterState;
 import baton.controller.model.Job;
+import baton.controller.model.JobReason;
 import baton.controller.model.JobRequest;
 import baton.controller.model.JobState;
 import baton.controller.model.Ownership;
@@ -164,13 +165,66 @@ final class SchedulerWorkerTest {
   }
 
   @Test
-  void noRestIsLongerThanASecond() {
-    planTakes = Duration.ofSeconds(2);
-    submit(NoVal.NO_VAL);
+  void freedCoresAreUsedWhileALongPlanRests() {
+    JobId first = submit(NoVal.NO_VAL, 4);
     work();
-    submit(NoVal.NO_VAL);
-    assertEquals(Duration.ofSeconds(1).toNanos(), agent.restNanos());
-    assertEquals(JobState.PENDING, job(JobId.of(2)).state());
+    planTakes = Duration.ofSeconds(2);
+    JobId second = submit(NoVal.NO_VAL, 4);
+    work();
+    long before = agent.plans();
+
+    new OneNode(log, time, 8).join();
+    work();
+
+    assertEquals(JobState.RUNNING, job(first).state());
+    assertEquals(JobState.RUNNING, job(second).state());
+    assertEquals(before, agent.plans(), "no full plan was needed");
+  }
+
+  @Test
+  void freedCoresInterruptALongPlanButNotTheNextOne() {
+    submit(NoVal.NO_VAL, 4);
+    work();
+    planTakes = Duration.ofSeconds(2);
+    JobId second = submit(NoVal.NO_VAL, 4);
+    submit(NoVal.NO_VAL, 4);
+    long before = agent.plans();
+
+    growDuringAPlan(8);
+    assertEquals(JobState.RUNNING, job(second).state());
+    assertEquals(before, agent.plans());
+
+    time.pass(Duration.ofSeconds(30));
+    growDuringAPlan(12);
+    assertEquals(before + 1, agent.plans());
+  }
+
+  @Test
+  void aLongPlanResumesIfAChangeLetsNothingStart() {
+    submit(NoVal.NO_VAL, 4);
+    work();
+    planTakes = Duration.ofSeconds(2);
+    JobId second = submit(NoVal.NO_VAL, 4);
+    growDuringAPlan(5);
+    assertEquals(JobReason.RESOURCES, job(second).reason());
+  }
+
+  private void growDuringAPlan(int cpus) {
+    agent.doWork();
+    new OneNode(log, time, cpus).join();
+    work();
+  }
+
+  @Test
+  void aFullPlanFollowsQuickOnesWithinThirtySeconds() {
+    planTakes = Duration.ofSeconds(20);
+    submit(NoVal.NO_VAL, 4);
+    work();
+    JobId waiting = submit(NoVal.NO_VAL, 4);
+    pass(29);
+    assertEquals(JobReason.NONE, job(waiting).reason());
+    pass(1);
+    assertEquals(JobReason.RESOURCES, job(waiting).reason());
   }
 
   @Test

@@ -5,6 +5,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import baton.controller.apply.Fixture;
 import baton.controller.command.JobStart;
 import baton.controller.command.JobWait;
+import baton.controller.model.ClusterConfig;
+import baton.controller.model.ClusterState;
 import baton.controller.scheduler.select.NodePool;
 import java.util.ArrayList;
 import java.util.List;
@@ -33,6 +35,29 @@ class SchedulerShortcutsTest {
       assertEquals(
           plan.starts(), Scheduler.starts(fixture.state(), fixture.now(), Budget.unlimited()));
       fixture.apply(plan.toCommand(fixture.now()));
+    }
+  }
+
+  @Property(tries = 200)
+  void aQuickPlanStartsAllThatNeedsNoBackfill(@ForAll long seed) {
+    RandomCluster cluster = new RandomCluster(seed);
+    Fixture fixture = cluster.fixture();
+    for (int round = 0; round < ROUNDS; round++) {
+      cluster.liveOn();
+      Plan part = Scheduler.quickPlan(fixture.state(), fixture.now(), Budget.ofJobs(2));
+      List<JobStart> starts = new ArrayList<>(part.starts());
+      while (!part.complete()) {
+        part = part.sequel().goOn(Budget.ofJobs(2));
+        starts.addAll(part.starts());
+      }
+      ClusterState state = fixture.state();
+      ClusterConfig builtin = state.config().toBuilder().schedulerType("sched/builtin").build();
+      assertEquals(
+          Scheduler.plan(
+                  state.toBuilder().config(builtin).build(), fixture.now(), Budget.unlimited())
+              .starts(),
+          starts);
+      fixture.schedule();
     }
   }
 

@@ -30,9 +30,14 @@ public final class PartitionMemory {
   public static JobRequest withDefault(
       ClusterState state, Partition partition, JobRequest request) {
     boolean given = (request.bitFlags() & RequestFlag.MEMORY_GIVEN) != 0;
-    return given || isSettled(state, request) || isDividedDefault(state, request)
-        ? request
-        : defaultOf(state, partition, request);
+    if (given || isSettled(state, request)) {
+      return request;
+    }
+    JobRequest usual = defaultOf(state, partition, request);
+    // nearly every job has the default already, and each plan asks for all of them
+    boolean hasIt =
+        usual.memoryMiB() == request.memoryMiB() && usual.memoryPerCpu() == request.memoryPerCpu();
+    return hasIt || isDividedDefault(state, request) ? request : usual;
   }
 
   /**

@@ -1,0 +1,70 @@
+package baton.controller.leader;
+
+import java.time.Duration;
+
+/**
+ * When the next plan may begin. Each plan is followed by a rest of four times its duration, so that
+ * a long queue does not take a whole core. Nodes must not idle through a long rest, so cheaper
+ * plans without backfill run meanwhile. Times are monotonic nanoseconds.
+ */
+final class PlanPacing {
+  private static final int REST_FACTOR = 4;
+  private static final long LONGEST_REST_NANOS = Duration.ofSeconds(1).toNanos();
+
+  /** slurmctld's default bf_interval. */
+  private static final long LONGEST_WITHOUT_BACKFILL_NANOS = Duration.ofSeconds(30).toNanos();
+
+  private static final long RETRY_NANOS = Duration.ofMillis(500).toNanos();
+
+  private long nextPlanNanos;
+  private long nextFullPlanNanos;
+  private long runsSinceNanos;
+  private boolean wasDropped;
+
+  PlanPacing(long nowNanos) {
+    nextPlanNanos = nowNanos;
+    nextFullPlanNanos = nowNanos;
+  }
+
+  /** The time until a plan of either kind may begin; not positive if one may. */
+  long restNanos(long nowNanos) {
+    return nextPlanNanos - nowNanos;
+  }
+
+  boolean allowsFullPlan(long nowNanos) {
+    return restNanos(nowNanos) <= 0 && nowNanos - nextFullPlanNanos >= 0;
+  }
+
+  /** A full plan begins, or resumes after a quick one. */
+  void fullPlanRuns(long nowNanos) {
+    runsSinceNanos = nowNanos;
+  }
+
+  /**
+   * Whether a full plan should pause for a quick one. After a dropped plan, the next one finishes.
+   */
+  boolean interruptsFullPlan(long nowNanos) {
+    return !wasDropped && nowNanos - runsSinceNanos >= LONGEST_REST_NANOS;
+  }
+
+  void fullPlanDropped(long nowNanos) {
+    wasDropped = true;
+    nextFullPlanNanos = nowNanos + LONGEST_WITHOUT_BACKFILL_NANOS;
+  }
+
+  void fullPlanEnded(long nowNanos, long tookNanos) {
+    wasDropped = false;
+    long rest = REST_FACTOR * tookNanos;
+    nextFullPlanNanos = nowNanos + Math.min(rest, LONGEST_WITHOUT_BACKFILL_NANOS);
+    // nodes that became free during a long plan have waited enough
+    nextPlanNanos = rest > LONGEST_REST_NANOS ? nowNanos : nextFullPlanNanos;
+  }
+
+  void quickPlanEnded(long nowNanos, long tookNanos) {
+    nextPlanNanos = nowNanos + Math.min(REST_FACTOR * tookNanos, LONGEST_REST_NANOS);
+  }
+
+  void commitFailed(long nowNanos) {
+    nextPlanNanos = nowNanos + RETRY_NANOS;
+  }
+}
