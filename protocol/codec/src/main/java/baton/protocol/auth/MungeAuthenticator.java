@@ -1,19 +1,28 @@
 package baton.protocol.auth;
 
 import baton.protocol.auth.AuthRefusal.Reason;
+import baton.protocol.message.MessageType;
 import baton.protocol.type.Bytes;
 import baton.protocol.type.Gid;
+import baton.protocol.type.Release;
 import baton.protocol.type.Uid;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
 
 /** Authentication through munged, as auth/munge of Slurm does it. */
 public final class MungeAuthenticator implements Authenticator {
+  /** All nodes of a wide job send these at once. Clients must not queue behind them. */
+  private static final Set<Integer> BULK_TYPES =
+      Set.of(
+          MessageType.MESSAGE_EPILOG_COMPLETE.number(Release.NEWEST),
+          MessageType.REQUEST_COMPLETE_PROLOG.number(Release.NEWEST));
+
   private final MungePool pool;
   private final DigestPolicy policy;
 
@@ -40,6 +49,7 @@ public final class MungeAuthenticator implements Authenticator {
   public CompletionStage<VerifyOutcome> verify(
       AuthSection section, int messageType, List<ByteBuffer> body) {
     return pool.submit(
+        BULK_TYPES.contains(messageType),
         MungeAuthenticator::busy,
         context -> {
           if (section.plugin() != AuthPlugin.MUNGE) {

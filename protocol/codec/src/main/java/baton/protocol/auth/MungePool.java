@@ -5,6 +5,7 @@ import com.sun.security.auth.module.UnixSystem;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
@@ -140,6 +141,11 @@ public final class MungePool implements AutoCloseable {
    * when there is no room.
    */
   <T> CompletionStage<T> submit(Supplier<T> busy, Function<MungeContext, T> work) {
+    return submit(false, busy, work);
+  }
+
+  /** The same; bulk work waits in a queue of its own. */
+  <T> CompletionStage<T> submit(boolean isBulk, Supplier<T> busy, Function<MungeContext, T> work) {
     CompletableFuture<T> result = new CompletableFuture<>();
     if (Thread.currentThread() instanceof MungeThread self && self.pool() == this) {
       // between two pieces of work: the context is not in use
@@ -150,8 +156,9 @@ public final class MungePool implements AutoCloseable {
       }
       return result;
     }
+    Executor queue = isBulk ? workers::executeBulk : workers::execute;
     try {
-      workers.execute(
+      queue.execute(
           () -> {
             try {
               MungeThread self = (MungeThread) Thread.currentThread();

@@ -25,6 +25,8 @@ final class Workers {
   private final List<Thread> started = new ArrayList<>();
   private final Deque<Seat> idle = new ArrayDeque<>();
   private final Queue<Runnable> waiting = new ArrayDeque<>();
+  private final Queue<Runnable> bulk = new ArrayDeque<>();
+  private boolean isBulkNext;
   private boolean closed;
 
   /** Where one thread rests. */
@@ -36,7 +38,7 @@ final class Workers {
 
   /**
    * @param threads the most threads
-   * @param queueLength how much may wait for a thread
+   * @param queueLength how much may wait for a thread, of bulk work and of other work each
    * @param newThread makes a thread that runs what it is given; it is started here
    */
   Workers(int threads, int queueLength, Function<Runnable, Thread> newThread) {
@@ -47,6 +49,17 @@ final class Workers {
 
   /** Runs something soon; fails with {@link RejectedExecutionException} when there is no room. */
   void execute(Runnable work) {
+    enqueue(work, waiting);
+  }
+
+  /**
+   * The same for work that comes in thousands. It takes turns with the rest, and so delays little.
+   */
+  void executeBulk(Runnable work) {
+    enqueue(work, bulk);
+  }
+
+  private void enqueue(Runnable work, Queue<Runnable> queue) {
     Thread toStart = null;
     Seat seat;
     synchronized (this) {
@@ -59,8 +72,8 @@ final class Workers {
       } else if (started.size() < threads) {
         toStart = newThread.apply(() -> serve(work));
         started.add(toStart);
-      } else if (waiting.size() < queueLength) {
-        waiting.add(work);
+      } else if (queue.size() < queueLength) {
+        queue.add(work);
       } else {
         throw new RejectedExecutionException(queueLength + " wait already");
       }
@@ -87,7 +100,9 @@ final class Workers {
   /** What is to be done next; null when that is nothing any more. */
   private Runnable next(Seat own) {
     synchronized (this) {
-      Runnable work = waiting.poll();
+      boolean takesBulk = waiting.isEmpty() || (isBulkNext && !bulk.isEmpty());
+      isBulkNext = !takesBulk;
+      Runnable work = takesBulk ? bulk.poll() : waiting.poll();
       if (work != null || closed) {
         return work;
       }
@@ -103,7 +118,7 @@ final class Workers {
 
   /** How much waits for a thread. */
   synchronized int waiting() {
-    return waiting.size();
+    return waiting.size() + bulk.size();
   }
 
   /** Takes nothing more, and waits until what was taken is done; interrupts it then. */

@@ -52,6 +52,22 @@ class WorkersTest {
   }
 
   @Test
+  void aFullQueueOfBulkWorkTakesTurnsWithOtherWork() {
+    Workers workers = new Workers(1, 3, WorkersTest::daemon);
+    CountDownLatch go = new CountDownLatch(1);
+    StringBuilder order = new StringBuilder();
+    workers.execute(() -> awaitQuietly(go));
+    for (int i = 0; i < 3; i++) {
+      workers.executeBulk(() -> order.append('b'));
+    }
+    workers.execute(() -> order.append('1'));
+    workers.execute(() -> order.append('2'));
+    go.countDown();
+    workers.close(LONG);
+    assertEquals("1b2bb", order.toString());
+  }
+
+  @Test
   void refusesWhatItHasNoRoomFor() throws Exception {
     Workers workers = new Workers(1, 1, WorkersTest::daemon);
     CountDownLatch begun = new CountDownLatch(1);
