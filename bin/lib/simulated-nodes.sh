@@ -25,13 +25,13 @@ route_to_nodes() {
 
 # start_nodes NAME CONTROLLERS COUNT CPUS MEMORY [OPTION...]: until stop_nodes; returns when all have registered.
 # They would be other machines: what they do must not keep a client waiting for a processor. Linux divides that among sessions first,
-# so it is their session that steps back.
+# so it is their session that steps back. Only a little: at nice 10, three busy controllers starve them until launches time out.
 start_nodes() {
   local name=$1 dir round
   dir=$(cluster dir "$name")
   route_to_nodes "$name"
   # shellcheck disable=SC2016  # expanded by the inner shell
-  cluster exec "$name" setsid sh -c '{ echo 10 >/proc/self/autogroup; } 2>/dev/null; exec nice -n 10 "$@"' sh "$bin/lib/nodes" --controller "$2" --nodes "$3" --cpus "$4" --memory "$5" "${@:6}" \
+  cluster exec "$name" setsid sh -c '{ echo 2 >/proc/self/autogroup; } 2>/dev/null; exec nice -n 2 "$@"' sh "$bin/lib/nodes" --controller "$2" --nodes "$3" --cpus "$4" --memory "$5" "${@:6}" \
     --munge-socket "$dir/munge/socket" --stop "$dir/run/stop-nodes" \
     >"$dir/log/nodes.json" 2>"$dir/log/nodes.out" </dev/null &
   nodes_process=$!
