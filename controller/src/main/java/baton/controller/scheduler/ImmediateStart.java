@@ -24,7 +24,6 @@ import java.time.Instant;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Objects;
-import java.util.Optional;
 import java.util.Set;
 
 /**
@@ -191,7 +190,6 @@ public final class ImmediateStart {
         (other.priorityTier() > own.priorityTier() ? higher : equal).add(other.name());
       }
     }
-    StartLimits limits = null; // made only if needed: it counts all that runs
     for (Job other : snapshot.pendingJobs()) {
       // there may be very many, and this is enough to pass over most of them
       boolean first = other.priority() > job.priority();
@@ -207,10 +205,7 @@ public final class ImmediateStart {
         return false;
       }
       // no plan has looked at it yet, so its reason does not show whether a limit holds it
-      if (limits == null) {
-        limits = new StartLimits(snapshot, now, (any, where) -> Optional.empty());
-      }
-      if (limits.of(other, other.partition()) == null) {
+      if (!partitionFilter.isHeldByLimit(other, other.partition())) {
         return false;
       }
     }
@@ -224,7 +219,8 @@ public final class ImmediateStart {
         && Objects.equals(other.request().reservation(), job.request().reservation())
         && Eligibility.reason(other, now) == null
         && !isKeptBack(other.reason())
-        && partitionFilter.of(other, snapshot.partitions().require(other.partition())) == null;
+        && partitionFilter.of(other, JobQueue.partition(snapshot, other, other.partition()))
+            == null;
   }
 
   /** True if free nodes would not help a job that waits for this. */

@@ -6,6 +6,7 @@ import baton.controller.model.JobReason;
 import baton.controller.model.Partition;
 import baton.controller.model.PartitionName;
 import baton.controller.rules.fit.Feasibility;
+import baton.controller.rules.limit.StartLimits;
 import baton.controller.rules.partition.JobsPartition;
 import baton.controller.rules.partition.PartitionAdmission;
 import baton.controller.rules.reservation.Reservations;
@@ -36,6 +37,9 @@ final class PartitionFilter {
   private final Map<RequestShape, Optional<Feasibility.Infeasible>> verdicts = new HashMap<>();
   private final Map<Reserved, Boolean> tooSmall = new HashMap<>();
 
+  /** Made when first needed, because it counts all running jobs. */
+  private StartLimits limits;
+
   private record Reserved(String reservation, PartitionName partition, long nodes) {}
 
   PartitionFilter(ClusterState snapshot, Instant now) {
@@ -47,23 +51,40 @@ final class PartitionFilter {
 
   /** Why the partition does not take the job; null if it does. */
   JobReason of(Job job, Partition partition) {
-    PartitionAdmission.Candidate candidate = PartitionAdmission.Candidate.of(snapshot, job);
-    if (job.request().timeMinMinutes() > 0 && !hasAllItsTimeSomewhere(job)) {
-      candidate = candidate.withTimeLimit(JobsPartition.timeLimitMinutes(job, partition));
-    }
-    PartitionAdmission.Denial denial = admission.denial(candidate, partition);
+    PartitionAdmission.Denial denial = admission.denial(candidate(job, partition), partition);
     return denial == null ? null : denial.reason();
   }
 
-  private boolean hasAllItsTimeSomewhere(Job job) {
-    return job.request().partitions().stream()
-        .map(name -> JobQueue.partition(snapshot, job, name))
-        .anyMatch(
-            one ->
-                one != null
-                    && job.timeLimitMinutes() <= one.maxTimeMinutes()
-                    && admission.denial(PartitionAdmission.Candidate.of(snapshot, job), one)
-                        == null);
+  /** With --time-min, a job is shortened to MaxTime unless another partition can run it whole. */
+  private PartitionAdmission.Candidate candidate(Job job, Partition partition) {
+    PartitionAdmission.Candidate whole = PartitionAdmission.Candidate.of(snapshot, job);
+    long minutes = JobsPartition.timeLimitMinutes(job, partition);
+    boolean staysWhole =
+        minutes == job.timeLimitMinutes()
+            || JobQueue.byTier(snapshot, job).stream().anyMatch(other -> canRun(job, whole, other));
+    return staysWhole ? whole : whole.withTimeLimit(minutes);
+  }
+
+  private boolean canRun(Job job, PartitionAdmission.Candidate whole, Partition partition) {
+    return job.timeLimitMinutes() <= partition.maxTimeMinutes()
+        && admission.denial(whole, partition) == null
+        && verdict(job, partition).isEmpty()
+        && (job.request().reservation() == null || !isReservationTooSmall(job, partition))
+        && !isHeldByLimit(job, partition.name());
+  }
+
+  /** Whether a limit holds the job back in the snapshot, before anything is planned. */
+  boolean isHeldByLimit(Job job, PartitionName partition) {
+    if (limits == null) {
+      limits = new StartLimits(snapshot, now, (any, where) -> Optional.empty());
+    }
+    return limits.of(job, partition) != null;
+  }
+
+  private Optional<Feasibility.Infeasible> verdict(Job job, Partition partition) {
+    return verdicts.computeIfAbsent(
+        RequestShape.of(job, partition),
+        shape -> Optional.ofNullable(feasibility.check(job.request(), partition)));
   }
 
   /**
@@ -76,14 +97,7 @@ final class PartitionFilter {
     if (entry.prefers() || early) {
       return false;
     }
-    Feasibility.Infeasible verdict =
-        verdicts
-            .computeIfAbsent(
-                RequestShape.of(entry.job(), entry.partition()),
-                shape ->
-                    Optional.ofNullable(
-                        feasibility.check(entry.job().request(), entry.partition())))
-            .orElse(null);
+    Feasibility.Infeasible verdict = verdict(entry.job(), entry.partition()).orElse(null);
     boolean alone = entry.job().request().partitions().size() == 1;
     return verdict != null && (alone || verdict.nowhere());
   }
@@ -103,8 +117,8 @@ final class PartitionFilter {
       partitions.add(JobQueue.partition(snapshot, job, name));
     }
     partitions.sort(Comparator.comparingInt(one -> one == null ? 0 : -one.priorityTier()));
-    PartitionAdmission.Candidate candidate = PartitionAdmission.Candidate.of(snapshot, job);
     for (Partition partition : partitions) {
+      PartitionAdmission.Candidate candidate = candidate(job, partition);
       PartitionAdmission.Denial denial = admission.denial(candidate, partition);
       if (denial != null) {
         pending.denied(denial.reason(), admission.text(denial, candidate, partition));

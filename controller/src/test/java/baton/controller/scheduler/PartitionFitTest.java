@@ -79,4 +79,15 @@ final class PartitionFitTest {
     assertEquals(JobState.RUNNING, job.state());
     assertEquals(PartitionName.of("last"), job.partition());
   }
+
+  @Test
+  void aJobIsShortenedIfItsLongerPartitionCanNeverRunIt() {
+    Job cut =
+        scheduled(
+            Fixture.batch().timeLimitMinutes(100).timeMinMinutes(10).excludedNodes("n3"),
+            "short",
+            "last");
+    assertEquals(JobState.RUNNING, cut.state());
+    assertEquals(60, cut.timeLimitMinutes());
+  }
 }

@@ -206,7 +206,10 @@ public enum JobRule implements FormatRule {
   ENDED_JOBS_ARE_NOT_HELD(Format.V5),
 
   /** kill_invalid_depend counts only in DependencyParameters, not in SchedulerParameters. */
-  ONLY_DEPENDENCY_PARAMETERS_KILL(Format.V5);
+  ONLY_DEPENDENCY_PARAMETERS_KILL(Format.V5),
+
+  /** A start is dropped if its partition no longer admits the job, or has lost one of its nodes. */
+  STARTS_ARE_ADMITTED_AGAIN(Format.V5);
 
   private final Format since;
 

@@ -15,6 +15,7 @@ import baton.controller.command.ApplyPlan;
 import baton.controller.command.JobStart;
 import baton.controller.command.JobWait;
 import baton.controller.model.Allocation;
+import baton.controller.model.ClusterState;
 import baton.controller.model.Job;
 import baton.controller.model.JobReason;
 import baton.controller.model.JobState;
@@ -30,6 +31,8 @@ import baton.controller.rules.job.JobArrays;
 import baton.controller.rules.job.JobLifecycle;
 import baton.controller.rules.license.FreeLicenses;
 import baton.controller.rules.node.NodeLifecycle;
+import baton.controller.rules.partition.JobsPartition;
+import baton.controller.rules.partition.PartitionAdmission;
 import baton.controller.rules.reservation.ReservedNodes;
 import baton.controller.rules.tres.JobTres;
 import baton.protocol.type.JobId;
@@ -171,6 +174,9 @@ public final class JobStarts {
     if (partition == null || start.allocation().nodes().isEmpty()) {
       return false;
     }
+    if (change.follows(JobRule.STARTS_ARE_ADMITTED_AGAIN) && !isAdmitted(change, job, start)) {
+      return false;
+    }
     Instant now = change.now();
     Instant end = RunLimit.endAfter(now, RunLimit.minutes(change, job, partition));
     if (!ReservedNodes.of(change.state(), job, partition, now, now, end)
@@ -190,6 +196,18 @@ public final class JobStarts {
       }
     }
     return true;
+  }
+
+  /** The partition may have changed since the plan began. */
+  private static boolean isAdmitted(Change change, Job job, JobStart start) {
+    ClusterState state = change.state();
+    Partition partition = JobsPartition.of(state, job, change.partition(start.partition()));
+    PartitionAdmission.Candidate candidate =
+        PartitionAdmission.Candidate.of(state, job)
+            .withTimeLimit(JobsPartition.timeLimitMinutes(job, partition));
+    return new PartitionAdmission(state).denial(candidate, partition) == null
+        && start.allocation().nodes().stream()
+            .allMatch(share -> state.has(start.partition(), share.node()));
   }
 
   private static void start(Change change, Job waiting, JobStart start) {

@@ -173,7 +173,7 @@ final class RunnableCheck {
       PartitionAdmission.Denial denial =
           new PartitionAdmission(change.state())
               .limits(
-                  candidate(request, whose),
+                  PartitionAdmission.Candidate.of(change.state(), request, whose),
                   JobsPartition.of(change.state(), request, whose.qos(), change.partition(first)));
       if (denial != null) {
         return request;
@@ -182,15 +182,11 @@ final class RunnableCheck {
     return withinMemory(change, request, first).orElse(request);
   }
 
-  private static PartitionAdmission.Candidate candidate(JobRequest request, CountedFor whose) {
-    boolean root = request.userId().value() == 0;
-    return new PartitionAdmission.Candidate(request, request.timeLimitMinutes(), whose, root);
-  }
-
   /** What keeps the job out of all its partitions; null if one of them takes it. */
   static PartitionAdmission.Denial denial(Change change, JobRequest request, CountedFor whose) {
     PartitionAdmission admission = new PartitionAdmission(change.state());
-    PartitionAdmission.Candidate job = candidate(request, whose);
+    PartitionAdmission.Candidate job =
+        PartitionAdmission.Candidate.of(change.state(), request, whose);
     PartitionAdmission.Denial first = null;
     for (PartitionName name : request.partitions()) {
       PartitionAdmission.Denial denial =
@@ -234,7 +230,9 @@ final class RunnableCheck {
         name -> {
           Partition partition =
               JobsPartition.of(change.state(), request, whose.qos(), change.partition(name));
-          PartitionAdmission.Denial denial = admission.limits(candidate(request, whose), partition);
+          PartitionAdmission.Denial denial =
+              admission.limits(
+                  PartitionAdmission.Candidate.of(change.state(), request, whose), partition);
           return denial == null || denial.reason() != JobReason.PARTITION_TIME_LIMIT;
         };
     return inEnough(change, request, within);

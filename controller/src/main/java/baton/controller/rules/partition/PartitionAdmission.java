@@ -63,12 +63,17 @@ public final class PartitionAdmission {
       JobRequest request, long timeLimitMinutes, CountedFor whose, boolean superUser) {
     /** A job that waits. */
     public static Candidate of(ClusterState state, Job job) {
-      Uid owner = job.request().userId();
+      return of(state, job.request(), CountedFor.of(job)).withTimeLimit(job.timeLimitMinutes());
+    }
+
+    /** A job that is being submitted. */
+    public static Candidate of(ClusterState state, JobRequest request, CountedFor whose) {
+      Uid owner = request.userId();
       boolean superUser =
           owner.equals(Uid.ROOT)
               || (owner.equals(state.config().slurmUserUid())
                   && state.facts().format().atLeast(Format.V5));
-      return new Candidate(job.request(), job.timeLimitMinutes(), CountedFor.of(job), superUser);
+      return new Candidate(request, request.timeLimitMinutes(), whose, superUser);
     }
 
     public Candidate withTimeLimit(long minutes) {

@@ -17,10 +17,14 @@ import baton.controller.model.PartitionName;
 import baton.controller.model.flag.PartitionStateFlag;
 import baton.controller.rpc.job.StartNow;
 import baton.controller.rules.limit.LimitedCluster;
+import baton.controller.scheduler.Budget;
+import baton.controller.scheduler.Plan;
+import baton.controller.scheduler.Scheduler;
 import baton.protocol.type.Behaviour;
 import baton.protocol.type.JobId;
 import baton.protocol.type.Longs;
 import baton.protocol.type.Release;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -142,5 +146,24 @@ final class PartitionAdmissionTest {
 
     assertEquals(JobState.RUNNING, cluster.job(id).state());
     assertEquals(5, cluster.job(id).timeLimitMinutes());
+  }
+
+  @Test
+  void aPlanStartsNothingThatItsPartitionHasSinceDenied() {
+    List<UnaryOperator<Partition.Builder>> changes = new ArrayList<>(RULES.values());
+    changes.add(partition -> partition.stateUp(PartitionStateFlag.SUBMIT.bit()));
+    changes.add(partition -> partition.members(partition.build().members().subList(1, 2)));
+    for (UnaryOperator<Partition.Builder> change : changes) {
+      LimitedCluster limited = new LimitedCluster();
+      Fixture cluster = limited.cluster;
+      JobId id = cluster.accepted(request());
+      Plan plan = Scheduler.plan(cluster.state(), cluster.now(), Budget.unlimited());
+      assertEquals(1, plan.starts().size());
+
+      limited.partition(change);
+      cluster.apply(plan.toCommand(cluster.now()));
+
+      assertEquals(JobState.PENDING, cluster.job(id).state());
+    }
   }
 }
