@@ -229,7 +229,7 @@ final class ControllerCommand implements Callable<Integer> {
   private static void reconfigure(Controller controller) {
     CompletionStage<Void> unused =
         controller
-            .reconfigure()
+            .reload()
             .thenAccept(
                 outcome -> {
                   if (outcome == SlurmError.SLURM_SUCCESS) {

@@ -87,6 +87,11 @@ final class Configuration {
     return Reply.ACCEPTED;
   }
 
+  /** An agent reloads whenever a machine changes. That must not end a maintenance window. */
+  static boolean keepsManualChanges(Configure command) {
+    return command.start() || command.byAgent();
+  }
+
   /** A later format is for good: what was written in it cannot be read by less. */
   static Reply adopt(Change change, AdoptFormat command) {
     Format before = change.facts().format();
@@ -169,7 +174,7 @@ final class Configuration {
     boolean featuresChanged = !Objects.equals(known.definition().features(), definition.features());
     Node.Builder next = known.toBuilder().definition(definition).weight(definition.weight());
     // Features set by hand last until the next reconfiguration.
-    if (featuresChanged || !command.start()) {
+    if (featuresChanged || !keepsManualChanges(command)) {
       next.featuresAvailable(definition.features()).featuresActive(definition.features());
     }
     return heardAnew(next, command).build();

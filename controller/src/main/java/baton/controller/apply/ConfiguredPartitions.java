@@ -48,7 +48,8 @@ final class ConfiguredPartitions {
     Map<PartitionName, Partition> defined = byName(command.config());
     for (Partition partition : command.config().partitions()) {
       Partition known = change.partition(partition.name());
-      Partition began = command.start() ? was.get(partition.name()) : null;
+      Partition began =
+          Configuration.keepsManualChanges(command) ? was.get(partition.name()) : null;
       if (known == null) {
         change.put(partition);
       } else if (!keepAll && began != null && settings(began).equals(settings(partition))) {
@@ -63,7 +64,7 @@ final class ConfiguredPartitions {
       for (Partition partition : List.copyOf(change.partitions().values())) {
         PartitionName name = partition.name();
         boolean made = byHand && !was.containsKey(name);
-        boolean stays = made && (command.start() || used.contains(name));
+        boolean stays = made && (Configuration.keepsManualChanges(command) || used.contains(name));
         if (!defined.containsKey(name) && !stays) {
           change.removePartition(name);
         }

@@ -645,9 +645,9 @@ public final class Controller implements AutoCloseable {
     configuration.onDebugLevel(change);
   }
 
-  /** Reads slurm.conf again, as SIGHUP and {@code scontrol reconfigure} ask for. */
-  public CompletionStage<SlurmError> reconfigure() {
-    return configurator.reconfigure();
+  /** Reloads slurm.conf, for SIGHUP. */
+  public CompletionStage<SlurmError> reload() {
+    return configurator.reload();
   }
 
   /** True while slurmctld runs the cluster. */
@@ -662,7 +662,7 @@ public final class Controller implements AutoCloseable {
    */
   public CompletionStage<SlurmError> emulate(String version) {
     configuration.emulate(version);
-    return reconfigure();
+    return configurator.reconfigure();
   }
 
   private static Thread daemon(Runnable work, String name) {

@@ -12,15 +12,19 @@ import baton.controller.host.StartRefused;
 import baton.controller.journal.ReplicatorLog;
 import baton.controller.model.ClusterConfig;
 import baton.controller.model.ClusterState;
+import baton.controller.model.Format;
 import baton.controller.model.Node;
 import baton.controller.model.Ownership;
+import baton.controller.model.flag.NodeFlag;
 import baton.controller.model.machine.ConfSource;
+import baton.controller.model.machine.MachineName;
 import baton.controller.model.machine.MachineSettings;
 import baton.controller.replication.proposal.CommitOutcome;
 import baton.controller.replication.state.StateAt;
 import baton.controller.replication.state.StateFollower;
 import baton.controller.report.ConfDifference;
 import baton.controller.rules.node.DynamicNodes;
+import baton.controller.rules.node.NodeLifecycle;
 import baton.controller.rules.partition.MissingInUse;
 import baton.controller.rules.setting.SlurmctldParameters;
 import baton.protocol.error.SlurmError;
@@ -241,16 +245,28 @@ public final class Configurator implements StateFollower<ClusterState, Delta> {
     }
   }
 
-  /** Reads slurm.conf again, as SIGHUP and {@code scontrol reconfigure} ask for. */
+  /** Reloads slurm.conf for {@code scontrol reconfigure}. */
   public CompletionStage<SlurmError> reconfigure() {
+    return reconfigure(false);
+  }
+
+  /** Reloads slurm.conf for SIGHUP, which agents send after they have written the file. */
+  public CompletionStage<SlurmError> reload() {
+    ClusterState state = log.state();
+    return reconfigure(
+        state.machines().settings().source() == ConfSource.GROUP
+            && state.facts().format().atLeast(Format.V5));
+  }
+
+  private CompletionStage<SlurmError> reconfigure(boolean byAgent) {
     return CompletableFuture.supplyAsync(
         () -> {
           try {
             configuration.reload();
-            if (!commit(false, true)) {
+            if (!commit(fromFiles(false).toBuilder().byAgent(byAgent).build(), true)) {
               return SlurmError.SLURM_ERROR;
             }
-            tellNodes();
+            tellNodes(byAgent);
             return SlurmError.SLURM_SUCCESS;
           } catch (StartRefused e) {
             LOG.error("slurm.conf was not applied: {}", e.getMessage());
@@ -285,7 +301,7 @@ public final class Configurator implements StateFollower<ClusterState, Delta> {
     boolean committed =
         isOld
             ? commit(configure(state.config(), state.facts().confDigest(), true), false)
-            : commit(true, false);
+            : commit(fromFiles(true), false);
     if (committed && !isInForceHere()) {
       if (!isOld) {
         LOG.warn("{}", whyNotTaken());
@@ -320,10 +336,10 @@ public final class Configurator implements StateFollower<ClusterState, Delta> {
         .build();
   }
 
-  private boolean commit(boolean start, boolean anyLeader) {
+  private Configure fromFiles(boolean start) {
     ClusterConfig config =
         KnownMembers.fitted(KnownMembers.complete(configuration.config(), log.state()));
-    return commit(configure(config, configuration.conf().digest(), start), anyLeader);
+    return configure(config, configuration.conf().digest(), start);
   }
 
   private boolean commit(Command command, boolean anyLeader) {
@@ -350,12 +366,12 @@ public final class Configurator implements StateFollower<ClusterState, Delta> {
   }
 
   /** Lets every slurmd read its configuration again, or sends it to those that have no files. */
-  private void tellNodes() {
+  private void tellNodes(boolean byAgent) {
     ClusterState state = log.state();
     boolean configless = SlurmctldParameters.ENABLE_CONFIGLESS.in(state.config());
     Map<Release, List<NodeTarget>> byRelease = new EnumMap<>(Release.class);
     for (Node node : state.nodes().values()) {
-      if (!node.registration().isEmpty()) {
+      if (!node.registration().isEmpty() && !(byAgent && isLeftToItsAgent(state, node))) {
         targets
             .target(state, node.name())
             .ifPresent(
@@ -375,5 +391,15 @@ public final class Configurator implements StateFollower<ClusterState, Delta> {
                         configuration.files(release, true))
                     : Message.empty(MessageType.REQUEST_RECONFIGURE),
                 (node, outcome) -> LOG.debug("reconfigure of {}: {}", node.name(), outcome)));
+  }
+
+  /**
+   * A drained node may lack a GPU, and slurmd would then exit at a reload. Its agent checks first.
+   */
+  private static boolean isLeftToItsAgent(ClusterState state, Node node) {
+    String name = node.name().value();
+    return NodeLifecycle.has(node, NodeFlag.DRAIN)
+        && MachineName.isLegal(name)
+        && state.machines().get(MachineName.of(name)).isPresent();
   }
 }

@@ -139,6 +139,18 @@ class ByHandTest {
   }
 
   @Test
+  void anAgentsReloadDoesNotEndAMaintenanceWindow() {
+    make("n1");
+    partition(PartitionChanges.builder().stateUp(1).maxTimeMinutes(7));
+    cluster.apply(
+        Configure.builder().time(cluster.now()).config(Fixture.config(3)).byAgent(true).build());
+    assertEquals(1, main().stateUp());
+    assertEquals(7, main().maxTimeMinutes());
+    assertEquals(3, main().members().size());
+    assertTrue(cluster.state().partitions().contains(MADE));
+  }
+
+  @Test
   void aStartLeavesPartitionsAsTheyWereMade() {
     make("n1");
     partition(PartitionChanges.builder().stateUp(1).maxTimeMinutes(7));

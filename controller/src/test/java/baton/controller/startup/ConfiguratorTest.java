@@ -7,6 +7,11 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import baton.controller.apply.change.Delta;
 import baton.controller.apply.change.Reply;
 import baton.controller.clock.TimeSource;
+import baton.controller.command.Command;
+import baton.controller.command.InviteMachine;
+import baton.controller.command.NodeRegistered;
+import baton.controller.command.SetMachines;
+import baton.controller.dispatch.RecordedChannel;
 import baton.controller.dispatch.names.LookupCache;
 import baton.controller.dispatch.node.NodeTargets;
 import baton.controller.fault.ProcessFaultHandler;
@@ -14,9 +19,15 @@ import baton.controller.journal.ReplicatedCluster;
 import baton.controller.journal.ReplicatorLog;
 import baton.controller.model.ClusterState;
 import baton.controller.model.Format;
+import baton.controller.model.NodeName;
+import baton.controller.model.NodeRegistration;
+import baton.controller.model.machine.ConfSource;
+import baton.controller.model.machine.MachineName;
+import baton.controller.model.machine.MachineRoles;
 import baton.controller.replication.Replicator;
 import baton.controller.replication.group.ReplicationSettings;
 import baton.protocol.error.SlurmError;
+import baton.protocol.message.MessageType;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.nio.file.Files;
@@ -118,5 +129,55 @@ final class ConfiguratorTest {
     start(false, (configurator, log) -> assertEquals(2, nodes(log), "it is a new one"));
     write(3);
     start(true, (configurator, log) -> assertEquals(3, nodes(log), "there is no other"));
+  }
+
+  @Test
+  void anAgentsReloadLeavesADrainedNodeToItsAgent() throws Exception {
+    Files.writeString(
+        directory.resolve("slurm.conf"),
+        """
+        ClusterName=c
+        SlurmctldHost=ctl
+        SlurmUser=root
+        NodeName=n1 NodeAddr=127.0.0.1 State=DRAIN
+        PartitionName=p Nodes=ALL
+        """);
+    start(
+        true,
+        (configurator, log) -> {
+          RecordedChannel nodes = new RecordedChannel();
+          configurator.tellThrough(nodes);
+          NodeRegistration node =
+              NodeRegistration.builder()
+                  .node(NodeName.of("n1"))
+                  .cpus(1)
+                  .sockets(1)
+                  .coresPerSocket(1)
+                  .threadsPerCore(1)
+                  .realMemoryMiB(1)
+                  .build();
+          for (Command command :
+              List.of(
+                  NodeRegistered.builder().time(log.now()).registration(node).build(),
+                  SetMachines.builder()
+                      .time(log.now())
+                      .mesh("10.99.0.0/16")
+                      .source(ConfSource.GROUP)
+                      .build(),
+                  InviteMachine.builder()
+                      .time(log.now())
+                      .name(MachineName.of("n1"))
+                      .roles(MachineRoles.of())
+                      .invitation("digest")
+                      .until(log.now().plusSeconds(60))
+                      .build())) {
+            log.submit(command).toCompletableFuture().join();
+          }
+
+          configurator.reload().toCompletableFuture().join();
+          assertEquals(List.of(), nodes.all(MessageType.REQUEST_RECONFIGURE));
+          reconfigure(configurator);
+          assertEquals(1, nodes.all(MessageType.REQUEST_RECONFIGURE).size());
+        });
   }
 }
