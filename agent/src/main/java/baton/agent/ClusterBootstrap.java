@@ -54,10 +54,8 @@ public final class ClusterBootstrap {
    * to no end is none: it is gone on with.
    */
   public static boolean hasController(Path data) throws IOException {
-    boolean isOurs =
-        Files.exists(HostPaths.SLURM_CONF)
-            && Files.readString(HostPaths.SLURM_CONF).startsWith(SlurmFiles.HEAD);
-    return Files.exists(data.resolve("member")) && !isOurs;
+    return Files.exists(data.resolve("member"))
+        && !ConfReconciler.isGenerated(HostPaths.SLURM_CONF);
   }
 
   /**
@@ -103,9 +101,8 @@ public final class ClusterBootstrap {
           "slurmctld runs here. To keep its cluster: baton takeover, then baton agent found. To start"
               + " a new one: systemctl disable --now slurmctld");
     }
-    String conf = Files.exists(HostPaths.SLURM_CONF) ? Files.readString(HostPaths.SLURM_CONF) : "";
-    if (!conf.startsWith(SlurmFiles.HEAD)
-        && (isInUse(SLURMCTLD_PORT) || isInUse(ControllerReconciler.PORT))) {
+    boolean isGenerated = ConfReconciler.isGenerated(HostPaths.SLURM_CONF);
+    if (!isGenerated && (isInUse(SLURMCTLD_PORT) || isInUse(ControllerReconciler.PORT))) {
       throw new AgentRefused(
           "a controller listens here, and a new cluster would kill its jobs. To keep its"
               + " cluster, set its data directory in "
@@ -113,8 +110,9 @@ public final class ClusterBootstrap {
               + ". To start a new one, stop it");
     }
     boolean hasOthers =
-        conf.startsWith(SlurmFiles.HEAD)
-            && conf.lines()
+        isGenerated
+            && Files.readString(HostPaths.SLURM_CONF)
+                .lines()
                 .anyMatch(
                     line ->
                         line.matches("NodeName=\\S+ NodeAddr=.*")

@@ -142,12 +142,18 @@ public final class ConfReconciler implements Reconciler {
 
   /** While the site's lines are unusable, the old slurm.conf must still follow the controllers. */
   private void updateControllers(Map<String, String> files) throws IOException {
-    String old = Files.exists(HostPaths.SLURM_CONF) ? Files.readString(HostPaths.SLURM_CONF) : "";
-    if (old.startsWith(SlurmFiles.HEAD)) {
+    if (isGenerated(HostPaths.SLURM_CONF)) {
+      String old = Files.readString(HostPaths.SLURM_CONF);
       String text = SlurmFiles.withControllersOf(files.get("slurm.conf"), old);
       HostFile.write(HostPaths.SLURM_CONF, text, HostFile.PUBLIC);
       digestOnDisk = Digests.sha256Hex(text.getBytes(StandardCharsets.UTF_8));
     }
+  }
+
+  /** Whether an agent wrote that file. A site's own file may be in any encoding. */
+  public static boolean isGenerated(Path file) throws IOException {
+    return Files.exists(file)
+        && Files.readString(file, StandardCharsets.ISO_8859_1).startsWith(SlurmFiles.HEAD);
   }
 
   /** Puts files into a directory, each under its name. A file of the site is kept as a copy. */
@@ -155,9 +161,7 @@ public final class ConfReconciler implements Reconciler {
     for (Map.Entry<String, String> file : files.entrySet()) {
       Path path = directory.resolve(file.getKey());
       Path copy = directory.resolve(file.getKey() + ".before-agent");
-      if (Files.exists(path)
-          && !Files.exists(copy)
-          && !Files.readString(path, StandardCharsets.ISO_8859_1).startsWith(SlurmFiles.HEAD)) {
+      if (Files.exists(path) && !Files.exists(copy) && !isGenerated(path)) {
         Files.copy(path, copy);
       }
       HostFile.write(path, file.getValue(), HostFile.PUBLIC);

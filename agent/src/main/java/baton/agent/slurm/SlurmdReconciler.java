@@ -18,7 +18,6 @@ import baton.controller.model.machine.MachineName;
 import baton.controller.model.machine.MachineRole;
 import baton.controller.model.machine.MeshRange;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -88,7 +87,9 @@ public final class SlurmdReconciler implements Reconciler {
       return List.of(obstacle.get());
     }
     keepCurrent(slurmd, roster.self());
-    if (isFromControllers && slurmd.isRunning() && hasAgentsConf()) {
+    if (isFromControllers
+        && slurmd.isRunning()
+        && ConfReconciler.isGenerated(HostPaths.SLURM_CONF)) {
       // Not done here: without enable_configless, slurmd would not come back, and jobs would end.
       return List.of(
           Checks.warning(
@@ -97,12 +98,6 @@ public final class SlurmdReconciler implements Reconciler {
               "remove " + HostPaths.SLURM_CONF + ", and restart slurmd"));
     }
     return List.of(look(slurmd));
-  }
-
-  private static boolean hasAgentsConf() throws IOException {
-    return Files.exists(HostPaths.SLURM_CONF)
-        && Files.readString(HostPaths.SLURM_CONF, StandardCharsets.ISO_8859_1)
-            .startsWith(SlurmFiles.HEAD);
   }
 
   /** What slurmd would die of at a start or a reload. One that runs is left alone meanwhile. */

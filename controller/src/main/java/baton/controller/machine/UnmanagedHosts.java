@@ -2,6 +2,7 @@ package baton.controller.machine;
 
 import baton.controller.model.ClusterConfig;
 import baton.controller.model.machine.Machine;
+import baton.controller.replication.identity.PeerAddress;
 import baton.controller.rules.setting.StorageSettings;
 import java.util.Collection;
 import java.util.HashSet;
@@ -32,7 +33,7 @@ final class UnmanagedHosts {
 
   /** Of controllers at these addresses, each host:port. */
   Stream<String> controllers(List<String> addresses) {
-    return addresses.stream().map(MemberHosts::hostOf).filter(host -> !isManaged(host));
+    return addresses.stream().map(PeerAddress::host).filter(host -> !isManaged(host));
   }
 
   Stream<String> slurmdbds(ClusterConfig config) {
@@ -44,6 +45,6 @@ final class UnmanagedHosts {
   private boolean isManaged(String host) {
     return host != null
         && (managed.contains(host)
-            || managed.contains(host.split("\\.", 2)[0].toLowerCase(Locale.ROOT)));
+            || managed.contains(MemberHosts.shortName(host).toLowerCase(Locale.ROOT)));
   }
 }

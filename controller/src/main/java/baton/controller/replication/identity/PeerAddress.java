@@ -27,9 +27,13 @@ public final class PeerAddress {
 
   /** Resolves a valid address now; a name that is not known gives an unresolved one. */
   public static InetSocketAddress resolve(String text) {
-    int colon = text.lastIndexOf(':');
-    String host = text.substring(0, colon).replaceAll("^\\[|]$", "");
-    return new InetSocketAddress(host, Integer.parseInt(text.substring(colon + 1)));
+    return new InetSocketAddress(
+        host(text), Integer.parseInt(text.substring(text.lastIndexOf(':') + 1)));
+  }
+
+  /** The host of an address, without the brackets around an IPv6 address. */
+  public static String host(String text) {
+    return text.replaceAll("^\\[|]?:[0-9]+$", "");
   }
 
   /** Reads {@code ID=HOST:PORT,...}; empty when it is not one, or names an id twice. */
