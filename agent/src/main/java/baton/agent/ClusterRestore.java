@@ -89,7 +89,8 @@ public final class ClusterRestore {
     Machine controller = own.toBuilder().roles(own.roles().with(MachineRole.CONTROLLER)).build();
     Machines machines =
         RestoredMachines.of(
-            roster.settings(),
+            RestoredMachines.withSiteLines(
+                roster.settings(), roster.machines().values(), backup.machines()),
             roster.machines().values().stream()
                 .map(one -> one.equals(own) ? controller : fenced(one))
                 .toList(),

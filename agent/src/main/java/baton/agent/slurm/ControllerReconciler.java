@@ -30,6 +30,7 @@ import java.net.NetworkInterface;
 import java.net.URL;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -262,6 +263,14 @@ public final class ControllerReconciler implements Reconciler {
     // of a release that Baton does not know, the controller chooses the nearest and says so
     if (ControllerOptions.releaseOf(version).isPresent()) {
       text.append("slurm-version: ").append(version).append('\n');
+    }
+    if (Files.exists(HostPaths.BATON_CONF)
+        && !Files.readString(HostPaths.BATON_CONF).contentEquals(text)) {
+      // it may have settings of the site
+      Files.copy(
+          HostPaths.BATON_CONF,
+          Path.of(HostPaths.BATON_CONF + ".old"),
+          StandardCopyOption.REPLACE_EXISTING);
     }
     HostFile.write(HostPaths.BATON_CONF, text.toString(), HostFile.PUBLIC);
   }

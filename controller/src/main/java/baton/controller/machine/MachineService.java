@@ -277,6 +277,10 @@ public final class MachineService implements MachineHost {
               + ", or a newer token replaced it. Get a new one with baton agent add");
     }
     MachineFacts facts = MachineOrdering.bounded(reportOf(request).facts());
+    Optional<String> busy = members.refusalToJoin(invited.get(), facts);
+    if (busy.isPresent()) {
+      return ControlReplies.refused(busy.get());
+    }
     if (invited.get().invitedUntil() != null && !handOverK3s(invited.get().name())) {
       return ControlReplies.waitFor("another K3s server must be ready first");
     }

@@ -9,6 +9,7 @@ import baton.controller.journal.ClusterLog;
 import baton.controller.model.NodeName;
 import baton.controller.model.machine.ConfSource;
 import baton.controller.model.machine.Machine;
+import baton.controller.model.machine.MachineFacts;
 import baton.controller.model.machine.MachineName;
 import baton.controller.model.machine.MachineRole;
 import baton.controller.model.machine.MachineRoles;
@@ -18,6 +19,7 @@ import baton.controller.replication.control.ControlReplies;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 
 /** Adds, changes and removes machines for an administrator, unless jobs or data would be lost. */
@@ -155,6 +157,21 @@ final class MemberChanges {
             .name(MachineName.of(name))
             .facts(MachineOrdering.bounded(heard.get().report().facts()))
             .build());
+  }
+
+  /** A replaced machine is off the mesh, so no kill would reach its jobs after their requeue. */
+  Optional<String> refusalToJoin(Machine old, MachineFacts joining) {
+    String name = old.name().value();
+    boolean isBusy =
+        reports.isHeard(old.name(), time.monotonicNanos())
+            && !log.state().holdingsOn(NodeName.of(name)).isEmpty();
+    return isBusy && !Objects.equals(old.hardware(), joining.hardware())
+        ? Optional.of(
+            "the old machine "
+                + name
+                + " still has jobs, which would run twice. Drain it and wait for them, or power it"
+                + " off and wait a minute. Then join again with the same token")
+        : Optional.empty();
   }
 
   private Optional<String> refusalOf(String name, MachineRoles roles) {

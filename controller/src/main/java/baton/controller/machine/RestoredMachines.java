@@ -21,6 +21,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 
 /** The machines for a restored state, from what a surviving one knows of them. */
@@ -67,6 +68,26 @@ public final class RestoredMachines {
   /** How often the cluster was restored between that version of its machines and these settings. */
   public static long restoresSince(long version, MachineSettings settings) {
     return settings.version() / VERSIONS_SKIPPED - version / VERSIONS_SKIPPED;
+  }
+
+  /**
+   * Adds the backup's own slurm.conf lines to the settings of a cluster that was created again
+   * without any. Its jobs need their partitions and accounting.
+   */
+  public static MachineSettings withSiteLines(
+      MachineSettings known, Collection<Machine> members, Machines backup) {
+    boolean hasSurvivor =
+        members.stream()
+            .anyMatch(
+                one ->
+                    backup
+                        .get(one.name())
+                        .filter(old -> Objects.equals(old.sealing(), one.sealing()))
+                        .isPresent());
+    boolean hasLines = known.slurmConf() != null && !known.slurmConf().isBlank();
+    return hasSurvivor || hasLines
+        ? known
+        : known.toBuilder().slurmConf(backup.settings().slurmConf()).build();
   }
 
   /**

@@ -10,11 +10,15 @@ import baton.controller.apply.Fixture;
 import baton.controller.clock.TimeSource;
 import baton.controller.command.ChangeKeys;
 import baton.controller.command.Configure;
+import baton.controller.command.NodeRegistered;
+import baton.controller.command.SetMachines;
+import baton.controller.command.SubmitJob;
 import baton.controller.dispatch.LocalLog;
 import baton.controller.fault.Quarantine;
 import baton.controller.fault.RecordingFaultHandler;
 import baton.controller.model.Node;
 import baton.controller.model.NodeName;
+import baton.controller.model.NodeRegistration;
 import baton.controller.model.flag.NodeFlag;
 import baton.controller.model.machine.GroupSecret;
 import baton.controller.model.machine.KeyChange;
@@ -26,11 +30,14 @@ import baton.controller.model.machine.MachineName;
 import baton.controller.model.machine.MachineOrders;
 import baton.controller.model.machine.MachineReport;
 import baton.controller.model.machine.MachineSettings;
+import baton.controller.model.machine.Machines;
 import baton.controller.model.machine.SealedSecret;
 import baton.controller.replication.control.ControlField;
 import baton.controller.replication.identity.Certificates;
 import baton.controller.replication.identity.Hex;
 import baton.controller.rules.node.TemporaryDrain;
+import baton.controller.scheduler.Budget;
+import baton.controller.scheduler.Scheduler;
 import baton.protocol.type.Bytes;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -614,5 +621,51 @@ final class MachineServiceTest {
     clock.seconds += 300;
 
     assertRefused("n5 n7. Add them", about(MachineWire.ROTATE, "", MachineWire.KEYS, "munge"));
+  }
+
+  @Test
+  void otherHardwareDoesNotReplaceAMachineThatRunsJobs() throws IOException {
+    join("n2");
+    tell("n2", report("n2"));
+    log.apply(
+        Configure.builder()
+            .time(clock.now())
+            .config(Fixture.withNodes(2).state().config())
+            .start(true)
+            .build());
+    NodeRegistration node =
+        Fixture.withNodes(2).state().nodes().require(NodeName.of("n2")).registration().get(0);
+    log.apply(NodeRegistered.builder().time(clock.now()).registration(node).build());
+    log.apply(
+        SubmitJob.builder()
+            .time(clock.now())
+            .caller(Fixture.ALICE)
+            .request(Fixture.batch().requiredNodes("n2").build())
+            .build());
+    log.apply(Scheduler.plan(log.state(), clock.now(), Budget.unlimited()).toCommand(clock.now()));
+    String token =
+        assertDone(about(MachineWire.ADD, "n2", MachineWire.ROLES, "node", MachineWire.REPLACE, ""))
+            .get(MachineWire.TOKEN);
+    Map<String, String> other = joining("n2", MachineToken.parse(token).orElseThrow().secret());
+    other.put(MachineWire.BODY, MachineWire.encode(report("spare").build(), MachineWire.FIRST));
+
+    assertRefused("would run twice", other);
+    clock.seconds += 61;
+    assertDone(other);
+  }
+
+  @Test
+  void aBackupsLinesApplyOnlyIfNoMachineHasSurvived() throws IOException {
+    join("n2");
+    MachineSettings plain = log.state().machines().settings();
+    log.apply(SetMachines.builder().time(clock.now()).slurmConf("MinJobAge=9").build());
+    Machines backup = log.state().machines();
+    assertEquals(plain, RestoredMachines.withSiteLines(plain, backup.members(), backup));
+
+    join("n2");
+    assertEquals(
+        "MinJobAge=9",
+        RestoredMachines.withSiteLines(plain, log.state().machines().members(), backup)
+            .slurmConf());
   }
 }
