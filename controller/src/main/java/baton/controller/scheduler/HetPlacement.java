@@ -7,7 +7,10 @@ import baton.controller.model.JobReason;
 import baton.controller.model.JobRequest;
 import baton.controller.model.NodeAllocation;
 import baton.controller.model.Partition;
+import baton.controller.model.accounting.QosId;
+import baton.controller.rules.accounting.JobQos;
 import baton.controller.rules.job.HetGroups;
+import baton.controller.rules.limit.WallLimits;
 import baton.protocol.type.NoVal;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -61,7 +64,8 @@ final class HetPlacement {
    * @param blocked partitions that another job waits for in front
    */
   Attempt find(Job component, Predicate<Partition> blocked, Chooser chooser) {
-    List<Job> components = HetGroups.withOthers(snapshot, component);
+    List<Job> components =
+        HetGroups.withOthers(snapshot, component).stream().map(this::withUsableQos).toList();
     if (!HetGroups.isLeader(components.get(0))) {
       return new Attempt(List.of(), components, JobReason.NONE, List.of());
     }
@@ -84,6 +88,18 @@ final class HetPlacement {
         places(components, (job, where) -> blocked.test(where) ? null : chooser.find(job, where));
     JobReason reason = open.stream().anyMatch(blocked) ? JobReason.PRIORITY : JobReason.RESOURCES;
     return new Attempt(places, components, places.isEmpty() ? reason : null, open);
+  }
+
+  /** A component with several QOS takes the first that a partition admits and no limit holds. */
+  private Job withUsableQos(Job job) {
+    for (QosId qos : JobQos.choices(snapshot, job.request())) {
+      Job one = WallLimits.under(snapshot, job, qos, job.partition());
+      if (partitionsOf(one).stream()
+          .anyMatch(where -> !partitionFilter.isHeldByLimit(one, where.name()))) {
+        return one;
+      }
+    }
+    return job;
   }
 
   /** Those of a component's partitions that take it. */

@@ -85,6 +85,7 @@ public final class ImmediateStart {
     }
     NodePool pool = new NodePool(snapshot, now);
     StartLimits limits = new StartLimits(snapshot, now, new IdleClusterFit(pool));
+    Decision first = null;
     for (Job choice : JobQos.each(snapshot, job)) {
       Job one = WallLimits.under(snapshot, job, choice.qosId(), own.name());
       List<Partition> allowed =
@@ -92,10 +93,14 @@ public final class ImmediateStart {
               .filter(partition -> limits.of(one, partition.name()) == null)
               .toList();
       if (!allowed.isEmpty()) {
-        return choose(snapshot, pool, allowed, partitionFilter, limits, one, now);
+        Decision decision = choose(snapshot, pool, allowed, partitionFilter, limits, one, now);
+        if (decision.start() != null) {
+          return decision;
+        }
+        first = first == null ? decision : first;
       }
     }
-    return hindered(SlurmError.ESLURM_ACCOUNTING_POLICY);
+    return first == null ? hindered(SlurmError.ESLURM_ACCOUNTING_POLICY) : first;
   }
 
   private static boolean hasLicenses(ClusterState snapshot, Job job, Partition own, Instant now) {

@@ -10,6 +10,7 @@ import baton.controller.rules.limit.StartLimits;
 import baton.controller.rules.partition.JobsPartition;
 import baton.controller.rules.partition.PartitionAdmission;
 import baton.controller.rules.reservation.Reservations;
+import baton.controller.scheduler.select.NodePool;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -37,8 +38,9 @@ final class PartitionFilter {
   private final Map<RequestShape, Optional<Feasibility.Infeasible>> verdicts = new HashMap<>();
   private final Map<Reserved, Boolean> tooSmall = new HashMap<>();
 
-  /** Made when first needed, because it counts all running jobs. */
+  // made when first needed, because they read all running jobs
   private StartLimits limits;
+  private IdleClusterFit idle;
 
   private record Reserved(String reservation, PartitionName partition, long nodes) {}
 
@@ -68,17 +70,31 @@ final class PartitionFilter {
   private boolean canRun(Job job, PartitionAdmission.Candidate whole, Partition partition) {
     return job.timeLimitMinutes() <= partition.maxTimeMinutes()
         && admission.denial(whole, partition) == null
-        && verdict(job, partition).isEmpty()
         && (job.request().reservation() == null || !isReservationTooSmall(job, partition))
-        && !isHeldByLimit(job, partition.name());
+        && !isHeldByLimit(job, partition.name())
+        && idle()
+            .of(job, partition)
+            .filter(nodes -> limits().of(job, partition, nodes) == null)
+            .isPresent();
   }
 
   /** Whether a limit holds the job back in the snapshot, before anything is planned. */
   boolean isHeldByLimit(Job job, PartitionName partition) {
+    return limits().of(job, partition) != null;
+  }
+
+  private StartLimits limits() {
     if (limits == null) {
       limits = new StartLimits(snapshot, now, (any, where) -> Optional.empty());
     }
-    return limits.of(job, partition) != null;
+    return limits;
+  }
+
+  private IdleClusterFit idle() {
+    if (idle == null) {
+      idle = new IdleClusterFit(new NodePool(snapshot, now));
+    }
+    return idle;
   }
 
   private Optional<Feasibility.Infeasible> verdict(Job job, Partition partition) {

@@ -184,6 +184,16 @@ final class RunnableCheck {
 
   /** What keeps the job out of all its partitions; null if one of them takes it. */
   static PartitionAdmission.Denial denial(Change change, JobRequest request, CountedFor whose) {
+    boolean hasUsableQos =
+        JobQos.choices(change.state(), request).stream()
+            .anyMatch(
+                qos ->
+                    denialWith(change, request, new CountedFor(whose.association(), qos)) == null);
+    return hasUsableQos ? null : denialWith(change, request, whose);
+  }
+
+  private static PartitionAdmission.Denial denialWith(
+      Change change, JobRequest request, CountedFor whose) {
     PartitionAdmission admission = new PartitionAdmission(change.state());
     PartitionAdmission.Candidate job =
         PartitionAdmission.Candidate.of(change.state(), request, whose);

@@ -1,0 +1,86 @@
+package baton.controller.rules.limit;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import baton.controller.apply.Fixture;
+import baton.controller.command.SubmitHetJob;
+import baton.controller.command.SubmitJob;
+import baton.controller.model.Job;
+import baton.controller.model.JobRequest;
+import baton.controller.model.JobState;
+import baton.controller.model.Partition;
+import baton.controller.model.PartitionName;
+import baton.controller.model.accounting.QosId;
+import baton.controller.model.accounting.TresAmounts;
+import baton.controller.rpc.job.StartNow;
+import baton.protocol.type.JobId;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+/** A job that names several QOS or partitions starts with one that works. */
+final class AlternativesTest {
+  private static final QosId SECOND = QosId.of(2);
+
+  private final LimitedCluster limited = new LimitedCluster();
+  private final Fixture cluster = limited.cluster;
+
+  private SubmitJob withADeniedFirstQos(JobRequest.Builder request) {
+    limited
+        .configure(config -> config.release("24.11"))
+        .alice(alice -> alice.qos(List.of(QosId.of(1), SECOND)))
+        .partition(partition -> partition.allowQos("ofmain"));
+    return SubmitJob.builder()
+        .time(cluster.now())
+        .caller(Fixture.ALICE)
+        .request(request.qos("normal,ofmain").build())
+        .build();
+  }
+
+  private void assertRunsWithSecondQos() {
+    Job job = cluster.job(JobId.of(1));
+    assertEquals(JobState.RUNNING, job.state());
+    assertEquals(SECOND, job.qosId());
+  }
+
+  @Test
+  void anAllocationStartsAtOnceWithItsSecondQos() {
+    SubmitJob salloc = withADeniedFirstQos(Fixture.batch().batch(false).script(null));
+    cluster.apply(StartNow.with(cluster.state(), salloc));
+    assertRunsWithSecondQos();
+  }
+
+  @Test
+  void aHeterogeneousJobStartsWithItsSecondQos() {
+    SubmitJob one = withADeniedFirstQos(Fixture.batch());
+
+    cluster.apply(SubmitHetJob.builder().time(cluster.now()).components(List.of(one, one)).build());
+    cluster.schedule();
+    assertRunsWithSecondQos();
+  }
+
+  @Test
+  void aJobIsShortenedIfALimitDeniesItsNodesInTheLongerPartition() {
+    limited.partitionQos(qos -> qos.maxTresPerJob(TresAmounts.of("4=1")));
+    Partition main = cluster.state().config().partitions().get(0);
+    Partition brief =
+        main.toBuilder()
+            .name(PartitionName.of("short"))
+            .flags(0)
+            .qos(null)
+            .maxTimeMinutes(60)
+            .build();
+    limited.configure(config -> config.partitions(List.of(main, brief)));
+
+    JobId id =
+        cluster.accepted(
+            Fixture.batch()
+                .minCpus(8)
+                .timeLimitMinutes(100)
+                .timeMinMinutes(10)
+                .partitions(List.of(brief.name(), main.name())));
+    cluster.schedule();
+
+    assertEquals(JobState.RUNNING, cluster.job(id).state());
+    assertEquals(60, cluster.job(id).timeLimitMinutes());
+  }
+}
