@@ -1,6 +1,7 @@
 package baton.controller.leader;
 
 import java.time.Duration;
+import java.util.OptionalLong;
 
 /**
  * When the next plan may begin. Each plan is followed by a rest of four times its duration, so that
@@ -18,8 +19,10 @@ final class PlanPacing {
 
   private long nextPlanNanos;
   private long nextFullPlanNanos;
-  private long runsSinceNanos;
-  private boolean wasDropped;
+  private long reviewedNanos;
+
+  /** When a full plan was first dropped since the last one that finished. */
+  private OptionalLong firstDropNanos = OptionalLong.empty();
 
   PlanPacing(long nowNanos) {
     nextPlanNanos = nowNanos;
@@ -35,25 +38,35 @@ final class PlanPacing {
     return restNanos(nowNanos) <= 0 && nowNanos - nextFullPlanNanos >= 0;
   }
 
-  /** A full plan begins, or resumes after a quick one. */
-  void fullPlanRuns(long nowNanos) {
-    runsSinceNanos = nowNanos;
+  void fullPlanBegan(long nowNanos) {
+    reviewedNanos = nowNanos;
   }
 
   /**
-   * Whether a full plan should pause for a quick one. After a dropped plan, the next one finishes.
+   * True once a second, when the full plan in progress may be dropped. After 30 s of dropped plans,
+   * the next one must finish.
    */
-  boolean interruptsFullPlan(long nowNanos) {
-    return !wasDropped && nowNanos - runsSinceNanos >= LONGEST_REST_NANOS;
+  boolean takeReview(long nowNanos) {
+    boolean isOverdue =
+        nowNanos - firstDropNanos.orElse(nowNanos) >= LONGEST_WITHOUT_BACKFILL_NANOS;
+    if (isOverdue || nowNanos - reviewedNanos < LONGEST_REST_NANOS) {
+      return false;
+    }
+    reviewedNanos = nowNanos;
+    return true;
   }
 
-  void fullPlanDropped(long nowNanos) {
-    wasDropped = true;
-    nextFullPlanNanos = nowNanos + LONGEST_WITHOUT_BACKFILL_NANOS;
+  void fullPlanDropped(long nowNanos, long tookNanos) {
+    firstDropNanos = OptionalLong.of(firstDropNanos.orElse(nowNanos));
+    restAfterFullPlan(nowNanos, tookNanos);
   }
 
   void fullPlanEnded(long nowNanos, long tookNanos) {
-    wasDropped = false;
+    firstDropNanos = OptionalLong.empty();
+    restAfterFullPlan(nowNanos, tookNanos);
+  }
+
+  private void restAfterFullPlan(long nowNanos, long tookNanos) {
     long rest = REST_FACTOR * tookNanos;
     nextFullPlanNanos = nowNanos + Math.min(rest, LONGEST_WITHOUT_BACKFILL_NANOS);
     // nodes that became free during a long plan have waited enough

@@ -56,6 +56,9 @@ public final class SchedulerWorker implements Worker, StateFollower<ClusterState
   private static final long NANOS_PER_MICRO = 1000;
   private static final long AFTER_FAILURE_NANOS = Duration.ofMinutes(1).toNanos();
 
+  /** A plan is outdated when more than this share of all nodes has become idle. */
+  private static final double OUTDATING_SHARE = 0.05;
+
   /** More that came in at once are left to the next plan. */
   private static final int MOST_ARRIVED = 1000;
 
@@ -87,9 +90,6 @@ public final class SchedulerWorker implements Worker, StateFollower<ClusterState
 
   /** The plan that is being made; null between two. */
   private PlanInProgress round;
-
-  /** A full plan that resumes if the quick one in progress starts nothing; else null. */
-  private PlanInProgress paused;
 
   /** How the last whole plan goes on; null if there was none since this controller leads. */
   private Plan.Sequel last;
@@ -164,7 +164,6 @@ public final class SchedulerWorker implements Worker, StateFollower<ClusterState
     }
     if (closes || !log.isLeader()) {
       round = null;
-      paused = null;
       last = null;
       faults.clear();
       return done;
@@ -172,8 +171,10 @@ public final class SchedulerWorker implements Worker, StateFollower<ClusterState
     if (underWay) {
       return done;
     }
-    boolean isHeld = CompleteWait.holdsScheduler(log.state(), log.now());
-    if (isHeld) {
+    if (round != null && !round.isQuick) {
+      dropIfOutdated();
+    }
+    if (CompleteWait.holdsScheduler(log.state(), log.now())) {
       last = null;
       // a plan in progress goes on, or a busy cluster might never reach its backfill
       if (round == null) {
@@ -191,10 +192,6 @@ public final class SchedulerWorker implements Worker, StateFollower<ClusterState
     if (round == null && !beginIfDue()) {
       return done;
     }
-    if (changed && !isHeld && !round.isQuick && pacing.interruptsFullPlan(time.monotonicNanos())) {
-      paused = round;
-      begin(true);
-    }
     plan();
     return done + 1;
   }
@@ -209,12 +206,7 @@ public final class SchedulerWorker implements Worker, StateFollower<ClusterState
     if (!isNeeded || pacing.restNanos(nanos) > 0 || quarantine.holds(TASK, QUEUE, null)) {
       return false;
     }
-    begin(isQuick);
-    return true;
-  }
 
-  private void begin(boolean isQuick) {
-    Instant now = log.now();
     changed = false;
     needsFullPlan = isQuick;
     arrived.clear();
@@ -225,9 +217,30 @@ public final class SchedulerWorker implements Worker, StateFollower<ClusterState
             now,
             isQuick);
     hasFailed = faults.areLeftOut();
-    failedNanos = time.monotonicNanos();
+    failedNanos = nanos;
     if (!isQuick) {
-      pacing.fullPlanRuns(time.monotonicNanos());
+      pacing.fullPlanBegan(nanos);
+    }
+    return true;
+  }
+
+  /** When a wide job ends, its nodes must not idle until a long plan has finished. */
+  private void dropIfOutdated() {
+    if (!pacing.takeReview(time.monotonicNanos())) {
+      return;
+    }
+    ClusterState then = round.state;
+    ClusterState now = log.state();
+    long freed =
+        now.order().names().stream()
+            .filter(node -> now.holdingsOn(node).isEmpty() && !then.holdingsOn(node).isEmpty())
+            .count();
+    if (freed > OUTDATING_SHARE * now.order().size()) {
+      count(round);
+      pacing.fullPlanDropped(time.monotonicNanos(), round.nanos);
+      round = null;
+      last = null;
+      changed = true;
     }
   }
 
@@ -254,8 +267,8 @@ public final class SchedulerWorker implements Worker, StateFollower<ClusterState
     }
     PlanInProgress made = round;
     round.add(part, time.monotonicNanos() - start);
-    if (round.isQuick && !part.isEmpty()) {
-      dropOutdatedPlans();
+    if (round.isQuick && last != null && outdatesLast(part)) {
+      last = null;
     }
     if (part.complete()) {
       finish();
@@ -264,20 +277,15 @@ public final class SchedulerWorker implements Worker, StateFollower<ClusterState
     submit(part, made.state);
   }
 
-  /** They have not counted a quick plan's starts, and would give out more than limits allow. */
-  private void dropOutdatedPlans() {
-    last = null;
-    if (paused != null) {
-      paused = null;
-      pacing.fullPlanDropped(time.monotonicNanos());
-    }
+  /** The last full plan has neither counted these starts, nor kept nodes for a new job in front. */
+  private boolean outdatesLast(Plan quick) {
+    return !quick.isEmpty() || !last.jobsInFront().containsAll(quick.sequel().jobsInFront());
   }
 
   /** A plan that cannot be made at all: some record is at fault, and all is planned without it. */
   private void abandon(Throwable cause) {
     PlanInProgress made = round;
     round = null;
-    paused = null;
     last = null;
     changed = true;
     failed();
@@ -329,16 +337,11 @@ public final class SchedulerWorker implements Worker, StateFollower<ClusterState
 
   private void finish() {
     PlanInProgress made = round;
-    round = paused;
-    paused = null;
-    if (!made.isQuick || (nextBegin != null && !nextBegin.isAfter(made.now))) {
-      nextBegin = nextBegin(made.state, made.now);
-    }
+    round = null;
+    nextBegin = nextBegin(made.state, made.now);
     if (made.isQuick) {
       pacing.quickPlanEnded(time.monotonicNanos(), made.nanos);
-      if (round != null) {
-        pacing.fullPlanRuns(time.monotonicNanos());
-      }
+
       return;
     }
     lastPlanNanos = made.nanos;

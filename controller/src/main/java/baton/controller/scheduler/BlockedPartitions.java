@@ -17,6 +17,7 @@ import java.util.HashSet;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.stream.IntStream;
 
 /**
  * What jobs in front of the queue wait for: a partition, nodes that they have named, or those of a
@@ -25,7 +26,7 @@ import java.util.Set;
 final class BlockedPartitions {
   private final ClusterState snapshot;
   private final Set<PartitionName> blocked = new HashSet<>();
-  private final Set<NodeName> blockedNodes = new HashSet<>();
+  private final BitSet blockedNodes = new BitSet();
   private final Map<PartitionName, Boolean> overlapping = new HashMap<>();
   private final Map<PartitionName, Integer> left = new HashMap<>();
   private final Set<String> reservations = new HashSet<>();
@@ -44,8 +45,7 @@ final class BlockedPartitions {
   boolean overlaps(Partition partition) {
     return has(partition)
         || overlapping.computeIfAbsent(
-            partition.name(),
-            name -> partition.members().stream().anyMatch(blockedNodes::contains));
+            partition.name(), name -> places(partition).anyMatch(blockedNodes::get));
   }
 
   /** A job in front waits for nodes of the same reservation. */
@@ -56,6 +56,13 @@ final class BlockedPartitions {
   /** Nodes that are for jobs in front which have named them, by their places. */
   BitSet named() {
     return named;
+  }
+
+  /** All nodes that jobs in front wait for, by their places. The caller may change the set. */
+  BitSet awaited() {
+    BitSet all = (BitSet) named.clone();
+    all.or(blockedNodes);
+    return all;
   }
 
   /** Who has named all the nodes that it needs, or has nodes of its own, waits for those alone. */
@@ -107,7 +114,7 @@ final class BlockedPartitions {
     for (NodeName name : partition.members()) {
       Node node = snapshot.nodes().get(name).orElse(null);
       int place = snapshot.order().indexOf(name);
-      boolean promised = blockedNodes.contains(name) || (place >= 0 && named.get(place));
+      boolean promised = place >= 0 && (blockedNodes.get(place) || named.get(place));
       boolean free = node != null && !promised;
       count += free && NodeLifecycle.isAvailable(node) ? 1 : 0;
     }
@@ -116,9 +123,15 @@ final class BlockedPartitions {
 
   void block(Partition partition) {
     if (blocked.add(partition.name())) {
-      blockedNodes.addAll(partition.members());
+      places(partition).forEach(blockedNodes::set);
       overlapping.clear();
       left.clear();
     }
+  }
+
+  private IntStream places(Partition partition) {
+    return partition.members().stream()
+        .mapToInt(snapshot.order()::indexOf)
+        .filter(place -> place >= 0);
   }
 }

@@ -10,6 +10,7 @@ import baton.protocol.type.JobId;
 import java.time.Instant;
 import java.util.Collection;
 import java.util.List;
+import java.util.Set;
 
 /**
  * What the scheduler decided for one snapshot, or a part of it.
@@ -46,6 +47,9 @@ public record Plan(
      * @param current the state that has them
      */
     Plan add(ClusterState current, Collection<JobId> arrived);
+
+    /** The jobs so far that wait for nodes, and come first for them. */
+    Set<JobId> jobsInFront();
   }
 
   public Plan {

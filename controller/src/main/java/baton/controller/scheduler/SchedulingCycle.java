@@ -26,11 +26,14 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.Collection;
+import java.util.Collections;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 
 /**
  * One look at the whole queue, in as many parts as there is time for: what was given out so far,
@@ -82,6 +85,7 @@ final class SchedulingCycle implements Plan.Sequel {
   /** Turns that found no room, in order: each is given another chance once all had their turn. */
   private final List<JobQueue.Entry> open = new ArrayList<>();
 
+  private final Set<JobId> inFront = new HashSet<>();
   private final Failures failures = new Failures();
   private int settled;
   private boolean isQuick;
@@ -246,6 +250,11 @@ final class SchedulingCycle implements Plan.Sequel {
         failures.take());
   }
 
+  @Override
+  public Set<JobId> jobsInFront() {
+    return Collections.unmodifiableSet(inFront);
+  }
+
   private int looks() {
     return tried + schedule.tried();
   }
@@ -306,6 +315,7 @@ final class SchedulingCycle implements Plan.Sequel {
     Job job = entry.job();
     if (HetGroups.isComponent(job)) {
       if (hetTurns.first(job, blocked, backfill)) {
+        inFront.add(job.id());
         open.add(entry);
       }
       return;
@@ -371,6 +381,11 @@ final class SchedulingCycle implements Plan.Sequel {
       known = waitingFor(job);
       known.refused(entry, JobReason.RESOURCES, NODES_NOT_LEFT);
     } else if (!apart && blocked.overlaps(partition)) {
+      // where backfill follows, it chooses better: it knows when the job in front will start
+      Allocation aside = isQuick || !backfill ? besideBlocked(entry) : null;
+      if (aside != null) {
+        return startsWith(entry, aside);
+      }
       known = waitingFor(job);
       known.refused(entry, JobReason.RESOURCES, null);
     } else {
@@ -393,8 +408,19 @@ final class SchedulingCycle implements Plan.Sequel {
     boolean looksAgain = entry.prefers() && preferringHoldsNobodyUp;
     if (known.reason() == JobReason.RESOURCES && !looksAgain) {
       blocked.block(job.request(), partition);
+      inFront.add(job.id());
     }
     return false;
+  }
+
+  /** What a job can have now of the nodes that no job in front waits for; null for nothing. */
+  private Allocation besideBlocked(JobQueue.Entry entry) {
+    BitSet closed = blocked.awaited();
+    NodeLimit reached = limits.nodeLimit(entry);
+    if (reached != null) {
+      closed.or(reached.others());
+    }
+    return schedule.findNow(entry.asked(), entry.partition(), closed);
   }
 
   /** True if it has room on the nodes that count against a limit. It holds up nobody otherwise. */

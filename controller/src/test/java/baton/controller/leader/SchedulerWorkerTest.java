@@ -13,9 +13,11 @@ import baton.controller.command.BatchScriptCompleted;
 import baton.controller.command.Caller;
 import baton.controller.command.ChangeOwnership;
 import baton.controller.command.Configure;
+import baton.controller.command.EpilogCompleted;
 import baton.controller.command.JobChanges;
 import baton.controller.command.JobStart;
 import baton.controller.command.ReservationChanges;
+import baton.controller.command.SignalJob;
 import baton.controller.command.SubmitJob;
 import baton.controller.command.UpdateJob;
 import baton.controller.command.UpdateReservation;
@@ -182,37 +184,40 @@ final class SchedulerWorkerTest {
   }
 
   @Test
-  void freedCoresInterruptALongPlanButNotTheNextOne() {
-    submit(NoVal.NO_VAL, 4);
+  void freedNodesEndLongPlansForThirtySecondsAtMost() {
+    JobId first = submit(NoVal.NO_VAL, 4);
     work();
     planTakes = Duration.ofSeconds(2);
     JobId second = submit(NoVal.NO_VAL, 4);
     submit(NoVal.NO_VAL, 4);
     long before = agent.plans();
 
-    growDuringAPlan(8);
+    endDuringAPlan(first);
     assertEquals(JobState.RUNNING, job(second).state());
     assertEquals(before, agent.plans());
 
     time.pass(Duration.ofSeconds(30));
-    growDuringAPlan(12);
+    endDuringAPlan(second);
     assertEquals(before + 1, agent.plans());
   }
 
-  @Test
-  void aLongPlanResumesIfAChangeLetsNothingStart() {
-    submit(NoVal.NO_VAL, 4);
+  private void endDuringAPlan(JobId id) {
+    agent.doWork();
+    log.apply(SignalJob.builder().time(time.now()).caller(ROOT).jobId(id).signal(9).build());
+    log.apply(EpilogCompleted.builder().time(time.now()).jobId(id).node(OneNode.N1).build());
     work();
-    planTakes = Duration.ofSeconds(2);
-    JobId second = submit(NoVal.NO_VAL, 4);
-    growDuringAPlan(5);
-    assertEquals(JobReason.RESOURCES, job(second).reason());
   }
 
-  private void growDuringAPlan(int cpus) {
-    agent.doWork();
-    new OneNode(log, time, cpus).join();
+  @Test
+  void noArrivalPassesAJobThatCameToTheFrontDuringALongRest() {
+    planTakes = Duration.ofSeconds(2);
+    submit(NoVal.NO_VAL);
     work();
+    submit(NoVal.NO_VAL, 4);
+    work();
+    JobId late = submit(NoVal.NO_VAL);
+    work();
+    assertEquals(JobState.PENDING, job(late).state());
   }
 
   @Test

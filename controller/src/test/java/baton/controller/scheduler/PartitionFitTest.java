@@ -90,4 +90,17 @@ final class PartitionFitTest {
     assertEquals(JobState.RUNNING, cut.state());
     assertEquals(60, cut.timeLimitMinutes());
   }
+
+  @Test
+  void withoutBackfillAJobStartsBesideABlockedPartition() {
+    cluster.configure(
+        config ->
+            config
+                .schedulerType("sched/builtin")
+                .partitions(
+                    List.of(partition("one", "n1").build(), partition("all", "n1", "n2").build())));
+    scheduled(Fixture.batch(), "one");
+    assertEquals(JobReason.RESOURCES, scheduled(Fixture.batch().minCpus(4), "one").reason());
+    assertEquals(NodeName.of("n2"), scheduled(Fixture.batch(), "all").batchHost());
+  }
 }
