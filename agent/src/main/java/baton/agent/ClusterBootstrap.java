@@ -84,7 +84,8 @@ public final class ClusterBootstrap {
     writeConf(settings, host, address);
     SlurmctldGuard.shutOut();
     String control = Endpoint.of(address, ControllerReconciler.PORT);
-    ControllerReconciler.writeConf(options.paths(), host, host + "=" + control);
+    ControllerReconciler.writeConf(
+        options.paths(), host, host + "=" + control, ControllerReconciler.installedSlurm());
     Daemon controller = ControllerReconciler.daemon(options.paths(), options.baton());
     if (!controller.isRunning()) {
       controller.start();

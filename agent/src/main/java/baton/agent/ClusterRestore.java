@@ -126,6 +126,13 @@ public final class ClusterRestore {
       throw new AgentRefused(
           "other machines cannot reach this one. Restore on one that is not behind address translation");
     }
+    if (RestoredMachines.replacesSiteConf(
+        roster.settings(), roster.machines().values(), backup.machines())) {
+      throw new AgentRefused(
+          "the backup's cluster used your own slurm.conf, but these agents generate one. On each"
+              + " machine, stop baton-agent, delete /var/lib/baton-agent and put slurm.conf back."
+              + " Then restore, and run baton agent found last");
+    }
     String cluster = roster.settings().clusterName();
     if (then.clusterName() != null && !then.clusterName().equals(cluster)) {
       throw new AgentRefused(
@@ -173,10 +180,11 @@ public final class ClusterRestore {
   }
 
   /** Writes the controller's configuration. The agent must be stopped. */
-  public void configure(HostPaths paths) throws IOException {
+  public void configure(HostPaths paths, String slurmVersion) throws IOException {
     if (startsController()) {
       new ConfReconciler(paths).restore(roster());
-      ControllerReconciler.writeConf(paths, member.id(), member.id() + "=" + member.address());
+      ControllerReconciler.writeConf(
+          paths, member.id(), member.id() + "=" + member.address(), slurmVersion);
     }
   }
 

@@ -147,7 +147,7 @@ final class RestoreCommand implements Callable<Integer> {
     agent.stop();
     ClusterState restored;
     try {
-      restoring.configure(options.paths());
+      restoring.configure(options.paths(), backup.slurmVersion());
       ClusterState amended = state.toBuilder().machines(restoring.machines()).build();
       // each earlier restore of this backup has skipped ids too
       long restores =

@@ -236,7 +236,11 @@ public final class ControllerReconciler implements Reconciler {
         peers.add(
             members.get("member." + i + ".id") + "=" + members.get("member." + i + ".address"));
       }
-      writeConf(paths, own, peers.add(own + "=" + address).toString());
+      writeConf(
+          paths,
+          own,
+          peers.add(own + "=" + address).toString(),
+          versionOf(members.getOrDefault("release", ""), installedSlurm()));
     } catch (StartRefused refused) {
       throw new IOException(String.join("; ", refused.lines()), refused);
     }
@@ -246,8 +250,10 @@ public final class ControllerReconciler implements Reconciler {
    * Writes what a controller is told, where an administrator has not.
    *
    * @param peers as of {@code --peers}
+   * @param version the Slurm version to emulate
    */
-  public static void writeConf(HostPaths paths, String id, String peers) throws IOException {
+  public static void writeConf(HostPaths paths, String id, String peers, String version)
+      throws IOException {
     StringBuilder text = new StringBuilder(256);
     text.append(HEAD + " Each key is an option of `baton controller`.\ndata: ")
         .append(paths.data())
@@ -256,10 +262,6 @@ public final class ControllerReconciler implements Reconciler {
         .append("\npeers: ")
         .append(peers)
         .append("\nstandby: false\nhttp: " + HTTP + "\n");
-    String version =
-        Programs.isThere("slurmd")
-            ? Programs.run("slurmd", "-V").output().strip().replaceFirst(".* ", "")
-            : "";
     // of a release that Baton does not know, the controller chooses the nearest and says so
     if (ControllerOptions.releaseOf(version).isPresent()) {
       text.append("slurm-version: ").append(version).append('\n');
@@ -273,6 +275,18 @@ public final class ControllerReconciler implements Reconciler {
           StandardCopyOption.REPLACE_EXISTING);
     }
     HostFile.write(HostPaths.BATON_CONF, text.toString(), HostFile.PUBLIC);
+  }
+
+  /** The version of this machine's slurmd; empty without one. */
+  public static String installedSlurm() throws IOException {
+    return Programs.isThere("slurmd")
+        ? Programs.run("slurmd", "-V").output().strip().replaceFirst(".* ", "")
+        : "";
+  }
+
+  /** A new controller must emulate the group's release, or slurmdbd may refuse it as the leader. */
+  static String versionOf(String release, String installed) {
+    return installed.startsWith(release) ? installed : release + ".0";
   }
 
   /** The controller of this machine. */

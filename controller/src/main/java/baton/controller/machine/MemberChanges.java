@@ -126,6 +126,10 @@ final class MemberChanges {
     if (loss.isPresent()) {
       return ControlReplies.refused(loss.get());
     }
+    // whoever writes slurm.conf: off the mesh, its jobs would be requeued and run twice
+    if (hasJobs(name) && !request.containsKey(MachineWire.FORCE)) {
+      return ControlReplies.refused(drainFirst(name));
+    }
     if (servers().isNeededByEtcd(machine) && !request.containsKey(MachineWire.FORCE)) {
       return ControlReplies.refused(
           name
@@ -162,9 +166,9 @@ final class MemberChanges {
   /** A replaced machine is off the mesh, so no kill would reach its jobs after their requeue. */
   Optional<String> refusalToJoin(Machine old, MachineFacts joining) {
     String name = old.name().value();
-    boolean isBusy =
-        reports.isHeard(old.name(), time.monotonicNanos())
-            && !log.state().holdingsOn(NodeName.of(name)).isEmpty();
+    long now = time.monotonicNanos();
+    boolean mayRun = reports.isHeard(old.name(), now) || !reports.hasHeardAll(now);
+    boolean isBusy = Machines.isMember(old) && mayRun && hasJobs(name);
     return isBusy && !Objects.equals(old.hardware(), joining.hardware())
         ? Optional.of(
             "the old machine "
@@ -196,8 +200,11 @@ final class MemberChanges {
 
   /** A node that slurm.conf has no more loses its jobs. */
   private boolean runsJobs(String name) {
-    return machines().settings().source() == ConfSource.GROUP
-        && !log.state().holdingsOn(NodeName.of(name)).isEmpty();
+    return machines().settings().source() == ConfSource.GROUP && hasJobs(name);
+  }
+
+  private boolean hasJobs(String name) {
+    return !log.state().holdingsOn(NodeName.of(name)).isEmpty();
   }
 
   private static String drainFirst(String name) {

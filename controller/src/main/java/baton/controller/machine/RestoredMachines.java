@@ -7,6 +7,7 @@ import baton.controller.model.Node;
 import baton.controller.model.NodeName;
 import baton.controller.model.collection.SortedTable;
 import baton.controller.model.flag.NodeFlag;
+import baton.controller.model.machine.ConfSource;
 import baton.controller.model.machine.GroupSecret;
 import baton.controller.model.machine.KeyStep;
 import baton.controller.model.machine.Machine;
@@ -76,18 +77,29 @@ public final class RestoredMachines {
    */
   public static MachineSettings withSiteLines(
       MachineSettings known, Collection<Machine> members, Machines backup) {
-    boolean hasSurvivor =
-        members.stream()
-            .anyMatch(
-                one ->
-                    backup
-                        .get(one.name())
-                        .filter(old -> Objects.equals(old.sealing(), one.sealing()))
-                        .isPresent());
     boolean hasLines = known.slurmConf() != null && !known.slurmConf().isBlank();
-    return hasSurvivor || hasLines
+    return hasSurvivor(members, backup) || hasLines
         ? known
         : known.toBuilder().slurmConf(backup.settings().slurmConf()).build();
+  }
+
+  /** Whether a cluster that was created again generates the slurm.conf that the site maintained. */
+  public static boolean replacesSiteConf(
+      MachineSettings known, Collection<Machine> members, Machines backup) {
+    return known.source() == ConfSource.GROUP
+        && !backup.members().isEmpty()
+        && backup.settings().source() != ConfSource.GROUP
+        && !hasSurvivor(members, backup);
+  }
+
+  private static boolean hasSurvivor(Collection<Machine> members, Machines backup) {
+    return members.stream()
+        .anyMatch(
+            one ->
+                backup
+                    .get(one.name())
+                    .filter(old -> Objects.equals(old.sealing(), one.sealing()))
+                    .isPresent());
   }
 
   /**

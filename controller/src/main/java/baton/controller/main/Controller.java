@@ -63,6 +63,7 @@ import baton.controller.rpc.handler.MemberGate;
 import baton.controller.rpc.handler.RpcContext;
 import baton.controller.rpc.job.StepHandlers;
 import baton.controller.rpc.node.SlurmdHandlers;
+import baton.controller.rules.EmulatedRelease;
 import baton.controller.startup.Configurator;
 import baton.controller.startup.ControllerOptions;
 import baton.controller.startup.ForeignControllerWatch;
@@ -505,6 +506,8 @@ public final class Controller implements AutoCloseable {
     return Map.of(
         "phase",
         state.facts().ownership().name().toLowerCase(Locale.ROOT).replace('_', '-'),
+        "release",
+        EmulatedRelease.of(state.config()).label(),
         "jobs",
         Integer.toString(state.jobs().size()),
         "owed",

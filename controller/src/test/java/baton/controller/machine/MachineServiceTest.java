@@ -20,6 +20,7 @@ import baton.controller.model.Node;
 import baton.controller.model.NodeName;
 import baton.controller.model.NodeRegistration;
 import baton.controller.model.flag.NodeFlag;
+import baton.controller.model.machine.ConfSource;
 import baton.controller.model.machine.GroupSecret;
 import baton.controller.model.machine.KeyChange;
 import baton.controller.model.machine.KeyStep;
@@ -649,6 +650,7 @@ final class MachineServiceTest {
     Map<String, String> other = joining("n2", MachineToken.parse(token).orElseThrow().secret());
     other.put(MachineWire.BODY, MachineWire.encode(report("spare").build(), MachineWire.FIRST));
 
+    assertRefused("would be killed", about(MachineWire.REMOVE, "n2"));
     assertRefused("would run twice", other);
     clock.seconds += 61;
     assertDone(other);
@@ -667,5 +669,17 @@ final class MachineServiceTest {
         "MinJobAge=9",
         RestoredMachines.withSiteLines(plain, log.state().machines().members(), backup)
             .slurmConf());
+  }
+
+  @Test
+  void aClusterThatWasCreatedAgainMustNotReplaceTheSitesSlurmConf() throws IOException {
+    join("n2");
+    Machines backup = log.state().machines();
+    MachineSettings generated = backup.settings().toBuilder().source(ConfSource.GROUP).build();
+    assertFalse(RestoredMachines.replacesSiteConf(generated, backup.members(), backup));
+
+    join("n2");
+    assertTrue(
+        RestoredMachines.replacesSiteConf(generated, log.state().machines().members(), backup));
   }
 }
