@@ -54,7 +54,8 @@ final class ExportedAccounting {
   void note(SavedJob job) {
     // one that is still being cleaned up has the record of its last run
     boolean waits =
-        (job.jobState() & (JobFlag.BASE_STATE | JobFlag.COMPLETING)) == JobState.PENDING.value();
+        (job.jobState() & (JobFlag.BASE_STATE | JobFlag.COMPLETING.bit()))
+            == JobState.PENDING.value();
     if (waits
         && job.databaseIndex() == 0
         && job.resizeTime() == 0

@@ -19,16 +19,16 @@ import java.util.stream.Collectors;
  * saving. It saves what it finds out about nodes itself only every few minutes.
  */
 final class QueriedNodes {
-  private static final long DRAINED = NodeFlag.DRAIN | NodeFlag.FAIL;
+  private static final long DRAINED = NodeFlag.DRAIN.bit() | NodeFlag.FAIL.bit();
 
   /** Such a node is out of service until something is over, of which too little is shown. */
   private static final long IN_PASSING =
-      NodeFlag.REBOOT_REQUESTED
-          | NodeFlag.REBOOT_ISSUED
-          | NodeFlag.POWER_DOWN
-          | NodeFlag.POWER_DRAIN
-          | NodeFlag.POWERING_DOWN
-          | NodeFlag.INVALID_REGISTRATION;
+      NodeFlag.REBOOT_REQUESTED.bit()
+          | NodeFlag.REBOOT_ISSUED.bit()
+          | NodeFlag.POWER_DOWN.bit()
+          | NodeFlag.POWER_DRAIN.bit()
+          | NodeFlag.POWERING_DOWN.bit()
+          | NodeFlag.INVALID_REGISTRATION.bit();
 
   private QueriedNodes() {}
 
@@ -69,7 +69,7 @@ final class QueriedNodes {
       if (drained == 0 && "Not responding".equals(shown.reason())) {
         return node;
       }
-      drained |= NodeFlag.DRAIN;
+      drained |= NodeFlag.DRAIN.bit();
     } else if (isDown != NodeLifecycle.isDown(node)) {
       next.baseState(isDown ? NodeState.DOWN : NodeState.IDLE);
     }

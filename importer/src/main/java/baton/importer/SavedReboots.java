@@ -60,7 +60,7 @@ final class SavedReboots {
     ClusterState next = state;
     for (Node node : state.nodes().values()) {
       if (NodeLifecycle.has(node, NodeFlag.REBOOT_REQUESTED)) {
-        long flags = node.flags() & ~NodeFlag.REBOOT_REQUESTED;
+        long flags = node.flags() & ~NodeFlag.REBOOT_REQUESTED.bit();
         next = next.with(node.toBuilder().flags(flags).nextState(NoVal.NO_VAL).build());
         changes.accept(
             Fault.of(

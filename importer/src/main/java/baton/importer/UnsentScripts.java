@@ -95,7 +95,9 @@ final class UnsentScripts {
             next.with(
                 job.toBuilder()
                     .launchState(LaunchState.SENDING)
-                    .stateFlags(job.stateFlags() & ~(JobFlag.CONFIGURING | JobFlag.POWER_UP_NODE))
+                    .stateFlags(
+                        job.stateFlags()
+                            & ~(JobFlag.CONFIGURING.bit() | JobFlag.POWER_UP_NODE.bit()))
                     .build());
       }
     }
@@ -106,7 +108,7 @@ final class UnsentScripts {
     return state.nodes().get(name).stream()
         .anyMatch(
             node ->
-                NodeLifecycle.has(
-                    node, NodeFlag.POWERED_DOWN | NodeFlag.POWERING_DOWN | NodeFlag.POWERING_UP));
+                NodeLifecycle.hasAny(
+                    node, NodeFlag.POWERED_DOWN, NodeFlag.POWERING_DOWN, NodeFlag.POWERING_UP));
   }
 }

@@ -16,7 +16,10 @@ import java.util.List;
 /** Nodes that would not respond, so Baton would set them down and end their jobs. */
 final class UnsupportedNodes {
   private static final long OFF =
-      NodeFlag.POWERED_DOWN | NodeFlag.POWERING_DOWN | NodeFlag.POWERING_UP | NodeFlag.POWER_DOWN;
+      NodeFlag.POWERED_DOWN.bit()
+          | NodeFlag.POWERING_DOWN.bit()
+          | NodeFlag.POWERING_UP.bit()
+          | NodeFlag.POWER_DOWN.bit();
 
   private UnsupportedNodes() {}
 
@@ -30,7 +33,7 @@ final class UnsupportedNodes {
     for (Node node : state.nodes().values()) {
       if (NodeLifecycle.has(node, NodeFlag.EXTERNAL)) {
         faults.add(fault(node, "is EXTERNAL, and Baton needs a slurmd on every node: delete it"));
-      } else if (poweredByHand && NodeLifecycle.has(node, OFF)) {
+      } else if (poweredByHand && NodeLifecycle.hasAny(node, OFF)) {
         faults.add(
             fault(
                 node,

@@ -16,6 +16,7 @@ import baton.controller.model.Partition;
 import baton.controller.model.PartitionName;
 import baton.controller.model.flag.CpuBindFlag;
 import baton.controller.model.flag.PartitionFlag;
+import baton.controller.model.flag.PreemptFlag;
 import baton.controller.rules.EmulatedRelease;
 import baton.controller.rules.access.Permission;
 import baton.controller.rules.job.JobDefaults;
@@ -36,7 +37,6 @@ import java.util.function.LongConsumer;
 
 /** Partitions created, changed and deleted by hand. */
 final class Partitions {
-  private static final int PREEMPT_GANG = 0x8000;
   private static final int PREEMPT_CANCEL = 8;
 
   private Partitions() {}
@@ -252,8 +252,8 @@ final class Partitions {
     set16(wanted.stateUp(), next::stateUp);
     set16(wanted.crType(), next::crType);
     set16(wanted.overTimeLimitMinutes(), next::overTimeLimitMinutes);
-    if ((wanted.preemptMode() & ~PREEMPT_GANG) <= PREEMPT_CANCEL) {
-      next.preemptMode(wanted.preemptMode() & ~PREEMPT_GANG);
+    if ((wanted.preemptMode() & ~PreemptFlag.GANG.bit()) <= PREEMPT_CANCEL) {
+      next.preemptMode(wanted.preemptMode() & ~PreemptFlag.GANG.bit());
     }
     if (wanted.cpuBind() != 0) {
       next.cpuBind(wanted.cpuBind() == CpuBindFlag.OFF.bit() ? 0 : wanted.cpuBind());

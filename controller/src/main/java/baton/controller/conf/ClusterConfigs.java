@@ -280,9 +280,9 @@ public final class ClusterConfigs {
       case IDLE -> NodeState.IDLE.value();
       case ERROR -> NodeState.ERROR.value();
       case FUTURE -> NodeState.FUTURE.value();
-      case CLOUD -> NodeState.IDLE.value() | NodeFlag.CLOUD | NodeFlag.POWERED_DOWN;
-      case DRAIN -> NodeState.UNKNOWN.value() | NodeFlag.DRAIN;
-      case FAIL -> NodeState.IDLE.value() | NodeFlag.FAIL;
+      case CLOUD -> NodeState.IDLE.value() | NodeFlag.CLOUD.bit() | NodeFlag.POWERED_DOWN.bit();
+      case DRAIN -> NodeState.UNKNOWN.value() | NodeFlag.DRAIN.bit();
+      case FAIL -> NodeState.IDLE.value() | NodeFlag.FAIL.bit();
     };
   }
 

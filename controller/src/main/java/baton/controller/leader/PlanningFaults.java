@@ -254,7 +254,7 @@ final class PlanningFaults {
     for (NodeName name : nodes) {
       Node node = state.nodes().get(name).orElse(null);
       if (node != null) {
-        seen = seen.with(node.toBuilder().flags(node.flags() | NodeFlag.DRAIN).build());
+        seen = seen.with(node.toBuilder().flags(node.flags() | NodeFlag.DRAIN.bit()).build());
       }
     }
     return seen;

@@ -214,8 +214,8 @@ public final class MachineReconciler implements Worker {
       }
     }
     return toDrain.isEmpty()
-        ? update(toResume, NodeFlag.UNDRAIN, null)
-        : update(toDrain, NodeFlag.DRAIN, TemporaryDrain.PODS.reason());
+        ? update(toResume, NodeFlag.UNDRAIN.bit(), null)
+        : update(toDrain, NodeFlag.DRAIN.bit(), TemporaryDrain.PODS.reason());
   }
 
   /** slurmd counts its GPUs only when it starts. */
@@ -242,13 +242,14 @@ public final class MachineReconciler implements Worker {
       }
     }
     return toDrain.isEmpty()
-        ? update(toResume, NodeFlag.UNDRAIN, null)
-        : update(toDrain, NodeFlag.DRAIN, TemporaryDrain.GPUS.reason());
+        ? update(toResume, NodeFlag.UNDRAIN.bit(), null)
+        : update(toDrain, NodeFlag.DRAIN.bit(), TemporaryDrain.GPUS.reason());
   }
 
   /** A drain of a node that is powering up ends the job that waits for it. */
   static boolean mayDrain(Node node) {
-    return (node.flags() & (NodeFlag.DRAIN | NodeFlag.FAIL)) == 0 && !NodeLifecycle.isOff(node);
+    return (node.flags() & (NodeFlag.DRAIN.bit() | NodeFlag.FAIL.bit())) == 0
+        && !NodeLifecycle.isOff(node);
   }
 
   /**
@@ -256,11 +257,11 @@ public final class MachineReconciler implements Worker {
    */
   static boolean mayResume(Node node, TemporaryDrain drain) {
     long flags =
-        NodeFlag.DRAIN
-            | NodeFlag.INVALID_REGISTRATION
-            | NodeFlag.REBOOT_REQUESTED
-            | NodeFlag.REBOOT_ISSUED;
-    return (node.flags() & flags) == NodeFlag.DRAIN && drain.isReasonOf(node);
+        NodeFlag.DRAIN.bit()
+            | NodeFlag.INVALID_REGISTRATION.bit()
+            | NodeFlag.REBOOT_REQUESTED.bit()
+            | NodeFlag.REBOOT_ISSUED.bit();
+    return (node.flags() & flags) == NodeFlag.DRAIN.bit() && drain.isReasonOf(node);
   }
 
   /** An agent that has just started reports no pods, because it has not looked. */
@@ -286,7 +287,8 @@ public final class MachineReconciler implements Worker {
     Set<String> exclusive = SharedNodes.of(state, settings.k3s().exclusive());
     List<NodeName> nodes = new ArrayList<>();
     for (Node node : state.nodes().values()) {
-      if ((node.flags() & (NodeFlag.DRAIN | NodeFlag.INVALID_REGISTRATION)) != NodeFlag.DRAIN
+      if ((node.flags() & (NodeFlag.DRAIN.bit() | NodeFlag.INVALID_REGISTRATION.bit()))
+              != NodeFlag.DRAIN.bit()
           || node.reason() == null) {
         continue;
       }
@@ -300,7 +302,7 @@ public final class MachineReconciler implements Worker {
         nodes.add(node.name());
       }
     }
-    return update(nodes, NodeFlag.UNDRAIN, null);
+    return update(nodes, NodeFlag.UNDRAIN.bit(), null);
   }
 
   private Optional<Command> update(List<NodeName> nodes, long state, String reason) {

@@ -49,7 +49,7 @@ public final class RestoredMachines {
                 .time(now)
                 .caller(MachineReconciler.ROOT)
                 .nodes(nodes)
-                .state(NodeFlag.DRAIN)
+                .state(NodeFlag.DRAIN.bit())
                 .reason(TemporaryDrain.RESTORE.reason())
                 .build());
   }

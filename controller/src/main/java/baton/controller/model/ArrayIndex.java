@@ -39,7 +39,7 @@ public record ArrayIndex(
     public static Counts of(Job job) {
       boolean waits = job.state() == JobState.PENDING;
       boolean runs = job.state() == JobState.RUNNING || job.state() == JobState.SUSPENDED;
-      boolean open = waits || runs || (job.stateFlags() & JobFlag.COMPLETING) != 0;
+      boolean open = waits || runs || JobFlag.COMPLETING.isIn(job.stateFlags());
       boolean good = job.state() == JobState.COMPLETE && job.arrayHighestExit() == 0;
       return new Counts(waits ? 1 : 0, runs ? 1 : 0, open ? 1 : 0, good ? 0 : 1);
     }

@@ -257,12 +257,6 @@ public record ClusterState(
         .orElse(NodeTotals.NONE);
   }
 
-  /** Whether a partition has a node of the configuration. */
-  public boolean isMember(PartitionName partition, NodeName node) {
-    int place = order().indexOf(node);
-    return place >= 0
-        && groups.partitions().get(partition).map(one -> one.places().get(place)).orElse(false);
-  }
 
   /** Which jobs are tasks of which array. */
   public ArrayIndex arrays() {

@@ -64,7 +64,7 @@ public record Holding(
   }
 
   private static boolean isCompleting(Job job) {
-    return (job.stateFlags() & JobFlag.COMPLETING) != 0;
+    return JobFlag.COMPLETING.isIn(job.stateFlags());
   }
 
   /** What a job was given on some of its nodes. */

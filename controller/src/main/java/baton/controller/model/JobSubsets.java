@@ -94,7 +94,7 @@ public record JobSubsets(
   }
 
   private static boolean isOfCron(Job job) {
-    return job != null && (job.cronDue() || (job.request().bitFlags() & RequestFlag.CRON_JOB) != 0);
+    return job != null && (job.cronDue() || RequestFlag.CRON_JOB.isIn(job.request().bitFlags()));
   }
 
   private static boolean isDelayed(Job job) {

@@ -55,7 +55,7 @@ public record StateIndex(
     JobsByName named,
     JobSubsets subsets) {
   private static final long TIMED =
-      NodeFlag.NO_RESPOND | NodeFlag.REBOOT_REQUESTED | NodeFlag.REBOOT_ISSUED;
+      NodeFlag.NO_RESPOND.bit() | NodeFlag.REBOOT_REQUESTED.bit() | NodeFlag.REBOOT_ISSUED.bit();
 
   public static final StateIndex EMPTY =
       new StateIndex(
@@ -232,7 +232,7 @@ public record StateIndex(
             && job.heldLicenses() != null
             && (job.state() == JobState.RUNNING
                 || job.state() == JobState.SUSPENDED
-                || (job.stateFlags() & JobFlag.COMPLETING) != 0);
+                || JobFlag.COMPLETING.isIn(job.stateFlags()));
     return holds ? Licenses.parse(job.heldLicenses()).orElse(Licenses.NONE) : Licenses.NONE;
   }
 

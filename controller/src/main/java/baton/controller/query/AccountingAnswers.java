@@ -9,6 +9,7 @@ import baton.controller.model.Qos;
 import baton.controller.model.Usage;
 import baton.controller.model.Wckey;
 import baton.controller.model.accounting.QosId;
+import baton.controller.model.flag.AssociationManagerFlag;
 import baton.controller.model.flag.PrivateDataFlag;
 import baton.controller.rules.AccountingSettings;
 import baton.controller.rules.limit.LimitUse;
@@ -46,9 +47,6 @@ import java.util.function.Predicate;
  * <p>Source of the behaviour: 22.05-26.05 src/common/assoc_mgr.c.
  */
 public final class AccountingAnswers {
-  private static final int ASSOCIATIONS = 0x1;
-  private static final int USERS = 0x2;
-  private static final int QOS = 0x4;
 
   /** NO_VAL64, without a sign, as a double. */
   private static final double NO_SHARES = 0x1p64;
@@ -87,9 +85,9 @@ public final class AccountingAnswers {
     long what = asked.flags();
     return AssociationManagerResponse.builder()
         .tresNames(columns.names())
-        .associations((what & ASSOCIATIONS) == 0 ? List.of() : associations())
-        .qos((what & QOS) == 0 ? List.of() : qos())
-        .users((what & USERS) == 0 ? List.of() : users())
+        .associations(AssociationManagerFlag.ASSOCIATIONS.isIn(what) ? associations() : List.of())
+        .qos(AssociationManagerFlag.QOS.isIn(what) ? qos() : List.of())
+        .users(AssociationManagerFlag.USERS.isIn(what) ? users() : List.of())
         .build();
   }
 
@@ -147,7 +145,7 @@ public final class AccountingAnswers {
   private boolean maySee(Uid user) {
     return requester.operator()
         || requester.uid().equals(user)
-        || !PrivateDataFlag.has(state.config(), PrivateDataFlag.USERS);
+        || !PrivateDataFlag.USERS.isIn(state.config());
   }
 
   private List<AssociationWithUsage> associations() {

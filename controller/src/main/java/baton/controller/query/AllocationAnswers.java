@@ -127,7 +127,7 @@ public final class AllocationAnswers {
   }
 
   private static long minMemory(JobRequest request) {
-    if ((request.bitFlags() & RequestFlag.MEMORY_GIVEN) == 0) {
+    if (!RequestFlag.MEMORY_GIVEN.isIn(request.bitFlags())) {
       return 0;
     }
     return request.memoryPerCpu() ? request.memoryMiB() | MemoryFlag.PER_CPU : request.memoryMiB();

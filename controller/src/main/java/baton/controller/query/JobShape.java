@@ -57,7 +57,7 @@ final class JobShape {
     Partition tried = state.partitions().get(job.partition()).orElse(null);
     this.request = GpuDefaults.in(state.config(), tried, job.request());
     this.pending = JobLifecycle.isPending(job);
-    this.completing = (job.stateFlags() & JobFlag.COMPLETING) != 0;
+    this.completing = JobFlag.COMPLETING.isIn(job.stateFlags());
     this.shares = job.allocation().isEmpty() ? List.of() : job.allocation().get(0).nodes();
   }
 

@@ -167,23 +167,23 @@ public final class JobView {
   private long bitFlags() {
     long flags = request.bitFlags();
     if (ImplicitNodes.areMeant(request) && Behaviour.TASKS_LIMIT_NODES.in(requester.release())) {
-      flags |= RequestFlag.IMPLICIT_MAX_NODES;
+      flags |= RequestFlag.IMPLICIT_MAX_NODES.bit();
     }
     if (!request.partitionGiven()) {
-      flags |= RequestFlag.PARTITION_ASSIGNED;
+      flags |= RequestFlag.PARTITION_ASSIGNED.bit();
     }
     // slurmctld takes every job for dependent until it has looked, which it does not while it is
     // held
     boolean untried = job.priority() == 0 && job.eligibleTime() == null;
     if (JobLifecycle.isPending(job) && (request.dependency() != null || untried)) {
-      flags |= RequestFlag.DEPENDENT;
+      flags |= RequestFlag.DEPENDENT.bit();
     }
     if (JobLifecycle.isRunning(job) || JobLifecycle.isSuspended(job)) {
-      return flags | RequestFlag.WAS_RUNNING;
+      return flags | RequestFlag.WAS_RUNNING.bit();
     }
     boolean hadSteps = request.batch() || job.nextStepId() > 0;
     boolean ran = JobLifecycle.isFinished(job) && !job.allocation().isEmpty();
-    return ran && hadSteps ? flags | RequestFlag.USAGE_ADDED_UP : flags;
+    return ran && hadSteps ? flags | RequestFlag.USAGE_ADDED_UP.bit() : flags;
   }
 
   private String partitionText() {

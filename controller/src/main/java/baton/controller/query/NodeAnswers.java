@@ -206,10 +206,10 @@ public final class NodeAnswers {
 
   /** Only slurmctld 22.05 hides nodes of the cloud that are off, and can be told not to. */
   private static boolean isHiddenCloud(ClusterState state, Node node) {
-    long off = NodeFlag.CLOUD | NodeFlag.POWERED_DOWN;
+    long off = NodeFlag.CLOUD.bit() | NodeFlag.POWERED_DOWN.bit();
     return (node.flags() & off) == off
         && Behaviour.KNOWS_PRIVATE_CLOUD.in(EmulatedRelease.of(state.config()))
-        && !PrivateDataFlag.has(state.config(), PrivateDataFlag.CLOUD_NODES);
+        && !PrivateDataFlag.CLOUD_NODES.isIn(state.config());
   }
 
   /** A node whose record makes this throw is shown with its name and its state alone. */
@@ -247,7 +247,7 @@ public final class NodeAnswers {
         .reservationName(marks.reservations().get(place));
     NodeInfo shown = info.gresDrained(requester.detail() ? "N/A" : null).build();
     boolean planned = marks.planned().get(place) && isPartlyFree(shown, requester);
-    long flags = marks.flags(place) | (planned ? NodeFlag.PLANNED : 0);
+    long flags = marks.flags(place) | (planned ? NodeFlag.PLANNED.bit() : 0);
     return flags == 0 ? shown : shown.toBuilder().nodeState(shown.nodeState() | flags).build();
   }
 
@@ -386,7 +386,7 @@ public final class NodeAnswers {
   private static long shownState(Node node, boolean running, boolean completing) {
     boolean usable = node.baseState() != NodeState.DOWN && node.baseState() != NodeState.FUTURE;
     NodeState base = usable && running ? NodeState.ALLOCATED : node.baseState();
-    long flags = completing ? node.flags() | NodeFlag.COMPLETING : node.flags();
+    long flags = completing ? node.flags() | NodeFlag.COMPLETING.bit() : node.flags();
     if (usable && completing && !running && base == NodeState.UNKNOWN) {
       base = NodeState.IDLE;
     }

@@ -46,7 +46,7 @@ record NodeMarks(
             BitSet nodes = NodeLists.bits(state.order(), one.nodes()).toBitSet();
             reserved.or(nodes);
             nodes.stream().forEach(place -> names.put(place, one.name().value()));
-            if ((one.flags() & ReservationFlag.MAINTENANCE) != 0) {
+            if (ReservationFlag.MAINTENANCE.isIn(one.flags())) {
               maintained.or(nodes);
             }
           }
@@ -62,7 +62,7 @@ record NodeMarks(
 
   /** It never begins, but slurmctld marks its nodes until the end that it was made with. */
   private static boolean floats(Reservation reservation, Instant now) {
-    return (reservation.flags() & ReservationFlag.FLOATING) != 0 && reservation.end().isAfter(now);
+    return ReservationFlag.FLOATING.isIn(reservation.flags()) && reservation.end().isAfter(now);
   }
 
   /** Seconds; INFINITE for a node that stays up. */
@@ -74,8 +74,8 @@ record NodeMarks(
   }
 
   long flags(int place) {
-    return (reserved.get(place) ? NodeFlag.RESERVED : 0)
-        | (maintained.get(place) ? NodeFlag.MAINTENANCE : 0);
+    return (reserved.get(place) ? NodeFlag.RESERVED.bit() : 0)
+        | (maintained.get(place) ? NodeFlag.MAINTENANCE.bit() : 0);
   }
 
   /** Nodes on which jobs that wait are expected to start. */

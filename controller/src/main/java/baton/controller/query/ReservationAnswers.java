@@ -29,8 +29,7 @@ public final class ReservationAnswers {
 
   /** True if PrivateData shows the asker those alone that he may use. */
   public static boolean areWithheld(ClusterState state, Requester requester) {
-    return !requester.operator()
-        && PrivateDataFlag.has(state.config(), PrivateDataFlag.RESERVATIONS);
+    return !requester.operator() && PrivateDataFlag.RESERVATIONS.isIn(state.config());
   }
 
   /**

@@ -22,8 +22,7 @@ final class ShownAssociations {
     this.requester = requester;
     this.users = new NameFilter(users);
     this.accounts = new NameFilter(accounts);
-    this.isPrivate =
-        !requester.operator() && PrivateDataFlag.has(state.config(), PrivateDataFlag.USAGE);
+    this.isPrivate = !requester.operator() && PrivateDataFlag.USAGE.isIn(state.config());
     this.accounting = state.accounting();
   }
 

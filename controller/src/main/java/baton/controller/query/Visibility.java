@@ -49,12 +49,12 @@ final class Visibility {
 
   /** True if all nodes are withheld from everybody but operators. */
   boolean nodesDenied() {
-    return !requester.operator() && PrivateDataFlag.has(state.config(), PrivateDataFlag.NODES);
+    return !requester.operator() && PrivateDataFlag.NODES.isIn(state.config());
   }
 
   /** True if all partitions are withheld from everybody but operators. */
   boolean partitionsDenied() {
-    return !requester.operator() && PrivateDataFlag.has(state.config(), PrivateDataFlag.PARTITIONS);
+    return !requester.operator() && PrivateDataFlag.PARTITIONS.isIn(state.config());
   }
 
   boolean shows(Partition partition) {
@@ -64,9 +64,7 @@ final class Visibility {
   /** True if the asker's own groups or jobs decide which jobs he may see. */
   boolean jobsArePersonal() {
     return !requester.operator()
-        && (!hidden.isEmpty()
-            || anyGroups
-            || PrivateDataFlag.has(state.config(), PrivateDataFlag.JOBS));
+        && (!hidden.isEmpty() || anyGroups || PrivateDataFlag.JOBS.isIn(state.config()));
   }
 
   /** A node is hidden if it is in partitions and all of them are. */
@@ -92,9 +90,9 @@ final class Visibility {
     if (requester.operator()) {
       return true;
     }
-    boolean revoked = (job.stateFlags() & JobFlag.REVOKED) != 0 && !requester.all();
+    boolean revoked = JobFlag.REVOKED.isIn(job.stateFlags()) && !requester.all();
     boolean another = !job.request().userId().equals(requester.uid());
-    boolean isPrivate = another && PrivateDataFlag.has(state.config(), PrivateDataFlag.JOBS);
+    boolean isPrivate = another && PrivateDataFlag.JOBS.isIn(state.config());
     return !revoked && !(isPrivate && !leads(job));
   }
 

@@ -90,7 +90,7 @@ final class BlockedPartitions {
 
   /** True if its jobs may run on nodes that are not reserved. */
   private static boolean reachesBeyond(Reservation reservation) {
-    return Reservations.has(reservation, ReservationFlag.FLEXIBLE | ReservationFlag.ANY_NODES);
+    return Reservations.hasAny(reservation, ReservationFlag.FLEXIBLE, ReservationFlag.ANY_NODES);
   }
 
   /** A heterogeneous job waits for the partitions and reservations of all its components. */

@@ -89,7 +89,8 @@ public final class PartSearch {
     return Reservation.builder()
         .start(start)
         .end(wanted.end() == null ? start.plusSeconds(60 * lasts) : wanted.end())
-        .flags(wanted.flags() == NoVal.NO_VAL64 ? 0 : wanted.flags() & ~ReservationFlag.FLOATING)
+        .flags(
+            wanted.flags() == NoVal.NO_VAL64 ? 0 : wanted.flags() & ~ReservationFlag.FLOATING.bit())
         .build();
   }
 
@@ -116,7 +117,7 @@ public final class PartSearch {
     if (parts.isEmpty() && state.facts().format().atLeast(Format.V5)) {
       parts = parts(partition, named, nodes, ReservedNodes.withShared(state, draft, now), asJob);
     }
-    boolean shares = has(ReservationFlag.MAINTENANCE | ReservationFlag.OVERLAP);
+    boolean shares = has(ReservationFlag.MAINTENANCE) || has(ReservationFlag.OVERLAP);
     return parts.isEmpty() && shares
         ? new Found(parts(partition, named, nodes, ReservedNodes.NONE, asJob), null)
         : new Found(parts, null);
@@ -206,7 +207,7 @@ public final class PartSearch {
       request.minCpusPerNode(each).tasksPerNode(each);
     }
     if (wanted.gres() != null) {
-      request.bitFlags(RequestFlag.GRES_ENFORCE_BINDING);
+      request.bitFlags(RequestFlag.GRES_ENFORCE_BINDING.bit());
       request.tresPerNode(perNode ? wanted.gres() : null);
       request.tresPerJob(perNode ? null : wanted.gres());
     }
@@ -217,8 +218,8 @@ public final class PartSearch {
     return Behaviour.RESERVATIONS_SPREAD.in(EmulatedRelease.of(state.config()));
   }
 
-  private boolean has(long flag) {
-    return (draft.flags() & flag) != 0;
+  private boolean has(ReservationFlag flag) {
+    return flag.isIn(draft.flags());
   }
 
   /** The one that was named, or the default one; null if there is none. */

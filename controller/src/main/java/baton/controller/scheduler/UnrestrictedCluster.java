@@ -6,6 +6,7 @@ import baton.controller.model.Partition;
 import baton.controller.model.PartitionName;
 import baton.controller.model.collection.SortedTable;
 import baton.controller.model.flag.PartitionFlag;
+import baton.controller.model.flag.PartitionStateFlag;
 import baton.protocol.type.NoVal;
 import java.util.Map;
 import java.util.TreeMap;
@@ -17,7 +18,7 @@ import java.util.TreeMap;
  * <p>Source of the behaviour: 22.05-26.05 src/slurmctld/job_scheduler.c, job_start_data().
  */
 public final class UnrestrictedCluster {
-  private static final int UP = 0x3;
+  private static final int UP = PartitionStateFlag.SUBMIT.bit() | PartitionStateFlag.SCHEDULE.bit();
 
   private UnrestrictedCluster() {}
 

@@ -79,7 +79,7 @@ class AdaptingReservationTest {
 
   @Test
   void aNodeIsReplacedAsSoonAsAJobHasIt() {
-    made(wish(ReservationFlag.REPLACE).nodeCount(2));
+    made(wish(ReservationFlag.REPLACE.bit()).nodeCount(2));
     assertEquals("n1,n2", nodes());
     JobId id = cluster.accepted(whole("hers"));
     cluster.schedule();
@@ -90,7 +90,7 @@ class AdaptingReservationTest {
   /** Its jobs go first, and each leaves it as many free nodes as it had. */
   @Test
   void jobsStartOneAfterTheOtherInASmallOne() {
-    made(wish(ReservationFlag.REPLACE).nodeCount(1));
+    made(wish(ReservationFlag.REPLACE.bit()).nodeCount(1));
     JobId outside = cluster.accepted(whole(null));
     List<JobId> inside = List.of(cluster.accepted(whole("hers")), cluster.accepted(whole("hers")));
     JobId last = cluster.accepted(whole("hers"));
@@ -102,7 +102,7 @@ class AdaptingReservationTest {
 
   @Test
   void whereNoOtherIsFreeTheNodeStays() {
-    made(wish(ReservationFlag.REPLACE).nodeCount(1));
+    made(wish(ReservationFlag.REPLACE.bit()).nodeCount(1));
     for (int i = 0; i < 3; i++) {
       cluster.accepted(whole(null));
     }
@@ -118,7 +118,7 @@ class AdaptingReservationTest {
 
   @Test
   void anAllocationLeavesItAnotherNodeAtOnce() {
-    made(wish(ReservationFlag.REPLACE).nodeCount(1));
+    made(wish(ReservationFlag.REPLACE.bit()).nodeCount(1));
     JobId id = cluster.accepted(whole("hers").batch(false).script(null));
     ImmediateStart.Decision answer =
         ImmediateStart.of(cluster.state(), cluster.job(id), cluster.now());
@@ -173,14 +173,15 @@ class AdaptingReservationTest {
         "REPLACE or REPLACE_DOWN flags should be used with the NodeCnt reservation option; ";
     assertEquals(
         "ESLURM_INVALID_NODE_NAME" + (says ? ": " + counted + "do not specify Nodes" : ""),
-        said(submit(wish(ReservationFlag.REPLACE).nodes("n1"), true)));
-    made(wish(ReservationFlag.REPLACE).nodeCount(1));
+        said(submit(wish(ReservationFlag.REPLACE.bit()).nodes("n1"), true)));
+    made(wish(ReservationFlag.REPLACE.bit()).nodeCount(1));
     assertEquals(
         SlurmError.ESLURM_NOT_SUPPORTED,
         ((Reply.Rejected) submit(ReservationChanges.builder().name("hers").nodes("n1"), false))
             .error());
     Reply fixed =
-        submit(ReservationChanges.builder().name("hers").flags(ReservationFlag.STATIC), false);
+        submit(
+            ReservationChanges.builder().name("hers").flags(ReservationFlag.STATIC.bit()), false);
     assertEquals(!says, fixed == Reply.ACCEPTED);
   }
 
@@ -193,7 +194,7 @@ class AdaptingReservationTest {
                     .time(old.now())
                     .caller(ROOT)
                     .create(true)
-                    .changes(wish(ReservationFlag.MAGNETIC).nodes("n1").build())
+                    .changes(wish(ReservationFlag.MAGNETIC.bit()).nodes("n1").build())
                     .build())
             .reply();
     assertEquals(SlurmError.ESLURM_NOT_SUPPORTED, ((Reply.Rejected) reply).error());
@@ -209,7 +210,9 @@ class AdaptingReservationTest {
   void newerReleasesAttractOnlyJobsThatEndInTime(
       String release, long minutes, boolean flex, String node) {
     cluster.configure(config -> config.release(release));
-    made(wish(ReservationFlag.MAGNETIC | (flex ? ReservationFlag.FLEXIBLE : 0)).nodes("n4"));
+    made(
+        wish(ReservationFlag.MAGNETIC.bit() | (flex ? ReservationFlag.FLEXIBLE.bit() : 0))
+            .nodes("n4"));
     JobId job = cluster.accepted(whole(null).timeLimitMinutes(minutes));
     cluster.schedule();
     assertEquals(node, place(job));
@@ -217,7 +220,7 @@ class AdaptingReservationTest {
 
   @Test
   void itDrawsInWhoMayUseItAndNamesNone() {
-    made(wish(ReservationFlag.MAGNETIC).nodes("n4"));
+    made(wish(ReservationFlag.MAGNETIC.bit()).nodes("n4"));
     JobId hers = cluster.accepted(whole(null));
     Reply other =
         cluster
@@ -239,7 +242,7 @@ class AdaptingReservationTest {
 
   @Test
   void whoIsQueuedAgainIsInNone() {
-    made(wish(ReservationFlag.MAGNETIC).nodes("n4"));
+    made(wish(ReservationFlag.MAGNETIC.bit()).nodes("n4"));
     JobId id = cluster.accepted(whole(null));
     cluster.schedule();
     cluster.sendLaunch(id);
@@ -248,13 +251,13 @@ class AdaptingReservationTest {
     Job again = cluster.job(id);
     assertEquals(JobState.PENDING, again.state());
     assertNull(again.request().reservation());
-    assertEquals(0, again.request().bitFlags() & RequestFlag.MAGNETIC);
+    assertEquals(0, again.request().bitFlags() & RequestFlag.MAGNETIC.bit());
   }
 
   /** The tasks of an array go where there is room, in it and outside. */
   @Test
   void anArrayIsDrawnInAsFarAsItFits() {
-    made(wish(ReservationFlag.MAGNETIC).nodes("n4"));
+    made(wish(ReservationFlag.MAGNETIC.bit()).nodes("n4"));
     cluster.accepted(whole(null).arrayIndexes("0-2"));
     cluster.schedule();
     List<String> reservations =
@@ -269,7 +272,7 @@ class AdaptingReservationTest {
   @Test
   void oneThatHasNotBegunDrawsNobodyIn() {
     Instant later = cluster.now().plusSeconds(7200);
-    made(wish(ReservationFlag.MAGNETIC).nodes("n1").start(later));
+    made(wish(ReservationFlag.MAGNETIC.bit()).nodes("n1").start(later));
     JobId id = cluster.accepted(whole(null));
     cluster.schedule();
     assertNull(cluster.job(id).request().reservation());
@@ -278,8 +281,8 @@ class AdaptingReservationTest {
 
   @Test
   void itStopsWhenToldTo() {
-    made(wish(ReservationFlag.MAGNETIC).nodes("n4"));
-    long never = ReservationFlag.MAGNETIC << 1;
+    made(wish(ReservationFlag.MAGNETIC.bit()).nodes("n4"));
+    long never = ReservationFlag.MAGNETIC.bit() << 1;
     assertEquals(
         Reply.ACCEPTED, submit(ReservationChanges.builder().name("hers").flags(never), false));
     JobId id = cluster.accepted(whole(null));

@@ -53,9 +53,11 @@ class BatchJobLifeTest {
   void flagsThatAreTheControllersAreNotTakenFromAClient() {
     JobId id =
         cluster.accepted(
-            Fixture.batch().bitFlags(RequestFlag.STEPS_MADE_ON_NODE | RequestFlag.SPREAD));
+            Fixture.batch()
+                .bitFlags(RequestFlag.STEPS_MADE_ON_NODE.bit() | RequestFlag.SPREAD.bit()));
     long flags = cluster.job(id).request().bitFlags();
-    assertEquals(RequestFlag.SPREAD, flags & (RequestFlag.CONTROLLERS | RequestFlag.SPREAD));
+    assertEquals(
+        RequestFlag.SPREAD.bit(), flags & (RequestFlag.CONTROLLERS | RequestFlag.SPREAD.bit()));
   }
 
   @Test
@@ -66,10 +68,10 @@ class BatchJobLifeTest {
     assertEquals(JobState.FAILED, ending.state());
     assertEquals(3 << 8, ending.exitCode());
     assertEquals(JobReason.NON_ZERO_EXIT_CODE, ending.reason());
-    assertEquals(JobFlag.COMPLETING, ending.stateFlags() & JobFlag.COMPLETING);
+    assertEquals(JobFlag.COMPLETING.bit(), ending.stateFlags() & JobFlag.COMPLETING.bit());
     assertEquals(1, cluster.state().holdingsOn(N1).size(), "held until the node has cleaned up");
     epilog(id);
-    assertEquals(0, cluster.job(id).stateFlags() & JobFlag.COMPLETING);
+    assertEquals(0, cluster.job(id).stateFlags() & JobFlag.COMPLETING.bit());
     assertTrue(cluster.state().holdingsOn(N1).isEmpty());
     assertTrue(cluster.state().effects().isEmpty());
   }
@@ -110,7 +112,7 @@ class BatchJobLifeTest {
     launchFailed(id);
     Job again = cluster.job(id);
     assertEquals(JobState.PENDING, again.state());
-    assertEquals(0, again.stateFlags() & JobFlag.REQUEUE_HOLD);
+    assertEquals(0, again.stateFlags() & JobFlag.REQUEUE_HOLD.bit());
     epilog(id);
     cluster.pass(31);
     assertEquals(1, cluster.schedule().starts().size());
@@ -148,7 +150,7 @@ class BatchJobLifeTest {
             .time(cluster.now())
             .caller(Fixture.ROOT)
             .jobId(id)
-            .flags(JobFlag.REQUEUE_HOLD | JobFlag.LAUNCH_FAILED)
+            .flags(JobFlag.REQUEUE_HOLD.bit() | JobFlag.LAUNCH_FAILED.bit())
             .build());
   }
 

@@ -327,7 +327,7 @@ class ByHandTest {
     cluster.pass(1);
     cluster.apply(TimePassed.builder().time(cluster.now()).build());
     assertEquals(NodeState.IDLE, node(N1).baseState());
-    assertEquals(NodeFlag.NO_RESPOND, node(N1).flags());
+    assertEquals(NodeFlag.NO_RESPOND.bit(), node(N1).flags());
     assertNull(node(N1).resumeAfter());
     cluster.register(N1);
     assertEquals(0, node(N1).flags());

@@ -42,7 +42,7 @@ class CrontabTest {
                         .lineEnd(number + 1)
                         .build()))
             .cronSpecification("* * * * *")
-            .bitFlags(RequestFlag.CRON_JOB)
+            .bitFlags(RequestFlag.CRON_JOB.bit())
             .requeue(true)
             .beginTime(fixture.now().plusSeconds(60))
             .build();
@@ -107,7 +107,7 @@ class CrontabTest {
     assertEquals(
         List.of(LineRange.builder().first(3).last(4).build()),
         fixture.state().crontabs().require(ALICE.uid()).disabledLines());
-    assertEquals(0, fixture.job(job.id()).request().bitFlags() & RequestFlag.CRON_JOB);
+    assertEquals(0, fixture.job(job.id()).request().bitFlags() & RequestFlag.CRON_JOB.bit());
   }
 
   @Test
@@ -144,7 +144,7 @@ class CrontabTest {
 
   @Test
   void aPlainSubmissionCannotCallItselfOne() {
-    JobId id = fixture.accepted(Fixture.batch().bitFlags(RequestFlag.CRON_JOB).memoryMiB(1));
-    assertEquals(0, fixture.job(id).request().bitFlags() & RequestFlag.CRON_JOB);
+    JobId id = fixture.accepted(Fixture.batch().bitFlags(RequestFlag.CRON_JOB.bit()).memoryMiB(1));
+    assertEquals(0, fixture.job(id).request().bitFlags() & RequestFlag.CRON_JOB.bit());
   }
 }

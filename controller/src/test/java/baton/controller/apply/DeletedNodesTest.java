@@ -45,7 +45,7 @@ class DeletedNodesTest {
     List<NodeDefinition> nodes = new ArrayList<>(written.nodes());
     nodes.add(
         cluster.state().nodes().require(COME).definition().toBuilder()
-            .state(NodeFlag.DYNAMIC_NORM)
+            .state(NodeFlag.DYNAMIC_NORM.bit())
             .build());
     cluster.show(
         state ->
@@ -55,7 +55,7 @@ class DeletedNodesTest {
                 .with(
                     state.nodes().require(COME).toBuilder()
                         .definition(nodes.get(1))
-                        .flags(NodeFlag.DYNAMIC_NORM)
+                        .flags(NodeFlag.DYNAMIC_NORM.bit())
                         .build()));
   }
 

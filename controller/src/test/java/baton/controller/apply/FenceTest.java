@@ -62,7 +62,7 @@ class FenceTest {
         Scheduler.plan(cluster.state(), cluster.now(), Budget.unlimited()).toCommand(cluster.now());
     assertEquals(1, early.starts().size());
     setNode(NodeState.DOWN.value());
-    setNode(NodeFlag.RESUME);
+    setNode(NodeFlag.RESUME.bit());
     cluster.register(N1);
     assertTrue(NodeLifecycle.isAvailable(cluster.state().nodes().require(N1)), "as sinfo shows it");
     cluster.apply(early);
@@ -79,7 +79,7 @@ class FenceTest {
   void whoAnswersTheFenceIsNotSilent() {
     sending();
     setNode(NodeState.DOWN.value());
-    setNode(NodeFlag.RESUME);
+    setNode(NodeFlag.RESUME.bit());
     assertTrue(NodeLifecycle.has(cluster.state().nodes().require(N1), NodeFlag.NO_RESPOND));
     answerFence();
     assertTrue(NodeLifecycle.isAvailable(cluster.state().nodes().require(N1)));

@@ -40,7 +40,7 @@ class GoneNodesTest {
             .map(effect -> effect.jobId())
             .toList(),
         "the first job had cleaned up on its last node");
-    assertEquals(0, cluster.job(ending).stateFlags() & JobFlag.COMPLETING);
+    assertEquals(0, cluster.job(ending).stateFlags() & JobFlag.COMPLETING.bit());
     assertEquals(JobState.PENDING, cluster.job(running).state(), "its script's node is there");
   }
 }

@@ -23,10 +23,10 @@ import baton.controller.model.Parameter;
 import baton.controller.model.PartitionName;
 import baton.controller.model.Step;
 import baton.controller.model.StepRequest;
+import baton.controller.model.flag.GresFlag;
 import baton.controller.model.flag.NodeFlag;
 import baton.controller.model.flag.RequestFlag;
 import baton.controller.model.flag.TaskDistribution;
-import baton.controller.rules.gres.GresFlag;
 import baton.controller.rules.gres.GresText;
 import baton.controller.rules.node.NodeLifecycle;
 import baton.protocol.type.BitString;
@@ -70,7 +70,7 @@ class GresTest {
         .type(type)
         .count(2)
         .cores(cores)
-        .flags(GresFlag.HAS_FILE | GresFlag.HAS_TYPE)
+        .flags(GresFlag.HAS_FILE.bit() | GresFlag.HAS_TYPE.bit())
         .build();
   }
 
@@ -111,7 +111,7 @@ class GresTest {
                             .threadsPerCore(2)
                             .gres("gpu:4")
                             .build())));
-    GresLine four = GresLine.builder().name("gpu").count(4).flags(GresFlag.HAS_FILE).build();
+    GresLine four = GresLine.builder().name("gpu").count(4).flags(GresFlag.HAS_FILE.bit()).build();
     cluster.register(
         N1,
         told -> told.cpus(16).sockets(2).threadsPerCore(2).realMemoryMiB(4000).gres(List.of(four)));
@@ -159,7 +159,7 @@ class GresTest {
             gpus(gres)
                 .shareMode(0)
                 .cpusPerTres(cpusPerGpu)
-                .bitFlags(bound ? RequestFlag.GRES_ENFORCE_BINDING : 0)
+                .bitFlags(bound ? RequestFlag.GRES_ENFORCE_BINDING.bit() : 0)
                 .memoryMiB(100)
                 .memoryPerCpu(true));
     assertEquals("0-7", cores(job));
@@ -177,7 +177,7 @@ class GresTest {
   }
 
   private static JobRequest.Builder bound() {
-    return gpus("gpu:a100:1").bitFlags(RequestFlag.GRES_ENFORCE_BINDING);
+    return gpus("gpu:a100:1").bitFlags(RequestFlag.GRES_ENFORCE_BINDING.bit());
   }
 
   private static String cores(Job job) {
@@ -278,8 +278,9 @@ class GresTest {
                 .nodes(List.of(node))
                 .parameters(List.of(types))
                 .selectTypeParameters(Integer.decode(parameters)));
-    GresLine gpus = GresLine.builder().name("gpu").count(2).flags(GresFlag.HAS_FILE).build();
-    GresLine shards = GresLine.builder().name("shard").count(4).flags(GresFlag.HAS_FILE).build();
+    GresLine gpus = GresLine.builder().name("gpu").count(2).flags(GresFlag.HAS_FILE.bit()).build();
+    GresLine shards =
+        GresLine.builder().name("shard").count(4).flags(GresFlag.HAS_FILE.bit()).build();
     cluster.register(
         N1,
         told ->

@@ -210,7 +210,7 @@ class HetJobTest {
             .time(cluster.now())
             .caller(Fixture.ALICE)
             .jobId(leader)
-            .flags(JobFlag.REQUEUE_HOLD)
+            .flags(JobFlag.REQUEUE_HOLD.bit())
             .build());
     cleanUp();
     Job second = cluster.job(JobId.of(leader.value() + 1));
@@ -373,7 +373,7 @@ class HetJobTest {
             .cpuCount(1)
             .memory(1L << 63 | 50)
             .taskDistribution(2)
-            .flags(StepFlag.OVERLAP)
+            .flags(StepFlag.OVERLAP.bit())
             .srunPid(700)
             .host("login")
             .port(5000)
@@ -460,7 +460,7 @@ class HetJobTest {
     JobId second = JobId.of(leader.value() + 1);
     cluster.schedule();
     prologEnds(leader);
-    assertEquals(0, cluster.job(leader).stateFlags() & JobFlag.CONFIGURING);
+    assertEquals(0, cluster.job(leader).stateFlags() & JobFlag.CONFIGURING.bit());
     assertEquals(LaunchState.NONE, cluster.job(leader).launchState());
     prologEnds(second);
     assertEquals(LaunchState.OWED, cluster.job(leader).launchState());

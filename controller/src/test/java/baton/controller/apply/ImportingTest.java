@@ -131,7 +131,7 @@ class ImportingTest {
     cluster.configure(config -> config.maxMemoryMiB(200).maxMemoryPerCpu(true));
     JobRequest typed =
         waiting(7).build().request().toBuilder()
-            .bitFlags(RequestFlag.MEMORY_GIVEN)
+            .bitFlags(RequestFlag.MEMORY_GIVEN.bit())
             .memoryMiB(600)
             .memoryPerCpu(true)
             .build();
@@ -183,7 +183,7 @@ class ImportingTest {
     Job.Builder configuring =
         waiting(7)
             .state(JobState.RUNNING)
-            .stateFlags(JobFlag.CONFIGURING)
+            .stateFlags(JobFlag.CONFIGURING.bit())
             .batchHost(NodeName.of("n1"))
             .startTime(cluster.now())
             .endTime(cluster.now().plusSeconds(600))
@@ -205,9 +205,11 @@ class ImportingTest {
         state ->
             state.with(
                 state.nodes().require(NodeName.of("n1")).toBuilder()
-                    .flags(NodeFlag.POWERED_DOWN)
+                    .flags(NodeFlag.POWERED_DOWN.bit())
                     .build()));
-    take(0, jobs(running(7, "n1").stateFlags(JobFlag.CONFIGURING | JobFlag.POWER_UP_NODE)));
+    take(
+        0,
+        jobs(running(7, "n1").stateFlags(JobFlag.CONFIGURING.bit() | JobFlag.POWER_UP_NODE.bit())));
     take(1, last());
     assertEquals(
         List.of("n1"),
@@ -380,7 +382,7 @@ class ImportingTest {
         jobs(
             waiting(7)
                 .state(JobState.COMPLETE)
-                .stateFlags(JobFlag.COMPLETING)
+                .stateFlags(JobFlag.COMPLETING.bit())
                 .completingNodes(List.of(node))));
     take(1, last());
     assertEquals(
@@ -406,18 +408,18 @@ class ImportingTest {
         jobs(
             waiting(7)
                 .state(JobState.COMPLETE)
-                .stateFlags(JobFlag.COMPLETING)
+                .stateFlags(JobFlag.COMPLETING.bit())
                 .startTime(cluster.now())
                 .endTime(cluster.now())
                 .launchState(LaunchState.ENDED)
                 .allocation(List.of(on("n1"))),
             waiting(9)
-                .stateFlags(JobFlag.COMPLETING)
+                .stateFlags(JobFlag.COMPLETING.bit())
                 .restartCount(1)
                 .allocation(List.of(on("n2")))));
     take(1, last());
-    assertEquals(0, cluster.job(JobId.of(7)).stateFlags() & JobFlag.COMPLETING);
-    assertEquals(0, cluster.job(JobId.of(9)).stateFlags() & JobFlag.COMPLETING);
+    assertEquals(0, cluster.job(JobId.of(7)).stateFlags() & JobFlag.COMPLETING.bit());
+    assertEquals(0, cluster.job(JobId.of(9)).stateFlags() & JobFlag.COMPLETING.bit());
     assertEquals(JobState.PENDING, cluster.job(JobId.of(9)).state());
   }
 
@@ -430,7 +432,7 @@ class ImportingTest {
         jobs(
             waiting(7)
                 .state(JobState.COMPLETE)
-                .stateFlags(JobFlag.COMPLETING)
+                .stateFlags(JobFlag.COMPLETING.bit())
                 .startTime(cluster.now())
                 .endTime(cluster.now())
                 .launchState(LaunchState.ENDED)
@@ -439,7 +441,7 @@ class ImportingTest {
     Effect owed = cluster.state().effects().values().iterator().next();
     assertEquals(EffectKind.RUN_EPILOG, owed.kind());
     cluster.apply(ScriptEnded.builder().time(cluster.now()).effectId(owed.id()).build());
-    assertEquals(0, cluster.job(JobId.of(7)).stateFlags() & JobFlag.COMPLETING);
+    assertEquals(0, cluster.job(JobId.of(7)).stateFlags() & JobFlag.COMPLETING.bit());
   }
 
   @Test

@@ -92,7 +92,7 @@ class JobLifeTest {
     cluster.end(held, 5 << 8);
     Job special = cluster.job(held);
     assertEquals(JobState.PENDING, special.state());
-    assertEquals(JobFlag.SPECIAL_EXIT, special.stateFlags() & JobFlag.SPECIAL_EXIT);
+    assertEquals(JobFlag.SPECIAL_EXIT.bit(), special.stateFlags() & JobFlag.SPECIAL_EXIT.bit());
     assertEquals(JobReason.HELD_BY_USER, special.reason());
     assertEquals(0, special.priority());
     cluster.apply(
@@ -103,7 +103,7 @@ class JobLifeTest {
             .signal(9)
             .build());
     assertEquals(JobState.CANCELLED, cluster.job(held).state());
-    assertEquals(0, cluster.job(held).stateFlags() & JobFlag.SPECIAL_EXIT);
+    assertEquals(0, cluster.job(held).stateFlags() & JobFlag.SPECIAL_EXIT.bit());
     JobId plain = running(Fixture.batch());
     cluster.end(plain, 6 << 8);
     assertEquals(JobState.FAILED, cluster.job(plain).state());

@@ -79,7 +79,7 @@ public final class Ledger {
 
   private void take(Message message) {
     if (message.body() instanceof DbdJobStart start) {
-      boolean resized = (start.jobState() & JobFlag.RESIZING) != 0;
+      boolean resized = JobFlag.RESIZING.isIn(start.jobState());
       Run run = new Run(start.jobId(), resized ? start.eligibleTime() : start.submitTime());
       if (resized) {
         parts.put(new Run(start.jobId(), start.submitTime()), run);

@@ -311,7 +311,7 @@ class MailTest {
             request
                 .cron(List.of(schedule))
                 .cronSpecification("* * * * *")
-                .bitFlags(RequestFlag.CRON_JOB)
+                .bitFlags(RequestFlag.CRON_JOB.bit())
                 .beginTime(cluster.now().plusSeconds(60)))
         .build();
   }

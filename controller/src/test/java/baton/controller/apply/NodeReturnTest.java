@@ -79,7 +79,7 @@ final class NodeReturnTest {
   @CsvSource({"1", "2"})
   void aDrainedNodeKeepsItsReason(int mode) {
     cluster.configure(config -> config.returnToService(mode));
-    set(NodeFlag.DRAIN);
+    set(NodeFlag.DRAIN.bit());
     set(NodeState.DOWN.value());
     answer();
     assertEquals("by hand", node().reason());

@@ -236,7 +236,7 @@ class RandomHistoryTest {
     }
 
     private Outcome updatedNode(NodeName node, int detail) {
-      long[] states = {NodeFlag.DRAIN, NodeFlag.RESUME, 1, 2, NodeFlag.UNDRAIN};
+      long[] states = {NodeFlag.DRAIN.bit(), NodeFlag.RESUME.bit(), 1, 2, NodeFlag.UNDRAIN.bit()};
       return cluster.apply(
           UpdateNodes.builder()
               .time(cluster.now())

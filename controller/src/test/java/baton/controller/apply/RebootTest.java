@@ -50,7 +50,7 @@ class RebootTest {
             .time(cluster.now())
             .caller(Fixture.ROOT)
             .nodes(List.of(N1))
-            .state(NodeFlag.DRAIN)
+            .state(NodeFlag.DRAIN.bit())
             .reason("new disk")
             .build());
   }
@@ -105,17 +105,17 @@ class RebootTest {
   @Test
   void aMaintainedNodeMayReboot() {
     Fixture early = cluster("23.02");
-    reserve(early, "n1", ReservationFlag.MAINTENANCE);
+    reserve(early, "n1", ReservationFlag.MAINTENANCE.bit());
     assertEquals(NodeState.DOWN, afterReboot(early));
     Fixture later = cluster("23.11");
-    reserve(later, "n1", ReservationFlag.MAINTENANCE);
+    reserve(later, "n1", ReservationFlag.MAINTENANCE.bit());
     assertEquals(NodeState.IDLE, afterReboot(later));
   }
 
   @Test
   void aNodeBesideTheMaintainedOrReservedForUsersMayNot() {
     Fixture beside = cluster("23.11");
-    reserve(beside, "n2", ReservationFlag.MAINTENANCE);
+    reserve(beside, "n2", ReservationFlag.MAINTENANCE.bit());
     assertEquals(NodeState.DOWN, afterReboot(beside));
     Fixture reserved = cluster("23.11");
     reserve(reserved, "n1", 0);
@@ -147,7 +147,7 @@ class RebootTest {
     Fixture cluster = cluster("24.11");
     reboot(cluster, true, NoVal.NO_VAL);
     assertEquals(NodeState.DOWN, node(cluster).baseState());
-    assertEquals(NodeFlag.REBOOT_ISSUED | NodeFlag.DRAIN, node(cluster).flags());
+    assertEquals(NodeFlag.REBOOT_ISSUED.bit() | NodeFlag.DRAIN.bit(), node(cluster).flags());
     assertEquals("new kernel : reboot issued", node(cluster).reason());
     assertEquals(1, owed(cluster));
     cluster.register(N1, told -> told.bootTime(cluster.now().minusSeconds(30)));
@@ -178,7 +178,7 @@ class RebootTest {
     cluster.accepted(Fixture.batch());
     cluster.schedule();
     reboot(cluster, true, NoVal.NO_VAL);
-    cluster.setNode(N1, NodeFlag.REBOOT_CANCEL);
+    cluster.setNode(N1, NodeFlag.REBOOT_CANCEL.bit());
     assertEquals(0, node(cluster).flags());
   }
 
@@ -206,7 +206,7 @@ class RebootTest {
             .time(cluster.now())
             .caller(Fixture.ROOT)
             .nodes(nodes)
-            .state(resume ? NodeFlag.RESUME : NodeState.IDLE.value())
+            .state(resume ? NodeFlag.RESUME.bit() : NodeState.IDLE.value())
             .build());
     assertEquals(NodeState.IDLE, node(cluster).baseState());
     assertEquals(0, rebootsOwed(cluster));

@@ -18,9 +18,9 @@ import baton.controller.model.Parameter;
 import baton.controller.model.Partition;
 import baton.controller.model.Reservation;
 import baton.controller.model.ReservedCores;
+import baton.controller.model.flag.GresFlag;
 import baton.controller.model.flag.ReservationFlag;
 import baton.controller.model.resource.Resources;
-import baton.controller.rules.gres.GresFlag;
 import baton.controller.rules.tres.TresOption;
 import baton.controller.scheduler.PartSearch;
 import baton.protocol.error.SlurmError;
@@ -55,7 +55,7 @@ class ReservationPartsTest {
               .build());
     }
     cluster.configure(config -> config.release(release).nodes(nodes).parameters(PARAMETERS));
-    GresLine gpus = GresLine.builder().name("gpu").count(4).flags(GresFlag.HAS_FILE).build();
+    GresLine gpus = GresLine.builder().name("gpu").count(4).flags(GresFlag.HAS_FILE.bit()).build();
     for (NodeDefinition node : nodes) {
       cluster.register(
           node.name(),
@@ -214,7 +214,7 @@ class ReservationPartsTest {
   @Test
   void tresOfEachNodeAddsUp() {
     configure("24.11");
-    long perNode = ReservationFlag.PER_NODE;
+    long perNode = ReservationFlag.PER_NODE.bit();
     assertEquals("n1:0-1/0+n2:0-1/0", make(wish("a").flags(perNode), "node=2,cpu=2,gres/gpu=1"));
     assertEquals(
         "n1:0-1/0+n2:0-1/0 n1:2+n2:2", make(wish("b").flags(perNode).nodes("n[1-2]"), "cpu=1"));

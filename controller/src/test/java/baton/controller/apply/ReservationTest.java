@@ -194,7 +194,7 @@ class ReservationTest {
             .time(fixture.now())
             .caller(ROOT)
             .create(true)
-            .changes(wish("hers", "n1").flags(ReservationFlag.USER_DELETE).build())
+            .changes(wish("hers", "n1").flags(ReservationFlag.USER_DELETE.bit()).build())
             .build();
     ClusterState after = StateMachine.apply(before, command).next();
     assertEquals(kept, Reservations.has(only(after), ReservationFlag.USER_DELETE));
@@ -211,7 +211,10 @@ class ReservationTest {
 
   @Test
   void aJobEndsBeforeOneThatIsToCome() {
-    made(wish("soon", "ALL").start(fixture.now().plusSeconds(HOUR)).flags(ReservationFlag.OVERLAP));
+    made(
+        wish("soon", "ALL")
+            .start(fixture.now().plusSeconds(HOUR))
+            .flags(ReservationFlag.OVERLAP.bit()));
     JobId brief = job(null, 30);
     JobId lengthy = job(null, 90);
     assertEquals(JobState.RUNNING, scheduled(brief).state());
@@ -301,7 +304,7 @@ class ReservationTest {
 
   @Test
   void oneThatRepeatsComesAgain() {
-    made(wish("daily", "n1").flags(ReservationFlag.DAILY));
+    made(wish("daily", "n1").flags(ReservationFlag.DAILY.bit()));
     fixture.pass(HOUR);
     Reservation over = only(fixture.state());
     assertTrue(ReservationTimes.isRepeatDue(over, fixture.now()));
@@ -331,22 +334,22 @@ class ReservationTest {
         Reservation.builder()
             .start(start)
             .end(start.plusSeconds(HOUR))
-            .flags(ReservationFlag.DAILY)
+            .flags(ReservationFlag.DAILY.bit())
             .build();
     Instant over = start.plusSeconds(HOUR);
     assertEquals(
         Instant.parse("2026-03-29T07:00:00Z"), Reservations.next(daily, over, berlin).start());
-    Reservation weekdays = daily.toBuilder().flags(ReservationFlag.WEEKDAY).build();
+    Reservation weekdays = daily.toBuilder().flags(ReservationFlag.WEEKDAY.bit()).build();
     assertEquals(
         Instant.parse("2026-03-30T07:00:00Z"), Reservations.next(weekdays, over, berlin).start());
-    Reservation weekly = daily.toBuilder().flags(ReservationFlag.WEEKLY).build();
+    Reservation weekly = daily.toBuilder().flags(ReservationFlag.WEEKLY.bit()).build();
     assertEquals(
         Instant.parse("2026-04-04T07:00:00Z"), Reservations.next(weekly, over, berlin).start());
   }
 
   @Test
   void oneIsPurgedWhenNobodyUsesIt() {
-    made(wish("brief", "n1").flags(ReservationFlag.PURGE_WHEN_IDLE).purgeAfterSeconds(30));
+    made(wish("brief", "n1").flags(ReservationFlag.PURGE_WHEN_IDLE.bit()).purgeAfterSeconds(30));
     fixture.pass(29);
     passed();
     assertEquals(1, fixture.state().reservations().size());
@@ -409,7 +412,7 @@ class ReservationTest {
   @Test
   void partitionNodesAreThoseOfAPartition() {
     made(wish("hers", "n1"));
-    long flag = ReservationFlag.PARTITION_NODES;
+    long flag = ReservationFlag.PARTITION_NODES.bit();
     assertEquals(
         SlurmError.ESLURM_INVALID_PARTITION_NAME,
         error(change(ReservationChanges.builder().flags(flag).nodes("ALL"))));
@@ -419,11 +422,11 @@ class ReservationTest {
     assertEquals(
         Reply.ACCEPTED,
         change(ReservationChanges.builder().flags(flag).partition("main").nodes("ALL")));
-    assertTrue(Reservations.has(only(fixture.state()), flag));
+    assertTrue(Reservations.hasAny(only(fixture.state()), flag));
     assertEquals(Reply.ACCEPTED, change(ReservationChanges.builder().partition("")));
     assertEquals(Reply.ACCEPTED, change(ReservationChanges.builder().nodes("ALL")));
     assertEquals(3, only(fixture.state()).nodes().size());
-    assertFalse(Reservations.has(only(fixture.state()), flag));
+    assertFalse(Reservations.hasAny(only(fixture.state()), flag));
   }
 
   @ParameterizedTest

@@ -94,7 +94,7 @@ final class SchedulingTest {
 
   @Test
   void aNodeThatIsDrainedMakesItsJobsWait() {
-    cluster.setNode(NodeName.of("n2"), NodeFlag.DRAIN);
+    cluster.setNode(NodeName.of("n2"), NodeFlag.DRAIN.bit());
     JobId there = cluster.accepted(sized(1, 1, 10).requiredNodes("n2"));
     JobId all = cluster.accepted(sized(3, 3, 10));
     JobId one = cluster.accepted(sized(1, 1, 10));

@@ -82,7 +82,7 @@ final class ScriptFaultTest {
   void aFaultOfTheJobIsNotItsNodes() {
     JobId id = started();
     end(id, SlurmError.ESLURMD_UID_NOT_FOUND);
-    assertEquals(0, node().flags() & NodeFlag.DRAIN);
+    assertEquals(0, node().flags() & NodeFlag.DRAIN.bit());
     assertEquals(JobState.FAILED, cluster.job(id).state());
   }
 
@@ -104,7 +104,7 @@ final class ScriptFaultTest {
     clean(id, 0);
     cluster.apply(RequeueJob.builder().time(cluster.now()).caller(Fixture.ALICE).jobId(id).build());
     clean(id, 1);
-    assertEquals(0, node().flags() & NodeFlag.DRAIN);
+    assertEquals(0, node().flags() & NodeFlag.DRAIN.bit());
   }
 
   @Test
@@ -139,6 +139,6 @@ final class ScriptFaultTest {
     clean(id, 0);
     assertEquals(JobState.PENDING, cluster.job(id).state());
     assertEquals(0, cluster.job(id).priority());
-    assertTrue((cluster.job(id).stateFlags() & JobFlag.SPECIAL_EXIT) != 0);
+    assertTrue(JobFlag.SPECIAL_EXIT.isIn(cluster.job(id).stateFlags()));
   }
 }

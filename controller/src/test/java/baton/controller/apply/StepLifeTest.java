@@ -111,7 +111,7 @@ class StepLifeTest {
         .taskCount(NoVal.NO_VAL)
         .cpuCount(NoVal.NO_VAL)
         .tresPerTask("cpu:" + cpusEach)
-        .flags(StepFlag.EXCLUSIVE);
+        .flags(StepFlag.EXCLUSIVE.bit());
   }
 
   @Test
@@ -128,7 +128,10 @@ class StepLifeTest {
 
   @Test
   void asManyAsFitStartBesideAnExternalLauncher() {
-    created(asks(2, 2).flags(StepFlag.EXTERNAL_LAUNCHER | StepFlag.OVERLAP | StepFlag.WHOLE));
+    created(
+        asks(2, 2)
+            .flags(
+                StepFlag.EXTERNAL_LAUNCHER.bit() | StepFlag.OVERLAP.bit() | StepFlag.WHOLE.bit()));
     assertEquals(4, created(asManyAsFit(2, 2)).taskCount());
   }
 
@@ -151,7 +154,7 @@ class StepLifeTest {
             .time(site.now())
             .caller(Fixture.ALICE)
             .jobId(whole)
-            .request(asks(1, 5).cpuCount(15).memory(0).flags(StepFlag.EXCLUSIVE).build())
+            .request(asks(1, 5).cpuCount(15).memory(0).flags(StepFlag.EXCLUSIVE.bit()).build())
             .protocolVersion(9728)
             .build();
     assertInstanceOf(Reply.StepCreated.class, site.apply(command).reply());
@@ -159,8 +162,8 @@ class StepLifeTest {
 
   @Test
   void stepsGetNumbersNodesAndCoresOfTheirOwn() {
-    Step first = created(asks(1, 3).flags(StepFlag.EXCLUSIVE));
-    Step second = created(asks(1, 3).flags(StepFlag.EXCLUSIVE));
+    Step first = created(asks(1, 3).flags(StepFlag.EXCLUSIVE.bit()));
+    Step second = created(asks(1, 3).flags(StepFlag.EXCLUSIVE.bit()));
     assertEquals(List.of(0L, 1L), List.of(first.stepId(), second.stepId()));
     assertEquals("n1", first.nodeList());
     assertEquals("n2", second.nodeList(), "a node without other steps comes first");
@@ -197,7 +200,7 @@ class StepLifeTest {
     assertEquals(1, waiting());
     create(asks(1, 1));
     assertEquals(1, waiting(), "the same srun waits once");
-    created(asks(1, 1).flags(StepFlag.OVERLAP));
+    created(asks(1, 1).flags(StepFlag.OVERLAP.bit()));
     assertEquals(0, waiting(), "it got its step");
   }
 

@@ -13,10 +13,10 @@ import baton.controller.model.NodeName;
 import baton.controller.model.NodeState;
 import baton.controller.model.Parameter;
 import baton.controller.model.Partition;
+import baton.controller.model.flag.GresFlag;
 import baton.controller.query.NodeAnswers;
 import baton.controller.query.Requester;
 import baton.controller.rules.TriggerEvent;
-import baton.controller.rules.gres.GresFlag;
 import baton.controller.scheduler.Budget;
 import baton.controller.scheduler.Scheduler;
 import baton.protocol.type.Gid;
@@ -117,7 +117,7 @@ final class OfAllNodes {
                     config.build().nodes().stream()
                         .map(one -> one.toBuilder().gres("gpu:2").build())
                         .toList()));
-    GresLine gpus = GresLine.builder().name("gpu").count(2).flags(GresFlag.HAS_FILE).build();
+    GresLine gpus = GresLine.builder().name("gpu").count(2).flags(GresFlag.HAS_FILE.bit()).build();
     for (NodeName node : cluster.state().nodes().keys()) {
       cluster.register(node, told -> told.gres(List.of(gpus)));
       cluster.accepted(Fixture.batch().tresPerNode("gres:gpu:1"));

@@ -38,7 +38,10 @@ final class UnderAWideStep {
         Event.ofAll(
             "half of a step's nodes are powered down by force",
             size ->
-                update(running(size, true), size / 2, NodeFlag.POWER_DOWN | NodeFlag.POWERED_DOWN)),
+                update(
+                    running(size, true),
+                    size / 2,
+                    NodeFlag.POWER_DOWN.bit() | NodeFlag.POWERED_DOWN.bit())),
         Event.ofAll(
             "all nodes of a step are rebooted by force",
             size -> {

@@ -67,7 +67,7 @@ final class WithReservations {
                     .nodes("n1")
                     .start(cluster.now())
                     .durationMinutes(60)
-                    .flags(ReservationFlag.PURGE_WHEN_IDLE)
+                    .flags(ReservationFlag.PURGE_WHEN_IDLE.bit())
                     .purgeAfterSeconds(60)
                     .build())
             .build());

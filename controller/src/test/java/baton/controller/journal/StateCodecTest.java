@@ -51,7 +51,7 @@ final class StateCodecTest {
         Job.builder()
             .id(JobId.of(7))
             .state(JobState.COMPLETE)
-            .stateFlags(JobFlag.COMPLETING)
+            .stateFlags(JobFlag.COMPLETING.bit())
             .partition(PartitionName.of("main"))
             .submitTime(Instant.ofEpochSecond(1_700_000_000))
             .build();

@@ -412,7 +412,7 @@ final class SchedulerWorkerTest {
             .nodes("n1")
             .start(time.now())
             .durationMinutes(1)
-            .flags(ReservationFlag.DAILY)
+            .flags(ReservationFlag.DAILY.bit())
             .build();
     log.apply(
         UpdateReservation.builder()

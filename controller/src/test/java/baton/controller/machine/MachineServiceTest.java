@@ -598,12 +598,12 @@ final class MachineServiceTest {
   void aNodeThatPowersUpIsNotDrained() {
     Node.Builder node = Node.builder().name(NodeName.of("n2"));
     assertTrue(MachineReconciler.mayDrain(node.build()));
-    assertFalse(MachineReconciler.mayDrain(node.flags(NodeFlag.POWERING_UP).build()));
+    assertFalse(MachineReconciler.mayDrain(node.flags(NodeFlag.POWERING_UP.bit()).build()));
   }
 
   @Test
   void aDrainIsStillTheLeadersOwnAfterAReboot() {
-    Node.Builder node = Node.builder().name(NodeName.of("n2")).flags(NodeFlag.DRAIN);
+    Node.Builder node = Node.builder().name(NodeName.of("n2")).flags(NodeFlag.DRAIN.bit());
     assertTrue(
         MachineReconciler.mayResume(
             node.reason("runs pods of Kubernetes : reboot issued").build(), TemporaryDrain.PODS));

@@ -254,7 +254,7 @@ class AnswersTest {
         add(
             job.toBuilder()
                 .state(JobState.COMPLETE)
-                .stateFlags(JobFlag.COMPLETING)
+                .stateFlags(JobFlag.COMPLETING.bit())
                 .completingNodes(List.of(NodeName.of("n2"))));
     JobInfo info = view(done, Release.V22_05, 0);
     assertEquals(0x8003, info.jobState());
@@ -337,7 +337,7 @@ class AnswersTest {
     JobInfo info = view(held, Release.V24_11, 0);
     assertEquals(begin.getEpochSecond(), info.eligibleTime());
     assertEquals(begin.getEpochSecond(), info.startTime());
-    assertEquals(RequestFlag.DEPENDENT, info.bitFlags() & RequestFlag.DEPENDENT);
+    assertEquals(RequestFlag.DEPENDENT.bit(), info.bitFlags() & RequestFlag.DEPENDENT.bit());
   }
 
   @Test

@@ -100,7 +100,8 @@ final class OddRecordTest {
 
   private static ClusterState state() {
     Fixture cluster = Fixture.withNodes(1);
-    cluster.configure(config -> config.privateData(PrivateDataFlag.JOBS | PrivateDataFlag.USAGE));
+    cluster.configure(
+        config -> config.privateData(PrivateDataFlag.JOBS.bit() | PrivateDataFlag.USAGE.bit()));
     cluster.accepted(Fixture.batch().account("physics"));
     cluster.accepted(Fixture.batch().account("physics"));
     cluster.schedule();

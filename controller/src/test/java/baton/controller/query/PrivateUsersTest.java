@@ -44,8 +44,8 @@ class PrivateUsersTest {
 
   @Test
   void usersSeeThemselvesAloneWherePrivateDataSaysSo() {
-    assertEquals(List.of("alice"), seen(PrivateDataFlag.USERS, 2001, false));
-    assertEquals(List.of("alice", "bob"), seen(PrivateDataFlag.USERS, 2001, true));
-    assertEquals(List.of("alice", "bob"), seen(PrivateDataFlag.USAGE, 2001, false));
+    assertEquals(List.of("alice"), seen(PrivateDataFlag.USERS.bit(), 2001, false));
+    assertEquals(List.of("alice", "bob"), seen(PrivateDataFlag.USERS.bit(), 2001, true));
+    assertEquals(List.of("alice", "bob"), seen(PrivateDataFlag.USAGE.bit(), 2001, false));
   }
 }

@@ -130,7 +130,7 @@ final class ShownAfterTakeoverTest {
             .name("ahead")
             .users("alice")
             .nodes("n1")
-            .flags(ReservationFlag.FLOATING)
+            .flags(ReservationFlag.FLOATING.bit())
             .start(cluster.now().plusSeconds(600))
             .durationMinutes(10)
             .build();

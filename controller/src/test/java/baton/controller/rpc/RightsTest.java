@@ -194,7 +194,9 @@ class RightsTest {
                     .release(release.label())
                     .slurmUserUid(Uid.of(USERS.get('S')))
                     .privateData(
-                        PrivateDataFlag.JOBS | PrivateDataFlag.NODES | PrivateDataFlag.PARTITIONS)
+                        PrivateDataFlag.JOBS.bit()
+                            | PrivateDataFlag.NODES.bit()
+                            | PrivateDataFlag.PARTITIONS.bit())
                     .parameters(
                         List.of(
                             parameter("AccountingStorageType", "accounting_storage/slurmdbd"),

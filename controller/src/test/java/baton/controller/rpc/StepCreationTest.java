@@ -114,12 +114,12 @@ class StepCreationTest {
             Address.builder().family(2).ipv4(0x0100000a).port(0xa11a).build(),
             Address.builder().family(2).ipv4(0x0200000a).port(0xa21a).build());
     return Stream.of(
-        arguments(NodeFlag.DYNAMIC_NORM, "10.0.0.2", "none", both),
-        arguments(NodeFlag.DYNAMIC_NORM, "10.0.0.2", "cloud_dns", both),
-        arguments(NodeFlag.CLOUD, "10.0.0.2", "none", both),
-        arguments(NodeFlag.CLOUD, "10.0.0.2", "cloud_dns", List.of()),
+        arguments(NodeFlag.DYNAMIC_NORM.bit(), "10.0.0.2", "none", both),
+        arguments(NodeFlag.DYNAMIC_NORM.bit(), "10.0.0.2", "cloud_dns", both),
+        arguments(NodeFlag.CLOUD.bit(), "10.0.0.2", "none", both),
+        arguments(NodeFlag.CLOUD.bit(), "10.0.0.2", "cloud_dns", List.of()),
         arguments(0, "10.0.0.2", "none", List.of()),
-        arguments(NodeFlag.CLOUD, "unknown", "none", List.of()));
+        arguments(NodeFlag.CLOUD.bit(), "unknown", "none", List.of()));
   }
 
   @ParameterizedTest

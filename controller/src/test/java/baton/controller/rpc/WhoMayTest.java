@@ -108,7 +108,7 @@ final class WhoMayTest {
   @CsvSource({"23.11, false", "24.05, true"})
   void aReservationCanBeItsUsers(String release, boolean may) {
     configure(release, "");
-    reserve("2001", ReservationFlag.USER_DELETE);
+    reserve("2001", ReservationFlag.USER_DELETE.bit());
     assertEquals(
         may ? Answer.success() : refused(SlurmError.ESLURM_USER_ID_MISSING), delete(ALICE));
   }
@@ -116,9 +116,9 @@ final class WhoMayTest {
   @Test
   void itsUsersLeaveOutItsNextTimeAndChangeNothingElse() {
     configure("24.11", "user_resv_delete");
-    reserve("2001", ReservationFlag.DAILY);
+    reserve("2001", ReservationFlag.DAILY.bit());
     ReservationRequest skip =
-        ReservationRequest.builder().name("r").flags(ReservationFlag.SKIP).build();
+        ReservationRequest.builder().name("r").flags(ReservationFlag.SKIP.bit()).build();
     assertEquals(refused(SlurmError.ESLURM_USER_ID_MISSING), update(skip, BOB));
     assertEquals(Answer.success(), update(skip, ALICE));
     ReservationRequest other = ReservationRequest.builder().name("r").comment("mine").build();

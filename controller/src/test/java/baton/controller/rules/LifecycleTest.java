@@ -66,7 +66,7 @@ class LifecycleTest {
                       PEND RUNN SUSP COMP CANC FAIL TIME NODE PREE BOOT DEAD OUT_
         PENDING       .    !    !    c    c    c    c    .    c    c    sec  c
         """,
-        jobTable(JobFlag.COMPLETING, JobState.PENDING));
+        jobTable(JobFlag.COMPLETING.bit(), JobState.PENDING));
   }
 
   @Test

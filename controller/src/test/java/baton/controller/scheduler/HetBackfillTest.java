@@ -132,7 +132,7 @@ class HetBackfillTest {
 
   @Test
   void aFlexibleJobWaitsForAndGetsMoreNodesThanAreReserved() {
-    reserve(ReservationFlag.FLEXIBLE);
+    reserve(ReservationFlag.FLEXIBLE.bit());
     JobId first = started(wholeNodes("main", 1, 10));
     JobId wide = cluster.accepted(wholeNodes("main", 4, 10).reservation("r"));
     JobId later = cluster.accepted(wholeNodes("main", 1, 20));

@@ -13,8 +13,8 @@ import baton.controller.model.NodeName;
 import baton.controller.model.Parameter;
 import baton.controller.model.Partition;
 import baton.controller.model.PartitionName;
+import baton.controller.model.flag.GresFlag;
 import baton.controller.model.flag.RequestFlag;
-import baton.controller.rules.gres.GresFlag;
 import baton.protocol.type.JobId;
 import java.util.ArrayList;
 import java.util.List;
@@ -124,7 +124,7 @@ class StandingOffersTest {
         .type(type)
         .count(2)
         .cores(cores)
-        .flags(GresFlag.HAS_FILE | GresFlag.HAS_TYPE)
+        .flags(GresFlag.HAS_FILE.bit() | GresFlag.HAS_TYPE.bit())
         .build();
   }
 
@@ -141,7 +141,7 @@ class StandingOffersTest {
       default -> request.tresPerNode(kind + (1 + random.nextInt(2)));
     }
     if (random.nextInt(4) == 0) {
-      request.bitFlags(RequestFlag.GRES_ENFORCE_BINDING);
+      request.bitFlags(RequestFlag.GRES_ENFORCE_BINDING.bit());
     }
     if (random.nextInt(4) == 0) {
       request.cpusPerTres("gpu:2");

@@ -134,7 +134,7 @@ final class NodeLink implements Slurmd.Surroundings {
                     .caller(ROOT)
                     .jobId(jobId)
                     .alone(true)
-                    .flags(JobFlag.LAUNCH_FAILED | JobFlag.REQUEUE_HOLD)
+                    .flags(JobFlag.LAUNCH_FAILED.bit() | JobFlag.REQUEUE_HOLD.bit())
                     .build());
         return;
       }

@@ -1,7 +1,7 @@
 package baton.controller.sim;
 
 import baton.controller.check.Auditor;
-import baton.controller.rules.gres.GresFlag;
+import baton.controller.model.flag.GresFlag;
 import baton.controller.sim.Timeline.Actor;
 import baton.protocol.buffer.WireWriter;
 import baton.protocol.error.SlurmError;
@@ -448,7 +448,7 @@ final class Slurmd {
         NodeGresConfig.builder()
             .resourceName("gpu")
             .count(shape.gpus())
-            .configFlags(GresFlag.HAS_FILE)
+            .configFlags(GresFlag.HAS_FILE.bit())
             .build();
     ByteBuf packed = Unpooled.buffer();
     WireWriter out = new WireWriter(packed);

@@ -34,7 +34,9 @@ import java.util.Objects;
  */
 final class AllocationExport {
   private static final long DERIVED_FLAGS =
-      RequestFlag.PARTITION_ASSIGNED | RequestFlag.DEPENDENT | RequestFlag.WAS_RUNNING;
+      RequestFlag.PARTITION_ASSIGNED.bit()
+          | RequestFlag.DEPENDENT.bit()
+          | RequestFlag.WAS_RUNNING.bit();
 
   private final ClusterState state;
   private final Requester requester;
@@ -164,7 +166,7 @@ final class AllocationExport {
             .bitFlags(
                 (saved.bitFlags() & ~DERIVED_FLAGS)
                     | (view.bitFlags() & DERIVED_FLAGS)
-                    | (isCountedNoMore(now) ? RequestFlag.ACCRUE_OVER : 0))
+                    | (isCountedNoMore(now) ? RequestFlag.ACCRUE_OVER.bit() : 0))
             .cpuCount(now.allocation().isEmpty() ? 0 : view.numCpus())
             .nodeCount(
                 JobLifecycle.isPending(now) || JobLifecycle.isCompleted(now) ? 0 : view.numNodes())

@@ -244,7 +244,7 @@ final class JobExport {
   /** slurmctld would take the default anew, and multiply the CPUs for it once more. */
   private void memory(Job now, SavedJob.Builder saved) {
     if (PartitionMemory.isSpreadDefault(state, now.request())) {
-      saved.bitFlags(saved.bitFlags() | RequestFlag.MEMORY_GIVEN);
+      saved.bitFlags(saved.bitFlags() | RequestFlag.MEMORY_GIVEN.bit());
     }
   }
 
@@ -346,12 +346,12 @@ final class JobExport {
    */
   private void stepManager(Job now, SavedJob was, SavedJob.Builder saved, boolean own) {
     boolean isLaunchedHere =
-        (was.jobState() & JobFlag.CONFIGURING) != 0 && !JobLifecycle.isConfiguring(now);
+        JobFlag.CONFIGURING.isIn(was.jobState()) && !JobLifecycle.isConfiguring(now);
     boolean isStartedHere = own || isLaunchedHere || !AllocationExport.isSameRun(now, was);
     if ((!JobLifecycle.isPending(now) && isStartedHere) || (own && HetGroups.isComponent(now))) {
-      saved.bitFlags(saved.bitFlags() & ~RequestFlag.STEPS_MADE_ON_NODE);
+      saved.bitFlags(saved.bitFlags() & ~RequestFlag.STEPS_MADE_ON_NODE.bit());
     } else if (own && StepManagers.isDefault(state.config(), now, release)) {
-      saved.bitFlags(saved.bitFlags() | RequestFlag.STEPS_MADE_ON_NODE);
+      saved.bitFlags(saved.bitFlags() | RequestFlag.STEPS_MADE_ON_NODE.bit());
     }
   }
 

@@ -137,7 +137,7 @@ final class JobFacts {
               SavedJob::jobState,
               SavedJob.Builder::jobState,
               // slurmctld would wait for the answer to a signal that it never sent
-              job -> job.state().value() | (job.stateFlags() & ~JobFlag.SIGNALING),
+              job -> job.state().value() | (job.stateFlags() & ~JobFlag.SIGNALING.bit()),
               (job, state) -> job.state(state(state)).stateFlags(state & ~JobFlag.BASE_STATE))
           .add(
               saved -> KillFlag.WARN_SENT.isIn(saved.warnFlags()),
@@ -252,7 +252,7 @@ final class JobFacts {
     Sluid sluid = JobImport.sluid(saved);
     return !DbdJobFlag.START_RECEIVED.isIn(saved.databaseFlags())
         && isPending(saved)
-        && (saved.jobState() & JobFlag.COMPLETING) == 0
+        && !JobFlag.COMPLETING.isIn(saved.jobState())
         && !sluid.isNone()
         && sluid.value() == saved.databaseIndex();
   }
@@ -302,7 +302,7 @@ final class JobFacts {
   private static LaunchState launchState(SavedJob saved) {
     // the script of a heterogeneous job runs in its leader
     boolean follows = saved.hetJobId().value() != 0 && !saved.hetJobId().equals(saved.jobId());
-    boolean waits = (saved.jobState() & JobFlag.CONFIGURING) != 0;
+    boolean waits = JobFlag.CONFIGURING.isIn(saved.jobState());
     boolean held = saved.hetJobId().equals(saved.jobId()) && !hasBatchStep(saved);
     boolean launched = saved.batchFlag() != 0 && !follows && !isPending(saved) && !waits;
     if (held && !hasEnded(saved)) {

@@ -23,16 +23,19 @@ final class NodeFacts {
 
   /** What follows from jobs and reservations; it stays as it was saved. */
   private static final long DERIVED =
-      NodeFlag.COMPLETING | NodeFlag.PLANNED | NodeFlag.RESERVED | NodeFlag.MAINTENANCE;
+      NodeFlag.COMPLETING.bit()
+          | NodeFlag.PLANNED.bit()
+          | NodeFlag.RESERVED.bit()
+          | NodeFlag.MAINTENANCE.bit();
 
   /** What a node is, whatever state it is in. */
-  private static final long KIND = NodeFlag.CLOUD | NodeFlag.DYNAMIC_NORM;
+  private static final long KIND = NodeFlag.CLOUD.bit() | NodeFlag.DYNAMIC_NORM.bit();
 
   /** slurmctld and Baton take no registration from before for the end of it. */
-  private static final long BOOTING = NodeFlag.POWERING_UP | NodeFlag.REBOOT_ISSUED;
+  private static final long BOOTING = NodeFlag.POWERING_UP.bit() | NodeFlag.REBOOT_ISSUED.bit();
 
   /** Where such a node is slurmctld takes from node_state, and of all others from slurm.conf. */
-  private static final long SAVES_ITS_ADDRESS = KIND | NodeFlag.DYNAMIC_FUTURE;
+  private static final long SAVES_ITS_ADDRESS = KIND | NodeFlag.DYNAMIC_FUTURE.bit();
 
   private static final FactTable<SavedNode, SavedNode.Builder, Node, Node.Builder> TABLE =
       new FactTable<SavedNode, SavedNode.Builder, Node, Node.Builder>()
@@ -165,14 +168,14 @@ final class NodeFacts {
   /** Without the flags that slurmctld overlooks in such a state, and that Baton would wait on. */
   private static long flags(NodeState base, long saved) {
     long gone = 0;
-    if ((saved & NodeFlag.POWERING_UP) != 0 && base != NodeState.DOWN) {
-      gone |= NodeFlag.REBOOT_ISSUED; // 26.05 marks a reboot for a job so, too
+    if (NodeFlag.POWERING_UP.isIn(saved) && base != NodeState.DOWN) {
+      gone |= NodeFlag.REBOOT_ISSUED.bit(); // 26.05 marks a reboot for a job so, too
     }
-    if ((saved & (NodeFlag.POWERED_DOWN | NodeFlag.POWERING_DOWN)) != 0) {
-      gone |= NodeFlag.NO_RESPOND; // it was resumed or undrained
+    if ((saved & (NodeFlag.POWERED_DOWN.bit() | NodeFlag.POWERING_DOWN.bit())) != 0) {
+      gone |= NodeFlag.NO_RESPOND.bit(); // it was resumed or undrained
     }
-    if ((saved & NodeFlag.POWER_DOWN) != 0) {
-      gone |= NodeFlag.POWERED_DOWN; // it is to be powered down once more
+    if (NodeFlag.POWER_DOWN.isIn(saved)) {
+      gone |= NodeFlag.POWERED_DOWN.bit(); // it is to be powered down once more
     }
     return saved & ~gone;
   }
@@ -218,7 +221,7 @@ final class NodeFacts {
     if ((saved.nodeState() & BOOTING) != 0) {
       return Conversion.TIME.read(saved.bootRequestTime());
     }
-    boolean down = (saved.nodeState() & NodeFlag.POWERING_DOWN) != 0;
+    boolean down = NodeFlag.POWERING_DOWN.isIn(saved.nodeState());
     return down ? Conversion.TIME.read(saved.powerSaveRequestTime()) : null;
   }
 
@@ -239,9 +242,9 @@ final class NodeFacts {
       long since = Conversion.TIME.write(now.powerTime());
       saved.bootRequestTime(up ? since : 0).powerSaveRequestTime(up ? 0 : since);
     }
-    if ((now.flags() & NodeFlag.REBOOT_ISSUED) != 0) {
+    if (NodeFlag.REBOOT_ISSUED.isIn(now.flags())) {
       // when slurmctld starts it gives jobs to a node that reboots, unless that is silent
-      saved.nodeState(saved.nodeState() | NodeFlag.NO_RESPOND);
+      saved.nodeState(saved.nodeState() | NodeFlag.NO_RESPOND.bit());
     }
     now.registration().forEach(told -> saved.protocolVersion(told.protocolVersion()));
     long base = saved.nodeState() & NodeFlag.BASE_STATE;
@@ -250,9 +253,9 @@ final class NodeFacts {
       NodeState next = use.held() ? NodeState.ALLOCATED : NodeState.IDLE;
       saved.nodeState((saved.nodeState() & ~NodeFlag.BASE_STATE) | next.value());
     }
-    boolean completing = (saved.nodeState() & NodeFlag.COMPLETING) != 0;
+    boolean completing = NodeFlag.COMPLETING.isIn(saved.nodeState());
     if (completing != use.completing()) {
-      saved.nodeState(saved.nodeState() ^ NodeFlag.COMPLETING);
+      saved.nodeState(saved.nodeState() ^ NodeFlag.COMPLETING.bit());
     }
     return saved.build();
   }

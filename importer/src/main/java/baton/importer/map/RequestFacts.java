@@ -16,10 +16,10 @@ final class RequestFacts {
 
   /** Bits that the model tells from elsewhere; they stay as they were saved. */
   private static final long DERIVED =
-      RequestFlag.PARTITION_ASSIGNED
-          | RequestFlag.DEPENDENT
-          | RequestFlag.WAS_RUNNING
-          | RequestFlag.USAGE_ADDED_UP;
+      RequestFlag.PARTITION_ASSIGNED.bit()
+          | RequestFlag.DEPENDENT.bit()
+          | RequestFlag.WAS_RUNNING.bit()
+          | RequestFlag.USAGE_ADDED_UP.bit();
 
   private static final FactTable<SavedJob, SavedJob.Builder, JobRequest, JobRequest.Builder> TABLE =
       new FactTable<SavedJob, SavedJob.Builder, JobRequest, JobRequest.Builder>()
@@ -316,12 +316,12 @@ final class RequestFacts {
               JobRequest::bitFlags,
               JobRequest.Builder::bitFlags)
           .add(
-              saved -> (saved.bitFlags() & RequestFlag.PARTITION_ASSIGNED) == 0,
+              saved -> !RequestFlag.PARTITION_ASSIGNED.isIn(saved.bitFlags()),
               (saved, given) ->
                   saved.bitFlags(
                       given
-                          ? saved.bitFlags() & ~RequestFlag.PARTITION_ASSIGNED
-                          : saved.bitFlags() | RequestFlag.PARTITION_ASSIGNED),
+                          ? saved.bitFlags() & ~RequestFlag.PARTITION_ASSIGNED.bit()
+                          : saved.bitFlags() | RequestFlag.PARTITION_ASSIGNED.bit()),
               JobRequest::partitionGiven,
               JobRequest.Builder::partitionGiven)
           // slurmctld puts the owner in where no address was given

@@ -34,7 +34,7 @@ final class ReservationFacts {
    * @throws Unmappable if the record contradicts itself
    */
   static Reservation take(SavedReservation saved, NodeOrder order, SavedGres gres) {
-    boolean floats = (saved.flags() & ReservationFlag.FLOATING) != 0;
+    boolean floats = ReservationFlag.FLOATING.isIn(saved.flags());
     return Reservation.builder()
         .name(ReservationName.of(saved.name()))
         .id(saved.reservationId())
@@ -67,7 +67,7 @@ final class ReservationFacts {
 
   /** slurmctld notes for all reservations since when they are idle; Baton only where it counts. */
   private static boolean isPurged(long flags) {
-    return (flags & ReservationFlag.PURGE_WHEN_IDLE) != 0;
+    return ReservationFlag.PURGE_WHEN_IDLE.isIn(flags);
   }
 
   private static boolean isSet(String text) {
@@ -91,7 +91,7 @@ final class ReservationFacts {
     if (comparable(now).equals(before) && !moved) {
       return was;
     }
-    boolean floats = (now.flags() & ReservationFlag.FLOATING) != 0;
+    boolean floats = ReservationFlag.FLOATING.isIn(now.flags());
     long start = now.start().getEpochSecond();
     SavedReservation.Builder saved =
         was.toBuilder()

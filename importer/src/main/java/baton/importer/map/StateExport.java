@@ -186,7 +186,7 @@ public final class StateExport {
             Translation.sized(now.definition(), was),
             new NodeFacts.Use(held, completing.contains(now.name())));
     if (unsavedDevices.mustRegisterFirst(now, saved)) {
-      saved = saved.toBuilder().nodeState(saved.nodeState() | NodeFlag.NO_RESPOND).build();
+      saved = saved.toBuilder().nodeState(saved.nodeState() | NodeFlag.NO_RESPOND.bit()).build();
     }
     return withoutPastMarks(saved, now.name());
   }
@@ -198,7 +198,7 @@ public final class StateExport {
   private SavedNode withoutPastMarks(SavedNode saved, NodeName name) {
     SavedNode.Builder now = saved.toBuilder();
     if (!maintained.contains(name)) {
-      now.nodeState(saved.nodeState() & ~NodeFlag.MAINTENANCE);
+      now.nodeState(saved.nodeState() & ~NodeFlag.MAINTENANCE.bit());
     }
     if (state.holdingsOn(name).stream()
         .noneMatch(held -> Objects.equals(held.mcsLabel(), saved.mcsLabel()))) {

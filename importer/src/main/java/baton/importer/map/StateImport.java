@@ -20,6 +20,7 @@ import baton.controller.model.collection.OrderedTable;
 import baton.controller.model.collection.SortedTable;
 import baton.controller.model.flag.JobFlag;
 import baton.controller.model.flag.NodeFlag;
+import baton.controller.model.flag.RequestFlag;
 import baton.controller.rules.SelectPlugin;
 import baton.controller.rules.job.JobLifecycle;
 import baton.controller.rules.node.DynamicNodes;
@@ -56,10 +57,8 @@ import java.util.function.Function;
  */
 public final class StateImport {
   /** What slurmctld was just doing with a job: only its next step would take the flag away. */
-  private static final long UNDER_WAY = JobFlag.RESIZING | JobFlag.SIGNALING | JobFlag.EXPEDITING;
-
-  /** {@code sbatch --requeue=expedite}, among a job's bit flags. */
-  private static final long EXPEDITED_REQUEUE = 1L << 45;
+  private static final long UNDER_WAY =
+      JobFlag.RESIZING.bit() | JobFlag.SIGNALING.bit() | JobFlag.EXPEDITING.bit();
 
   private final ClusterState configured;
   private final List<NodeDefinition> dynamic = new ArrayList<>();
@@ -106,7 +105,7 @@ public final class StateImport {
     try {
       if (known != null) {
         nodes.put(name, withGres(saved, NodeFacts.take(saved, known)));
-      } else if ((saved.nodeState() & NodeFlag.DYNAMIC_NORM) != 0) {
+      } else if (NodeFlag.DYNAMIC_NORM.isIn(saved.nodeState())) {
         Node made = NodeFacts.take(saved, config);
         nodes.put(name, made);
         dynamic.add(made.definition());
@@ -343,7 +342,7 @@ public final class StateImport {
 
   /** What is otherwise from now on. */
   private void note(SavedJob saved) {
-    if ((saved.bitFlags() & EXPEDITED_REQUEUE) != 0
+    if (RequestFlag.EXPEDITED_REQUEUE.isIn(saved.bitFlags())
         && !JobLifecycle.isFinished(jobs.get(saved.jobId()))) {
       changes.add(
           Fault.of(

@@ -52,7 +52,7 @@ import java.util.stream.Stream;
  */
 final class StepExport {
   private static final long NO_SWITCH = 100;
-  private static final long UNCOUNTED = StepFlag.OVERLAP | StepFlag.EXTERNAL_LAUNCHER;
+  private static final long UNCOUNTED = StepFlag.OVERLAP.bit() | StepFlag.EXTERNAL_LAUNCHER.bit();
 
   private static final FactTable<SavedStep, SavedStep.Builder, Step, Step.Builder> TABLE =
       new FactTable<SavedStep, SavedStep.Builder, Step, Step.Builder>()
@@ -363,7 +363,7 @@ final class StepExport {
             .containerId(asked.containerId())
             .state((int) step.state().value())
             .startProtocolVersion(step.protocolVersion())
-            .flags(step.memoryForAll() ? asked.flags() | StepFlag.ALL_MEMORY : asked.flags())
+            .flags(step.memoryForAll() ? asked.flags() | StepFlag.ALL_MEMORY.bit() : asked.flags())
             .cpuCount(step.cpuCount())
             .minMemoryPerNode(step.memory())
             .exitCode(step.exitCode())

@@ -158,7 +158,7 @@ final class StepImport {
 
   /** slurmctld notes the job's memory in the place of the step's then, and sets a flag. */
   private static boolean isMemoryForAll(SavedStep saved) {
-    return (saved.flags() & StepFlag.ALL_MEMORY) != 0
+    return StepFlag.ALL_MEMORY.isIn(saved.flags())
         || (saved.minMemoryPerNode() & ALL_BUT_PER_CPU) == 0;
   }
 
@@ -212,8 +212,8 @@ final class StepImport {
 
   /** An external launcher is saved with all cores of its job, and keeps no other step from them. */
   private static long flags(SavedStep saved) {
-    boolean isLauncher = (saved.flags() & StepFlag.EXTERNAL_LAUNCHER) != 0;
-    return isLauncher ? saved.flags() | StepFlag.OVERLAP : saved.flags();
+    boolean isLauncher = StepFlag.EXTERNAL_LAUNCHER.isIn(saved.flags());
+    return isLauncher ? saved.flags() | StepFlag.OVERLAP.bit() : saved.flags();
   }
 
   /**
@@ -295,7 +295,7 @@ final class StepImport {
       }
     }
     Resources ofJob = NodeResources.heldBy(held.get(place));
-    if ((saved.flags() & StepFlag.WHOLE) != 0) {
+    if (StepFlag.WHOLE.isIn(saved.flags())) {
       return ofJob.cpus();
     }
     long cpus = (long) tasks * Math.max(1, saved.cpusPerTask());

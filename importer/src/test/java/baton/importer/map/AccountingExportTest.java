@@ -118,7 +118,7 @@ final class AccountingExportTest {
     Job waits = unanswered(fixture.job("later"), 5000);
     Job earlier = waits.toBuilder().submitTime(waits.submitTime().minusSeconds(9)).build();
     Job known = unanswered(waits, 5001).toBuilder().databaseIndex(77).build();
-    Job requeued = unanswered(waits, 5002).toBuilder().stateFlags(JobFlag.COMPLETING).build();
+    Job requeued = unanswered(waits, 5002).toBuilder().stateFlags(JobFlag.COMPLETING.bit()).build();
     Job runs = running(fixture).toBuilder().databaseIndex(0).build();
     ClusterState state = accounted(fixture).with(waits).with(known).with(requeued).with(runs);
     List<Bytes> left = new ArrayList<>();
@@ -145,7 +145,7 @@ final class AccountingExportTest {
   @Test
   void slurmdbdIsToldOfAJobThatGoesBackAsWaiting() throws IOException {
     ImportedFixture fixture = ImportedFixture.of("24.11");
-    Job boots = running(fixture).toBuilder().stateFlags(JobFlag.CONFIGURING).build();
+    Job boots = running(fixture).toBuilder().stateFlags(JobFlag.CONFIGURING.bit()).build();
     List<Bytes> told = exported("24.11", accounted(fixture).with(boots)).dbdMessages().messages();
     DbdJobStart last =
         (DbdJobStart) PersistentMessage.decode(told.get(told.size() - 1), Release.V24_11).body();
@@ -203,7 +203,7 @@ final class AccountingExportTest {
     ImportedFixture fixture = ImportedFixture.of("26.05");
     SavedJob saved =
         fixture.saved(fixture.job("completing")).toBuilder()
-            .jobState(JobState.PENDING.value() | JobFlag.COMPLETING)
+            .jobState(JobState.PENDING.value() | JobFlag.COMPLETING.bit())
             .databaseFlags(0)
             .build();
     assertEquals(saved.databaseIndex(), taken(fixture, saved).databaseIndex());

@@ -32,7 +32,7 @@ class AdaptingReservationMoveTest {
             .id(99)
             .start(state.facts().now())
             .end(state.facts().now().plusSeconds(3600))
-            .flags(ReservationFlag.MAGNETIC | ReservationFlag.REPLACE)
+            .flags(ReservationFlag.MAGNETIC.bit() | ReservationFlag.REPLACE.bit())
             .users("alice")
             .nodes(List.of(NodeName.of("n1")))
             .build();

@@ -65,10 +65,10 @@ class AnyJobTest {
 
   /** Flags that follow from where a job stands. */
   private static final long DERIVED =
-      RequestFlag.PARTITION_ASSIGNED
-          | RequestFlag.DEPENDENT
-          | RequestFlag.WAS_RUNNING
-          | RequestFlag.USAGE_ADDED_UP;
+      RequestFlag.PARTITION_ASSIGNED.bit()
+          | RequestFlag.DEPENDENT.bit()
+          | RequestFlag.WAS_RUNNING.bit()
+          | RequestFlag.USAGE_ADDED_UP.bit();
 
   private static final Caller ROOT =
       Caller.builder().uid(Uid.ROOT).gid(Gid.of(0)).operator(true).superUser(true).build();

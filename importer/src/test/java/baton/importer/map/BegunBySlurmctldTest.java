@@ -97,7 +97,7 @@ final class BegunBySlurmctldTest {
         was.get(0).toBuilder()
             .nodeName("dyn1")
             .index(was.size())
-            .nodeState(NodeState.IDLE.value() | NodeFlag.DYNAMIC_NORM)
+            .nodeState(NodeState.IDLE.value() | NodeFlag.DYNAMIC_NORM.bit())
             .build());
     ClusterState state = fixture.state();
     assertTrue(names(state, was).contains("dyn1"));

@@ -42,11 +42,12 @@ import java.util.Map;
 import java.util.OptionalInt;
 import java.util.Set;
 import java.util.stream.Collectors;
+import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
-import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.provider.MethodSource;
 
 /** Nodes that slurm.conf does not have, or does not know the place of, in both ways of a move. */
 class DynamicNodesTest {
@@ -57,12 +58,16 @@ class DynamicNodesTest {
   private static SavedNode dynamic(String name) {
     return FIXTURE.nodes().records().get(0).toBuilder()
         .nodeName(name)
-        .nodeState(2 | NodeFlag.DYNAMIC_NORM)
+        .nodeState(2 | NodeFlag.DYNAMIC_NORM.bit())
         .build();
   }
 
+  static LongStream plainOrCloud() {
+    return LongStream.of(0, NodeFlag.CLOUD.bit() | NodeFlag.POWERED_DOWN.bit());
+  }
+
   @ParameterizedTest
-  @ValueSource(longs = {0, NodeFlag.CLOUD | NodeFlag.POWERED_DOWN})
+  @MethodSource("plainOrCloud")
   void aDynamicNodeHasItsDevicesBeforeItRegisters(long flags) {
     SavedNode like = dynamic("d1");
     SavedNode saved = like.toBuilder().gres("gpu:3").nodeState(like.nodeState() | flags).build();
@@ -303,14 +308,16 @@ class DynamicNodesTest {
         ReservationFacts.update(less, taken, was).gresAllocated().get(0).countPerNode());
   }
 
+  static LongStream cloudOrDynamic() {
+    return LongStream.of(
+        NodeFlag.CLOUD.bit(),
+        NodeFlag.CLOUD.bit() | NodeFlag.POWERED_DOWN.bit(),
+        NodeFlag.DYNAMIC_NORM.bit(),
+        NodeFlag.DYNAMIC_FUTURE.bit());
+  }
+
   @ParameterizedTest
-  @ValueSource(
-      longs = {
-        NodeFlag.CLOUD,
-        NodeFlag.CLOUD | NodeFlag.POWERED_DOWN,
-        NodeFlag.DYNAMIC_NORM,
-        NodeFlag.DYNAMIC_FUTURE
-      })
+  @MethodSource("cloudOrDynamic")
   void whereANodeIsGoesBothWays(long kind) {
     Node configured = FIXTURE.configured().nodes().require(NodeName.of("n1"));
     SavedNode was =

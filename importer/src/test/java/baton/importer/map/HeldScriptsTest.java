@@ -128,7 +128,7 @@ final class HeldScriptsTest {
   void haveOneWithoutFeaturesToo() throws IOException {
     Job.Builder unplaced =
         running.toBuilder()
-            .stateFlags(JobFlag.CONFIGURING)
+            .stateFlags(JobFlag.CONFIGURING.bit())
             .request(running.request().toBuilder().batch(false).build())
             .batchHost(null);
     assertEquals(
@@ -137,15 +137,19 @@ final class HeldScriptsTest {
 
   @Test
   void whatSlurmctldWasDoingLeavesNoFlag() throws IOException {
-    long flags = JobFlag.EXPEDITING | JobFlag.RESIZING | JobFlag.SIGNALING | JobFlag.STOPPED;
+    long flags =
+        JobFlag.EXPEDITING.bit()
+            | JobFlag.RESIZING.bit()
+            | JobFlag.SIGNALING.bit()
+            | JobFlag.STOPPED.bit();
     Job job = job(taken(running.toBuilder().stateFlags(flags), UnaryOperator.identity(), true));
-    assertEquals(JobFlag.STOPPED, job.stateFlags());
+    assertEquals(JobFlag.STOPPED.bit(), job.stateFlags());
   }
 
   @Test
   void norDoesASignalThatBatonWasSending() throws IOException {
     ClusterState state =
-        fixture.state().with(running.toBuilder().stateFlags(JobFlag.SIGNALING).build());
+        fixture.state().with(running.toBuilder().stateFlags(JobFlag.SIGNALING.bit()).build());
     StateDirectory files =
         StateDirectory.open(ImportedFixture.saved("24.11", state, directory)).orElseThrow();
     assertEquals(

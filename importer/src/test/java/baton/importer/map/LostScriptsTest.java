@@ -80,7 +80,7 @@ class LostScriptsTest {
   void oneOfACrontabIsNotQueuedAgainEither(@TempDir Path directory) throws IOException {
     ImportedFixture fixture = ImportedFixture.of("24.11");
     Job runs = running(fixture);
-    long flags = runs.request().bitFlags() | RequestFlag.CRON_JOB;
+    long flags = runs.request().bitFlags() | RequestFlag.CRON_JOB.bit();
     Job cron = runs.toBuilder().request(runs.request().toBuilder().bitFlags(flags).build()).build();
     StateSource saved = ImportedFixture.saved("24.11", fixture.state().with(cron), directory);
     assertTrue(

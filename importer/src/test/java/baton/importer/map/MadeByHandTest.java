@@ -72,7 +72,7 @@ class MadeByHandTest {
         .realMemory(4000)
         .featuresAvailable("new")
         .weight(3)
-        .nodeState(2 | NodeFlag.CLOUD | NodeFlag.DYNAMIC_NORM)
+        .nodeState(2 | NodeFlag.CLOUD.bit() | NodeFlag.DYNAMIC_NORM.bit())
         .build();
   }
 
@@ -240,7 +240,8 @@ class MadeByHandTest {
   @Test
   void aRunKeepsTheStepManagerThatItWasLaunchedWith() {
     assertTrue(takenWithStepManager(0).hasStepManager());
-    assertFalse(takenWithStepManager(JobFlag.CONFIGURING).hasStepManager(), "Baton launches it");
+    assertFalse(
+        takenWithStepManager(JobFlag.CONFIGURING.bit()).hasStepManager(), "Baton launches it");
   }
 
   private static Job takenWithStepManager(long stateFlags) {
@@ -252,7 +253,7 @@ class MadeByHandTest {
         taken,
         runs.toBuilder()
             .jobState(runs.jobState() | stateFlags)
-            .bitFlags(runs.bitFlags() | RequestFlag.STEPS_MADE_ON_NODE)
+            .bitFlags(runs.bitFlags() | RequestFlag.STEPS_MADE_ON_NODE.bit())
             .build());
   }
 

@@ -68,7 +68,7 @@ class NodeGresMoveTest {
   @ValueSource(strings = {"22.05", "26.05"})
   void aPoweredDownNodeOffersItsGpusBeforeItRegisters(String release) {
     assertFalse(GresInventory.isTold(take(release, "gpu:tesla:2", 2)));
-    Node off = take(release, "gpu:tesla:2", 2, NodeFlag.POWERED_DOWN);
+    Node off = take(release, "gpu:tesla:2", 2, NodeFlag.POWERED_DOWN.bit());
     assertTrue(GresInventory.isTold(off));
     assertEquals(2, off.gres().get(0).deviceCount());
     assertEquals(List.of(), told());
@@ -76,21 +76,22 @@ class NodeGresMoveTest {
 
   @Test
   void aPoweredDownNodeThatWasResumedTakesJobs() {
-    long resumed = NodeFlag.POWERED_DOWN | NodeFlag.NO_RESPOND;
+    long resumed = NodeFlag.POWERED_DOWN.bit() | NodeFlag.NO_RESPOND.bit();
     assertTrue(NodeLifecycle.isAvailable(take("24.11", "gpu:tesla:2", 2, resumed)));
   }
 
   @Test
   void aNodeThatIsToBePoweredDownOnceMoreIsDueForIt() {
-    long twice = NodeFlag.POWERED_DOWN | NodeFlag.POWER_DOWN;
-    assertEquals(NodeFlag.POWER_DOWN, take("24.11", "gpu:tesla:2", 2, twice).flags() & twice);
+    long twice = NodeFlag.POWERED_DOWN.bit() | NodeFlag.POWER_DOWN.bit();
+    assertEquals(NodeFlag.POWER_DOWN.bit(), take("24.11", "gpu:tesla:2", 2, twice).flags() & twice);
   }
 
   /** Only a node that is down loses REBOOT_ISSUED when it registers. */
   @Test
   void aNodeThatRebootsForAJobIsOnlyPoweringUp() {
-    long booting = NodeFlag.POWERING_UP | NodeFlag.REBOOT_ISSUED;
-    assertEquals(NodeFlag.POWERING_UP, take("26.05", "gpu:tesla:2", 2, booting).flags() & booting);
+    long booting = NodeFlag.POWERING_UP.bit() | NodeFlag.REBOOT_ISSUED.bit();
+    assertEquals(
+        NodeFlag.POWERING_UP.bit(), take("26.05", "gpu:tesla:2", 2, booting).flags() & booting);
   }
 
   @ParameterizedTest
@@ -138,7 +139,7 @@ class NodeGresMoveTest {
               Reservation.builder()
                   .name(ReservationName.of("r"))
                   .nodes(List.of(NodeName.of("n1")))
-                  .flags(reservedByName ? ReservationFlag.NAMED_NODES : 0)
+                  .flags(reservedByName ? ReservationFlag.NAMED_NODES.bit() : 0)
                   .build());
     }
     NodeGres gpus =
@@ -157,6 +158,6 @@ class NodeGresMoveTest {
             .build();
     SavedNode saved = fixture.export(state.with(heard)).nodes(fixture.nodes().records()).get(0);
     assertEquals("n1", saved.nodeName());
-    assertEquals(marked, (saved.nodeState() & NodeFlag.NO_RESPOND) != 0);
+    assertEquals(marked, NodeFlag.NO_RESPOND.isIn(saved.nodeState()));
   }
 }

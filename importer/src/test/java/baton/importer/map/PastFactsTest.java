@@ -69,7 +69,8 @@ class PastFactsTest {
 
   @Test
   void sinceWhenAReservationIsIdleGoesBothWays() {
-    Reservation idle = reservation().flags(ReservationFlag.PURGE_WHEN_IDLE).idleSince(now).build();
+    Reservation idle =
+        reservation().flags(ReservationFlag.PURGE_WHEN_IDLE.bit()).idleSince(now).build();
     SavedReservation was = back(idle);
     assertEquals(now.getEpochSecond(), was.idleStartTime());
     assertEquals(
@@ -80,7 +81,7 @@ class PastFactsTest {
   private SavedNode node(ClusterState cluster) {
     List<SavedNode> marked =
         fixture.nodes().records().stream()
-            .map(one -> one.toBuilder().nodeState(one.nodeState() | NodeFlag.MAINTENANCE))
+            .map(one -> one.toBuilder().nodeState(one.nodeState() | NodeFlag.MAINTENANCE.bit()))
             .map(one -> one.mcsLabel("physics").build())
             .toList();
     return fixture.export(cluster).nodes(marked).stream()
@@ -91,12 +92,14 @@ class PastFactsTest {
 
   @Test
   void aNodeIsInMaintenanceAsLongAsItsReservationIsThere() {
-    ClusterState reserved = state.with(reservation().flags(ReservationFlag.MAINTENANCE).build());
-    assertEquals(NodeFlag.MAINTENANCE, node(reserved).nodeState() & NodeFlag.MAINTENANCE);
-    assertEquals(0, node(state).nodeState() & NodeFlag.MAINTENANCE);
+    ClusterState reserved =
+        state.with(reservation().flags(ReservationFlag.MAINTENANCE.bit()).build());
+    assertEquals(
+        NodeFlag.MAINTENANCE.bit(), node(reserved).nodeState() & NodeFlag.MAINTENANCE.bit());
+    assertEquals(0, node(state).nodeState() & NodeFlag.MAINTENANCE.bit());
     Reservation next =
-        reservation().flags(ReservationFlag.MAINTENANCE).start(now.plusSeconds(60)).build();
-    assertEquals(0, node(state.with(next)).nodeState() & NodeFlag.MAINTENANCE, "not yet");
+        reservation().flags(ReservationFlag.MAINTENANCE.bit()).start(now.plusSeconds(60)).build();
+    assertEquals(0, node(state.with(next)).nodeState() & NodeFlag.MAINTENANCE.bit(), "not yet");
   }
 
   @Test

@@ -62,7 +62,7 @@ class RebootsTest {
   @ParameterizedTest
   @CsvSource({"ORDERLY,1", "DIED,0"})
   void aRequestStaysIfAllJobsAreKnown(SlurmctldEnd end, long kept) throws IOException {
-    StateImporter importer = importer(flagged(NodeName.of("n1"), NodeFlag.REBOOT_REQUESTED));
+    StateImporter importer = importer(flagged(NodeName.of("n1"), NodeFlag.REBOOT_REQUESTED.bit()));
     importer.after(end).run(fixture.configured(), false);
     assertEquals(
         kept,
@@ -80,7 +80,7 @@ class RebootsTest {
         Parameter.builder().name("SlurmctldParameters").value("reboot_from_controller").build();
     ClusterState configured = fixture.configured();
     ClusterConfig config = configured.config().toBuilder().parameters(List.of(own)).build();
-    StateImporter importer = importer(flagged(NodeName.of("n1"), NodeFlag.REBOOT_REQUESTED));
+    StateImporter importer = importer(flagged(NodeName.of("n1"), NodeFlag.REBOOT_REQUESTED.bit()));
     importer.after(SlurmctldEnd.ORDERLY).read(configured.toBuilder().config(config).build());
     assertTrue(importer.changes().toString().contains("node n1 will not get its requested reboot"));
   }
@@ -104,7 +104,7 @@ class RebootsTest {
 
   @Test
   void aNodeWithoutASlurmdIsRefused() throws IOException {
-    StateImporter importer = importer(flagged(NodeName.of("n1"), NodeFlag.EXTERNAL));
+    StateImporter importer = importer(flagged(NodeName.of("n1"), NodeFlag.EXTERNAL.bit()));
     String refusal =
         assertThrows(LeftBehind.class, () -> importer.read(fixture.configured())).getMessage();
     assertTrue(refusal.contains("node n1 is EXTERNAL"), refusal);
@@ -112,7 +112,7 @@ class RebootsTest {
 
   @Test
   void aNodeThatSlurmctldChoseForItsSlurmdIsNamed() throws IOException {
-    StateImporter importer = importer(flagged(NodeName.of("n1"), NodeFlag.DYNAMIC_FUTURE));
+    StateImporter importer = importer(flagged(NodeName.of("n1"), NodeFlag.DYNAMIC_FUTURE.bit()));
     importer.read(fixture.configured());
     assertTrue(importer.changes().toString().contains("start it with -N n1"));
   }
@@ -124,7 +124,7 @@ class RebootsTest {
     ClusterConfig config =
         before.config().toBuilder().release("26.05").parameters(List.of(program)).build();
     ClusterState configured = before.toBuilder().config(config).build();
-    StateImporter importer = importer(flagged(NodeName.of("n1"), NodeFlag.POWERED_DOWN));
+    StateImporter importer = importer(flagged(NodeName.of("n1"), NodeFlag.POWERED_DOWN.bit()));
     String refusal = assertThrows(LeftBehind.class, () -> importer.read(configured)).getMessage();
     assertTrue(refusal.contains("node n1 was powered down by hand"), refusal);
   }
@@ -137,9 +137,9 @@ class RebootsTest {
             .orElseThrow();
     Job waits =
         runs.toBuilder()
-            .stateFlags(JobFlag.CONFIGURING)
+            .stateFlags(JobFlag.CONFIGURING.bit())
             .request(runs.request().toBuilder().batch(false).reboot(true).build())
             .build();
-    return flagged(runs.batchHost(), NodeFlag.POWERING_UP).with(waits);
+    return flagged(runs.batchHost(), NodeFlag.POWERING_UP.bit()).with(waits);
   }
 }

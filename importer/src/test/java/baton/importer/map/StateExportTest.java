@@ -275,10 +275,10 @@ class StateExportTest {
   void aDefaultThatWasSpreadOverMoreCpusGoesBackAsGiven() {
     ImportedFixture fixture = ImportedFixture.of("24.11");
     Job held = fixture.job("held");
-    assertEquals(0, fixture.saved(held).bitFlags() & RequestFlag.MEMORY_GIVEN);
+    assertEquals(0, fixture.saved(held).bitFlags() & RequestFlag.MEMORY_GIVEN.bit());
     JobRequest spread = held.request().toBuilder().cpusPerTask(2).minCpus(2).addedCpus(1).build();
     SavedJob saved = savedAlone(fixture, held.toBuilder().request(spread).build());
-    assertEquals(RequestFlag.MEMORY_GIVEN, saved.bitFlags() & RequestFlag.MEMORY_GIVEN);
+    assertEquals(RequestFlag.MEMORY_GIVEN.bit(), saved.bitFlags() & RequestFlag.MEMORY_GIVEN.bit());
   }
 
   /** Clients are shown 1.50G of it. */
@@ -411,7 +411,7 @@ class StateExportTest {
     NodeDefinition definition = NodeDefinition.builder().name(NodeName.of("n1")).cpus(4).build();
     SavedNode saved =
         NodeFacts.of(definition).toBuilder()
-            .nodeState(NodeState.IDLE.value() | NodeFlag.REBOOT_ISSUED)
+            .nodeState(NodeState.IDLE.value() | NodeFlag.REBOOT_ISSUED.bit())
             .bootRequestTime(5000)
             .build();
     Node node =
@@ -421,7 +421,7 @@ class StateExportTest {
     SavedNode blank = saved.toBuilder().bootRequestTime(0).build();
     SavedNode back = NodeFacts.update(node, blank, new NodeFacts.Use(false, false));
     assertEquals(5000, back.bootRequestTime());
-    assertEquals(NodeFlag.NO_RESPOND, back.nodeState() & NodeFlag.NO_RESPOND);
+    assertEquals(NodeFlag.NO_RESPOND.bit(), back.nodeState() & NodeFlag.NO_RESPOND.bit());
   }
 
   @Test
@@ -439,7 +439,9 @@ class StateExportTest {
                     .build())
             .build();
     SavedJob saved = fixture.export(state).of(fixture.job("later")).orElseThrow();
-    assertEquals(RequestFlag.STEPS_MADE_ON_NODE, saved.bitFlags() & RequestFlag.STEPS_MADE_ON_NODE);
+    assertEquals(
+        RequestFlag.STEPS_MADE_ON_NODE.bit(),
+        saved.bitFlags() & RequestFlag.STEPS_MADE_ON_NODE.bit());
   }
 
   /** slurmctld marks the limit that a partition gave a job, and drops it at a requeue. */
@@ -470,21 +472,21 @@ class StateExportTest {
   void stepsOfAJobThatBatonStartedAreMadeByTheController(String release) {
     ImportedFixture fixture = ImportedFixture.of(release);
     Job later = fixture.job("later");
-    long flags = later.request().bitFlags() | RequestFlag.STEPS_MADE_ON_NODE;
+    long flags = later.request().bitFlags() | RequestFlag.STEPS_MADE_ON_NODE.bit();
     Job waits =
         later.toBuilder().request(later.request().toBuilder().bitFlags(flags).build()).build();
     assertEquals(
-        RequestFlag.STEPS_MADE_ON_NODE,
-        savedAlone(fixture, waits).bitFlags() & RequestFlag.STEPS_MADE_ON_NODE);
+        RequestFlag.STEPS_MADE_ON_NODE.bit(),
+        savedAlone(fixture, waits).bitFlags() & RequestFlag.STEPS_MADE_ON_NODE.bit());
     Job runs = started(waits, fixture.state().facts().now(), NodeName.of("n3"));
-    assertEquals(0, savedAlone(fixture, runs).bitFlags() & RequestFlag.STEPS_MADE_ON_NODE);
+    assertEquals(0, savedAlone(fixture, runs).bitFlags() & RequestFlag.STEPS_MADE_ON_NODE.bit());
     StateExport export = fixture.export(with(fixture.state(), runs));
     SavedJob expected =
         fixture.saved(later).toBuilder().startTime(runs.startTime().getEpochSecond()).build();
     export.note(expected);
     assertEquals(
         0,
-        export.of(expected).get(0).bitFlags() & RequestFlag.STEPS_MADE_ON_NODE,
+        export.of(expected).get(0).bitFlags() & RequestFlag.STEPS_MADE_ON_NODE.bit(),
         "it has started when slurmctld expected it to");
   }
 

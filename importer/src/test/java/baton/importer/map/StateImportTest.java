@@ -143,7 +143,7 @@ class StateImportTest {
   void nodesAndPartitionsAreAsTheyWereLast(String release) {
     ImportedFixture fixture = ImportedFixture.of(release);
     Node drained = fixture.state().nodes().require(NodeName.of("n3"));
-    assertTrue((drained.flags() & NodeFlag.DRAIN) != 0);
+    assertTrue(NodeFlag.DRAIN.isIn(drained.flags()));
     assertEquals("fan broken", drained.reason());
     Node changed = fixture.state().nodes().require(NodeName.of("n2"));
     assertEquals("a comment", changed.comment());

@@ -202,7 +202,7 @@ class StepExportTest {
   }
 
   private static Job cancelled(Job job) {
-    return job.toBuilder().state(JobState.CANCELLED).stateFlags(JobFlag.COMPLETING).build();
+    return job.toBuilder().state(JobState.CANCELLED).stateFlags(JobFlag.COMPLETING.bit()).build();
   }
 
   private static List<SavedStep> steps(ClusterState state, Job job, List<SavedStep> was) {
@@ -275,25 +275,25 @@ class StepExportTest {
 
   @Test
   void anOverlappingStepUsesNothing() {
-    assertNothingUsed(savedWith(0, StepFlag.OVERLAP));
+    assertNothingUsed(savedWith(0, StepFlag.OVERLAP.bit()));
   }
 
   @Test
   void theShellOfSallocUsesNothing() {
-    SavedJob saved = savedWith(StepId.INTERACTIVE.value(), StepFlag.INTERACTIVE);
+    SavedJob saved = savedWith(StepId.INTERACTIVE.value(), StepFlag.INTERACTIVE.bit());
     assertNothingUsed(saved);
     assertEquals(List.of(), last(saved).gresAllocated());
   }
 
   @Test
   void anExternalLauncherUsesNothing() {
-    assertNothingUsed(savedWith(0, StepFlag.EXTERNAL_LAUNCHER));
+    assertNothingUsed(savedWith(0, StepFlag.EXTERNAL_LAUNCHER.bit()));
   }
 
   @Test
   void anExternalLauncherUsesNothingAfterATakeover() {
     ClusterState state = fixture.state();
-    SavedStep saved = last(savedWith(0, StepFlag.EXTERNAL_LAUNCHER));
+    SavedStep saved = last(savedWith(0, StepFlag.EXTERNAL_LAUNCHER.bit()));
     Step taken = new StepImport(new SavedGres(state.config()), now).of(job, saved);
     StepResources room =
         new StepResources(job, List.of(taken), state.nodes()::require, state.config());

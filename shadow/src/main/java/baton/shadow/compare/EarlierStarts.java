@@ -176,8 +176,8 @@ final class EarlierStarts {
             .filter(
                 one ->
                     one.cores().isEmpty()
-                        && !Reservations.has(
-                            one, ReservationFlag.MAGNETIC | ReservationFlag.FLOATING))
+                        && !Reservations.hasAny(
+                            one, ReservationFlag.MAGNETIC, ReservationFlag.FLOATING))
             .filter(one -> one.start().isBefore(end) && one.end().isAfter(now))
             .anyMatch(one -> Reservations.hasAny(one, nodes(job).toList()));
   }

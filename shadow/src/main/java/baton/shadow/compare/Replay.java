@@ -393,7 +393,7 @@ public final class Replay {
       return job.allocation().isEmpty()
           ? job
           : job.toBuilder()
-              .stateFlags(job.stateFlags() & ~JobFlag.COMPLETING)
+              .stateFlags(job.stateFlags() & ~JobFlag.COMPLETING.bit())
               .allocation(List.of())
               .completingNodes(List.of())
               .build();

@@ -1,5 +1,6 @@
 package baton.shadow.follow;
 
+import baton.controller.model.flag.AssociationManagerFlag;
 import baton.protocol.auth.Audience;
 import baton.protocol.error.SlurmError;
 import baton.protocol.message.AssociationManagerRequest;
@@ -45,8 +46,10 @@ public final class SlurmctldPoller {
   private static final long UNCHANGED = SlurmError.SLURM_NO_CHANGE_IN_DATA.wireNumber();
   private static final Duration PATIENCE = Duration.ofSeconds(30);
 
-  /** Associations, users and QOS. */
-  private static final long ALL_OF_ACCOUNTING = 0x7;
+  private static final long ALL_OF_ACCOUNTING =
+      AssociationManagerFlag.ASSOCIATIONS.bit()
+          | AssociationManagerFlag.USERS.bit()
+          | AssociationManagerFlag.QOS.bit();
 
   /**
    * So often it is asked whether slurm.conf was read again: answers to clients wait to be compared

@@ -73,11 +73,11 @@ public final class Forecast {
       Set.of("PrologSlurmctld", "EpilogSlurmctld", "SuspendProgram", "ResumeProgram");
 
   private static final long POWER =
-      NodeFlag.POWERED_DOWN
-          | NodeFlag.POWERING_DOWN
-          | NodeFlag.POWER_DOWN
-          | NodeFlag.POWERING_UP
-          | NodeFlag.POWER_UP;
+      NodeFlag.POWERED_DOWN.bit()
+          | NodeFlag.POWERING_DOWN.bit()
+          | NodeFlag.POWER_DOWN.bit()
+          | NodeFlag.POWERING_UP.bit()
+          | NodeFlag.POWER_UP.bit();
 
   private final ClusterState begin;
   private final Instant from;
@@ -248,7 +248,8 @@ public final class Forecast {
               believed.toBuilder()
                   .baseState(isNew ? NodeState.IDLE : believed.baseState())
                   .flags(
-                      believed.flags() & ~(POWER | NodeFlag.NO_RESPOND | NodeFlag.REBOOT_REQUESTED))
+                      believed.flags()
+                          & ~(POWER | NodeFlag.NO_RESPOND.bit() | NodeFlag.REBOOT_REQUESTED.bit()))
                   .build());
     }
     return state;
@@ -372,7 +373,7 @@ public final class Forecast {
     for (Reservation one : world.reservations().values()) {
       boolean isIdle =
           world.pendingJobs().isEmpty() || now.isAfter(lastProgress.plus(LONGEST_REPEAT));
-      if (!isIdle || !Reservations.has(one, ReservationFlag.REPEATING)) {
+      if (!isIdle || !Reservations.hasAny(one, ReservationFlag.REPEATING)) {
         times.add(one.start());
         times.add(one.end());
       }

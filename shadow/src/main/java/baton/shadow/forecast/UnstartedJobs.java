@@ -130,7 +130,7 @@ final class UnstartedJobs {
                   .request(request)
                   .reason(JobReason.NONE)
                   .eligibleTime(from)
-                  .stateFlags(component.stateFlags() & ~JobFlag.COMPLETING)
+                  .stateFlags(component.stateFlags() & ~JobFlag.COMPLETING.bit())
                   .allocation(List.of())
                   .completingNodes(List.of())
                   .build());

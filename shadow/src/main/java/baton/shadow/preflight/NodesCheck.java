@@ -154,12 +154,12 @@ public final class NodesCheck implements Check {
 
   /** Made by scontrol, or come by itself: it is taken over with all others. */
   private static boolean isDynamic(NodeInfo node) {
-    return (node.nodeState() & NodeFlag.DYNAMIC_NORM) != 0;
+    return NodeFlag.DYNAMIC_NORM.isIn(node.nodeState());
   }
 
   private static boolean isSilent(NodeInfo node) {
     return (node.nodeState() & NodeFlag.BASE_STATE) == DOWN
-        || (node.nodeState() & NodeFlag.NO_RESPOND) != 0;
+        || NodeFlag.NO_RESPOND.isIn(node.nodeState());
   }
 
   private static Optional<String> named(List<NodeInfo> nodes, Predicate<NodeInfo> which) {

@@ -519,7 +519,7 @@ class ReplayTest {
         (id, job) ->
             job.toBuilder()
                 .state(JobState.PENDING)
-                .stateFlags(JobFlag.COMPLETING)
+                .stateFlags(JobFlag.COMPLETING.bit())
                 .completingNodes(List.of(job.allocation().get(0).nodes().get(0).node()))
                 .restartCount(1)
                 .priority(0)

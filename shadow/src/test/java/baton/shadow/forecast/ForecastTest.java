@@ -139,7 +139,7 @@ final class ForecastTest {
         state.with(
             state.nodes().require(NODE).toBuilder()
                 .baseState(NodeState.UNKNOWN)
-                .flags(NodeFlag.NO_RESPOND)
+                .flags(NodeFlag.NO_RESPOND.bit())
                 .build());
     assertEquals(Map.of(), look().strange());
     assertEquals(1, look().started());
@@ -240,7 +240,7 @@ final class ForecastTest {
   @Test
   void aJobThatNeedsADrainedNodeIsNotBatonsFault() {
     JobId id = submit(job());
-    state = state.with(state.nodes().require(NODE).toBuilder().flags(NodeFlag.DRAIN).build());
+    state = state.with(state.nodes().require(NODE).toBuilder().flags(NodeFlag.DRAIN.bit()).build());
     Forecast.Outlook outlook = Forecast.of(state, NOW, Budget::unlimited);
     assertEquals(Map.of(), outlook.strange());
     assertEquals(Map.of(JobReason.NODE_NOT_AVAILABLE, List.of(id)), outlook.left());
@@ -341,7 +341,7 @@ final class ForecastTest {
     state =
         state.with(
             state.reservations().values().iterator().next().toBuilder()
-                .flags(ReservationFlag.DAILY)
+                .flags(ReservationFlag.DAILY.bit())
                 .build());
     for (int i = 0; i < 10; i++) {
       submit(job().reservation("course"));

@@ -65,7 +65,7 @@ final class NodesCheckTest {
         Verdict.WARN,
         "down or not answering: n[1-2]",
         node("n1").nodeState(DOWN),
-        node("n2").nodeState(IDLE | NodeFlag.NO_RESPOND));
+        node("n2").nodeState(IDLE | NodeFlag.NO_RESPOND.bit()));
     says(
         Verdict.WARN,
         "slurmd start time is in the future: n1",

@@ -180,7 +180,10 @@ final class HandbackTest {
         state -> {
           Node node = state.nodes().values().iterator().next();
           return state.with(
-              node.toBuilder().flags(NodeFlag.DRAIN).reason("runs job 9, which is gone").build());
+              node.toBuilder()
+                  .flags(NodeFlag.DRAIN.bit())
+                  .reason("runs job 9, which is gone")
+                  .build());
         };
     String refusal = assertThrows(MigrationRefused.class, this::handBack).getMessage();
     assertTrue(refusal.contains("runs job 9, which is gone"), refusal);

@@ -301,7 +301,7 @@ final class TakeoverTest {
   @Test
   void aDrainForARebootThatWasNotSavedWouldNeverEnd() throws Exception {
     site.stop = "rm '" + directory.resolve("running") + "'";
-    long asap = NodeFlag.DRAIN | NodeFlag.REBOOT_REQUESTED;
+    long asap = NodeFlag.DRAIN.bit() | NodeFlag.REBOOT_REQUESTED.bit();
     shownAs(NodeState.IDLE, asap, "soon").forEach(node -> assertNotEquals("soon", node.reason()));
   }
 

@@ -169,10 +169,10 @@ public record JobAssociation(
    */
   private static boolean isForOthers(Change change, Qos qos, JobRequest request) {
     boolean reserved = request.reservation() != null && !request.reservation().isEmpty();
-    if ((qos.flags() & QosFlag.REQUIRES_RESERVATION) != 0 && !reserved) {
+    if (QosFlag.REQUIRES_RESERVATION.isIn(qos.flags()) && !reserved) {
       return true;
     }
-    return (qos.flags() & QosFlag.RELATIVE) != 0
+    return QosFlag.RELATIVE.isIn(qos.flags())
         && change.partitions().values().stream()
             .anyMatch(one -> QosOrder.isOf(change.state(), one, qos));
   }

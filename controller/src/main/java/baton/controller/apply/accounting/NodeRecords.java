@@ -108,7 +108,7 @@ final class NodeRecords {
     told.add(node.name());
     Node shown =
         isMaintained(node.name())
-            ? node.toBuilder().flags(node.flags() | NodeFlag.MAINTENANCE).build()
+            ? node.toBuilder().flags(node.flags() | NodeFlag.MAINTENANCE.bit()).build()
             : node;
     NodeBilling billing =
         change.follows(AccountingRule.LOST_NODES_ARE_BILLED_BY_WEIGHTS)

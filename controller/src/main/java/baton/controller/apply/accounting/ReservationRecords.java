@@ -81,7 +81,7 @@ final class ReservationRecords {
   private static boolean isReplacement(Reservation before, Reservation now) {
     return before != null
         && now != null
-        && (now.flags() & ReservationFlag.NAMED_NODES) == 0
+        && !ReservationFlag.NAMED_NODES.isIn(now.flags())
         && before.nodes().size() == now.nodes().size()
         && before.equals(now.toBuilder().nodes(before.nodes()).build());
   }
@@ -89,7 +89,7 @@ final class ReservationRecords {
   /** It never begins: it is always so long ahead. */
   private boolean isFloating(Reservation reservation) {
     return reservation != null
-        && (reservation.flags() & ReservationFlag.FLOATING) != 0
+        && ReservationFlag.FLOATING.isIn(reservation.flags())
         && change.follows(AccountingRule.RESERVATIONS_KEEP_THEIR_RECORDS);
   }
 

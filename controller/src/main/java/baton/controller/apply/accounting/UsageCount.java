@@ -208,7 +208,7 @@ public final class UsageCount {
   }
 
   private static boolean boots(Change change, Job job) {
-    return (job.stateFlags() & JobFlag.POWER_UP_NODE) != 0
+    return JobFlag.POWER_UP_NODE.isIn(job.stateFlags())
         && change.follows(AccountingRule.USAGE_IS_OF_WHAT_JOBS_HAD);
   }
 
@@ -225,7 +225,7 @@ public final class UsageCount {
     }
     for (QosUsage one : usages.qos().values()) {
       Qos qos = change.accounting().qos().get(one.qos()).orElse(null);
-      if (qos == null || (qos.flags() & QosFlag.NO_DECAY) == 0) {
+      if (qos == null || !QosFlag.NO_DECAY.isIn(qos.flags())) {
         Usage left = kept(change, UsageSums.times(one.usage(), factor));
         usages = usages.with(one.toBuilder().usage(left).build());
       }
@@ -255,7 +255,7 @@ public final class UsageCount {
     Usage used = UsageSums.times(each, faded * factor);
     Usages usages = with(change, change.usages(), job.associationId(), used);
     for (Qos qos : QosOrder.of(change.state(), job.partition(), job.qosId())) {
-      boolean stays = (qos.flags() & QosFlag.NO_DECAY) != 0;
+      boolean stays = QosFlag.NO_DECAY.isIn(qos.flags());
       Usage more = stays ? UsageSums.times(each, seconds * factor) : used;
       usages = with(change, usages, qos.id(), more);
     }

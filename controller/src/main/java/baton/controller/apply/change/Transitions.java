@@ -11,7 +11,10 @@ import baton.controller.rules.job.JobLifecycle;
 public final class Transitions {
   /** What only a job that runs can be. */
   public static final long OF_A_RUN =
-      JobFlag.CONFIGURING | JobFlag.POWER_UP_NODE | JobFlag.STOPPED | JobFlag.SIGNALING;
+      JobFlag.CONFIGURING.bit()
+          | JobFlag.POWER_UP_NODE.bit()
+          | JobFlag.STOPPED.bit()
+          | JobFlag.SIGNALING.bit();
 
   private Transitions() {}
 
@@ -29,7 +32,8 @@ public final class Transitions {
         case ENDS -> next.endTime(change.now());
         case ENDED_WHEN_SUSPENDED -> next.endTime(job.suspendTime());
         case STOPS_OR_GOES_ON -> next.suspendTime(change.now());
-        case NODES_CLEAN_UP -> next.stateFlags((job.stateFlags() & ~OF_A_RUN) | JobFlag.COMPLETING);
+        case NODES_CLEAN_UP ->
+            next.stateFlags((job.stateFlags() & ~OF_A_RUN) | JobFlag.COMPLETING.bit());
         case COUNTS -> change.count(counted(change, job, to));
       }
     }
@@ -38,7 +42,9 @@ public final class Transitions {
     if (endsWaiting && change.follows(JobRule.ENDED_JOBS_ARE_NOT_HELD)) {
       next.stateFlags(
           job.stateFlags()
-              & ~(JobFlag.SPECIAL_EXIT | JobFlag.REQUEUE_HOLD | JobFlag.RESERVATION_DELETED));
+              & ~(JobFlag.SPECIAL_EXIT.bit()
+                  | JobFlag.REQUEUE_HOLD.bit()
+                  | JobFlag.RESERVATION_DELETED.bit()));
     }
     return next.state(to);
   }

@@ -19,7 +19,7 @@ public final class Draining {
         || (NodeLifecycle.has(node, NodeFlag.DRAIN) && !NodeReasons.isTemporary(change, node))) {
       return;
     }
-    Node.Builder next = node.toBuilder().flags(node.flags() | NodeFlag.DRAIN);
+    Node.Builder next = node.toBuilder().flags(node.flags() | NodeFlag.DRAIN.bit());
     if (node.reason() == null
         || node.reason().startsWith(NOT_RESPONDING)
         || NodeReasons.isTemporary(change, node)) {

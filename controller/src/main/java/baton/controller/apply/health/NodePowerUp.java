@@ -19,7 +19,7 @@ import java.util.List;
 
 /** Nodes that are powered up for the jobs that got them. */
 public final class NodePowerUp {
-  public static final long OFF = NodeFlag.POWERED_DOWN | NodeFlag.POWERING_DOWN;
+  public static final long OFF = NodeFlag.POWERED_DOWN.bit() | NodeFlag.POWERING_DOWN.bit();
 
   private NodePowerUp() {}
 
@@ -29,7 +29,7 @@ public final class NodePowerUp {
     boolean waits = false;
     for (NodeName name : nodes) {
       Node node = change.node(name);
-      waits |= NodeLifecycle.has(node, NodeFlag.POWERED_DOWN | NodeFlag.POWERING_UP);
+      waits |= NodeLifecycle.hasAny(node, NodeFlag.POWERED_DOWN, NodeFlag.POWERING_UP);
       if (NodeLifecycle.has(node, NodeFlag.POWERED_DOWN)) {
         off.add(name);
         change.put(comingUp(node, change.now()));
@@ -43,7 +43,7 @@ public final class NodePowerUp {
   public static boolean areUp(Change change, Job job) {
     return job.allocation().get(0).nodes().stream()
         .map(share -> change.node(share.node()))
-        .noneMatch(node -> NodeLifecycle.has(node, OFF | NodeFlag.POWERING_UP));
+        .noneMatch(node -> NodeLifecycle.hasAny(node, OFF | NodeFlag.POWERING_UP.bit()));
   }
 
   /**
@@ -51,8 +51,9 @@ public final class NodePowerUp {
    * down.
    */
   public static boolean isOutdated(Node node, Instant bootTime) {
-    long moving = NodeFlag.POWERING_DOWN | NodeFlag.POWERING_UP | NodeFlag.REBOOT_ISSUED;
-    boolean moves = NodeLifecycle.has(node, moving);
+    long moving =
+        NodeFlag.POWERING_DOWN.bit() | NodeFlag.POWERING_UP.bit() | NodeFlag.REBOOT_ISSUED.bit();
+    boolean moves = NodeLifecycle.hasAny(node, moving);
     return moves
         && node.powerTime() != null
         && bootTime != null
@@ -65,8 +66,8 @@ public final class NodePowerUp {
       return;
     }
     for (Node node : List.copyOf(change.nodes().values())) {
-      if (NodeLifecycle.has(node, OFF | NodeFlag.POWERING_UP)) {
-        long flags = node.flags() & ~(OFF | NodeFlag.POWERING_UP);
+      if (NodeLifecycle.hasAny(node, OFF | NodeFlag.POWERING_UP.bit())) {
+        long flags = node.flags() & ~(OFF | NodeFlag.POWERING_UP.bit());
         change.put(node.toBuilder().flags(flags).powerTime(null).registrationOwed(true).build());
       }
     }
@@ -106,9 +107,9 @@ public final class NodePowerUp {
   }
 
   public static Node comingUp(Node node, Instant now) {
-    long flags = node.flags() & ~(NodeFlag.POWER_UP | NodeFlag.POWERED_DOWN);
+    long flags = node.flags() & ~(NodeFlag.POWER_UP.bit() | NodeFlag.POWERED_DOWN.bit());
     return node.toBuilder()
-        .flags(flags | NodeFlag.POWERING_UP | NodeFlag.NO_RESPOND)
+        .flags(flags | NodeFlag.POWERING_UP.bit() | NodeFlag.NO_RESPOND.bit())
         .powerTime(now)
         .build();
   }

@@ -53,6 +53,6 @@ public final class CronJobs {
   }
 
   public static JobRequest once(JobRequest request) {
-    return request.toBuilder().bitFlags(request.bitFlags() & ~RequestFlag.CRON_JOB).build();
+    return request.toBuilder().bitFlags(request.bitFlags() & ~RequestFlag.CRON_JOB.bit()).build();
   }
 }

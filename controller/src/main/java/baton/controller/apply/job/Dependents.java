@@ -217,10 +217,10 @@ public final class Dependents {
   }
 
   private static boolean isKilled(Change change, JobRequest request) {
-    if ((request.bitFlags() & RequestFlag.KILL_INVALID_DEPENDENCY) != 0) {
+    if (RequestFlag.KILL_INVALID_DEPENDENCY.isIn(request.bitFlags())) {
       return true;
     }
-    return (request.bitFlags() & RequestFlag.KEEP_INVALID_DEPENDENCY) == 0
+    return !RequestFlag.KEEP_INVALID_DEPENDENCY.isIn(request.bitFlags())
         && (Settings.KILL_INVALID_DEPEND.in(change.config())
             || (SchedulerParameters.KILL_INVALID_DEPEND.in(change.config())
                 && !change.follows(JobRule.ONLY_DEPENDENCY_PARAMETERS_KILL)));

@@ -30,7 +30,7 @@ public final class FailedLaunch {
 
   /** True if it is a node that asks for the requeue, as it has given the launch up. */
   static boolean isMeant(RequeueJob command) {
-    return (command.flags() & JobFlag.LAUNCH_FAILED) != 0 && command.caller().operator();
+    return JobFlag.LAUNCH_FAILED.isIn(command.flags()) && command.caller().operator();
   }
 
   /**
@@ -56,7 +56,7 @@ public final class FailedLaunch {
     int failures = job.batchFailures() + 1;
     if (failures >= change.config().maxBatchRequeue()) {
       next.batchFailures(0)
-          .stateFlags(job.stateFlags() | JobFlag.REQUEUE_HOLD)
+          .stateFlags(job.stateFlags() | JobFlag.REQUEUE_HOLD.bit())
           .priority(0)
           .reason(JobReason.MAX_REQUEUE)
           .stateDescription("launch failure limit exceeded requeued held");

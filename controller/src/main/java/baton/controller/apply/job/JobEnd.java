@@ -138,7 +138,7 @@ public final class JobEnd {
     StepEnds.givenUp(change, job);
     Steps.endAll(change, job);
     Job ended = change.job(job.id());
-    Job.Builder done = ended.toBuilder().stateFlags(ended.stateFlags() & ~JobFlag.COMPLETING);
+    Job.Builder done = ended.toBuilder().stateFlags(ended.stateFlags() & ~JobFlag.COMPLETING.bit());
     if (job.state() == JobState.PENDING) {
       NextRun.makeNew(change, done);
     } else if (!NextRun.byExitCode(change, job, done)) {

@@ -40,14 +40,14 @@ public final class JobLaunch {
     if (prologRuns || !NodePowerUp.areUp(change, job)) {
       return;
     }
-    boolean booted = (job.stateFlags() & JobFlag.POWER_UP_NODE) != 0;
+    boolean booted = JobFlag.POWER_UP_NODE.isIn(job.stateFlags());
     if (!booted && !change.follows(JobRule.TIME_WAITS_FOR_NODES)) {
       launch(change, job);
       return;
     }
     change.put(
         job.toBuilder()
-            .stateFlags(job.stateFlags() & ~JobFlag.POWER_UP_NODE)
+            .stateFlags(job.stateFlags() & ~JobFlag.POWER_UP_NODE.bit())
             .startTime(booted ? change.now() : job.startTime())
             .endTime(endFromNow(change, job)));
     launch(change, change.job(job.id()));
@@ -156,7 +156,7 @@ public final class JobLaunch {
     boolean prolog = hasPrologAtAllocation(change);
     change.put(
         job.toBuilder()
-            .stateFlags(job.stateFlags() & ~JobFlag.CONFIGURING)
+            .stateFlags(job.stateFlags() & ~JobFlag.CONFIGURING.bit())
             .reason(prolog && !isNotHeld(change) ? JobReason.PROLOG : JobReason.NONE)
             .prologNodes(prolog ? nodes : List.of())
             .launchState(batch ? LaunchState.OWED : LaunchState.NONE)

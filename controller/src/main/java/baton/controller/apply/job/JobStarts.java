@@ -220,8 +220,8 @@ public final class JobStarts {
     boolean hasProlog = ControllerScripts.hasProlog(change);
     boolean boots = NodePowerUp.wake(change, job.id(), nodes);
     boolean waits = hasProlog || boots;
-    long flags = job.stateFlags() & ~JobFlag.RESERVATION_DELETED;
-    flags |= (waits ? JobFlag.CONFIGURING : 0) | (boots ? JobFlag.POWER_UP_NODE : 0);
+    long flags = job.stateFlags() & ~JobFlag.RESERVATION_DELETED.bit();
+    flags |= (waits ? JobFlag.CONFIGURING.bit() : 0) | (boots ? JobFlag.POWER_UP_NODE.bit() : 0);
     long limitMinutes = RunLimit.minutes(change, job, partition);
     Instant end = RunLimit.endAfter(now, limitMinutes);
     Job there = withoutResult(change, Alternatives.inPartition(change, job, start.partition()));

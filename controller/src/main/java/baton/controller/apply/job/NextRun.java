@@ -170,7 +170,7 @@ public final class NextRun {
         .restartCount(nextCount(change, job))
         .warnSent(false);
     if (held) {
-      next.stateFlags(next.build().stateFlags() | JobFlag.SPECIAL_EXIT)
+      next.stateFlags(next.build().stateFlags() | JobFlag.SPECIAL_EXIT.bit())
           .reason(JobReason.HELD_BY_USER)
           .priority(0);
     }

@@ -46,9 +46,9 @@ public final class Requeueing {
       next.nothingLate(change.follows(JobRule.UNANSWERED_LAUNCHES_ARE_OVER));
     } else {
       heldIfAsked(next, command.flags());
-      if (heldByRule && (command.flags() & JobFlag.REQUEUE_HOLD) == 0) {
+      if (heldByRule && !JobFlag.REQUEUE_HOLD.isIn(command.flags())) {
         // slurmd of 22.05 decides by itself whether it is held
-        FailedLaunch.hold(change, next, (command.flags() & JobFlag.NO_ENVIRONMENT) != 0);
+        FailedLaunch.hold(change, next, JobFlag.NO_ENVIRONMENT.isIn(command.flags()));
       }
     }
     if (holding) {
@@ -114,7 +114,7 @@ public final class Requeueing {
     boolean tooOften = failures >= change.config().maxBatchRequeue();
     Job.Builder next = job.toBuilder().batchFailures(tooOften ? 0 : failures);
     if (tooOften) {
-      next.stateFlags(job.stateFlags() | JobFlag.REQUEUE_HOLD)
+      next.stateFlags(job.stateFlags() | JobFlag.REQUEUE_HOLD.bit())
           .priority(0)
           .reason(JobReason.MAX_REQUEUE)
           .stateDescription(null);
@@ -176,15 +176,15 @@ public final class Requeueing {
   }
 
   private static void heldIfAsked(Job.Builder next, long flags) {
-    if ((flags & JobFlag.SPECIAL_EXIT) != 0) {
-      next.stateFlags(next.build().stateFlags() | JobFlag.SPECIAL_EXIT)
+    if (JobFlag.SPECIAL_EXIT.isIn(flags)) {
+      next.stateFlags(next.build().stateFlags() | JobFlag.SPECIAL_EXIT.bit())
           .stateDescription(SPECIAL_EXIT);
     }
-    if ((flags & JobFlag.REQUEUE_HOLD) != 0) {
-      boolean launchFailed = (flags & JobFlag.LAUNCH_FAILED) != 0;
+    if (JobFlag.REQUEUE_HOLD.isIn(flags)) {
+      boolean launchFailed = JobFlag.LAUNCH_FAILED.isIn(flags);
       next.stateDescription(launchFailed ? "launch failed requeued held" : HELD);
     }
-    if ((flags & (JobFlag.SPECIAL_EXIT | JobFlag.REQUEUE_HOLD)) != 0) {
+    if ((flags & (JobFlag.SPECIAL_EXIT.bit() | JobFlag.REQUEUE_HOLD.bit())) != 0) {
       next.reason(JobReason.HELD_BY_USER).priority(0);
     }
   }

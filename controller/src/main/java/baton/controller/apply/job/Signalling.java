@@ -87,9 +87,9 @@ public final class Signalling {
     if (job == null || !tells || job.restartCount() != effect.restartCount()) {
       return;
     }
-    long without = job.stateFlags() & ~(JobFlag.STOPPED | JobFlag.SIGNALING);
+    long without = job.stateFlags() & ~(JobFlag.STOPPED.bit() | JobFlag.SIGNALING.bit());
     boolean stopped = effect.signal() == SIGSTOP && JobLifecycle.isRunning(job);
-    change.put(job.toBuilder().stateFlags(stopped ? without | JobFlag.STOPPED : without));
+    change.put(job.toBuilder().stateFlags(stopped ? without | JobFlag.STOPPED.bit() : without));
   }
 
   private static Reply cancel(Change change, SignalJob command, Job job) {
@@ -113,10 +113,10 @@ public final class Signalling {
     }
     boolean flow = command.signal() == SIGSTOP || command.signal() == SIGCONT;
     if (flow) {
-      if ((job.stateFlags() & JobFlag.SIGNALING) != 0) {
+      if (JobFlag.SIGNALING.isIn(job.stateFlags())) {
         return Reply.rejected(SlurmError.ESLURM_TRANSITION_STATE_NO_UPDATE);
       }
-      change.put(job.toBuilder().stateFlags(job.stateFlags() | JobFlag.SIGNALING));
+      change.put(job.toBuilder().stateFlags(job.stateFlags() | JobFlag.SIGNALING.bit()));
     }
     List<NodeName> nodes =
         batchOnly

@@ -55,7 +55,7 @@ public final class NodeHealth {
     }
     boolean wasSilent = NodeLifecycle.has(node, NodeFlag.NO_RESPOND);
     boolean unknown = node.baseState() == NodeState.UNKNOWN;
-    next.flags(node.flags() & ~NodeFlag.NO_RESPOND).silentSince(null);
+    next.flags(node.flags() & ~NodeFlag.NO_RESPOND.bit()).silentSince(null);
     if (wasSilent && unknown) {
       // Its state is told by a registration, not by a ping.
       next.registrationOwed(true);
@@ -64,7 +64,7 @@ public final class NodeHealth {
       change.put(next.build());
       return;
     }
-    boolean serves = (node.flags() & (NodeFlag.DRAIN | NodeFlag.FAIL)) == 0;
+    boolean serves = (node.flags() & (NodeFlag.DRAIN.bit() | NodeFlag.FAIL.bit())) == 0;
     NodeTransitions.bring(change, serves ? NodeReasons.up(change, next) : next, NodeState.IDLE);
   }
 
@@ -93,7 +93,7 @@ public final class NodeHealth {
   private static void silent(Change change, NodeSilence silence) {
     Node node = change.node(silence.node());
     if (node != null && !heardSince(node, silence.askedTime()) && !isOff(change, node)) {
-      Node.Builder next = node.toBuilder().flags(node.flags() | NodeFlag.NO_RESPOND);
+      Node.Builder next = node.toBuilder().flags(node.flags() | NodeFlag.NO_RESPOND.bit());
       boolean wasHeard = !NodeLifecycle.has(node, NodeFlag.NO_RESPOND);
       if (change.follows(NodeRule.SILENCE_BEGINS_WITH_A_QUESTION) && wasHeard) {
         next.silentSince(silence.askedTime());
@@ -104,7 +104,7 @@ public final class NodeHealth {
 
   /** It was asked before it was powered down. */
   private static boolean isOff(Change change, Node node) {
-    return NodeLifecycle.has(node, NodePowerUp.OFF)
+    return NodeLifecycle.hasAny(node, NodePowerUp.OFF)
         && change.follows(NodeRule.POWER_AND_REBOOT_STATES_END);
   }
 

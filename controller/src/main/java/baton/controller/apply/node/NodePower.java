@@ -39,10 +39,10 @@ import java.util.function.Predicate;
 public final class NodePower {
   private static final long IN_MOTION =
       NodePowerUp.OFF
-          | NodeFlag.POWERING_UP
-          | NodeFlag.REBOOT_ISSUED
-          | NodeFlag.REBOOT_REQUESTED
-          | NodeFlag.COMPLETING;
+          | NodeFlag.POWERING_UP.bit()
+          | NodeFlag.REBOOT_ISSUED.bit()
+          | NodeFlag.REBOOT_REQUESTED.bit()
+          | NodeFlag.COMPLETING.bit();
   private static final Duration MINUTE = Duration.ofMinutes(1);
 
   private NodePower() {}
@@ -82,7 +82,7 @@ public final class NodePower {
     Set<NodeName> busy = new HashSet<>();
     for (Node node : nodes) {
       boolean free = holdings.apply(node.name()).isEmpty();
-      if (NodeLifecycle.isAvailable(node) && !NodeLifecycle.has(node, IN_MOTION)) {
+      if (NodeLifecycle.isAvailable(node) && !NodeLifecycle.hasAny(node, IN_MOTION)) {
         (free ? usable : busy).add(node.name());
       }
       if (NodeLifecycle.has(node, NodeFlag.POWERING_DOWN)) {
@@ -104,12 +104,17 @@ public final class NodePower {
           node -> excluded.contains(node.name()) && !NodeLifecycle.has(node, NodeFlag.POWER_DOWN));
     }
     idle =
-        atMost(idle, saving.rate(PowerSettings.SUSPEND_RATE), nodes, NodeFlag.POWERING_DOWN, now);
+        atMost(
+            idle,
+            saving.rate(PowerSettings.SUSPEND_RATE),
+            nodes,
+            NodeFlag.POWERING_DOWN.bit(),
+            now);
     Setting<Long> resumeRate =
         follows.test(NodeRule.RESUME_RATE_DEFAULTS_TO_300)
             ? PowerSettings.RESUME_RATE
             : PowerSettings.RESUME_RATE_BEFORE_V5;
-    asked = atMost(asked, saving.rate(resumeRate), nodes, NodeFlag.POWERING_UP, now);
+    asked = atMost(asked, saving.rate(resumeRate), nodes, NodeFlag.POWERING_UP.bit(), now);
     return new Due(idle, off, late, asked);
   }
 
@@ -122,7 +127,7 @@ public final class NodePower {
   private static boolean isIdle(PowerSaving saving, Node node, Instant now) {
     boolean steady =
         (node.baseState() == NodeState.IDLE || node.baseState() == NodeState.DOWN)
-            && !NodeLifecycle.has(node, IN_MOTION);
+            && !NodeLifecycle.hasAny(node, IN_MOTION);
     Optional<Duration> time = saving.idleTime(node.name());
     boolean unused =
         time.isPresent()
@@ -139,7 +144,7 @@ public final class NodePower {
     }
     long recent =
         all.stream()
-            .filter(node -> NodeLifecycle.has(node, flag) && node.powerTime() != null)
+            .filter(node -> NodeLifecycle.hasAny(node, flag) && node.powerTime() != null)
             .filter(node -> node.powerTime().plus(MINUTE).isAfter(now))
             .count();
     return some.subList(0, (int) Math.min(some.size(), Math.max(0, rate - recent)));
@@ -172,11 +177,14 @@ public final class NodePower {
   }
 
   static void isOff(Change change, Node node) {
-    long silent = change.follows(NodeRule.POWER_AND_REBOOT_STATES_END) ? NodeFlag.NO_RESPOND : 0;
-    long flags = node.flags() & ~(NodeFlag.POWERING_DOWN | NodeFlag.INVALID_REGISTRATION | silent);
+    long silent =
+        change.follows(NodeRule.POWER_AND_REBOOT_STATES_END) ? NodeFlag.NO_RESPOND.bit() : 0;
+    long flags =
+        node.flags()
+            & ~(NodeFlag.POWERING_DOWN.bit() | NodeFlag.INVALID_REGISTRATION.bit() | silent);
     Node off =
         NodeAddresses.poweredDown(change, node).toBuilder()
-            .flags(flags | NodeFlag.POWERED_DOWN)
+            .flags(flags | NodeFlag.POWERED_DOWN.bit())
             .lastBusy(null)
             .powerTime(null)
             .build();
@@ -184,10 +192,12 @@ public final class NodePower {
   }
 
   private static void isLate(Change change, Node node) {
-    long flags = node.flags() & ~(NodeFlag.DRAIN | NodeFlag.POWER_DOWN | NodeFlag.POWERING_UP);
+    long flags =
+        node.flags()
+            & ~(NodeFlag.DRAIN.bit() | NodeFlag.POWER_DOWN.bit() | NodeFlag.POWERING_UP.bit());
     change.put(
         NodeAddresses.withoutInstance(change, node).toBuilder()
-            .flags(flags | NodeFlag.POWERED_DOWN)
+            .flags(flags | NodeFlag.POWERED_DOWN.bit())
             .reason(null)
             .lastBusy(null)
             .powerTime(null)
@@ -202,13 +212,13 @@ public final class NodePower {
         change.follows(NodeRule.POWER_GOES_AT_ONCE)
             && SlurmctldParameters.IDLE_ON_NODE_SUSPEND.in(change.config());
     long gone =
-        NodeFlag.POWER_DOWN
-            | NodeFlag.NO_RESPOND
-            | (asked || anew ? NodeFlag.DRAIN : 0)
-            | (anew ? NodeFlag.FAIL : 0);
+        NodeFlag.POWER_DOWN.bit()
+            | NodeFlag.NO_RESPOND.bit()
+            | (asked || anew ? NodeFlag.DRAIN.bit() : 0)
+            | (anew ? NodeFlag.FAIL.bit() : 0);
     Node.Builder next =
         node.toBuilder()
-            .flags((node.flags() & ~gone) | NodeFlag.POWERING_DOWN)
+            .flags((node.flags() & ~gone) | NodeFlag.POWERING_DOWN.bit())
             .powerTime(change.now());
     if (anew && NodeLifecycle.isDown(node)) {
       NodeTransitions.bring(change, next, NodeState.IDLE);
@@ -226,12 +236,14 @@ public final class NodePower {
     if (PowerSaving.of(change.config(), change.partitions().values()).isEmpty()) {
       return SlurmError.ESLURM_INVALID_NODE_STATE;
     }
-    if ((wanted & NodeFlag.POWER_DOWN) == 0) {
+    if (!NodeFlag.POWER_DOWN.isIn(wanted)) {
       boolean again = NodeLifecycle.has(node, NodeFlag.POWERING_UP);
       if (again || NodeLifecycle.has(node, NodeFlag.POWERED_DOWN)) {
-        long flags = node.flags() & ~NodeFlag.POWERING_UP;
+        long flags = node.flags() & ~NodeFlag.POWERING_UP.bit();
         change.put(
-            node.toBuilder().flags(flags | NodeFlag.POWERED_DOWN | NodeFlag.POWER_UP).build());
+            node.toBuilder()
+                .flags(flags | NodeFlag.POWERED_DOWN.bit() | NodeFlag.POWER_UP.bit())
+                .build());
       }
       return null;
     }
@@ -239,19 +251,19 @@ public final class NodePower {
     if (NodeLifecycle.has(node, NodeFlag.POWERING_DOWN)) {
       return null;
     }
-    if ((wanted & NodeFlag.POWERED_DOWN) != 0) {
+    if (NodeFlag.POWERED_DOWN.isIn(wanted)) {
       if (!change.follows(NodeRule.NODES_FAIL_TOGETHER)) {
         NodeFailure.endJobsOn(change, node.name());
       }
-    } else if ((wanted & NodeFlag.POWER_DRAIN) != 0) {
+    } else if (NodeFlag.POWER_DRAIN.isIn(wanted)) {
       Draining.drain(change, node.name(), "POWER_DOWN_ASAP");
     }
     Node now = change.node(node.name());
     boolean forced =
-        (wanted & NodeFlag.POWERED_DOWN) != 0 && change.follows(NodeRule.POWER_GOES_AT_ONCE);
+        NodeFlag.POWERED_DOWN.isIn(wanted) && change.follows(NodeRule.POWER_GOES_AT_ONCE);
     boolean stops = forced || NodeLifecycle.isDown(now);
-    long gone = NodeFlag.POWERED_DOWN | (stops ? NodeFlag.POWERING_UP : 0);
-    change.put(now.toBuilder().flags((now.flags() & ~gone) | NodeFlag.POWER_DOWN).build());
+    long gone = NodeFlag.POWERED_DOWN.bit() | (stops ? NodeFlag.POWERING_UP.bit() : 0);
+    change.put(now.toBuilder().flags((now.flags() & ~gone) | NodeFlag.POWER_DOWN.bit()).build());
     return null;
   }
 

@@ -27,7 +27,8 @@ public final class NodeTransitions {
     switch (consequence) {
       case IS_IDLE_ANEW -> change.put(next.lastBusy(change.now()).build());
       case IS_LEFT_ALONE -> {
-        long kept = change.follows(NodeRule.FUTURE_NODES_STAY_DYNAMIC) ? NodeFlag.DYNAMIC_NORM : 0;
+        long kept =
+            change.follows(NodeRule.FUTURE_NODES_STAY_DYNAMIC) ? NodeFlag.DYNAMIC_NORM.bit() : 0;
         change.put(next.flags(node.flags() & kept).build());
       }
       case LOSES_JOBS -> {

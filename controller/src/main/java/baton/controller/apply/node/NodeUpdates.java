@@ -31,9 +31,9 @@ import java.util.Set;
 /** scontrol update NodeName=…: states, reasons and the rest that an administrator sets. */
 public final class NodeUpdates {
 
-  private static final long DRAIN_OR_FAIL = NodeFlag.DRAIN | NodeFlag.FAIL;
-  private static final long POWER = NodeFlag.POWER_UP | NodeFlag.POWER_DOWN;
-  private static final long FORCED_DOWN = NodeFlag.POWER_DOWN | NodeFlag.POWERED_DOWN;
+  private static final long DRAIN_OR_FAIL = NodeFlag.DRAIN.bit() | NodeFlag.FAIL.bit();
+  private static final long POWER = NodeFlag.POWER_UP.bit() | NodeFlag.POWER_DOWN.bit();
+  private static final long FORCED_DOWN = NodeFlag.POWER_DOWN.bit() | NodeFlag.POWERED_DOWN.bit();
 
   private NodeUpdates() {}
 
@@ -54,7 +54,7 @@ public final class NodeUpdates {
     if (unreadable) {
       return Reply.rejected(SlurmError.ESLURM_INVALID_NODE_NAME);
     }
-    if (command.state() == NodeFlag.RESUME) {
+    if (command.state() == NodeFlag.RESUME.bit()) {
       Triggers.resumed(change, command.nodes());
     }
     if (change.follows(NodeRule.NODES_FAIL_TOGETHER)) {
@@ -102,7 +102,7 @@ public final class NodeUpdates {
   /** Nodes that are drained before they have booted, or powered down by force. */
   private static List<NodeName> losingTheirJobs(Change change, UpdateNodes command) {
     long wanted = command.state();
-    boolean drains = wanted == NodeFlag.DRAIN || wanted == NodeFlag.FAIL;
+    boolean drains = wanted == NodeFlag.DRAIN.bit() || wanted == NodeFlag.FAIL.bit();
     boolean forces =
         wanted != NoVal.NO_VAL
             && (wanted & FORCED_DOWN) == FORCED_DOWN
@@ -228,8 +228,8 @@ public final class NodeUpdates {
   private static boolean isAnother(long state, Node node) {
     boolean same =
         (state == NodeState.DOWN.value() && NodeLifecycle.isDown(node))
-            || ((state == NodeFlag.DRAIN || state == NodeFlag.FAIL)
-                && NodeLifecycle.has(node, state));
+            || ((state == NodeFlag.DRAIN.bit() || state == NodeFlag.FAIL.bit())
+                && NodeLifecycle.hasAny(node, state));
     return state != NoVal.NO_VAL && !same;
   }
 
@@ -277,18 +277,18 @@ public final class NodeUpdates {
   private static SlurmError changed(Change change, UpdateNodes command, NodeName name) {
     Node node = change.node(name);
     long wanted = command.state();
-    if (wanted == NodeFlag.RESUME) {
+    if (wanted == NodeFlag.RESUME.bit()) {
       return Resuming.resume(change, node);
     }
     boolean invalid = NodeLifecycle.has(node, NodeFlag.INVALID_REGISTRATION);
-    boolean unsuitable = wanted == NodeFlag.UNDRAIN || wanted == NodeState.IDLE.value();
+    boolean unsuitable = wanted == NodeFlag.UNDRAIN.bit() || wanted == NodeState.IDLE.value();
     if (invalid && unsuitable) {
       return SlurmError.ESLURM_INVALID_NODE_STATE;
     }
-    if (wanted == NodeFlag.UNDRAIN) {
+    if (wanted == NodeFlag.UNDRAIN.bit()) {
       return Resuming.undrain(change, node);
     }
-    if (wanted == NodeFlag.DRAIN || wanted == NodeFlag.FAIL) {
+    if (wanted == NodeFlag.DRAIN.bit() || wanted == NodeFlag.FAIL.bit()) {
       change.put(node.toBuilder().flags((node.flags() & ~DRAIN_OR_FAIL) | wanted).build());
       return null;
     }
@@ -302,11 +302,11 @@ public final class NodeUpdates {
     if (wanted == NodeState.FUTURE.value()) {
       return future(change, node);
     }
-    if (wanted == NodeFlag.REBOOT_CANCEL) {
+    if (wanted == NodeFlag.REBOOT_CANCEL.bit()) {
       return Reboots.cancel(change, node);
     }
-    if (wanted == NodeFlag.NO_RESPOND) {
-      change.put(node.toBuilder().flags(node.flags() | NodeFlag.NO_RESPOND).build());
+    if (wanted == NodeFlag.NO_RESPOND.bit()) {
+      change.put(node.toBuilder().flags(node.flags() | NodeFlag.NO_RESPOND.bit()).build());
       return null;
     }
     return (wanted & POWER) == 0

@@ -32,17 +32,18 @@ import java.util.List;
 public final class Reboots {
 
   private static final long PASSED_OVER =
-      NodeFlag.REBOOT_REQUESTED
-          | NodeFlag.REBOOT_ISSUED
-          | NodeFlag.POWER_DOWN
-          | NodeFlag.POWERED_DOWN
-          | NodeFlag.POWERING_DOWN;
+      NodeFlag.REBOOT_REQUESTED.bit()
+          | NodeFlag.REBOOT_ISSUED.bit()
+          | NodeFlag.POWER_DOWN.bit()
+          | NodeFlag.POWERED_DOWN.bit()
+          | NodeFlag.POWERING_DOWN.bit();
 
   private Reboots() {}
 
   /** True if a node is not rebooted as it is: it is off, or rebooting already. */
   public static boolean isPassedOver(Node node, boolean force) {
-    return node.baseState() == NodeState.FUTURE || (!force && NodeLifecycle.has(node, PASSED_OVER));
+    return node.baseState() == NodeState.FUTURE
+        || (!force && NodeLifecycle.hasAny(node, PASSED_OVER));
   }
 
   public static Reply request(Change change, RebootNodes command) {
@@ -71,14 +72,14 @@ public final class Reboots {
       NodeFailure.endJobsOn(change, name);
     }
     Node node = change.node(name);
-    long flags = (node.flags() & ~PASSED_OVER) | NodeFlag.REBOOT_REQUESTED;
+    long flags = (node.flags() & ~PASSED_OVER) | NodeFlag.REBOOT_REQUESTED.bit();
     long nextState = command.nextState();
     String reason = command.reason() == null ? node.reason() : command.reason();
     if (command.soon() || command.force()) {
       if (!NodeLifecycle.has(node, NodeFlag.DRAIN)) {
-        nextState = NodeFlag.UNDRAIN | (nextState == NoVal.NO_VAL ? 0 : nextState);
+        nextState = NodeFlag.UNDRAIN.bit() | (nextState == NoVal.NO_VAL ? 0 : nextState);
       }
-      flags |= NodeFlag.DRAIN;
+      flags |= NodeFlag.DRAIN.bit();
       reason = reason == null ? "Reboot ASAP" : reason;
     }
     Node.Builder next = node.toBuilder().flags(flags).nextState(nextState);
@@ -100,10 +101,10 @@ public final class Reboots {
   }
 
   private static boolean isIdle(Node node, boolean free) {
-    long coming = NodeFlag.NO_RESPOND | NodeFlag.POWERING_UP;
+    long coming = NodeFlag.NO_RESPOND.bit() | NodeFlag.POWERING_UP.bit();
     return NodeLifecycle.has(node, NodeFlag.REBOOT_REQUESTED)
         && free
-        && (NodeLifecycle.isDown(node) || !NodeLifecycle.has(node, coming));
+        && (NodeLifecycle.isDown(node) || !NodeLifecycle.hasAny(node, coming));
   }
 
   private static boolean isLate(ClusterConfig config, Node node, Instant now) {
@@ -126,7 +127,7 @@ public final class Reboots {
   }
 
   private static void reboot(Change change, Node node) {
-    long flags = (node.flags() & ~NodeFlag.REBOOT_REQUESTED) | NodeFlag.REBOOT_ISSUED;
+    long flags = (node.flags() & ~NodeFlag.REBOOT_REQUESTED.bit()) | NodeFlag.REBOOT_ISSUED.bit();
     Node.Builder next = node.toBuilder().flags(flags).powerTime(change.now());
     NodeTransitions.bring(change, because(change, next, "reboot issued"), NodeState.DOWN);
     change.owe(
@@ -134,7 +135,7 @@ public final class Reboots {
   }
 
   private static void giveUp(Change change, Node node) {
-    long flags = node.flags() & ~(NodeFlag.REBOOT_ISSUED | NodeFlag.POWERING_UP);
+    long flags = node.flags() & ~(NodeFlag.REBOOT_ISSUED.bit() | NodeFlag.POWERING_UP.bit());
     Node.Builder next = node.toBuilder().flags(flags).powerTime(null);
     forget(change, node.name());
     NodeTransitions.bring(change, because(change, next, "reboot timed out"), NodeState.DOWN);
@@ -158,7 +159,7 @@ public final class Reboots {
   static void cameBack(Change change, Node node) {
     forget(change, node.name());
     boolean said = node.nextState() != NoVal.NO_VAL;
-    long gone = NodeFlag.REBOOT_ISSUED | (said ? NodeFlag.DRAIN : 0);
+    long gone = NodeFlag.REBOOT_ISSUED.bit() | (said ? NodeFlag.DRAIN.bit() : 0);
     Node.Builder next = node.toBuilder().flags(node.flags() & ~gone).nextState(NoVal.NO_VAL);
     if (staysDown(node)) {
       change.put(because(change, next, "reboot complete").build());
@@ -192,8 +193,8 @@ public final class Reboots {
 
   /** A node that is to be powered down is not rebooted. */
   static void abandon(Change change, Node node) {
-    long rebooting = NodeFlag.REBOOT_REQUESTED | NodeFlag.REBOOT_ISSUED;
-    if (!NodeLifecycle.has(node, rebooting)
+    long rebooting = NodeFlag.REBOOT_REQUESTED.bit() | NodeFlag.REBOOT_ISSUED.bit();
+    if (!NodeLifecycle.hasAny(node, rebooting)
         || !change.follows(NodeRule.POWER_AND_REBOOT_STATES_END)) {
       return;
     }
@@ -229,9 +230,8 @@ public final class Reboots {
     if (!NodeLifecycle.has(node, NodeFlag.REBOOT_REQUESTED)) {
       return SlurmError.ESLURM_INVALID_NODE_STATE;
     }
-    boolean drained =
-        node.nextState() != NoVal.NO_VAL && (node.nextState() & NodeFlag.UNDRAIN) != 0;
-    long gone = NodeFlag.REBOOT_REQUESTED | (drained ? NodeFlag.DRAIN : 0);
+    boolean drained = node.nextState() != NoVal.NO_VAL && NodeFlag.UNDRAIN.isIn(node.nextState());
+    long gone = NodeFlag.REBOOT_REQUESTED.bit() | (drained ? NodeFlag.DRAIN.bit() : 0);
     Node.Builder next = node.toBuilder().flags(node.flags() & ~gone).nextState(NoVal.NO_VAL);
     change.put(drained ? next.reason(null).build() : next.build());
     return null;

@@ -37,11 +37,11 @@ import java.util.Locale;
 /** A slurmd registers: is the node what slurm.conf says, and does it run what it should? */
 public final class Registration {
   private static final long NO_LONGER_STARTING =
-      NodeFlag.NO_RESPOND
-          | NodeFlag.POWERING_UP
-          | NodeFlag.POWERED_DOWN
-          | NodeFlag.POWERING_DOWN
-          | NodeFlag.INVALID_REGISTRATION;
+      NodeFlag.NO_RESPOND.bit()
+          | NodeFlag.POWERING_UP.bit()
+          | NodeFlag.POWERED_DOWN.bit()
+          | NodeFlag.POWERING_DOWN.bit()
+          | NodeFlag.INVALID_REGISTRATION.bit();
 
   private static final int CLOUD_MEMORY_PERCENT = 90;
 
@@ -150,7 +150,7 @@ public final class Registration {
 
   private static void refuse(Change change, NodeName name, String fault) {
     Node node = change.node(name);
-    change.put(node.toBuilder().flags(node.flags() | NodeFlag.INVALID_REGISTRATION).build());
+    change.put(node.toBuilder().flags(node.flags() | NodeFlag.INVALID_REGISTRATION.bit()).build());
     if (!NodeLifecycle.isDown(node) && !NodeLifecycle.has(node, NodeFlag.FAIL)) {
       Draining.drain(change, name, fault);
     }

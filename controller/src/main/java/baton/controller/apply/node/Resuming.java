@@ -16,8 +16,9 @@ import baton.protocol.type.NoVal;
  * returns its refusal, or null.
  */
 public final class Resuming {
-  private static final long DRAIN_OR_FAIL = NodeFlag.DRAIN | NodeFlag.FAIL;
-  private static final long REBOOTING = NodeFlag.REBOOT_REQUESTED | NodeFlag.REBOOT_ISSUED;
+  private static final long DRAIN_OR_FAIL = NodeFlag.DRAIN.bit() | NodeFlag.FAIL.bit();
+  private static final long REBOOTING =
+      NodeFlag.REBOOT_REQUESTED.bit() | NodeFlag.REBOOT_ISSUED.bit();
 
   private Resuming() {}
 
@@ -35,7 +36,7 @@ public final class Resuming {
       resumed(change, change.node(node.name()));
       return null;
     }
-    boolean resumable = isOut(node) || NodeLifecycle.has(node, DRAIN_OR_FAIL | REBOOTING);
+    boolean resumable = isOut(node) || NodeLifecycle.hasAny(node, DRAIN_OR_FAIL | REBOOTING);
     if (!resumable || NodeLifecycle.has(node, NodeFlag.INVALID_REGISTRATION)) {
       return SlurmError.ESLURM_INVALID_NODE_STATE;
     }
@@ -62,7 +63,7 @@ public final class Resuming {
   }
 
   static SlurmError undrain(Change change, Node node) {
-    change.put(asked(change, node.toBuilder().flags(node.flags() & ~NodeFlag.DRAIN)).build());
+    change.put(asked(change, node.toBuilder().flags(node.flags() & ~NodeFlag.DRAIN.bit())).build());
     return null;
   }
 
@@ -78,7 +79,7 @@ public final class Resuming {
 
   /** It gets work again once it has registered. */
   private static Node.Builder asked(Change change, Node.Builder next) {
-    return next.flags(unlessOff(change, next.flags() | NodeFlag.NO_RESPOND))
+    return next.flags(unlessOff(change, next.flags() | NodeFlag.NO_RESPOND.bit()))
         .lastResponse(change.now())
         .registrationOwed(true);
   }
@@ -87,6 +88,6 @@ public final class Resuming {
   private static long unlessOff(Change change, long flags) {
     boolean off =
         (flags & NodePowerUp.OFF) != 0 && change.follows(NodeRule.POWERED_DOWN_NODES_RESUME);
-    return off ? flags & ~NodeFlag.NO_RESPOND : flags;
+    return off ? flags & ~NodeFlag.NO_RESPOND.bit() : flags;
   }
 }

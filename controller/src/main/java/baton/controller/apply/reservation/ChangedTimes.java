@@ -61,9 +61,9 @@ final class ChangedTimes {
     if (given == NoVal.INFINITE) {
       return ReservationUpdates.YEAR_MINUTES;
     }
-    if ((asked & ReservationFlag.LONGER) != 0) {
+    if (ReservationFlag.LONGER.isIn(asked)) {
       return Counts.kept(before + given);
     }
-    return (asked & ReservationFlag.SHORTER) != 0 ? Math.max(0, before - given) : given;
+    return ReservationFlag.SHORTER.isIn(asked) ? Math.max(0, before - given) : given;
   }
 }

@@ -68,7 +68,7 @@ final class ReservationCreation {
     if (refusal == null) {
       refusal = ReservedLicenses.set(change, wanted, made);
     }
-    if (refusal == null && floats && Reservations.has(draft, ReservationFlag.REPEATING)) {
+    if (refusal == null && floats && Reservations.hasAny(draft, ReservationFlag.REPEATING)) {
       return RepeatFlags.floating(change);
     }
     if (refusal == null) {
@@ -120,7 +120,7 @@ final class ReservationCreation {
 
   private static SlurmError times(
       Instant now, ReservationChanges wanted, Reservation.Builder made) {
-    boolean floats = (made.build().flags() & ReservationFlag.FLOATING) != 0;
+    boolean floats = ReservationFlag.FLOATING.isIn(made.build().flags());
     Instant start = wanted.start() == null ? now : wanted.start();
     Instant earliest = now.minusSeconds(LATE_SECONDS);
     if (floats && start.isBefore(now)) {
@@ -143,7 +143,7 @@ final class ReservationCreation {
   private static SlurmError partition(
       Change change, ReservationChanges wanted, Reservation.Builder made) {
     boolean all = "ALL".equalsIgnoreCase(wanted.nodes());
-    boolean ofPartition = (made.build().flags() & ReservationFlag.PARTITION_NODES) != 0;
+    boolean ofPartition = ReservationFlag.PARTITION_NODES.isIn(made.build().flags());
     String name = wanted.partition() == null ? "" : wanted.partition();
     if (name.isEmpty()) {
       return ofPartition ? SlurmError.ESLURM_INVALID_PARTITION_NAME : null;

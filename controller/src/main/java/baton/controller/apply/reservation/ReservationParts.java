@@ -50,7 +50,7 @@ final class ReservationParts {
       return refusal;
     }
     List<ReservedCores> parts = wanted.parts();
-    long ofGres = wanted.gres() == null ? 0 : ReservationFlag.GRES;
+    long ofGres = wanted.gres() == null ? 0 : ReservationFlag.GRES.bit();
     made.features(ReservationUpdates.orNull(wanted.features()))
         .nodes(parts.stream().map(ReservedCores::node).toList())
         .cores(parts)
@@ -63,7 +63,7 @@ final class ReservationParts {
 
   private static boolean areLeft(Change change, Reservation wanted, boolean counted) {
     boolean shares =
-        Reservations.has(wanted, ReservationFlag.MAINTENANCE | ReservationFlag.OVERLAP);
+        Reservations.hasAny(wanted, ReservationFlag.MAINTENANCE, ReservationFlag.OVERLAP);
     boolean exist = wanted.nodes().stream().allMatch(name -> change.node(name) != null);
     ReservedNodes left =
         change.follows(ReservationRule.COUNTED_NODES_MAY_OVERLAP)

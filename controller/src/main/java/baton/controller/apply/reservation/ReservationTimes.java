@@ -105,7 +105,7 @@ public final class ReservationTimes {
       next.priority(0)
           .reason(JobReason.RESERVATION_DELETED)
           .stateDescription("Reservation " + gone.name() + " was deleted")
-          .stateFlags(job.stateFlags() | JobFlag.RESERVATION_DELETED);
+          .stateFlags(job.stateFlags() | JobFlag.RESERVATION_DELETED.bit());
     }
     change.put(next);
   }
@@ -177,7 +177,7 @@ public final class ReservationTimes {
 
   /** True if its next time is to be worked out. */
   public static boolean isRepeatDue(Reservation reservation, Instant now) {
-    return Reservations.has(reservation, ReservationFlag.REPEATING) && isOver(reservation, now);
+    return Reservations.hasAny(reservation, ReservationFlag.REPEATING) && isOver(reservation, now);
   }
 
   /**
@@ -237,7 +237,7 @@ public final class ReservationTimes {
 
   /** True if one that is over can go, or its jobs have overrun. */
   private static boolean ends(ClusterState state, Reservation one, Instant now) {
-    if (Reservations.has(one, ReservationFlag.REPEATING)) {
+    if (Reservations.hasAny(one, ReservationFlag.REPEATING)) {
       return false;
     }
     return !state.index().reserved().isUsed(one.name())
@@ -311,7 +311,7 @@ public final class ReservationTimes {
       return one;
     }
     boolean comesAgain =
-        Reservations.has(one, ReservationFlag.REPEATING)
+        Reservations.hasAny(one, ReservationFlag.REPEATING)
             && ReservationRule.PURGED_RESERVATIONS_KEEP_THEIR_LENGTH.holdsIn(state);
     return (comesAgain ? one.toBuilder().skipped(true) : one.toBuilder().end(now)).build();
   }

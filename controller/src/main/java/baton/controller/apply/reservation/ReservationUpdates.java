@@ -35,30 +35,30 @@ public final class ReservationUpdates {
 
   /** Flags that are kept as they are asked for. */
   private static final long SETTABLE =
-      ReservationFlag.MAINTENANCE
-          | ReservationFlag.FLEXIBLE
-          | ReservationFlag.OVERLAP
-          | ReservationFlag.IGNORE_JOBS
+      ReservationFlag.MAINTENANCE.bit()
+          | ReservationFlag.FLEXIBLE.bit()
+          | ReservationFlag.OVERLAP.bit()
+          | ReservationFlag.IGNORE_JOBS.bit()
           | ReservationFlag.REPEATING
-          | ReservationFlag.STATIC
-          | ReservationFlag.ANY_NODES
-          | ReservationFlag.PARTITION_NODES
-          | ReservationFlag.FLOATING
-          | ReservationFlag.PURGE_WHEN_IDLE
-          | ReservationFlag.NO_HOLD_JOBS;
+          | ReservationFlag.STATIC.bit()
+          | ReservationFlag.ANY_NODES.bit()
+          | ReservationFlag.PARTITION_NODES.bit()
+          | ReservationFlag.FLOATING.bit()
+          | ReservationFlag.PURGE_WHEN_IDLE.bit()
+          | ReservationFlag.NO_HOLD_JOBS.bit();
 
   /** What earlier formats refuse. */
-  private static final long ADAPTING = ReservationFlag.REPLACING | ReservationFlag.MAGNETIC;
+  private static final long ADAPTING = ReservationFlag.REPLACING | ReservationFlag.MAGNETIC.bit();
 
   /** Those that another bit of a change, the next one, clears. */
   private static final long CLEARABLE =
-      ReservationFlag.MAINTENANCE
-          | ReservationFlag.FLEXIBLE
-          | ReservationFlag.IGNORE_JOBS
+      ReservationFlag.MAINTENANCE.bit()
+          | ReservationFlag.FLEXIBLE.bit()
+          | ReservationFlag.IGNORE_JOBS.bit()
           | ReservationFlag.REPEATING
-          | ReservationFlag.STATIC
-          | ReservationFlag.ANY_NODES
-          | ReservationFlag.PARTITION_NODES;
+          | ReservationFlag.STATIC.bit()
+          | ReservationFlag.ANY_NODES.bit()
+          | ReservationFlag.PARTITION_NODES.bit();
 
   private ReservationUpdates() {}
 
@@ -85,11 +85,11 @@ public final class ReservationUpdates {
   /** What the flags say about where nodes come from. */
   static long named(long flags, String nodes) {
     boolean all = nodes.equalsIgnoreCase("ALL");
-    long kept = all ? flags : flags & ~ReservationFlag.PARTITION_NODES;
-    boolean ofCluster = all && (kept & ReservationFlag.PARTITION_NODES) == 0;
-    return (kept & ~ReservationFlag.ALL_NODES)
-        | ReservationFlag.NAMED_NODES
-        | (ofCluster ? ReservationFlag.ALL_NODES : 0);
+    long kept = all ? flags : flags & ~ReservationFlag.PARTITION_NODES.bit();
+    boolean ofCluster = all && !ReservationFlag.PARTITION_NODES.isIn(kept);
+    return (kept & ~ReservationFlag.ALL_NODES.bit())
+        | ReservationFlag.NAMED_NODES.bit()
+        | (ofCluster ? ReservationFlag.ALL_NODES.bit() : 0);
   }
 
   static void others(ReservationChanges wanted, Reservation.Builder next) {
@@ -146,11 +146,11 @@ public final class ReservationUpdates {
     if (ofPartition != null) {
       return Reply.rejected(ofPartition);
     }
-    if ((asked & ReservationFlag.FLOATING) != 0) {
+    if (ReservationFlag.FLOATING.isIn(asked)) {
       return Reply.rejected(SlurmError.ESLURM_INVALID_TIME_VALUE);
     }
-    boolean skips = (asked & ReservationFlag.SKIP) != 0;
-    if (skips && !Reservations.has(before, ReservationFlag.REPEATING)) {
+    boolean skips = ReservationFlag.SKIP.isIn(asked);
+    if (skips && !Reservations.hasAny(before, ReservationFlag.REPEATING)) {
       return Reply.rejected(SlurmError.ESLURM_RESERVATION_NO_SKIP);
     }
     if (inFull
@@ -205,7 +205,7 @@ public final class ReservationUpdates {
     if (inFull && next.build().nodes().isEmpty() && needsNodes(next.build())) {
       return Reply.rejected(SlurmError.ESLURM_RESERVATION_INVALID);
     }
-    boolean skips = (asked & ReservationFlag.SKIP) != 0;
+    boolean skips = ReservationFlag.SKIP.isIn(asked);
     if (skips && ReservationTimes.isUsed(change, before)) {
       return Reply.rejected(SlurmError.ESLURM_RESERVATION_BUSY);
     }
@@ -217,7 +217,7 @@ public final class ReservationUpdates {
   private static SlurmError partitionNodes(
       Change change, Reservation before, ReservationChanges wanted, long asked) {
     boolean judged =
-        (asked & ReservationFlag.PARTITION_NODES) != 0
+        ReservationFlag.PARTITION_NODES.isIn(asked)
             && change.follows(ReservationRule.PART_NODES_ARE_OF_A_PARTITION);
     if (judged && before.partition() == null && wanted.partition() == null) {
       return SlurmError.ESLURM_INVALID_PARTITION_NAME;
@@ -241,8 +241,8 @@ public final class ReservationUpdates {
       return 0;
     }
     return Behaviour.RESERVATIONS_CHOOSE_AS_JOBS.in(EmulatedRelease.of(change.config()))
-        ? ReservationFlag.PER_NODE
-        : ReservationFlag.FIRST_CORES;
+        ? ReservationFlag.PER_NODE.bit()
+        : ReservationFlag.FIRST_CORES.bit();
   }
 
   /** The flag, where Slurm knows it. */
@@ -250,18 +250,18 @@ public final class ReservationUpdates {
     boolean known =
         change.follows(ReservationRule.RESERVATIONS_CAN_BE_THEIR_USERS)
             && Behaviour.USERS_MAY_DELETE_RESERVATIONS.in(EmulatedRelease.of(change.config()));
-    return known ? ReservationFlag.USER_DELETE : 0;
+    return known ? ReservationFlag.USER_DELETE.bit() : 0;
   }
 
   private static long flags(Change change, long before, long asked) {
     long magnetic =
-        change.follows(ReservationRule.RESERVATIONS_ADAPT) ? ReservationFlag.MAGNETIC : 0;
+        change.follows(ReservationRule.RESERVATIONS_ADAPT) ? ReservationFlag.MAGNETIC.bit() : 0;
     long cleared = (asked >> 1) & (CLEARABLE | magnetic | userDelete(change)) & ~asked;
-    long down = (asked & ReservationFlag.REPLACE) == 0 ? 0 : ReservationFlag.REPLACE_DOWN;
-    long set = asked & settable(change) & ~(ReservationFlag.FLOATING | down);
+    long down = ReservationFlag.REPLACE.isIn(asked) ? ReservationFlag.REPLACE_DOWN.bit() : 0;
+    long set = asked & settable(change) & ~(ReservationFlag.FLOATING.bit() | down);
     long flags = (before & ~cleared) | set;
-    return (asked & ReservationFlag.KEEP_WHEN_IDLE) != 0
-        ? flags & ~ReservationFlag.PURGE_WHEN_IDLE
+    return ReservationFlag.KEEP_WHEN_IDLE.isIn(asked)
+        ? flags & ~ReservationFlag.PURGE_WHEN_IDLE.bit()
         : flags;
   }
 
@@ -295,7 +295,8 @@ public final class ReservationUpdates {
       next.nodes(named)
           .flags(
               named(
-                  ofPartition ? flags : flags & ~ReservationFlag.PARTITION_NODES, wanted.nodes()));
+                  ofPartition ? flags : flags & ~ReservationFlag.PARTITION_NODES.bit(),
+                  wanted.nodes()));
     }
     boolean counted =
         change.follows(ReservationRule.RESERVATIONS_ARE_CHECKED_IN_FULL)
@@ -315,7 +316,8 @@ public final class ReservationUpdates {
         return refusal;
       }
     }
-    next.flags(draft.flags() & ~(ReservationFlag.PARTITION_NODES | ReservationFlag.ALL_NODES));
+    next.flags(
+        draft.flags() & ~(ReservationFlag.PARTITION_NODES.bit() | ReservationFlag.ALL_NODES.bit()));
     List<NodeName> chosen = ReservationNodes.resized(change, next.build(), count);
     if (chosen == null) {
       return SlurmError.ESLURM_NODES_BUSY;

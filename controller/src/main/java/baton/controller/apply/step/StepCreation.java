@@ -137,8 +137,8 @@ public final class StepCreation {
             .build();
   }
 
-  private static boolean has(StepRequest request, long flag) {
-    return (request.flags() & flag) != 0;
+  private static boolean has(StepRequest request, StepFlag flag) {
+    return flag.isIn(request.flags());
   }
 
   private static boolean isNode(Change change, String name) {

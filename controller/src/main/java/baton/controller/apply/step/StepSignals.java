@@ -91,7 +91,7 @@ public final class StepSignals {
     }
     if (KillFlag.NO_SIGNAL_FAILURE.isIn(command.flags())
         && change.follows(StepRule.ABORTS_MAY_SUCCEED)) {
-      long flags = step.request().flags() | StepFlag.NO_SIGNAL_FAILURE;
+      long flags = step.request().flags() | StepFlag.NO_SIGNAL_FAILURE.bit();
       next.request(step.request().toBuilder().flags(flags).build());
     }
     change.put(next.build());
@@ -139,7 +139,7 @@ public final class StepSignals {
 
   /** True if a signal that ends the step's tasks is no failure. */
   static boolean mayBeKilled(Change change, Step step) {
-    return (step.request().flags() & StepFlag.NO_SIGNAL_FAILURE) != 0
+    return StepFlag.NO_SIGNAL_FAILURE.isIn(step.request().flags())
         && change.follows(StepRule.ABORTS_MAY_SUCCEED);
   }
 

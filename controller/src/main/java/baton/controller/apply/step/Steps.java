@@ -176,7 +176,7 @@ public final class Steps {
               .exitCode(worse(step.exitCode(), KILLED))
               .build();
       change.put(left);
-      boolean whole = failed && (step.request().flags() & StepFlag.NO_KILL) == 0;
+      boolean whole = failed && !StepFlag.NO_KILL.isIn(step.request().flags());
       StepSignals.owe(change, step, EffectKind.TERMINATE_STEP, SIGKILL, whole ? all : lost);
       if (exited.cardinality() >= nodes && change.follows(StepRule.STEPS_GET_OVER_LOST_NODES)) {
         end(change, change.job(job.id()), left);

@@ -35,17 +35,18 @@ final class Defaults {
     Partition first = change.partition(partitions.get(0));
     JobRequest.Builder full = asked.toBuilder().partitions(partitions);
     full.partitionGiven(!asked.partitions().isEmpty());
-    long notTheirs = RequestFlag.CONTROLLERS | (asked.cron().isEmpty() ? RequestFlag.CRON_JOB : 0);
+    long notTheirs =
+        RequestFlag.CONTROLLERS | (asked.cron().isEmpty() ? RequestFlag.CRON_JOB.bit() : 0);
     if (change.follows(StepRule.STEP_MANAGERS_ARE_KEPT)
         && StepManagers.arePossible(change.config(), EmulatedRelease.of(change.config()))) {
-      notTheirs &= ~RequestFlag.STEPS_MADE_ON_NODE;
+      notTheirs &= ~RequestFlag.STEPS_MADE_ON_NODE.bit();
     }
     long flags = asked.bitFlags() & ~notTheirs;
     boolean memoryGiven = asked.memoryMiB() != NoVal.NO_VAL64;
     boolean tasksGiven =
         hasTasks && Behaviour.GIVEN_TASKS_ARE_FLAGGED.in(EmulatedRelease.of(change.config()));
-    flags |= memoryGiven ? RequestFlag.MEMORY_GIVEN : 0;
-    full.bitFlags(flags | (tasksGiven ? RequestFlag.TASKS_GIVEN : 0));
+    flags |= memoryGiven ? RequestFlag.MEMORY_GIVEN.bit() : 0;
+    full.bitFlags(flags | (tasksGiven ? RequestFlag.TASKS_GIVEN.bit() : 0));
     if (!memoryGiven) {
       full = PartitionMemory.defaultOf(change.state(), first, full.build()).toBuilder();
     } else if (asked.memoryMiB() == 0) {
@@ -61,7 +62,7 @@ final class Defaults {
     if (asked.beginTime() != null && !asked.beginTime().isAfter(change.now())) {
       full.beginTime(null);
     }
-    boolean spreads = (asked.bitFlags() & RequestFlag.SPREAD) != 0;
+    boolean spreads = RequestFlag.SPREAD.isIn(asked.bitFlags());
     boolean none =
         asked.taskCount() == 0
             || (asked.taskCount() == NoVal.NO_VAL && change.follows(JobRule.ONLY_TASKS_ARE_SPREAD));

@@ -154,14 +154,14 @@ final class JobFields {
     }
     JobRequest before = job.request();
     if (change.follows(JobRule.IMPLIED_NODE_LIMITS_GIVE_WAY)
-        && (before.bitFlags() & RequestFlag.IMPLICIT_MAX_NODES) != 0) {
+        && RequestFlag.IMPLICIT_MAX_NODES.isIn(before.bitFlags())) {
       before = before.toBuilder().maxNodes(0).build();
-      request.bitFlags(request.build().bitFlags() & ~RequestFlag.IMPLICIT_MAX_NODES);
+      request.bitFlags(request.build().bitFlags() & ~RequestFlag.IMPLICIT_MAX_NODES.bit());
     }
     if (wanted.taskCount() != NoVal.NO_VAL
         && change.follows(JobRule.DERIVED_TASKS_ARE_NOT_GIVEN)
         && Behaviour.GIVEN_TASKS_ARE_FLAGGED.in(EmulatedRelease.of(change.config()))) {
-      request.bitFlags(request.bitFlags() | RequestFlag.TASKS_GIVEN);
+      request.bitFlags(request.bitFlags() | RequestFlag.TASKS_GIVEN.bit());
     }
     if (tasksGetCpus) {
       return NewSize.of(before, wanted, request);
@@ -256,7 +256,7 @@ final class JobFields {
       request
           .memoryMiB(wanted.memoryMiB())
           .memoryPerCpu(wanted.memoryPerCpu() && wanted.memoryMiB() != 0)
-          .bitFlags(job.request().bitFlags() | RequestFlag.MEMORY_GIVEN);
+          .bitFlags(job.request().bitFlags() | RequestFlag.MEMORY_GIVEN.bit());
     }
     if (disk) {
       request.minTmpDiskMiB(wanted.minTmpDiskMiB());

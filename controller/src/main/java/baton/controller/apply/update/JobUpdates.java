@@ -183,7 +183,7 @@ final class JobUpdates {
         .prioritySetByAdmin(false)
         .reason(JobReason.NONE)
         .stateDescription(null)
-        .stateFlags(job.stateFlags() & ~(JobFlag.SPECIAL_EXIT | JobFlag.REQUEUE_HOLD))
+        .stateFlags(job.stateFlags() & ~(JobFlag.SPECIAL_EXIT.bit() | JobFlag.REQUEUE_HOLD.bit()))
         .exitCode(0);
     Instant begin = job.request().beginTime();
     if (begin != null && begin.isAfter(change.now())) {

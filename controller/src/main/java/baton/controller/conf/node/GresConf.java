@@ -6,7 +6,7 @@ import baton.controller.conf.text.ConfProblems;
 import baton.controller.conf.text.ConfReader;
 import baton.controller.conf.text.KeyValue;
 import baton.controller.model.GresLine;
-import baton.controller.rules.gres.GresFlag;
+import baton.controller.model.flag.GresFlag;
 import baton.protocol.type.HostList;
 import baton.protocol.type.HostListException;
 import baton.protocol.type.Release;
@@ -100,7 +100,7 @@ public final class GresConf {
         .count(values.containsKey("file") ? count(files) : 1) // MultipleFiles are one device's
         .cores(values.getOrDefault("cores", values.get("cpus")))
         .links(values.get("links"))
-        .flags(GresFlag.HAS_FILE | (type == null ? 0 : GresFlag.HAS_TYPE))
+        .flags(GresFlag.HAS_FILE.bit() | (type == null ? 0 : GresFlag.HAS_TYPE.bit()))
         .build();
   }
 

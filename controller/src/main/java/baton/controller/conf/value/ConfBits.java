@@ -73,11 +73,11 @@ public final class ConfBits {
   private static final Map<String, Integer> PRIVATE_DATA =
       Map.of(
           "job",
-          PrivateDataFlag.JOBS,
+          PrivateDataFlag.JOBS.bit(),
           "node",
-          PrivateDataFlag.NODES,
+          PrivateDataFlag.NODES.bit(),
           "partition",
-          PrivateDataFlag.PARTITIONS,
+          PrivateDataFlag.PARTITIONS.bit(),
           "usage",
           0x8,
           "user",
@@ -85,7 +85,7 @@ public final class ConfBits {
           "account",
           0x20,
           "reservation",
-          PrivateDataFlag.RESERVATIONS,
+          PrivateDataFlag.RESERVATIONS.bit(),
           "event",
           0x100);
 
@@ -158,7 +158,7 @@ public final class ConfBits {
     }
     int bits =
         Behaviour.KNOWS_PRIVATE_CLOUD.in(release) && Words.contains(text, "cloud")
-            ? PrivateDataFlag.CLOUD_NODES
+            ? PrivateDataFlag.CLOUD_NODES.bit()
             : 0;
     for (Map.Entry<String, Integer> word : PRIVATE_DATA.entrySet()) {
       bits |= Words.contains(text, word.getKey()) ? word.getValue() : 0;

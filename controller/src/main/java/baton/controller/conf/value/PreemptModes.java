@@ -1,5 +1,6 @@
 package baton.controller.conf.value;
 
+import baton.controller.model.flag.PreemptFlag;
 import baton.controller.model.flag.Words;
 import baton.protocol.type.NoVal;
 import java.util.Locale;
@@ -10,9 +11,6 @@ public final class PreemptModes {
   public static final int SUSPEND = 1;
   private static final int REQUEUE = 2;
   private static final int CANCEL = 8;
-  private static final int PRIORITY = 0x2000;
-  private static final int WITHIN = 0x4000;
-  private static final int GANG = 0x8000;
 
   private PreemptModes() {}
 
@@ -23,9 +21,9 @@ public final class PreemptModes {
     for (String word : Words.of(text)) {
       int bit =
           switch (word.toLowerCase(Locale.ROOT)) {
-            case "gang" -> GANG;
-            case "within" -> WITHIN;
-            case "priority" -> PRIORITY;
+            case "gang" -> PreemptFlag.GANG.bit();
+            case "within" -> PreemptFlag.WITHIN.bit();
+            case "priority" -> PreemptFlag.PRIORITY.bit();
             case "off", "cluster" -> OFF;
             case "cancel" -> CANCEL;
             case "requeue" -> REQUEUE;
@@ -35,15 +33,15 @@ public final class PreemptModes {
       if (bit < 0) {
         return NoVal.NO_VAL16;
       }
-      modes += bit < PRIORITY ? 1 : 0;
+      modes += bit < PreemptFlag.PRIORITY.bit() ? 1 : 0;
       bits |= bit;
     }
-    boolean excluded = (bits & GANG) != 0 && (bits & WITHIN) != 0;
+    boolean excluded = PreemptFlag.GANG.isIn(bits) && PreemptFlag.WITHIN.isIn(bits);
     return modes > 1 || excluded ? NoVal.NO_VAL16 : bits;
   }
 
   /** Without the bits that only modify a mode. */
   public static int mode(int bits) {
-    return bits & ~(GANG | WITHIN | PRIORITY);
+    return bits & ~(PreemptFlag.GANG.bit() | PreemptFlag.WITHIN.bit() | PreemptFlag.PRIORITY.bit());
   }
 }

@@ -6,6 +6,7 @@ import baton.controller.journal.JobText;
 import baton.controller.model.BlobId;
 import baton.controller.model.ClusterState;
 import baton.controller.model.Job;
+import baton.controller.model.flag.RequestFlag;
 import baton.protocol.message.DbdJobHeavy;
 import baton.protocol.message.DbdJobId;
 import baton.protocol.message.DbdJobStart;
@@ -22,8 +23,6 @@ import java.util.Set;
 
 /** Scripts and environments, which slurmdbd asks for when it has none with that digest yet. */
 final class DbdScripts {
-  private static final long WANTS_ENVIRONMENT = 1L << 6;
-  private static final long WANTS_SCRIPT = 1L << 35;
 
   private final DbdSession session;
   private final ClusterLog log;
@@ -50,8 +49,8 @@ final class DbdScripts {
      *     no job with that script would ever have it stored. To send it twice does no harm.
      */
     static Wanted of(DbdJobStart start, DbdJobId answer, boolean mayBeRepeated) {
-      boolean script = mayBeRepeated || (answer.flags() & WANTS_SCRIPT) != 0;
-      boolean environment = mayBeRepeated || (answer.flags() & WANTS_ENVIRONMENT) != 0;
+      boolean script = mayBeRepeated || RequestFlag.SEND_SCRIPT.isIn(answer.flags());
+      boolean environment = mayBeRepeated || RequestFlag.SEND_ENVIRONMENT.isIn(answer.flags());
       return new Wanted(
           start.jobId(),
           script ? start.scriptHash() : null,

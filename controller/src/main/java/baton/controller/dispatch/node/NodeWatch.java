@@ -55,10 +55,10 @@ public final class NodeWatch implements Worker {
   private static final long LONGEST_BACK_OFF_NANOS = Duration.ofSeconds(30).toNanos();
   private static final int ROUNDS_TO_REGISTRATION = 20;
   private static final long NOT_TO_BE_ASKED =
-      NodeFlag.POWERED_DOWN
-          | NodeFlag.POWERING_DOWN
-          | NodeFlag.POWERING_UP
-          | NodeFlag.REBOOT_ISSUED;
+      NodeFlag.POWERED_DOWN.bit()
+          | NodeFlag.POWERING_DOWN.bit()
+          | NodeFlag.POWERING_UP.bit()
+          | NodeFlag.REBOOT_ISSUED.bit();
 
   /** On a busy machine slurmstepd needs seconds until it listens. */
   private static final Duration SCRIPT_STARTS_WITHIN = Duration.ofSeconds(5);
@@ -188,7 +188,7 @@ public final class NodeWatch implements Worker {
         log.state().nodes().values(),
         Node::name,
         node -> {
-          if (!node.gres().isEmpty() && !NodeLifecycle.has(node, NOT_TO_BE_ASKED)) {
+          if (!node.gres().isEmpty() && !NodeLifecycle.hasAny(node, NOT_TO_BE_ASKED)) {
             asked.add(node.name());
           }
         });
@@ -279,7 +279,7 @@ public final class NodeWatch implements Worker {
       List<NodeTarget> register,
       List<NodeTarget> ping) {
     if (node.baseState() == NodeState.FUTURE
-        || (NodeLifecycle.has(node, NOT_TO_BE_ASKED) && !mayBeUp(state, node))) {
+        || (NodeLifecycle.hasAny(node, NOT_TO_BE_ASKED) && !mayBeUp(state, node))) {
       return;
     }
     long pingInterval = pingInterval(state.config());
@@ -314,7 +314,7 @@ public final class NodeWatch implements Worker {
   private static boolean mayBeUp(ClusterState state, Node node) {
     return state.facts().unsavedAt() != null
         && node.registrationOwed()
-        && (node.flags() & NOT_TO_BE_ASKED) == NodeFlag.POWERING_UP;
+        && (node.flags() & NOT_TO_BE_ASKED) == NodeFlag.POWERING_UP.bit();
   }
 
   /**
@@ -357,7 +357,7 @@ public final class NodeWatch implements Worker {
         node -> {
           boolean alive =
               !node.registration().isEmpty()
-                  && !NodeLifecycle.has(node, NodeFlag.NO_RESPOND | NOT_TO_BE_ASKED);
+                  && !NodeLifecycle.hasAny(node, NodeFlag.NO_RESPOND.bit() | NOT_TO_BE_ASKED);
           if (alive && isChecked(check.nodes(), state, node)) {
             targets.target(state, node.name()).ifPresent(nodes::add);
           }

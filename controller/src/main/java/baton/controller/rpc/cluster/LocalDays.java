@@ -27,7 +27,7 @@ final class LocalDays {
     return !chooses
         && ((flags != NoVal.NO_VAL64 && (flags & ReservationOverlap.BY_DAYS) != 0)
             || state.reservations().values().stream()
-                .anyMatch(one -> Reservations.has(one, ReservationOverlap.BY_DAYS)));
+                .anyMatch(one -> Reservations.hasAny(one, ReservationOverlap.BY_DAYS)));
   }
 
   /** True if the command would be carried out, and its reservation then overlap another. */

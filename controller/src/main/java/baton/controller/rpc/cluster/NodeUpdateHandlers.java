@@ -8,6 +8,7 @@ import baton.controller.command.UpdateNodes;
 import baton.controller.model.ClusterState;
 import baton.controller.model.Format;
 import baton.controller.model.NodeName;
+import baton.controller.model.flag.RebootFlag;
 import baton.controller.rpc.handler.HandlerTable;
 import baton.controller.rpc.handler.Replies;
 import baton.controller.rpc.handler.RequestAuthorization;
@@ -33,8 +34,6 @@ import java.util.concurrent.CompletionStage;
  * refused as slurmctld refuses it without MaxNodeCount.
  */
 public final class NodeUpdateHandlers {
-  private static final int REBOOT_SOON = 0x1;
-  private static final int REBOOT_BY_FORCE = 0x2;
   private static final String NODE_NAME = "NODENAME=";
 
   private final RpcContext context;
@@ -157,13 +156,13 @@ public final class NodeUpdateHandlers {
     if (nodes.isEmpty()) {
       return Replies.refusedNow(SlurmError.ESLURM_INVALID_NODE_NAME);
     }
-    boolean force = (asked.flags() & REBOOT_BY_FORCE) != 0;
+    boolean force = RebootFlag.FORCE.isIn(asked.flags());
     RebootNodes command =
         RebootNodes.builder()
             .time(context.now())
             .caller(RequestAuthorization.caller(request, state))
             .nodes(nodes)
-            .soon((asked.flags() & REBOOT_SOON) != 0)
+            .soon(RebootFlag.ASAP.isIn(asked.flags()))
             .force(force)
             .nextState(asked.nextState())
             .reason(asked.reason())

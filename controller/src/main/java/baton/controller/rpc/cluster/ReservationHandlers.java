@@ -225,7 +225,7 @@ public final class ReservationHandlers {
 
   /** All that its users may change is that it is left out once. */
   private CompletionStage<Answer> skip(Request request, ReservationRequest asked) {
-    boolean skips = asked.flags() != NoVal.NO_VAL64 && (asked.flags() & ReservationFlag.SKIP) != 0;
+    boolean skips = asked.flags() != NoVal.NO_VAL64 && ReservationFlag.SKIP.isIn(asked.flags());
     return skips
         ? asItsUser(
             request,
@@ -237,7 +237,7 @@ public final class ReservationHandlers {
                     .changes(
                         ReservationChanges.builder()
                             .name(asked.name())
-                            .flags(ReservationFlag.SKIP)
+                            .flags(ReservationFlag.SKIP.bit())
                             .build())
                     .build())
         : Replies.refusedNow(SlurmError.ESLURM_USER_ID_MISSING);

@@ -134,7 +134,7 @@ public final class AllocationHandlers {
     }
     boolean holds = job.state() == JobState.RUNNING || job.state() == JobState.SUSPENDED;
     int bits = JobLifecycle.isConfiguring(job) ? 0 : PROLOG_DONE;
-    boolean up = (job.stateFlags() & JobFlag.POWER_UP_NODE) == 0;
+    boolean up = !JobFlag.POWER_UP_NODE.isIn(job.stateFlags());
     bits |= holds ? JOB_READY | (up ? NODE_READY : 0) : 0;
     MessageType type =
         job.reason() == JobReason.PROLOG
@@ -173,7 +173,7 @@ public final class AllocationHandlers {
     if (job == null) {
       return SlurmError.ESLURM_INVALID_JOB_ID;
     }
-    boolean hidden = PrivateDataFlag.has(state.config(), PrivateDataFlag.JOBS);
+    boolean hidden = PrivateDataFlag.JOBS.isIn(state.config());
     if (hidden && !Access.of(state, request.caller().uid()).may(Permission.SEE_ALLOCATION, job)) {
       return SlurmError.ESLURM_ACCESS_DENIED;
     }

@@ -176,7 +176,7 @@ public final class CrontabHandlers {
             request.release().protocolVersion())
             .toBuilder();
     identity.ifPresent(known -> known.into(job));
-    return job.bitFlags(theirs.bitFlags() | RequestFlag.CRON_JOB);
+    return job.bitFlags(theirs.bitFlags() | RequestFlag.CRON_JOB.bit());
   }
 
   private static CompletionStage<Answer> refused(SlurmError error) {

@@ -180,7 +180,7 @@ public final class JobHandlers {
     }
     Job job = state.jobs().get(target.get().jobId()).orElse(null);
     boolean launchFailed =
-        (asked.flags() & JobFlag.LAUNCH_FAILED) != 0
+        JobFlag.LAUNCH_FAILED.isIn(asked.flags())
             && context.access(request).may(Permission.ACT_FOR_NODES);
     if (launchFailed && job != null && job.restartCount() > 0) {
       // it may be late and about an attempt that was given up: the running one must not die of it

@@ -16,7 +16,7 @@ final class StepDescriptions {
 
   static StepRequest request(JobStepCreateRequest asked, Uid caller) {
     StepRequest request = asAsked(asked, caller);
-    return (request.flags() & StepFlag.EXTERNAL_LAUNCHER) == 0 ? request : ofLauncher(request);
+    return StepFlag.EXTERNAL_LAUNCHER.isIn(request.flags()) ? ofLauncher(request) : request;
   }
 
   /**
@@ -26,7 +26,7 @@ final class StepDescriptions {
   private static StepRequest ofLauncher(StepRequest asked) {
     long nodes = asked.minNodes();
     return asked.toBuilder()
-        .flags(StepFlag.EXTERNAL_LAUNCHER | StepFlag.OVERLAP | StepFlag.WHOLE)
+        .flags(StepFlag.EXTERNAL_LAUNCHER.bit() | StepFlag.OVERLAP.bit() | StepFlag.WHOLE.bit())
         .maxNodes(nodes)
         .taskCount(nodes)
         .cpuCount(nodes)

@@ -72,7 +72,7 @@ public final class StepHandlers {
     if (elsewhere.isPresent()) {
       return Replies.now(elsewhere.get());
     }
-    if ((asked.flags() & StepFlag.ASYNC) != 0) {
+    if (StepFlag.ASYNC.isIn(asked.flags())) {
       // srun would report success and go, and nobody would launch the step
       return Replies.refusedNow(SlurmError.ESLURM_INVALID_FEATURE);
     }

@@ -4,6 +4,7 @@ import baton.controller.model.ClusterState;
 import baton.controller.model.NodeName;
 import baton.controller.model.NodeRegistration;
 import baton.controller.model.RunningStep;
+import baton.controller.model.flag.RegistrationFlag;
 import baton.controller.model.resource.Tres;
 import baton.controller.rules.accounting.ClusterRecords;
 import baton.controller.rules.tres.ConfiguredTres;
@@ -19,7 +20,6 @@ import java.util.List;
 
 /** A registration in the model's terms, and what it is answered. Pure; any thread. */
 final class Registrations {
-  private static final int STARTUP = 1 << 1;
 
   /** Ids from here on are of {@code srun --no-allocate}: no controller knows such jobs. */
   private static final long FIRST_WITHOUT_ALLOCATION = 0xffff0000L;
@@ -65,7 +65,7 @@ final class Registrations {
         .status(said.status())
         .featuresAvailable(said.featuresAvailable())
         .featuresActive(said.featuresActive())
-        .startup((said.flags() & STARTUP) != 0)
+        .startup(RegistrationFlag.WANTS_RESPONSE.isIn(said.flags()))
         .hostName(said.hostname())
         .madeAt(WireTimes.instant(said.timestamp()))
         .runningSteps(steps)

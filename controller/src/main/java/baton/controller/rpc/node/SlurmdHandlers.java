@@ -13,6 +13,7 @@ import baton.controller.journal.ClusterLog;
 import baton.controller.model.Format;
 import baton.controller.model.NodeName;
 import baton.controller.model.StepUsage;
+import baton.controller.model.flag.RegistrationFlag;
 import baton.controller.replication.proposal.CommitOutcome;
 import baton.controller.rpc.handler.HandlerTable;
 import baton.controller.rpc.handler.Replies;
@@ -53,7 +54,6 @@ import org.slf4j.event.Level;
  */
 public final class SlurmdHandlers {
   private static final Logger LOG = LoggerFactory.getLogger(SlurmdHandlers.class);
-  private static final int WANTS_TRES = 1 << 1;
 
   private final ClusterLog log;
   private final Supplier<Duration> patience;
@@ -122,7 +122,7 @@ public final class SlurmdHandlers {
           if (reply instanceof Reply.Rejected) {
             LOG.warn("node {} tried to register but is not in slurm.conf", said.nodeName());
           }
-          return (said.flags() & WANTS_TRES) == 0
+          return !RegistrationFlag.WANTS_RESPONSE.isIn(said.flags())
               ? Answer.success()
               : Answer.of(MessageType.RESPONSE_NODE_REGISTRATION, Registrations.tres(log.state()));
         });

@@ -139,8 +139,8 @@ public final class ClusterRecords {
     return NodeLifecycle.isDown(node)
         || node.baseState() == NodeState.FUTURE
         || NodeLifecycle.has(node, NodeFlag.POWERED_DOWN)
-        || (old && NodeLifecycle.has(node, NodeFlag.FAIL | NodeFlag.POWERING_DOWN))
-        || (NodeLifecycle.has(node, NodeFlag.DRAIN | NodeFlag.FAIL) && !isUsed(state, node, old));
+        || (old && NodeLifecycle.hasAny(node, NodeFlag.FAIL, NodeFlag.POWERING_DOWN))
+        || (NodeLifecycle.hasAny(node, NodeFlag.DRAIN, NodeFlag.FAIL) && !isUsed(state, node, old));
   }
 
   /**

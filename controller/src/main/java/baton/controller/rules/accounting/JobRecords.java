@@ -71,7 +71,7 @@ public final class JobRecords {
   /** The same for the record that begins as the job's size changes. */
   public static DbdJobStart startResized(ClusterState state, Job job) {
     DbdJobStart record = start(state, job, false);
-    return record.toBuilder().jobState(record.jobState() | JobFlag.RESIZING).build();
+    return record.toBuilder().jobState(record.jobState() | JobFlag.RESIZING.bit()).build();
   }
 
   /**
@@ -241,7 +241,7 @@ public final class JobRecords {
         .derivedExitCode(job.derivedExitCode())
         .exitCode(job.exitCode())
         .failedNode(job.failedNode() == null ? null : job.failedNode().value())
-        .jobState(outcome == JobState.PENDING ? JobFlag.REQUEUE : outcome.value())
+        .jobState(outcome == JobState.PENDING ? JobFlag.REQUEUE.bit() : outcome.value())
         .nodeList(NodeLists.text(state.order(), nodes(job)))
         .requestUserId(job.requesterUid())
         .submitTime(WireTimes.seconds(submitted(job)))
@@ -262,7 +262,7 @@ public final class JobRecords {
   /** A job gives nodes back, or is given some: its record ends, and another one begins. */
   public static DbdJobComplete resized(ClusterState state, Job before, Instant now) {
     return complete(state, before, JobState.RUNNING).toBuilder()
-        .jobState(JobFlag.RESIZING)
+        .jobState(JobFlag.RESIZING.bit())
         .endTime(WireTimes.seconds(now))
         .build();
   }

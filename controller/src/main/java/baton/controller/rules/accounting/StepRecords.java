@@ -108,7 +108,7 @@ public final class StepRecords {
         .stepId(id(job, BATCH, NoVal.NO_VAL))
         .startTime(WireTimes.seconds(job.startTime()))
         .exitCode(waitStatus)
-        .state((int) (JobState.RUNNING.value() | JobFlag.COMPLETING))
+        .state((int) (JobState.RUNNING.value() | JobFlag.COMPLETING.bit()))
         .taskCount(1)
         .usage(StepUsages.told(usage))
         .build();

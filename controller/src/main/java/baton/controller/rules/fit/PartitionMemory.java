@@ -29,7 +29,7 @@ public final class PartitionMemory {
   /** With the default memory there if it names none. */
   public static JobRequest withDefault(
       ClusterState state, Partition partition, JobRequest request) {
-    boolean given = (request.bitFlags() & RequestFlag.MEMORY_GIVEN) != 0;
+    boolean given = RequestFlag.MEMORY_GIVEN.isIn(request.bitFlags());
     if (given || isSettled(state, request)) {
       return request;
     }
@@ -60,7 +60,7 @@ public final class PartitionMemory {
 
   /** True if it names no memory, and MaxMemPerCPU has given it more CPUs for the default. */
   public static boolean isSpreadDefault(ClusterState state, JobRequest request) {
-    return (request.bitFlags() & RequestFlag.MEMORY_GIVEN) == 0
+    return !RequestFlag.MEMORY_GIVEN.isIn(request.bitFlags())
         && (request.addedCpus() > 0 || isDividedDefault(state, request));
   }
 

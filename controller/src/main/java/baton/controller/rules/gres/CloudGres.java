@@ -3,6 +3,7 @@ package baton.controller.rules.gres;
 import baton.controller.model.ClusterConfig;
 import baton.controller.model.GresLine;
 import baton.controller.model.NodeDefinition;
+import baton.controller.model.flag.GresFlag;
 import baton.controller.model.resource.GresKind;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -90,7 +91,8 @@ final class CloudGres {
         .name(name)
         .type(type)
         .count(count)
-        .flags((devices ? GresFlag.HAS_FILE : 0) | (type == null ? 0 : GresFlag.HAS_TYPE))
+        .flags(
+            (devices ? GresFlag.HAS_FILE.bit() : 0) | (type == null ? 0 : GresFlag.HAS_TYPE.bit()))
         .build();
   }
 }

@@ -52,7 +52,7 @@ public final class GpuDefaults {
       long perTask = gres.needs().stream().mapToLong(GresNeed::perTask).max().orElse(0) * cpus;
       full.cpusPerTask(perTask > 1 ? (int) perTask : request.cpusPerTask());
     }
-    boolean memoryGiven = (request.bitFlags() & RequestFlag.MEMORY_GIVEN) != 0;
+    boolean memoryGiven = RequestFlag.MEMORY_GIVEN.isIn(request.bitFlags());
     long memory =
         request.memoryPerTres() != null
             ? 0
@@ -86,7 +86,7 @@ public final class GpuDefaults {
   public static long memoryAsked(
       ClusterConfig config, Partition partition, JobRequest request, long otherwise) {
     GresRequest gres = GresRequest.of(request);
-    if (gres.isNone() || (request.bitFlags() & RequestFlag.MEMORY_GIVEN) != 0) {
+    if (gres.isNone() || RequestFlag.MEMORY_GIVEN.isIn(request.bitFlags())) {
       return otherwise;
     }
     long sum = 0;

@@ -10,6 +10,7 @@ import baton.controller.model.Node;
 import baton.controller.model.NodeDefinition;
 import baton.controller.model.NodeGres;
 import baton.controller.model.NodeRegistration;
+import baton.controller.model.flag.GresFlag;
 import baton.controller.model.flag.NodeFlag;
 import baton.controller.model.resource.Gres;
 import baton.controller.model.resource.GresKind;
@@ -224,12 +225,12 @@ public final class GresInventory {
       return null;
     }
     long flags = lines.stream().mapToLong(GresLine::flags).reduce(0, (one, other) -> one | other);
-    boolean files = (flags & GresFlag.HAS_FILE) != 0;
+    boolean files = GresFlag.HAS_FILE.isIn(flags);
     boolean shares = GresKind.isShare(name);
     long devices = shares ? lines.size() : Math.min(there, configured.count());
     devices = files ? Math.min(devices, MOST_DEVICES) : 0;
     Map<String, Long> types = new LinkedHashMap<>(configured.types());
-    if (!files && (flags & GresFlag.HAS_TYPE) != 0) {
+    if (!files && GresFlag.HAS_TYPE.isIn(flags)) {
       lines.stream()
           .filter(line -> line.type() != null)
           .forEach(line -> types.put(line.type(), line.count()));

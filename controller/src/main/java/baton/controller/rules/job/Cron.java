@@ -23,7 +23,7 @@ public final class Cron {
 
   /** True for a job of a user's table. */
   public static boolean isOf(Job job) {
-    return (job.request().bitFlags() & RequestFlag.CRON_JOB) != 0;
+    return RequestFlag.CRON_JOB.isIn(job.request().bitFlags());
   }
 
   /** True if ScronParameters says {@code enable}. */

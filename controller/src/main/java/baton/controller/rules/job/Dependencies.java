@@ -326,7 +326,7 @@ public final class Dependencies {
   }
 
   private static boolean isSpecial(Job job) {
-    return (job.stateFlags() & JobFlag.SPECIAL_EXIT) != 0;
+    return JobFlag.SPECIAL_EXIT.isIn(job.stateFlags());
   }
 
   /** The job that a condition names; null if there is none (any more). */

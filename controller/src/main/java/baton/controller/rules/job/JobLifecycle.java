@@ -99,7 +99,7 @@ public final class JobLifecycle {
 
   /** True while nodes clean up after it. */
   public static boolean isCompleting(Job job) {
-    return (job.stateFlags() & JobFlag.COMPLETING) != 0;
+    return JobFlag.COMPLETING.isIn(job.stateFlags());
   }
 
   /** True once it has ended and every node has cleaned up. */
@@ -109,6 +109,6 @@ public final class JobLifecycle {
 
   /** True while its nodes are being prepared. */
   public static boolean isConfiguring(Job job) {
-    return (job.stateFlags() & JobFlag.CONFIGURING) != 0;
+    return JobFlag.CONFIGURING.isIn(job.stateFlags());
   }
 }

@@ -34,7 +34,7 @@ public final class TaskCount {
    */
   public static long forScript(ClusterState state, Job job) {
     boolean derived =
-        (job.request().bitFlags() & RequestFlag.TASKS_GIVEN) == 0
+        !RequestFlag.TASKS_GIVEN.isIn(job.request().bitFlags())
             && Behaviour.GIVEN_TASKS_ARE_FLAGGED.in(EmulatedRelease.of(state.config()));
     return derived ? 0 : of(state, job);
   }
@@ -55,7 +55,7 @@ public final class TaskCount {
   public static boolean isLaidOut(ClusterState state, JobRequest request) {
     Release release = EmulatedRelease.of(state.config());
     boolean given =
-        (request.bitFlags() & RequestFlag.TASKS_GIVEN) != 0
+        RequestFlag.TASKS_GIVEN.isIn(request.bitFlags())
             && !Behaviour.TASKS_PER_NODE_OUTRANK_TASKS.in(release);
     return Behaviour.GIVEN_TASKS_ARE_LAID_OUT.in(release) && (request.tasksPerNode() == 0 || given);
   }

@@ -21,11 +21,11 @@ public final class UnseenScript {
   public static final Duration ASKED_FOR = Duration.ofMinutes(10);
 
   private static final long SILENT =
-      NodeFlag.NO_RESPOND
-          | NodeFlag.POWERED_DOWN
-          | NodeFlag.POWERING_DOWN
-          | NodeFlag.POWERING_UP
-          | NodeFlag.REBOOT_ISSUED;
+      NodeFlag.NO_RESPOND.bit()
+          | NodeFlag.POWERED_DOWN.bit()
+          | NodeFlag.POWERING_DOWN.bit()
+          | NodeFlag.POWERING_UP.bit()
+          | NodeFlag.REBOOT_ISSUED.bit();
 
   private UnseenScript() {}
 
@@ -73,6 +73,6 @@ public final class UnseenScript {
     boolean isInDoubt = JobLifecycle.isRunning(job) && job.launchState() == LaunchState.SENDING;
     return (isInDoubt || (is(job) && job.launchState() == LaunchState.ACCEPTED))
         && state.nodes().get(job.batchHost()).stream()
-            .anyMatch(node -> !NodeLifecycle.isDown(node) && !NodeLifecycle.has(node, SILENT));
+            .anyMatch(node -> !NodeLifecycle.isDown(node) && !NodeLifecycle.hasAny(node, SILENT));
   }
 }

@@ -82,7 +82,7 @@ final class LimitLedger {
   }
 
   private Qos inNumbers(PartitionName partition, Qos one) {
-    return (one.flags() & QosFlag.RELATIVE) == 0
+    return !QosFlag.RELATIVE.isIn(one.flags())
         ? one
         : relative.computeIfAbsent(
             new QosInPartition(one.id(), partition),

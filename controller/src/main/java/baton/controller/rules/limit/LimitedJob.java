@@ -32,7 +32,7 @@ record LimitedJob(
     Qos own = state.accounting().qos().get(job.qosId()).orElse(null);
     double factor = own != null && own.usageFactor() >= 0 ? own.usageFactor() : 1;
     long minutes = limitMinutes;
-    boolean counts = own != null && (own.flags() & QosFlag.USAGE_FACTOR_SAFE) != 0;
+    boolean counts = own != null && QosFlag.USAGE_FACTOR_SAFE.isIn(own.flags());
     if (counts && (minutes != NoVal.INFINITE || factor < 1)) {
       minutes = (long) (minutes * factor);
     }

@@ -28,7 +28,7 @@ public final class QosOrder {
             .flatMap(accounting::qos)
             .filter(one -> !one.id().equals(qos))
             .orElse(null);
-    boolean ownFirst = own != null && (own.flags() & QosFlag.OVER_PARTITION_QOS) != 0;
+    boolean ownFirst = own != null && QosFlag.OVER_PARTITION_QOS.isIn(own.flags());
     Stream<Qos> order = ownFirst ? Stream.of(own, partitions) : Stream.of(partitions, own);
     return order.filter(Objects::nonNull).toList();
   }

@@ -213,7 +213,7 @@ public final class StartLimits {
   private boolean isBelowThreshold(Job job) {
     Qos own = accounting.qos().get(job.qosId()).orElse(null);
     return own != null
-        && (own.flags() & QosFlag.ENFORCE_USAGE_THRESHOLD) != 0
+        && QosFlag.ENFORCE_USAGE_THRESHOLD.isIn(own.flags())
         && own.usageThreshold() < NoVal.NO_VAL
         && fairShare(job) < own.usageThreshold();
   }
@@ -230,7 +230,7 @@ public final class StartLimits {
   /** False for a job that may start at once, but for which no nodes are kept free. */
   public boolean mayReserve(Job job) {
     Qos own = accounting.qos().get(job.qosId()).orElse(null);
-    if (own != null && (own.flags() & QosFlag.NO_RESERVE) != 0) {
+    if (own != null && QosFlag.NO_RESERVE.isIn(own.flags())) {
       return false;
     }
     if (!on) {

@@ -129,7 +129,7 @@ public final class SubmitLimits {
   }
 
   private static boolean denies(Qos qos) {
-    return (qos.flags() & QosFlag.DENY_ON_LIMIT) != 0;
+    return QosFlag.DENY_ON_LIMIT.isIn(qos.flags());
   }
 
   private JobReason tooMany() {

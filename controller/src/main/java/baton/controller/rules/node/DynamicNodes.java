@@ -26,7 +26,7 @@ public final class DynamicNodes {
   private DynamicNodes() {}
 
   public static boolean isDynamic(NodeDefinition node) {
-    return (node.state() & NodeFlag.DYNAMIC_NORM) != 0;
+    return NodeFlag.DYNAMIC_NORM.isIn(node.state());
   }
 
   /** Those of a configuration in force. */

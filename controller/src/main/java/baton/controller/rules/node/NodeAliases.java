@@ -19,9 +19,9 @@ import java.util.stream.Collectors;
  * <p>Source of the behaviour: 22.05-24.11 src/slurmctld/node_scheduler.c.
  */
 public final class NodeAliases {
-  private static final long DYNAMIC = NodeFlag.DYNAMIC_NORM | NodeFlag.DYNAMIC_FUTURE;
-  private static final long NOT_IN_FILES = NodeFlag.CLOUD | DYNAMIC;
-  private static final long NOT_UP = NodeFlag.POWERED_DOWN | NodeFlag.POWERING_UP;
+  private static final long DYNAMIC = NodeFlag.DYNAMIC_NORM.bit() | NodeFlag.DYNAMIC_FUTURE.bit();
+  private static final long NOT_IN_FILES = NodeFlag.CLOUD.bit() | DYNAMIC;
+  private static final long NOT_UP = NodeFlag.POWERED_DOWN.bit() | NodeFlag.POWERING_UP.bit();
 
   /** Makes salloc wait for all nodes; it and srun ask again when they are up. */
   private static final String NOT_YET_KNOWN = "TBD";
@@ -71,7 +71,7 @@ public final class NodeAliases {
   }
 
   private static boolean awaitsAddresses(ClusterState state, Job job) {
-    if ((job.stateFlags() & JobFlag.CONFIGURING) == 0) {
+    if (!JobFlag.CONFIGURING.isIn(job.stateFlags())) {
       return false;
     }
     List<Node> nodes = nodes(state, job);
@@ -79,7 +79,8 @@ public final class NodeAliases {
         && nodes.stream().noneMatch(node -> NodeLifecycle.has(node, NodeFlag.DYNAMIC_NORM))) {
       return false;
     }
-    long awaited = areDynamicApart(state) ? NodeFlag.CLOUD : NodeFlag.CLOUD | listed(state);
+    long awaited =
+        areDynamicApart(state) ? NodeFlag.CLOUD.bit() : NodeFlag.CLOUD.bit() | listed(state);
     return nodes.stream()
         .anyMatch(node -> (node.flags() & awaited) != 0 && (node.flags() & NOT_UP) != 0);
   }

@@ -51,7 +51,7 @@ public record NodeCapacity(
   public static boolean takesMemoryOfDevices(JobRequest request) {
     return request.memoryMiB() == 0
         && request.memoryPerTres() != null
-        && (request.bitFlags() & RequestFlag.MEMORY_GIVEN) == 0;
+        && !RequestFlag.MEMORY_GIVEN.isIn(request.bitFlags());
   }
 
   /** Memory that comes with so many CPUs on these cores of a node. */

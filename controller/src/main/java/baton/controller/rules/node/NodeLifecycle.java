@@ -14,14 +14,14 @@ import java.util.Set;
  */
 public final class NodeLifecycle {
   private static final long NO_NEW_WORK =
-      NodeFlag.DRAIN
-          | NodeFlag.FAIL
-          | NodeFlag.NO_RESPOND
-          | NodeFlag.POWERING_DOWN
-          | NodeFlag.POWER_DOWN
-          | NodeFlag.REBOOT_REQUESTED
-          | NodeFlag.REBOOT_ISSUED
-          | NodeFlag.INVALID_REGISTRATION;
+      NodeFlag.DRAIN.bit()
+          | NodeFlag.FAIL.bit()
+          | NodeFlag.NO_RESPOND.bit()
+          | NodeFlag.POWERING_DOWN.bit()
+          | NodeFlag.POWER_DOWN.bit()
+          | NodeFlag.REBOOT_REQUESTED.bit()
+          | NodeFlag.REBOOT_ISSUED.bit()
+          | NodeFlag.INVALID_REGISTRATION.bit();
 
   private NodeLifecycle() {}
 
@@ -53,7 +53,7 @@ public final class NodeLifecycle {
    * powered down is powered up for it, and nobody expects an answer of one that comes up.
    */
   public static boolean isAvailable(Node node) {
-    long expected = has(node, NodeFlag.POWERING_UP) ? NodeFlag.NO_RESPOND : 0;
+    long expected = has(node, NodeFlag.POWERING_UP) ? NodeFlag.NO_RESPOND.bit() : 0;
     return node.baseState() == NodeState.IDLE && (node.flags() & NO_NEW_WORK & ~expected) == 0;
   }
 
@@ -68,13 +68,27 @@ public final class NodeLifecycle {
     return node.baseState() == NodeState.DOWN;
   }
 
-  public static boolean has(Node node, long flag) {
-    return (node.flags() & flag) != 0;
+  public static boolean has(Node node, NodeFlag flag) {
+    return flag.isIn(node.flags());
+  }
+
+  public static boolean hasAny(Node node, NodeFlag... flags) {
+    for (NodeFlag flag : flags) {
+      if (has(node, flag)) {
+        return true;
+      }
+    }
+    return false;
+  }
+
+  /** The same for a mask of {@link NodeFlag} bits. */
+  public static boolean hasAny(Node node, long mask) {
+    return (node.flags() & mask) != 0;
   }
 
   /** True if nothing runs there that could be ended: a job may have got it before it is up. */
   public static boolean isOff(Node node) {
-    return has(node, NodeFlag.POWERED_DOWN | NodeFlag.POWERING_UP);
+    return hasAny(node, NodeFlag.POWERED_DOWN, NodeFlag.POWERING_UP);
   }
 
   /** The protocol version that its slurmd spoke last; empty if nobody has heard it yet. */

@@ -22,7 +22,7 @@ public final class JobsPartition {
   /** A partition as it is for a job; null if there is none. */
   public static Partition of(ClusterState state, Job job, Partition partition) {
     boolean anyTime = (job.liftedLimits() & LiftedLimit.TIME) != 0;
-    long lifted = lifted(state, job.qosId()) | (anyTime ? QosFlag.PARTITION_TIME_LIMIT : 0);
+    long lifted = lifted(state, job.qosId()) | (anyTime ? QosFlag.PARTITION_TIME_LIMIT.bit() : 0);
     return of(lifted, job.request(), job.timeLimitMinutes(), partition);
   }
 
@@ -49,9 +49,9 @@ public final class JobsPartition {
   }
 
   private static Partition of(long lifted, JobRequest request, long minutes, Partition partition) {
-    boolean fewer = (lifted & QosFlag.PARTITION_MIN_NODES) != 0;
-    boolean more = (lifted & QosFlag.PARTITION_MAX_NODES) != 0;
-    boolean longer = (lifted & QosFlag.PARTITION_TIME_LIMIT) != 0 && minutes != NoVal.NO_VAL;
+    boolean fewer = QosFlag.PARTITION_MIN_NODES.isIn(lifted);
+    boolean more = QosFlag.PARTITION_MAX_NODES.isIn(lifted);
+    boolean longer = QosFlag.PARTITION_TIME_LIMIT.isIn(lifted) && minutes != NoVal.NO_VAL;
     if (partition == null || !(fewer || more || longer)) {
       return partition;
     }

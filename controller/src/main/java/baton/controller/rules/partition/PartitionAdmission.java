@@ -167,7 +167,7 @@ public final class PartitionAdmission {
       return false;
     }
     boolean isOpen =
-        request.maxNodes() == 0 || (request.bitFlags() & RequestFlag.IMPLICIT_MAX_NODES) != 0;
+        request.maxNodes() == 0 || RequestFlag.IMPLICIT_MAX_NODES.isIn(request.bitFlags());
     boolean hasTasks = request.taskCount() == NoVal.NO_VAL || request.taskCount() >= least;
     return hasTasks
         && (isOpen || (request.maxNodes() >= least && state.config().enforcePartLimits() == 0));

@@ -44,7 +44,8 @@ public final class MagneticReservations {
   public static ClusterState without(ClusterState state) {
     ClusterState next = state;
     for (Reservation one : of(state).all) {
-      next = next.with(one.toBuilder().flags(one.flags() & ~ReservationFlag.MAGNETIC).build());
+      next =
+          next.with(one.toBuilder().flags(one.flags() & ~ReservationFlag.MAGNETIC.bit()).build());
     }
     return next;
   }
@@ -80,23 +81,23 @@ public final class MagneticReservations {
 
   /** A job as it runs in a reservation without having named it. */
   public static Job drawn(Job job, String name) {
-    long flags = job.request().bitFlags() | RequestFlag.MAGNETIC;
+    long flags = job.request().bitFlags() | RequestFlag.MAGNETIC.bit();
     JobRequest request = job.request().toBuilder().reservation(name).bitFlags(flags).build();
     return job.toBuilder().request(request).build();
   }
 
   /** The reservation that drew a job in; null for none. */
   public static String of(JobRequest request) {
-    return (request.bitFlags() & RequestFlag.MAGNETIC) == 0 ? null : request.reservation();
+    return RequestFlag.MAGNETIC.isIn(request.bitFlags()) ? request.reservation() : null;
   }
 
   /** What a job asked for itself. */
   public static JobRequest left(JobRequest request) {
-    return (request.bitFlags() & RequestFlag.MAGNETIC) == 0
+    return !RequestFlag.MAGNETIC.isIn(request.bitFlags())
         ? request
         : request.toBuilder()
             .reservation(null)
-            .bitFlags(request.bitFlags() & ~RequestFlag.MAGNETIC)
+            .bitFlags(request.bitFlags() & ~RequestFlag.MAGNETIC.bit())
             .build();
   }
 }

@@ -21,7 +21,7 @@ import java.util.stream.IntStream;
  */
 public final class ReservationOverlap {
   /** Flags whose next time depends on the day of the week, and so on the time zone. */
-  public static final long BY_DAYS = ReservationFlag.WEEKDAY | ReservationFlag.WEEKEND;
+  public static final long BY_DAYS = ReservationFlag.WEEKDAY.bit() | ReservationFlag.WEEKEND.bit();
 
   private static final Duration WEEK = Duration.ofDays(7);
   private static final int WESTMOST_HOURS = -12;
@@ -69,17 +69,17 @@ public final class ReservationOverlap {
 
   /** True if a reservation that another one may not overlap has one of its nodes then. */
   public static boolean isInTheWay(ClusterState state, Reservation one, Instant now, ZoneId zone) {
-    long tolerant = ReservationFlag.MAINTENANCE | ReservationFlag.OVERLAP;
-    return !Reservations.has(one, tolerant)
+    long tolerant = ReservationFlag.MAINTENANCE.bit() | ReservationFlag.OVERLAP.bit();
+    return !Reservations.hasAny(one, tolerant)
         && state.reservations().values().stream()
-            .filter(other -> other.id() != one.id() && !Reservations.has(other, tolerant))
+            .filter(other -> other.id() != one.id() && !Reservations.hasAny(other, tolerant))
             .filter(other -> Reservations.hasWholeNodes(other))
             .filter(other -> Reservations.hasAny(other, one.nodes()))
             .anyMatch(other -> meet(state, one, other, now, zone));
   }
 
   private static boolean repeats(Reservation one) {
-    return Reservations.has(one, ReservationFlag.REPEATING);
+    return Reservations.hasAny(one, ReservationFlag.REPEATING);
   }
 
   private static boolean overlap(Span one, Span two) {

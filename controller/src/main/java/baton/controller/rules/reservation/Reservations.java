@@ -132,8 +132,22 @@ public final class Reservations {
     return shifts;
   }
 
-  public static boolean has(Reservation reservation, long flag) {
-    return (reservation.flags() & flag) != 0;
+  public static boolean has(Reservation reservation, ReservationFlag flag) {
+    return flag.isIn(reservation.flags());
+  }
+
+  public static boolean hasAny(Reservation reservation, ReservationFlag... flags) {
+    for (ReservationFlag flag : flags) {
+      if (has(reservation, flag)) {
+        return true;
+      }
+    }
+    return false;
+  }
+
+  /** The same for a mask of {@link ReservationFlag} bits. */
+  public static boolean hasAny(Reservation reservation, long mask) {
+    return (reservation.flags() & mask) != 0;
   }
 
   /** True if its nodes are its own with all of their cores. */

@@ -97,7 +97,7 @@ public final class ReservedNodes {
 
   private static ReservedNodes inside(
       ClusterState state, Reservation mine, Instant now, Instant from, Instant until) {
-    boolean bound = !Reservations.has(mine, ReservationFlag.FLEXIBLE | ReservationFlag.ANY_NODES);
+    boolean bound = !Reservations.hasAny(mine, ReservationFlag.FLEXIBLE, ReservationFlag.ANY_NODES);
     ReservedNodes left = inside(state, mine, bound, now, from, until);
     if (Reservations.has(mine, ReservationFlag.FLEXIBLE) && !mine.nodes().isEmpty()) {
       ReservedNodes its = inside(state, mine, true, now, from, until);
@@ -187,7 +187,7 @@ public final class ReservedNodes {
 
   /** The same with the nodes of reservations that allow overlap: they are the second choice. */
   public static ReservedNodes withShared(ClusterState state, Reservation wanted, Instant now) {
-    long shared = ReservationFlag.MAINTENANCE | ReservationFlag.OVERLAP;
+    long shared = ReservationFlag.MAINTENANCE.bit() | ReservationFlag.OVERLAP.bit();
     return besides(state, wanted, now, areShared(state.config()) ? shared : 0);
   }
 
@@ -201,7 +201,7 @@ public final class ReservedNodes {
     ReservedNodes left = new ReservedNodes(null, null);
     for (Reservation one : state.reservations().values()) {
       if (one.id() != wanted.id()
-          && !Reservations.has(one, unlessFlags)
+          && !Reservations.hasAny(one, unlessFlags)
           && ReservationOverlap.meet(state, one, wanted, now)) {
         left.close(one);
       }

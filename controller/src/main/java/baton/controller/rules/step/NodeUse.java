@@ -74,8 +74,8 @@ final class NodeUse {
     return Behaviour.STEPS_LOOK_FOR_GRES.in(EmulatedRelease.of(room.config()));
   }
 
-  private boolean has(long flag) {
-    return (request.flags() & flag) != 0;
+  private boolean has(StepFlag flag) {
+    return flag.isIn(request.flags());
   }
 
   private void look(int n) {

@@ -36,7 +36,7 @@ public record OpenTaskCount(StepRequest request, SlurmError refusal) {
     int each = Integer.parseInt(cpus.group(1));
     BitSet nodes = candidates(room, asked);
     boolean allNodes = asked.minNodes() == NoVal.INFINITE;
-    if (!allNodes && (asked.flags() & StepFlag.OVERLAP) == 0) {
+    if (!allNodes && !StepFlag.OVERLAP.isIn(asked.flags())) {
       BitSet idle = (BitSet) nodes.clone();
       idle.andNot(room.busy());
       long needed = Math.max(1, asked.minNodes());
@@ -55,7 +55,7 @@ public record OpenTaskCount(StepRequest request, SlurmError refusal) {
     if (tasks < (allNodes ? 1 : Math.max(1, Math.min(asked.minNodes(), nodes.cardinality())))) {
       return new OpenTaskCount(asked, SlurmError.ESLURM_TOO_MANY_REQUESTED_CPUS);
     }
-    boolean overcommits = (asked.flags() & StepFlag.OVERCOMMIT) != 0;
+    boolean overcommits = StepFlag.OVERCOMMIT.isIn(asked.flags());
     long cpuCount = overcommits ? asked.cpuCount() : tasks * each;
     return new OpenTaskCount(asked.toBuilder().taskCount(tasks).cpuCount(cpuCount).build(), null);
   }

@@ -34,7 +34,7 @@ final class StepCoreSelection {
     this.open = among.get(0);
     this.idle = room.left(n).cores();
     this.distribution = request.taskDistribution();
-    this.overlap = (request.flags() & StepFlag.OVERLAP) != 0;
+    this.overlap = StepFlag.OVERLAP.isIn(request.flags());
     this.firstCore = firstCore;
   }
 
@@ -71,7 +71,7 @@ final class StepCoreSelection {
     int cores = Math.max(1, defined.coresPerSocket());
     StepCoreSelection taking =
         new StepCoreSelection(room, n, among, request, (int) ((turn + 1) % cores));
-    boolean whole = (request.flags() & StepFlag.WHOLE) != 0;
+    boolean whole = StepFlag.WHOLE.isIn(request.flags());
     int held = room.held(n).cpus();
     taking.useAll = whole || tasks == cores * defined.sockets();
     long needed =
@@ -86,7 +86,7 @@ final class StepCoreSelection {
     if (taking.take(false, atOnce) || taking.useAll) {
       return taking.done();
     }
-    if ((request.flags() & StepFlag.OVERCOMMIT) == 0) {
+    if (!StepFlag.OVERCOMMIT.isIn(request.flags())) {
       return new Taken(null, SlurmError.ESLURM_NODES_BUSY);
     }
     taking.take(true, atOnce);

@@ -47,7 +47,7 @@ final class StepGresSelection {
 
   StepGresSelection(StepResources room, StepRequest request, GresRequest gres) {
     this.room = room;
-    this.overlaps = (request.flags() & StepFlag.OVERLAP) != 0;
+    this.overlaps = StepFlag.OVERLAP.isIn(request.flags());
     this.needs = gres.needs();
     this.bringCpus = Behaviour.GPUS_OF_STEPS_BRING_CPUS.in(EmulatedRelease.of(room.config()));
   }

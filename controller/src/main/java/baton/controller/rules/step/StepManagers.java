@@ -25,7 +25,7 @@ public final class StepManagers {
 
   /** True if slurmctld has launched this job of its saved state with a step manager. */
   public static boolean wasLaunchedWithOne(Job job) {
-    return (job.request().bitFlags() & RequestFlag.STEPS_MADE_ON_NODE) != 0
+    return RequestFlag.STEPS_MADE_ON_NODE.isIn(job.request().bitFlags())
         && (JobLifecycle.isRunning(job) || JobLifecycle.isSuspended(job))
         && !JobLifecycle.isConfiguring(job);
   }

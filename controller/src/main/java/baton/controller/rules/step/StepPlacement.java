@@ -71,7 +71,7 @@ public final class StepPlacement {
 
   private StepPlacement(
       StepResources room, StepRequest asked, GresRequest gres, boolean sharesCores) {
-    boolean overcommit = (asked.flags() & StepFlag.OVERCOMMIT) != 0;
+    boolean overcommit = StepFlag.OVERCOMMIT.isIn(asked.flags());
     boolean noMemory = asked.memory() == MemoryFlag.PER_CPU || asked.memory() == NoVal.NO_VAL64;
     this.room = room;
     this.gres = gres;
@@ -229,8 +229,8 @@ public final class StepPlacement {
     return ofJob != NoVal.NO_VAL16 ? ofJob : Math.max(1, room.definition(n).threadsPerCore());
   }
 
-  private boolean has(long flag) {
-    return (request.flags() & flag) != 0;
+  private boolean has(StepFlag flag) {
+    return flag.isIn(request.flags());
   }
 
   private OnNode shares(PickedNodes picked, List<String> names, List<Longs> map, long tasks) {
@@ -289,7 +289,7 @@ public final class StepPlacement {
 
   /** True if the job may have only cores near its devices. */
   private boolean isBound() {
-    return (room.job().request().bitFlags() & RequestFlag.GRES_ENFORCE_BINDING) != 0;
+    return RequestFlag.GRES_ENFORCE_BINDING.isIn(room.job().request().bitFlags());
   }
 
   /**

@@ -32,7 +32,7 @@ import java.util.function.Function;
  * job's order. Read only; made for one step.
  */
 public final class StepResources {
-  private static final long UNREACHABLE = NodeFlag.NO_RESPOND | NodeFlag.POWERED_DOWN;
+  private static final long UNREACHABLE = NodeFlag.NO_RESPOND.bit() | NodeFlag.POWERED_DOWN.bit();
 
   private final Job job;
   private final ClusterConfig config;
@@ -77,7 +77,7 @@ public final class StepResources {
   }
 
   private void use(Step step) {
-    boolean overlaps = (step.request().flags() & StepFlag.OVERLAP) != 0;
+    boolean overlaps = StepFlag.OVERLAP.isIn(step.request().flags());
     boolean numbered = step.stepId() < NoVal.NO_VAL - 4;
     for (StepShare share : step.shares()) {
       Integer n = numbers.get(share.node());

@@ -71,7 +71,7 @@ public final class TasksPerNode {
       return counted ? request.taskCount() : room;
     }
     // a number that slurmctld derived is that of the fewest nodes
-    boolean given = counted && (request.bitFlags() & RequestFlag.TASKS_GIVEN) != 0;
+    boolean given = counted && RequestFlag.TASKS_GIVEN.isIn(request.bitFlags());
     return given ? request.taskCount() : (long) request.tasksPerNode() * nodes;
   }
 

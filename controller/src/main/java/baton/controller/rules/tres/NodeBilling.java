@@ -42,7 +42,7 @@ public final class NodeBilling {
         new Billing(has.onNodes(0), OtherTres.ofNodes(state.accounting(), List.of(node)));
     double highest = 0;
     for (Partition partition : weighted) {
-      if (state.isMember(partition.name(), node.name())) {
+      if (state.has(partition.name(), node.name())) {
         highest = Math.max(highest, billing.in(partition, state.config()));
       }
     }

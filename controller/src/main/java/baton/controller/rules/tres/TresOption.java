@@ -85,7 +85,7 @@ public final class TresOption {
           "BurstBuffer=<buffer_spec>");
     }
     boolean perNode =
-        asked.flags() != NoVal.NO_VAL64 && (asked.flags() & ReservationFlag.PER_NODE) != 0;
+        asked.flags() != NoVal.NO_VAL64 && ReservationFlag.PER_NODE.isIn(asked.flags());
     boolean ofAll = perNode && amounts.containsKey(CPU) && nodes != NoVal.NO_VAL;
     return new Read(
         read.licenses(licenses == null ? asked.licenses() : licenses)

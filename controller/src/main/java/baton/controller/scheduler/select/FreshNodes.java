@@ -28,7 +28,8 @@ import java.util.Set;
  * _validate_node_choice().
  */
 final class FreshNodes {
-  private static final long FIXED = ReservationFlag.NAMED_NODES | ReservationFlag.STATIC;
+  private static final long FIXED =
+      ReservationFlag.NAMED_NODES.bit() | ReservationFlag.STATIC.bit();
 
   private final PlannedNodes nodes;
 
@@ -79,7 +80,7 @@ final class FreshNodes {
             && Behaviour.MAINTAINED_NODES_ARE_NOT_REPLACED.in(EmulatedRelease.of(state.config()));
     return state.facts().format().atLeast(Format.V5)
         && !maintained
-        && !Reservations.has(one, FIXED)
+        && !Reservations.hasAny(one, FIXED)
         && Reservations.hasWholeNodes(one)
         && Reservations.span(one, nodes.now()).end().isAfter(nodes.now());
   }

@@ -3,10 +3,10 @@ package baton.controller.scheduler.select;
 import baton.controller.model.ClusterConfig;
 import baton.controller.model.JobRequest;
 import baton.controller.model.NodeGres;
+import baton.controller.model.flag.GresFlag;
 import baton.controller.model.resource.Gres;
 import baton.controller.model.resource.GresAmount;
 import baton.controller.model.resource.GresKind;
-import baton.controller.rules.gres.GresFlag;
 import baton.controller.rules.gres.GresNeed;
 import baton.controller.rules.gres.GresRequest;
 import baton.controller.rules.gres.fit.DeviceChoice;
@@ -70,7 +70,7 @@ final class GivenGres {
   private static boolean isExplicit(NodeOffer offer, String name) {
     for (NodeGres one : offer.node().gres()) {
       if (one.name().equals(name)) {
-        return (one.flags() & GresFlag.EXPLICIT) != 0;
+        return GresFlag.EXPLICIT.isIn(one.flags());
       }
     }
     return false;

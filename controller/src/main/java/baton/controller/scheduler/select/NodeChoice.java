@@ -133,7 +133,7 @@ final class NodeChoice {
     if (isMet()) {
       return true;
     }
-    if ((request.bitFlags() & RequestFlag.SPREAD) != 0) {
+    if (RequestFlag.SPREAD.isIn(request.bitFlags())) {
       return spread(offers);
     }
     return chooseAmong(runs(offers));

@@ -49,7 +49,7 @@ import java.util.Set;
 /** Chooses nodes and cores for one job out of what is free in a span of time. */
 public final class NodeSelector {
   private static final long FEWEST_NODES =
-      RequestFlag.USE_MIN_NODES | RequestFlag.IMPLICIT_MAX_NODES;
+      RequestFlag.USE_MIN_NODES.bit() | RequestFlag.IMPLICIT_MAX_NODES.bit();
   private static final int MOST_NODES = 500_000;
   private static final int ANY_COUNT = 0;
   private static final String FOR_OTHERS = "ReqNodeNotAvail, May be reserved for other job";
@@ -312,7 +312,7 @@ public final class NodeSelector {
     Constraints wanted = Constraints.of(request.features());
     return required.isEmpty()
         && !request.contiguous()
-        && (request.bitFlags() & RequestFlag.SPREAD) == 0
+        && !RequestFlag.SPREAD.isIn(request.bitFlags())
         && wanted.counts().isEmpty()
         && wanted.alternatives() == 0;
   }

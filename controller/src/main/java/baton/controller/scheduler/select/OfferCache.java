@@ -123,7 +123,7 @@ final class OfferCache {
           request.taskCount(),
           request.minNodes(),
           request.maxNodes(),
-          (request.bitFlags() & RequestFlag.GRES_ENFORCE_BINDING) != 0);
+          RequestFlag.GRES_ENFORCE_BINDING.isIn(request.bitFlags()));
     }
   }
 

@@ -152,7 +152,7 @@ class DbdRecordsTest {
     cluster.configure(config -> config.prologFlags(0x5));
     take(
         ImportState.builder(),
-        on(7, "n1").stateFlags(JobFlag.CONFIGURING),
+        on(7, "n1").stateFlags(JobFlag.CONFIGURING.bit()),
         on(8, "n2").launchState(LaunchState.ACCEPTED));
     assertEquals(
         List.of("7.extern", "7.batch"),
@@ -165,8 +165,9 @@ class DbdRecordsTest {
   void stepsOfAnImportedJobBeginWhenItsNodeHasBooted() {
     Node node = cluster.state().nodes().require(NodeName.of("n1"));
     take(
-        ImportState.builder().nodes(List.of(node.toBuilder().flags(NodeFlag.POWERING_UP).build())),
-        on(7, "n1").stateFlags(JobFlag.CONFIGURING | JobFlag.POWER_UP_NODE));
+        ImportState.builder()
+            .nodes(List.of(node.toBuilder().flags(NodeFlag.POWERING_UP.bit()).build())),
+        on(7, "n1").stateFlags(JobFlag.CONFIGURING.bit() | JobFlag.POWER_UP_NODE.bit()));
     assertEquals(List.of(), queued(DbdStepStart.class));
   }
 
@@ -442,10 +443,10 @@ class DbdRecordsTest {
     List<Message> all = told();
     DbdJobComplete two = assertInstanceOf(DbdJobComplete.class, all.get(0).body());
     assertEquals(7, two.databaseIndex());
-    assertEquals(JobFlag.RESIZING, two.jobState());
+    assertEquals(JobFlag.RESIZING.bit(), two.jobState());
     assertEquals("n[1-2]", two.nodeList());
     DbdJobStart one = assertInstanceOf(DbdJobStart.class, all.get(1).body());
-    assertEquals(JobState.RUNNING.value() | JobFlag.RESIZING, one.jobState());
+    assertEquals(JobState.RUNNING.value() | JobFlag.RESIZING.bit(), one.jobState());
     assertEquals(cluster.now().getEpochSecond(), one.eligibleTime());
     assertEquals("n1", one.nodeList());
     assertEquals(release == Release.V22_05, one.databaseIndex() == 0);
@@ -464,13 +465,13 @@ class DbdRecordsTest {
     JobId id = running();
     told();
     NodeName node = cluster.job(id).batchHost();
-    cluster.setNode(node, NodeFlag.DRAIN);
+    cluster.setNode(node, NodeFlag.DRAIN.bit());
     assertEquals(List.of(), types());
     cluster.end(id, 0);
     List<Message> all = told();
     DbdNodeState lost = assertInstanceOf(DbdNodeState.class, all.get(all.size() - 1).body());
     assertEquals("by hand", lost.reason());
-    cluster.setNode(node, NodeFlag.RESUME);
+    cluster.setNode(node, NodeFlag.RESUME.bit());
     assertEquals(List.of(MessageType.DBD_NODE_STATE), types());
   }
 
@@ -526,7 +527,7 @@ class DbdRecordsTest {
   void eachTimeOfARepeatingReservationHasItsOwnRecord() {
     ReservationChanges.Builder daily =
         ReservationChanges.builder().users("root").nodes("n1").durationMinutes(30);
-    reserve(true, daily.flags(ReservationFlag.DAILY).start(cluster.now().plusSeconds(4)));
+    reserve(true, daily.flags(ReservationFlag.DAILY.bit()).start(cluster.now().plusSeconds(4)));
     Instant next = cluster.now().plus(Duration.ofDays(1));
     cluster.pass(1800);
     Occurrence again =
@@ -540,7 +541,7 @@ class DbdRecordsTest {
   void theRecordOfATimeThatIsSkippedEnds() {
     ReservationChanges.Builder daily =
         ReservationChanges.builder().users("root").nodes("n1").durationMinutes(30);
-    reserve(true, daily.flags(ReservationFlag.DAILY).start(cluster.now().plusSeconds(4)));
+    reserve(true, daily.flags(ReservationFlag.DAILY.bit()).start(cluster.now().plusSeconds(4)));
     cluster.show(
         state ->
             state.with(
@@ -646,7 +647,7 @@ class DbdRecordsTest {
                     .name("upkeep")
                     .users("root")
                     .nodes("n[1-2]")
-                    .flags(ReservationFlag.MAINTENANCE)
+                    .flags(ReservationFlag.MAINTENANCE.bit())
                     .start(cluster.now().plusSeconds(5))
                     .durationMinutes(1)
                     .build())
@@ -664,7 +665,7 @@ class DbdRecordsTest {
     return told().stream()
         .map(Message::body)
         .filter(DbdNodeState.class::isInstance)
-        .map(event -> (((DbdNodeState) event).state() & NodeFlag.MAINTENANCE) != 0)
+        .map(event -> (((DbdNodeState) event).state() & NodeFlag.MAINTENANCE.bit()) != 0)
         .toList();
   }
 

@@ -27,7 +27,7 @@ final class InteractiveStepRecordTest {
             .maxNodes(1)
             .taskCount(1)
             .taskDistribution(2)
-            .flags(StepFlag.INTERACTIVE)
+            .flags(StepFlag.INTERACTIVE.bit())
             .build();
     cluster.apply(
         CreateStep.builder()

@@ -68,7 +68,7 @@ final class NodeRecordsTest {
     powerDown();
     List<DbdNodeState> events = events();
     assertEquals(1, events.size());
-    assertEquals(NodeFlag.POWERED_DOWN, events.get(0).state() & NodeFlag.POWERED_DOWN);
+    assertEquals(NodeFlag.POWERED_DOWN.bit(), events.get(0).state() & NodeFlag.POWERED_DOWN.bit());
     assertEquals("Powered down after SuspendTimeout", events.get(0).reason());
   }
 
@@ -95,7 +95,7 @@ final class NodeRecordsTest {
     JobId id = cluster.accepted(Fixture.batch());
     cluster.schedule();
     cluster.sendLaunch(id);
-    cluster.setNode(NODE, NodeFlag.DRAIN);
+    cluster.setNode(NODE, NodeFlag.DRAIN.bit());
     cluster.apply(RequeueJob.builder().time(cluster.now()).caller(Fixture.ROOT).jobId(id).build());
     assertEquals(List.of(), events());
     cluster.apply(EpilogCompleted.builder().time(cluster.now()).jobId(id).node(NODE).build());
@@ -106,7 +106,7 @@ final class NodeRecordsTest {
   void aFailingNodeIsNotOutWhileAJobRunsThere() {
     cluster.accepted(Fixture.batch());
     cluster.schedule();
-    cluster.setNode(NODE, NodeFlag.FAIL);
+    cluster.setNode(NODE, NodeFlag.FAIL.bit());
     assertEquals(List.of(), events());
   }
 }

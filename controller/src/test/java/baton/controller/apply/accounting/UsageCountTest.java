@@ -121,7 +121,9 @@ class UsageCountTest {
     tick(0);
     JobId id = running();
     cluster.show(
-        state -> state.with(cluster.job(id).toBuilder().stateFlags(JobFlag.POWER_UP_NODE).build()));
+        state ->
+            state.with(
+                cluster.job(id).toBuilder().stateFlags(JobFlag.POWER_UP_NODE.bit()).build()));
     tick(PERIOD);
     assertEquals(Usage.DEFAULT, used());
   }

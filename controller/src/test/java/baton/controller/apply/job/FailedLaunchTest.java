@@ -69,7 +69,7 @@ class FailedLaunchTest {
                 .time(cluster.now())
                 .caller(Fixture.ROOT)
                 .jobId(id)
-                .flags(JobFlag.LAUNCH_FAILED | more)
+                .flags(JobFlag.LAUNCH_FAILED.bit() | more)
                 .build())
         .reply();
   }
@@ -110,7 +110,7 @@ class FailedLaunchTest {
     assertHeld(id, "launch failed requeued held");
     assertEquals(1, cluster.job(id).batchFailures());
     JobId other = launched(Fixture.batch());
-    giveUp(other, JobFlag.NO_ENVIRONMENT);
+    giveUp(other, JobFlag.NO_ENVIRONMENT.bit());
     assertHeld(other, "user env retrieval failed requeued held");
   }
 

@@ -119,7 +119,7 @@ final class InterruptedRunsTest {
             .time(limited.now())
             .caller(Fixture.ROOT)
             .jobId(id)
-            .flags(JobFlag.REQUEUE_HOLD)
+            .flags(JobFlag.REQUEUE_HOLD.bit())
             .build());
     assertNull(limited.job(id).accrueTime());
   }

@@ -55,7 +55,7 @@ final class LostStepNodesTest {
             .taskCount(nodes)
             .cpuCount(nodes)
             .taskDistribution(2)
-            .flags(StepFlag.WHOLE)
+            .flags(StepFlag.WHOLE.bit())
             .host("login")
             .port(SRUN_PORT)
             .srunPid(1)

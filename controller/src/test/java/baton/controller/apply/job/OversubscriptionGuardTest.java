@@ -130,7 +130,7 @@ final class OversubscriptionGuardTest {
     cluster.update(id, JobChanges.builder().timeLimitMinutes(1));
     start(id, planned, 0, 0, 100, OversubscriptionGuardTest::cores);
     assertEquals(JobState.PENDING, cluster.job(id).state(), "it was changed meanwhile");
-    cluster.setNode(N1, NodeFlag.DRAIN);
+    cluster.setNode(N1, NodeFlag.DRAIN.bit());
     assertEquals(
         JobState.PENDING,
         start(0, 0, 100, OversubscriptionGuardTest::cores),

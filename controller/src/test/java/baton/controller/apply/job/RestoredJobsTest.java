@@ -170,7 +170,7 @@ final class RestoredJobsTest {
             .time(cluster.now())
             .caller(Fixture.ROOT)
             .nodes(List.of(N1))
-            .state(NodeFlag.DRAIN)
+            .state(NodeFlag.DRAIN.bit())
             .reason(reason)
             .build());
     assertEquals(reason, node().reason());

@@ -182,7 +182,7 @@ final class UnsavedWorkTest {
         waiting()
             .request(
                 request.toBuilder()
-                    .bitFlags(RequestFlag.CRON_JOB)
+                    .bitFlags(RequestFlag.CRON_JOB.bit())
                     .cron(List.of(CronSchedule.builder().build()))
                     .build()),
         true);
@@ -436,7 +436,7 @@ final class UnsavedWorkTest {
     take(
         running(false)
             .launchState(LaunchState.NONE)
-            .stateFlags(JobFlag.CONFIGURING)
+            .stateFlags(JobFlag.CONFIGURING.bit())
             .restartCount(1),
         false);
     register();
@@ -567,7 +567,7 @@ final class UnsavedWorkTest {
     registerExternal(95);
     assertTrue(isDrained());
     assertFalse(owes(EffectKind.ABORT_JOB), "its script may run on another node");
-    cluster.setNode(N1, NodeFlag.RESUME);
+    cluster.setNode(N1, NodeFlag.RESUME.bit());
     registerExternal(95);
     assertFalse(isDrained());
     assertTrue(owes(EffectKind.ABORT_JOB));
@@ -577,7 +577,7 @@ final class UnsavedWorkTest {
   void resumingANodeEndsNoScript() {
     take(waiting(), true);
     register(95);
-    cluster.setNode(N1, NodeFlag.RESUME);
+    cluster.setNode(N1, NodeFlag.RESUME.bit());
     register(95);
     assertTrue(isDrained());
     assertFalse(owes(EffectKind.ABORT_JOB));
@@ -601,7 +601,7 @@ final class UnsavedWorkTest {
             .time(cluster.now())
             .caller(Fixture.ROOT)
             .jobId(ID)
-            .flags(JobFlag.LAUNCH_FAILED | JobFlag.REQUEUE_HOLD)
+            .flags(JobFlag.LAUNCH_FAILED.bit() | JobFlag.REQUEUE_HOLD.bit())
             .build());
     cluster.apply(EpilogCompleted.builder().time(cluster.now()).jobId(ID).node(N1).build());
     return cluster.job(ID);

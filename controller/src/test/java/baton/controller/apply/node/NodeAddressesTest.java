@@ -29,9 +29,9 @@ class NodeAddressesTest {
   private static final Map<String, Long> KINDS =
       Map.of(
           "static", 0L,
-          "cloud", NodeFlag.CLOUD,
-          "dynamic", NodeFlag.DYNAMIC_NORM,
-          "future", NodeFlag.DYNAMIC_FUTURE);
+          "cloud", NodeFlag.CLOUD.bit(),
+          "dynamic", NodeFlag.DYNAMIC_NORM.bit(),
+          "future", NodeFlag.DYNAMIC_FUTURE.bit());
 
   private final Fixture cluster = Fixture.withNodes(1);
 
@@ -85,7 +85,7 @@ class NodeAddressesTest {
   }
 
   private void powerDown() {
-    cluster.setNode(N1, NodeFlag.POWER_DOWN);
+    cluster.setNode(N1, NodeFlag.POWER_DOWN.bit());
     for (int i = 0; i < 2; i++) {
       cluster.pass(11);
       cluster.apply(TimePassed.builder().time(cluster.now()).build());

@@ -28,12 +28,13 @@ import baton.controller.model.flag.NodeFlag;
 import baton.controller.rules.node.NodeLifecycle;
 import baton.protocol.type.JobId;
 import java.util.List;
+import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
-import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.provider.MethodSource;
 
 /** Nodes that nobody uses are powered down, and up again for a job. */
 class NodePowerTest {
@@ -115,7 +116,7 @@ class NodePowerTest {
     assertEquals(List.of("SuspendProgram n1"), programs());
     assertFalse(NodeLifecycle.isAvailable(node("n1")), "on its way down it takes no work");
     pass(DOWN_SECONDS + 1);
-    assertEquals(NodeFlag.POWERED_DOWN, node("n1").flags());
+    assertEquals(NodeFlag.POWERED_DOWN.bit(), node("n1").flags());
     assertEquals(0, node("n2").flags(), "it is excluded");
     assertFalse(NodePower.isDue(fixture.state(), fixture.now()));
   }
@@ -137,8 +138,8 @@ class NodePowerTest {
                       .toList());
         });
     fixture.setNode(NodeName.of("g1"), NodeState.DOWN.value());
-    fixture.setNode(NodeName.of("g1"), NodeFlag.RESUME);
-    fixture.setNode(NodeName.of("g1"), NodeFlag.POWER_DOWN);
+    fixture.setNode(NodeName.of("g1"), NodeFlag.RESUME.bit());
+    fixture.setNode(NodeName.of("g1"), NodeFlag.POWER_DOWN.bit());
     pass(1);
     pass(DOWN_SECONDS + 1);
     JobId id = fixture.accepted(batch().tresPerNode("gres:gpu:2"));
@@ -150,11 +151,15 @@ class NodePowerTest {
     assertEquals(2, node("g1").gres().get(0).deviceCount(), "a reconfiguration keeps them");
   }
 
+  static LongStream waysToResume() {
+    return LongStream.of(NodeFlag.RESUME.bit(), NodeFlag.UNDRAIN.bit());
+  }
+
   @ParameterizedTest
-  @ValueSource(longs = {NodeFlag.RESUME, NodeFlag.UNDRAIN})
+  @MethodSource("waysToResume")
   void aPoweredDownNodeThatReturnsToServiceIsWoken(long state) {
     powerDown();
-    update(state == NodeFlag.RESUME ? NodeState.DOWN.value() : NodeFlag.DRAIN);
+    update(state == NodeFlag.RESUME.bit() ? NodeState.DOWN.value() : NodeFlag.DRAIN.bit());
     update(state);
     fixture.accepted(batch().requiredNodes("n1"));
     fixture.schedule();
@@ -165,9 +170,9 @@ class NodePowerTest {
   @Test
   void resumeEndsTheWaitForANodeToPowerDown() {
     pass(IDLE_SECONDS + 1);
-    assertEquals(NodeFlag.POWERING_DOWN, node("n1").flags());
-    update(NodeFlag.RESUME);
-    assertEquals(NodeFlag.POWERED_DOWN, node("n1").flags());
+    assertEquals(NodeFlag.POWERING_DOWN.bit(), node("n1").flags());
+    update(NodeFlag.RESUME.bit());
+    assertEquals(NodeFlag.POWERED_DOWN.bit(), node("n1").flags());
   }
 
   @Test
@@ -177,7 +182,7 @@ class NodePowerTest {
     pass(2);
     assertEquals(List.of("SuspendProgram n1"), programs());
     pass(DOWN_SECONDS + 1);
-    update(NodeFlag.POWER_UP);
+    update(NodeFlag.POWER_UP.bit());
     pass(1);
     boots("n1");
     pass(IDLE_SECONDS - 1);
@@ -213,7 +218,7 @@ class NodePowerTest {
   void whoWasOffForLongHasResumeTimeoutToComeUp() {
     powerDown();
     fixture.pass(1000);
-    update(NodeFlag.POWER_UP);
+    update(NodeFlag.POWER_UP.bit());
     pass(1);
     assertTrue(NodeLifecycle.has(node("n1"), NodeFlag.POWERING_UP));
     assertFalse(Deadlines.isDue(fixture.state().config(), node("n1"), fixture.now()));
@@ -230,7 +235,7 @@ class NodePowerTest {
     assertEquals(NodeName.of("n2"), fixture.job(first).batchHost());
     Job waits = fixture.job(second);
     assertEquals(NodeName.of("n1"), waits.batchHost());
-    assertEquals(JobFlag.CONFIGURING | JobFlag.POWER_UP_NODE, waits.stateFlags());
+    assertEquals(JobFlag.CONFIGURING.bit() | JobFlag.POWER_UP_NODE.bit(), waits.stateFlags());
     assertEquals(LaunchState.NONE, waits.launchState());
     assertTrue(programs().contains("ResumeProgram n1"), programs().toString());
     fixture.pass(30);
@@ -294,11 +299,11 @@ class NodePowerTest {
   @Test
   void anAdministratorPowersNodesUpAndDown() {
     set("SuspendExcNodes=n[1-2]");
-    update(NodeFlag.POWER_DOWN);
+    update(NodeFlag.POWER_DOWN.bit());
     pass(1);
     assertEquals(List.of("SuspendProgram n1"), programs());
     pass(DOWN_SECONDS + 1);
-    update(NodeFlag.POWER_UP);
+    update(NodeFlag.POWER_UP.bit());
     pass(1);
     assertTrue(NodeLifecycle.has(node("n1"), NodeFlag.POWERING_UP));
     Effect last =
@@ -313,12 +318,12 @@ class NodePowerTest {
   @Test
   void whatComesUpIsPoweredDownByForceAlone() {
     powerDown();
-    update(NodeFlag.POWER_UP);
+    update(NodeFlag.POWER_UP.bit());
     pass(1);
-    update(NodeFlag.POWER_DOWN);
+    update(NodeFlag.POWER_DOWN.bit());
     pass(1);
     assertTrue(NodeLifecycle.has(node("n1"), NodeFlag.POWERING_UP));
-    update(NodeFlag.POWER_DOWN | NodeFlag.POWERED_DOWN);
+    update(NodeFlag.POWER_DOWN.bit() | NodeFlag.POWERED_DOWN.bit());
     pass(1);
     assertTrue(NodeLifecycle.has(node("n1"), NodeFlag.POWERING_DOWN));
     assertEquals("no more", node("n1").reason());
@@ -328,7 +333,7 @@ class NodePowerTest {
   void aDownNodeIsIdleWhenItIsOffWhereThatIsSet() {
     set("SlurmctldParameters=idle_on_node_suspend");
     fixture.setNode(NodeName.of("n1"), NodeState.DOWN.value());
-    update(NodeFlag.POWER_DOWN);
+    update(NodeFlag.POWER_DOWN.bit());
     pass(1);
     assertEquals(NodeState.IDLE, node("n1").baseState());
     assertTrue(NodeLifecycle.has(node("n1"), NodeFlag.POWERING_DOWN));

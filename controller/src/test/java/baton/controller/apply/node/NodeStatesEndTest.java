@@ -32,7 +32,8 @@ import org.junit.jupiter.params.provider.CsvSource;
 /** No state of power or reboot keeps a node out of service for longer than under slurmctld. */
 final class NodeStatesEndTest {
   private static final NodeName N1 = NodeName.of("n1");
-  private static final long REBOOTING = NodeFlag.REBOOT_REQUESTED | NodeFlag.REBOOT_ISSUED;
+  private static final long REBOOTING =
+      NodeFlag.REBOOT_REQUESTED.bit() | NodeFlag.REBOOT_ISSUED.bit();
 
   private final Fixture cluster = Fixture.withNodes(1);
 
@@ -74,7 +75,7 @@ final class NodeStatesEndTest {
   }
 
   private void powerDown() {
-    cluster.setNode(N1, NodeFlag.POWER_DOWN);
+    cluster.setNode(N1, NodeFlag.POWER_DOWN.bit());
     pass(1);
   }
 
@@ -90,7 +91,7 @@ final class NodeStatesEndTest {
   @ParameterizedTest
   @CsvSource({"true,900,true", "true,899,false", "false,999,false"})
   void aCloudNodeMayLackATenthOfItsMemory(boolean cloud, long memoryMiB, boolean serves) {
-    given(node -> node.flags(cloud ? NodeFlag.CLOUD : 0));
+    given(node -> node.flags(cloud ? NodeFlag.CLOUD.bit() : 0));
     cluster.register(N1, told -> told.realMemoryMiB(memoryMiB));
     assertEquals(serves, NodeLifecycle.isAvailable(node()));
   }
@@ -101,17 +102,17 @@ final class NodeStatesEndTest {
     given(node -> node.lastBusy(null));
     cluster.register(N1);
     pass(1001);
-    assertEquals(NodeFlag.POWERING_DOWN, node().flags());
+    assertEquals(NodeFlag.POWERING_DOWN.bit(), node().flags());
   }
 
   @Test
   void silenceDoesNotCountWhileANodeIsOff() {
     powerDown();
-    cluster.setNode(N1, NodeFlag.UNDRAIN);
+    cluster.setNode(N1, NodeFlag.UNDRAIN.bit());
     pass(11);
     NodeSilence late = NodeSilence.builder().node(N1).build();
     cluster.apply(NodesSilent.builder().time(cluster.now()).nodes(List.of(late)).build());
-    assertEquals(NodeFlag.POWERED_DOWN, node().flags());
+    assertEquals(NodeFlag.POWERED_DOWN.bit(), node().flags());
   }
 
   @Test
@@ -135,7 +136,7 @@ final class NodeStatesEndTest {
   void poweringDownCancelsAReboot() {
     reboot();
     powerDown();
-    assertEquals(NodeFlag.POWERING_DOWN, node().flags());
+    assertEquals(NodeFlag.POWERING_DOWN.bit(), node().flags());
     assertEquals(NodeState.IDLE, node().baseState());
   }
 
@@ -153,15 +154,15 @@ final class NodeStatesEndTest {
   @Test
   void aWakingNodeThatIsDrainedGivesItsJobBack() {
     JobId id = wake();
-    cluster.setNode(N1, NodeFlag.DRAIN);
+    cluster.setNode(N1, NodeFlag.DRAIN.bit());
     assertEquals(JobState.PENDING, cluster.job(id).state());
   }
 
   @Test
   void toDrainItOnceMoreEndsNoJob() {
     JobId id = wake();
-    given(node -> node.flags(node.flags() | NodeFlag.DRAIN));
-    cluster.setNode(N1, NodeFlag.DRAIN);
+    given(node -> node.flags(node.flags() | NodeFlag.DRAIN.bit()));
+    cluster.setNode(N1, NodeFlag.DRAIN.bit());
     assertEquals(JobState.RUNNING, cluster.job(id).state());
   }
 
@@ -181,11 +182,11 @@ final class NodeStatesEndTest {
             .time(cluster.now())
             .caller(Fixture.ROOT)
             .nodes(List.of(N1))
-            .state(NodeFlag.DRAIN)
+            .state(NodeFlag.DRAIN.bit())
             .reason("for a while")
             .resumeAfterSeconds(600)
             .build());
-    cluster.setNode(N1, NodeFlag.DRAIN);
+    cluster.setNode(N1, NodeFlag.DRAIN.bit());
     assertNotNull(node().resumeAfter());
     cluster.setNode(N1, NodeState.DOWN.value());
     assertNull(node().resumeAfter());
@@ -194,8 +195,8 @@ final class NodeStatesEndTest {
   /** slurmctld would not load it after a handback. */
   @Test
   void aDynamicNodeStaysOneInTheFuture() {
-    given(node -> node.flags(NodeFlag.DYNAMIC_NORM));
+    given(node -> node.flags(NodeFlag.DYNAMIC_NORM.bit()));
     cluster.setNode(N1, NodeState.FUTURE.value());
-    assertEquals(NodeFlag.DYNAMIC_NORM, node().flags());
+    assertEquals(NodeFlag.DYNAMIC_NORM.bit(), node().flags());
   }
 }

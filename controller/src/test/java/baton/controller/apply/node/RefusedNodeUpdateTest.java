@@ -33,7 +33,7 @@ class RefusedNodeUpdateTest {
   }
 
   private static UpdateNodes.Builder resume() {
-    return UpdateNodes.builder().state(NodeFlag.RESUME).gres("bandwidth:2").comment("seen");
+    return UpdateNodes.builder().state(NodeFlag.RESUME.bit()).gres("bandwidth:2").comment("seen");
   }
 
   @Test

@@ -15,10 +15,11 @@ import baton.controller.rules.node.NodeLifecycle;
 import baton.protocol.error.SlurmError;
 import java.util.List;
 import java.util.function.UnaryOperator;
+import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
-import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.provider.MethodSource;
 
 /** A node registers: is it what slurm.conf says, and is it well? */
 final class RegistrationTest {
@@ -76,10 +77,10 @@ final class RegistrationTest {
         "Low socket*core*thread count, Low CPUs,"
             + " Low RealMemory (reported:900 < 100.00% of configured:1000), Low TmpDisk",
         node().reason());
-    assertEquals(NodeFlag.DRAIN | NodeFlag.INVALID_REGISTRATION, node().flags());
+    assertEquals(NodeFlag.DRAIN.bit() | NodeFlag.INVALID_REGISTRATION.bit(), node().flags());
     assertEquals(NodeState.IDLE, node().baseState());
     cluster.register(N1, threads(2, 2, 2));
-    assertEquals(NodeFlag.DRAIN, node().flags(), "that is for an administrator to take away");
+    assertEquals(NodeFlag.DRAIN.bit(), node().flags(), "that is for an administrator to take away");
   }
 
   @Test
@@ -117,12 +118,17 @@ final class RegistrationTest {
     assertEquals(reason, node().reason());
   }
 
+  static LongStream downOrFailing() {
+    return LongStream.of(DOWN, NodeFlag.FAIL.bit());
+  }
+
   @ParameterizedTest
-  @ValueSource(longs = {DOWN, NodeFlag.FAIL})
+  @MethodSource("downOrFailing")
   void whatIsOutOfServiceIsNotDrainedToo(long state) {
     set(state);
     cluster.register(N1, told -> told.cpus(1));
-    assertEquals((state & NodeFlag.FAIL) | NodeFlag.INVALID_REGISTRATION, node().flags());
+    assertEquals(
+        (state & NodeFlag.FAIL.bit()) | NodeFlag.INVALID_REGISTRATION.bit(), node().flags());
     assertEquals(state == DOWN, NodeLifecycle.isDown(node()));
   }
 

@@ -82,9 +82,9 @@ final class TriggersTest {
         trigger(TriggerEvent.DRAINED | TriggerEvent.RESUMED)
             .flags(TriggerEvent.STAYS)
             .resource("n[2,4]"));
-    update(NodeFlag.DRAIN, "n1", "n2");
+    update(NodeFlag.DRAIN.bit(), "n1", "n2");
     assertEquals(List.of(List.of("now", "n2")), look());
-    update(NodeFlag.RESUME, "n1", "n2");
+    update(NodeFlag.RESUME.bit(), "n1", "n2");
     assertEquals(List.of(List.of("now", "n2")), look());
     assertEquals(List.of(), look());
   }
@@ -105,7 +105,7 @@ final class TriggersTest {
               .time(more.now())
               .caller(Fixture.ROOT)
               .nodes(resumed.stream().map(NodeName::of).toList())
-              .state(NodeFlag.RESUME)
+              .state(NodeFlag.RESUME.bit())
               .build());
     }
     EventTrigger trigger = more.state().triggers().values().iterator().next();

@@ -106,7 +106,7 @@ class HugeCommandTest {
                 reservation(cluster.now().plusSeconds(1800))
                     .name("r1")
                     .nodes("n3")
-                    .flags(ReservationFlag.HOURLY)
+                    .flags(ReservationFlag.HOURLY.bit())
                     .build())
             .build());
     return cluster;
@@ -151,7 +151,8 @@ class HugeCommandTest {
   void steps() {
     play(step(RUNNING, task()));
     for (int distribution : List.of(2, 4)) {
-      StepRequest.Builder over = task().flags(StepFlag.OVERCOMMIT).taskDistribution(distribution);
+      StepRequest.Builder over =
+          task().flags(StepFlag.OVERCOMMIT.bit()).taskDistribution(distribution);
       playNumbers(step(RUNNING, over.planeSize(2)));
     }
     playNumbers(step(RUNNING, task().tresPerTask("gres:gpu:1")));
@@ -165,7 +166,8 @@ class HugeCommandTest {
     UpdateReservation.Builder update = UpdateReservation.builder().time(now).caller(ROOT);
     play(update.changes(ReservationChanges.builder().name("r1").build()).build());
     play(update.create(true).changes(reservation(now).name("r2").nodeCount(1).build()).build());
-    ReservationChanges.Builder hourly = reservation(now).name("r2").flags(ReservationFlag.HOURLY);
+    ReservationChanges.Builder hourly =
+        reservation(now).name("r2").flags(ReservationFlag.HOURLY.bit());
     playNumbers(update.changes(hourly.nodes("n3").build()).build());
   }
 

@@ -17,7 +17,7 @@ import baton.controller.model.TresKind;
 import baton.controller.model.accounting.AssociationId;
 import baton.controller.model.accounting.QosId;
 import baton.controller.model.accounting.TresAmounts;
-import baton.controller.rules.gres.GresFlag;
+import baton.controller.model.flag.GresFlag;
 import baton.protocol.type.Uid;
 import java.util.ArrayList;
 import java.util.List;
@@ -130,7 +130,7 @@ final class Scene {
         .type("a100")
         .count(2)
         .cores("0-3")
-        .flags(GresFlag.HAS_FILE | GresFlag.HAS_TYPE)
+        .flags(GresFlag.HAS_FILE.bit() | GresFlag.HAS_TYPE.bit())
         .build();
   }
 

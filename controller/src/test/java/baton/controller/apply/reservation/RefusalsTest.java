@@ -1,10 +1,6 @@
 package baton.controller.apply.reservation;
 
 import static baton.controller.apply.reservation.Reserving.changeOf;
-import static baton.controller.model.flag.ReservationFlag.ANY_NODES;
-import static baton.controller.model.flag.ReservationFlag.DAILY;
-import static baton.controller.model.flag.ReservationFlag.FLOATING;
-import static baton.controller.model.flag.ReservationFlag.WEEKLY;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
 
@@ -12,6 +8,7 @@ import baton.controller.apply.change.Reply;
 import baton.controller.command.ReservationChanges;
 import baton.controller.model.Format;
 import baton.controller.model.Parameter;
+import baton.controller.model.flag.ReservationFlag;
 import baton.protocol.error.SlurmError;
 import java.time.Duration;
 import java.util.List;
@@ -34,17 +31,26 @@ class RefusalsTest {
   void itRepeatsInOneWay(String release, boolean another, boolean same) {
     Reserving site = new Reserving(release);
     SlurmError no = SlurmError.ESLURM_NOT_SUPPORTED;
-    site.make(hers(site, "r").flags(DAILY));
-    assertEquals(refusedIf(same, no), site.update(changeOf("r").flags(DAILY)));
-    assertEquals(refusedIf(another, no), site.update(changeOf("r").flags(WEEKLY)));
-    assertNull(site.update(changeOf("r").flags(DAILY << 1 | WEEKLY)));
+    site.make(hers(site, "r").flags(ReservationFlag.DAILY.bit()));
     assertEquals(
-        refusedIf(another, no), site.make(hers(site, "two").nodes("n2").flags(DAILY | WEEKLY)));
-    site.make(hers(site, "floats").nodes("n3").flags(FLOATING));
-    assertEquals(refusedIf(another, no), site.update(changeOf("floats").flags(DAILY)));
+        refusedIf(same, no), site.update(changeOf("r").flags(ReservationFlag.DAILY.bit())));
+    assertEquals(
+        refusedIf(another, no), site.update(changeOf("r").flags(ReservationFlag.WEEKLY.bit())));
+    assertNull(
+        site.update(
+            changeOf("r").flags(ReservationFlag.DAILY.bit() << 1 | ReservationFlag.WEEKLY.bit())));
+    assertEquals(
+        refusedIf(another, no),
+        site.make(
+            hers(site, "two")
+                .nodes("n2")
+                .flags(ReservationFlag.DAILY.bit() | ReservationFlag.WEEKLY.bit())));
+    site.make(hers(site, "floats").nodes("n3").flags(ReservationFlag.FLOATING.bit()));
+    assertEquals(
+        refusedIf(another, no), site.update(changeOf("floats").flags(ReservationFlag.DAILY.bit())));
   }
 
-  /** Flags: 1 is MAINT, 4 DAILY, 16 WEEKLY. */
+  /** Flags: 1 is MAINT, 4 ReservationFlag.DAILY, 16 ReservationFlag.WEEKLY. */
   @ParameterizedTest
   @CsvSource({
     "22.05, 16, 14, 0, false",
@@ -73,7 +79,8 @@ class RefusalsTest {
   void nodesOfDistantMaintenanceCountAsFree(String release, String chosen) {
     Reserving site = new Reserving(release);
     site.make(hers(site, "m").flags(1).start(site.cluster.now().plus(Duration.ofDays(30))));
-    assertNull(site.make(hers(site, "r").nodes(null).nodeCount(1).flags(DAILY)));
+    assertNull(
+        site.make(hers(site, "r").nodes(null).nodeCount(1).flags(ReservationFlag.DAILY.bit())));
     assertEquals(chosen, site.get("r").nodes().get(0).value());
   }
 
@@ -85,7 +92,7 @@ class RefusalsTest {
         hers(site, "m").nodes("ALL").flags(1).start(site.cluster.now().plus(Duration.ofDays(30))));
     assertEquals(
         refusedIf(busy, SlurmError.ESLURM_NODES_BUSY),
-        site.make(hers(site, "r").nodes(null).nodeCount(1).flags(DAILY)));
+        site.make(hers(site, "r").nodes(null).nodeCount(1).flags(ReservationFlag.DAILY.bit())));
   }
 
   @Test
@@ -94,14 +101,17 @@ class RefusalsTest {
     Parameter licenses = Parameter.builder().name("Licenses").value("a:4,b:1").build();
     site.cluster.configure(config -> config.parameters(List.of(licenses)));
     SlurmError no = SlurmError.ESLURM_INVALID_LICENSES;
-    assertNull(site.make(hers(site, "r").nodes(null).flags(ANY_NODES).licenses("a:3")));
+    assertNull(
+        site.make(
+            hers(site, "r").nodes(null).flags(ReservationFlag.ANY_NODES.bit()).licenses("a:3")));
     assertEquals(no, site.make(hers(site, "s").licenses("a:2")));
     assertEquals(no, site.make(hers(site, "s").licenses("a:1|b:1")));
     assertNull(
         site.make(hers(site, "s").licenses("a:2").start(site.cluster.now().plusSeconds(3600))));
     assertEquals(no, site.update(changeOf("r").licenses("")));
     assertEquals(
-        SlurmError.ESLURM_RESERVATION_INVALID, site.update(changeOf("r").flags(ANY_NODES << 1)));
+        SlurmError.ESLURM_RESERVATION_INVALID,
+        site.update(changeOf("r").flags(ReservationFlag.ANY_NODES.bit() << 1)));
   }
 
   @Test
@@ -155,9 +165,15 @@ class RefusalsTest {
   void earlierFormatsTakeWhatTheyTook() {
     Reserving site = new Reserving("26.05");
     site.inFormat(Format.V4);
-    site.make(hers(site, "r").flags(DAILY));
+    site.make(hers(site, "r").flags(ReservationFlag.DAILY.bit()));
     site.make(hers(site, "later").start(site.cluster.now().plus(Duration.ofDays(14))));
-    assertNull(site.update(changeOf("r").flags(WEEKLY).partition("").users("-bob").nodeCount(0)));
+    assertNull(
+        site.update(
+            changeOf("r")
+                .flags(ReservationFlag.WEEKLY.bit())
+                .partition("")
+                .users("-bob")
+                .nodeCount(0)));
     assertEquals(2, site.cluster.state().reservations().size());
   }
 }

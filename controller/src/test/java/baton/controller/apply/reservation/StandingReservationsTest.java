@@ -54,7 +54,7 @@ final class StandingReservationsTest {
         site.make(
             wish("m")
                 .nodes(nodes)
-                .flags(ReservationFlag.MAINTENANCE)
+                .flags(ReservationFlag.MAINTENANCE.bit())
                 .start(cluster.now().plus(Duration.ofDays(2)))));
   }
 
@@ -65,7 +65,7 @@ final class StandingReservationsTest {
 
   @Test
   void aPurgedTimeIsOverAndTheNextIsAsLong() {
-    long flags = ReservationFlag.DAILY | ReservationFlag.PURGE_WHEN_IDLE;
+    long flags = ReservationFlag.DAILY.bit() | ReservationFlag.PURGE_WHEN_IDLE.bit();
     site.make(wish("r").flags(flags).purgeAfterSeconds(300));
     pass(0);
     pass(300);
@@ -92,20 +92,20 @@ final class StandingReservationsTest {
   void onlyWhoMayOverlapCountsReservedNodes() {
     site.make(wish("all").nodes("ALL"));
     assertEquals(SlurmError.ESLURM_NODES_BUSY, site.make(counted(1)));
-    assertNull(site.make(counted(1).flags(ReservationFlag.OVERLAP)));
+    assertNull(site.make(counted(1).flags(ReservationFlag.OVERLAP.bit())));
   }
 
   @Test
   void aMaintenanceCountsDrainedNodes() {
     int all = cluster.state().nodes().size();
-    cluster.setNode(N1, NodeFlag.DRAIN);
+    cluster.setNode(N1, NodeFlag.DRAIN.bit());
     assertEquals(SlurmError.ESLURM_NODES_BUSY, site.make(counted(all)));
-    assertNull(site.make(counted(all).flags(ReservationFlag.MAINTENANCE)));
+    assertNull(site.make(counted(all).flags(ReservationFlag.MAINTENANCE.bit())));
   }
 
   @Test
   void aDownNodeIsReplacedBeforeAMaintenance() {
-    site.make(counted(1).flags(ReservationFlag.REPLACE_DOWN));
+    site.make(counted(1).flags(ReservationFlag.REPLACE_DOWN.bit()));
     planMaintenance("ALL");
     cluster.setNode(N1, NodeState.DOWN.value());
     cluster.schedule();
@@ -114,7 +114,7 @@ final class StandingReservationsTest {
 
   @Test
   void aFlexibleJobTakesReservedNodesFirst() {
-    site.make(wish("r").nodes("n2").flags(ReservationFlag.FLEXIBLE));
+    site.make(wish("r").nodes("n2").flags(ReservationFlag.FLEXIBLE.bit()));
     JobId first = cluster.accepted(Fixture.batch().userName("alice").reservation("r").minCpus(4));
     JobId second = cluster.accepted(Fixture.batch().userName("alice").reservation("r").minCpus(4));
     cluster.schedule();
@@ -166,13 +166,14 @@ final class StandingReservationsTest {
   @Test
   void oneThatWasGivenItsEndIsMadeLonger() {
     site.make(wish("r").durationMinutes(NoVal.NO_VAL).end(cluster.now().plusSeconds(7200)));
-    site.update(Reserving.changeOf("r").durationMinutes(60).flags(ReservationFlag.LONGER));
+    site.update(Reserving.changeOf("r").durationMinutes(60).flags(ReservationFlag.LONGER.bit()));
     assertEquals(cluster.now().plusSeconds(10_800), site.get("r").end());
   }
 
   @Test
   void oneOfAPartitionOutlivesItsBeingEmpty() {
-    site.make(wish("r").nodes("ALL").partition("main").flags(ReservationFlag.PARTITION_NODES));
+    site.make(
+        wish("r").nodes("ALL").partition("main").flags(ReservationFlag.PARTITION_NODES.bit()));
     for (String nodes : List.of("", "n2")) {
       PartitionChanges changes =
           PartitionChanges.builder().name(PartitionName.of("main")).nodes(nodes).build();

@@ -13,7 +13,7 @@ final class ImpliedNodeLimitTest {
   private final Fixture cluster = Fixture.withNodes(3);
   private final JobId job =
       cluster.accepted(
-          Fixture.batch().taskCount(2).maxNodes(2).bitFlags(RequestFlag.IMPLICIT_MAX_NODES));
+          Fixture.batch().taskCount(2).maxNodes(2).bitFlags(RequestFlag.IMPLICIT_MAX_NODES.bit()));
 
   private int nodesOnceStarted() {
     cluster.schedule();

@@ -157,7 +157,7 @@ final class LateLaunchTest extends DispatcherScene {
 
   private void giveUp() {
     setNode(NodeState.DOWN.value());
-    setNode(NodeFlag.RESUME);
+    setNode(NodeFlag.RESUME.bit());
     work();
   }
 }

@@ -210,7 +210,7 @@ final class LostAnswerTest extends DispatcherScene {
             .time(time.now())
             .caller(ROOT)
             .jobId(id)
-            .flags(JobFlag.LAUNCH_FAILED | JobFlag.REQUEUE_HOLD)
+            .flags(JobFlag.LAUNCH_FAILED.bit() | JobFlag.REQUEUE_HOLD.bit())
             .build());
     work();
     end().answer(ALREADY_COMPLETE);

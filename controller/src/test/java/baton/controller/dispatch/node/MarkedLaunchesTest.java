@@ -70,7 +70,7 @@ final class MarkedLaunchesTest extends DispatcherScene {
   void aNodeThatIsKnownToBeSilentIsNotWaitedFor() throws IOException {
     startJob();
     work();
-    setNode(NodeFlag.NO_RESPOND);
+    setNode(NodeFlag.NO_RESPOND.bit());
     await(look -> {});
     assertEquals(1, looks);
   }

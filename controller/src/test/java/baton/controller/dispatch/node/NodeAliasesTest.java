@@ -46,8 +46,8 @@ class NodeAliasesTest {
   private void given(String release, String option) {
     Parameter parameter = Parameter.builder().name("SlurmctldParameters").value(option).build();
     cluster.configure(config -> config.release(release).parameters(List.of(parameter)));
-    mark("n1", NodeFlag.CLOUD);
-    mark("n2", NodeFlag.DYNAMIC_NORM);
+    mark("n1", NodeFlag.CLOUD.bit());
+    mark("n2", NodeFlag.DYNAMIC_NORM.bit());
     cluster.apply(
         UpdateNodes.builder()
             .time(cluster.now())
@@ -123,7 +123,7 @@ class NodeAliasesTest {
     given("23.11", "none");
     Job job = running(2);
     assertEquals(2, ofProlog(job, Runnable::run).size());
-    mark("n1", NodeFlag.POWERING_UP);
+    mark("n1", NodeFlag.POWERING_UP.bit());
     assertEquals(List.of(), ofProlog(job, Runnable::run));
   }
 
@@ -155,8 +155,8 @@ class NodeAliasesTest {
   void whileANodeBoots(
       String standIn, String option, int nodes, String booting, Release to, String list) {
     given(standIn, option);
-    Job job = running(nodes).toBuilder().stateFlags(JobFlag.CONFIGURING).build();
-    mark(booting, NodeFlag.POWERING_UP);
+    Job job = running(nodes).toBuilder().stateFlags(JobFlag.CONFIGURING.bit()).build();
+    mark(booting, NodeFlag.POWERING_UP.bit());
     assertEquals(list, told(job, to));
   }
 
@@ -164,9 +164,9 @@ class NodeAliasesTest {
   void whoNeedsAddressesIsNeverPutOff() {
     given("22.05", "none");
     Job job = running(3);
-    mark("n1", NodeFlag.POWERING_UP);
+    mark("n1", NodeFlag.POWERING_UP.bit());
     assertEquals(BOTH, told(job, Release.V22_05));
-    Job configuring = job.toBuilder().stateFlags(JobFlag.CONFIGURING).build();
+    Job configuring = job.toBuilder().stateFlags(JobFlag.CONFIGURING.bit()).build();
     assertEquals(BOTH, launch(configuring, Release.V22_05).credential().body().aliasList());
   }
 

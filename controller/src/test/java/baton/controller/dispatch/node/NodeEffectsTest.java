@@ -164,7 +164,7 @@ final class NodeEffectsTest extends DispatcherScene {
     setNode(NodeState.DOWN.value());
     work();
     channel.last(MessageType.REQUEST_ABORT_JOB).fail(Reason.TIMEOUT);
-    setNode(NodeFlag.RESUME);
+    setNode(NodeFlag.RESUME.bit());
     register();
     pass(1);
     channel.last(MessageType.REQUEST_ABORT_JOB).answer(0);
@@ -276,7 +276,7 @@ final class NodeEffectsTest extends DispatcherScene {
   /** The node is given up, and is to have work again: it is told to abort what it has. */
   private void giveUp() {
     setNode(NodeState.DOWN.value());
-    setNode(NodeFlag.RESUME);
+    setNode(NodeFlag.RESUME.bit());
     work();
   }
 
@@ -296,7 +296,7 @@ final class NodeEffectsTest extends DispatcherScene {
   void whatCannotBeKilledKeepsNewWorkAwayForAWhileOnly() {
     JobId id = runJob();
     setNode(NodeState.DOWN.value());
-    setNode(NodeFlag.RESUME);
+    setNode(NodeFlag.RESUME.bit());
     RunningStep script = scriptOf(id);
     work();
     for (int told = 1; told < 4; told++) {

@@ -87,12 +87,13 @@ final class NodeWatchTest {
         .last(MessageType.REQUEST_NODE_REGISTRATION_STATUS)
         .fail(SendFailure.Reason.NO_CREDENTIAL);
     pass(4);
-    assertEquals(0, log.state().nodes().require(N1).flags() & NodeFlag.NO_RESPOND);
+    assertEquals(0, log.state().nodes().require(N1).flags() & NodeFlag.NO_RESPOND.bit());
     assertEquals(2, asked());
     channel.last(MessageType.REQUEST_NODE_REGISTRATION_STATUS).fail(SendFailure.Reason.TIMEOUT);
     pass(2);
     assertEquals(
-        NodeFlag.NO_RESPOND, log.state().nodes().require(N1).flags() & NodeFlag.NO_RESPOND);
+        NodeFlag.NO_RESPOND.bit(),
+        log.state().nodes().require(N1).flags() & NodeFlag.NO_RESPOND.bit());
   }
 
   @Test
@@ -165,7 +166,7 @@ final class NodeWatchTest {
   @Test
   void aNodeThatWasComingUpWhenSlurmctldDiedIsAsked() {
     Node node = log.state().nodes().require(N1);
-    log.show(state -> state.with(node.toBuilder().flags(NodeFlag.POWERING_UP).build()));
+    log.show(state -> state.with(node.toBuilder().flags(NodeFlag.POWERING_UP.bit()).build()));
     pass(10);
     assertEquals(0, asked());
     ClusterFacts facts = log.state().facts().toBuilder().unsavedAt(time.now()).build();
@@ -209,7 +210,7 @@ final class NodeWatchTest {
                 state.nodes().require(N1).toBuilder().importedProtocolVersion(version).build()));
     dnsIsDown = true;
     pass(20);
-    assertEquals(0, log.state().nodes().require(N1).flags() & NodeFlag.NO_RESPOND);
+    assertEquals(0, log.state().nodes().require(N1).flags() & NodeFlag.NO_RESPOND.bit());
     dnsIsDown = false;
     pass(40);
     assertEquals(
@@ -223,7 +224,8 @@ final class NodeWatchTest {
     dnsIsDown = true;
     pass(3);
     assertEquals(
-        NodeFlag.NO_RESPOND, log.state().nodes().require(N1).flags() & NodeFlag.NO_RESPOND);
+        NodeFlag.NO_RESPOND.bit(),
+        log.state().nodes().require(N1).flags() & NodeFlag.NO_RESPOND.bit());
   }
 
   @Test

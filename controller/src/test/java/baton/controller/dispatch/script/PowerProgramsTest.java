@@ -61,7 +61,8 @@ final class PowerProgramsTest {
             .toList();
     cluster.configure(config -> config.parameters(settings).release("24.11"));
     for (Node node : List.copyOf(cluster.state().nodes().values())) {
-      cluster.show(state -> state.with(node.toBuilder().flags(NodeFlag.POWERED_DOWN).build()));
+      cluster.show(
+          state -> state.with(node.toBuilder().flags(NodeFlag.POWERED_DOWN.bit()).build()));
     }
   }
 

@@ -53,7 +53,7 @@ final class ScriptEffectsTest {
         state ->
             state.with(
                 state.nodes().require(NodeName.of("n1")).toBuilder()
-                    .flags(NodeFlag.POWERED_DOWN)
+                    .flags(NodeFlag.POWERED_DOWN.bit())
                     .build()));
     cluster.accepted(Fixture.batch());
     cluster.schedule();

@@ -38,7 +38,7 @@ class ReservationHandlersTest {
         creation(
             hers.name("r")
                 .start(Instant.parse("2037-01-07T02:00:00Z"))
-                .flags(ReservationFlag.WEEKDAY)));
+                .flags(ReservationFlag.WEEKDAY.bit())));
     UpdateReservation second =
         creation(hers.name("s").start(Instant.parse("2037-01-17T02:00:00Z")).flags(0));
     assertTrue(LocalDays.matter(cluster.state(), second));

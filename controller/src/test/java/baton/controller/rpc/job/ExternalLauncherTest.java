@@ -56,7 +56,7 @@ final class ExternalLauncherTest {
   @Test
   void itHasOneTaskAndAllCoresOfEachNodeWhateverItAsksFor() {
     cluster.schedule();
-    Step launcher = create(StepFlag.EXTERNAL_LAUNCHER, 9999);
+    Step launcher = create(StepFlag.EXTERNAL_LAUNCHER.bit(), 9999);
     assertEquals(List.of(1, 1), launcher.shares().stream().map(s -> s.taskIds().size()).toList());
     assertEquals(8, NodeResources.heldBy(launcher).cpus());
   }
@@ -64,8 +64,8 @@ final class ExternalLauncherTest {
   @Test
   void itNeitherWaitsForOtherStepsNorKeepsThemWaiting() {
     cluster.schedule();
-    create(StepFlag.EXTERNAL_LAUNCHER, 400);
+    create(StepFlag.EXTERNAL_LAUNCHER.bit(), 400);
     assertEquals(8, create(0, 400).taskCount());
-    assertEquals(2, create(StepFlag.EXTERNAL_LAUNCHER, 400).taskCount());
+    assertEquals(2, create(StepFlag.EXTERNAL_LAUNCHER.bit(), 400).taskCount());
   }
 }

@@ -13,6 +13,7 @@ import baton.controller.model.NodeGres;
 import baton.controller.model.NodeName;
 import baton.controller.model.NodeRegistration;
 import baton.controller.model.Parameter;
+import baton.controller.model.flag.GresFlag;
 import baton.controller.model.flag.NodeFlag;
 import baton.protocol.type.Release;
 import java.util.Arrays;
@@ -47,13 +48,13 @@ class GresInventoryTest {
   private static GresLine line(String text) {
     List<String> words = Arrays.stream(text.split(" ")).map(w -> w.equals("-") ? null : w).toList();
     boolean counted = words.get(0).equals("tape");
-    long type = words.get(1) == null ? 0 : GresFlag.HAS_TYPE;
+    long type = words.get(1) == null ? 0 : GresFlag.HAS_TYPE.bit();
     return GresLine.builder()
         .name(words.get(0))
         .type(words.get(1))
         .count(Long.parseLong(words.get(2)))
         .cores(words.get(3))
-        .flags(type | (counted ? 0 : GresFlag.HAS_FILE))
+        .flags(type | (counted ? 0 : GresFlag.HAS_FILE.bit()))
         .build();
   }
 
@@ -123,7 +124,7 @@ class GresInventoryTest {
     Node node = node("gpu:a:1,gpu:b:2");
     Node off =
         node.toBuilder()
-            .flags(NodeFlag.POWERED_DOWN)
+            .flags(NodeFlag.POWERED_DOWN.bit())
             .definition(node.definition().toBuilder().gresLines(List.of(lines)).build())
             .build();
     return GresInventory.expected(config(Release.V24_11), off, List.of())
@@ -145,7 +146,7 @@ class GresInventoryTest {
   @Test
   void aNodeOfACloudIsBelievedToHaveWhatSlurmConfSays() {
     Node there = node("gpu:a100:2,gpu:v100:1,shard:6,tape:3");
-    Node cloud = there.toBuilder().flags(NodeFlag.CLOUD).build();
+    Node cloud = there.toBuilder().flags(NodeFlag.CLOUD.bit()).build();
     List<NodeGres> gres = taken(Release.V22_05, cloud).gres();
     assertEquals(List.of(3L, 3L, 0L), gres.stream().map(NodeGres::deviceCount).toList());
     assertTrue(GresInventory.isTold(cloud.toBuilder().gres(gres).build()));

@@ -95,7 +95,7 @@ final class LimitsAndPlacesTest {
 
   @Test
   void aJobWithoutATimeTakesTheLeastOfAllItsPartitions() {
-    debugWith(qos -> qos.maxWallMinutesPerJob(30).flags(QosFlag.DENY_ON_LIMIT));
+    debugWith(qos -> qos.maxWallMinutesPerJob(30).flags(QosFlag.DENY_ON_LIMIT.bit()));
     Job job = sbatch(Fixture.batch().partitions(BOTH));
     assertEquals(JobState.RUNNING, job.state());
     assertEquals(30, job.timeLimitMinutes());
@@ -174,7 +174,8 @@ final class LimitsAndPlacesTest {
   @Test
   void aJobsOwnTimeIsNamedBeforeThatOfItsGroup() {
     limited.qos(
-        qos -> qos.groupWallMinutes(30).maxWallMinutesPerJob(30).flags(QosFlag.DENY_ON_LIMIT));
+        qos ->
+            qos.groupWallMinutes(30).maxWallMinutesPerJob(30).flags(QosFlag.DENY_ON_LIMIT.bit()));
     Reply reply = cluster.submit(job().timeLimitMinutes(31).build());
     assertEquals(
         JobReason.QOS_MAX_WALL_PER_JOB.limit(),
@@ -183,7 +184,7 @@ final class LimitsAndPlacesTest {
 
   @Test
   void aGroupsTimeRefusesOnlyAJobThatIsLongerAlone() {
-    limited.qos(qos -> qos.groupWallMinutes(60).flags(QosFlag.DENY_ON_LIMIT));
+    limited.qos(qos -> qos.groupWallMinutes(60).flags(QosFlag.DENY_ON_LIMIT.bit()));
     assertInstanceOf(Reply.Rejected.class, cluster.submit(job().timeLimitMinutes(61).build()));
     assertEquals(JobState.RUNNING, sbatch(job().timeLimitMinutes(60)).state());
   }

@@ -30,8 +30,8 @@ import baton.controller.model.PartitionName;
 import baton.controller.model.accounting.AssociationId;
 import baton.controller.model.accounting.QosId;
 import baton.controller.model.accounting.TresAmounts;
+import baton.controller.model.flag.GresFlag;
 import baton.controller.model.flag.QosFlag;
-import baton.controller.rules.gres.GresFlag;
 import baton.controller.rules.job.JobArrays;
 import baton.controller.rules.partition.PartitionAdmission;
 import baton.controller.scheduler.ImmediateStart;
@@ -260,7 +260,7 @@ class StartLimitsTest {
   /** What waits elsewhere is refused where the QOS says so. */
   @Test
   void someQosRefuseWhatTheyCannotHave() {
-    limited.qos(one -> one.maxTresPerJob(ONE).flags(QosFlag.DENY_ON_LIMIT));
+    limited.qos(one -> one.maxTresPerJob(ONE).flags(QosFlag.DENY_ON_LIMIT.bit()));
     assertInstanceOf(Reply.Rejected.class, cluster.submit(Fixture.batch().minCpus(2).build()));
     limited.qos(one -> one.flags(0));
     assertEquals(
@@ -295,13 +295,15 @@ class StartLimitsTest {
   @Test
   void nobodyMovesHisJobBeyondLimits() {
     limited
-        .qos(one -> one.flags(QosFlag.DENY_ON_LIMIT))
+        .qos(one -> one.flags(QosFlag.DENY_ON_LIMIT.bit()))
         .partitionQos(one -> one.maxTresPerJob(ONE))
         .partition(one -> one.qos(null))
         .alice(one -> one.qos(java.util.List.of(QosId.of(1), QosId.of(2))));
     JobId id = cluster.accepted(Fixture.batch().minCpus(2));
     assertEquals(Reply.ACCEPTED, update(Fixture.ALICE, id, JobChanges.builder().qos("ofmain")));
-    limited.partitionQos(one -> one.flags(QosFlag.DENY_ON_LIMIT)).partition(one -> one.qos(null));
+    limited
+        .partitionQos(one -> one.flags(QosFlag.DENY_ON_LIMIT.bit()))
+        .partition(one -> one.qos(null));
     update(Fixture.ALICE, id, JobChanges.builder().qos("normal"));
     assertInstanceOf(
         Reply.Rejected.class, update(Fixture.ALICE, id, JobChanges.builder().qos("ofmain")));
@@ -315,7 +317,8 @@ class StartLimitsTest {
         cluster.job(cluster.accepted(Fixture.batch().minNodes(2).maxNodes(2).timeLimitMinutes(20)));
     cluster.schedule();
     assertNull(cluster.job(wide.id()).startTime());
-    limited.qos(one -> one.flags(QosFlag.PARTITION_MAX_NODES | QosFlag.PARTITION_TIME_LIMIT));
+    limited.qos(
+        one -> one.flags(QosFlag.PARTITION_MAX_NODES.bit() | QosFlag.PARTITION_TIME_LIMIT.bit()));
     cluster.schedule();
     assertNotNull(cluster.job(wide.id()).startTime());
     assertEquals(20, cluster.job(wide.id()).timeLimitMinutes());
@@ -323,7 +326,7 @@ class StartLimitsTest {
 
   @Test
   void limitsMayBePartsOfTheCluster() {
-    limited.qos(one -> one.flags(QosFlag.RELATIVE).maxTresPerJob(TresAmounts.of("1=25")));
+    limited.qos(one -> one.flags(QosFlag.RELATIVE.bit()).maxTresPerJob(TresAmounts.of("1=25")));
     assertNull(limited.reason(cluster.accepted(Fixture.batch().minCpus(2))));
     assertEquals(
         JobReason.QOS_MAX_CPU_PER_JOB,
@@ -370,13 +373,15 @@ class StartLimitsTest {
     assertTrue(limits.mayReserve(cluster.job(id)));
     limited.alice(one -> one.minPriorityThreshold(cluster.job(id).priority() + 1));
     assertFalse(limited.limits().mayReserve(cluster.job(id)));
-    limited.alice(one -> one.minPriorityThreshold(0)).qos(one -> one.flags(QosFlag.NO_RESERVE));
+    limited
+        .alice(one -> one.minPriorityThreshold(0))
+        .qos(one -> one.flags(QosFlag.NO_RESERVE.bit()));
     assertFalse(limited.limits().mayReserve(cluster.job(id)));
   }
 
   @Test
   void someQosAreForReservations() {
-    limited.qos(one -> one.flags(QosFlag.REQUIRES_RESERVATION));
+    limited.qos(one -> one.flags(QosFlag.REQUIRES_RESERVATION.bit()));
     assertInstanceOf(Reply.Rejected.class, cluster.submit(Fixture.batch().build()));
   }
 
@@ -430,7 +435,7 @@ class StartLimitsTest {
             .name("gpu")
             .type("a100")
             .count(2)
-            .flags(GresFlag.HAS_FILE | GresFlag.HAS_TYPE)
+            .flags(GresFlag.HAS_FILE.bit() | GresFlag.HAS_TYPE.bit())
             .build();
     cluster.register(NodeName.of("n1"), told -> told.gres(List.of(gpus)));
     limited.alice(one -> one.maxTresPerJob(TresAmounts.of("1002=0")));

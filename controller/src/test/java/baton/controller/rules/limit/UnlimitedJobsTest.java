@@ -94,7 +94,7 @@ class UnlimitedJobsTest {
 
   @Test
   void underDenyOnLimitTheyGetTheTimeThatIsLeft() {
-    limited.qos(one -> one.flags(QosFlag.DENY_ON_LIMIT).maxTresMinutesPerJob(TWENTY));
+    limited.qos(one -> one.flags(QosFlag.DENY_ON_LIMIT.bit()).maxTresMinutesPerJob(TWENTY));
     JobId job = cluster.accepted(Fixture.batch().minCpus(2));
     assertEquals(10, cluster.job(job).timeLimitMinutes());
     limited.account(one -> one.groupTresRunMinutes(TresAmounts.of("1=15")));
@@ -108,13 +108,14 @@ class UnlimitedJobsTest {
   @Test
   void thatTimeIsNoMoreThanThePartitionAllows() {
     limited.partition(one -> one.maxTimeMinutes(8));
-    limited.qos(one -> one.flags(QosFlag.DENY_ON_LIMIT).groupTresMinutes(TWENTY));
+    limited.qos(one -> one.flags(QosFlag.DENY_ON_LIMIT.bit()).groupTresMinutes(TWENTY));
     assertEquals(8, cluster.job(cluster.accepted(Fixture.batch())).timeLimitMinutes());
   }
 
   @Test
   void theyMayBeMovedToAQosThatDenies() {
-    limited.partitionQos(one -> one.flags(QosFlag.DENY_ON_LIMIT).maxTresMinutesPerJob(TWENTY));
+    limited.partitionQos(
+        one -> one.flags(QosFlag.DENY_ON_LIMIT.bit()).maxTresMinutesPerJob(TWENTY));
     limited.partition(one -> one.qos(null));
     JobId job = cluster.accepted(Fixture.batch());
     assertEquals(Reply.ACCEPTED, cluster.update(job, JobChanges.builder().qos("ofmain")));
@@ -148,7 +149,8 @@ class UnlimitedJobsTest {
   @Test
   void aLeastTimeDoesNotCutThoseThatNoLimitHoldsBack() {
     limited.qos(
-        one -> one.flags(QosFlag.USAGE_FACTOR_SAFE).usageFactor(0).maxTresMinutesPerJob(TWENTY));
+        one ->
+            one.flags(QosFlag.USAGE_FACTOR_SAFE.bit()).usageFactor(0).maxTresMinutesPerJob(TWENTY));
     JobId job = cluster.accepted(Fixture.batch().timeMinMinutes(5));
     cluster.schedule();
     assertEquals(JobState.RUNNING, cluster.job(job).state());
@@ -159,7 +161,7 @@ class UnlimitedJobsTest {
   void aUsageFactorDoesNotRefuseTheTimeThatTheyWereGiven() {
     limited.qos(
         one ->
-            one.flags(QosFlag.DENY_ON_LIMIT | QosFlag.USAGE_FACTOR_SAFE)
+            one.flags(QosFlag.DENY_ON_LIMIT.bit() | QosFlag.USAGE_FACTOR_SAFE.bit())
                 .usageFactor(2)
                 .groupTresMinutes(TWENTY));
     assertEquals(20, cluster.job(cluster.accepted(Fixture.batch())).timeLimitMinutes());
@@ -176,14 +178,16 @@ class UnlimitedJobsTest {
     limited.partition(one -> one.maxTimeMinutes(10));
     assertEquals(
         30,
-        limitAfterRequeue(one -> one.maxWallMinutesPerJob(30).flags(QosFlag.PARTITION_TIME_LIMIT)));
+        limitAfterRequeue(
+            one -> one.maxWallMinutesPerJob(30).flags(QosFlag.PARTITION_TIME_LIMIT.bit())));
   }
 
   @Test
   void orTheMinutesThatAQosWhichDeniesLeavesThem() {
     assertEquals(
         20,
-        limitAfterRequeue(one -> one.maxTresMinutesPerJob(TWENTY).flags(QosFlag.DENY_ON_LIMIT)));
+        limitAfterRequeue(
+            one -> one.maxTresMinutesPerJob(TWENTY).flags(QosFlag.DENY_ON_LIMIT.bit())));
   }
 
   @Test

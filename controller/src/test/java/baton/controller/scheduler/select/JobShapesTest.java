@@ -17,9 +17,9 @@ import baton.controller.model.NodeResources;
 import baton.controller.model.Parameter;
 import baton.controller.model.Partition;
 import baton.controller.model.PartitionName;
+import baton.controller.model.flag.GresFlag;
 import baton.controller.model.flag.RequestFlag;
 import baton.controller.model.resource.Resources;
-import baton.controller.rules.gres.GresFlag;
 import baton.controller.rules.job.JobLifecycle;
 import baton.controller.rules.job.TaskCount;
 import baton.controller.scheduler.Budget;
@@ -80,7 +80,12 @@ class JobShapesTest {
   }
 
   private static GresLine gpus(String cores) {
-    return GresLine.builder().name("gpu").count(2).flags(GresFlag.HAS_FILE).cores(cores).build();
+    return GresLine.builder()
+        .name("gpu")
+        .count(2)
+        .flags(GresFlag.HAS_FILE.bit())
+        .cores(cores)
+        .build();
   }
 
   private static JobRequest.Builder nodes(int least, int most) {
@@ -121,7 +126,7 @@ class JobShapesTest {
             nodes(1, 1)
                 .taskCount(1)
                 .tresPerNode("gres/gpu:4")
-                .bitFlags(RequestFlag.GRES_ENFORCE_BINDING)));
+                .bitFlags(RequestFlag.GRES_ENFORCE_BINDING.bit())));
   }
 
   @Test
@@ -134,7 +139,7 @@ class JobShapesTest {
                 .taskCount(8)
                 .cpusPerTask(3)
                 .tresPerTask("gres/gpu:1")
-                .bitFlags(RequestFlag.GRES_ENFORCE_BINDING)));
+                .bitFlags(RequestFlag.GRES_ENFORCE_BINDING.bit())));
   }
 
   @Test
@@ -261,7 +266,7 @@ class JobShapesTest {
                 "",
                 job -> job,
                 " --gres-flags=enforce-binding",
-                job -> job.bitFlags(RequestFlag.GRES_ENFORCE_BINDING)));
+                job -> job.bitFlags(RequestFlag.GRES_ENFORCE_BINDING.bit())));
     Map<String, JobRequest> shapes = Map.of("", nodes(1, 0).build());
     for (Map<String, UnaryOperator<JobRequest.Builder>> choice : choices) {
       Map<String, JobRequest> more = new TreeMap<>();

@@ -9,7 +9,7 @@ import baton.controller.model.NodeDefinition;
 import baton.controller.model.NodeName;
 import baton.controller.model.NodeResources;
 import baton.controller.model.Parameter;
-import baton.controller.rules.gres.GresFlag;
+import baton.controller.model.flag.GresFlag;
 import baton.protocol.type.JobId;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -38,7 +38,7 @@ class OneTaskPerCoreTest {
         config ->
             config.release(release).nodes(nodes).parameters(types).selectTypeParameters(0x114));
     List<GresLine> gpus =
-        List.of(GresLine.builder().name("gpu").count(4).flags(GresFlag.HAS_FILE).build());
+        List.of(GresLine.builder().name("gpu").count(4).flags(GresFlag.HAS_FILE.bit()).build());
     for (NodeName name : names) {
       cluster.register(
           name,

@@ -86,7 +86,7 @@ final class DroppedRecordsTest {
   @Test
   void dynamicNodesBeyondMaxNodeCount() throws IOException {
     NodeDefinition dynamic =
-        NodeDefinition.builder().name(NodeName.of("d1")).state(NodeFlag.DYNAMIC_NORM).build();
+        NodeDefinition.builder().name(NodeName.of("d1")).state(NodeFlag.DYNAMIC_NORM.bit()).build();
     ClusterState state =
         ClusterState.empty().with(Node.builder().name(dynamic.name()).definition(dynamic).build());
     assertEquals(List.of(), reasons(state, "MaxNodeCount=2"));

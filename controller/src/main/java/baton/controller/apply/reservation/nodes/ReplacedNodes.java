@@ -29,7 +29,8 @@ import java.util.Set;
  * <p>Source of the behaviour: 22.05-26.05 src/slurmctld/reservation.c.
  */
 public final class ReplacedNodes {
-  private static final long FIXED = ReservationFlag.STATIC | ReservationFlag.MAINTENANCE;
+  private static final long FIXED =
+      ReservationFlag.STATIC.bit() | ReservationFlag.MAINTENANCE.bit();
   private static final String NOT_FIXED =
       "REPLACE and REPLACE_DOWN flags cannot be used with STATIC_ALLOC or MAINT flags";
   private static final String COUNTED =
@@ -80,7 +81,7 @@ public final class ReplacedNodes {
   /** Why nodes cannot be named; null if they can, or are not. */
   public static Reply refusalOfNodes(Change change, Reservation next, ReservationChanges wanted) {
     boolean named = wanted.nodes() != null && !wanted.nodes().isEmpty();
-    boolean replaces = Reservations.has(next, ReservationFlag.REPLACING);
+    boolean replaces = Reservations.hasAny(next, ReservationFlag.REPLACING);
     return named && replaces && change.follows(ReservationRule.RESERVATIONS_ADAPT)
         ? refused(
             change,

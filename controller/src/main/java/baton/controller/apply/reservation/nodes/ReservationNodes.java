@@ -195,7 +195,7 @@ public final class ReservationNodes {
   /** Refuses nodes that another reservation has as a whole; null if none has. */
   public static SlurmError overlap(Change change, Reservation wanted) {
     boolean tolerant =
-        Reservations.has(wanted, ReservationFlag.MAINTENANCE | ReservationFlag.OVERLAP);
+        Reservations.hasAny(wanted, ReservationFlag.MAINTENANCE, ReservationFlag.OVERLAP);
     return !tolerant && overlapping(change, wanted, wanted.nodes(), false) != null
         ? SlurmError.ESLURM_RESERVATION_OVERLAP
         : null;
@@ -221,7 +221,8 @@ public final class ReservationNodes {
     return other.id() != wanted.id()
         && (Reservations.hasWholeNodes(other)
             || !change.follows(ReservationRule.PARTS_ARE_RESERVED))
-        && (all || !Reservations.has(other, ReservationFlag.MAINTENANCE | ReservationFlag.OVERLAP));
+        && (all
+            || !Reservations.hasAny(other, ReservationFlag.MAINTENANCE, ReservationFlag.OVERLAP));
   }
 
   /** Whether a job, other than its own, runs on one of the nodes beyond its start. */

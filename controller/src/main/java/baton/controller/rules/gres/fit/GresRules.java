@@ -32,7 +32,7 @@ public record GresRules(
     int parameters = config.selectTypeParameters();
     boolean followCores = Behaviour.GRES_FOLLOW_CORES.in(EmulatedRelease.of(config));
     return new GresRules(
-        (request.bitFlags() & RequestFlag.GRES_ENFORCE_BINDING) != 0,
+        RequestFlag.GRES_ENFORCE_BINDING.isIn(request.bitFlags()),
         followCores,
         SelectTypeParameter.MULTIPLE_SHARING_GRES_PJ.isIn(parameters),
         SelectTypeParameter.LL_SHARED_GRES.isIn(parameters),
