@@ -77,6 +77,7 @@ public final class SchedulerWorker implements Worker, StateFollower<ClusterState
   private final Submitter submitter;
   private volatile boolean changed = true;
   private boolean underWay;
+  private boolean isPlanNext;
   private Instant nextBegin;
   private final PlanPacing pacing;
 
@@ -185,14 +186,18 @@ public final class SchedulerWorker implements Worker, StateFollower<ClusterState
     // two plans at a time would each give out all that a limit allows
     boolean usesLast =
         round == null ? rests : !AccountingSettings.enforcesLimits(round.state.config());
-    if (last != null && !arrived.isEmpty() && usesLast) {
-      startArrived();
-      return done + 1;
-    }
-    if (round == null && !beginIfDue()) {
+    boolean hasArrivals = last != null && !arrived.isEmpty() && usesLast;
+    // they take turns, or a stream of submissions would put off every plan
+    boolean isPlanning = (!hasArrivals || isPlanNext) && (round != null || beginIfDue());
+    if (!isPlanning && !hasArrivals) {
       return done;
     }
-    plan();
+    isPlanNext = !isPlanning;
+    if (isPlanning) {
+      plan();
+    } else {
+      startArrived();
+    }
     return done + 1;
   }
 

@@ -221,6 +221,22 @@ final class SchedulerWorkerTest {
   }
 
   @Test
+  void aStreamOfSubmissionsDoesNotPutOffQuickPlans() {
+    JobId held = submit(0);
+    planTakes = Duration.ofSeconds(2);
+    submit(NoVal.NO_VAL);
+    work();
+    JobChanges released = JobChanges.builder().priority(NoVal.INFINITE).build();
+    log.apply(
+        UpdateJob.builder().time(time.now()).caller(ROOT).jobId(held).changes(released).build());
+    for (int i = 0; i < 3; i++) {
+      submit(NoVal.NO_VAL);
+      agent.doWork();
+    }
+    assertEquals(JobState.RUNNING, job(held).state());
+  }
+
+  @Test
   void aFullPlanFollowsQuickOnesWithinThirtySeconds() {
     planTakes = Duration.ofSeconds(20);
     submit(NoVal.NO_VAL, 4);
