@@ -94,8 +94,7 @@ final class HetPlacement {
   private Job withUsableQos(Job job) {
     for (QosId qos : JobQos.choices(snapshot, job.request())) {
       Job one = WallLimits.under(snapshot, job, qos, job.partition());
-      if (partitionsOf(one).stream()
-          .anyMatch(where -> !partitionFilter.isHeldByLimit(one, where.name()))) {
+      if (partitionsOf(one).stream().anyMatch(where -> partitionFilter.fitsWhenIdle(one, where))) {
         return one;
       }
     }

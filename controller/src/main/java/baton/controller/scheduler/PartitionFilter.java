@@ -71,7 +71,12 @@ final class PartitionFilter {
     return job.timeLimitMinutes() <= partition.maxTimeMinutes()
         && admission.denial(whole, partition) == null
         && (job.request().reservation() == null || !isReservationTooSmall(job, partition))
-        && !isHeldByLimit(job, partition.name())
+        && fitsWhenIdle(job, partition);
+  }
+
+  /** Whether the idle partition has nodes for the job, and its limits allow it to take them. */
+  boolean fitsWhenIdle(Job job, Partition partition) {
+    return !isHeldByLimit(job, partition.name())
         && idle()
             .of(job, partition)
             .filter(nodes -> limits().of(job, partition, nodes) == null)

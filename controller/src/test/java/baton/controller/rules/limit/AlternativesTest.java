@@ -59,6 +59,17 @@ final class AlternativesTest {
   }
 
   @Test
+  void aComponentSkipsAQosThatRefusesItsWholeNode() {
+    SubmitJob one = withADeniedFirstQos(Fixture.batch().shareMode(0));
+    limited
+        .partition(partition -> partition.allowQos(null))
+        .qos(qos -> qos.maxTresPerJob(TresAmounts.of("1=2")));
+    cluster.apply(SubmitHetJob.builder().time(cluster.now()).components(List.of(one, one)).build());
+    cluster.schedule();
+    assertRunsWithSecondQos();
+  }
+
+  @Test
   void aJobIsShortenedIfALimitDeniesItsNodesInTheLongerPartition() {
     limited.partitionQos(qos -> qos.maxTresPerJob(TresAmounts.of("4=1")));
     Partition main = cluster.state().config().partitions().get(0);
