@@ -93,9 +93,9 @@ ticks() { sed 's/.*) //' "/proc/$(cat "$1")/stat" | awk '{ print $12 + $13 }'; }
 machine_ticks() { awk '$1 == "cpu" { printf "%.0f", $2 + $3 + $4 + $7 + $8 }' /proc/stat; }
 
 # at_rest SIDE...: waits until each controller has done what it does on its own after so many requests (slurmctld
-# saves its state, Baton's optimizing compiler works through what has become hot), at most a minute (15 s with --quick).
+# saves its state, Baton's optimizing compiler works through what has become hot), at most a minute (5 s with --quick).
 at_rest() {
-  local before deadline=$((SECONDS + (quick ? 15 : 60)))
+  local before deadline=$((SECONDS + (quick ? 5 : 60)))
   while [ $SECONDS -lt $deadline ]; do
     before=$(controller_ticks "$@")
     sleep 0.5

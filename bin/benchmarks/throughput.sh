@@ -4,7 +4,7 @@
 # shellcheck disable=SC2154,SC2016  # the caller's; jq's variables
 
 measure_throughput() {
-  local side name round jobs=$((quick ? 2000 : 6000))
+  local side name round jobs=$((quick ? 1000 : 6000))
   describe_nodes 64 16 16000
   for side in slurmctld baton; do
     progress "throughput: warming $side up"
@@ -14,7 +14,7 @@ measure_throughput() {
     start_side "$side"
     start_nodes "$name" ctl:6817 64 16 16000 --runs "$(cluster dir "$name")/log/runs"
     # Baton's code is compiled in the first 15,000 jobs.
-    [ "$side" = slurmctld ] || run_empty_jobs "$side" 15000 >/dev/null
+    [ "$side" = slurmctld ] || run_empty_jobs "$side" $((quick ? 4000 : 15000)) >/dev/null
     at_rest "$side"
     run_empty_jobs "$side" "$jobs" >/dev/null
   done
