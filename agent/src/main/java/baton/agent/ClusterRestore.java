@@ -204,7 +204,7 @@ public final class ClusterRestore {
         ? Optional.empty()
         : Optional.of(
             "K3s keeps running, but the controllers lack its secrets. On a k3s-server, run:"
-                + " baton agent set --k3s-token-file /etc/rancher/k3s/token"
+                + " baton agent set --k3s-token-file /etc/rancher/k3s/server-token"
                 + (k3s.datastore() > 0 ? " --k3s-datastore-file FILE" : ""));
   }
 }

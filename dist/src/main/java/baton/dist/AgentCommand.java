@@ -168,7 +168,10 @@ final class AgentCommand implements Runnable {
   int remove(
       @Mixin GroupAccess access,
       @Parameters(paramLabel = "NAMES") String names,
-      @Option(names = "--force", description = FORCE) boolean force) {
+      @Option(
+              names = "--force",
+              description = FORCE + " With your own slurm.conf, also if the machine runs jobs.")
+          boolean force) {
     int worst = ExitCode.DONE;
     boolean isRemoved = false;
     for (String name : HostNames.expand(spec, names)) {

@@ -11,6 +11,7 @@ import java.util.Optional;
 
 /** What K3s is told on a machine: its config.yaml, whose keys are its options. Pure. */
 final class K3sConf {
+  static final String HEAD = "# Written by Baton's agent.\n";
   static final String TOKEN_FILE = "/etc/rancher/k3s/token";
   static final String AGENT_TOKEN_FILE = "/etc/rancher/k3s/agent-token";
   static final String TAINT_KEY = "node-role.kubernetes.io/control-plane";
@@ -33,7 +34,7 @@ final class K3sConf {
    */
   static String of(Roster roster, String device, Optional<String> datastore) {
     K3sSettings k3s = roster.settings().k3s();
-    StringBuilder text = new StringBuilder("# Written by Baton's agent.\n");
+    StringBuilder text = new StringBuilder(HEAD);
     if (k3s.agentTokens() > 0) {
       // K3s reads it when it starts: another text has it started anew
       text.append("# The token of agents was changed ")

@@ -87,6 +87,10 @@ public final class K3sReconciler implements Reconciler {
       leave(last.get(), roster);
       last = Optional.empty();
     }
+    if (!roster.has(MachineRole.K3S_SERVER)) {
+      secrets.remove(Secrets.K3S_TOKEN);
+      service.deleteServerToken();
+    }
     if (!hasRole
         || k3s.version() == null
         || k3s.server() == null
@@ -102,6 +106,18 @@ public final class K3sReconciler implements Reconciler {
               name(),
               "waiting for " + (device.isEmpty() ? "the mesh" : "the cluster's token"),
               "if this persists after baton restore, run baton agent set --k3s-token-file"));
+    }
+    Optional<String> token =
+        Optional.ofNullable(secrets.get(Secrets.K3S_TOKEN)).map(K3sReconciler::text);
+    if (last.isEmpty() && service.hasForeignData(token)) {
+      return List.of(
+          Checks.failed(
+              name(),
+              "this machine has the data of another K3s",
+              "run systemctl disable --now k3s and k3s-killall.sh, then move /var/lib/rancher/k3s away"));
+    }
+    if (token.isPresent()) {
+      service.saveServerToken(token.get());
     }
     return run(roster, device, last);
   }
@@ -166,8 +182,9 @@ public final class K3sReconciler implements Reconciler {
 
   private void restart(Optional<K3sInstance> last, K3sInstance wanted, String conf, K3sSettings k3s)
       throws IOException {
-    if (last.isPresent()) {
-      service.stop(last.get());
+    // without a last one, the installer of K3s may have started the unit
+    if (last.isPresent() || service.isRunning(wanted)) {
+      service.stop(last.orElse(wanted));
     }
     if (k3s.datastore() > 0
         && service.hasEtcd()
@@ -248,7 +265,8 @@ public final class K3sReconciler implements Reconciler {
 
   private List<GroupSecret> missing(K3sSettings k3s, Roster roster) {
     List<GroupSecret> missing = new ArrayList<>();
-    if (K3sConf.isServer(roster) && !secrets.containsKey(Secrets.K3S_TOKEN)) {
+    boolean mayServe = K3sConf.isServer(roster) || roster.has(MachineRole.K3S_SERVER);
+    if (mayServe && !secrets.containsKey(Secrets.K3S_TOKEN)) {
       missing.add(GroupSecret.builder().name(Secrets.K3S_TOKEN).build());
     }
     GroupSecret ofAgents = secrets.get(Secrets.K3S_AGENT_TOKEN);

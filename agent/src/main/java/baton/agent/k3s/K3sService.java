@@ -18,6 +18,7 @@ import java.util.Optional;
 final class K3sService {
   private static final Path PROGRAMS = Path.of("/usr/local/bin");
   private static final Path CONFIG = Path.of("/etc/rancher/k3s/config.yaml");
+  private static final Path SERVER_TOKEN = CONFIG.resolveSibling("server-token");
   private static final Path UNIT = Path.of("/etc/systemd/system/k3s.service");
   private static final Path DATA = Path.of("/var/lib/rancher/k3s/server");
 
@@ -66,6 +67,30 @@ final class K3sService {
   /** Whether this machine has the data of a member of etcd. */
   boolean hasEtcd() {
     return Files.isDirectory(DATA.resolve("db/etcd/member"));
+  }
+
+  /**
+   * Whether another Kubernetes has its data here, as after the installer of K3s has run.
+   *
+   * @param token the cluster's server token, if this machine has it
+   */
+  boolean hasForeignData(Optional<String> token) throws IOException {
+    if (!Files.exists(DATA.resolve("db")) || conf().startsWith(K3sConf.HEAD)) {
+      return false;
+    }
+    Path file = DATA.resolve("token");
+    String stored = Files.exists(file) ? Files.readString(file).strip() : "";
+    return token.filter(stored::endsWith).isEmpty();
+  }
+
+  /** A restore needs this token, and a server that stands by runs with the agents' token. */
+  void saveServerToken(String token) throws IOException {
+    HostFile.directory(CONFIG.getParent(), "rwxr-xr-x", null);
+    HostFile.write(SERVER_TOKEN, token + "\n", HostFile.SECRET);
+  }
+
+  void deleteServerToken() throws IOException {
+    Files.deleteIfExists(SERVER_TOKEN);
   }
 
   /** K3s prefers data on its disk to its options, so a former server's must be out of the way. */

@@ -114,7 +114,7 @@ final class MachineSettingsRequest {
       if (hasToken && !request.containsKey(MachineWire.FORCE)) {
         throw new IOException(
             "K3s already has a token and cannot read its data with another. To replace it, use"
-                + " --force");
+                + " --force, and restart the agents");
       }
       secrets.add(
           vault.lock(Secrets.K3S_TOKEN, 1, Bytes.owning(token.getBytes(StandardCharsets.UTF_8))));
