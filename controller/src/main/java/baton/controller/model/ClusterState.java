@@ -257,7 +257,6 @@ public record ClusterState(
         .orElse(NodeTotals.NONE);
   }
 
-
   /** Which jobs are tasks of which array. */
   public ArrayIndex arrays() {
     return index.arrays();

@@ -145,7 +145,7 @@ public final class AccountingAnswers {
   private boolean maySee(Uid user) {
     return requester.operator()
         || requester.uid().equals(user)
-        || !PrivateDataFlag.USERS.isIn(state.config());
+        || !PrivateDataFlag.USERS.isIn(state.config().privateData());
   }
 
   private List<AssociationWithUsage> associations() {

@@ -209,7 +209,7 @@ public final class NodeAnswers {
     long off = NodeFlag.CLOUD.bit() | NodeFlag.POWERED_DOWN.bit();
     return (node.flags() & off) == off
         && Behaviour.KNOWS_PRIVATE_CLOUD.in(EmulatedRelease.of(state.config()))
-        && !PrivateDataFlag.CLOUD_NODES.isIn(state.config());
+        && !PrivateDataFlag.CLOUD_NODES.isIn(state.config().privateData());
   }
 
   /** A node whose record makes this throw is shown with its name and its state alone. */

@@ -29,7 +29,7 @@ public final class ReservationAnswers {
 
   /** True if PrivateData shows the asker those alone that he may use. */
   public static boolean areWithheld(ClusterState state, Requester requester) {
-    return !requester.operator() && PrivateDataFlag.RESERVATIONS.isIn(state.config());
+    return !requester.operator() && PrivateDataFlag.RESERVATIONS.isIn(state.config().privateData());
   }
 
   /**

@@ -22,7 +22,8 @@ final class ShownAssociations {
     this.requester = requester;
     this.users = new NameFilter(users);
     this.accounts = new NameFilter(accounts);
-    this.isPrivate = !requester.operator() && PrivateDataFlag.USAGE.isIn(state.config());
+    this.isPrivate =
+        !requester.operator() && PrivateDataFlag.USAGE.isIn(state.config().privateData());
     this.accounting = state.accounting();
   }
 

@@ -49,12 +49,12 @@ final class Visibility {
 
   /** True if all nodes are withheld from everybody but operators. */
   boolean nodesDenied() {
-    return !requester.operator() && PrivateDataFlag.NODES.isIn(state.config());
+    return !requester.operator() && PrivateDataFlag.NODES.isIn(state.config().privateData());
   }
 
   /** True if all partitions are withheld from everybody but operators. */
   boolean partitionsDenied() {
-    return !requester.operator() && PrivateDataFlag.PARTITIONS.isIn(state.config());
+    return !requester.operator() && PrivateDataFlag.PARTITIONS.isIn(state.config().privateData());
   }
 
   boolean shows(Partition partition) {
@@ -64,7 +64,9 @@ final class Visibility {
   /** True if the asker's own groups or jobs decide which jobs he may see. */
   boolean jobsArePersonal() {
     return !requester.operator()
-        && (!hidden.isEmpty() || anyGroups || PrivateDataFlag.JOBS.isIn(state.config()));
+        && (!hidden.isEmpty()
+            || anyGroups
+            || PrivateDataFlag.JOBS.isIn(state.config().privateData()));
   }
 
   /** A node is hidden if it is in partitions and all of them are. */
@@ -92,7 +94,7 @@ final class Visibility {
     }
     boolean revoked = JobFlag.REVOKED.isIn(job.stateFlags()) && !requester.all();
     boolean another = !job.request().userId().equals(requester.uid());
-    boolean isPrivate = another && PrivateDataFlag.JOBS.isIn(state.config());
+    boolean isPrivate = another && PrivateDataFlag.JOBS.isIn(state.config().privateData());
     return !revoked && !(isPrivate && !leads(job));
   }
 

@@ -1,7 +1,7 @@
 package baton.controller.sim;
 
 import baton.controller.check.Auditor;
-import baton.controller.model.flag.GresFlag;
+import baton.controller.rules.gres.GresFlag;
 import baton.controller.sim.Timeline.Actor;
 import baton.protocol.buffer.WireWriter;
 import baton.protocol.error.SlurmError;

@@ -6,7 +6,7 @@ import baton.controller.conf.text.ConfProblems;
 import baton.controller.conf.text.ConfReader;
 import baton.controller.conf.text.KeyValue;
 import baton.controller.model.GresLine;
-import baton.controller.model.flag.GresFlag;
+import baton.controller.rules.gres.GresFlag;
 import baton.protocol.type.HostList;
 import baton.protocol.type.HostListException;
 import baton.protocol.type.Release;

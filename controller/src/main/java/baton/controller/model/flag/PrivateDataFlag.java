@@ -1,6 +1,5 @@
 package baton.controller.model.flag;
 
-import baton.controller.model.ClusterConfig;
 
 /**
  * Bits of PrivateData: what others may not see, numbered as on the wire (slurm.h, all releases).
@@ -25,10 +24,5 @@ public enum PrivateDataFlag implements WireFlag {
   @Override
   public int bit() {
     return bit;
-  }
-
-  /** True if slurm.conf names it. */
-  public boolean isIn(ClusterConfig config) {
-    return isIn(config.privateData());
   }
 }

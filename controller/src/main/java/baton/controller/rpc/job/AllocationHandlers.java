@@ -173,7 +173,7 @@ public final class AllocationHandlers {
     if (job == null) {
       return SlurmError.ESLURM_INVALID_JOB_ID;
     }
-    boolean hidden = PrivateDataFlag.JOBS.isIn(state.config());
+    boolean hidden = PrivateDataFlag.JOBS.isIn(state.config().privateData());
     if (hidden && !Access.of(state, request.caller().uid()).may(Permission.SEE_ALLOCATION, job)) {
       return SlurmError.ESLURM_ACCESS_DENIED;
     }

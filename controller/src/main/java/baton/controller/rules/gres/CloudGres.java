@@ -3,7 +3,6 @@ package baton.controller.rules.gres;
 import baton.controller.model.ClusterConfig;
 import baton.controller.model.GresLine;
 import baton.controller.model.NodeDefinition;
-import baton.controller.model.flag.GresFlag;
 import baton.controller.model.resource.GresKind;
 import java.util.ArrayList;
 import java.util.Comparator;

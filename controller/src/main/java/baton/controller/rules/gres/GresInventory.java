@@ -10,7 +10,6 @@ import baton.controller.model.Node;
 import baton.controller.model.NodeDefinition;
 import baton.controller.model.NodeGres;
 import baton.controller.model.NodeRegistration;
-import baton.controller.model.flag.GresFlag;
 import baton.controller.model.flag.NodeFlag;
 import baton.controller.model.resource.Gres;
 import baton.controller.model.resource.GresKind;

@@ -17,7 +17,7 @@ import baton.controller.model.TresKind;
 import baton.controller.model.accounting.AssociationId;
 import baton.controller.model.accounting.QosId;
 import baton.controller.model.accounting.TresAmounts;
-import baton.controller.model.flag.GresFlag;
+import baton.controller.rules.gres.GresFlag;
 import baton.protocol.type.Uid;
 import java.util.ArrayList;
 import java.util.List;

@@ -13,7 +13,6 @@ import baton.controller.model.NodeGres;
 import baton.controller.model.NodeName;
 import baton.controller.model.NodeRegistration;
 import baton.controller.model.Parameter;
-import baton.controller.model.flag.GresFlag;
 import baton.controller.model.flag.NodeFlag;
 import baton.protocol.type.Release;
 import java.util.Arrays;

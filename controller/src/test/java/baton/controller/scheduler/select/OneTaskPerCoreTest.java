@@ -9,7 +9,7 @@ import baton.controller.model.NodeDefinition;
 import baton.controller.model.NodeName;
 import baton.controller.model.NodeResources;
 import baton.controller.model.Parameter;
-import baton.controller.model.flag.GresFlag;
+import baton.controller.rules.gres.GresFlag;
 import baton.protocol.type.JobId;
 import java.util.List;
 import org.junit.jupiter.api.Test;

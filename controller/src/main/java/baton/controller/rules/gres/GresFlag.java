@@ -1,4 +1,6 @@
-package baton.controller.model.flag;
+package baton.controller.rules.gres;
+
+import baton.controller.model.flag.LongWireFlag;
 
 /** What gres.conf says of a resource, as slurmd's registration numbers it. */
 public enum GresFlag implements LongWireFlag {
