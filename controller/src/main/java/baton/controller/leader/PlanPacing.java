@@ -15,11 +15,18 @@ final class PlanPacing {
   /** slurmctld's default bf_interval. */
   private static final long LONGEST_WITHOUT_BACKFILL_NANOS = Duration.ofSeconds(30).toNanos();
 
+  /** slurmctld's default bf_max_time. */
+  private static final long LONGEST_BACKFILL_NANOS = Duration.ofSeconds(30).toNanos();
+
+  /** What a plan gets after dropped ones, so that constant turnover cannot starve backfill. */
+  private static final long LEAST_BACKFILL_NANOS = Duration.ofSeconds(5).toNanos();
+
   private static final long RETRY_NANOS = Duration.ofMillis(500).toNanos();
 
   private long nextPlanNanos;
   private long nextFullPlanNanos;
-  private long reviewedNanos;
+  private long beganNanos;
+  private long nextReviewNanos;
 
   /** When a full plan was first dropped since the last one that finished. */
   private OptionalLong firstDropNanos = OptionalLong.empty();
@@ -39,21 +46,27 @@ final class PlanPacing {
   }
 
   void fullPlanBegan(long nowNanos) {
-    reviewedNanos = nowNanos;
+    beganNanos = nowNanos;
+    nextReviewNanos =
+        nowNanos + (mayDropFullPlan(nowNanos) ? LONGEST_REST_NANOS : LEAST_BACKFILL_NANOS);
   }
 
-  /**
-   * True once a second, when the full plan in progress may be dropped. After 30 s of dropped plans,
-   * the next one must finish.
-   */
+  /** True once a second, when the full plan in progress is compared with the current state. */
   boolean takeReview(long nowNanos) {
-    boolean isOverdue =
-        nowNanos - firstDropNanos.orElse(nowNanos) >= LONGEST_WITHOUT_BACKFILL_NANOS;
-    if (isOverdue || nowNanos - reviewedNanos < LONGEST_REST_NANOS) {
+    if (nowNanos - nextReviewNanos < 0) {
       return false;
     }
-    reviewedNanos = nowNanos;
+    nextReviewNanos = nowNanos + LONGEST_REST_NANOS;
     return true;
+  }
+
+  /** After 30 s of dropped plans, the next one must report its pending reasons. */
+  boolean mayDropFullPlan(long nowNanos) {
+    return nowNanos - firstDropNanos.orElse(nowNanos) < LONGEST_WITHOUT_BACKFILL_NANOS;
+  }
+
+  boolean isBackfillOver(long nowNanos) {
+    return nowNanos - beganNanos >= LONGEST_BACKFILL_NANOS;
   }
 
   void fullPlanDropped(long nowNanos, long tookNanos) {

@@ -173,7 +173,7 @@ public final class SchedulerWorker implements Worker, StateFollower<ClusterState
       return done;
     }
     if (round != null && !round.isQuick) {
-      dropIfOutdated();
+      reviewFullPlan();
     }
     if (CompleteWait.holdsScheduler(log.state(), log.now())) {
       last = null;
@@ -230,8 +230,9 @@ public final class SchedulerWorker implements Worker, StateFollower<ClusterState
   }
 
   /** When a wide job ends, its nodes must not idle until a long plan has finished. */
-  private void dropIfOutdated() {
-    if (!pacing.takeReview(time.monotonicNanos())) {
+  private void reviewFullPlan() {
+    long nanos = time.monotonicNanos();
+    if (!pacing.takeReview(nanos)) {
       return;
     }
     ClusterState then = round.state;
@@ -240,12 +241,15 @@ public final class SchedulerWorker implements Worker, StateFollower<ClusterState
         now.order().names().stream()
             .filter(node -> now.holdingsOn(node).isEmpty() && !then.holdingsOn(node).isEmpty())
             .count();
-    if (freed > OUTDATING_SHARE * now.order().size()) {
+    boolean isOutdated = freed > OUTDATING_SHARE * now.order().size();
+    if (isOutdated && pacing.mayDropFullPlan(nanos)) {
       count(round);
-      pacing.fullPlanDropped(time.monotonicNanos(), round.nanos);
+      pacing.fullPlanDropped(nanos, round.nanos);
       round = null;
       last = null;
       changed = true;
+    } else if (isOutdated || (changed && pacing.isBackfillOver(nanos))) {
+      round.sequel.endBackfill();
     }
   }
 

@@ -41,6 +41,9 @@ public record Plan(
     /** The next part of a plan that is not complete. */
     Plan goOn(Budget budget);
 
+    /** The remaining jobs get their pending reasons, but no turn at backfill. */
+    void endBackfill();
+
     /**
      * Jobs that came in since, and can start beside all that was planned, on what nobody wanted.
      *

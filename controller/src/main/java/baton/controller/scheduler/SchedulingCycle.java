@@ -89,6 +89,7 @@ final class SchedulingCycle implements Plan.Sequel {
   private final Failures failures = new Failures();
   private int settled;
   private boolean isQuick;
+  private boolean isBackfillOver;
   private boolean isTold;
   private int tried;
 
@@ -224,7 +225,7 @@ final class SchedulingCycle implements Plan.Sequel {
         attempt(queue.next(), Turn.FIRST);
       }
     }
-    while (inTime && settled < open.size()) {
+    while (inTime && !isBackfillOver && settled < open.size()) {
       inTime = budget.allowsAnother();
       if (inTime) {
         attempt(open.get(settled++), Turn.AGAIN);
@@ -255,6 +256,11 @@ final class SchedulingCycle implements Plan.Sequel {
     return Collections.unmodifiableSet(inFront);
   }
 
+  @Override
+  public void endBackfill() {
+    isBackfillOver = true;
+  }
+
   private int looks() {
     return tried + schedule.tried();
   }
@@ -262,7 +268,8 @@ final class SchedulingCycle implements Plan.Sequel {
   @Override
   public Plan add(ClusterState current, Collection<JobId> arrived) {
     List<Job> jobs = arrived.stream().flatMap(id -> current.jobs().get(id).stream()).toList();
-    for (JobQueue.Entry entry : JobQueue.of(current, backfill ? jobs : List.of(), now, failures)) {
+    for (JobQueue.Entry entry :
+        JobQueue.of(current, backfill && !isBackfillOver ? jobs : List.of(), now, failures)) {
       attempt(entry, Turn.LATE);
     }
     return new Plan(

@@ -2,6 +2,8 @@ package baton.controller.leader;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+import static org.junit.jupiter.api.Assertions.assertNotNull;
+import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import baton.controller.apply.Fixture;
@@ -199,6 +201,27 @@ final class SchedulerWorkerTest {
     time.pass(Duration.ofSeconds(30));
     endDuringAPlan(second);
     assertEquals(before + 1, agent.plans());
+  }
+
+  @Test
+  void anOutdatedPlanThatMustFinishSkipsTheRestOfItsBackfill() {
+    JobId first = submit(NoVal.NO_VAL, 4);
+    work();
+    planTakes = Duration.ofSeconds(6);
+    JobId second = submit(NoVal.NO_VAL, 4);
+    JobId third = submit(NoVal.NO_VAL, 4);
+    JobId fourth = submit(NoVal.NO_VAL, 4);
+    List.of(second, third, fourth).forEach(id -> limit(id, 10));
+    endDuringAPlan(first);
+    time.pass(Duration.ofSeconds(30));
+
+    endDuringAPlan(second);
+
+    assertEquals(JobState.RUNNING, job(third).state());
+    assertEquals(JobReason.PRIORITY, job(fourth).reason());
+    assertNull(job(fourth).expectedStart());
+    pass(30);
+    assertNotNull(job(fourth).expectedStart());
   }
 
   private void endDuringAPlan(JobId id) {
