@@ -101,12 +101,21 @@ final class HetPlacement {
     return job;
   }
 
-  /** Those of a component's partitions that take it. */
+  /** The partitions that admit a component. Of several, only those that can run it, if any can. */
   List<Partition> partitionsOf(Job job) {
-    return job.request().partitions().stream()
-        .map(name -> JobQueue.partition(snapshot, job, name))
-        .filter(partition -> partitionFilter.of(job, partition) == null)
-        .toList();
+    List<Partition> admitting =
+        job.request().partitions().stream()
+            .map(name -> JobQueue.partition(snapshot, job, name))
+            .filter(partition -> partitionFilter.of(job, partition) == null)
+            .toList();
+    if (admitting.size() < 2) {
+      return admitting;
+    }
+    List<Partition> usable =
+        admitting.stream()
+            .filter(partition -> partitionFilter.fitsWhenIdle(job, partition))
+            .toList();
+    return usable.isEmpty() ? admitting : usable;
   }
 
   /**

@@ -40,7 +40,7 @@ public final class UnrestrictedCluster {
 
   private static Partition opened(Partition partition) {
     return partition.toBuilder()
-        .stateUp(UP)
+        .stateUp(PartitionStateFlag.SUBMIT.isIn(partition.stateUp()) ? UP : partition.stateUp())
         .flags(
             partition.flags()
                 & ~(PartitionFlag.NO_ROOT.bit()

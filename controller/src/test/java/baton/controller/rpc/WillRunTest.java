@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 
 import baton.controller.command.Configure;
 import baton.controller.model.Partition;
+import baton.controller.model.PartitionName;
 import baton.protocol.error.SlurmError;
 import baton.protocol.message.JobDescription;
 import baton.protocol.message.JobWillRunResponse;
@@ -65,5 +66,20 @@ final class WillRunTest {
     assertEquals(
         Message.returnCode(SlurmError.ESLURM_REQUESTED_NODE_CONFIG_UNAVAILABLE),
         ask(job().minNodes(2).maxNodes(2)));
+  }
+
+  @Test
+  void aPartitionThatTakesNoSubmissionsIsNotPredicted() {
+    Partition main = RpcFixture.config().partitions().get(0);
+    Partition inactive =
+        main.toBuilder().name(PartitionName.of("inactive")).flags(0).stateUp(0).build();
+    controller.apply(
+        Configure.builder()
+            .time(Instant.ofEpochSecond(1_700_000_100))
+            .config(RpcFixture.config().toBuilder().partitions(List.of(inactive, main)).build())
+            .build());
+    Message answer = ask(job().partition("inactive," + main.name().value()));
+    assertEquals(
+        main.name().value(), assertInstanceOf(JobWillRunResponse.class, answer.body()).partition());
   }
 }

@@ -94,4 +94,37 @@ final class AlternativesTest {
     assertEquals(JobState.RUNNING, cluster.job(id).state());
     assertEquals(60, cluster.job(id).timeLimitMinutes());
   }
+
+  @Test
+  void aComponentSkipsAPartitionWhoseLimitRefusesIt() {
+    limited.partitionQos(qos -> qos.maxTresPerJob(TresAmounts.of("1=1")));
+    Partition main = cluster.state().config().partitions().get(0);
+    Partition free = main.toBuilder().name(PartitionName.of("free")).flags(0).qos(null).build();
+    limited.configure(config -> config.partitions(List.of(main, free)));
+    SubmitJob one =
+        SubmitJob.builder()
+            .time(cluster.now())
+            .caller(Fixture.ALICE)
+            .request(
+                Fixture.batch().minCpus(2).partitions(List.of(main.name(), free.name())).build())
+            .build();
+
+    cluster.apply(SubmitHetJob.builder().time(cluster.now()).components(List.of(one, one)).build());
+    cluster.schedule();
+
+    assertEquals(JobState.RUNNING, cluster.job(JobId.of(1)).state());
+    assertEquals(free.name(), cluster.job(JobId.of(1)).partition());
+  }
+
+  @Test
+  void eachQosNarrowsARangeOfNodesByItself() {
+    limited
+        .qos(qos -> qos.maxTresPerJob(TresAmounts.of("1=2")))
+        .partitionQos(qos -> qos.maxTresPerJob(TresAmounts.of("4=1")));
+    SubmitJob one = withADeniedFirstQos(Fixture.batch().shareMode(0).minNodes(1).maxNodes(2));
+    limited.partition(partition -> partition.allowQos(null).qos(null));
+    cluster.apply(SubmitHetJob.builder().time(cluster.now()).components(List.of(one, one)).build());
+    cluster.schedule();
+    assertRunsWithSecondQos();
+  }
 }
