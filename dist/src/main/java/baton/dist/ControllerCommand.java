@@ -32,6 +32,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.Callable;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.CountDownLatch;
 import org.slf4j.Logger;
@@ -174,11 +175,14 @@ final class ControllerCommand implements Callable<Integer> {
       return check(out);
     }
     CountDownLatch stopped = new CountDownLatch(1);
+    // An unhandled SIGHUP ends the JVM. One that arrives during startup takes effect after it.
+    CompletableFuture<Controller> started = new CompletableFuture<>();
+    Signals.on("HUP", () -> reconfigure(started));
     try (Controller controller =
         Controller.start(options(), new ProcessFaultHandler(), stopped::countDown)) {
       Signals.on("TERM", stopped::countDown);
       Signals.on("INT", stopped::countDown);
-      Signals.on("HUP", () -> reconfigure(controller));
+      started.complete(controller);
       controller.onLogLevel(LogSetup::changeLevel);
       if (found != null) {
         found.follow(controller);
@@ -226,10 +230,10 @@ final class ControllerCommand implements Callable<Integer> {
         : line + System.lineSeparator();
   }
 
-  private static void reconfigure(Controller controller) {
+  private static void reconfigure(CompletionStage<Controller> controller) {
     CompletionStage<Void> unused =
         controller
-            .reload()
+            .thenCompose(Controller::reload)
             .thenAccept(
                 outcome -> {
                   if (outcome == SlurmError.SLURM_SUCCESS) {

@@ -27,6 +27,7 @@ import java.io.IOException;
 import java.net.HttpURLConnection;
 import java.net.InetAddress;
 import java.net.NetworkInterface;
+import java.net.Socket;
 import java.net.URL;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -159,7 +160,8 @@ public final class ControllerReconciler implements Reconciler {
     boolean leads =
         roster.leader().equals(member().map(MemberIdentity::id).orElse(roster.self().value()));
     String digest = confDigest.get();
-    if (leads && !digest.isEmpty() && !digest.equals(roster.settings().confInForce())) {
+    boolean isOutdated = !digest.isEmpty() && !digest.equals(roster.settings().confInForce());
+    if (leads && isOutdated && member().filter(ControllerReconciler::isListening).isPresent()) {
       controller.reload();
       read = digest;
     }
@@ -318,6 +320,18 @@ public final class ControllerReconciler implements Reconciler {
   private static boolean hasWrittenConf() throws IOException {
     return Files.exists(HostPaths.BATON_CONF)
         && Files.readString(HostPaths.BATON_CONF).startsWith(HEAD);
+  }
+
+  /**
+   * SIGHUP kills a JVM that has just started. The controller handles it before it opens its port.
+   */
+  private static boolean isListening(MemberIdentity member) {
+    try (Socket socket = new Socket()) {
+      socket.connect(PeerAddress.resolve(member.address()), READY_MILLIS);
+      return true;
+    } catch (IOException starting) {
+      return false;
+    }
   }
 
   private static boolean hasLostAddress(MemberIdentity member) throws IOException {
