@@ -47,8 +47,7 @@ final class PlanPacing {
 
   void fullPlanBegan(long nowNanos) {
     beganNanos = nowNanos;
-    nextReviewNanos =
-        nowNanos + (mayDropFullPlan(nowNanos) ? LONGEST_REST_NANOS : LEAST_BACKFILL_NANOS);
+    nextReviewNanos = nowNanos + (mayDropFullPlan() ? LONGEST_REST_NANOS : LEAST_BACKFILL_NANOS);
   }
 
   /** True once a second, when the full plan in progress is compared with the current state. */
@@ -61,8 +60,8 @@ final class PlanPacing {
   }
 
   /** After 30 s of dropped plans, the next one must report its pending reasons. */
-  boolean mayDropFullPlan(long nowNanos) {
-    return nowNanos - firstDropNanos.orElse(nowNanos) < LONGEST_WITHOUT_BACKFILL_NANOS;
+  boolean mayDropFullPlan() {
+    return beganNanos - firstDropNanos.orElse(beganNanos) < LONGEST_WITHOUT_BACKFILL_NANOS;
   }
 
   boolean isBackfillOver(long nowNanos) {

@@ -242,7 +242,7 @@ public final class SchedulerWorker implements Worker, StateFollower<ClusterState
             .filter(node -> now.holdingsOn(node).isEmpty() && !then.holdingsOn(node).isEmpty())
             .count();
     boolean isOutdated = freed > OUTDATING_SHARE * now.order().size();
-    if (isOutdated && pacing.mayDropFullPlan(nanos)) {
+    if (isOutdated && pacing.mayDropFullPlan()) {
       count(round);
       pacing.fullPlanDropped(nanos, round.nanos);
       round = null;

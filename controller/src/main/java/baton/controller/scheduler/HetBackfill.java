@@ -78,6 +78,11 @@ final class HetBackfill {
     return false;
   }
 
+  /** Reports the jobs that got no second turn. */
+  void tellRest() {
+    open.values().forEach(this::tell);
+  }
+
   /** Starts all components in a gap of the timetable, or keeps the earliest places for them. */
   void again(Job component) {
     HetPlacement.Attempt answer = open.remove(component.hetJobId());

@@ -233,6 +233,7 @@ final class SchedulingCycle implements Plan.Sequel {
     }
     if (inTime && !isTold) {
       waiting.values().forEach(this::tell);
+      hetTurns.tellRest();
       isTold = true;
     }
     List<JobWait> told = isTold ? pendingReport.take(MOST_TOLD) : List.of();
@@ -258,7 +259,9 @@ final class SchedulingCycle implements Plan.Sequel {
 
   @Override
   public void endBackfill() {
-    isBackfillOver = true;
+    if (!isTold) {
+      isBackfillOver = true;
+    }
   }
 
   private int looks() {

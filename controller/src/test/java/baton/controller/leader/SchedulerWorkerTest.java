@@ -224,6 +224,20 @@ final class SchedulerWorkerTest {
     assertNotNull(job(fourth).expectedStart());
   }
 
+  @Test
+  void aPlanThatBeganWithinTheThirtySecondsIsDroppedNotCutShort() {
+    JobId first = submit(NoVal.NO_VAL, 4);
+    work();
+    planTakes = Duration.ofSeconds(2);
+    JobId second = submit(NoVal.NO_VAL, 4);
+    submit(NoVal.NO_VAL, 4);
+    long before = agent.plans();
+    endDuringAPlan(first);
+    time.pass(Duration.ofSeconds(29));
+    endDuringAPlan(second);
+    assertEquals(before, agent.plans());
+  }
+
   private void endDuringAPlan(JobId id) {
     agent.doWork();
     log.apply(SignalJob.builder().time(time.now()).caller(ROOT).jobId(id).signal(9).build());
