@@ -130,11 +130,18 @@ final class HetPlacement {
         long nodes = job.request().minNodes();
         sums.merge(
             RequestShape.of(onNodes(job, 1), own.get(0)),
-            onNodes(job, nodes),
+            onNodes(onlyIn(job, own.get(0)), nodes),
             (sum, more) -> onNodes(sum, sum.request().minNodes() + nodes));
       }
     }
     return sums.values().stream().filter(sum -> !partitionsOf(sum).isEmpty()).toList();
+  }
+
+  /** A sum of components is larger than each, and might otherwise suit another partition. */
+  private static Job onlyIn(Job job, Partition partition) {
+    return job.toBuilder()
+        .request(job.request().toBuilder().partitions(List.of(partition.name())).build())
+        .build();
   }
 
   /** The job on so many nodes, with no more than what it needs of each. */

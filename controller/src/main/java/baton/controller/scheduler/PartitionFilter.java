@@ -90,7 +90,7 @@ final class PartitionFilter {
 
   private StartLimits limits() {
     if (limits == null) {
-      limits = new StartLimits(snapshot, now, (any, where) -> Optional.empty());
+      limits = new StartLimits(snapshot, now, (job, where) -> idle().of(job, where));
     }
     return limits;
   }

@@ -98,6 +98,10 @@ final class AlternativesTest {
   @Test
   void aComponentSkipsAPartitionWhoseLimitRefusesIt() {
     limited.partitionQos(qos -> qos.maxTresPerJob(TresAmounts.of("1=1")));
+    assertEquals(PartitionName.of("free"), startedInMainOrFree(Fixture.batch().minCpus(2)));
+  }
+
+  private PartitionName startedInMainOrFree(JobRequest.Builder request) {
     Partition main = cluster.state().config().partitions().get(0);
     Partition free = main.toBuilder().name(PartitionName.of("free")).flags(0).qos(null).build();
     limited.configure(config -> config.partitions(List.of(main, free)));
@@ -105,15 +109,14 @@ final class AlternativesTest {
         SubmitJob.builder()
             .time(cluster.now())
             .caller(Fixture.ALICE)
-            .request(
-                Fixture.batch().minCpus(2).partitions(List.of(main.name(), free.name())).build())
+            .request(request.partitions(List.of(main.name(), free.name())).build())
             .build();
 
     cluster.apply(SubmitHetJob.builder().time(cluster.now()).components(List.of(one, one)).build());
     cluster.schedule();
 
     assertEquals(JobState.RUNNING, cluster.job(JobId.of(1)).state());
-    assertEquals(free.name(), cluster.job(JobId.of(1)).partition());
+    return cluster.job(JobId.of(1)).partition();
   }
 
   @Test
@@ -126,5 +129,11 @@ final class AlternativesTest {
     cluster.apply(SubmitHetJob.builder().time(cluster.now()).components(List.of(one, one)).build());
     cluster.schedule();
     assertRunsWithSecondQos();
+  }
+
+  @Test
+  void aWholeNodeMeetsTheMinimumOfAComponentsFirstPartition() {
+    limited.partitionQos(qos -> qos.minTresPerJob(TresAmounts.of("1=3")));
+    assertEquals(PartitionName.of("main"), startedInMainOrFree(Fixture.batch().shareMode(0)));
   }
 }
