@@ -35,6 +35,9 @@ reboot_node() {
 
 # power_cycle NAME: returns when the cluster is whole again, without anybody's help.
 power_cycle() {
+  # Without KVM, each question takes CPU time that the booting machine needs.
+  # shellcheck disable=SC2034  # read by await
+  local pause=20
   power_off "$1"
   power_on "$1"
   await_machine "$1" 900

@@ -38,8 +38,8 @@ make_machines() {
   for ((number = 1; number <= count; number++)); do
     name=n$number
     mkdir -p "$machines/$name/seed"
-    # Two cores for those that run jobs: each costs a little, also when it has nothing to do.
-    echo "$memory $accelerator $((number > controllers || controllers == count ? 2 : 1)) $architecture $firmware" >"$machines/$name/hardware"
+    # Two cores for those that run jobs, or if there are only two machines: each costs a little, also when it has nothing to do.
+    echo "$memory $accelerator $((number > controllers || controllers == count || count == 2 ? 2 : 1)) $architecture $firmware" >"$machines/$name/hardware"
     qemu-img create -q -f qcow2 -F qcow2 -b "$1" "$machines/$name/disk.qcow2"
     seed "$name" "$accelerator"
     power_on "$name"

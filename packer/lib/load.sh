@@ -50,7 +50,7 @@ await() {
   shift 2
   until "$@" </dev/null >/dev/null 2>&1; do
     [ $SECONDS -lt $deadline ] || { echo "not so within its time: $what"; return 1; }
-    sleep 0.5
+    sleep "${pause:-0.5}"
   done
 }
 
