@@ -1,6 +1,5 @@
 package baton.controller.model.flag;
 
-
 /**
  * Bits of PrivateData: what others may not see, numbered as on the wire (slurm.h, all releases).
  */
