@@ -7,13 +7,13 @@
 measure_large() {
   local side
   for side in slurmctld baton; do
-    measure_large_side "$side" $((quick ? 1000 : 10000)) $((quick ? 10000 : 100000))
+    measure_large_side "$side" $((quick ? 500 : 10000)) $((quick ? 5000 : 100000))
   done
 }
 
 # measure_large_side SIDE NODES JOBS
 measure_large_side() {
-  local side=$1 nodes=$2 jobs=$3 name dir empty bound=$((quick ? 20 : 60))
+  local side=$1 nodes=$2 jobs=$3 name dir empty bound=$((quick ? 10 : 60))
   name=$(cluster_of "$side")
   dir=$(cluster dir "$name")
   progress "large: $nodes nodes for $side"
