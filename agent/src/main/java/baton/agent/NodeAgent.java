@@ -145,6 +145,8 @@ public final class NodeAgent implements AutoCloseable {
       again = learn();
       isConfirmed = true;
     } catch (IOException e) {
+      // A former leader must not reload: its slurm.conf may lack nodes by the time it reconnects.
+      roster = roster.withoutLeader();
       // what was decided last holds on, also after a start: nodes run jobs without controllers
       found.add(Checks.warning("group", e.getMessage(), "check the controllers: baton status"));
     }

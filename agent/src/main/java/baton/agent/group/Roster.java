@@ -72,6 +72,11 @@ public record Roster(
         orders.jobNodes());
   }
 
+  /** Who leads is known only while a controller answers. */
+  public Roster withoutLeader() {
+    return new Roster(self, settings, machines, knows, isWhole, "", silent, changesK3s, jobNodes);
+  }
+
   /** This machine; empty until it was told of itself. */
   public Optional<Machine> own() {
     return machines.get(self);
