@@ -3,7 +3,7 @@
 # shellcheck disable=SC2154,SC2317  # the caller's work and baton; check and until_true call functions
 
 embedded_etcd() {
-  local host server=n1 version=v1.30.4+k3s1 next=v1.31.2+k3s1 id
+  local host server=n1 version=v1.30.4+k3s1 next=v1.31.2+k3s1 id generation
   install_k3s() { on "$1" sh -c "for v in $version $next; do install -m 755 '$bin/lib/k3s-stand-in.py' /usr/local/bin/k3s-\$v; done"; }
   kube() { on "$server" env KUBECONFIG=/etc/rancher/k3s/k3s.yaml kubectl "$@"; }
   agent() { on n4 "$baton" agent "$@"; }
@@ -13,10 +13,12 @@ embedded_etcd() {
   members() { on "$server" etcdctl member list | cut -d, -f3 | sort | xargs | grep -x "$1" && pod_node && all_well 5; }
 
   for host in n1 n2 n3 n4 n5; do install_k3s "$host"; done
+  on n4 sh -c 'mkdir -p /etc/rancher/k3s; echo "debug: true" >/etc/rancher/k3s/config.yaml'
   agent roles n1 controller,node,k3s-server >/dev/null
   for host in n4 n5; do agent roles "$host" node,k3s-agent >/dev/null; done
   agent set --k3s-version "$version" --k3s-exclusive main >/dev/null
   check "K3s with one server" until_true 60 ready_nodes 3
+  check "  the site's config.yaml is kept" on n4 grep debug /etc/rancher/k3s/config.yaml.before-agent
   check "  its own pods drain no node" on n4 timeout 30 srun -N5 true
   echo postgres://db/k3s >"$work/datastore"
   check "  another datastore" is_refused set --k3s-datastore-file "$work/datastore"
@@ -45,6 +47,10 @@ embedded_etcd() {
   has_new_token() { for host in n1 n2 n5; do on "$host" grep -q changed /etc/rancher/k3s/config.yaml || return; done; members 'n1 n2 n5'; }
   until_true 30 agent rotate k3s
   check "  another agent token" until_true 120 has_new_token
+  has_mesh_keys() { status | jq -e --arg n "$1" '.mesh_keys == $n' && members 'n1 n2 n5'; }
+  generation=$(status | jq -r .mesh_keys)
+  agent rotate mesh --linger 1 >/dev/null
+  check "  new mesh keys" until_true 120 has_mesh_keys $((generation + 1))
   agent set --k3s-version "$next" >/dev/null
   upgraded() { status | jq -e --arg v "$next" '[.machines[].checks[] | select(.name == "k3s") | .detail | endswith($v)] | length == 4 and all'; }
   check "  upgraded in turn" until_true 120 upgraded

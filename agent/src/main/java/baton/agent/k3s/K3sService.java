@@ -111,6 +111,10 @@ final class K3sService {
   }
 
   void configure(K3sInstance wanted, String conf) throws IOException {
+    Path copy = CONFIG.resolveSibling("config.yaml.before-agent");
+    if (!conf().isEmpty() && !conf().startsWith(K3sConf.HEAD) && !Files.exists(copy)) {
+      Files.copy(CONFIG, copy);
+    }
     HostFile.write(CONFIG, conf, HostFile.SECRET);
     HostFile.write(runningFile, wanted.text(), HostFile.SECRET);
   }
