@@ -11,6 +11,7 @@ drill_agents() (
   "$here/cluster" start --machines 2 --controllers 1 --agents --firmware secure-boot || exit 1
   expect "the kernel" "Secure boot enabled" "dmesg | grep -o 'Secure boot .*abled'"
   expect "the mesh" "wireguard" "ip -d link show type wireguard | grep -ow wireguard"
+  expect "K3s, which the image must have" "k3s-v" "ls /usr/local/bin | grep -o k3s-v"
   boot_with_slurmctld || exit 1
   reboot_node || exit 1
   exit $faults
@@ -31,6 +32,7 @@ boot_with_slurmctld() {
 reboot_node() {
   power_cycle n2 || return 1
   expect "after a power cut of its node" "Restarts=1" "scontrol show job \$(squeue -h -n wrap -o %i) | grep -o 'Restarts=[0-9]*'"
+  await "the job runs again" 300 on n2 "pgrep -fx 'sleep 7777'"
 }
 
 # power_cycle NAME: returns when the cluster is whole again, without anybody's help.
@@ -42,11 +44,13 @@ power_cycle() {
   power_on "$1"
   await_machine "$1" 900
   set_clock "$1"
-  await "the controller is ready" 600 is_ready n1 &&
-    await "new jobs run" 600 on n2 timeout 60 srun --immediate=20 true &&
-    await "all agents report no fault" 300 baton_on n1 agent status && return
-  baton_on n1 agent status </dev/null
-  return 1
+  await "the controller is ready" 600 is_ready n1 && await "new jobs run" 600 on n2 timeout 60 srun --immediate=20 true || return 1
+  await "all agents report no fault" 600 agents_are_healthy || { baton_on n1 agent status </dev/null; faults=1; }
+}
+
+# A clock that is set on a busy machine lags by the delay of SSH, and the agents report that.
+agents_are_healthy() {
+  set_clock n1 && set_clock n2 && baton_on n1 agent status
 }
 
 # Each installer in packer/target starts with each kind of firmware, up to its first question.
