@@ -51,12 +51,14 @@ play() {
 
 # play_topic OUT SESSION
 play_topic() {
-  local out=$1 text line number=0 job
+  # With two ids that do not exist, squeue treats even an empty list as a filter.
+  local out=$1 text line number=0 job accepted_jobs=1,2
   declare -A jobs=()
   mkdir -p "$out"
   : >"$out/jobs"
   uname -srv >"$out/kernel"
-  start_side "$name" "$controller" "$2"
+  "$here/comparison/side" start "$name" "$release" "$controller" $$ <"$2"
+  settle
   while read -r text; do
     if [[ $text =~ ^not\ ([0-9. ]+):\ (.*)$ ]]; then
       [[ " ${BASH_REMATCH[1]} " != *" $release "* ]] || continue
@@ -66,65 +68,21 @@ play_topic() {
       [[ " ${text#end } " != *" $release "* ]] || break
       continue
     fi
-    line=$text
+    line=${text//'{JOBS}'/$accepted_jobs}
     for job in "${!jobs[@]}"; do line=${line//"{$job}"/${jobs[$job]}}; done
     case $line in
       '' | '#'* | 'conf '* | 'gres '*) ;;
       settle) settle ;;
+      'event '*) "$here/comparison/side" event "$name" "${line#event }" </dev/null ;;
       'until '*) until_seen "${line#until }" ;;
       *) number=$((number + 1)); run_line "$number" "$text" "$line" ;;
     esac
   done <"$2"
 }
 
-# session_settings SESSION: sets `settings` to the lines of slurm.conf that its cluster does not have by default: three nodes
-# and three partitions, unless its conf lines say otherwise.
-session_settings() {
-  local line
-  # Fast where Slurm waits for its own sake; ids that nothing else looks like.
-  settings=(FirstJobId=7001 KillWait=2 DefMemPerCPU=100 MinJobAge=3600 PriorityType=priority/basic
-    SchedulerParameters=bf_interval=1,sched_interval=1,sched_min_interval=100000)
-  while read -r line; do settings+=("${line#conf }"); done < <(grep '^conf ' "$1")
-  grep -q '^conf NodeName' "$1" || settings+=(
-    'NodeName=n1 NodeHostname=n1 Port=6821 Sockets=2 CoresPerSocket=2 RealMemory=4000 Feature=fast,ssd Weight=3'
-    'NodeName=n[2-3] NodeHostname=n[2-3] Port=[6822-6823] CPUs=4 RealMemory=2000 Feature=slow Weight=5')
-  grep -q '^conf PartitionName' "$1" || settings+=(
-    'PartitionName=main Nodes=ALL Default=YES DefaultTime=2:00:00 MaxTime=INFINITE State=UP'
-    'PartitionName=short Nodes=n1 MaxTime=10 DefaultTime=5 MaxNodes=1 PriorityTier=2 State=UP'
-    'PartitionName=alices Nodes=n[2-3] AllowGroups=alice OverSubscribe=FORCE:2 DefMemPerCPU=50 DefaultTime=1:00:00 State=UP')
-}
-
 # uses_slurmdbd SESSION...: whether the cluster of one of them has accounting.
 uses_slurmdbd() {
   grep -qs '^conf AccountingStorageType=accounting_storage/slurmdbd' "${@/%/.session}"
-}
-
-# start_side NAME CONTROLLER SESSION
-start_side() {
-  local name=$1 controller=$2 node dir line settings options=()
-  session_settings "$3"
-  for line in "${settings[@]}"; do options+=(--set "$line"); done
-  while read -r line; do options+=(--gres "${line#gres }"); done < <(grep '^gres ' "$3")
-  "$cluster" create "$name" --nodes 3 --owner $$ "${options[@]}"
-  dir=$("$cluster" dir "$name")
-  if uses_slurmdbd "${3%.session}"; then
-    ensure_slurmdbd "$release"
-    start_database
-    start_slurmdbd
-  fi
-  if [ "$controller" = slurmctld ]; then
-    "$cluster" start "$name" controller "$release"
-  else
-    "$cluster" start "$name" controller -- "$here/baton" controller \
-      --slurm-conf "$dir/conf/$release/slurm.conf" --data "$dir/data" \
-      --slurm-version "$("$cluster" client "$name" "$release" root scontrol --version | cut -d' ' -f2)"
-    # older clients may not understand the settings of the cluster
-    echo "$release" >"$dir/run/controller.release"
-  fi
-  ! uses_slurmdbd "${3%.session}" || await_registered
-  for node in n1 n2 n3; do "$cluster" start "$name" "$node" "$release"; done
-  "$cluster" await "$name" 180
-  settle
 }
 
 keep_logs() {
@@ -157,6 +115,8 @@ run_line() {
   # All ids, named or not, so that ids after a submission that only one side took still compare.
   read -rd '' said <"$file.out" || true
   [[ $said =~ [0-9]+ ]] && job=${BASH_REMATCH[0]} || job=
+  [[ ! $said =~ Granted\ job\ allocation\ ([0-9]+) ]] || job=${BASH_REMATCH[1]}
+  [[ -z $label || $status != 0 || -z $job ]] || accepted_jobs+=,$job
   [[ ! $command =~ sbatch|salloc\ --no-shell || $status != 0 || -z $job ]] || echo "$job" >>"$out/jobs"
   [ -z "$label" ] || jobs[$label]=${job:-0}
 }

@@ -9,10 +9,11 @@ recording_of() { echo "$sessions/recorded/$release/$1"; }
 # configuration of its cluster.
 session_key() {
   local settings dir=/cluster nodes=3 cpus=2 memory=2000 controllers=1
-  session_settings "$sessions/$1.session"
+  session_settings <"$sessions/$1.session"
   printf 'slurmctld %s, session ' "$(chroot "$(root_of "$release")" slurmctld -V | cut -d' ' -f2)"
   {
     grep -v '^\(#\|$\)' "$sessions/$1.session"
+    ! grep -q programs/ "$sessions/$1.session" || cat "$here"/comparison/programs/*
     print_slurm_conf differ "${settings[@]}"
   } | sha256sum | cut -c1-16
 }

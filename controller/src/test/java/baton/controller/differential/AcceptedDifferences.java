@@ -20,10 +20,13 @@ import java.util.regex.PatternSyntaxException;
  * that begins with {@code now and then:} is about a race inside slurmctld: its row need not be
  * used.
  */
-final class AcceptedDifferences {
+public final class AcceptedDifferences {
   private static final Pattern ROW =
       Pattern.compile(
           "^\\| *(?<releases>all|[0-9. ]+?) *\\| *`(?<command>.*?)` *\\| *`(?<line>.*?)` *\\| *(?<reason>.*?) *\\|$");
+
+  /** The rows below this heading do not apply to written sessions. */
+  private static final String RANDOM_HEADING = "## Differences in random sessions";
 
   private final List<Row> rows = new ArrayList<>();
   private final Set<Row> used = new LinkedHashSet<>();
@@ -35,8 +38,23 @@ final class AcceptedDifferences {
    * @throws IOException also when a row gives no reason or no proper pattern
    */
   static AcceptedDifferences read(Path file, String release) throws IOException {
+    List<String> lines = Files.readAllLines(file);
+    return parse(
+        file, lines.stream().takeWhile(line -> !line.equals(RANDOM_HEADING)).toList(), release);
+  }
+
+  /** Like {@link #read}, for the table of random sessions. */
+  public static AcceptedDifferences readForRandomSessions(Path file, String release)
+      throws IOException {
+    List<String> lines = Files.readAllLines(file);
+    return parse(
+        file, lines.stream().dropWhile(line -> !line.equals(RANDOM_HEADING)).toList(), release);
+  }
+
+  private static AcceptedDifferences parse(Path file, List<String> lines, String release)
+      throws IOException {
     AcceptedDifferences accepted = new AcceptedDifferences();
-    for (String text : Files.readAllLines(file)) {
+    for (String text : lines) {
       Matcher row = ROW.matcher(text);
       if (!row.matches()) {
         continue;
@@ -72,6 +90,22 @@ final class AcceptedDifferences {
       all &= covers(difference.played().command(), line);
     }
     return all;
+  }
+
+  /**
+   * Returns the lines that no row accepts. A row applies if its command matches any line of the
+   * session, because a difference often shows only in a later query. Thread-safe.
+   */
+  public List<String> unlisted(List<String> lines, List<String> session) {
+    return lines.stream()
+        .filter(
+            line ->
+                rows.stream()
+                    .noneMatch(
+                        row ->
+                            row.line().matcher(line).find()
+                                && session.stream().anyMatch(row.command().asMatchPredicate())))
+        .toList();
   }
 
   /** Rows that no difference needed, though each run should. */

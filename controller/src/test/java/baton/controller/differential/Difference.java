@@ -9,10 +9,10 @@ import java.util.List;
  * @param expected lines that slurmctld's client printed and the other did not
  * @param actual lines of the other alone
  */
-record Difference(Played played, List<String> expected, List<String> actual) {
+public record Difference(Played played, List<String> expected, List<String> actual) {
   private static final String ORDER = "the same lines in another order";
 
-  static Difference between(Played expected, Played actual) {
+  public static Difference between(Played expected, Played actual) {
     List<String> onlyExpected = without(expected.lines(), actual.lines());
     List<String> onlyActual = without(actual.lines(), expected.lines());
     if (onlyExpected.isEmpty()

@@ -1,7 +1,9 @@
 package baton.controller.differential;
 
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -13,7 +15,7 @@ import java.util.regex.Pattern;
  * <p>Everything else stays, so that columns keep their widths and limits their values. Time limits
  * of a session are five minutes or more; what is shorter counts as time that has passed.
  */
-final class Mask {
+public final class Mask {
   private record Rule(Pattern pattern, String replacement) {}
 
   private static final List<Rule> RULES =
@@ -62,10 +64,13 @@ final class Mask {
           rule("(?<=sbatch: Job )\\d+(?= to start at)", "TRIED"),
           rule("(?<=NEXT_JOB_ID)( +=) \\d+", "$1 ID"));
 
-  /** Alone or with the index of a task: 7001, 7001_3, 7001_[4-6]. */
-  private static final Pattern JOB_ID = Pattern.compile("(?<![A-Za-z0-9])7\\d{3}(?![A-Za-z0-9])");
+  /**
+   * Alone or with the index of a task: 7001, 7001_3, 7001_[4-6]. Random sessions start at 700001.
+   */
+  private static final Pattern JOB_ID =
+      Pattern.compile("(?<![A-Za-z0-9])7(\\d{3}|0\\d{4})(?![A-Za-z0-9])");
 
-  private final List<String> jobIds;
+  private final Map<String, String> namesById = new HashMap<>();
   private final String kernel;
 
   /**
@@ -73,8 +78,26 @@ final class Mask {
    * @param kernel of the machine, as slurmd tells it; empty if it is masked already
    */
   Mask(List<String> jobIds, String kernel) {
-    this.jobIds = new ArrayList<>(jobIds);
+    for (int i = 0; i < jobIds.size(); i++) {
+      // Four characters, as the id itself.
+      namesById.putIfAbsent(jobIds.get(i), String.format("j#%02d", i + 1));
+    }
     this.kernel = kernel;
+  }
+
+  /** Writes job ids as a session does: {@code {label}}. */
+  public static Mask withLabels(Map<String, String> idsByLabel) {
+    Mask mask = new Mask(List.of(), "");
+    idsByLabel.forEach((label, id) -> mask.namesById.put(id, "{" + label + "}"));
+    return mask;
+  }
+
+  /** Masks a command's result: standard output, then standard error, then the exit code. */
+  public List<String> lines(String out, String err, int status) {
+    List<String> lines = new ArrayList<>(apply(out).lines().toList());
+    apply(err).lines().forEach(line -> lines.add("stderr: " + line));
+    lines.add("exit code " + status);
+    return List.copyOf(lines);
   }
 
   private static Rule rule(String pattern, String replacement) {
@@ -92,9 +115,8 @@ final class Mask {
         .replaceAll(match -> Matcher.quoteReplacement(name(match.group())));
   }
 
-  /** Four characters, as the id itself. Tasks of an array have ids that nobody was told. */
+  /** Tasks of an array have ids that nobody was told. */
   private String name(String id) {
-    int rank = jobIds.indexOf(id);
-    return rank < 0 ? "j..." : String.format("j#%02d", rank + 1);
+    return namesById.getOrDefault(id, "j...");
   }
 }

@@ -15,7 +15,7 @@ import java.util.stream.Stream;
  * @param lines everything it printed, masked: standard output, then standard error, then the exit
  *     code
  */
-record Played(String number, String command, List<String> lines) {
+public record Played(String number, String command, List<String> lines) {
 
   /** Reads what was captured of one side, in the order of the session. */
   static List<Played> read(String topic, Path directory) throws IOException {
@@ -30,13 +30,12 @@ record Played(String number, String command, List<String> lines) {
     List<Played> all = new ArrayList<>();
     for (Path file : commands) {
       String number = file.getFileName().toString().replace(".command", "");
-      List<String> lines = new ArrayList<>();
-      mask.apply(Files.readString(directory.resolve(number + ".out"))).lines().forEach(lines::add);
-      mask.apply(Files.readString(directory.resolve(number + ".err")))
-          .lines()
-          .forEach(line -> lines.add("stderr: " + line));
-      lines.add("exit code " + Files.readString(directory.resolve(number + ".status")).strip());
-      all.add(new Played(topic + " " + number, Files.readString(file).strip(), List.copyOf(lines)));
+      List<String> lines =
+          mask.lines(
+              Files.readString(directory.resolve(number + ".out")),
+              Files.readString(directory.resolve(number + ".err")),
+              Integer.parseInt(Files.readString(directory.resolve(number + ".status")).strip()));
+      all.add(new Played(topic + " " + number, Files.readString(file).strip(), lines));
     }
     return all;
   }

@@ -1,0 +1,20 @@
+# shellcheck shell=bash
+# Sourced by bin/differential: checks the options of --random and starts its program.
+# shellcheck disable=SC2154  # the caller's options
+
+# exec_random_sessions FILE...
+exec_random_sessions() {
+  local file
+  [[ ${seed:=$((SRANDOM % 1000000000))} =~ ^[0-9]{1,18}$ ]] || die -2 "--seed takes a number of up to 18 digits"
+  [[ ${minutes:=10} =~ ^[1-9][0-9]{0,4}$ ]] || die -2 "--minutes 1 to 99999"
+  [ "$slurmctld" != record ] || die -2 "to record a random session, copy it to $sessions and omit --random"
+  for file in "$@"; do [ -f "$file" ] || die -2 "no session file $file"; done
+  need_root
+  "$here/lib/packages" build cluster accounting
+  [ "$release" = 22.05 ] || "$here/lib/roots" "$release"
+  mkdir -p "${results:=${here%/*}/target/differential/$release}"
+  read -ra java_options <<<"$brief_java"
+  java_options+=("-Dtop=${here%/*}" "-Dclusters=$BATON_CLUSTERS" "-Dresults=$results" "-Drelease=$release" "-Dagainst=$against"
+    "-Dseed=$seed" "-Dminutes=$minutes" "-Dlanes=$lanes" "-Donly=$only" "-Dshrink=${shrink:-true}")
+  run_test_class controller baton.controller.differential.random.RandomSessions "$@"
+}

@@ -1,0 +1,120 @@
+# shellcheck shell=bash
+# Sourced by `side`: the events of a session. It uses the caller's name, dir, release and controller.
+# shellcheck disable=SC2154
+
+event() {
+  local arguments
+  read -ra arguments <<<"$1"
+  declare -F "event_${arguments[0]}" >/dev/null || die -2 "unknown event '$1'"
+  "event_${arguments[0]}" "${arguments[@]:1}"
+}
+
+event_wait() { sleep "$1"; }
+
+event_restart() {
+  cluster stop "$name" "$1"
+  if [ "$1" = controller ]; then
+    start_controller
+    await_nodes
+  else
+    start_node "$1"
+  fi
+}
+
+event_kill() {
+  cluster kill "$name" "$1"
+  start_node "$1"
+}
+
+# All nodes share one network namespace, so a node's processes are known by their host name.
+event_reboot() {
+  local pid pids=()
+  for pid in $(ip netns pids "$name"); do
+    [ "$(nsenter --target "$pid" --uts hostname 2>/dev/null)" != "$1" ] || pids+=("$pid")
+  done
+  kill -STOP "${pids[@]}" 2>/dev/null || true
+  kill -KILL "${pids[@]}" 2>/dev/null || true
+  cluster kill "$name" "$1"
+  # Boot times count in seconds, and the new one must follow the node's last response.
+  sleep 1
+  start_node "$1" -b
+}
+
+start_node() {
+  local before
+  before=$(slurmd_start_time "$1")
+  cluster start "$name" "$1" "$release" "${@:2}"
+  within 10 has_registered_since "$1" "$before" || true
+}
+
+slurmd_start_time() { as_root scontrol -a show node "$1" | grep -o 'SlurmdStartTime=\S*'; }
+has_registered_since() { [ "$(slurmd_start_time "$1")" != "$2" ]; }
+
+# A node that stays unknown is for the session's queries to find.
+await_nodes() { within 10 all_nodes_known || true; }
+all_nodes_known() { [[ $(as_root scontrol -a show node) != *SlurmdStartTime=None* ]]; }
+
+# event_set LINE: replaces the line of slurm.conf with the same key, or of the same partition.
+event_set() {
+  local key=${1%%=*}=
+  [ "$key" != PartitionName= ] || key="$1 "
+  awk -v key="$key" -v line="$*" 'index($0 " ", key) == 1 { $0 = line; found = 1 } 1; END { if (!found) print line }' \
+    "$dir/conf/slurm.conf" >"$dir/conf/slurm.conf.new"
+  mv "$dir/conf/slurm.conf.new" "$dir/conf/slurm.conf"
+  event_reconfigure
+}
+
+event_reconfigure() {
+  as_root scontrol reconfigure
+  # From 23.11 the daemons restart, and slurmd does so after scontrol has returned.
+  sleep 1
+  await_controller
+  await_nodes
+}
+
+event_slurmdbd() {
+  if [ "$1" = stop ]; then
+    cluster stop "$name" slurmdbd
+  elif [ ! -e "$dir/run/slurmdbd.pid" ]; then
+    # As a program, `cluster` becomes slurmdbd and keeps its process id.
+    cluster=$bin/lib/cluster start_slurmdbd
+    echo "$slurmdbd" >"$dir/run/slurmdbd.pid"
+    [ ! -e "$dir/run/controller.pid" ] || within 60 is_connected || die "${controller##*/} does not reconnect to slurmdbd"
+  fi
+}
+
+is_connected() { [[ $(as_root sacctmgr -n -P show cluster format=ControlPort) = 6817 ]]; }
+
+event_database() {
+  mariadb --no-defaults --socket="$dir/mysql/socket" -e "SET GLOBAL read_only = ('$1' = 'read-only')"
+}
+
+# event_user NAME missing|back. The files are mounted, so they must keep their inodes.
+event_user() {
+  local file text mark=''
+  [ "$2" = back ] || mark='#'
+  for file in "$dir"/etc/passwd-*; do
+    text=$(sed -E "s/^#?$1:/$mark$1:/" "$file")
+    echo "$text" >"$file"
+  done
+}
+
+# A handback and a takeover. Clients must not notice, so nothing happens on slurmctld's side.
+event_migrate() {
+  [ "$controller" != slurmctld ] || return 0
+  migrate handback start controller1-slurmctld "$release" -R
+  await_nodes
+  migrate takeover stop controller1-slurmctld
+}
+
+# migrate handback|takeover start|stop ARGUMENT...: baton runs inside the cluster, so it signals when slurmctld must start or stop.
+migrate() {
+  local request=$dir/run/$2-slurmctld command
+  cluster exec "$name" "$controller" "$1" --slurm-conf "$dir/conf/$release/slurm.conf" --slurm-release "$release" --controller ctl:6900 \
+    "--$2" "touch $request; while [ -e $request ]; do sleep 0.1; done" "--$([ "$2" = start ] && echo stop || echo start)" false &
+  command=$!
+  while running $command && [ ! -e "$request" ]; do sleep 0.1; done
+  [ ! -e "$request" ] || cluster "$2" "$name" "${@:3}"
+  rm -f "$request"
+  wait $command
+}

@@ -1,0 +1,53 @@
+# shellcheck shell=bash
+# Sourced by `side`: returns a cluster to its first state, which is much cheaper than starting a new one.
+# Ended jobs and past usage remain. Whatever else the grammar can change must be undone here.
+# shellcheck disable=SC2154,SC2016  # the caller's variables; those of inner shells
+
+reset_cluster() {
+  local played
+  played=$(cat)
+  require_controller
+  if [[ $played = *'event '* ]]; then
+    event_user alice back
+    ! has_accounting || { event_database writable; event_slurmdbd start; }
+  fi
+  [[ $played != *fail-* ]] || rm -f "$dir"/out/fail-*
+  [[ $played != *scrontab* ]] || quietly 'for user in alice bob; do scrontab -u $user -r; done'
+  [[ $played != *strigger* ]] || quietly 'for id in $(strigger --get -n | cut -c1-8); do strigger --clear --id=$id; done'
+  within 60 cancel_all || die "jobs do not end with ${controller##*/}: $(as_root squeue -a)"
+  [[ $played != *Reservation* ]] || quietly 'for name in one two; do scontrol delete ReservationName=$name; done'
+  [[ $played != *sacctmgr* ]] || reset_accounting
+  if [[ $played =~ PartitionName|event\ (set|user) ]]; then
+    cp "$dir/conf/slurm.conf.original" "$dir/conf/slurm.conf"
+    event_reconfigure
+  fi
+  [[ ! $played =~ NodeName|fail-|event ]] || reset_nodes
+}
+
+# quietly SCRIPT: for commands that fail when there is nothing to undo.
+quietly() { as_root sh -c "$1" >/dev/null 2>&1 || true; }
+
+cancel_all() { as_root sh -c 'jobs=$(squeue -a -h -o %F); [ -z "$jobs" ] || { scancel -f $jobs 2>/dev/null; false; }'; }
+
+# The value -1 clears a limit.
+reset_accounting() {
+  local limit='sacctmgr -i (modify .* set (Max|Min|Grp|Fair|Priority|Flags|UsageFactor)\S*)=\S+$' commands
+  commands=$(sed -nE "s/^\\S+ $limit/\\1=-1/p" <<<"$played")
+  quietly 'sacctmgr -i' <<<"$commands"$'\nexit'
+  if grep -vE "$limit" <<<"$played" | grep sacctmgr >/dev/null; then
+    within 30 as_root programs/accounts || die "cannot restore the accounts"
+  fi
+}
+
+reset_nodes() {
+  local line
+  while read -r line; do
+    [[ $line =~ ^(NodeName=n[0-9]).*Feature=([a-z,]+)\ (Weight=[0-9]+) ]] || continue
+    quietly "update() { scontrol update ${BASH_REMATCH[1]} \"\$@\"; }
+      update AvailableFeatures=${BASH_REMATCH[2]} ActiveFeatures=${BASH_REMATCH[2]} ${BASH_REMATCH[3]} Comment= Extra=
+      update State=RESUME" </dev/null
+  done <"$dir/conf/slurm.conf"
+  within 30 all_nodes_idle || die "nodes do not become idle with ${controller##*/}: $(as_root sinfo -a -N)"
+}
+
+all_nodes_idle() { [[ ! $(as_root sinfo -a -h -o %T) =~ down|drain|fail|unk|\* ]]; }

@@ -1,0 +1,150 @@
+package baton.controller.differential.random;
+
+import baton.controller.differential.Mask;
+import java.io.IOException;
+import java.io.Writer;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/** A test cluster of real daemons, run by bin/comparison/side. Sessions of one site share it. */
+final class ClusterSide implements Side, AutoCloseable {
+  private static final Pattern ACCEPTED =
+      Pattern.compile("(?:batch job|Granted job allocation) (\\d+)");
+  private static final String SCRIPT_TIMEOUT_SECONDS = "400";
+  private static final int STALE_ERRNO_RETRIES = 9;
+
+  private final Options options;
+  private final String name;
+  private final String controller;
+  private final Path directory;
+  private final Map<String, UserShell> shells = new HashMap<>();
+  private final Map<String, String> jobIds = new LinkedHashMap<>();
+  private final List<String> changes = new ArrayList<>();
+  private Optional<List<String>> runningSite = Optional.empty();
+
+  /**
+   * @param controller {@code slurmctld}, or the path of a baton command
+   */
+  ClusterSide(Options options, String name, String controller) {
+    this.options = options;
+    this.name = name;
+    this.controller = controller;
+    this.directory = options.clusters().resolve(name);
+  }
+
+  @Override
+  public void prepare(Session session) throws IOException {
+    jobIds.clear();
+    if (runningSite.equals(Optional.of(session.site()))) {
+      script(changes, "reset", name);
+    } else {
+      close();
+      String owner = Long.toString(ProcessHandle.current().pid());
+      script(session.site(), "start", name, options.release(), controller, owner);
+      if (session.hasAccounting()) {
+        List<String> output = run(Session.CREATE_ACCOUNTS);
+        if (!output.contains(Player.SUCCESS)) {
+          throw new IOException("cannot create the accounts of " + name + ": " + output);
+        }
+      }
+      runningSite = Optional.of(session.site());
+    }
+    changes.clear();
+  }
+
+  @Override
+  public List<String> run(Step step) throws IOException {
+    if (!step.isQuery()) {
+      changes.add(step.text());
+    }
+    if (step.isEvent()) {
+      script(List.of(), "event", name, step.command());
+      return List.of(Player.SUCCESS);
+    }
+    UserShell.Output output = runClient(step);
+    Matcher accepted = ACCEPTED.matcher(output.out());
+    if (output.status() == 0 && accepted.find()) {
+      step.label().ifPresent(label -> jobIds.put(label, accepted.group(1)));
+    }
+    return Mask.withLabels(jobIds).lines(output.out(), output.err(), output.status());
+  }
+
+  @Override
+  public Set<String> jobs() {
+    return jobIds.keySet();
+  }
+
+  private UserShell.Output runClient(Step step) throws IOException {
+    // With two ids that do not exist, squeue treats even an empty list as a filter.
+    String all =
+        Stream.concat(Stream.of("1,2"), jobIds.values().stream()).collect(Collectors.joining(","));
+    String command = step.command().replace("{JOBS}", all);
+    for (String label : step.jobs()) {
+      command = command.replace("{" + label + "}", jobIds.get(label));
+    }
+    UserShell shell = shell(step.user());
+    UserShell.Output output = shell.run(command);
+    // From 24.11, slurmctld sometimes refuses an update because of a stale errno.
+    for (int i = 0;
+        i < STALE_ERRNO_RETRIES && output.err().contains("temporarily unavailable for job");
+        i++) {
+      output = shell.run(command);
+    }
+    return output;
+  }
+
+  private UserShell shell(String user) throws IOException {
+    if (!shells.containsKey(user)) {
+      String cluster = options.top().resolve("bin/lib/cluster").toString();
+      List<String> launcher = List.of(cluster, "client", name, options.release(), user, "sh");
+      shells.put(user, new UserShell(launcher, directory.resolve("out").resolve(user)));
+    }
+    return shells.get(user);
+  }
+
+  private void script(List<String> input, String... arguments) throws IOException {
+    String side = options.top().resolve("bin/comparison/side").toString();
+    List<String> command = new ArrayList<>(List.of("timeout", SCRIPT_TIMEOUT_SECONDS, side));
+    command.addAll(List.of(arguments));
+    // Not a pipe: the daemons that the script starts would keep it open.
+    Path log = Files.createTempFile("side", ".log");
+    try {
+      Process process =
+          new ProcessBuilder(command)
+              .redirectErrorStream(true)
+              .redirectOutput(log.toFile())
+              .start();
+      try (Writer writer = process.outputWriter(StandardCharsets.UTF_8)) {
+        for (String line : input) {
+          writer.write(line + "\n");
+        }
+      }
+      if (process.onExit().join().exitValue() != 0) {
+        throw new IOException(String.join(" ", arguments) + ": " + Files.readString(log).strip());
+      }
+    } finally {
+      Files.delete(log);
+    }
+  }
+
+  /** Destroys the cluster. The next session gets a new one. */
+  @Override
+  public void close() throws IOException {
+    shells.values().forEach(UserShell::close);
+    shells.clear();
+    runningSite = Optional.empty();
+    script(List.of(), "stop", name);
+  }
+}

@@ -1,0 +1,59 @@
+package baton.controller.differential.random;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.regex.Pattern;
+
+/**
+ * Splits a client's output into lines of the form {@code RECORD: Key=value}. A listed difference in
+ * one field then hides no other field of the same line.
+ */
+final class Fields {
+  private static final Pattern HEADER = Pattern.compile("[A-Z][^|=]*(\\|[^|=]+)+");
+  private static final String KEY = "[A-Za-z][\\w:/\\[\\]]*=";
+  private static final Pattern PAIRS = Pattern.compile("\\s*" + KEY + ".*");
+  private static final Pattern BETWEEN_PAIRS = Pattern.compile(" +(?=" + KEY + ")");
+
+  private Fields() {}
+
+  /** Understands tables with bars and a header, and scontrol's records. Other lines stay. */
+  static List<String> of(List<String> lines) {
+    boolean isTable = HEADER.matcher(lines.get(0)).matches();
+    return isTable ? ofTable(lines) : ofRecords(lines);
+  }
+
+  private static List<String> ofTable(List<String> lines) {
+    String[] keys = lines.get(0).split("\\|", -1);
+    List<String> fields = new ArrayList<>();
+    for (String line : lines.subList(1, lines.size())) {
+      String[] cells = line.split("\\|", keys.length);
+      if (cells.length < keys.length) {
+        fields.add(line);
+        continue;
+      }
+      for (int i = 1; i < keys.length; i++) {
+        fields.add(cells[0].strip() + ": " + keys[i].strip() + "=" + cells[i].strip());
+      }
+    }
+    return fields;
+  }
+
+  private static List<String> ofRecords(List<String> lines) {
+    List<String> fields = new ArrayList<>();
+    String record = "";
+    for (String line : lines) {
+      if (!PAIRS.matcher(line).matches()) {
+        fields.add(line);
+        continue;
+      }
+      String[] pairs = BETWEEN_PAIRS.split(line.strip(), -1);
+      if (!Character.isWhitespace(line.charAt(0))) {
+        record = pairs[0].split("=", 2)[1];
+      }
+      for (String pair : pairs) {
+        fields.add(record + ": " + pair);
+      }
+    }
+    return fields;
+  }
+}

@@ -1,0 +1,53 @@
+package baton.controller.differential.random;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/**
+ * An unlisted difference in the last step of a session.
+ *
+ * @param expected the fields that only slurmctld's side printed
+ * @param actual the fields that only the other side printed
+ */
+record Finding(Session session, List<String> expected, List<String> actual) {
+  private static final Pattern FIELD = Pattern.compile("(?!stderr)\\S*: ([^= ]+)=(.*)");
+  private static final Pattern STATE_KEY = Pattern.compile("(?i).*(state|reason)");
+  private static final int MAX_SHOWN_FIELDS = 12;
+
+  /**
+   * Identifies the kind of difference, whichever jobs and numbers show it. A run reports each kind
+   * once, and shrinking must preserve it.
+   */
+  String kind() {
+    return session.last().program() + " " + generalize(expected) + " " + generalize(actual);
+  }
+
+  /** The labels of the jobs that the differing fields name. */
+  Set<String> jobs() {
+    return new Step(String.join(" ", describe())).jobs();
+  }
+
+  List<String> describe() {
+    List<String> lines = new ArrayList<>();
+    expected.stream().limit(MAX_SHOWN_FIELDS).forEach(field -> lines.add("slurmctld: " + field));
+    actual.stream().limit(MAX_SHOWN_FIELDS).forEach(field -> lines.add("here:      " + field));
+    return lines;
+  }
+
+  private static Set<String> generalize(List<String> fields) {
+    Set<String> general = new TreeSet<>();
+    for (String text : fields) {
+      Matcher field = FIELD.matcher(text);
+      String kept = text;
+      if (field.matches()) {
+        kept = STATE_KEY.matcher(field.group(1)).matches() ? field.group(2) : field.group(1);
+      }
+      general.add(kept.replaceAll("j\\.{3}|(\\{[a-z]+}|\\d)[-\\d_,]*", "N"));
+    }
+    return general;
+  }
+}

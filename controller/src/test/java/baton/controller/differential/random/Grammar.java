@@ -1,0 +1,113 @@
+package baton.controller.differential.random;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+
+/** The rules in bin/comparison/grammar. docs/engineer/differential.md describes their syntax. */
+final class Grammar {
+  /** What {@link Generator} replaces. */
+  static final Pattern SYMBOL =
+      Pattern.compile(
+          "<(?:(?<choice>[^<> ]*\\|[^<> ]*)|\\+(?<fact>[a-z-]+)"
+              + "|(?<sticky>=)?(?<rule>[a-z-]+)(?:\\*(?<min>\\d+)-(?<max>\\d+))?)>");
+
+  private static final Set<String> BUILT_IN = Set.of("new", "job", "same", "owner", "choose");
+  private static final Pattern RULE = Pattern.compile("[a-z-]+:");
+  private static final Pattern ALTERNATIVE =
+      Pattern.compile(
+          " +(?<weight>[1-9]\\d{0,3})(?: \\[(?<needs>[^]]+)])?(?: @(?<areas>\\S+))?(?: (?<text>.*))?");
+
+  /**
+   * @param needs facts that must hold, or with {@code !} must not
+   */
+  record Alternative(int weight, List<String> needs, List<String> areas, String text) {
+    boolean isAllowedBy(Set<String> facts) {
+      return needs.stream()
+          .allMatch(
+              need ->
+                  need.startsWith("!") ? !facts.contains(need.substring(1)) : facts.contains(need));
+    }
+  }
+
+  private final Map<String, List<Alternative>> rules = new HashMap<>();
+  private final Map<String, String> firstUses = new TreeMap<>();
+
+  private Grammar() {}
+
+  /**
+   * @throws IllegalArgumentException naming the file and line of a mistake
+   */
+  static Grammar read(Path folder) throws IOException {
+    Grammar grammar = new Grammar();
+    try (Stream<Path> files = Files.list(folder)) {
+      for (Path file : files.filter(f -> f.toString().endsWith(".grammar")).sorted().toList()) {
+        grammar.add(file);
+      }
+    }
+    grammar.firstUses.forEach(
+        (rule, place) -> {
+          if (!grammar.rules.containsKey(rule) && !BUILT_IN.contains(rule)) {
+            throw new IllegalArgumentException(place + ": no rule named " + rule);
+          }
+        });
+    return grammar;
+  }
+
+  List<Alternative> alternatives(String rule) {
+    return rules.get(rule);
+  }
+
+  List<String> areas() {
+    return rules.values().stream()
+        .flatMap(List::stream)
+        .flatMap(alternative -> alternative.areas().stream())
+        .distinct()
+        .sorted()
+        .toList();
+  }
+
+  private void add(Path file) throws IOException {
+    String rule = "";
+    int number = 0;
+    for (String line : Files.readAllLines(file).stream().map(String::stripTrailing).toList()) {
+      String place = file.getFileName() + ":" + ++number;
+      Matcher alternative = ALTERNATIVE.matcher(line);
+      if (RULE.matcher(line).matches()) {
+        rule = line.replace(":", "");
+      } else if (alternative.matches() && !rule.isEmpty()) {
+        add(rule, alternative, place);
+      } else if (!line.matches(" *(#.*)?")) {
+        throw new IllegalArgumentException(place + ": expected 'RULE:' or '  WEIGHT TEXT'");
+      }
+    }
+  }
+
+  private void add(String rule, Matcher line, String place) {
+    String text = Objects.requireNonNullElse(line.group("text"), "");
+    int weight = Integer.parseInt(line.group("weight"));
+    rules
+        .computeIfAbsent(rule, name -> new ArrayList<>())
+        .add(new Alternative(weight, words(line, "needs"), words(line, "areas"), text));
+    Matcher symbol = SYMBOL.matcher(text);
+    while (symbol.find()) {
+      if (symbol.group("rule") != null) {
+        firstUses.putIfAbsent(symbol.group("rule"), place);
+      }
+    }
+  }
+
+  private static List<String> words(Matcher line, String group) {
+    return line.group(group) == null ? List.of() : List.of(line.group(group).split("[ ,]", -1));
+  }
+}

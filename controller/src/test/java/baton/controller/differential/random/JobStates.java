@@ -1,0 +1,44 @@
+package baton.controller.differential.random;
+
+import java.util.List;
+import java.util.regex.Pattern;
+
+/** What one side says about the states of a session's jobs. */
+record JobStates(List<String> output) {
+  static final Step QUERY = new Step("root squeue -a -r -t all -S i -j {JOBS} -o '%i|%T|%N|%r|%o'");
+
+  /** The job script programs/brief ends by itself. */
+  private static final Pattern IN_PROGRESS =
+      Pattern.compile("\\|(COMPLETING|CONFIGURING|Prolog)\\||\\|RUNNING\\|.*/brief");
+
+  private static final Pattern MAY_START = Pattern.compile("\\|PENDING\\|\\|(?!JobHeld|BeginTime)");
+
+  /** Ignores reasons: slurmctld takes seconds to set them, and they affect no later command. */
+  boolean agreesWith(JobStates other) {
+    return statesAndNodes().equals(other.statesAndNodes());
+  }
+
+  boolean isInProgress() {
+    return output.stream().anyMatch(IN_PROGRESS.asPredicate());
+  }
+
+  boolean hasJobThatMayStart() {
+    return output.stream().anyMatch(MAY_START.asPredicate());
+  }
+
+  /** Drops the jobs on which both sides agree. */
+  List<String> disputedBy(JobStates other) {
+    List<String> agreed = other.statesAndNodes();
+    return output.stream()
+        .filter(line -> line.equals(output.get(0)) || !agreed.contains(stateAndNodes(line)))
+        .toList();
+  }
+
+  private List<String> statesAndNodes() {
+    return output.stream().map(JobStates::stateAndNodes).sorted().toList();
+  }
+
+  private static String stateAndNodes(String line) {
+    return line.replaceFirst("^((?:[^|]*\\|){3}).*", "$1");
+  }
+}

@@ -1,0 +1,133 @@
+package baton.controller.differential.random;
+
+import baton.controller.differential.AcceptedDifferences;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Queue;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicLong;
+
+/** The program behind {@code bin/differential --random}. Its arguments are sessions to replay. */
+public final class RandomSessions {
+  private static final int EXIT_USAGE = 2;
+  private static final int STEPS_PER_SESSION = 30;
+
+  /** Enough to repay the start of two clusters. */
+  private static final int SESSIONS_PER_SITE = 20;
+
+  private final Options options;
+  private final Grammar grammar;
+  private final AcceptedDifferences accepted;
+  private final Report report;
+  private final AtomicLong nextSeed;
+  private final Queue<Map.Entry<String, Session>> replays = new ConcurrentLinkedQueue<>();
+  private final ExecutorService executor = Executors.newCachedThreadPool();
+  private final long startNanos = System.nanoTime();
+
+  private RandomSessions(Options options, List<String> files) throws IOException {
+    this.options = options;
+    this.grammar = Grammar.read(options.top().resolve("bin/comparison/grammar"));
+    this.accepted =
+        AcceptedDifferences.readForRandomSessions(
+            options.top().resolve("docs/reference/differences.md"), options.release());
+    this.report = new Report(options.results(), System.out);
+    this.nextSeed = new AtomicLong(options.seed());
+    if (!options.area().map(grammar.areas()::contains).orElse(true)) {
+      throw new IllegalArgumentException(
+          "--only takes one of " + String.join(", ", grammar.areas()));
+    }
+    for (Path file : files.stream().map(Path::of).toList()) {
+      String name = file.getFileName().toString().replace(".session", "");
+      replays.add(Map.entry(name, Session.parse(Files.readAllLines(file))));
+    }
+  }
+
+  /** Exits with the codes of bin/differential. */
+  public static void main(String[] args)
+      throws IOException, InterruptedException, ExecutionException {
+    try {
+      System.exit(new RandomSessions(Options.from(System.getProperties()), List.of(args)).run());
+    } catch (IllegalArgumentException e) {
+      System.err.println("differential: " + e.getMessage());
+      System.exit(EXIT_USAGE);
+    }
+  }
+
+  private int run() throws InterruptedException, ExecutionException {
+    boolean isReplay = !replays.isEmpty();
+    System.out.println(
+        "Slurm "
+            + options.release()
+            + (isReplay ? "" : ", seed " + options.seed())
+            + ", results in "
+            + options.results());
+    List<Future<?>> lanes = new ArrayList<>();
+    for (int number = 1; number <= options.lanes(); number++) {
+      Lane lane = new Lane(number, options, accepted, report, executor);
+      lanes.add(executor.submit(() -> work(lane, isReplay)));
+    }
+    for (Future<?> lane : lanes) {
+      awaitWithProgress(lane);
+    }
+    report.printTotals(elapsed());
+    return report.exitCode();
+  }
+
+  private void work(Lane lane, boolean isReplay) {
+    try (lane) {
+      for (Map.Entry<String, Session> file = replays.poll(); file != null; file = replays.poll()) {
+        lane.play(file.getKey(), file.getValue(), Player.Pace.CAREFUL, this::mayShrink);
+      }
+      while (!isReplay && hasTime()) {
+        explore(lane, nextSeed.getAndIncrement());
+      }
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
+  private void explore(Lane lane, long seed) throws IOException {
+    Generator generator = new Generator(grammar, seed, options.release(), options.area());
+    for (int number = 1; number <= SESSIONS_PER_SITE && hasTime(); number++) {
+      Session session = generator.next(STEPS_PER_SESSION);
+      if (!lane.play(seed + "-" + number, session, Player.Pace.FAST, this::mayShrink)) {
+        return;
+      }
+    }
+  }
+
+  private void awaitWithProgress(Future<?> lane) throws InterruptedException, ExecutionException {
+    while (true) {
+      try {
+        lane.get(1, TimeUnit.MINUTES);
+        return;
+      } catch (TimeoutException stillPlaying) {
+        report.printTotals(elapsed());
+      }
+    }
+  }
+
+  private boolean mayShrink() {
+    return options.shrink() && hasTime();
+  }
+
+  private boolean hasTime() {
+    return elapsed().compareTo(options.duration()) < 0;
+  }
+
+  private Duration elapsed() {
+    return Duration.ofNanos(System.nanoTime() - startNanos);
+  }
+}

@@ -1,0 +1,116 @@
+package baton.controller.differential.random;
+
+import java.io.IOException;
+import java.io.PrintStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.stream.Stream;
+
+/** Counts what all lanes compare, and writes the sessions that differ. */
+final class Report {
+  private static final int EXIT_FAILED = 1;
+  private static final int EXIT_DIFFERENCES = 3;
+
+  private final Path results;
+  private final PrintStream out;
+  private final Map<String, Long> commandsUntilKind = new HashMap<>();
+  private final List<Verdict> verdicts = new ArrayList<>();
+  private long commands;
+  private long replayedCommands;
+  private int repeats;
+  private int failures;
+
+  Report(Path results, PrintStream out) {
+    this.results = results;
+    this.out = out;
+  }
+
+  /** Returns the findings of a kind that no lane has yet. The caller must judge them. */
+  synchronized List<Finding> played(Player.Result result) {
+    commands += result.commands();
+    List<Finding> fresh = new ArrayList<>();
+    for (Finding finding : result.findings()) {
+      if (commandsUntilKind.putIfAbsent(finding.kind(), commands) == null) {
+        fresh.add(finding);
+      } else {
+        repeats++;
+      }
+    }
+    return fresh;
+  }
+
+  synchronized void replayed(Player.Result result) {
+    replayedCommands += result.commands();
+  }
+
+  synchronized void judged(String name, Judge.Judgement judgement) throws IOException {
+    Finding finding = judgement.finding();
+    verdicts.add(judgement.verdict());
+    String verdict = judgement.verdict().name().toLowerCase(Locale.ROOT);
+    List<String> comments = new ArrayList<>();
+    comments.add(
+        verdict
+            + " after "
+            + commandsUntilKind.get(finding.kind())
+            + " commands: "
+            + finding.session().last().unlabelled());
+    comments.addAll(finding.describe());
+    Path file = write(verdict, name, comments, finding.session());
+    if (judgement.verdict() == Verdict.DIFFERENCE) {
+      out.println(file + "\n  " + String.join("\n  ", comments));
+    } else {
+      // A real difference of the same kind must still be reported.
+      commandsUntilKind.remove(finding.kind());
+    }
+  }
+
+  synchronized void failed(String name, Session session, IOException cause) throws IOException {
+    failures++;
+    List<String> comments = String.valueOf(cause.getMessage()).lines().toList();
+    out.println(write("failed", name, comments, session) + "\n  " + String.join("\n  ", comments));
+  }
+
+  synchronized void printTotals(Duration elapsed) {
+    int differences = count(Verdict.DIFFERENCE);
+    out.printf(
+        Locale.ROOT,
+        "%d s: %d commands and %d replayed (%.1f a second), %d differences%s, %d repeats, %d intermittent, %d chance, %d sessions failed%n",
+        elapsed.toSeconds(),
+        commands,
+        replayedCommands,
+        (commands + replayedCommands) / (double) Math.max(1, elapsed.toSeconds()),
+        differences,
+        differences == 0 ? "" : " (one in " + commands / differences + ")",
+        repeats,
+        count(Verdict.INTERMITTENT),
+        count(Verdict.CHANCE),
+        failures);
+  }
+
+  synchronized int exitCode() {
+    if (count(Verdict.DIFFERENCE) > 0) {
+      return EXIT_DIFFERENCES;
+    }
+    return failures > 0 || commands == 0 ? EXIT_FAILED : 0;
+  }
+
+  private int count(Verdict verdict) {
+    return Collections.frequency(verdicts, verdict);
+  }
+
+  private Path write(String folder, String name, List<String> comments, Session session)
+      throws IOException {
+    Path file = Files.createDirectories(results.resolve(folder)).resolve(name + ".session");
+    return Files.write(
+        file,
+        Stream.concat(comments.stream().map(line -> "# " + line), session.lines().stream())
+            .toList());
+  }
+}

@@ -1,0 +1,59 @@
+package baton.controller.differential.random;
+
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * A session in the syntax of docs/engineer/differential.md.
+ *
+ * @param site its {@code conf} and {@code gres} lines
+ */
+record Session(List<String> site, List<Step> steps) {
+  /** Shared clusters run this once, so it is in a session's file but is not one of its steps. */
+  static final Step CREATE_ACCOUNTS = new Step("root programs/accounts");
+
+  /** Skips {@code settle}: {@link Player} waits after every change. */
+  static Session parse(List<String> lines) {
+    List<String> site = new ArrayList<>();
+    List<Step> steps = new ArrayList<>();
+    for (String line : lines.stream().map(String::strip).toList()) {
+      if (line.matches("(conf|gres) .+")) {
+        site.add(line);
+      } else if (line.matches("|#.*|settle") || line.equals(CREATE_ACCOUNTS.text())) {
+        continue;
+      } else if (line.matches("([a-z]+ = )?(root|alice|bob|coordinator|operator|event) .+")) {
+        steps.add(new Step(line));
+      } else {
+        throw new IllegalArgumentException("not a line of a random session: " + line);
+      }
+    }
+    return new Session(List.copyOf(site), List.copyOf(steps));
+  }
+
+  boolean hasAccounting() {
+    return site.contains("conf AccountingStorageType=accounting_storage/slurmdbd");
+  }
+
+  Session withSteps(List<Step> others) {
+    return new Session(site, List.copyOf(others));
+  }
+
+  Step last() {
+    return steps.get(steps.size() - 1);
+  }
+
+  /** The session's file. */
+  List<String> lines() {
+    List<String> lines = new ArrayList<>(site);
+    if (hasAccounting()) {
+      lines.add(CREATE_ACCOUNTS.text());
+    }
+    for (Step step : steps) {
+      lines.add(step.text());
+      if (!step.isQuery()) {
+        lines.add("settle");
+      }
+    }
+    return lines;
+  }
+}

@@ -1,0 +1,17 @@
+package baton.controller.differential.random;
+
+import java.io.IOException;
+import java.util.List;
+import java.util.Set;
+
+/** One of the two clusters that a session is played to. */
+interface Side {
+  /** Provides an idle cluster with the session's configuration. */
+  void prepare(Session session) throws IOException;
+
+  /** Returns the masked output: standard output, standard error, then the exit code. */
+  List<String> run(Step step) throws IOException;
+
+  /** The labels of the jobs that were accepted since {@link #prepare}. */
+  Set<String> jobs();
+}

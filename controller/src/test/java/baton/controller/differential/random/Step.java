@@ -1,0 +1,51 @@
+package baton.controller.differential.random;
+
+import java.util.Optional;
+import java.util.Set;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+
+/** One line of a session after its configuration: a client's command or an event. */
+record Step(String text) {
+  private static final Pattern LABEL = Pattern.compile("^([a-z]+) = ");
+  private static final Pattern JOB = Pattern.compile("\\{([a-z]+)}");
+  private static final Pattern QUERY =
+      Pattern.compile(
+          "^(squeue|sinfo|sacct|sreport|sshare|sprio|sstat|cat|scrontab -l|strigger --get"
+              + "|(scontrol|sacctmgr)( -\\w+)* (show|write))\\b| --test-only ");
+
+  /** The name that later steps use for the job that this step submits. */
+  Optional<String> label() {
+    return LABEL.matcher(text).results().findFirst().map(match -> match.group(1));
+  }
+
+  /** The labels of the jobs that the command names. */
+  Set<String> jobs() {
+    return JOB.matcher(text).results().map(match -> match.group(1)).collect(Collectors.toSet());
+  }
+
+  String unlabelled() {
+    return LABEL.matcher(text).replaceFirst("");
+  }
+
+  String user() {
+    return unlabelled().split(" ", 2)[0];
+  }
+
+  String command() {
+    return unlabelled().split(" ", 2)[1];
+  }
+
+  String program() {
+    return command().split(" ", 2)[0];
+  }
+
+  boolean isEvent() {
+    return user().equals("event");
+  }
+
+  /** A query changes nothing, so it may be repeated or left out. */
+  boolean isQuery() {
+    return QUERY.matcher(command()).find();
+  }
+}

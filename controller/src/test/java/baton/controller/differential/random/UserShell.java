@@ -1,0 +1,64 @@
+package baton.controller.differential.random;
+
+import java.io.IOException;
+import java.io.Writer;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * A user's shell in a test cluster. It stays open, because entering the cluster costs as much as
+ * most clients do.
+ */
+final class UserShell implements AutoCloseable {
+  private static final int TIMEOUT_SECONDS = 45;
+
+  /** What a command printed, and its exit code. */
+  record Output(String out, String err, int status) {}
+
+  private final Process shell;
+  private final Path out;
+  private final Path err;
+
+  /**
+   * @param launcher the command that starts the shell
+   * @param captures the path prefix of two files that the user can write
+   */
+  UserShell(List<String> launcher, Path captures) throws IOException {
+    this.shell =
+        new ProcessBuilder(launcher).redirectError(ProcessBuilder.Redirect.DISCARD).start();
+    this.out = Path.of(captures + ".out");
+    this.err = Path.of(captures + ".err");
+  }
+
+  /** Kills a command that hangs; its exit code then shows that. */
+  Output run(String command) throws IOException {
+    String quoted = command.replace("'", "'\\''");
+    Writer input = shell.outputWriter(StandardCharsets.UTF_8);
+    input.write("(eval '" + quoted + "') >" + out + " 2>" + err + " </dev/null; echo $?\n");
+    input.flush();
+    CompletableFuture<Void> watchdog =
+        CompletableFuture.runAsync(
+            () -> shell.descendants().forEach(ProcessHandle::destroyForcibly),
+            CompletableFuture.delayedExecutor(TIMEOUT_SECONDS, TimeUnit.SECONDS));
+    String status = shell.inputReader(StandardCharsets.UTF_8).readLine();
+    watchdog.cancel(false);
+    if (status == null) {
+      throw new IOException("the shell ended during: " + command);
+    }
+    return new Output(read(out), read(err), Integer.parseInt(status));
+  }
+
+  /** Not {@code readString}: clients cut columns in the middle of a character. */
+  private static String read(Path file) throws IOException {
+    return new String(Files.readAllBytes(file), StandardCharsets.UTF_8);
+  }
+
+  @Override
+  public void close() {
+    shell.destroyForcibly();
+  }
+}
