@@ -60,6 +60,8 @@ public final class Mask {
           rule("(?<=AllocNode:Sid=)(\\S+):\\d+", "$1:PID"),
           // Told by a plugin of slurmctld that loads only where libpmix is installed.
           rule("MPI Plugins Configuration:\\n(.+\\n)*\\n?", ""),
+          // Behind jobs without a time limit, slurmctld predicts a start centuries away.
+          rule("(?<= to start at )\\d{4}-\\S+", "TIME"),
           // slurmctld uses up an id for a job that is only tried out.
           rule("(?<=sbatch: Job )\\d+(?= to start at)", "TRIED"),
           rule("(?<=NEXT_JOB_ID)( +=) \\d+", "$1 ID"));
