@@ -35,8 +35,8 @@ event_reboot() {
   kill -STOP "${pids[@]}" 2>/dev/null || true
   kill -KILL "${pids[@]}" 2>/dev/null || true
   cluster kill "$name" "$1"
-  # Boot times count in seconds, and the new one must follow the node's last response.
-  sleep 1
+  # slurmctld keeps a missing job that the node reported in the last 20 seconds. Real reboots take longer.
+  sleep 22
   start_node "$1" -b
 }
 
