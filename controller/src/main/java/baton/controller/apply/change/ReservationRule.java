@@ -54,6 +54,15 @@ public enum ReservationRule implements FormatRule {
   /** Counted nodes may be those of reservations that allow overlap; no reserved node was taken. */
   COUNTED_NODES_MAY_OVERLAP(Format.V5),
 
+  /** Up to 23.02, NodeCnt may get fewer nodes. Too few with the features have their own error. */
+  COUNTED_NODES_MAY_BE_FEWER(Format.V5),
+
+  /** An empty {@code Features=} clears the features; it was ignored. */
+  RESERVED_FEATURES_ARE_CLEARED(Format.V5),
+
+  /** With a new StartTime, Duration=UNLIMITED lasts 136 years; it was 8,166. */
+  MOVED_DURATIONS_HAVE_32_BITS(Format.V5),
+
   /** Duration+= and Duration-= also work on a reservation that was given an EndTime. */
   LENGTHS_FOLLOW_FROM_ENDS(Format.V5),
 

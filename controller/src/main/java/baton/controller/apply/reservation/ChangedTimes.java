@@ -31,7 +31,12 @@ final class ChangedTimes {
       next.start(wanted.start());
       long minutes = next.build().durationMinutes();
       if (minutes != NoVal.NO_VAL) {
-        next.end(wanted.start().plusSeconds(60 * minutes));
+        // slurmctld counts the seconds in 32 bits, which makes UNLIMITED 136 years.
+        boolean wraps =
+            minutes == NoVal.INFINITE
+                && change.follows(ReservationRule.MOVED_DURATIONS_HAVE_32_BITS);
+        long seconds = wraps ? (60 * minutes) & NoVal.INFINITE : 60 * minutes;
+        next.end(wanted.start().plusSeconds(seconds));
       }
     }
     if (wanted.end() != null) {

@@ -214,7 +214,9 @@ final class ReservationCreation {
     made.features(ReservationUpdates.orNull(wanted.features()));
     List<NodeName> chosen = ReservationNodes.resized(change, made.build(), wanted.nodeCount());
     made.nodes(chosen == null ? List.of() : chosen);
-    return chosen == null ? SlurmError.ESLURM_NODES_BUSY : null;
+    return chosen == null
+        ? ReservationNodes.shortage(change, made.build(), wanted.nodeCount())
+        : null;
   }
 
   private static boolean areFeatures(Change change, String text) {

@@ -166,6 +166,10 @@ public final class ReservationUpdates {
       Change change, Reservation before, ReservationChanges wanted, long asked) {
     Reservation.Builder next = before.toBuilder().flags(flags(change, before.flags(), asked));
     others(wanted, next);
+    if ("".equals(wanted.features())
+        && change.follows(ReservationRule.RESERVED_FEATURES_ARE_CLEARED)) {
+      next.features(null);
+    }
     SlurmError refusal = changedPartition(change, wanted, next);
     if (refusal == null) {
       refusal = ReservedLicenses.change(change, wanted, next);
@@ -320,7 +324,7 @@ public final class ReservationUpdates {
         draft.flags() & ~(ReservationFlag.PARTITION_NODES.bit() | ReservationFlag.ALL_NODES.bit()));
     List<NodeName> chosen = ReservationNodes.resized(change, next.build(), count);
     if (chosen == null) {
-      return SlurmError.ESLURM_NODES_BUSY;
+      return ReservationNodes.shortage(change, next.build(), count);
     }
     next.nodes(new ArrayList<>(chosen));
     return null;

@@ -10,6 +10,7 @@ import baton.controller.command.PartitionChanges;
 import baton.controller.command.ReservationChanges;
 import baton.controller.command.SuspendJob;
 import baton.controller.command.TimePassed;
+import baton.controller.command.UpdateNodes;
 import baton.controller.command.UpdatePartition;
 import baton.controller.command.UpdateReservation;
 import baton.controller.model.JobState;
@@ -200,5 +201,36 @@ final class StandingReservationsTest {
     pass(61);
     pass(120);
     assertEquals(JobState.RUNNING, cluster.job(id).state());
+  }
+
+  @Test
+  void oldReleasesSettleForFewerNodesUnlessOneIsBusy() {
+    assertEquals(SlurmError.ESLURM_NODES_BUSY, site.make(counted(4)));
+    cluster.configure(config -> config.release("22.05"));
+    JobId job = cluster.accepted(Fixture.batch());
+    cluster.schedule();
+    assertEquals(SlurmError.ESLURM_NODES_BUSY, site.make(counted(4)));
+    cluster.setNode(cluster.job(job).batchHost(), NodeFlag.DRAIN.bit());
+    assertNull(site.make(counted(4)));
+    assertEquals(2, site.get("r").nodes().size());
+    assertEquals(SlurmError.ESLURM_NODES_BUSY, site.make(counted(1).name("s")));
+  }
+
+  @Test
+  void featuresLimitTheCountUntilTheyAreCleared() {
+    UpdateNodes.Builder rare = UpdateNodes.builder().features("rare").featuresActive("rare");
+    cluster.apply(rare.time(cluster.now()).caller(Fixture.ROOT).nodes(List.of(N2)).build());
+    SlurmError tooFew = SlurmError.ESLURM_REQUESTED_NODE_CONFIG_UNAVAILABLE;
+    assertEquals(tooFew, site.make(counted(2).features("rare")));
+    assertNull(site.make(counted(1).features("rare")));
+    assertEquals(tooFew, site.update(Reserving.changeOf("r").nodeCount(2)));
+    assertNull(site.update(Reserving.changeOf("r").nodeCount(2).features("")));
+  }
+
+  @Test
+  void aMovedUnlimitedReservationEndsAsWithSlurmctld() {
+    site.make(wish("r").start(cluster.now().plusSeconds(600)).durationMinutes(NoVal.INFINITE));
+    assertNull(site.update(Reserving.changeOf("r").start(cluster.now())));
+    assertEquals(cluster.now().plusSeconds((1L << 32) - 60), site.get("r").end());
   }
 }

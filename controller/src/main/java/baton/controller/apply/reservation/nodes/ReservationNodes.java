@@ -11,6 +11,7 @@ import baton.controller.model.NodeName;
 import baton.controller.model.Partition;
 import baton.controller.model.Reservation;
 import baton.controller.model.flag.ReservationFlag;
+import baton.controller.rules.EmulatedRelease;
 import baton.controller.rules.fit.Constraints;
 import baton.controller.rules.job.JobLifecycle;
 import baton.controller.rules.node.NodeLifecycle;
@@ -18,6 +19,7 @@ import baton.controller.rules.reservation.ReservationOverlap;
 import baton.controller.rules.reservation.Reservations;
 import baton.controller.rules.reservation.ReservedNodes;
 import baton.protocol.error.SlurmError;
+import baton.protocol.type.Behaviour;
 import baton.protocol.type.HostList;
 import baton.protocol.type.NoVal;
 import java.util.ArrayList;
@@ -28,7 +30,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.regex.Pattern;
-import java.util.stream.Collectors;
 
 /** Which nodes a reservation gets: those that are named, or as many as are asked for. */
 public final class ReservationNodes {
@@ -104,13 +105,44 @@ public final class ReservationNodes {
           new HashSet<>(idle.subList(0, (int) Math.min(idle.size(), nodes.size() - count))));
       return nodes.size() > count ? List.copyOf(nodes.subList(0, (int) count)) : nodes;
     }
-    List<NodeName> free = candidates(change, reservation);
-    free.removeAll(new HashSet<>(nodes));
-    if (nodes.size() + free.size() < count) {
-      return null;
+    long missing = count - nodes.size();
+    boolean ignores = Reservations.has(reservation, ReservationFlag.IGNORE_JOBS);
+    List<Candidate> candidates = candidates(change, reservation);
+    List<Candidate> taken =
+        candidates.stream().filter(one -> ignores || !one.used()).limit(missing).toList();
+    if (taken.size() < missing) {
+      taken = ignores ? candidates : unusedTiers(candidates);
+      if (taken.isEmpty() || !mayGetFewer(change, reservation)) {
+        return null;
+      }
     }
-    nodes.addAll(free.subList(0, (int) count - nodes.size()));
+    taken.forEach(one -> nodes.add(one.name()));
     return ordered(change, new HashSet<>(nodes));
+  }
+
+  /** Why {@link #resized} found too few nodes. */
+  public static SlurmError shortage(Change change, Reservation wanted, long count) {
+    boolean lacksFeatures =
+        change.follows(ReservationRule.COUNTED_NODES_MAY_BE_FEWER)
+            && wanted.features() != null
+            && !wanted.features().contains("[")
+            && wanted.nodes().size() + candidates(change, wanted).size() < count;
+    return lacksFeatures
+        ? SlurmError.ESLURM_REQUESTED_NODE_CONFIG_UNAVAILABLE
+        : SlurmError.ESLURM_NODES_BUSY;
+  }
+
+  private static boolean mayGetFewer(Change change, Reservation wanted) {
+    return change.follows(ReservationRule.COUNTED_NODES_MAY_BE_FEWER)
+        && wanted.features() == null
+        && !Behaviour.RESERVATIONS_CHOOSE_AS_JOBS.in(EmulatedRelease.of(change.config()));
+  }
+
+  /** slurmctld takes all or nothing of a tier that is too small, and none after a busy one. */
+  private static List<Candidate> unusedTiers(List<Candidate> candidates) {
+    Tier busy =
+        candidates.stream().filter(Candidate::used).map(Candidate::tier).findFirst().orElse(null);
+    return candidates.stream().takeWhile(one -> one.tier() != busy).toList();
   }
 
   /**
@@ -155,8 +187,8 @@ public final class ReservationNodes {
 
   private record Candidate(NodeName name, Tier tier, boolean used) {}
 
-  /** Nodes of its partition that have its features and that it may have, the best first. */
-  private static List<NodeName> candidates(Change change, Reservation wanted) {
+  /** Further nodes of its partition with its features, busy or not, the best first. */
+  private static List<Candidate> candidates(Change change, Reservation wanted) {
     Constraints features = Constraints.of(wanted.features());
     Map<NodeName, Tier> reserved = reservedTiers(change, wanted);
     List<Candidate> found = new ArrayList<>();
@@ -174,12 +206,11 @@ public final class ReservationNodes {
       }
     }
     Tier last = lastTier(change, wanted);
-    boolean ignores = Reservations.has(wanted, ReservationFlag.IGNORE_JOBS);
+    Set<NodeName> own = new HashSet<>(wanted.nodes());
     return found.stream()
-        .filter(one -> one.tier().compareTo(last) <= 0 && (ignores || !one.used()))
+        .filter(one -> one.tier().compareTo(last) <= 0 && !own.contains(one.name()))
         .sorted(Comparator.comparing(Candidate::tier).thenComparing(Candidate::used))
-        .map(Candidate::name)
-        .collect(Collectors.toCollection(ArrayList::new));
+        .toList();
   }
 
   /** Why the reservation cannot have its nodes; null if it can. */
