@@ -67,6 +67,15 @@ public enum NodeRule implements FormatRule {
   /** ResumeAfter ends with the state that it was given for; before, it resumed a later one. */
   RESUME_AFTER_IS_FOR_ONE_STATE(Format.V5),
 
+  /**
+   * A node that runs a job accepts State=ALLOCATED and refuses IDLE. UNDRAIN of an idle node ends
+   * FAIL and, like RESUME, restarts its idle time. A FUTURE node accepts FUTURE.
+   */
+  UPDATES_FOLLOW_THE_SHOWN_STATE(Format.V5),
+
+  /** A repeated reason keeps its time and user. A FAIL node keeps its reason when it returns. */
+  REASONS_LAST_WITH_THEIR_STATE(Format.V5),
+
   /** A dynamic node that is set to FUTURE stays dynamic. */
   FUTURE_NODES_STAY_DYNAMIC(Format.V5),
 

@@ -197,7 +197,12 @@ public final class NodeUpdates {
     Node.Builder next = node.toBuilder();
     SlurmError unfit = features(command, node, next);
     if (command.reason() != null && !command.reason().isEmpty()) {
-      next.reason(command.reason()).reasonTime(change.now()).reasonUid(command.caller().uid());
+      // Health checks repeat their drain, and sinfo -R should show when the fault began.
+      boolean repeated =
+          command.reason().equals(node.reason()) && !isAnother(command.state(), node);
+      if (!repeated || !change.follows(NodeRule.REASONS_LAST_WITH_THEIR_STATE)) {
+        next.reason(command.reason()).reasonTime(change.now()).reasonUid(command.caller().uid());
+      }
       if (change.follows(NodeRule.UNKNOWN_WORK_IS_ALWAYS_NAMED) && UnknownWork.isOn(node)) {
         next.registrationOwed(true); // if the job still runs, the answer names it again
       }
@@ -280,6 +285,10 @@ public final class NodeUpdates {
     if (wanted == NodeFlag.RESUME.bit()) {
       return Resuming.resume(change, node);
     }
+    if (change.follows(NodeRule.UPDATES_FOLLOW_THE_SHOWN_STATE)
+        && changesNothing(change, node, wanted)) {
+      return null;
+    }
     boolean invalid = NodeLifecycle.has(node, NodeFlag.INVALID_REGISTRATION);
     boolean unsuitable = wanted == NodeFlag.UNDRAIN.bit() || wanted == NodeState.IDLE.value();
     if (invalid && unsuitable) {
@@ -312,6 +321,13 @@ public final class NodeUpdates {
     return (wanted & POWER) == 0
         ? SlurmError.ESLURM_INVALID_NODE_STATE
         : NodePower.update(change, node, wanted);
+  }
+
+  private static boolean changesNothing(Change change, Node node, long wanted) {
+    if (node.baseState() == NodeState.FUTURE && node.flags() == 0) {
+      return wanted == NodeState.FUTURE.value() || wanted == NodeFlag.UNDRAIN.bit();
+    }
+    return wanted == NodeState.ALLOCATED.value() && Resuming.isAllocated(change, node);
   }
 
   private static SlurmError future(Change change, Node node) {

@@ -170,7 +170,10 @@ public final class Registration {
       }
       node = change.node(name);
       Node.Builder next = node.toBuilder();
-      boolean serves = !NodeLifecycle.has(node, NodeFlag.DRAIN);
+      boolean fails =
+          NodeLifecycle.has(node, NodeFlag.FAIL)
+              && change.follows(NodeRule.REASONS_LAST_WITH_THEIR_STATE);
+      boolean serves = !fails && !NodeLifecycle.has(node, NodeFlag.DRAIN);
       NodeTransitions.bring(change, serves ? NodeReasons.up(change, next) : next, NodeState.IDLE);
     } else if (rebooted && !expected) {
       node = Reboots.happenedAnyway(change, node);

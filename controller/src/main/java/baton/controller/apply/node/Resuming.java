@@ -7,8 +7,11 @@ import baton.controller.apply.health.NodeReasons;
 import baton.controller.model.Node;
 import baton.controller.model.NodeState;
 import baton.controller.model.flag.NodeFlag;
+import baton.controller.rules.EmulatedRelease;
+import baton.controller.rules.job.JobLifecycle;
 import baton.controller.rules.node.NodeLifecycle;
 import baton.protocol.error.SlurmError;
+import baton.protocol.type.Behaviour;
 import baton.protocol.type.NoVal;
 
 /**
@@ -55,7 +58,7 @@ public final class Resuming {
       next = asked(change, next);
     }
     next = NodeReasons.up(change, next).resumeAfter(null).nextState(NoVal.NO_VAL);
-    if (isOut(node)) {
+    if (isOut(node) || restartsIdleTime(change, node)) {
       NodeTransitions.bring(change, next, NodeState.IDLE);
     } else {
       change.put(next.build());
@@ -63,12 +66,41 @@ public final class Resuming {
   }
 
   static SlurmError undrain(Change change, Node node) {
-    change.put(asked(change, node.toBuilder().flags(node.flags() & ~NodeFlag.DRAIN.bit())).build());
+    boolean endsFail =
+        change.follows(NodeRule.UPDATES_FOLLOW_THE_SHOWN_STATE) && isIdle(change, node);
+    long ended = endsFail ? DRAIN_OR_FAIL : NodeFlag.DRAIN.bit();
+    Node.Builder next = asked(change, node.toBuilder().flags(node.flags() & ~ended));
+    change.put((restartsIdleTime(change, node) ? next.lastBusy(change.now()) : next).build());
     return null;
+  }
+
+  /** Otherwise a node that was drained for long would be powered down at once. */
+  private static boolean restartsIdleTime(Change change, Node node) {
+    return change.follows(NodeRule.UPDATES_FOLLOW_THE_SHOWN_STATE)
+        && isIdle(change, node)
+        && !NodeLifecycle.has(node, NodeFlag.POWERED_DOWN);
+  }
+
+  private static boolean isIdle(Change change, Node node) {
+    return node.baseState() == NodeState.IDLE && !isAllocated(change, node);
+  }
+
+  /** ALLOCATED is not stored. Suspended and completing jobs leave a node IDLE. */
+  static boolean isAllocated(Change change, Node node) {
+    return !isOut(node)
+        && change.holdingsOn(node.name()).stream()
+            .anyMatch(holding -> JobLifecycle.isRunning(change.job(holding.jobId())));
   }
 
   static SlurmError idle(Change change, Node node) {
     if (!NodeLifecycle.isDown(node) && node.baseState() != NodeState.IDLE) {
+      return SlurmError.ESLURM_INVALID_NODE_STATE;
+    }
+    boolean awaitsReboot =
+        NodeLifecycle.has(node, NodeFlag.REBOOT_ISSUED)
+            && Behaviour.REBOOTING_NODES_REFUSE_IDLE.in(EmulatedRelease.of(change.config()));
+    if (change.follows(NodeRule.UPDATES_FOLLOW_THE_SHOWN_STATE)
+        && (awaitsReboot || isAllocated(change, node))) {
       return SlurmError.ESLURM_INVALID_NODE_STATE;
     }
     Reboots.withdraw(change, node);

@@ -15,6 +15,7 @@ import baton.controller.rpc.handler.RequestAuthorization;
 import baton.controller.rpc.handler.RpcContext;
 import baton.controller.rules.EmulatedRelease;
 import baton.controller.rules.access.Permission;
+import baton.controller.rules.node.NodeSets;
 import baton.protocol.error.SlurmError;
 import baton.protocol.message.MessageType;
 import baton.protocol.message.RebootNodesRequest;
@@ -86,7 +87,7 @@ public final class NodeUpdateHandlers {
   /** The nodes of a list, or all; none if it cannot be read. */
   private static List<NodeName> nodes(String list, ClusterState state) {
     boolean all = list != null && list.equalsIgnoreCase("ALL");
-    return all ? state.order().names() : named(list).orElse(List.of());
+    return all ? state.order().names() : NodeSets.expanded(state, named(list).orElse(List.of()));
   }
 
   /** The nodes of a list; empty if there is none that can be read. */

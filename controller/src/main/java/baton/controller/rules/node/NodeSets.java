@@ -1,6 +1,7 @@
 package baton.controller.rules.node;
 
 import baton.controller.model.ClusterConfig;
+import baton.controller.model.ClusterState;
 import baton.controller.model.NodeDefinition;
 import baton.controller.model.NodeName;
 import baton.controller.model.NodeSet;
@@ -8,11 +9,13 @@ import baton.controller.model.collection.LargeSets;
 import baton.protocol.type.HostList;
 import baton.protocol.type.HostListException;
 import java.util.Arrays;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.BiPredicate;
 
-/** The NodeSet lines of slurm.conf, whose names may stand among the nodes of a partition. */
+/** The NodeSet lines of slurm.conf, whose names may stand in a list of nodes. */
 public final class NodeSets {
   private NodeSets() {}
 
@@ -25,18 +28,39 @@ public final class NodeSets {
   }
 
   private static List<NodeName> members(ClusterConfig config, NodeSet set) {
-    boolean all = "ALL".equalsIgnoreCase(set.nodes());
-    Set<String> named = hosts(set.nodes());
+    BiPredicate<NodeName, String> isMember = membership(set);
     return config.nodes().stream()
-        .filter(node -> all || named.contains(node.name().value()) || has(node, set.feature()))
+        .filter(node -> isMember.test(node.name(), node.features()))
         .map(NodeDefinition::name)
         .toList();
   }
 
-  private static boolean has(NodeDefinition node, String feature) {
+  /** Replaces each set by its nodes, going by their current features. No name is repeated. */
+  public static List<NodeName> expanded(ClusterState state, List<NodeName> names) {
+    Set<NodeName> nodes = new LinkedHashSet<>(names);
+    for (NodeSet set : state.config().nodeSets()) {
+      NodeName name = NodeName.of(set.name());
+      if (state.nodes().get(name).isEmpty() && nodes.remove(name)) {
+        BiPredicate<NodeName, String> isMember = membership(set);
+        state.order().names().stream()
+            .filter(node -> isMember.test(node, state.nodes().require(node).featuresAvailable()))
+            .forEach(nodes::add);
+      }
+    }
+    return List.copyOf(nodes);
+  }
+
+  /** Tests a node's name and features. */
+  private static BiPredicate<NodeName, String> membership(NodeSet set) {
+    boolean all = "ALL".equalsIgnoreCase(set.nodes());
+    Set<String> named = hosts(set.nodes());
+    return (node, features) -> all || named.contains(node.value()) || has(features, set.feature());
+  }
+
+  private static boolean has(String features, String feature) {
     return feature != null
-        && node.features() != null
-        && Arrays.asList(node.features().split(",", -1)).contains(feature);
+        && features != null
+        && Arrays.asList(features.split(",", -1)).contains(feature);
   }
 
   private static Set<String> hosts(String names) {

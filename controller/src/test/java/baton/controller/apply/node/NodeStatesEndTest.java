@@ -1,11 +1,13 @@
 package baton.controller.apply.node;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import baton.controller.apply.Fixture;
+import baton.controller.apply.change.Reply;
 import baton.controller.command.NodeResponse;
 import baton.controller.command.NodeSilence;
 import baton.controller.command.NodesResponded;
@@ -13,6 +15,7 @@ import baton.controller.command.NodesSilent;
 import baton.controller.command.RebootNodes;
 import baton.controller.command.TimePassed;
 import baton.controller.command.UpdateNodes;
+import baton.controller.model.Format;
 import baton.controller.model.JobState;
 import baton.controller.model.Node;
 import baton.controller.model.NodeName;
@@ -20,7 +23,9 @@ import baton.controller.model.NodeState;
 import baton.controller.model.Parameter;
 import baton.controller.model.flag.NodeFlag;
 import baton.controller.rules.node.NodeLifecycle;
+import baton.protocol.error.SlurmError;
 import baton.protocol.type.JobId;
+import java.time.Instant;
 import java.util.List;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
@@ -198,5 +203,75 @@ final class NodeStatesEndTest {
     given(node -> node.flags(NodeFlag.DYNAMIC_NORM.bit()));
     cluster.setNode(N1, NodeState.FUTURE.value());
     assertEquals(NodeFlag.DYNAMIC_NORM.bit(), node().flags());
+  }
+
+  @Test
+  void aBusyNodeIsAllocatedAndKeepsItsFlags() {
+    assertEquals(
+        new Reply.Accepted(SlurmError.ESLURM_INVALID_NODE_STATE), update(NodeState.ALLOCATED));
+    cluster.accepted(Fixture.batch());
+    cluster.schedule();
+    cluster.setNode(N1, NodeFlag.FAIL.bit());
+    assertEquals(new Reply.Accepted(SlurmError.ESLURM_INVALID_NODE_STATE), update(NodeState.IDLE));
+    assertEquals(Reply.ACCEPTED, update(NodeState.ALLOCATED));
+    cluster.setNode(N1, NodeFlag.UNDRAIN.bit());
+    assertTrue(NodeLifecycle.has(node(), NodeFlag.FAIL));
+
+    cluster.show(state -> state.with(state.facts().toBuilder().format(Format.V4).build()));
+    assertEquals(Reply.ACCEPTED, update(NodeState.IDLE));
+  }
+
+  @ParameterizedTest
+  @CsvSource({"UNDRAIN", "RESUME"})
+  void anIdleNodeStopsFailingAndRestartsItsIdleTime(NodeFlag request) {
+    cluster.setNode(N1, NodeFlag.FAIL.bit());
+    cluster.pass(50);
+    cluster.setNode(N1, request.bit());
+    assertFalse(NodeLifecycle.has(node(), NodeFlag.FAIL));
+    assertEquals(cluster.now(), node().lastBusy());
+  }
+
+  @ParameterizedTest
+  @CsvSource({"25.05, IDLE", "25.11, DOWN"})
+  void idleDuringARebootDependsOnTheRelease(String release, NodeState expected) {
+    cluster.configure(config -> config.release(release));
+    reboot();
+    pass(1);
+    update(NodeState.IDLE);
+    assertEquals(expected, node().baseState());
+  }
+
+  @Test
+  void aFutureNodeIsLeftAlone() {
+    update(NodeState.FUTURE);
+    cluster.setNode(N1, NodeFlag.UNDRAIN.bit());
+    assertEquals(0, node().flags());
+    assertEquals(Reply.ACCEPTED, update(NodeState.FUTURE));
+  }
+
+  @Test
+  void aRepeatedReasonKeepsItsTime() {
+    Instant first = cluster.now();
+    cluster.setNode(N1, NodeFlag.DRAIN.bit());
+    cluster.pass(50);
+    cluster.setNode(N1, NodeFlag.DRAIN.bit());
+    assertEquals(first, node().reasonTime());
+    cluster.setNode(N1, NodeState.DOWN.value());
+    assertEquals(cluster.now(), node().reasonTime());
+  }
+
+  @Test
+  void aFailingNodeReturnsWithItsReason() {
+    cluster.configure(config -> config.release("22.05").returnToService(2));
+    cluster.setNode(N1, NodeFlag.FAIL.bit());
+    update(NodeState.DOWN);
+    cluster.register(N1);
+    assertEquals(NodeState.IDLE, node().baseState());
+    assertEquals("by hand", node().reason());
+  }
+
+  private Reply update(NodeState state) {
+    UpdateNodes.Builder command = UpdateNodes.builder().nodes(List.of(N1)).state(state.value());
+    return cluster.apply(command.time(cluster.now()).caller(Fixture.ROOT).build()).reply();
   }
 }

@@ -9,8 +9,10 @@ import baton.controller.command.UpdateNodes;
 import baton.controller.model.Format;
 import baton.controller.model.Node;
 import baton.controller.model.NodeName;
+import baton.controller.model.NodeSet;
 import baton.controller.model.NodeState;
 import baton.controller.model.flag.NodeFlag;
+import baton.controller.rules.node.NodeSets;
 import baton.protocol.error.SlurmError;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -71,5 +73,15 @@ class RefusedNodeUpdateTest {
     update(resume(), N1);
     assertEquals(3, node(N1).weight());
     assertEquals("bandwidth:2", node(N1).definition().gres());
+  }
+
+  @Test
+  void aSetNamesEachNodeWithItsFeatureOnce() {
+    NodeSet set = NodeSet.builder().name("fresh").feature("new").build();
+    cluster.configure(config -> config.nodeSets(List.of(set)));
+    update(UpdateNodes.builder().features("new").featuresActive("new"), N2);
+    NodeName name = NodeName.of(set.name());
+    assertEquals(List.of(N2), NodeSets.expanded(cluster.state(), List.of(name)));
+    assertEquals(List.of(N2, N1), NodeSets.expanded(cluster.state(), List.of(N2, N1, N1, name)));
   }
 }

@@ -259,6 +259,8 @@ public enum Behaviour {
   NODE_TRANSITIONS_HAVE_THEIR_ERROR(V25_11),
   /** So has what cannot be done to its power. */
   POWER_ACTIONS_HAVE_THEIR_ERROR(V26_05),
+  /** State=IDLE is refused for a node whose reboot was issued. */
+  REBOOTING_NODES_REFUSE_IDLE(V25_11),
   /** A drained or maintained node is not down when it was rebooted. */
   DRAINED_NODES_MAY_REBOOT(V23_11),
   /** scontrol powers nodes down and up without any SuspendTime (slurmctld/power_save.c). */
