@@ -14,6 +14,8 @@ import baton.controller.rules.limit.NodeLimit;
 import baton.controller.rules.limit.StartLimits;
 import baton.controller.rules.limit.WallLimits;
 import baton.controller.rules.reservation.MagneticReservations;
+import baton.controller.rules.reservation.Reservations;
+import baton.controller.rules.reservation.ReservedNodes;
 import baton.controller.rules.setting.SchedulerParameters;
 import baton.controller.scheduler.select.NodePool;
 import baton.controller.scheduler.select.NodeSelector;
@@ -30,7 +32,7 @@ import java.util.Set;
  * Whether one job, submitted just now, can start at once: an allocation is answered with its nodes
  * where slurmctld would give them without a look at the whole queue. Pure; any thread.
  *
- * <p>A job starts at once if nothing makes it wait, no waiting job of higher priority competes for
+ * <p>A job starts at once if nothing makes it wait, no waiting job ahead in the queue competes for
  * its partition's nodes, and the nodes are free. In any other case it waits for a plan.
  */
 public final class ImmediateStart {
@@ -39,6 +41,10 @@ public final class ImmediateStart {
           JobReason.INVALID_ACCOUNT,
           JobReason.INVALID_QOS,
           JobReason.QOS_USAGE_THRESHOLD,
+          JobReason.PARTITION_DOWN,
+          JobReason.PARTITION_INACTIVE,
+          JobReason.PARTITION_NODE_LIMIT,
+          JobReason.PARTITION_TIME_LIMIT,
           JobReason.NODE_NOT_AVAILABLE);
 
   private ImmediateStart() {}
@@ -57,30 +63,13 @@ public final class ImmediateStart {
     if (job.request().reservation() == null && !MagneticReservations.of(snapshot).isEmpty()) {
       return hindered(null);
     }
-    JobReason notYet = Eligibility.reason(job, now);
-    if (notYet != null) {
-      boolean held = job.priority() == 0;
-      return hindered(held ? SlurmError.ESLURM_NOT_TOP_PRIORITY : SlurmError.ESLURM_DEPENDENCY);
-    }
-    Partition own = snapshot.partitions().get(job.partition()).orElse(null);
-    boolean licensed = own != null && hasLicenses(snapshot, job, own, now);
-    if (!licensed
-        && !Behaviour.LICENSES_ARE_NO_DEPENDENCY.in(EmulatedRelease.of(snapshot.config()))) {
-      return hindered(SlurmError.ESLURM_DEPENDENCY);
-    }
-    boolean placedByRoot =
-        job.request().userId().equals(Uid.ROOT) && job.request().requiredNodes() != null;
-    if (!placedByRoot && CompleteWait.isRunning(snapshot, now)) {
-      return hindered(SlurmError.ESLURM_FRAGMENTATION);
-    }
-    if (isDeferred(snapshot)) {
-      return hindered(SlurmError.ESLURM_DEFER);
-    }
     PartitionFilter partitionFilter = new PartitionFilter(snapshot, now);
-    if (own == null || !isFirst(snapshot, partitionFilter, job, own, now)) {
-      return hindered(SlurmError.ESLURM_NOT_TOP_PRIORITY);
+    SlurmError notNext = whyNotNext(snapshot, partitionFilter, job, now);
+    if (notNext != null) {
+      return hindered(notNext);
     }
-    if (!licensed) {
+    Partition own = snapshot.partitions().require(job.partition());
+    if (!hasLicenses(snapshot, job, own, now)) {
       return hindered(SlurmError.ESLURM_LICENSES_UNAVAILABLE);
     }
     NodePool pool = new NodePool(snapshot, now);
@@ -103,6 +92,35 @@ public final class ImmediateStart {
     return first == null ? hindered(SlurmError.ESLURM_ACCOUNTING_POLICY) : first;
   }
 
+  /** Why a new job may not start yet, whatever nodes there are; null if it may. */
+  public static SlurmError whyNotNext(ClusterState snapshot, Job job, Instant now) {
+    return whyNotNext(snapshot, new PartitionFilter(snapshot, now), job, now);
+  }
+
+  private static SlurmError whyNotNext(
+      ClusterState snapshot, PartitionFilter partitionFilter, Job job, Instant now) {
+    if (Eligibility.reason(job, now) != null
+        || !Reservations.haveBegun(snapshot.reservations(), job.request(), now)) {
+      return SlurmError.ESLURM_DEPENDENCY;
+    }
+    Partition own = snapshot.partitions().get(job.partition()).orElse(null);
+    if (!Behaviour.LICENSES_ARE_NO_DEPENDENCY.in(EmulatedRelease.of(snapshot.config()))
+        && (own == null || !hasLicenses(snapshot, job, own, now))) {
+      return SlurmError.ESLURM_DEPENDENCY;
+    }
+    boolean placedByRoot =
+        job.request().userId().equals(Uid.ROOT) && job.request().requiredNodes() != null;
+    if (!placedByRoot && CompleteWait.isRunning(snapshot, now)) {
+      return SlurmError.ESLURM_FRAGMENTATION;
+    }
+    if (isDeferred(snapshot)) {
+      return SlurmError.ESLURM_DEFER;
+    }
+    return own != null && isFirst(snapshot, partitionFilter, job, own, now)
+        ? null
+        : SlurmError.ESLURM_NOT_TOP_PRIORITY;
+  }
+
   private static boolean hasLicenses(ClusterState snapshot, Job job, Partition own, Instant now) {
     return FreeLicenses.grant(snapshot, job, now, now.plus(RequestShape.time(job, own))) != null;
   }
@@ -120,7 +138,7 @@ public final class ImmediateStart {
     Job asked = prefers ? JobQueue.preferring(job) : job;
     for (Partition partition : partitions) {
       JobReason denied = partitionFilter.of(job, partition);
-      if (denied == null && job.request().deadline() == null) {
+      if (denied == null) {
         Instant end = now.plus(RequestShape.time(job, partition));
         NodeLimit reached = limits.onNodes(job, partition);
         NodePool open = pool.during(now, end);
@@ -135,7 +153,8 @@ public final class ImmediateStart {
           hindrance = hindrance == null ? SlurmError.ESLURM_ACCOUNTING_POLICY : hindrance;
           continue;
         }
-        if (answer.allocation() != null) {
+        // slurmctld leaves the start of a job with a deadline to its scheduler
+        if (answer.allocation() != null && job.request().deadline() == null) {
           pool.promise(job, partition, answer.allocation(), now, end);
           return new Decision(
               JobStart.builder()
@@ -149,6 +168,11 @@ public final class ImmediateStart {
                   .replacements(pool.replaceNodes(job.request()))
                   .build(),
               null);
+        }
+        if (ReservedNodes.MAINTENANCE.equals(answer.text())
+            && job.request().reservation() == null) {
+          hindrance = hindrance == null ? SlurmError.ESLURM_RESERVATION_BUSY : hindrance;
+          continue;
         }
         denied = answer.reason();
       }
@@ -181,29 +205,40 @@ public final class ImmediateStart {
   /** False if a waiting job goes first, in this partition or in one that has nodes in common. */
   private static boolean isFirst(
       ClusterState snapshot, PartitionFilter partitionFilter, Job job, Partition own, Instant now) {
+    boolean strict =
+        Behaviour.ALLOCATIONS_KEEP_QUEUE_ORDER.in(EmulatedRelease.of(snapshot.config()));
+    List<Partition> wanted = strict ? JobQueue.byTier(snapshot, job) : List.of(own);
+    Partition lowest = wanted.get(wanted.size() - 1);
     Set<PartitionName> higher = new HashSet<>();
-    Set<PartitionName> equal = new HashSet<>(Set.of(own.name()));
+    Set<PartitionName> equal = new HashSet<>(Set.of(lowest.name()));
     Set<NodeName> nodes = new HashSet<>();
     for (Partition other : snapshot.partitions().values()) {
-      if (other.priorityTier() < own.priorityTier() || other.name().equals(own.name())) {
+      if (other.priorityTier() < lowest.priorityTier() || other.name().equals(lowest.name())) {
         continue;
       }
       if (nodes.isEmpty()) {
-        nodes.addAll(own.members());
+        wanted.forEach(partition -> nodes.addAll(partition.members()));
       }
       if (other.members().stream().anyMatch(nodes::contains)) {
-        (other.priorityTier() > own.priorityTier() ? higher : equal).add(other.name());
+        (other.priorityTier() > lowest.priorityTier() ? higher : equal).add(other.name());
       }
     }
+    ArrayRun arrays = new ArrayRun(snapshot);
     for (Job other : snapshot.pendingJobs()) {
       // there may be very many, and this is enough to pass over most of them
-      boolean first = other.priority() > job.priority();
+      boolean first =
+          other.priority() > job.priority() || (strict && other.priority() == job.priority());
       if ((!first && higher.isEmpty()) || !Eligibility.isWaiting(other)) {
         continue;
       }
-      boolean competes =
-          higher.contains(other.partition()) || (first && equal.contains(other.partition()));
-      if (!competes || !isRival(snapshot, partitionFilter, other, job, now)) {
+      boolean competes = false;
+      for (PartitionName name :
+          strict ? other.request().partitions() : List.of(other.partition())) {
+        competes |= higher.contains(name) || (first && equal.contains(name));
+      }
+      if (!competes
+          || arrays.isFull(other)
+          || !isRival(snapshot, partitionFilter, other, job, now)) {
         continue;
       }
       if (other.reason() != JobReason.NONE) {
@@ -217,20 +252,25 @@ public final class ImmediateStart {
     return true;
   }
 
-  /** True if another job wants the same nodes, and nothing is known that keeps it from them. */
+  /**
+   * True if another job wants the same nodes and is not kept back. As with slurmctld, a job counts
+   * even if its partition refuses its account, QOS, CPUs or memory.
+   */
   private static boolean isRival(
       ClusterState snapshot, PartitionFilter partitionFilter, Job other, Job job, Instant now) {
     return !other.id().equals(job.id())
+        && snapshot.partitions().get(other.partition()).isPresent()
         && Objects.equals(other.request().reservation(), job.request().reservation())
         && Eligibility.reason(other, now) == null
         && !isKeptBack(other.reason())
-        && partitionFilter.of(other, JobQueue.partition(snapshot, other, other.partition()))
-            == null;
+        && (other.request().partitions().size() > 1
+            || !isKeptBack(
+                partitionFilter.of(other, JobQueue.partition(snapshot, other, other.partition()))));
   }
 
   /** True if free nodes would not help a job that waits for this. */
   private static boolean isKeptBack(JobReason reason) {
-    return reason.limit() != null || KEPT_BACK.contains(reason);
+    return reason != null && (reason.limit() != null || KEPT_BACK.contains(reason));
   }
 
   private static Decision hindered(SlurmError error) {

@@ -11,9 +11,11 @@ import baton.controller.command.ClientsTold;
 import baton.controller.command.EpilogCompleted;
 import baton.controller.command.JobAllocationCompleted;
 import baton.controller.command.NotifyJob;
+import baton.controller.command.ReservationChanges;
 import baton.controller.command.SignalJob;
 import baton.controller.command.SubmitJob;
 import baton.controller.command.TimePassed;
+import baton.controller.command.UpdateReservation;
 import baton.controller.model.Effect;
 import baton.controller.model.EffectKind;
 import baton.controller.model.Job;
@@ -22,14 +24,17 @@ import baton.controller.model.JobRequest;
 import baton.controller.model.JobState;
 import baton.controller.model.NodeName;
 import baton.controller.rpc.job.StartNow;
+import baton.controller.scheduler.ImmediateStart;
 import baton.protocol.error.SlurmError;
 import baton.protocol.type.Gid;
 import baton.protocol.type.JobId;
 import baton.protocol.type.NoVal;
 import baton.protocol.type.Uid;
 import java.util.List;
+import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Allocations without a script: started at once, later, never; and what their clients are owed. */
@@ -113,6 +118,73 @@ class AllocationTest {
     Reply.JobFailed failed = assertInstanceOf(Reply.JobFailed.class, submit(1, true));
     assertEquals(SlurmError.ESLURM_NOT_TOP_PRIORITY, failed.error());
     assertEquals(JobState.RUNNING, cluster.job(running.id()).state());
+  }
+
+  @Test
+  void priorityIsCheckedBeforeNodes() {
+    assertEquals(
+        SlurmError.ESLURM_REQUESTED_NODE_CONFIG_UNAVAILABLE,
+        immediateError(job -> job.memoryMiB(5000)));
+    cluster.accepted(Fixture.batch());
+    assertEquals(SlurmError.ESLURM_NOT_TOP_PRIORITY, immediateError(job -> job.memoryMiB(5000)));
+  }
+
+  @ParameterizedTest
+  @CsvSource({"22.05,", "24.11, ESLURM_NOT_TOP_PRIORITY"})
+  void equalPriorityGoesFirstInLaterReleases(String release, SlurmError expected) {
+    cluster.configure(config -> config.release(release));
+    Job earlier = cluster.job(cluster.accepted(Fixture.batch()));
+    Job later = earlier.toBuilder().id(JobId.of(99)).build();
+    assertEquals(expected, ImmediateStart.whyNotNext(cluster.state(), later, cluster.now()));
+  }
+
+  @Test
+  void anArrayAtItsThrottleDoesNotGoFirst() {
+    cluster.accepted(Fixture.batch().arrayIndexes("1-4%1"));
+    cluster.schedule();
+    assertInstanceOf(Reply.JobStarted.class, submit(1, true));
+  }
+
+  @Test
+  void aJobWithTooManyCpusStillGoesFirst() {
+    cluster.accepted(Fixture.batch().minCpus(99));
+    cluster.schedule();
+    assertEquals(SlurmError.ESLURM_NOT_TOP_PRIORITY, immediateError(job -> job));
+  }
+
+  @Test
+  void holdsAndReservationsHaveTheirOwnErrors() {
+    assertEquals(SlurmError.ESLURM_DEPENDENCY, immediateError(job -> job.priorityAsked(0)));
+    ReservationChanges all =
+        ReservationChanges.builder()
+            .name("soon")
+            .users("alice")
+            .nodes("ALL")
+            .start(cluster.now().plusSeconds(600))
+            .durationMinutes(60)
+            .build();
+    cluster.apply(
+        UpdateReservation.builder()
+            .time(cluster.now())
+            .caller(Fixture.ROOT)
+            .create(true)
+            .changes(all)
+            .build());
+    assertEquals(SlurmError.ESLURM_RESERVATION_BUSY, immediateError(job -> job));
+    assertEquals(
+        SlurmError.ESLURM_RESERVATION_BUSY,
+        immediateError(job -> job.deadline(cluster.now().plusSeconds(9000))));
+    assertEquals(
+        SlurmError.ESLURM_DEPENDENCY,
+        immediateError(job -> job.userName("alice").reservation("soon")));
+  }
+
+  private SlurmError immediateError(UnaryOperator<JobRequest.Builder> options) {
+    SubmitJob plain = command(1, true);
+    SubmitJob asked =
+        plain.toBuilder().request(options.apply(plain.request().toBuilder()).build()).build();
+    Reply reply = cluster.apply(StartNow.with(cluster.state(), asked)).reply();
+    return assertInstanceOf(Reply.JobFailed.class, reply).error();
   }
 
   @Test

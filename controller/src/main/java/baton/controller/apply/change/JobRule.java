@@ -83,6 +83,12 @@ public enum JobRule implements FormatRule {
    */
   PARTITIONS_ADMIT_ALIKE(Format.V5),
 
+  /** --time-min and --deadline are checked against DefaultTime and --begin. */
+  DEFAULT_TIMES_ARE_CHECKED(Format.V5),
+
+  /** With --immediate, a job that is not next is refused for that, even if no nodes could fit. */
+  PRIORITY_IS_CHECKED_BEFORE_NODES(Format.V5),
+
   /**
    * A heterogeneous job fails as a whole when a node of any component does; before, a component
    * ended alone.
@@ -113,7 +119,10 @@ public enum JobRule implements FormatRule {
   /** Under CR_ONE_TASK_PER_CORE a job fits if the CPUs of its GPUs fit a node's threads. */
   CPUS_OF_GPUS_MAY_BE_THREADS(Format.V5),
 
-  /** A job does not fit where it needs more of a node than MaxCPUsPerNode; it was let in. */
+  /**
+   * A job does not fit where it needs more of a node than MaxCPUsPerNode, or where a whole node of
+   * an exclusive partition lacks the memory for its CPUs; it was let in.
+   */
   WHOLE_NODES_KEEP_TO_THE_PARTITION(Format.V5),
 
   /**

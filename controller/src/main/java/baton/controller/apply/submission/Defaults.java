@@ -54,7 +54,10 @@ final class Defaults {
       full.memoryPerCpu(false);
     }
     if (asked.timeLimitMinutes() == NoVal.NO_VAL) {
-      if (asked.deadline() != null && asked.timeMinMinutes() == 0) {
+      boolean hasDefault =
+          first.defaultTimeMinutes() != NoVal.NO_VAL
+              && change.follows(JobRule.DEFAULT_TIMES_ARE_CHECKED);
+      if (asked.deadline() != null && asked.timeMinMinutes() == 0 && !hasDefault) {
         full.timeMinMinutes(1);
       }
       full.timeLimitMinutes(first.defaultTimeMinutes());

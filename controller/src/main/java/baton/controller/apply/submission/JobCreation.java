@@ -64,9 +64,8 @@ final class JobCreation {
     ClusterFacts facts = change.facts();
     int count = Math.max(1, tasks.cardinality());
     change.put(facts.toBuilder().submitted(facts.submitted() + count));
-    PartitionAdmission.Denial denial =
-        RunnableCheck.denial(
-            change, request, new CountedFor(standing.association(), standing.qos()));
+    CountedFor whose = new CountedFor(standing.association(), standing.qos());
+    PartitionAdmission.Denial denial = RunnableCheck.denial(change, request, whose);
     boolean isForOthers = denial != null && denial.isForOthers();
     JobReason limit = denial == null || isForOthers ? null : denial.reason();
     String groupText = RunnableCheck.allowGroupsText(change, request);
@@ -74,7 +73,7 @@ final class JobCreation {
         !held
             && groupText == null
             && !isForOthers
-            && (limit == null || RunnableCheck.isJudged(change, limit));
+            && (limit == null || RunnableCheck.isJudged(change, request, whose, limit));
     Feasibility.Infeasible verdict =
         judged ? RunnableCheck.verdict(change, request, job.build()) : null;
     if (verdict != null

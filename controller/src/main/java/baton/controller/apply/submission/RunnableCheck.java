@@ -50,8 +50,21 @@ final class RunnableCheck {
           SlurmError.ESLURM_REQUESTED_NODE_CONFIG_UNAVAILABLE, Reservations.PROBLEM, true);
     }
     Feasibility.Infeasible verdict = check(change, judgedFor(request));
+    if (verdict == null && hasTooManyTasks(change, request, job.qosId())) {
+      return new Feasibility.Infeasible(
+          SlurmError.ESLURM_REQUESTED_NODE_CONFIG_UNAVAILABLE, null, false);
+    }
     boolean again = verdict != null && SubmissionCheck.ignoresPreference(change);
     return again ? check(change, request) : verdict;
+  }
+
+  /** True if --ntasks-per-node spreads the tasks over more than MaxNodes, in each partition. */
+  private static boolean hasTooManyTasks(Change change, JobRequest request, QosId qos) {
+    long nodes = Feasibility.nodesForTasks(request);
+    return nodes > request.minNodes()
+        && change.follows(JobRule.PARTITIONS_ADMIT_ALIKE)
+        && Reservations.haveBegun(change.reservations(), request, change.now())
+        && isWiderThanAllowed(change, request.toBuilder().minNodes(nodes).build(), qos);
   }
 
   private static Feasibility.Infeasible check(Change change, JobRequest request) {
@@ -107,9 +120,21 @@ final class RunnableCheck {
 
   /**
    * Up to 24.05 it is not asked whether nodes could ever run what a partition's limits keep
-   * waiting; from 25.11 not of what asks for more nodes or CPUs than it has.
+   * waiting, unless it has several partitions; from 25.11 not of what asks for more nodes or CPUs
+   * than it has. It is never asked if the partitions are for other accounts or QOS.
    */
-  static boolean isJudged(Change change, JobReason limit) {
+  static boolean isJudged(Change change, JobRequest request, CountedFor whose, JobReason limit) {
+    if (change.follows(JobRule.PARTITIONS_ADMIT_ALIKE)) {
+      PartitionAdmission admission = new PartitionAdmission(change.state());
+      if (request.partitions().stream()
+          .allMatch(name -> admission.accountAndQos(whose, change.partition(name)) != null)) {
+        return false;
+      }
+      if (request.partitions().size() > 1
+          && !Behaviour.HELD_BACK_JOBS_ARE_JUDGED.in(EmulatedRelease.of(change.config()))) {
+        return true;
+      }
+    }
     boolean asksForMore =
         limit == JobReason.PARTITION_NODE_LIMIT || limit == JobReason.PARTITION_CONFIG;
     return limit == JobReason.PARTITION_DOWN

@@ -67,6 +67,9 @@ public final class Submission {
       return Reply.rejected(refusal);
     }
     refusal = SubmissionCheck.guest(change, standing, choice.names());
+    if (refusal == null) {
+      refusal = WidestLimits.ofDefaultTime(change, asked, standing.qos(), choice.names().get(0));
+    }
     if (refusal != null) {
       return Reply.rejected(refusal);
     }
@@ -129,9 +132,28 @@ public final class Submission {
       return Reply.rejected(SlurmError.ESLURM_REQUESTED_PART_CONFIG_UNAVAILABLE);
     }
     Reply reply = JobCreation.accept(change, request, follows, dependency, standing);
+    if (reply instanceof Reply.JobFailed failed) {
+      return withFirstError(change, command, failed);
+    }
     return reply instanceof Reply.JobAccepted accepted && !request.batch()
         ? allocation(change, command, accepted)
         : reply;
+  }
+
+  /** With --immediate, slurmctld looks at the queue before it looks at nodes. */
+  private static Reply withFirstError(Change change, SubmitJob command, Reply.JobFailed failed) {
+    SlurmError hindrance = hindrance(command);
+    return command.immediate()
+            && hindrance != null
+            && change.follows(JobRule.PRIORITY_IS_CHECKED_BEFORE_NODES)
+        ? new Reply.JobFailed(failed.jobId(), hindrance, null)
+        : failed;
+  }
+
+  private static SlurmError hindrance(SubmitJob command) {
+    return command.hindrance() == 0
+        ? null
+        : SlurmError.of((int) command.hindrance(), Release.NEWEST).orElse(null);
   }
 
   /**
@@ -145,10 +167,7 @@ public final class Submission {
           ? new Reply.JobStarted(change.job(job.id()))
           : new Reply.Outrun();
     }
-    SlurmError hindrance =
-        command.hindrance() == 0
-            ? null
-            : SlurmError.of((int) command.hindrance(), Release.NEWEST).orElse(null);
+    SlurmError hindrance = hindrance(command);
     if (command.immediate()) {
       if (JobLifecycle.isPending(job)) { // else its dependency has killed it already
         change.put(

@@ -5,7 +5,9 @@ import baton.controller.apply.change.JobRule;
 import baton.controller.model.JobRequest;
 import baton.controller.model.Partition;
 import baton.controller.model.PartitionName;
+import baton.controller.model.Qos;
 import baton.controller.model.accounting.QosId;
+import baton.controller.model.flag.QosFlag;
 import baton.controller.rules.EmulatedRelease;
 import baton.controller.rules.partition.JobsPartition;
 import baton.protocol.error.SlurmError;
@@ -57,14 +59,36 @@ final class WidestLimits {
     return request.deadline() == null ? null : deadline(change, request);
   }
 
-  /** The least time that a job asked for must fit before its deadline if it starts now. */
+  /** Checks --time-min and --deadline of a job that gets the DefaultTime of its first partition. */
+  static SlurmError ofDefaultTime(
+      Change change, JobRequest request, QosId qos, PartitionName first) {
+    long minutes = change.partition(first).defaultTimeMinutes();
+    if (request.timeLimitMinutes() != NoVal.NO_VAL
+        || minutes == NoVal.NO_VAL
+        || !change.follows(JobRule.DEFAULT_TIMES_ARE_CHECKED)) {
+      return null;
+    }
+    long flags = change.state().accounting().qos().get(qos).map(Qos::flags).orElse(0L);
+    if (request.timeMinMinutes() > minutes && !QosFlag.PARTITION_TIME_LIMIT.isIn(flags)) {
+      return SlurmError.ESLURM_INVALID_TIME_MIN_LIMIT;
+    }
+    return request.deadline() == null
+        ? null
+        : deadline(change, request.toBuilder().timeLimitMinutes(minutes).build());
+  }
+
+  /** The least time that a job asked for must fit between its earliest start and its deadline. */
   private static SlurmError deadline(Change change, JobRequest request) {
     Instant now = change.now();
+    boolean heedsBegin =
+        change.follows(JobRule.DEFAULT_TIMES_ARE_CHECKED)
+            && Behaviour.TIME_LIMITS_MEET_DEADLINES.in(EmulatedRelease.of(change.config()));
+    Instant start = heedsBegin ? earliest(request, now) : now;
     long least = request.timeMinMinutes();
-    if (request.deadline().isBefore(now)) {
+    if (request.deadline().isBefore(start)) {
       return SlurmError.ESLURM_INVALID_TIME_LIMIT;
     }
-    if (least != 0 && request.deadline().isBefore(now.plusSeconds(least * SECONDS_PER_MINUTE))) {
+    if (least != 0 && request.deadline().isBefore(start.plusSeconds(least * SECONDS_PER_MINUTE))) {
       return SlurmError.ESLURM_INVALID_TIME_MIN_LIMIT;
     }
     long limit = request.timeLimitMinutes();

@@ -8,6 +8,7 @@ import baton.controller.command.SubmitJob;
 import baton.controller.model.ClusterState;
 import baton.controller.model.Job;
 import baton.controller.scheduler.ImmediateStart;
+import baton.protocol.error.SlurmError;
 import java.util.List;
 
 /**
@@ -33,6 +34,11 @@ public final class StartNow {
 
   private static SubmitJob found(ClusterState state, SubmitJob plain) {
     Outcome outcome = StateMachine.apply(state, plain.toBuilder().immediate(false).build());
+    if (plain.immediate() && outcome.reply() instanceof Reply.JobFailed failed) {
+      Job unfit = outcome.next().jobs().require(failed.jobId());
+      SlurmError notNext = ImmediateStart.whyNotNext(outcome.next(), unfit, plain.time());
+      return notNext == null ? plain : plain.toBuilder().hindrance(notNext.wireNumber()).build();
+    }
     if (!(outcome.reply() instanceof Reply.JobAccepted accepted)) {
       return plain;
     }

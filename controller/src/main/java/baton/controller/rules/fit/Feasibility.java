@@ -188,7 +188,7 @@ public record Feasibility(ClusterState state) {
   }
 
   /** The nodes that the tasks fill under --ntasks-per-node; 0 for no say. */
-  private static long nodesForTasks(JobRequest request) {
+  public static long nodesForTasks(JobRequest request) {
     return request.tasksPerNode() > 0 && request.taskCount() != NoVal.NO_VAL
         ? (request.taskCount() + request.tasksPerNode() - 1) / request.tasksPerNode()
         : 0;

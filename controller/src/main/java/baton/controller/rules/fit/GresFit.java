@@ -57,7 +57,7 @@ final class GresFit {
     BitString kept = system.keptFrom(request, node.definition());
     NodeCapacity open = idle.withCores(idle.free().cores().andNot(kept));
     if (NodeCapacity.areWholeNodes(config, request, partition)) {
-      return system.left(request, node.definition(), open.cpus(request));
+      return system.left(request, node.definition(), open.cpus(request, partition));
     }
     open = open.limitedTo(partition.maxCpusPerNode());
     int cpus = system.left(request, node.definition(), open.cpus(request));

@@ -171,6 +171,15 @@ public record NodeCapacity(
 
   /** The CPUs that the request can use here; 0 if it can use none. */
   public int cpus(JobRequest request) {
+    return cpus(request, request.shareMode() == 0);
+  }
+
+  /** The same in a partition. With OverSubscribe=EXCLUSIVE, every CPU needs its memory. */
+  public int cpus(JobRequest request, Partition partition) {
+    return cpus(request, request.shareMode() == 0 || partition.maxShare() == 0);
+  }
+
+  private int cpus(JobRequest request, boolean whole) {
     long usable = 0;
     long tasks = 0;
     int sockets = 0;
@@ -198,7 +207,7 @@ public record NodeCapacity(
       return 0;
     }
     long tasksHere = tasksHere(request);
-    return usable < tasksHere * cpusPerTask(request) ? 0 : (int) inMemory(request, usable);
+    return usable < tasksHere * cpusPerTask(request) ? 0 : (int) inMemory(request, usable, whole);
   }
 
   private int freeOf(int socket) {
@@ -216,7 +225,7 @@ public record NodeCapacity(
     return all ? request.taskCount() : 1;
   }
 
-  private long inMemory(JobRequest request, long cpus) {
+  private long inMemory(JobRequest request, long cpus, boolean whole) {
     if (!memoryCounts) {
       return cpus;
     }
@@ -226,7 +235,7 @@ public record NodeCapacity(
     if (!request.memoryPerCpu()) {
       return request.memoryMiB() > free.memoryMiB() ? 0 : cpus;
     }
-    if (request.shareMode() == 0) {
+    if (whole) {
       return request.memoryMiB() * cpus > free.memoryMiB() ? 0 : cpus;
     }
     int unit = usedOfCore(request, defined);

@@ -157,7 +157,7 @@ record NodeOffer(
       }
       capacity = capacity.withCores(BitString.of(free.cores().size(), cores));
     }
-    int cpus = rules.system().left(request, node.definition(), capacity.cpus(request));
+    int cpus = rules.system().left(request, node.definition(), capacity.cpus(request, partition));
     if (!exclusive) {
       cpus = WholeCores.usable(capacity, request, pool.selectParameters(partition), cpus);
     }

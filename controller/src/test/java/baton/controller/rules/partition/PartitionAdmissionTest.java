@@ -20,10 +20,12 @@ import baton.controller.rules.limit.LimitedCluster;
 import baton.controller.scheduler.Budget;
 import baton.controller.scheduler.Plan;
 import baton.controller.scheduler.Scheduler;
+import baton.protocol.error.SlurmError;
 import baton.protocol.type.Behaviour;
 import baton.protocol.type.JobId;
 import baton.protocol.type.Longs;
 import baton.protocol.type.Release;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -102,6 +104,59 @@ final class PartitionAdmissionTest {
             .components(List.of(leader, allocation(cluster)))
             .build();
     check(cluster, reason, cluster.apply(both).reply());
+  }
+
+  @Test
+  void defaultTimeMustAgreeWithTimeMinAndDeadline() {
+    Fixture cluster = new LimitedCluster().partition(main -> main.defaultTimeMinutes(30)).cluster;
+    cluster.configure(config -> config.release("24.11"));
+    Instant soon = cluster.now().plusSeconds(600);
+    Reply badMinimum = Reply.rejected(SlurmError.ESLURM_INVALID_TIME_MIN_LIMIT);
+    assertEquals(badMinimum, cluster.submit(Fixture.batch().timeMinMinutes(31).build()));
+    assertEquals(
+        Reply.rejected(SlurmError.ESLURM_INVALID_TIME_LIMIT),
+        cluster.submit(Fixture.batch().deadline(soon).build()));
+    JobRequest.Builder brief = Fixture.batch().timeMinMinutes(5).deadline(soon);
+    cluster.accepted(brief);
+    assertEquals(badMinimum, cluster.submit(brief.beginTime(soon.minusSeconds(60)).build()));
+    JobId roomy = cluster.accepted(Fixture.batch().deadline(soon.plusSeconds(3600)));
+    assertEquals(0, cluster.job(roomy).request().timeMinMinutes());
+  }
+
+  @Test
+  void nodesAreNotCheckedInAPartitionForOthers() {
+    Fixture cluster = new LimitedCluster().partition(main -> main.allowQos("others")).cluster;
+    cluster.configure(config -> config.release("24.11"));
+    assertInstanceOf(Reply.JobAccepted.class, cluster.submit(Fixture.batch().minCpus(99).build()));
+  }
+
+  @Test
+  void nodesAreAlwaysCheckedForSeveralPartitions() {
+    Fixture cluster = Fixture.withNodes(1);
+    Partition main = cluster.state().config().partitions().get(0);
+    Partition other = main.toBuilder().name(PartitionName.of("other")).flags(0).build();
+    cluster.configure(config -> config.release("22.05").partitions(List.of(main, other)));
+    JobRequest.Builder large = Fixture.batch().minCpus(99);
+    cluster.accepted(large);
+    assertInstanceOf(
+        Reply.JobFailed.class,
+        cluster.submit(large.partitions(List.of(main.name(), other.name())).build()));
+  }
+
+  @Test
+  void tasksPerNodeMustFitMaxNodes() {
+    Fixture cluster = new LimitedCluster().partition(main -> main.maxNodes(1)).cluster;
+    assertInstanceOf(
+        Reply.JobFailed.class,
+        cluster.submit(Fixture.batch().taskCount(4).tasksPerNode(2).build()));
+  }
+
+  @Test
+  void anExclusivePartitionNeedsMemoryForEveryCpu() {
+    Fixture cluster = new LimitedCluster().partition(main -> main.maxShare(0)).cluster;
+    JobRequest.Builder job = Fixture.batch().memoryPerCpu(true);
+    cluster.accepted(job.memoryMiB(250));
+    assertInstanceOf(Reply.JobFailed.class, cluster.submit(job.memoryMiB(251).build()));
   }
 
   @Test

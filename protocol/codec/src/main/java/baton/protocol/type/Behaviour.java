@@ -415,6 +415,11 @@ public enum Behaviour {
    * priority is the highest; before, that it depends on others (job_mgr.c, node_scheduler.c).
    */
   LICENSES_ARE_NO_DEPENDENCY(V23_02),
+  /**
+   * A new allocation also waits behind jobs of equal priority, and all partitions of both jobs
+   * count (job_mgr.c).
+   */
+  ALLOCATIONS_KEEP_QUEUE_ORDER(V24_11),
   /** A licence's count may follow {@code =} as well as a colon (licenses.c). */
   LICENSES_MAY_HAVE_EQUALS(V23_11),
   /** One of several licences may do: {@code -L a|b} (licenses.c). */
