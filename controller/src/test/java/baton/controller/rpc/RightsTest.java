@@ -158,6 +158,23 @@ class RightsTest {
     }
   }
 
+  @ParameterizedTest
+  @CsvSource({
+    "22.05, U, 1_0, ESLURM_ACCESS_DENIED",
+    "26.05, U, 1_0, ESLURM_ACCESS_DENIED",
+    "23.11, U, 1+1, ESLURM_ACCESS_DENIED",
+    "24.05, U, 1+1, ESLURM_NOT_WHOLE_HET_JOB",
+    "22.05, R, 1+0, ESLURM_NOT_WHOLE_HET_JOB",
+    "22.05, R, 9+0, ESLURM_INVALID_JOB_ID",
+  })
+  void suspendIsRefusedAsAWhole(String release, char user, String job, SlurmError refusal) {
+    Release spoken = Release.ofLabel(release).orElseThrow();
+    SuspendJob body = SuspendJob.builder().jobId(JobId.of(NoVal.NO_VAL)).jobIdString(job).build();
+    assertEquals(
+        Answer.returnCode(refusal),
+        controller(spoken).ask(spoken, MessageType.REQUEST_SUSPEND, body, USERS.get(user)));
+  }
+
   private static boolean isRefused(Answer answer, SlurmError refusal) {
     return answer.messages().get(0).body() instanceof CrontabUpdateResponse crontab
         ? crontab.returnCode() == refusal.number()

@@ -2,17 +2,25 @@ package baton.controller.rpc.job;
 
 import baton.controller.command.SuspendJob;
 import baton.controller.command.TopJobs;
+import baton.controller.model.ClusterState;
+import baton.controller.model.Job;
 import baton.controller.rpc.handler.HandlerTable;
 import baton.controller.rpc.handler.Replies;
 import baton.controller.rpc.handler.RequestAuthorization;
 import baton.controller.rpc.handler.RpcContext;
+import baton.controller.rules.EmulatedRelease;
+import baton.controller.rules.access.Access;
+import baton.controller.rules.access.Permission;
 import baton.protocol.error.SlurmError;
 import baton.protocol.message.MessageType;
 import baton.protocol.message.TopJob;
 import baton.protocol.net.server.Answer;
 import baton.protocol.net.server.Request;
+import baton.protocol.type.Behaviour;
+import baton.protocol.type.JobId;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import java.util.regex.Pattern;
@@ -36,10 +44,16 @@ public final class JobControlHandlers {
 
   private CompletionStage<Answer> suspend(Request request) {
     baton.protocol.message.SuspendJob asked = (baton.protocol.message.SuspendJob) request.body();
-    Optional<JobTarget> target =
-        JobTarget.ofWhole(context.snapshots().current(), asked.jobId(), asked.jobIdString());
+    ClusterState state = context.snapshots().current();
+    String[] parts = Objects.requireNonNullElse(asked.jobIdString(), "").split("\\+", 2);
+    Optional<JobTarget> target = JobTarget.ofWhole(state, asked.jobId(), parts[0]);
     if (target.isEmpty()) {
       return Replies.refusedNow(SlurmError.ESLURM_INVALID_JOB_ID);
+    }
+    SlurmError refusal =
+        suspendRefusal(state, context.access(request), target.get().jobId(), parts.length > 1);
+    if (refusal != null) {
+      return Replies.refusedNow(refusal);
     }
     if (asked.operation() != SUSPEND && asked.operation() != RESUME) {
       return Replies.now(Answer.success());
@@ -47,12 +61,32 @@ public final class JobControlHandlers {
     SuspendJob command =
         SuspendJob.builder()
             .time(context.now())
-            .caller(RequestAuthorization.caller(request, context.snapshots().current()))
+            .caller(RequestAuthorization.caller(request, state))
             .jobId(target.get().jobId())
             .arrayTasks(target.get().arrayTasks())
             .resume(asked.operation() == RESUME)
             .build();
     return context.commands().submit(command).thenApply(Replies::done);
+  }
+
+  /**
+   * The error for the whole request, before any task is looked up; null for none.
+   *
+   * @param component whether the request has the form JOB+N, which is refused for any kind of job
+   */
+  private static SlurmError suspendRefusal(
+      ClusterState state, Access caller, JobId id, boolean component) {
+    Job job = state.jobs().get(id).orElse(null);
+    if (job == null) {
+      return component ? SlurmError.ESLURM_INVALID_JOB_ID : null;
+    }
+    boolean allowed = caller.may(Permission.SUSPEND_JOB, job);
+    // Where the permission depends on the job, slurmctld parses the id first.
+    boolean idFirst = Behaviour.COORDINATORS_SUSPEND.in(EmulatedRelease.of(state.config()));
+    if (component && (allowed || idFirst)) {
+      return SlurmError.ESLURM_NOT_WHOLE_HET_JOB;
+    }
+    return allowed ? null : SlurmError.ESLURM_ACCESS_DENIED;
   }
 
   private CompletionStage<Answer> top(Request request) {
