@@ -142,6 +142,9 @@ public enum JobRule implements FormatRule {
   /** An update is judged by its new values, and keeps QOS, wckey and hold unless it names them. */
   UPDATES_ARE_JUDGED_AS_A_WHOLE(Format.V5),
 
+  /** ArrayTaskThrottle needs an array's id where slurmctld does; it was ignored for other jobs. */
+  ONLY_ARRAYS_ARE_THROTTLED(Format.V5),
+
   /** DefMemPerCPU=0 gives a job no memory; it gave all of a node's, or the cluster's default. */
   DEFAULT_MEMORY_MAY_BE_NONE(Format.V5),
 

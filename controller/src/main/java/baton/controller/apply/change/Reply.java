@@ -97,8 +97,17 @@ public sealed interface Reply {
     }
   }
 
-  /** The outcome for one job or set of tasks; {@code error} is null where it was done. */
-  record TaskOutcome(String tasks, SlurmError error) {}
+  /**
+   * The outcome for one job or set of tasks.
+   *
+   * @param error null where it was done
+   * @param text detail for releases that show one; null for none
+   */
+  record TaskOutcome(String tasks, SlurmError error, String text) {
+    public TaskOutcome(String tasks, SlurmError error) {
+      this(tasks, error, null);
+    }
+  }
 
   /**
    * Refused; the state is as it was.

@@ -16,11 +16,13 @@ import baton.controller.command.SuspendJob;
 import baton.controller.command.UpdateJob;
 import baton.controller.model.Job;
 import baton.controller.model.JobState;
+import baton.controller.rules.EmulatedRelease;
 import baton.controller.rules.access.Permission;
 import baton.controller.rules.job.HetGroups;
 import baton.controller.rules.job.JobArrays;
 import baton.controller.rules.job.JobLifecycle;
 import baton.protocol.error.SlurmError;
+import baton.protocol.type.Behaviour;
 import baton.protocol.type.BitString;
 import baton.protocol.type.JobId;
 import baton.protocol.type.NoVal;
@@ -147,6 +149,11 @@ public final class ArrayCommands {
   public static Reply update(Change change, UpdateJob command) {
     Function<JobId, Reply> one =
         record -> {
+          if (isMisplacedThrottle(change, command) && change.job(record) != null) {
+            return new Reply.Rejected(
+                SlurmError.ESLURM_NOT_SUPPORTED,
+                "Update of ArrayTaskThrottle is only allowed on ArrayJobId");
+          }
           UpdateJob alone = command.toBuilder().jobId(record).arrayTasks(null).build();
           Reply throttled = throttle(change, alone);
           return throttled == null ? JobUpdates.update(change, alone) : throttled;
@@ -170,7 +177,7 @@ public final class ArrayCommands {
       BitSet meant = (BitSet) waiting.clone();
       meant.and(tasks);
       if (!meant.isEmpty() && meant.equals(waiting)) {
-        outcomes.add(head, ArrayOutcomes.error(one.apply(id)));
+        outcomes.add(head, one.apply(id));
         tasks.andNot(waiting);
       } else if (!meant.isEmpty()) {
         if (!change.access(command.caller()).may(Permission.MANAGE_JOB, head)) {
@@ -224,8 +231,8 @@ public final class ArrayCommands {
   private static Reply all(Change change, JobId array, Function<JobId, Reply> one) {
     ArrayOutcomes outcomes = new ArrayOutcomes(change, array);
     for (JobId record : ArrayRecords.all(change, array)) {
-      SlurmError error = ArrayOutcomes.error(one.apply(record));
-      outcomes.add(change.job(record), error);
+      Reply reply = one.apply(record);
+      outcomes.add(change.job(record), reply);
     }
     return outcomes.reply();
   }
@@ -243,13 +250,20 @@ public final class ArrayCommands {
     known.andNot(unknown);
     for (int task = known.nextSetBit(0); task >= 0; task = known.nextSetBit(task + 1)) {
       JobId record = ArrayRecords.record(change, array, task);
-      SlurmError error = ArrayOutcomes.error(one.apply(record));
-      outcomes.add(change.job(record), error);
+      Reply reply = one.apply(record);
+      outcomes.add(change.job(record), reply);
       if (record.equals(array)) {
         known.andNot(ArrayRecords.unsplit(change, array));
       }
     }
     return outcomes.reply();
+  }
+
+  private static boolean isMisplacedThrottle(Change change, UpdateJob command) {
+    return command.changes().arrayThrottle() != NoVal.NO_VAL
+        && (command.arrayTasks() != null || !ArrayRecords.isArray(change, command.jobId()))
+        && change.follows(JobRule.ONLY_ARRAYS_ARE_THROTTLED)
+        && Behaviour.ONLY_ARRAYS_ARE_THROTTLED.in(EmulatedRelease.of(change.config()));
   }
 
   /** ArrayTaskThrottle, which an array has as a whole; a reply if that was all there is to do. */

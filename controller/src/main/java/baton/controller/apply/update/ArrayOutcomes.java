@@ -23,6 +23,7 @@ final class ArrayOutcomes {
   private final JobId array;
   private final boolean brackets;
   private final Map<SlurmError, BitSet> tasks = new LinkedHashMap<>();
+  private final Map<SlurmError, String> texts = new LinkedHashMap<>();
 
   ArrayOutcomes(Change change, JobId array) {
     this.array = array;
@@ -38,7 +39,11 @@ final class ArrayOutcomes {
     return noted ? ((Reply.Accepted) reply).note() : SlurmError.SLURM_SUCCESS;
   }
 
-  void add(Job record, SlurmError error) {
+  void add(Job record, Reply reply) {
+    SlurmError error = error(reply);
+    if (reply instanceof Reply.Rejected rejected) {
+      texts.putIfAbsent(error, rejected.text());
+    }
     BitSet group = tasks.computeIfAbsent(error, any -> new BitSet());
     if (JobArrays.isTask(record)) {
       group.set((int) record.arrayTaskId());
@@ -61,7 +66,8 @@ final class ArrayOutcomes {
       String list = JobArrays.text(group.getValue(), MOST_TEXT);
       String text = array + "_" + (brackets ? "[" + list + "]" : list);
       boolean done = group.getKey() == SlurmError.SLURM_SUCCESS;
-      outcomes.add(new Reply.TaskOutcome(text, done ? null : group.getKey()));
+      outcomes.add(
+          new Reply.TaskOutcome(text, done ? null : group.getKey(), texts.get(group.getKey())));
     }
     return new Reply.ByTask(outcomes);
   }

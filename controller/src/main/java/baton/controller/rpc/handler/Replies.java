@@ -110,6 +110,7 @@ public final class Replies {
       results.add(
           JobArrayError.builder()
               .jobIdString(outcome.tasks())
+              .errorMessage(outcome.text())
               .errorCode(orSuccess(outcome.error()).wireNumber())
               .build());
     }

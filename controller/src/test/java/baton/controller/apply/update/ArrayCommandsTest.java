@@ -60,6 +60,25 @@ final class ArrayCommandsTest {
   }
 
   @Test
+  void newerReleasesThrottleOnlyWholeArrays() {
+    JobId plain = cluster.accepted(Fixture.batch());
+    JobId array = submit("0-3%2");
+    JobChanges three = JobChanges.builder().arrayThrottle(3).build();
+    assertEquals(Reply.ACCEPTED, update(plain, null, three));
+
+    cluster.configure(config -> config.release("23.11"));
+    SlurmError error = SlurmError.ESLURM_NOT_SUPPORTED;
+    String text = "Update of ArrayTaskThrottle is only allowed on ArrayJobId";
+    assertEquals(new Reply.Rejected(error, text), update(plain, null, three));
+    assertEquals(
+        new Reply.ByTask(List.of(new Reply.TaskOutcome(array + "_0-3", error, text))),
+        update(array, "0-3", three));
+    assertEquals(2, cluster.job(array).arrayThrottle());
+    update(array, null, three);
+    assertEquals(3, cluster.job(array).arrayThrottle());
+  }
+
+  @Test
   void outcomesAreToldByTask() {
     JobId array = submit("0-5");
     Reply reply = update(array, "[4,5,9,11]", JobChanges.builder().comment("x").build());

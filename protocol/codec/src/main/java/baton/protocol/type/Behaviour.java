@@ -203,6 +203,8 @@ public enum Behaviour {
   TOO_LARGE_JOBS_ARE_NOT_JUDGED(V25_11),
   /** A running job's new size may be named as least and most. */
   NEW_SIZE_MAY_BE_NAMED_TWICE(V23_02),
+  /** ArrayTaskThrottle is refused for tasks and for jobs that are not arrays (job_mgr.c). */
+  ONLY_ARRAYS_ARE_THROTTLED(V23_11),
   /** What is told of the tasks of an array stands in brackets. */
   ARRAY_OUTCOMES_HAVE_BRACKETS(V26_05),
 
