@@ -80,7 +80,7 @@ final class JobUpdates {
     Job updated = next.request(request.build()).build();
     if (change.follows(JobRule.UPDATES_ARE_JUDGED_AS_A_WHOLE)) {
       refusal = NewAssociation.last(change, caller, job, wanted, next);
-      refusal = refusal == null ? NewPartitions.denied(change, job, next.build()) : refusal;
+      note = note == null ? NewPartitions.warning(change, next.build()) : note;
     } else if (AccountingSettings.isOn(change.config())) {
       updated = NewAssociation.named(job, wanted, next);
       refusal = NewAssociation.anew(change, caller, job, next);

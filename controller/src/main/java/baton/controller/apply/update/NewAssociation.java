@@ -8,6 +8,7 @@ import baton.controller.apply.change.JobRule;
 import baton.controller.command.JobChanges;
 import baton.controller.model.Job;
 import baton.controller.model.JobRequest;
+import baton.controller.model.accounting.QosId;
 import baton.controller.rules.AccountingSettings;
 import baton.controller.rules.access.Access;
 import baton.controller.rules.access.Permission;
@@ -62,13 +63,19 @@ final class NewAssociation {
     if (standing.refusal() != null) {
       return standing.refusal();
     }
+    // Where QOS are not enforced, an unknown name is no error, and the job keeps its QOS.
+    boolean keepsQos = standing.qos().equals(QosId.NONE);
     if (!pending) {
       // It was let start under the limits of its QOS, and counts against them until it ends.
       boolean same = standing.qos().equals(job.qosId()) && !JobQos.isList(wanted.qos());
-      return same ? null : SlurmError.ESLURM_JOB_NOT_PENDING;
+      return same || keepsQos ? null : SlurmError.ESLURM_JOB_NOT_PENDING;
     }
-    request.account(standing.request().account()).qos(standing.request().qos());
-    next.associationId(standing.association()).qosId(standing.qos());
+    request.account(standing.request().account());
+    next.associationId(standing.association());
+    if (!keepsQos) {
+      request.qos(standing.request().qos());
+      next.qosId(standing.qos());
+    }
     return null;
   }
 

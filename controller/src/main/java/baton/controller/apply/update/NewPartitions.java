@@ -104,12 +104,28 @@ final class NewPartitions {
         : SubmissionCheck.admitted(change, caller, request.build(), CountedFor.of(next), names);
   }
 
-  /** The refusal of a job that was moved where it could not run as it is now; null for none. */
-  static SlurmError denied(Change change, Job before, Job now) {
-    boolean moved = !before.request().partitions().equals(now.request().partitions());
-    return moved && isBarred(change, now, now.partition())
-        ? SlurmError.ESLURM_REQUESTED_PART_CONFIG_UNAVAILABLE
-        : null;
+  /**
+   * The error for an updated job that its partition would not start; null for none. As with
+   * slurmctld the update stands, so that a user can repair a job in several steps.
+   */
+  static SlurmError warning(Change change, Job job) {
+    Partition partition = change.partition(job.partition());
+    if (partition == null) {
+      return null;
+    }
+    PartitionAdmission.Denial denial =
+        new PartitionAdmission(change.state())
+            .denial(
+                PartitionAdmission.Candidate.of(change.state(), job),
+                JobsPartition.of(change.state(), job, partition));
+    boolean barred =
+        denial != null
+            && switch (denial.reason()) {
+              case PARTITION_CONFIG -> isBarred(change, job, job.partition());
+              case PARTITION_INACTIVE, MAX_MEMORY_PER_LIMIT -> true;
+              default -> false;
+            };
+    return barred ? SlurmError.ESLURM_REQUESTED_PART_CONFIG_UNAVAILABLE : null;
   }
 
   /** True if a partition does not take a job that is moved there; too long a job may wait. */

@@ -33,6 +33,36 @@ final class StandingUpdateTest {
   }
 
   @Test
+  void anUnknownQosIsIgnoredUnlessEnforced() {
+    cluster.configure(config -> config.accountingStorageEnforce(0));
+    JobId running = cluster.accepted(Fixture.batch().qos("high"));
+    cluster.schedule();
+    JobId pending = cluster.accepted(Fixture.batch().qos("high"));
+    for (JobId job : List.of(running, pending)) {
+      assertEquals(Reply.ACCEPTED, cluster.update(job, JobChanges.builder().qos("nowhere")));
+      assertEquals(HIGH, cluster.job(job).qosId());
+      assertEquals("high", cluster.job(job).request().qos());
+    }
+  }
+
+  @Test
+  void aJobTooLargeForItsPartitionIsUpdatedWithAnError() {
+    cluster.configure(config -> config.accountingStorageEnforce(0).enforcePartLimits(0));
+    JobId job = cluster.accepted(Fixture.batch().minCpus(4));
+    cluster.configure(
+        config ->
+            config.partitions(
+                config.build().partitions().stream()
+                    .map(one -> one.toBuilder().maxCpusPerNode(1).build())
+                    .toList()));
+    Reply warned = new Reply.Accepted(SlurmError.ESLURM_REQUESTED_PART_CONFIG_UNAVAILABLE);
+    assertEquals(warned, cluster.update(job, JobChanges.builder().comment("x")));
+    assertEquals(warned, cluster.update(job, JobChanges.builder().partitions("other")));
+    assertEquals("x", cluster.job(job).request().comment());
+    assertEquals(PartitionName.of("other"), cluster.job(job).partition());
+  }
+
+  @Test
   void aDefaultWckeyStays() {
     JobId job = cluster.accepted(Fixture.batch());
     assertEquals(Reply.ACCEPTED, cluster.update(job, JobChanges.builder().partitions("other")));
