@@ -66,7 +66,9 @@ public final class StepRecords {
         .taskDistribution(step.taskDistribution())
         .taskCount(step.taskCount())
         .timeLimit(step.timeLimitMinutes())
-        .allocatedTres(TresNumbers.of(held(state, step), OtherTres.of(state.accounting(), step)))
+        .allocatedTres(
+            TresNumbers.ofStep(
+                state.facts().format(), held(state, step), OtherTres.of(state.accounting(), step)))
         .build();
   }
 
@@ -146,7 +148,9 @@ public final class StepRecords {
         .cpuFrequencyGovernor(0)
         .timeLimit(NoVal.INFINITE)
         .taskCount(nodes.size())
-        .allocatedTres(TresNumbers.of(tres, OtherTres.of(state.accounting(), gres)));
+        .allocatedTres(
+            TresNumbers.ofStep(
+                state.facts().format(), tres, OtherTres.of(state.accounting(), gres)));
   }
 
   private static DbdStepStart.Builder begun(

@@ -1,5 +1,6 @@
 package baton.controller.rules.accounting;
 
+import baton.controller.model.Format;
 import baton.controller.model.resource.Tres;
 import baton.controller.rules.tres.JobTres;
 import baton.controller.rules.tres.OtherTres;
@@ -15,10 +16,23 @@ public final class TresNumbers {
 
   private TresNumbers() {}
 
-  static String of(Tres tres, OtherTres others) {
+  private static String of(Tres tres, OtherTres others) {
     return new TresNumbers()
         .add(TresId.CPU, tres.cpus())
         .add(TresId.MEMORY, tres.memoryMiB())
+        .add(TresId.NODE, tres.nodes())
+        .add(others)
+        .text();
+  }
+
+  /** Unlike a job, a step without memory shows {@code mem=0}. Before format 5 it did not. */
+  static String ofStep(Format format, Tres tres, OtherTres others) {
+    if (!format.atLeast(Format.V5)) {
+      return of(tres, others);
+    }
+    return new TresNumbers()
+        .add(TresId.CPU, tres.cpus())
+        .append(TresId.MEMORY, tres.memoryMiB())
         .add(TresId.NODE, tres.nodes())
         .add(others)
         .text();
@@ -55,12 +69,14 @@ public final class TresNumbers {
   }
 
   private TresNumbers add(long number, long amount) {
-    if (amount > 0 || amount == NoVal.NO_VAL64) {
-      text.append(text.isEmpty() ? "" : ",")
-          .append(number)
-          .append('=')
-          .append(Long.toUnsignedString(amount));
-    }
+    return amount > 0 || amount == NoVal.NO_VAL64 ? append(number, amount) : this;
+  }
+
+  private TresNumbers append(long number, long amount) {
+    text.append(text.isEmpty() ? "" : ",")
+        .append(number)
+        .append('=')
+        .append(Long.toUnsignedString(amount));
     return this;
   }
 

@@ -162,6 +162,17 @@ class DbdRecordsTest {
   }
 
   @Test
+  void aStepWithoutMemoryRecordsZero() {
+    Job.Builder job = on(7, "n1").stateFlags(JobFlag.CONFIGURING.bit());
+    NodeAllocation share =
+        job.build().allocation().get(0).nodes().get(0).toBuilder().memoryMiB(0).build();
+    take(
+        ImportState.builder(),
+        job.allocation(List.of(Allocation.builder().nodes(List.of(share)).build())));
+    assertEquals("1=1,2=0,4=1", queued(DbdStepStart.class).get(0).allocatedTres());
+  }
+
+  @Test
   void stepsOfAnImportedJobBeginWhenItsNodeHasBooted() {
     Node node = cluster.state().nodes().require(NodeName.of("n1"));
     take(
