@@ -3,6 +3,7 @@ package baton.controller.scheduler;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import baton.controller.apply.Fixture;
+import baton.controller.apply.change.Reply;
 import baton.controller.model.Job;
 import baton.controller.model.JobReason;
 import baton.controller.model.JobRequest;
@@ -10,6 +11,7 @@ import baton.controller.model.JobState;
 import baton.controller.model.NodeName;
 import baton.controller.model.Partition;
 import baton.controller.model.PartitionName;
+import baton.protocol.error.SlurmError;
 import baton.protocol.type.JobId;
 import java.util.List;
 import java.util.stream.Stream;
@@ -57,12 +59,24 @@ final class PartitionFitTest {
   @Test
   void aJobThatNamesNoNumberOfNodesGetsMinNodes() {
     Job open = scheduled(Fixture.batch(), "wide");
+    assertEquals(2, open.request().minNodes());
     assertEquals(JobState.RUNNING, open.state());
     assertEquals(
         List.of(1, 1),
         open.allocation().get(0).nodes().stream().map(one -> one.cpuCount()).toList());
     assertEquals(
         JobReason.PARTITION_NODE_LIMIT, scheduled(Fixture.batch().maxNodes(1), "wide").reason());
+  }
+
+  @Test
+  void fewerTasksThanMinNodesAreRefusedFrom2605() {
+    JobRequest.Builder job =
+        Fixture.batch().partitions(List.of(PartitionName.of("wide"))).taskCount(1);
+    cluster.configure(config -> config.release("25.11"));
+    cluster.accepted(job);
+    cluster.configure(config -> config.release("26.05"));
+    assertEquals(Reply.rejected(SlurmError.ESLURM_BAD_TASK_COUNT), cluster.submit(job.build()));
+    cluster.accepted(job.taskCount(2));
   }
 
   @Test

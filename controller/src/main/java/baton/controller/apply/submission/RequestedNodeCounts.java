@@ -3,11 +3,19 @@ package baton.controller.apply.submission;
 import baton.controller.apply.change.Change;
 import baton.controller.apply.change.JobRule;
 import baton.controller.model.JobRequest;
+import baton.controller.model.Partition;
+import baton.controller.model.PartitionName;
+import baton.controller.model.accounting.QosId;
+import baton.controller.rules.EmulatedRelease;
 import baton.controller.rules.fit.NodeCounts;
+import baton.controller.rules.partition.JobsPartition;
+import baton.controller.rules.partition.PartitionAdmission;
+import baton.protocol.type.Behaviour;
+import baton.protocol.type.NoVal;
 import java.util.Optional;
 
 /**
- * The list of node counts that a job is submitted with.
+ * The node counts that a job is submitted with.
  *
  * <p>Source of the behaviour: 23.02-26.05 src/slurmctld/job_mgr.c.
  */
@@ -19,6 +27,33 @@ final class RequestedNodeCounts {
     return asked.nodeCounts() != null
         && asked.maxNodes() > asked.minNodes()
         && change.follows(JobRule.NODE_COUNTS_ARE_LISTED);
+  }
+
+  /** True if the job is refused because MinNodes would give it more nodes than tasks. */
+  static boolean exceedTasks(Change change, JobRequest asked, QosId qos) {
+    if (!change.follows(JobRule.REQUESTS_RISE_TO_MIN_NODES)
+        || !Behaviour.TASKS_MUST_COVER_MIN_NODES.in(EmulatedRelease.of(change.config()))) {
+      return false;
+    }
+    JobRequest anyTasks = asked.toBuilder().taskCount(NoVal.NO_VAL).build();
+    long nodes = raised(change, anyTasks, qos).minNodes();
+    return nodes > asked.minNodes() && asked.taskCount() != 0 && nodes > asked.taskCount();
+  }
+
+  /** Raises a request to MinNodes, so that limits, priority and ReqTRES count those nodes. */
+  static JobRequest raised(Change change, JobRequest asked, QosId qos) {
+    if (!change.follows(JobRule.REQUESTS_RISE_TO_MIN_NODES)) {
+      return asked;
+    }
+    PartitionAdmission admission = new PartitionAdmission(change.state());
+    for (PartitionName name : asked.partitions()) {
+      Partition partition = JobsPartition.of(change.state(), asked, qos, change.partition(name));
+      boolean fits = asked.maxNodes() == 0 || asked.maxNodes() >= partition.minNodes();
+      if (fits && admission.takesMinNodes(asked, partition)) {
+        return asked.toBuilder().minNodes(partition.minNodes()).build();
+      }
+    }
+    return asked;
   }
 
   /**

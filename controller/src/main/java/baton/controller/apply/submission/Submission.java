@@ -91,6 +91,10 @@ public final class Submission {
             != NoVal.NO_VAL;
     JobRequest open =
         Defaults.completed(change, caller, standing.request(), choice.names(), hasTasks);
+    if (hasTasks && RequestedNodeCounts.exceedTasks(change, open, standing.qos())) {
+      return Reply.rejected(SlurmError.ESLURM_BAD_TASK_COUNT);
+    }
+    open = RequestedNodeCounts.raised(change, open, standing.qos());
     JobRequest full = withinWallLimits(change, open, standing);
     if (!RunnableCheck.mayHaveMemory(change, full)) {
       return Reply.rejected(SlurmError.ESLURM_INVALID_TASK_MEMORY);

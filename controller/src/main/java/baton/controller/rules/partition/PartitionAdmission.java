@@ -155,7 +155,7 @@ public final class PartitionAdmission {
   }
 
   /** True if it names fewer nodes than MinNodes, or none, and may have so many. */
-  private boolean takesMinNodes(JobRequest request, Partition partition) {
+  public boolean takesMinNodes(JobRequest request, Partition partition) {
     long least = partition.minNodes();
     if (request.minNodes() >= least || !state.facts().format().atLeast(Format.V5)) {
       return false;
