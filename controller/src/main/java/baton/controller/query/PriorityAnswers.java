@@ -2,7 +2,6 @@ package baton.controller.query;
 
 import baton.controller.fault.Failures;
 import baton.controller.model.ClusterState;
-import baton.controller.model.CountedFor;
 import baton.controller.model.Job;
 import baton.controller.model.Partition;
 import baton.controller.model.PartitionName;
@@ -127,14 +126,7 @@ public final class PriorityAnswers {
     if (factors == null || job.prioritySetByAdmin()) {
       return priority.build();
     }
-    Multifactor.Factors parts =
-        factors.of(
-            job.request(),
-            CountedFor.of(job),
-            partition,
-            job.timeLimitMinutes(),
-            factors.accruesAlways() ? job.submitTime() : job.accrueTime(),
-            now);
+    Multifactor.Factors parts = factors.of(job, partition, now);
     priority
         .agePriority(parts.age())
         .associationPriority(parts.association())

@@ -18,9 +18,11 @@ import baton.controller.model.flag.PriorityFlag;
 import baton.controller.model.job.Nice;
 import baton.controller.model.resource.Tres;
 import baton.controller.rules.AccountingSettings;
+import baton.controller.rules.job.JobLifecycle;
 import baton.controller.rules.node.NodeCapacity;
 import baton.controller.rules.tres.Billing;
 import baton.controller.rules.tres.ConfiguredTres;
+import baton.controller.rules.tres.JobTres;
 import baton.controller.rules.tres.TresId;
 import baton.protocol.type.NoVal;
 import java.time.Duration;
@@ -190,6 +192,34 @@ public final class Multifactor {
       long timeLimitMinutes,
       Instant since,
       Instant now) {
+    return of(request, whose, partition, timeLimitMinutes, 0, since, now);
+  }
+
+  /**
+   * The factors of a pending or started job in one of its partitions.
+   *
+   * @param partition null if it is gone
+   */
+  public Factors of(Job job, Partition partition, Instant now) {
+    Instant since = accruesAlways() ? job.submitTime() : job.accrueTime();
+    return of(
+        job.request(),
+        CountedFor.of(job),
+        partition,
+        job.timeLimitMinutes(),
+        heldCpus(job),
+        since,
+        now);
+  }
+
+  private Factors of(
+      JobRequest request,
+      CountedFor whose,
+      Partition partition,
+      long timeLimitMinutes,
+      long heldCpus,
+      Instant since,
+      Instant now) {
     return new Factors(
         age(since, now) * weightAge,
         config.weightAssociation() == 0
@@ -204,7 +234,12 @@ public final class Multifactor {
             * config.weightFairShare(),
         config.weightJobSize() == 0
             ? 0
-            : size(request, partition, timeLimitMinutes, since != null && now.isAfter(since))
+            : size(
+                    request,
+                    partition,
+                    timeLimitMinutes,
+                    heldCpus,
+                    since != null && now.isAfter(since))
                 * config.weightJobSize(),
         partition(partition) * config.weightPartition(),
         qos(whose.qos()) * config.weightQos(),
@@ -219,9 +254,15 @@ public final class Multifactor {
    * @param partition where it would run; null if that is gone
    */
   public long priority(Job job, Partition partition, Instant now) {
-    Instant since = accruesAlways() ? job.submitTime() : job.accrueTime();
-    return of(job.request(), CountedFor.of(job), partition, job.timeLimitMinutes(), since, now)
-        .priority();
+    return of(job, partition, now).priority();
+  }
+
+  /** A started job's size is that of its allocation. 0 for other jobs, and before format 5. */
+  private long heldCpus(Job job) {
+    boolean started = !JobLifecycle.isPending(job) && !job.allocation().isEmpty();
+    return started && state.facts().format().atLeast(Format.V5)
+        ? JobTres.held(state, job).tres().cpus()
+        : 0;
   }
 
   private double age(Instant since, Instant now) {
@@ -268,8 +309,15 @@ public final class Multifactor {
   }
 
   private double size(
-      JobRequest request, Partition partition, long timeLimitMinutes, boolean hasWaited) {
-    double wantedCpus = Math.max(cpus(request), hasWaited ? wholeCpus(request, partition) : 0);
+      JobRequest request,
+      Partition partition,
+      long timeLimitMinutes,
+      long heldCpus,
+      boolean hasWaited) {
+    double wantedCpus =
+        heldCpus > 0
+            ? heldCpus
+            : Math.max(cpus(request), hasWaited ? wholeCpus(request, partition) : 0);
     double wantedNodes = request.minNodes();
     double size;
     if (PriorityFlag.SMALL_RELATIVE_TO_TIME.isIn(config.flags())) {

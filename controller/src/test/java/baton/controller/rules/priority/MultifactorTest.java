@@ -5,12 +5,16 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import baton.controller.apply.Fixture;
 import baton.controller.model.Accounting;
+import baton.controller.model.Allocation;
 import baton.controller.model.ClusterConfig;
 import baton.controller.model.ClusterState;
 import baton.controller.model.CountedFor;
 import baton.controller.model.Format;
+import baton.controller.model.Job;
 import baton.controller.model.JobRequest;
+import baton.controller.model.JobState;
 import baton.controller.model.Node;
+import baton.controller.model.NodeAllocation;
 import baton.controller.model.NodeDefinition;
 import baton.controller.model.NodeName;
 import baton.controller.model.Parameter;
@@ -22,6 +26,7 @@ import baton.controller.model.accounting.AssociationId;
 import baton.controller.model.accounting.QosId;
 import baton.controller.model.collection.SortedTable;
 import baton.controller.rules.tres.TresId;
+import baton.protocol.type.JobId;
 import java.time.Instant;
 import java.util.List;
 import java.util.TreeMap;
@@ -215,6 +220,24 @@ class MultifactorTest {
 
   private static ClusterState format(ClusterState state, Format format) {
     return state.with(state.facts().toBuilder().format(format).build());
+  }
+
+  @Test
+  void aRunningJobIsAsLargeAsItsAllocation() {
+    NodeAllocation share = NodeAllocation.builder().node(NodeName.of("n1")).cpuCount(4).build();
+    Job job =
+        Job.builder()
+            .id(JobId.of(1))
+            .request(request().build())
+            .state(JobState.RUNNING)
+            .partition(LOW.name())
+            .allocation(List.of(Allocation.builder().nodes(List.of(share)).build()))
+            .build();
+    Job requeued = job.toBuilder().state(JobState.PENDING).build();
+    ClusterState state = state(PriorityConfig.builder().weightJobSize(1000));
+    assertEquals(500, Multifactor.of(state).priority(job, LOW, NOW));
+    assertEquals(375, Multifactor.of(state).priority(requeued, LOW, NOW));
+    assertEquals(375, Multifactor.of(format(state, Format.V4)).priority(job, LOW, NOW));
   }
 
   @Test
