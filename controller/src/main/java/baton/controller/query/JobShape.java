@@ -13,6 +13,7 @@ import baton.controller.model.NodeResources;
 import baton.controller.model.Partition;
 import baton.controller.model.flag.JobFlag;
 import baton.controller.model.flag.MemoryFlag;
+import baton.controller.model.flag.RequestFlag;
 import baton.controller.rules.EmulatedRelease;
 import baton.controller.rules.SelectPlugin;
 import baton.controller.rules.fit.ImplicitNodes;
@@ -22,6 +23,7 @@ import baton.controller.rules.gres.GresText;
 import baton.controller.rules.job.JobLifecycle;
 import baton.controller.rules.job.TaskCount;
 import baton.controller.rules.node.NodeLists;
+import baton.controller.rules.partition.JobsPartition;
 import baton.controller.rules.partition.PartitionLimits;
 import baton.controller.rules.tres.JobTres;
 import baton.protocol.message.JobInfo;
@@ -77,7 +79,7 @@ final class JobShape {
     boolean started = !pending && !shares.isEmpty();
     info.numCpus(started ? heldCpus() : askedCpus())
         .maxCpus(started || request.maxCpus() == NoVal.NO_VAL ? 0 : request.maxCpus())
-        .numNodes(started ? heldNodes() : askedNodes())
+        .numNodes(started ? heldNodes() : expectedNodes())
         .maxNodes(started ? 0 : mostNodes())
         .jobSizes(NodeCounts.bits(request))
         .numTasks(tasks());
@@ -138,6 +140,40 @@ final class JobShape {
     return shares.isEmpty() ? NoVal.NO_VAL : shares.size();
   }
 
+  /**
+   * slurmctld shows the size of its last trial selection, which takes as much of a range as it can.
+   * A query cannot afford a selection for each job, so only the partition and the tasks limit it.
+   */
+  private long expectedNodes() {
+    Partition partition = JobsPartition.of(state, job, partition());
+    boolean takesMost =
+        request.maxNodes() > request.minNodes()
+            && !RequestFlag.USE_MIN_NODES.isIn(request.bitFlags())
+            && !RequestFlag.IMPLICIT_MAX_NODES.isIn(request.bitFlags());
+    if (!takesMost
+        || partition == null
+        || request.maxNodes() > partition.maxNodes()
+        || isUntried()) {
+      return askedNodes();
+    }
+    long most = Math.min(request.maxNodes(), partition.members().size());
+    return Math.max(askedNodes(), tasksGiven() ? Math.min(most, request.taskCount()) : most);
+  }
+
+  /** True if slurmctld would never have looked for the job's nodes. */
+  private boolean isUntried() {
+    boolean held = job.priority() == 0;
+    // a job submitted on hold is first tried after both its release and its begin time
+    boolean deferred =
+        request.priorityAsked() == 0
+            && request.beginTime() != null
+            && (held || request.beginTime().isAfter(state.facts().now()));
+    return pending
+        && ((held && job.eligibleTime() == null)
+            || deferred
+            || PartitionLimits.isOutsideAllowGroups(request, partition()));
+  }
+
   /** The fewest nodes that the tasks fit on, as far as the partition's largest node tells. */
   private long askedNodes() {
     long tasks = tasksGiven() ? request.taskCount() : 0;
@@ -176,11 +212,7 @@ final class JobShape {
             || (request.tasksPerCore() > 0
                 && request.tasksPerCore() != NoVal.INFINITE16
                 && request.tasksPerCore() != NoVal.NO_VAL16);
-    boolean untried =
-        pending
-            && ((job.priority() == 0 && job.eligibleTime() == null)
-                || PartitionLimits.isOutsideAllowGroups(request, partition()));
-    return Behaviour.UNTRIED_JOBS_HAVE_A_MOST.in(release) && untried && !counted
+    return Behaviour.UNTRIED_JOBS_HAVE_A_MOST.in(release) && isUntried() && !counted
         ? Math.max(askedNodes(), request.maxNodes())
         : request.maxNodes();
   }

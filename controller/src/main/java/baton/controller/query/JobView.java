@@ -309,7 +309,7 @@ public final class JobView {
   }
 
   private void shares(JobInfo.Builder info) {
-    ShownSharing sharing = new ShownSharing(request, partition);
+    ShownSharing sharing = ShownSharing.of(state, job);
     info.shared(sharing.shared())
         .oversubscribe(sharing.oversubscribe())
         .exclusive(sharing.exclusive());

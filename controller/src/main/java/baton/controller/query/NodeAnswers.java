@@ -18,8 +18,10 @@ import baton.controller.model.TresKind;
 import baton.controller.model.flag.NodeFlag;
 import baton.controller.model.flag.PrivateDataFlag;
 import baton.controller.model.resource.Gres;
+import baton.controller.model.resource.Resources;
 import baton.controller.model.resource.Tres;
 import baton.controller.rules.EmulatedRelease;
+import baton.controller.rules.SelectPlugin;
 import baton.controller.rules.gres.GresCounts;
 import baton.controller.rules.gres.GresInventory;
 import baton.controller.rules.gres.GresText;
@@ -353,8 +355,7 @@ public final class NodeAnswers {
    * COMPLETING; one that is suspended keeps its memory alone.
    */
   private static void used(ClusterState state, Node node, NodeInfo.Builder info) {
-    Tres used = Tres.NONE;
-    Gres gres = Gres.NONE;
+    Resources used = Resources.NONE;
     boolean running = false;
     boolean completing = false;
     Uid owner = Uid.of(NoVal.NO_VAL);
@@ -365,21 +366,29 @@ public final class NodeAnswers {
       running |= job.state() == JobState.RUNNING;
       completing |= !holds;
       if (holds) {
-        used = used.plus(holding.taken().counted());
-        gres = gres.plus(holding.taken().gres());
+        used = used.plus(holding.taken());
         owner = holding.wholeNode() == WHOLE_FOR_USER ? holding.userId() : owner;
         mcsLabel = holding.wholeNode() == WHOLE_FOR_LABEL ? holding.mcsLabel() : mcsLabel;
       }
     }
-    OtherTres others = OtherTres.of(state.accounting(), GresCounts.of(gres));
-    long shownCpus = Math.min(used.cpus(), node.definition().cpus());
-    info.allocatedCpus((int) shownCpus)
+    OtherTres others = OtherTres.of(state.accounting(), GresCounts.of(used.gres()));
+    int cpus = allocatedCpus(state, node.definition(), used);
+    info.allocatedCpus(cpus)
         .allocatedMemory(used.memoryMiB())
-        .allocatedTres(TresText.of(used.onNodes(0), others, 0))
-        .allocatedTresWeighted((double) used.cpus())
+        .allocatedTres(TresText.of(new Tres(0, cpus, used.memoryMiB()), others, 0))
+        .allocatedTresWeighted((double) cpus)
         .owner(owner)
         .mcsLabel(mcsLabel)
         .nodeState(shownState(node, running, completing));
+  }
+
+  /** A core counts once and with all its threads, however many jobs use however few of them. */
+  private static int allocatedCpus(ClusterState state, NodeDefinition node, Resources used) {
+    if (used.cores().isEmpty() || SelectPlugin.isLinear(state.config())) {
+      return Math.min(used.cpus(), node.cpus());
+    }
+    int cpus = used.cores().cardinality() * NodeResources.cpusOfKeptCore(node);
+    return Math.min(cpus, NodeResources.effectiveCpus(node));
   }
 
   /** ALLOCATED stands for MIXED too: clients tell the two apart by the CPUs in use. */

@@ -10,6 +10,7 @@ import baton.controller.model.ClusterConfig;
 import baton.controller.model.ClusterFacts;
 import baton.controller.model.ClusterState;
 import baton.controller.model.EffectId;
+import baton.controller.model.Format;
 import baton.controller.model.HeldGres;
 import baton.controller.model.Job;
 import baton.controller.model.JobRequest;
@@ -18,12 +19,14 @@ import baton.controller.model.Node;
 import baton.controller.model.NodeAllocation;
 import baton.controller.model.NodeDefinition;
 import baton.controller.model.NodeName;
+import baton.controller.model.NodeResources;
 import baton.controller.model.NodeState;
 import baton.controller.model.Partition;
 import baton.controller.model.PartitionName;
 import baton.controller.model.collection.SortedTable;
 import baton.controller.model.flag.JobFlag;
 import baton.controller.model.flag.RequestFlag;
+import baton.controller.model.resource.Resources;
 import baton.protocol.message.JobInfo;
 import baton.protocol.message.JobResources;
 import baton.protocol.message.NodeInfo;
@@ -43,6 +46,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Expected values are what slurmctld 22.05.8 said of the same nodes and jobs. */
 class AnswersTest {
@@ -243,6 +248,14 @@ class AnswersTest {
   }
 
   @Test
+  void aJobThatRunsUnderForceShowsOverSubscribeYes() {
+    Job job = running();
+    Partition forced = partition("main", 1, "n1", "n2").toBuilder().maxShare(0x8002).build();
+    ClusterState state = state().with(state().facts().toBuilder().format(Format.V5).build());
+    assertEquals(1, JobView.of(state.with(forced), job, asker(Release.V26_05, 0)).oversubscribe());
+  }
+
+  @Test
   void argumentsAreShownUpTo2205() {
     assertEquals("/home/alice/job.sh", view(running(), Release.V23_02, 0).command());
   }
@@ -263,6 +276,36 @@ class AnswersTest {
         NodeAnswers.single(state(), asker(Release.V22_05, 0), "n2", new Failures()).nodes().get(0);
     assertEquals(0x402, node.nodeState());
     assertEquals(0, node.allocatedCpus());
+  }
+
+  @Test
+  void aPendingJobShowsAsMuchOfItsRangeAsThePartitionHas() {
+    assertEquals(2, pending(request().maxNodes(3), 1).numNodes());
+    assertEquals(1, pending(request().maxNodes(3).taskCount(1), 1).numNodes());
+    assertEquals(
+        1, pending(request().maxNodes(3).bitFlags(RequestFlag.USE_MIN_NODES.bit()), 1).numNodes());
+  }
+
+  @Test
+  void aJobSubmittedOnHoldShowsItsRequestUntilItMayBegin() {
+    JobRequest.Builder held = request().priorityAsked(0).beginTime(START);
+    assertEquals(1, pending(held, 0).maxNodes());
+    assertEquals(1, pending(held.maxNodes(3), 0).numNodes());
+    assertEquals(2, pending(held, 1).numNodes());
+    assertEquals(1, pending(held.beginTime(START.plusSeconds(60)), 1).numNodes());
+  }
+
+  private JobInfo pending(JobRequest.Builder request, long priority) {
+    Job job =
+        add(
+            Job.builder()
+                .id(JobId.of(7))
+                .request(request.build())
+                .state(JobState.PENDING)
+                .priority(priority)
+                .eligibleTime(START)
+                .partition(PartitionName.of("main")));
+    return view(job, Release.V24_11, 0);
   }
 
   @Test
@@ -418,6 +461,25 @@ class AnswersTest {
     assertEquals(4, node.allocatedCpus());
     assertEquals("cpu=4,mem=1200M", node.allocatedTres());
     assertEquals("cpu=8,mem=8G,billing=10", node.tres());
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {1, 3})
+  void aCoreCountsOnceWithAllItsThreads(int sharers) {
+    Job job = running();
+    NodeAllocation thread =
+        NodeResources.share(NodeName.of("n2"), new Resources(BitString.ofIndices(4, 0), 1, 0))
+            .build();
+    for (int i = 0; i < sharers; i++) {
+      add(
+          job.toBuilder()
+              .id(JobId.of(2L + i))
+              .allocation(List.of(Allocation.builder().nodes(List.of(thread)).build())));
+    }
+    NodeInfo node =
+        NodeAnswers.single(state(), asker(Release.V24_11, 0), "n2", new Failures()).nodes().get(0);
+    assertEquals(2, node.allocatedCpus());
+    assertEquals("cpu=2", node.allocatedTres());
   }
 
   @Test

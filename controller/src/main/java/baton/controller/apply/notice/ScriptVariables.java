@@ -101,7 +101,7 @@ final class ScriptVariables {
   }
 
   private void sharing(Map<String, String> variables) {
-    ShownSharing sharing = new ShownSharing(request, change.partition(job.partition()));
+    ShownSharing sharing = ShownSharing.of(change.state(), job);
     boolean apart = Behaviour.EXCLUSIVE_IS_NOT_SHARING.in(EmulatedRelease.of(change.config()));
     put(
         variables,

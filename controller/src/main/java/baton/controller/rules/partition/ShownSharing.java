@@ -8,6 +8,7 @@ import static baton.controller.model.flag.ShareMode.FOR_USER;
 import static baton.controller.model.flag.ShareMode.SHARED;
 
 import baton.controller.model.ClusterState;
+import baton.controller.model.Format;
 import baton.controller.model.Job;
 import baton.controller.model.JobRequest;
 import baton.controller.model.Partition;
@@ -29,7 +30,23 @@ public record ShownSharing(JobRequest request, Partition partition) {
 
   /** For a job in the partition that it runs in, or waits for. */
   public static ShownSharing of(ClusterState state, Job job) {
-    return new ShownSharing(job.request(), state.partitions().get(job.partition()).orElse(null));
+    Partition partition = state.partitions().get(job.partition()).orElse(null);
+    JobRequest request = job.request();
+    // once slurmctld has looked for a job's nodes, FORCE counts as the job's own wish
+    boolean tried = job.priority() != 0 || !job.allocation().isEmpty();
+    if (tried
+        && request.shareMode() == NoVal.NO_VAL16
+        && partition != null
+        && isForced(partition)
+        && state.facts().format().atLeast(Format.V5)) {
+      request = request.toBuilder().shareMode(SHARED).build();
+    }
+    return new ShownSharing(request, partition);
+  }
+
+  private static boolean isForced(Partition partition) {
+    int most = partition.maxShare();
+    return OverSubscribeFlag.FORCE.isIn(most) && (most & ~OverSubscribeFlag.FORCE.bit()) > 1;
   }
 
   /** Up to 25.11: 0 alone, 1 shared, 2 with the same user, 3 with the same label, or no say. */
@@ -42,8 +59,7 @@ public record ShownSharing(JobRequest request, Partition partition) {
       int most = partition.maxShare();
       if (PartitionFlag.EXCLUSIVE_USER.isIn(partition.flags())) {
         shared = FOR_USER;
-      } else if (OverSubscribeFlag.FORCE.isIn(most)
-          && (most & ~OverSubscribeFlag.FORCE.bit()) > 1) {
+      } else if (isForced(partition)) {
         shared = SHARED;
       } else if (most == 0) {
         shared = ALONE;
