@@ -67,9 +67,17 @@ public final class StepRecords {
         .taskCount(step.taskCount())
         .timeLimit(step.timeLimitMinutes())
         .allocatedTres(
-            TresNumbers.ofStep(
-                state.facts().format(), held(state, step), OtherTres.of(state.accounting(), step)))
+            tresText(
+                state, step.stepId(), held(state, step), OtherTres.of(state.accounting(), step)))
         .build();
+  }
+
+  /**
+   * sacct shows mem=0 for a step without memory, except for the extern step, which copies the job.
+   */
+  private static String tresText(ClusterState state, long stepId, Tres tres, OtherTres others) {
+    boolean alwaysMemory = stepId != EXTERN && state.facts().format().atLeast(Format.V5);
+    return TresNumbers.ofStep(tres, others, alwaysMemory);
   }
 
   /** The shell of salloc asks for no CPUs, and has those of the job on its node. */
@@ -148,9 +156,7 @@ public final class StepRecords {
         .cpuFrequencyGovernor(0)
         .timeLimit(NoVal.INFINITE)
         .taskCount(nodes.size())
-        .allocatedTres(
-            TresNumbers.ofStep(
-                state.facts().format(), tres, OtherTres.of(state.accounting(), gres)));
+        .allocatedTres(tresText(state, stepId, tres, OtherTres.of(state.accounting(), gres)));
   }
 
   private static DbdStepStart.Builder begun(

@@ -1,6 +1,5 @@
 package baton.controller.rules.accounting;
 
-import baton.controller.model.Format;
 import baton.controller.model.resource.Tres;
 import baton.controller.rules.tres.JobTres;
 import baton.controller.rules.tres.OtherTres;
@@ -16,26 +15,17 @@ public final class TresNumbers {
 
   private TresNumbers() {}
 
-  private static String of(Tres tres, OtherTres others) {
-    return new TresNumbers()
-        .add(TresId.CPU, tres.cpus())
-        .add(TresId.MEMORY, tres.memoryMiB())
-        .add(TresId.NODE, tres.nodes())
-        .add(others)
-        .text();
-  }
-
-  /** Unlike a job, a step without memory shows {@code mem=0}. Before format 5 it did not. */
-  static String ofStep(Format format, Tres tres, OtherTres others) {
-    if (!format.atLeast(Format.V5)) {
-      return of(tres, others);
+  /**
+   * What a step holds.
+   *
+   * @param alwaysMemory whether memory is named even if it is 0
+   */
+  static String ofStep(Tres tres, OtherTres others, boolean alwaysMemory) {
+    TresNumbers numbers = new TresNumbers().add(TresId.CPU, tres.cpus());
+    if (alwaysMemory || tres.memoryMiB() > 0 || tres.memoryMiB() == NoVal.NO_VAL64) {
+      numbers.append(TresId.MEMORY, tres.memoryMiB());
     }
-    return new TresNumbers()
-        .add(TresId.CPU, tres.cpus())
-        .append(TresId.MEMORY, tres.memoryMiB())
-        .add(TresId.NODE, tres.nodes())
-        .add(others)
-        .text();
+    return numbers.add(TresId.NODE, tres.nodes()).add(others).text();
   }
 
   static String of(JobTres job) {
@@ -69,20 +59,22 @@ public final class TresNumbers {
   }
 
   private TresNumbers add(long number, long amount) {
-    return amount > 0 || amount == NoVal.NO_VAL64 ? append(number, amount) : this;
-  }
-
-  private TresNumbers append(long number, long amount) {
-    text.append(text.isEmpty() ? "" : ",")
-        .append(number)
-        .append('=')
-        .append(Long.toUnsignedString(amount));
+    if (amount > 0 || amount == NoVal.NO_VAL64) {
+      append(number, amount);
+    }
     return this;
   }
 
   private TresNumbers add(OtherTres others) {
     others.amounts().forEach((kind, amount) -> add(kind.id(), amount));
     return this;
+  }
+
+  private void append(long number, long amount) {
+    text.append(text.isEmpty() ? "" : ",")
+        .append(number)
+        .append('=')
+        .append(Long.toUnsignedString(amount));
   }
 
   /** Null for nothing. */
