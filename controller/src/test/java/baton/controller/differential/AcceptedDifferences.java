@@ -92,20 +92,13 @@ public final class AcceptedDifferences {
     return all;
   }
 
-  /**
-   * Returns the lines that no row accepts. A row applies if its command matches any line of the
-   * session, because a difference often shows only in a later query. Thread-safe.
-   */
-  public List<String> unlisted(List<String> lines, List<String> session) {
-    return lines.stream()
-        .filter(
-            line ->
-                rows.stream()
-                    .noneMatch(
-                        row ->
-                            row.line().matcher(line).find()
-                                && session.stream().anyMatch(row.command().asMatchPredicate())))
-        .toList();
+  /** Whether a row accepts the line after any of these lines of a session. Thread-safe. */
+  public boolean acceptsAfter(List<String> session, String line) {
+    return rows.stream()
+        .anyMatch(
+            row ->
+                row.line().matcher(line).find()
+                    && session.stream().anyMatch(row.command().asMatchPredicate()));
   }
 
   /** Rows that no difference needed, though each run should. */

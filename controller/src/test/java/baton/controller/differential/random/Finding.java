@@ -1,6 +1,7 @@
 package baton.controller.differential.random;
 
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
@@ -26,9 +27,16 @@ record Finding(Session session, List<String> expected, List<String> actual) {
     return session.last().program() + " " + generalize(expected) + " " + generalize(actual);
   }
 
+  /** Whether a replay shows this difference again, or at least a part of it. */
+  boolean recursIn(Finding other) {
+    return kind().equals(other.kind())
+        || !Collections.disjoint(expected, other.expected)
+        || !Collections.disjoint(actual, other.actual);
+  }
+
   /** The labels of the jobs that the differing fields name. */
   Set<String> jobs() {
-    return new Step(String.join(" ", describe())).jobs();
+    return Step.jobsIn(String.join(" ", describe()));
   }
 
   List<String> describe() {

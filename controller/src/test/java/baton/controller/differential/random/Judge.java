@@ -23,7 +23,7 @@ final class Judge {
     List<String> secondOutput = List.of();
     for (Session guess : Shrinker.guesses(finding)) {
       Player.Result result = player.apply(guess, Player.Pace.CAREFUL);
-      Optional<Finding> again = sameKind(finding, result);
+      Optional<Finding> again = result.findings().stream().filter(finding::recursIn).findFirst();
       if (again.isPresent()) {
         return new Judgement(Verdict.DIFFERENCE, shrink(again.get()));
       }

@@ -94,7 +94,7 @@ final class JudgeTest {
         | all | `*` | `CPUs=` | only in written sessions |
         ## Differences in random sessions
         | all | `*--hold*` | `Listed=` | applies |
-        | all | `*--array*` | `CPUs=` | does not apply |
+        | all | `*--nodes=2*` | `CPUs=` | applies to another job |
         """);
     return new Player(
         new ScriptedSide(theirs),

@@ -29,7 +29,7 @@ final class Lane implements AutoCloseable {
     Judge judge = new Judge(this::replay, mayShrink);
     try {
       for (Finding finding : report.played(player.play(session, pace))) {
-        report.judged(name + "-" + finding.session().steps().size(), judge.judge(finding));
+        report.judged(name + "-" + finding.session().steps().size(), finding, judge.judge(finding));
       }
       return true;
     } catch (UncheckedIOException e) {

@@ -165,11 +165,17 @@ final class Player {
         Difference.between(
             new Played("", command, Fields.of(outputs.expected())),
             new Played("", command, Fields.of(outputs.actual())));
-    List<String> theirs = accepted.unlisted(difference.expected(), played.lines());
-    List<String> ours = accepted.unlisted(difference.actual(), played.lines());
+    List<String> theirs = unlisted(played, difference.expected());
+    List<String> ours = unlisted(played, difference.actual());
     return theirs.isEmpty() && ours.isEmpty()
         ? Optional.empty()
         : Optional.of(new Finding(played, theirs, ours));
+  }
+
+  private List<String> unlisted(Session played, List<String> fields) {
+    return fields.stream()
+        .filter(field -> !accepted.acceptsAfter(played.linesAbout(Step.jobsIn(field)), field))
+        .toList();
   }
 
   private Outputs run(Step step) {

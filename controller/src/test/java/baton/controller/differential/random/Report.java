@@ -50,7 +50,8 @@ final class Report {
     replayedCommands += result.commands();
   }
 
-  synchronized void judged(String name, Judge.Judgement judgement) throws IOException {
+  synchronized void judged(String name, Finding first, Judge.Judgement judgement)
+      throws IOException {
     Finding finding = judgement.finding();
     verdicts.add(judgement.verdict());
     String verdict = judgement.verdict().name().toLowerCase(Locale.ROOT);
@@ -58,7 +59,7 @@ final class Report {
     comments.add(
         verdict
             + " after "
-            + commandsUntilKind.get(finding.kind())
+            + commandsUntilKind.get(first.kind())
             + " commands: "
             + finding.session().last().unlabelled());
     comments.addAll(finding.describe());
@@ -67,7 +68,7 @@ final class Report {
       out.println(file + "\n  " + String.join("\n  ", comments));
     } else {
       // A real difference of the same kind must still be reported.
-      commandsUntilKind.remove(finding.kind());
+      commandsUntilKind.remove(first.kind());
     }
   }
 

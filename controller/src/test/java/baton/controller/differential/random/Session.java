@@ -2,6 +2,7 @@ package baton.controller.differential.random;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 
 /**
  * A session in the syntax of docs/engineer/differential.md.
@@ -40,6 +41,15 @@ record Session(List<String> site, List<Step> steps) {
 
   Step last() {
     return steps.get(steps.size() - 1);
+  }
+
+  /** The lines without those about other jobs; all lines if no job is given. */
+  List<String> linesAbout(Set<String> jobs) {
+    return withSteps(
+            steps.stream()
+                .filter(step -> jobs.isEmpty() || step.isAboutNoJob() || step.isAbout(jobs))
+                .toList())
+        .lines();
   }
 
   /** The session's file. */

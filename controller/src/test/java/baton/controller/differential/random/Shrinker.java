@@ -1,7 +1,6 @@
 package baton.controller.differential.random;
 
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
@@ -45,18 +44,13 @@ final class Shrinker {
             .toList();
     Set<String> jobs = new HashSet<>(last.jobs());
     jobs.addAll(finding.jobs());
-    Predicate<Step> isRelated =
-        step ->
-            step.label()
-                .map(jobs::contains)
-                .orElseGet(() -> !Collections.disjoint(step.jobs(), jobs));
+    Predicate<Step> isRelated = step -> step.isAbout(jobs);
     for (int i = changes.size() - 1; i >= 0; i--) {
       if (isRelated.test(changes.get(i))) {
         jobs.addAll(changes.get(i).jobs());
       }
     }
-    Predicate<Step> isGeneral = step -> step.label().isEmpty() && step.jobs().isEmpty();
-    return Stream.<Predicate<Step>>of(isRelated, isRelated.or(isGeneral), step -> true)
+    return Stream.<Predicate<Step>>of(isRelated, isRelated.or(Step::isAboutNoJob), step -> true)
         .map(keep -> Stream.concat(changes.stream().filter(keep), Stream.of(last)).toList())
         .map(session::withSteps)
         .distinct()

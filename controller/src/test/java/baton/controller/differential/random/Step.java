@@ -1,5 +1,6 @@
 package baton.controller.differential.random;
 
+import java.util.Collections;
 import java.util.Optional;
 import java.util.Set;
 import java.util.regex.Pattern;
@@ -21,6 +22,19 @@ record Step(String text) {
 
   /** The labels of the jobs that the command names. */
   Set<String> jobs() {
+    return jobsIn(text);
+  }
+
+  /** Whether the step submits one of these jobs, or acts on one. */
+  boolean isAbout(Set<String> labels) {
+    return label().map(labels::contains).orElseGet(() -> !Collections.disjoint(jobs(), labels));
+  }
+
+  boolean isAboutNoJob() {
+    return label().isEmpty() && jobs().isEmpty();
+  }
+
+  static Set<String> jobsIn(String text) {
     return JOB.matcher(text).results().map(match -> match.group(1)).collect(Collectors.toSet());
   }
 
