@@ -386,7 +386,7 @@ final class SchedulingCycle implements Plan.Sequel {
       waitingFor(job).behindOthers(entry);
       return false;
     }
-    boolean down = NodeSelector.misses(pool, entry.asked(), partition) != null;
+    boolean down = NodeSelector.misses(pool, entry.asked(), partition);
     if (!apart && !down && job.request().minNodes() > blocked.nodesLeft(partition)) {
       known = waitingFor(job);
       known.refused(entry, JobReason.RESOURCES, NODES_NOT_LEFT);

@@ -28,9 +28,11 @@ import baton.controller.model.Job;
 import baton.controller.model.JobReason;
 import baton.controller.model.JobState;
 import baton.controller.model.NodeName;
+import baton.controller.model.NodeState;
 import baton.controller.model.Parameter;
 import baton.controller.model.Reservation;
 import baton.controller.model.accounting.AssociationId;
+import baton.controller.model.flag.NodeFlag;
 import baton.controller.model.flag.ReservationFlag;
 import baton.controller.rules.reservation.Reservations;
 import baton.protocol.error.SlurmError;
@@ -222,6 +224,23 @@ class ReservationTest {
     assertEquals(JobState.PENDING, waits.state());
     assertEquals("ReqNodeNotAvail, Reserved for maintenance", waits.stateDescription());
     assertEquals(fixture.now().plusSeconds(2 * HOUR), waits.expectedStart());
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "22.05, n1, , UnavailableNodes:n[2-3]",
+    "24.11, n1, , UnavailableNodes:n3",
+    "24.11, n1, n2, May be reserved for other job",
+    "22.05, ALL, n3, Reserved for maintenance"
+  })
+  void theReasonNamesUnavailableNodesUnlessAllAreReserved(
+      String release, String reserved, String required, String text) {
+    fixture.configure(config -> config.release(release));
+    made(wish("hers", reserved));
+    fixture.setNode(NodeName.of("n2"), NodeFlag.DRAIN.bit());
+    fixture.setNode(NodeName.of("n3"), NodeState.DOWN.value());
+    JobId id = fixture.accepted(batch().requiredNodes(required));
+    assertEquals("ReqNodeNotAvail, " + text, scheduled(id).stateDescription());
   }
 
   @Test

@@ -11,14 +11,12 @@ import baton.controller.model.NodeResources;
 import baton.controller.model.Partition;
 import baton.controller.model.Reservation;
 import baton.controller.model.flag.ReservationFlag;
-import baton.controller.rules.EmulatedRelease;
 import baton.controller.rules.reservation.Reservations;
 import baton.controller.rules.reservation.ReservedNodes;
 import baton.controller.scheduler.profile.AvailabilitySearch;
 import baton.controller.scheduler.profile.NodeDemand;
 import baton.controller.scheduler.profile.ResourceProfile;
 import baton.controller.scheduler.profile.Slots;
-import baton.protocol.type.Behaviour;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -156,11 +154,6 @@ public final class NodePool {
   /** True for a job that would begin at this moment. */
   boolean isNow() {
     return from.equals(nodes.now()) && heldAt.equals(from);
-  }
-
-  /** True if it is said of nodes in order that they are others', instead of which they are. */
-  boolean tellsOfOthers() {
-    return Behaviour.NAMED_NODES_ARE_FOR_OTHERS.in(EmulatedRelease.of(nodes.snapshot().config()));
   }
 
   /** True if a node can be had at all: it is in order, and not for others. */

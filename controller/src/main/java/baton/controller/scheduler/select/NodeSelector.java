@@ -11,6 +11,7 @@ import baton.controller.model.NodeAllocation;
 import baton.controller.model.NodeDefinition;
 import baton.controller.model.NodeName;
 import baton.controller.model.NodeResources;
+import baton.controller.model.NodeState;
 import baton.controller.model.Partition;
 import baton.controller.model.flag.RequestFlag;
 import baton.controller.model.flag.SelectTypeParameter;
@@ -28,6 +29,7 @@ import baton.controller.rules.gres.fit.GresOffer;
 import baton.controller.rules.job.TaskCount;
 import baton.controller.rules.limit.NodeRanges;
 import baton.controller.rules.node.NodeCapacity;
+import baton.controller.rules.node.NodeLifecycle;
 import baton.controller.rules.reservation.ReservedNodes;
 import baton.controller.scheduler.profile.NodeDemand;
 import baton.protocol.type.Behaviour;
@@ -45,6 +47,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.IntStream;
 
 /** Chooses nodes and cores for one job out of what is free in a span of time. */
 public final class NodeSelector {
@@ -108,15 +111,13 @@ public final class NodeSelector {
     if (selector.mostNodes() < selector.leastNodes()) {
       return new Selected(null, JobReason.PARTITION_NODE_LIMIT, null);
     }
-    String missing = selector.unavailable(true);
-    if (missing != null) {
-      return pool.tellsOfOthers() && misses(pool.idle(), job, partition) == null
-          ? new Selected(null, JobReason.NODE_NOT_AVAILABLE, FOR_OTHERS)
-          : notAvailable(missing);
-    }
+    boolean missesNodes = selector.missesRequiredNodes();
     ReservedNodes reserved = selector.reserved;
     if (reserved.hindrance() != null) {
-      return new Selected(null, reserved.hindrance(), reserved.text(), true);
+      return new Selected(null, reserved.hindrance(), reserved.text(), !missesNodes);
+    }
+    if (missesNodes) {
+      return selector.notAvailable(false);
     }
     Allocation allocation = selector.allocate();
     if (allocation != null) {
@@ -125,11 +126,11 @@ public final class NodeSelector {
     // who shares nodes is told that others hold the rest of them
     ReservedNodes kept = selector.exclusive ? reserved : reserved.withoutParts();
     if (kept.keepsSome() && !isEverOpen(pool, job, partition, kept)) {
-      return new Selected(null, JobReason.NODE_NOT_AVAILABLE, FOR_OTHERS, true);
+      return selector.notAvailable(true);
     }
-    String down = selector.unavailable(false);
-    boolean idle = down == null || of(pool.idle(), job, partition).allocate() != null;
-    return idle ? new Selected(null, JobReason.RESOURCES, null) : notAvailable(down);
+    boolean allAvailable = selector.candidates().allMatch(pool.nodes()::isAvailable);
+    boolean idle = allAvailable || of(pool.idle(), job, partition).allocate() != null;
+    return idle ? new Selected(null, JobReason.RESOURCES, null) : selector.notAvailable(false);
   }
 
   /** True if what is not reserved would do, were it idle, or if not even all nodes would. */
@@ -141,11 +142,9 @@ public final class NodeSelector {
         || of(idle, job, partition).allocate() == null;
   }
 
-  /** Nodes that a job names and that are down or drained; null if it can have them all. */
-  public static String misses(NodePool pool, Job job, Partition partition) {
-    return job.request().requiredNodes() == null
-        ? null
-        : of(pool, job, partition).unavailable(true);
+  /** True if a job names a node that is down or drained. */
+  public static boolean misses(NodePool pool, Job job, Partition partition) {
+    return job.request().requiredNodes() != null && of(pool, job, partition).missesRequiredNodes();
   }
 
   /** What a job can have of a partition in the pool's span of time; null for nothing. */
@@ -167,9 +166,24 @@ public final class NodeSelector {
     return selector.mostNodes() < selector.leastNodes() ? null : selector.allocate();
   }
 
-  private static Selected notAvailable(String nodes) {
-    String text = "ReqNodeNotAvail, UnavailableNodes:" + nodes;
-    return new Selected(null, JobReason.NODE_NOT_AVAILABLE, text);
+  /** Like slurmctld, names the unavailable nodes even if a reservation is the real obstacle. */
+  private Selected notAvailable(boolean waitsForReservation) {
+    ClusterConfig config = pool.nodes().snapshot().config();
+    boolean onlyDown = Behaviour.REASONS_NAME_ONLY_DOWN_NODES.in(EmulatedRelease.of(config));
+    List<String> names =
+        candidates()
+            .filter(place -> !pool.isOpen(place))
+            .mapToObj(pool.nodes()::at)
+            .filter(
+                node ->
+                    onlyDown ? NodeLifecycle.isDown(node) : node.baseState() != NodeState.FUTURE)
+            .map(node -> node.name().value())
+            .toList();
+    String text =
+        names.isEmpty()
+            ? FOR_OTHERS
+            : "ReqNodeNotAvail, UnavailableNodes:" + HostList.of(names).ranged();
+    return new Selected(null, JobReason.NODE_NOT_AVAILABLE, text, waitsForReservation);
   }
 
   private Allocation allocate() {
@@ -530,28 +544,20 @@ public final class NodeSelector {
     return new NodeDemand(leastNodes(request, partition), (int) cores, memoryMiB);
   }
 
-  /** The partition's nodes, or the required ones, that are down or drained; null for none. */
-  private String unavailable(boolean onlyRequired) {
-    if (onlyRequired && required.isEmpty()) {
-      return null;
-    }
-    PlannedNodes nodes = pool.nodes();
-    BitSet missing = new BitSet();
-    if (required.isEmpty()) {
-      missing.or(nodes.members(partition));
-    } else {
-      required.hosts().stream()
-          .map(host -> nodes.placeOf(NodeName.of(host)))
-          .filter(place -> place >= 0 && nodes.members(partition).get(place))
-          .forEach(missing::set);
-    }
-    List<String> names = new ArrayList<>();
-    for (int place = missing.nextSetBit(0); place >= 0; place = missing.nextSetBit(place + 1)) {
-      if (!(onlyRequired ? pool.isOpen(place) : nodes.isAvailable(place))) {
-        names.add(nodes.at(place).name().value());
-      }
-    }
-    return names.isEmpty() ? null : HostList.of(names).ranged();
+  private boolean missesRequiredNodes() {
+    return !required.isEmpty() && !candidates().allMatch(pool::isOpen);
+  }
+
+  /** The places of the partition's nodes, or of the required ones among them, in order. */
+  private IntStream candidates() {
+    BitSet members = pool.nodes().members(partition);
+    return required.isEmpty()
+        ? members.stream()
+        : required.hosts().stream()
+            .mapToInt(host -> pool.nodes().placeOf(NodeName.of(host)))
+            .filter(place -> place >= 0 && members.get(place))
+            .sorted()
+            .distinct();
   }
 
   private int leastNodes() {

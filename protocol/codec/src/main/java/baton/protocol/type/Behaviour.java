@@ -67,8 +67,10 @@ public enum Behaviour {
   ARBITRARY_LISTS_ARE_BINDING(V23_11),
   /** That list has as many entries as the job has tasks (job_record.c). */
   ARBITRARY_LISTS_NAME_EACH_TASK(V25_11),
-  /** Who waits for nodes that a job before him has named is not told which (node_scheduler.c). */
-  NAMED_NODES_ARE_FOR_OTHERS(V24_11),
+  /**
+   * ReqNodeNotAvail names nodes that are DOWN, and no drained or awaited ones (node_scheduler.c).
+   */
+  REASONS_NAME_ONLY_DOWN_NODES(V24_11),
   /** Cores are reserved of as many nodes as there are, unless a number is given (reservation.c). */
   RESERVATIONS_SPREAD(V25_11),
   /** A change of nodes is refused to reservations of cores in so many words (reservation.c). */
