@@ -17,6 +17,8 @@ import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Jobs that do not fit a partition as they stand, and that slurmctld starts all the same. */
 final class PartitionFitTest {
@@ -66,6 +68,19 @@ final class PartitionFitTest {
         open.allocation().get(0).nodes().stream().map(one -> one.cpuCount()).toList());
     assertEquals(
         JobReason.PARTITION_NODE_LIMIT, scheduled(Fixture.batch().maxNodes(1), "wide").reason());
+  }
+
+  @ParameterizedTest
+  @CsvSource({"22.05, 2", "24.11, 2", "26.05, 0"})
+  void aSingleTaskGetsMinNodesUnlessTasksLimitNodes(String release, long nodesWithCpus) {
+    cluster.configure(config -> config.release(release));
+    Job job = scheduled(Fixture.batch().taskCount(1), "wide");
+    assertEquals(
+        nodesWithCpus,
+        job.allocation().stream()
+            .flatMap(given -> given.nodes().stream())
+            .filter(node -> node.cpuCount() > 0)
+            .count());
   }
 
   @Test

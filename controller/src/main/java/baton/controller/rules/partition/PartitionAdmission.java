@@ -168,8 +168,11 @@ public final class PartitionAdmission {
     }
     boolean isOpen =
         request.maxNodes() == 0 || RequestFlag.IMPLICIT_MAX_NODES.isIn(request.bitFlags());
-    boolean hasTasks = request.taskCount() == NoVal.NO_VAL || request.taskCount() >= least;
-    return hasTasks
+    boolean tasksAllow =
+        request.taskCount() == NoVal.NO_VAL
+            || request.taskCount() >= least
+            || !Behaviour.TASKS_LIMIT_NODES.in(EmulatedRelease.of(state.config()));
+    return tasksAllow
         && (isOpen || (request.maxNodes() >= least && state.config().enforcePartLimits() == 0));
   }
 

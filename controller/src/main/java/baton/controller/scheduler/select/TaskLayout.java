@@ -45,7 +45,9 @@ final class TaskLayout {
             .toArray();
     this.cpusPerTask = NodeCapacity.cpusPerTask(request);
     boolean counted = request.taskCount() != NoVal.NO_VAL && request.taskCount() > 0;
-    layOut(asGiven && counted && !request.overcommit() ? request.taskCount() : mostTasks());
+    long wanted = asGiven && counted && !request.overcommit() ? request.taskCount() : mostTasks();
+    // MinNodes may give a job more nodes than tasks, and each node needs a CPU
+    layOut(Math.max(wanted, available.length));
     if (request.tasksPerNode() > 0) {
       addCpusOfDevices();
     }
