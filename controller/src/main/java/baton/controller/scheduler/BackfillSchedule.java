@@ -162,6 +162,12 @@ final class BackfillSchedule {
     return find(job, partition, now, closed);
   }
 
+  /** What a job can have at once, or why it can have nothing. */
+  NodeSelector.Selected chooseNow(Job job, Partition partition) {
+    Instant end = now.plus(RequestShape.time(job, partition));
+    return NodeSelector.choose(pool.during(now, end), job, partition);
+  }
+
   private Allocation find(Job job, Partition partition, Instant start, BitSet closed) {
     tried++;
     Instant end = start.plus(RequestShape.time(job, partition));

@@ -1,6 +1,7 @@
 package baton.controller.scheduler;
 
 import baton.controller.model.ClusterState;
+import baton.controller.model.Job;
 import baton.controller.model.JobRequest;
 import baton.controller.model.Node;
 import baton.controller.model.NodeName;
@@ -102,6 +103,14 @@ final class BlockedPartitions {
           .filter(Objects::nonNull)
           .forEach(reservations::add);
     }
+  }
+
+  /** True if jobs in front already wait for all that this heterogeneous job would block. */
+  boolean covers(HetPlacement.Attempt waiting) {
+    return waiting.open().stream().allMatch(this::has)
+        && waiting.components().stream()
+            .map(Job::request)
+            .allMatch(request -> request.reservation() == null || hasReservationOf(request));
   }
 
   /** How many nodes of a partition are in order, and not first for others. */

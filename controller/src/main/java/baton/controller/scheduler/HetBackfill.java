@@ -2,7 +2,12 @@ package baton.controller.scheduler;
 
 import baton.controller.model.Job;
 import baton.controller.model.JobReason;
+import baton.controller.model.Partition;
+import baton.controller.model.PartitionName;
+import baton.controller.model.accounting.AssociationId;
+import baton.controller.model.accounting.QosId;
 import baton.controller.rules.limit.StartLimits;
+import baton.controller.scheduler.select.NodeSelector;
 import baton.protocol.type.JobId;
 import java.time.Instant;
 import java.util.HashMap;
@@ -10,7 +15,6 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Optional;
 import java.util.Set;
 
 /**
@@ -32,6 +36,29 @@ final class HetBackfill {
 
   /** What the first turn found, by leader, until the second one. */
   private final Map<JobId, HetPlacement.Attempt> open = new HashMap<>();
+
+  /**
+   * Components that exceed a limit together. Later jobs like them are spared the search for nodes.
+   */
+  private final Map<List<Demand>, JobReason> heldTogether = new HashMap<>();
+
+  private record Demand(
+      RequestShape shape,
+      List<PartitionName> partitions,
+      AssociationId association,
+      QosId qos,
+      String licenses,
+      long liftedLimits) {
+    static Demand of(Job job, Partition partition) {
+      return new Demand(
+          RequestShape.of(job, partition),
+          job.request().partitions(),
+          job.associationId(),
+          job.qosId(),
+          job.request().licenses(),
+          job.liftedLimits());
+    }
+  }
 
   HetBackfill(
       Instant now,
@@ -60,22 +87,69 @@ final class HetBackfill {
     if (!hadTurn.add(component.hetJobId())) {
       return false;
     }
+    HetPlacement.Attempt examined = run.examine(component);
+    if (examined.open().isEmpty() || hasHeldComponent(examined)) {
+      tellObstacles(examined);
+      return false;
+    }
+    JobReason known = heldTogether.isEmpty() ? null : heldTogether.get(demands(examined));
+    if (known != null) {
+      examined.components().forEach(job -> pendingReport.put(job, known, null));
+      return false;
+    }
     HetPlacement.Attempt answer =
         run.find(
-            component,
+            examined,
             blocked::overlaps,
             (job, where) -> schedule.findNow(job, where, blocked.named()));
     if (!answer.places().isEmpty()) {
       start(answer.places());
       return false;
     }
-    blocked.block(answer);
-    if (backfill && !answer.open().isEmpty()) {
+    // the check is costly, and pointless if the job would block nothing new
+    JobReason limit = blocked.covers(answer) ? null : likelyLimit(answer);
+    if (limit == null) {
+      blocked.block(answer);
+    } else {
+      heldTogether.put(demands(answer), limit);
+      answer = new HetPlacement.Attempt(List.of(), answer.components(), limit, answer.open());
+    }
+    if (backfill) {
       open.put(component.hetJobId(), answer);
       return true;
     }
     tell(answer);
     return false;
+  }
+
+  private boolean hasHeldComponent(HetPlacement.Attempt answer) {
+    return answer.components().stream().anyMatch(job -> limitOf(job) != null);
+  }
+
+  /** The limit or license that holds a component in all its partitions; null for none. */
+  private JobReason limitOf(Job component) {
+    JobReason limit = null;
+    for (Partition partition : run.partitionsOf(component)) {
+      limit = limits.refusal(component, partition);
+      if (limit == null) {
+        break;
+      }
+    }
+    return limit;
+  }
+
+  /** The limit that the components would together exceed on idle nodes; null for none. */
+  private JobReason likelyLimit(HetPlacement.Attempt answer) {
+    return limits.refusalTogether(
+        answer.components().stream()
+            .flatMap(job -> limits.prospect(job, run.partitionsOf(job).get(0)).stream())
+            .toList());
+  }
+
+  private List<Demand> demands(HetPlacement.Attempt answer) {
+    return answer.components().stream()
+        .map(job -> Demand.of(job, run.partitionsOf(job).get(0)))
+        .toList();
   }
 
   /** Reports the jobs that got no second turn. */
@@ -86,19 +160,12 @@ final class HetBackfill {
   /** Starts all components in a gap of the timetable, or keeps the earliest places for them. */
   void again(Job component) {
     HetPlacement.Attempt answer = open.remove(component.hetJobId());
-    List<Job> components = answer.components();
-    JobReason limit =
-        components.stream()
-            .map(job -> limits.refusal(job, run.partitionsOf(job).get(0)))
-            .filter(Objects::nonNull)
-            .findFirst()
-            .orElse(null);
-    if (limit != null) {
-      components.forEach(job -> pendingReport.put(job, limit, null));
+    if (hasHeldComponent(answer)) {
+      tellObstacles(answer);
       return;
     }
     BackfillSchedule.Together found =
-        places.together(run, components, limits.mayReserve(component));
+        places.together(run, answer.components(), limits.mayReserve(component));
     if (found == null) {
       tell(answer);
     } else if (found.start().isAfter(now)) {
@@ -108,36 +175,28 @@ final class HetBackfill {
     }
   }
 
-  /** Keeps later places, unless a limit forbids one of them. */
+  /** Keeps later places, unless a limit forbids them. */
   private void keep(BackfillSchedule.Together found, JobReason reason) {
-    Optional<JobReason> limit =
-        found.places().stream()
-            .map(place -> limits.refusal(place.job(), place.partition(), place.allocation()))
-            .filter(Objects::nonNull)
-            .findFirst();
+    JobReason limit = limits.refusalTogether(asStarts(found.places()));
     for (HetPlacement.ComponentStart place : found.places()) {
-      if (limit.isPresent()) {
-        pendingReport.put(place.job(), limit.get(), null);
+      if (limit != null) {
+        pendingReport.put(place.job(), limit, null);
       } else {
         schedule.keep(place.job(), place.partition(), place.allocation(), found.start());
-        pendingReport.put(
-            place.job(),
-            reason,
-            null,
-            found.start(),
-            PendingReport.nodes(place.allocation()),
-            null);
+        tell(place.job(), reason, found.start(), PendingReport.nodes(place.allocation()));
       }
     }
   }
 
+  private static List<StartLimits.Start> asStarts(List<HetPlacement.ComponentStart> places) {
+    return places.stream()
+        .map(one -> new StartLimits.Start(one.job(), one.partition(), one.allocation()))
+        .toList();
+  }
+
   /** False if limits do not let them start together. */
   private boolean start(List<HetPlacement.ComponentStart> found) {
-    JobReason limit =
-        limits.startedTogether(
-            found.stream()
-                .map(one -> new StartLimits.Start(one.job(), one.partition(), one.allocation()))
-                .toList());
+    JobReason limit = limits.startedTogether(asStarts(found));
     for (HetPlacement.ComponentStart place : found) {
       if (limit == null) {
         schedule.started(place.job(), place.partition(), place.allocation());
@@ -150,25 +209,43 @@ final class HetBackfill {
   }
 
   private void tell(HetPlacement.Attempt answer) {
-    for (Job job : answer.components()) {
-      if (Eligibility.isWaiting(job) && answer.reason() != JobReason.NONE) {
-        JobReason reason = reasonOf(job, answer.reason());
-        boolean isHeld = job.priority() == 0 && reason == job.reason();
-        pendingReport.put(job, reason, isHeld ? job.stateDescription() : null);
+    answer.components().forEach(job -> tell(job, answer.reason(), null, null));
+  }
+
+  /** Only a job at the front of its partitions is examined for nodes that are down or reserved. */
+  private void tell(Job component, JobReason ofAll, Instant start, String nodes) {
+    if (ofAll == JobReason.RESOURCES) {
+      List<Partition> partitions = run.partitionsOf(component);
+      NodeSelector.Selected alone =
+          schedule.chooseNow(component, partitions.get(partitions.size() - 1));
+      if (alone.reason() != null) {
+        pendingReport.put(component, alone.reason(), alone.text(), start, nodes, null);
+        return;
       }
+    }
+    pendingReport.put(component, ofAll, null, start, nodes, null);
+  }
+
+  /** Reports a job that free nodes would not help. */
+  private void tellObstacles(HetPlacement.Attempt answer) {
+    if (answer.reason() != JobReason.NONE) {
+      answer.components().stream().filter(Eligibility::isWaiting).forEach(this::tellObstacle);
     }
   }
 
-  /**
-   * A component that could start, were it not for another, waits for what that one holds up. Any
-   * other keeps its own reason: that of a hold tells who may release it.
-   */
-  private JobReason reasonOf(Job component, JobReason ofAll) {
-    JobReason own = Eligibility.reason(component, now);
-    if (own != null) {
-      return own;
+  /** A component that only waits for another shows Resources, as with slurmctld. */
+  private void tellObstacle(Job job) {
+    JobReason notYet = Eligibility.reason(job, now);
+    if (notYet != null) {
+      boolean isHeld = job.priority() == 0 && notYet == job.reason();
+      pendingReport.put(job, notYet, isHeld ? job.stateDescription() : null);
+      return;
     }
-    boolean notYet = ofAll == JobReason.HELD_BY_USER || ofAll == JobReason.HELD_BY_ADMIN;
-    return notYet ? JobReason.RESOURCES : ofAll;
+    PendingJob denied = run.denial(job).orElse(null);
+    if (denied != null) {
+      pendingReport.put(job, denied.reason(), denied.text());
+    } else {
+      pendingReport.put(job, Objects.requireNonNullElse(limitOf(job), JobReason.RESOURCES), null);
+    }
   }
 }

@@ -18,6 +18,7 @@ import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.Predicate;
 
 /**
@@ -58,12 +59,8 @@ final class HetPlacement {
     this.partitionFilter = partitionFilter;
   }
 
-  /**
-   * Looks for places that are free now; nothing is set aside.
-   *
-   * @param blocked partitions that another job waits for in front
-   */
-  Attempt find(Job component, Predicate<Partition> blocked, Chooser chooser) {
+  /** Finds the components and the partitions that admit them, without looking at nodes. */
+  Attempt examine(Job component) {
     List<Job> components =
         HetGroups.withOthers(snapshot, component).stream().map(this::withUsableQos).toList();
     if (!HetGroups.isLeader(components.get(0))) {
@@ -84,10 +81,28 @@ final class HetPlacement {
       }
       open.addAll(own);
     }
+    return new Attempt(List.of(), components, JobReason.RESOURCES, open);
+  }
+
+  /**
+   * Looks for places that are free now; nothing is set aside.
+   *
+   * @param blocked partitions that another job waits for in front
+   */
+  Attempt find(Attempt examined, Predicate<Partition> blocked, Chooser chooser) {
+    List<Job> components = examined.components();
+    List<Partition> open = examined.open();
     List<ComponentStart> places =
         places(components, (job, where) -> blocked.test(where) ? null : chooser.find(job, where));
     JobReason reason = open.stream().anyMatch(blocked) ? JobReason.PRIORITY : JobReason.RESOURCES;
     return new Attempt(places, components, places.isEmpty() ? reason : null, open);
+  }
+
+  /** Why no partition admits a component; empty if one does. */
+  Optional<PendingJob> denial(Job job) {
+    return partitionsOf(job).isEmpty()
+        ? Optional.of(partitionFilter.waiting(job))
+        : Optional.empty();
   }
 
   /** A component with several QOS takes the first that a partition admits and no limit holds. */

@@ -14,6 +14,7 @@ import baton.controller.scheduler.select.NodePool;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 
 /**
  * What keeps jobs from starting whatever nodes are free: limits, and licences that others hold.
@@ -32,10 +33,12 @@ final class LimitsAndLicenses {
   private final Instant now;
   private final StartLimits limits;
   private final FreeLicenses licenses;
+  private final IdleClusterFit idle;
 
   LimitsAndLicenses(ClusterState snapshot, NodePool pool, Instant now) {
     this.now = now;
-    this.limits = new StartLimits(snapshot, now, new IdleClusterFit(pool));
+    this.idle = new IdleClusterFit(pool);
+    this.limits = new StartLimits(snapshot, now, idle);
     this.licenses = FreeLicenses.of(snapshot, now);
   }
 
@@ -95,23 +98,40 @@ final class LimitsAndLicenses {
     }
   }
 
+  /** What a job would get of an idle partition. */
+  Optional<StartLimits.Start> prospect(Job job, Partition partition) {
+    return idle.of(job, partition).map(nodes -> new StartLimits.Start(job, partition, nodes));
+  }
+
+  /** Why jobs may not start together; null if they may. Counts none as started. */
+  JobReason refusalTogether(List<StartLimits.Start> starts) {
+    List<Licenses> taken = takeLicenses(starts);
+    taken.forEach(licenses::giveBack);
+    return taken.size() < starts.size() ? JobReason.LICENSES : limits.ifTogether(starts);
+  }
+
   /** Why jobs may not start together; null if they may, and then they have. */
   JobReason startedTogether(List<StartLimits.Start> starts) {
+    List<Licenses> taken = takeLicenses(starts);
+    JobReason refusal =
+        taken.size() < starts.size() ? JobReason.LICENSES : limits.ofTogether(starts);
+    if (refusal != null) {
+      taken.forEach(licenses::giveBack);
+    }
+    return refusal;
+  }
+
+  /** Takes each job's licenses, up to the first job that finds too few. */
+  private List<Licenses> takeLicenses(List<StartLimits.Start> starts) {
     List<Licenses> taken = new ArrayList<>();
-    JobReason refusal = null;
     for (StartLimits.Start one : starts) {
       Licenses granted = grant(one.job(), one.partition());
       if (granted == null) {
-        refusal = JobReason.LICENSES;
         break;
       }
       licenses.take(granted);
       taken.add(granted);
     }
-    refusal = refusal == null ? limits.ofTogether(starts) : refusal;
-    if (refusal != null) {
-      taken.forEach(licenses::giveBack);
-    }
-    return refusal;
+    return taken;
   }
 }

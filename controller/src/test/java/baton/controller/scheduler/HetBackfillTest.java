@@ -5,17 +5,21 @@ import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 
 import baton.controller.apply.Fixture;
 import baton.controller.apply.change.Reply;
+import baton.controller.command.JobStart;
 import baton.controller.command.ReservationChanges;
 import baton.controller.command.SubmitHetJob;
 import baton.controller.command.SubmitJob;
 import baton.controller.command.UpdateReservation;
 import baton.controller.fault.Failures;
 import baton.controller.model.Job;
+import baton.controller.model.JobReason;
 import baton.controller.model.JobRequest;
 import baton.controller.model.JobState;
 import baton.controller.model.NodeName;
+import baton.controller.model.Parameter;
 import baton.controller.model.Partition;
 import baton.controller.model.PartitionName;
+import baton.controller.model.flag.NodeFlag;
 import baton.controller.model.flag.ReservationFlag;
 import baton.controller.query.JobAnswers;
 import baton.controller.query.Requester;
@@ -27,6 +31,8 @@ import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /**
  * Jobs in the timetable that wait for more than one set of nodes. Partition main has n1 to n4, and
@@ -142,6 +148,44 @@ class HetBackfillTest {
     cluster.end(first, 0);
     cluster.schedule();
     assertEquals(JobState.RUNNING, cluster.job(wide).state());
+  }
+
+  @ParameterizedTest
+  @CsvSource({"a:2, RESOURCES", "a:1, LICENSES"})
+  void itKeepsNoNodesWhileItLacksLicenses(String second, JobReason ofLeader) {
+    Parameter licenses = Parameter.builder().name("Licenses").value("a:3").build();
+    cluster.configure(config -> config.parameters(List.of(licenses)));
+    started(wholeNodes("main", 1, 10).licenses("a:2"));
+    List<JobId> het =
+        submitted(
+            wholeNodes("main", 2, 10).licenses("a:1"), wholeNodes("main", 2, 10).licenses(second));
+    JobId later = cluster.accepted(wholeNodes("main", 1, 60));
+    Plan inOrder = Scheduler.quickPlan(cluster.state(), cluster.now(), Budget.unlimited());
+    assertEquals(List.of(later), inOrder.starts().stream().map(JobStart::jobId).toList());
+    cluster.schedule();
+    assertEquals(List.of(ofLeader, JobReason.LICENSES), each(het).map(Job::reason).toList());
+  }
+
+  @Test
+  void onlyTheComponentThatItsPartitionDeniesSaysSo() {
+    List<JobId> het = submitted(wholeNodes("main", 1, 10), wholeNodes("side", 2, 10));
+    List<Partition> both = cluster.state().config().partitions();
+    Partition brief = both.get(1).toBuilder().maxTimeMinutes(5).build();
+    cluster.configure(config -> config.partitions(List.of(both.get(0), brief)));
+    cluster.schedule();
+    assertEquals(
+        List.of(JobReason.RESOURCES, JobReason.PARTITION_TIME_LIMIT),
+        each(het).map(Job::reason).toList());
+  }
+
+  @Test
+  void aComponentNamesItsUnavailableNodes() {
+    cluster.setNode(NodeName.of("n5"), NodeFlag.DRAIN.bit());
+    List<JobId> het = submitted(wholeNodes("main", 1, 10), wholeNodes("side", 2, 10));
+    cluster.schedule();
+    assertEquals(JobReason.RESOURCES, cluster.job(het.get(0)).reason());
+    assertEquals(
+        "ReqNodeNotAvail, UnavailableNodes:n5", cluster.job(het.get(1)).stateDescription());
   }
 
   private void reserve(long flags) {

@@ -196,17 +196,40 @@ public final class StartLimits {
     }
     // a single job that is refused leaves nothing to take back
     LimitUse before = starts.size() == 1 ? books.use() : books.use().copy();
+    JobReason reason = startEach(starts);
+    if (reason != null) {
+      restore(before);
+    }
+    return reason;
+  }
+
+  /** Like {@link #ofTogether}, but counts none of them as started. */
+  public JobReason ifTogether(List<Start> starts) {
+    if (!on) {
+      return null;
+    }
+    LimitUse before = books.use().copy();
+    JobReason reason = startEach(starts);
+    restore(before);
+    return reason;
+  }
+
+  /** Counts jobs as started until one meets a limit, which it returns. */
+  private JobReason startEach(List<Start> starts) {
     for (Start one : starts) {
       JobReason reason = of(one.job(), one.partition().name());
       reason = reason == null ? of(one.job(), one.partition(), one.allocation()) : reason;
       if (reason != null) {
-        books.restore(before);
-        full.clear();
         return reason;
       }
       started(one.job(), one.partition(), one.allocation());
     }
     return null;
+  }
+
+  private void restore(LimitUse before) {
+    books.restore(before);
+    full.clear();
   }
 
   /** UsageThreshold: who used too much of his share waits. */

@@ -70,6 +70,22 @@ final class AlternativesTest {
   }
 
   @Test
+  void componentsThatTogetherExceedALimitKeepNoNodes() {
+    limited.alice(alice -> alice.maxJobs(2));
+    JobRequest.Builder node = Fixture.batch().minCpus(4).timeLimitMinutes(10);
+    cluster.accepted(node);
+    cluster.schedule();
+    SubmitJob one =
+        SubmitJob.builder().time(cluster.now()).caller(Fixture.ALICE).request(node.build()).build();
+    cluster.apply(SubmitHetJob.builder().time(cluster.now()).components(List.of(one, one)).build());
+
+    JobId later = cluster.accepted(node.timeLimitMinutes(60));
+    cluster.schedule();
+
+    assertEquals(JobState.RUNNING, cluster.job(later).state());
+  }
+
+  @Test
   void aJobIsShortenedIfALimitDeniesItsNodesInTheLongerPartition() {
     limited.partitionQos(qos -> qos.maxTresPerJob(TresAmounts.of("4=1")));
     Partition main = cluster.state().config().partitions().get(0);

@@ -103,7 +103,11 @@ final class PartitionAdmissionTest {
             .time(cluster.now())
             .components(List.of(leader, allocation(cluster)))
             .build();
-    check(cluster, reason, cluster.apply(both).reply());
+    Reply reply = cluster.apply(both).reply();
+    check(cluster, reason, reply);
+    assertEquals(
+        cluster.job(batch).stateDescription(),
+        cluster.job(((Reply.JobAccepted) reply).jobId()).stateDescription());
   }
 
   @Test
