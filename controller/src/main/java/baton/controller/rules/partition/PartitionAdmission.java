@@ -171,7 +171,7 @@ public final class PartitionAdmission {
     boolean tasksAllow =
         request.taskCount() == NoVal.NO_VAL
             || request.taskCount() >= least
-            || !Behaviour.TASKS_LIMIT_NODES.in(EmulatedRelease.of(state.config()));
+            || !Behaviour.TASKS_MUST_COVER_MIN_NODES.in(EmulatedRelease.of(state.config()));
     return tasksAllow
         && (isOpen || (request.maxNodes() >= least && state.config().enforcePartLimits() == 0));
   }
