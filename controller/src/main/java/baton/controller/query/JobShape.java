@@ -30,6 +30,7 @@ import baton.protocol.message.JobInfo;
 import baton.protocol.type.Behaviour;
 import baton.protocol.type.NoVal;
 import baton.protocol.type.Release;
+import java.time.Instant;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
@@ -46,15 +47,17 @@ final class JobShape {
   private final Job job;
   private final JobRequest request;
   private final Release release;
+  private final Instant now;
   private final LargestNodes largestNodes;
   private final boolean pending;
   private final boolean completing;
   private final List<NodeAllocation> shares;
 
-  JobShape(ClusterState state, Job job, Release release, LargestNodes largestNodes) {
+  JobShape(ClusterState state, Job job, Requester requester, LargestNodes largestNodes) {
     this.state = state;
     this.job = job;
-    this.release = release;
+    this.release = requester.release();
+    this.now = requester.now();
     this.largestNodes = largestNodes;
     Partition tried = state.partitions().get(job.partition()).orElse(null);
     this.request = GpuDefaults.in(state.config(), tried, job.request());
@@ -167,7 +170,7 @@ final class JobShape {
     boolean deferred =
         request.priorityAsked() == 0
             && request.beginTime() != null
-            && (held || request.beginTime().isAfter(state.facts().now()));
+            && (held || request.beginTime().isAfter(now));
     return pending
         && ((held && job.eligibleTime() == null)
             || deferred

@@ -73,7 +73,7 @@ public final class JobView {
     view.texts(info);
     view.paths(info);
     view.demands(info);
-    new JobShape(state, job, requester.release(), largestNodes).fill(info);
+    new JobShape(state, job, requester, largestNodes).fill(info);
     if (requester.detail()) {
       info.jobResources(
           JobHoldings.used(state, job, JobHoldings.of(state, job, requester.release())));

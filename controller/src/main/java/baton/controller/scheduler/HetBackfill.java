@@ -140,10 +140,8 @@ final class HetBackfill {
 
   /** The limit that the components would together exceed on idle nodes; null for none. */
   private JobReason likelyLimit(HetPlacement.Attempt answer) {
-    return limits.refusalTogether(
-        answer.components().stream()
-            .flatMap(job -> limits.prospect(job, run.partitionsOf(job).get(0)).stream())
-            .toList());
+    HetPlacement.Chooser onIdleNodes = (job, where) -> limits.prospect(job, where).orElse(null);
+    return limits.refusalTogether(asStarts(run.places(answer.components(), onIdleNodes)));
   }
 
   private List<Demand> demands(HetPlacement.Attempt answer) {

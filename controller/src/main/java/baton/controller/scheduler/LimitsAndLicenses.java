@@ -99,8 +99,8 @@ final class LimitsAndLicenses {
   }
 
   /** What a job would get of an idle partition. */
-  Optional<StartLimits.Start> prospect(Job job, Partition partition) {
-    return idle.of(job, partition).map(nodes -> new StartLimits.Start(job, partition, nodes));
+  Optional<Allocation> prospect(Job job, Partition partition) {
+    return idle.of(job, partition);
   }
 
   /** Why jobs may not start together; null if they may. Counts none as started. */

@@ -13,12 +13,13 @@ import baton.controller.model.Partition;
 import baton.controller.model.PartitionName;
 import baton.protocol.error.SlurmError;
 import baton.protocol.type.JobId;
+import baton.protocol.type.NoVal;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Jobs that do not fit a partition as they stand, and that slurmctld starts all the same. */
 final class PartitionFitTest {
@@ -71,12 +72,12 @@ final class PartitionFitTest {
   }
 
   @ParameterizedTest
-  @CsvSource({"22.05, 2", "24.11, 2", "26.05, 0"})
-  void aSingleTaskGetsMinNodesUnlessTasksLimitNodes(String release, long nodesWithCpus) {
+  @ValueSource(strings = {"22.05", "24.11"})
+  void aSingleTaskGetsMinNodesBefore2605(String release) {
     cluster.configure(config -> config.release(release));
     Job job = scheduled(Fixture.batch().taskCount(1), "wide");
     assertEquals(
-        nodesWithCpus,
+        2,
         job.allocation().stream()
             .flatMap(given -> given.nodes().stream())
             .filter(node -> node.cpuCount() > 0)
@@ -92,6 +93,8 @@ final class PartitionFitTest {
     cluster.configure(config -> config.release("26.05"));
     assertEquals(Reply.rejected(SlurmError.ESLURM_BAD_TASK_COUNT), cluster.submit(job.build()));
     cluster.accepted(job.taskCount(2));
+    JobRequest derived = job.taskCount(NoVal.NO_VAL).tasksPerNode(1).build();
+    assertEquals(Reply.rejected(SlurmError.ESLURM_BAD_TASK_COUNT), cluster.submit(derived));
   }
 
   @Test

@@ -91,7 +91,7 @@ public final class Submission {
             != NoVal.NO_VAL;
     JobRequest open =
         Defaults.completed(change, caller, standing.request(), choice.names(), hasTasks);
-    if (hasTasks && RequestedNodeCounts.exceedTasks(change, open, standing.qos())) {
+    if (RequestedNodeCounts.exceedTasks(change, open, standing.qos())) {
       return Reply.rejected(SlurmError.ESLURM_BAD_TASK_COUNT);
     }
     open = RequestedNodeCounts.raised(change, open, standing.qos());

@@ -3,6 +3,7 @@ package baton.controller.rules.limit;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import baton.controller.apply.Fixture;
+import baton.controller.command.JobStart;
 import baton.controller.command.SubmitHetJob;
 import baton.controller.command.SubmitJob;
 import baton.controller.model.Job;
@@ -13,6 +14,9 @@ import baton.controller.model.PartitionName;
 import baton.controller.model.accounting.QosId;
 import baton.controller.model.accounting.TresAmounts;
 import baton.controller.rpc.job.StartNow;
+import baton.controller.scheduler.Budget;
+import baton.controller.scheduler.Plan;
+import baton.controller.scheduler.Scheduler;
 import baton.protocol.type.JobId;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -151,5 +155,20 @@ final class AlternativesTest {
   void aWholeNodeMeetsTheMinimumOfAComponentsFirstPartition() {
     limited.partitionQos(qos -> qos.minTresPerJob(TresAmounts.of("1=3")));
     assertEquals(PartitionName.of("main"), startedInMainOrFree(Fixture.batch().shareMode(0)));
+  }
+
+  @Test
+  void componentsThatTogetherExceedANodeLimitBlockNoPartition() {
+    JobRequest.Builder half = Fixture.batch().minCpus(2).timeLimitMinutes(10);
+    limited.alice(alice -> alice.groupTres(TresAmounts.of("4=1")));
+    cluster.accepted(half);
+    cluster.schedule();
+    JobRequest node = Fixture.batch().minCpus(4).build();
+    SubmitJob one =
+        SubmitJob.builder().time(cluster.now()).caller(Fixture.ALICE).request(node).build();
+    cluster.apply(SubmitHetJob.builder().time(cluster.now()).components(List.of(one, one)).build());
+    JobId later = cluster.accepted(half);
+    Plan inOrder = Scheduler.quickPlan(cluster.state(), cluster.now(), Budget.unlimited());
+    assertEquals(List.of(later), inOrder.starts().stream().map(JobStart::jobId).toList());
   }
 }
