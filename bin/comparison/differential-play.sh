@@ -171,7 +171,8 @@ until_seen() {
   # shellcheck disable=SC2016  # expanded by the inner shell
   in_login 'round=0
     until '"$condition"'; do
-      [ $round -lt 100 ] || { echo "not seen: $*, but:"; look -t all -o "%i %T %r"; }
+      [ $round -lt 3000 ] || exit
+      [ $round != 100 ] || { echo "not seen: $*, but:"; look -t all -o "%i %T %r"; }
       round=$((round + 1))
       sleep 0.2
     done' "${1% *}" "${1##* }"

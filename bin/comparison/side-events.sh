@@ -79,11 +79,11 @@ event_slurmdbd() {
     # As a program, `cluster` becomes slurmdbd and keeps its process id.
     cluster=$bin/lib/cluster start_slurmdbd
     echo "$slurmdbd" >"$dir/run/slurmdbd.pid"
-    [ ! -e "$dir/run/controller.pid" ] || within 60 is_connected || die "${controller##*/} does not reconnect to slurmdbd"
+    [ ! -e "$dir/run/controller.pid" ] || within 90 has_sent_records || die "${controller##*/} does not reconnect to slurmdbd"
   fi
 }
 
-is_connected() { [[ $(as_root sacctmgr -n -P show cluster format=ControlPort) = 6817 ]]; }
+has_sent_records() { [[ $(as_root sdiag) = *'DBD Agent queue size: 0'* ]]; }
 
 event_database() {
   mariadb --no-defaults --socket="$dir/mysql/socket" -e "SET GLOBAL read_only = ('$1' = 'read-only')"

@@ -23,7 +23,7 @@ public record Difference(Played played, List<String> expected, List<String> actu
     return new Difference(expected, onlyExpected, onlyActual);
   }
 
-  boolean isNone() {
+  public boolean isNone() {
     return expected.isEmpty() && actual.isEmpty();
   }
 

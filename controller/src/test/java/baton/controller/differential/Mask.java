@@ -18,6 +18,8 @@ import java.util.regex.Pattern;
 public final class Mask {
   private record Rule(Pattern pattern, String replacement) {}
 
+  private static final Rule ELAPSED = rule("(?<!ExitCode=)\\b[0-4]:\\d\\d\\b", "0:SS");
+
   private static final List<Rule> RULES =
       List.of(
           rule("\\bdiffer[ea]\\d{3,8}\\b", "CLUSTER"),
@@ -33,7 +35,7 @@ public final class Mask {
           rule("\\b[A-Z][a-z]{2} [A-Z][a-z]{2} [ \\d]\\d \\d\\d:\\d\\d:\\d\\d 20\\d\\d\\b", "DATE"),
           rule("\\b1[6-9]\\d{8}\\b", "EPOCH"),
           rule("(?<=RunTime=)\\S+", "PASSED"),
-          rule("(?<!ExitCode=)\\b[0-4]:\\d\\d\\b", "0:SS"),
+          ELAPSED,
           // A job that expands another has what is left of the other's hour.
           rule("(?<=TimeLimit=)00:5[5-9]:00", "00:5M:00"),
           // Set when a scheduler first looks at the job, sooner or later.
@@ -72,7 +74,13 @@ public final class Mask {
   private static final Pattern JOB_ID =
       Pattern.compile("(?<![A-Za-z0-9])7(\\d{3}|0\\d{4})(?![A-Za-z0-9])");
 
+  /** Leaves four-digit numbers alone, such as priorities. */
+  private static final Pattern LONG_JOB_ID =
+      Pattern.compile("(?<![A-Za-z0-9])70\\d{4}(?![A-Za-z0-9])");
+
   private final Map<String, String> namesById = new HashMap<>();
+  private final List<Rule> rules;
+  private final Pattern jobId;
   private final String kernel;
 
   /**
@@ -80,16 +88,26 @@ public final class Mask {
    * @param kernel of the machine, as slurmd tells it; empty if it is masked already
    */
   Mask(List<String> jobIds, String kernel) {
+    this(RULES, JOB_ID, kernel);
     for (int i = 0; i < jobIds.size(); i++) {
       // Four characters, as the id itself.
       namesById.putIfAbsent(jobIds.get(i), String.format("j#%02d", i + 1));
     }
+  }
+
+  private Mask(List<Rule> rules, Pattern jobId, String kernel) {
+    this.rules = rules;
+    this.jobId = jobId;
     this.kernel = kernel;
   }
 
-  /** Writes job ids as a session does: {@code {label}}. */
+  /**
+   * For random sessions: writes job ids as {@code {label}}. These sessions print no elapsed times,
+   * so an exit code such as 0:15 stays.
+   */
   public static Mask withLabels(Map<String, String> idsByLabel) {
-    Mask mask = new Mask(List.of(), "");
+    Mask mask =
+        new Mask(RULES.stream().filter(rule -> !rule.equals(ELAPSED)).toList(), LONG_JOB_ID, "");
     idsByLabel.forEach((label, id) -> mask.namesById.put(id, "{" + label + "}"));
     return mask;
   }
@@ -109,12 +127,10 @@ public final class Mask {
   /** Masks all that a command printed to one stream. */
   String apply(String text) {
     String masked = kernel.isEmpty() ? text : text.replace(kernel, "KERNEL");
-    for (Rule rule : RULES) {
+    for (Rule rule : rules) {
       masked = rule.pattern().matcher(masked).replaceAll(rule.replacement());
     }
-    return JOB_ID
-        .matcher(masked)
-        .replaceAll(match -> Matcher.quoteReplacement(name(match.group())));
+    return jobId.matcher(masked).replaceAll(match -> Matcher.quoteReplacement(name(match.group())));
   }
 
   /** Tasks of an array have ids that nobody was told. */

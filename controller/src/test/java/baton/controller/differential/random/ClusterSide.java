@@ -78,7 +78,9 @@ final class ClusterSide implements Side, AutoCloseable {
     if (output.status() == 0 && accepted.find()) {
       step.label().ifPresent(label -> jobIds.put(label, accepted.group(1)));
     }
-    return Mask.withLabels(jobIds).lines(output.out(), output.err(), output.status());
+    List<String> lines = Mask.withLabels(jobIds).lines(output.out(), output.err(), output.status());
+    // scancel asks for each job in its own thread.
+    return step.program().equals("scancel") ? lines.stream().sorted().toList() : lines;
   }
 
   @Override
@@ -116,7 +118,8 @@ final class ClusterSide implements Side, AutoCloseable {
 
   private void script(List<String> input, String... arguments) throws IOException {
     String side = options.top().resolve("bin/comparison/side").toString();
-    List<String> command = new ArrayList<>(List.of("timeout", SCRIPT_TIMEOUT_SECONDS, side));
+    List<String> command =
+        new ArrayList<>(List.of("timeout", "--foreground", SCRIPT_TIMEOUT_SECONDS, side));
     command.addAll(List.of(arguments));
     // Not a pipe: the daemons that the script starts would keep it open.
     Path log = Files.createTempFile("side", ".log");
@@ -132,6 +135,7 @@ final class ClusterSide implements Side, AutoCloseable {
         }
       }
       if (process.onExit().join().exitValue() != 0) {
+        runningSite = Optional.empty();
         throw new IOException(String.join(" ", arguments) + ": " + Files.readString(log).strip());
       }
     } finally {

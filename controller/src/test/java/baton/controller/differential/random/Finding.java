@@ -29,9 +29,10 @@ record Finding(Session session, List<String> expected, List<String> actual) {
 
   /** Whether a replay shows this difference again, or at least a part of it. */
   boolean recursIn(Finding other) {
-    return kind().equals(other.kind())
-        || !Collections.disjoint(expected, other.expected)
-        || !Collections.disjoint(actual, other.actual);
+    return session.last().equals(other.session.last())
+        && (kind().equals(other.kind())
+            || !Collections.disjoint(expected, other.expected)
+            || !Collections.disjoint(actual, other.actual));
   }
 
   /** The labels of the jobs that the differing fields name. */

@@ -23,6 +23,10 @@ final class Judge {
     List<String> secondOutput = List.of();
     for (Session guess : Shrinker.guesses(finding)) {
       Player.Result result = player.apply(guess, Player.Pace.CAREFUL);
+      if (result.findings().stream().anyMatch(finding::recursIn)) {
+        // Twice in a row: with several guesses, one recurrence is too likely by chance.
+        result = player.apply(guess, Player.Pace.CAREFUL);
+      }
       Optional<Finding> again = result.findings().stream().filter(finding::recursIn).findFirst();
       if (again.isPresent()) {
         return new Judgement(Verdict.DIFFERENCE, shrink(again.get()));

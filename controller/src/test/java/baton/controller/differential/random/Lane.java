@@ -3,6 +3,8 @@ package baton.controller.differential.random;
 import baton.controller.differential.AcceptedDifferences;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.util.ArrayDeque;
+import java.util.Queue;
 import java.util.concurrent.Executor;
 import java.util.function.BooleanSupplier;
 
@@ -27,12 +29,16 @@ final class Lane implements AutoCloseable {
   boolean play(String name, Session session, Player.Pace pace, BooleanSupplier mayShrink)
       throws IOException {
     Judge judge = new Judge(this::replay, mayShrink);
+    Queue<Finding> unjudged = new ArrayDeque<>();
     try {
-      for (Finding finding : report.played(player.play(session, pace))) {
+      unjudged.addAll(report.played(player.play(session, pace)));
+      for (; !unjudged.isEmpty(); unjudged.remove()) {
+        Finding finding = unjudged.element();
         report.judged(name + "-" + finding.session().steps().size(), finding, judge.judge(finding));
       }
       return true;
     } catch (UncheckedIOException e) {
+      unjudged.forEach(report::forget);
       report.failed(name, session, e.getCause());
       close();
       return false;

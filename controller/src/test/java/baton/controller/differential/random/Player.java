@@ -6,12 +6,16 @@ import baton.controller.differential.Played;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.Executor;
 import java.util.function.IntConsumer;
+import java.util.function.Predicate;
 
 /**
  * Plays sessions to two sides in lockstep.
@@ -127,7 +131,7 @@ final class Player {
     Step step = played.last();
     Optional<Finding> finding = compare(played, run(step));
     for (int millis :
-        step.program().startsWith("sacct") ? ACCOUNTING_POLL_MILLIS : QUERY_POLL_MILLIS) {
+        step.program().matches("sacct.*|sreport") ? ACCOUNTING_POLL_MILLIS : QUERY_POLL_MILLIS) {
       if (finding.isPresent()) {
         sleepMillis.accept(millis);
         finding = compare(played, run(step));
@@ -161,21 +165,35 @@ final class Player {
 
   private Optional<Finding> compare(Session played, Outputs outputs) {
     String command = played.last().unlabelled();
+    List<String> theirs = Fields.of(outputs.expected());
+    List<String> ours = Fields.of(outputs.actual());
+    if (theirs.equals(ours)) {
+      return Optional.empty();
+    }
     Difference difference =
         Difference.between(
-            new Played("", command, Fields.of(outputs.expected())),
-            new Played("", command, Fields.of(outputs.actual())));
-    List<String> theirs = unlisted(played, difference.expected());
-    List<String> ours = unlisted(played, difference.actual());
-    return theirs.isEmpty() && ours.isEmpty()
+            new Played("", command, unlisted(played, theirs)),
+            new Played("", command, unlisted(played, ours)));
+    return difference.isNone()
         ? Optional.empty()
-        : Optional.of(new Finding(played, theirs, ours));
+        : Optional.of(new Finding(played, difference.expected(), difference.actual()));
   }
 
   private List<String> unlisted(Session played, List<String> fields) {
-    return fields.stream()
-        .filter(field -> !accepted.acceptsAfter(played.linesAbout(Step.jobsIn(field)), field))
-        .toList();
+    Map<Set<String>, List<String>> contexts = new HashMap<>();
+    Predicate<String> isListed =
+        field ->
+            accepted.acceptsAfter(
+                contexts.computeIfAbsent(jobsOf(field, played), played::linesAbout), field);
+    return fields.stream().filter(isListed.negate()).toList();
+  }
+
+  /** A message, or the record of an array task, belongs to the job of its command. */
+  private static Set<String> jobsOf(String field, Session played) {
+    Set<String> named = Step.jobsIn(field);
+    return named.isEmpty()
+        ? played.last().label().map(Set::of).orElse(played.last().jobs())
+        : named;
   }
 
   private Outputs run(Step step) {

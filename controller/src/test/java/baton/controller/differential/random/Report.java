@@ -67,9 +67,13 @@ final class Report {
     if (judgement.verdict() == Verdict.DIFFERENCE) {
       out.println(file + "\n  " + String.join("\n  ", comments));
     } else {
-      // A real difference of the same kind must still be reported.
-      commandsUntilKind.remove(first.kind());
+      forget(first);
     }
+  }
+
+  /** Lets a later finding of the same kind be judged. */
+  synchronized void forget(Finding unconfirmed) {
+    commandsUntilKind.remove(unconfirmed.kind());
   }
 
   synchronized void failed(String name, Session session, IOException cause) throws IOException {
@@ -82,14 +86,14 @@ final class Report {
     int differences = count(Verdict.DIFFERENCE);
     out.printf(
         Locale.ROOT,
-        "%d s: %d commands and %d replayed (%.1f a second), %d differences%s, %d repeats, %d intermittent, %d chance, %d sessions failed%n",
+        "%d s: %d commands and %d replayed (%.1f a second), %d differences and %d repeats%s, %d intermittent, %d chance, %d sessions failed%n",
         elapsed.toSeconds(),
         commands,
         replayedCommands,
         (commands + replayedCommands) / (double) Math.max(1, elapsed.toSeconds()),
         differences,
-        differences == 0 ? "" : " (one in " + commands / differences + ")",
         repeats,
+        differences == 0 ? "" : " (one in " + commands / (differences + repeats) + ")",
         count(Verdict.INTERMITTENT),
         count(Verdict.CHANCE),
         failures);

@@ -22,7 +22,7 @@ record Session(List<String> site, List<Step> steps) {
         site.add(line);
       } else if (line.matches("|#.*|settle") || line.equals(CREATE_ACCOUNTS.text())) {
         continue;
-      } else if (line.matches("([a-z]+ = )?(root|alice|bob|coordinator|operator|event) .+")) {
+      } else if (line.matches("([a-z]+ = )?(root|slurm|alice|bob|coordinator|operator|event) .+")) {
         steps.add(new Step(line));
       } else {
         throw new IllegalArgumentException("not a line of a random session: " + line);

@@ -16,6 +16,8 @@ import java.util.concurrent.TimeUnit;
 final class UserShell implements AutoCloseable {
   private static final int TIMEOUT_SECONDS = 45;
 
+  private static final String KILLED = "137";
+
   /** What a command printed, and its exit code. */
   record Output(String out, String err, int status) {}
 
@@ -34,7 +36,7 @@ final class UserShell implements AutoCloseable {
     this.err = Path.of(captures + ".err");
   }
 
-  /** Kills a command that hangs; its exit code then shows that. */
+  /** Kills a command that hangs, and throws. */
   Output run(String command) throws IOException {
     String quoted = command.replace("'", "'\\''");
     Writer input = shell.outputWriter(StandardCharsets.UTF_8);
@@ -46,8 +48,8 @@ final class UserShell implements AutoCloseable {
             CompletableFuture.delayedExecutor(TIMEOUT_SECONDS, TimeUnit.SECONDS));
     String status = shell.inputReader(StandardCharsets.UTF_8).readLine();
     watchdog.cancel(false);
-    if (status == null) {
-      throw new IOException("the shell ended during: " + command);
+    if (status == null || status.equals(KILLED)) {
+      throw new IOException("hung or was killed, with output in " + out + ": " + command);
     }
     return new Output(read(out), read(err), Integer.parseInt(status));
   }
