@@ -156,6 +156,21 @@ class EndToEndIT {
     outcome.assertDone();
   }
 
+  @Test
+  @Order(9)
+  void whatRandomSessionsFoundStaysFixed() throws Exception {
+    String kept = "bin/comparison/sessions/random/";
+    run(
+        20,
+        "bin/differential",
+        "--random",
+        "--no-shrink",
+        "--lanes",
+        "1",
+        kept + "changes.session",
+        kept + "states.session");
+  }
+
   private static Outcome differential(List<String> topics) throws Exception {
     List<String> words = new ArrayList<>(List.of("bin/differential", "--lanes", "4"));
     words.addAll(topics);
