@@ -28,6 +28,7 @@ import baton.controller.model.Partition;
 import baton.controller.model.flag.NodeFlag;
 import baton.controller.rules.node.DynamicNodes;
 import baton.controller.rules.node.NodeLifecycle;
+import baton.protocol.error.SlurmError;
 import baton.protocol.type.JobId;
 import baton.protocol.type.NoVal;
 import baton.protocol.type.Uid;
@@ -44,6 +45,11 @@ final class Configuration {
   private Configuration() {}
 
   static Reply configure(Change change, Configure asked) {
+    if (OutdatedConf.lacksBusyMachine(change, asked)) {
+      return new Reply.Rejected(
+          SlurmError.SLURM_ERROR,
+          "it is outdated and lacks a node that runs a job. Check this host's agent");
+    }
     ClusterConfig before = change.config();
     ClusterConfig config = before;
     if (!OutdatedConf.is(change, asked)) {

@@ -4,6 +4,11 @@ import baton.controller.apply.change.Change;
 import baton.controller.apply.change.ClusterRule;
 import baton.controller.command.Configure;
 import baton.controller.model.ClusterFacts;
+import baton.controller.model.NodeName;
+import baton.controller.model.machine.ConfSource;
+import baton.controller.model.machine.MachineName;
+import baton.controller.model.machine.MachineRole;
+import baton.controller.model.machine.Machines;
 import baton.controller.rules.partition.MissingInUse;
 import java.util.ArrayList;
 import java.util.List;
@@ -11,7 +16,8 @@ import java.util.List;
 /**
  * Which slurm.conf a start leaves alone. slurmctld takes any, as all of its hosts share one file.
  * Here each controller has its own, and the first to lead may have an outdated copy: its jobs must
- * not pay for that. A reconfiguration takes any slurm.conf, for somebody asked for it.
+ * not pay for that. A reconfiguration takes any slurm.conf that the site writes, for somebody asked
+ * for it.
  */
 final class OutdatedConf {
   /** More than anybody would restore by accident. */
@@ -33,6 +39,24 @@ final class OutdatedConf {
             && command.digest() != null
             && facts.replacedConfs().contains(command.digest());
     return wasReplaced || !MissingInUse.of(change.before(), command.config()).isEmpty();
+  }
+
+  /**
+   * Whether a reload brings a file that an agent wrote before a busy node joined. A former leader
+   * can send one after a pause, and so can any controller whose agent is down.
+   */
+  static boolean lacksBusyMachine(Change change, Configure command) {
+    Machines machines = change.before().machines();
+    if (command.start()
+        || machines.settings().source() != ConfSource.GROUP
+        || !change.follows(ClusterRule.RELOADS_KEEP_BUSY_MACHINES)) {
+      return false;
+    }
+    return MissingInUse.of(change.before(), command.config()).nodes().stream()
+        .map(NodeName::value)
+        .filter(MachineName::isLegal)
+        .flatMap(name -> machines.get(MachineName.of(name)).stream())
+        .anyMatch(machine -> Machines.isMember(machine) && machine.roles().has(MachineRole.NODE));
   }
 
   /** Notes which slurm.conf is in force from now on. */

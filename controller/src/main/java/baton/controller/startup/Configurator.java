@@ -37,6 +37,7 @@ import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -354,6 +355,15 @@ public final class Configurator implements StateFollower<ClusterState, Delta> {
         LOG.error(
             "slurm.conf cannot be applied: it exceeds 16 MiB with each partition's node"
                 + " list expanded. Define fewer or smaller partitions");
+      }
+      if (outcome instanceof CommitOutcome.Committed<Reply> committed
+          && committed.reply() instanceof Reply.Rejected rejected
+          && command instanceof Configure configure
+          && !configure.start()) {
+        LOG.error(
+            "slurm.conf was not applied: {}",
+            Objects.requireNonNullElse(rejected.text(), rejected.error()));
+        return false;
       }
       return outcome instanceof CommitOutcome.Committed<Reply>;
     } catch (InterruptedException e) {
