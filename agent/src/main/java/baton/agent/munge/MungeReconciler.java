@@ -156,6 +156,8 @@ public final class MungeReconciler implements Reconciler {
     long generation = wanted.generation();
     if (isInPlace(generation)) {
       if (wanted.step() == KeyStep.SETTLED) {
+        // A restore may have cancelled a rotation. The next one reuses its generation.
+        given.clear();
         removeRelay();
       }
       return true;
