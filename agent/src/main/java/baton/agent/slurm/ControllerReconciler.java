@@ -32,6 +32,7 @@ import java.net.URL;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -47,6 +48,7 @@ public final class ControllerReconciler implements Reconciler {
   public static final int PORT = 6900;
 
   private static final String HTTP = "127.0.0.1:8080";
+  private static final Duration RELOAD_RETRY = Duration.ofSeconds(15);
   private static final String HEAD = "# Written by Baton's agent.";
   private static final int READY_MILLIS = 3000;
 
@@ -56,6 +58,8 @@ public final class ControllerReconciler implements Reconciler {
   private final Supplier<List<String>> controllers;
   private final LostGroups lost;
   private String read;
+  private String lastReloaded = "";
+  private long lastReloadNanos;
 
   /** The name of the member here that the group has removed; empty for none. */
   private String removed = "";
@@ -83,7 +87,10 @@ public final class ControllerReconciler implements Reconciler {
     return "controller";
   }
 
-  /** The slurm.conf that the controller here was told to read, while it leads; else null. */
+  /**
+   * The slurm.conf that the controller here was told to read, while it leads; else null. Only
+   * controllers of earlier versions use it.
+   */
   public String confInForce() {
     return read;
   }
@@ -138,6 +145,16 @@ public final class ControllerReconciler implements Reconciler {
     return run(roster, memberFile, mayJoin);
   }
 
+  /** A large cluster needs more than one round for a reload. */
+  private void reload(Daemon controller, String digest) throws IOException {
+    long now = System.nanoTime();
+    if (!digest.equals(lastReloaded) || now - lastReloadNanos > RELOAD_RETRY.toNanos()) {
+      controller.reload();
+      lastReloaded = digest;
+      lastReloadNanos = now;
+    }
+  }
+
   private List<MachineCheck> run(Roster roster, Path memberFile, Path mayJoin) throws IOException {
     Daemon controller = daemon(paths, baton);
     if (!controller.isRunning()) {
@@ -162,7 +179,7 @@ public final class ControllerReconciler implements Reconciler {
     String digest = confDigest.get();
     boolean isOutdated = !digest.isEmpty() && !digest.equals(roster.settings().confInForce());
     if (leads && isOutdated && member().filter(ControllerReconciler::isListening).isPresent()) {
-      controller.reload();
+      reload(controller, digest);
       read = digest;
     }
     return List.of(

@@ -45,10 +45,9 @@ final class Configuration {
   private Configuration() {}
 
   static Reply configure(Change change, Configure asked) {
-    if (OutdatedConf.lacksBusyMachine(change, asked)) {
+    if (OutdatedConf.lacksMachine(change, asked)) {
       return new Reply.Rejected(
-          SlurmError.SLURM_ERROR,
-          "it is outdated and lacks a node that runs a job. Check this host's agent");
+          SlurmError.SLURM_ERROR, "it is outdated and lacks a node. Check this host's agent");
     }
     ClusterConfig before = change.config();
     ClusterConfig config = before;

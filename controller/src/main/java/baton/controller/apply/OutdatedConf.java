@@ -4,14 +4,16 @@ import baton.controller.apply.change.Change;
 import baton.controller.apply.change.ClusterRule;
 import baton.controller.command.Configure;
 import baton.controller.model.ClusterFacts;
+import baton.controller.model.NodeDefinition;
 import baton.controller.model.NodeName;
 import baton.controller.model.machine.ConfSource;
-import baton.controller.model.machine.MachineName;
 import baton.controller.model.machine.MachineRole;
 import baton.controller.model.machine.Machines;
 import baton.controller.rules.partition.MissingInUse;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
+import java.util.stream.Collectors;
 
 /**
  * Which slurm.conf a start leaves alone. slurmctld takes any, as all of its hosts share one file.
@@ -42,21 +44,23 @@ final class OutdatedConf {
   }
 
   /**
-   * Whether a reload brings a file that an agent wrote before a busy node joined. A former leader
-   * can send one after a pause, and so can any controller whose agent is down.
+   * Whether a reload brings a file that an agent wrote before a node joined. A former leader can
+   * send one after a pause, and so can any controller whose agent is down.
    */
-  static boolean lacksBusyMachine(Change change, Configure command) {
+  static boolean lacksMachine(Change change, Configure command) {
     Machines machines = change.before().machines();
     if (command.start()
         || machines.settings().source() != ConfSource.GROUP
-        || !change.follows(ClusterRule.RELOADS_KEEP_BUSY_MACHINES)) {
+        || !change.follows(ClusterRule.RELOADS_KEEP_MACHINES)) {
       return false;
     }
-    return MissingInUse.of(change.before(), command.config()).nodes().stream()
-        .map(NodeName::value)
-        .filter(MachineName::isLegal)
-        .flatMap(name -> machines.get(MachineName.of(name)).stream())
-        .anyMatch(machine -> Machines.isMember(machine) && machine.roles().has(MachineRole.NODE));
+    Set<NodeName> defined =
+        command.config().nodes().stream().map(NodeDefinition::name).collect(Collectors.toSet());
+    return machines.members().stream()
+        .filter(machine -> machine.roles().has(MachineRole.NODE))
+        .filter(machine -> machine.facts() != null && !machine.facts().isEmpty())
+        .map(machine -> NodeName.of(machine.name().value()))
+        .anyMatch(name -> !defined.contains(name) && change.node(name) != null);
   }
 
   /** Notes which slurm.conf is in force from now on. */

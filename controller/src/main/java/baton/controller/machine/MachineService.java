@@ -370,10 +370,6 @@ public final class MachineService implements MachineHost {
         return ControlReplies.refused(refusal.get());
       }
     }
-    if (report.confInForce() != null
-        && !report.confInForce().equals(machines().settings().confInForce())) {
-      commits.submit(MachineSettingsRequest.confInForce(report.confInForce(), log));
-    }
     return with(orders.to(known.get(), report, request), MachineWire.AUTHORITY, group.authority());
   }
 

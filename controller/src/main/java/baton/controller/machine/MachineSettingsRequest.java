@@ -157,8 +157,4 @@ final class MachineSettingsRequest {
     }
     return wished;
   }
-
-  static SetMachines confInForce(String digest, ClusterLog log) {
-    return SetMachines.builder().time(log.now()).confInForce(digest).build();
-  }
 }

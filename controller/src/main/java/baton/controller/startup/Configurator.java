@@ -5,6 +5,7 @@ import baton.controller.apply.change.Reply;
 import baton.controller.command.ChangeOwnership;
 import baton.controller.command.Command;
 import baton.controller.command.Configure;
+import baton.controller.command.SetMachines;
 import baton.controller.conf.KnownMembers;
 import baton.controller.dispatch.node.NodeChannel;
 import baton.controller.dispatch.node.NodeTargets;
@@ -263,10 +264,12 @@ public final class Configurator implements StateFollower<ClusterState, Delta> {
     return CompletableFuture.supplyAsync(
         () -> {
           try {
+            String digest = configuration.digest();
             configuration.reload();
             if (!commit(fromFiles(false).toBuilder().byAgent(byAgent).build(), true)) {
               return SlurmError.SLURM_ERROR;
             }
+            recordForAgents(digest);
             tellNodes(byAgent);
             return SlurmError.SLURM_SUCCESS;
           } catch (StartRefused e) {
@@ -275,6 +278,13 @@ public final class Configurator implements StateFollower<ClusterState, Delta> {
           }
         },
         background);
+  }
+
+  /** The leader's agent reloads until this is the digest of its own file. */
+  private void recordForAgents(String digest) {
+    if (log.state().machines().settings().source() == ConfSource.GROUP) {
+      commit(SetMachines.builder().time(log.now()).confInForce(digest).build(), true);
+    }
   }
 
   private boolean standBy() {

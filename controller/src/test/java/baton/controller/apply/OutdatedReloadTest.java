@@ -1,8 +1,8 @@
 package baton.controller.apply;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 
-import baton.controller.apply.change.Outcome;
 import baton.controller.apply.change.Reply;
 import baton.controller.command.Configure;
 import baton.controller.model.JobState;
@@ -17,34 +17,47 @@ import baton.protocol.type.Bytes;
 import baton.protocol.type.JobId;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
-/** A controller reloads a file from its agent that lacks n2, where a job runs. */
+/** A controller reloads a file from its agent that lacks n2. */
 final class OutdatedReloadTest {
+  private final Fixture cluster = Fixture.withNodes(2);
+
   @ParameterizedTest
-  @CsvSource({"NODE, true, true", "NODE, false, true", "LOGIN, true, false"})
-  void theJobSurvivesWhileItsMachineIsANode(MachineRole role, boolean byAgent, boolean survives) {
-    Fixture cluster = Fixture.withNodes(2);
+  @ValueSource(booleans = {true, false})
+  void aJobOnTheNodeSurvives(boolean byAgent) {
+    JobId id = cluster.accepted(Fixture.batch().requiredNodes("n2"));
+    cluster.schedule();
+
+    assertInstanceOf(Reply.Rejected.class, reload(MachineRole.NODE, byAgent));
+    assertEquals(JobState.RUNNING, cluster.job(id).state());
+  }
+
+  @ParameterizedTest
+  @CsvSource({"NODE, 2", "LOGIN, 1"})
+  void anIdleNodeStaysWhileItsMachineHasTheRole(MachineRole role, int nodes) {
+    reload(role, true);
+    assertEquals(nodes, cluster.state().nodes().size());
+  }
+
+  private Reply reload(MachineRole role, boolean byAgent) {
     Machine n2 =
         Machine.builder()
             .name(MachineName.of("n2"))
             .roles(MachineRoles.of(role))
+            .facts("CPUs=4")
             .identity(Bytes.of((byte) 2))
             .build();
     MachineSettings settings = MachineSettings.builder().source(ConfSource.GROUP).build();
     cluster.show(
         state -> state.toBuilder().machines(Machines.NONE.with(settings).with(n2)).build());
-    JobId id = cluster.accepted(Fixture.batch().requiredNodes("n2"));
-    cluster.schedule();
-
-    Outcome outcome =
-        cluster.apply(
+    return cluster
+        .apply(
             Configure.builder()
                 .time(cluster.now())
                 .config(Fixture.config(1))
                 .byAgent(byAgent)
-                .build());
-
-    assertEquals(survives, cluster.job(id).state() == JobState.RUNNING);
-    assertEquals(survives, outcome.reply() instanceof Reply.Rejected);
+                .build())
+        .reply();
   }
 }

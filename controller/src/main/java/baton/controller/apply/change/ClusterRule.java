@@ -26,8 +26,8 @@ public enum ClusterRule implements FormatRule {
    */
   STARTS_END_NO_JOBS(Format.V5),
 
-  /** Where agents write slurm.conf, a file is refused if it lacks a busy machine that is a node. */
-  RELOADS_KEEP_BUSY_MACHINES(Format.V5),
+  /** Where agents write slurm.conf, a file is refused if it lacks a machine that is a node. */
+  RELOADS_KEEP_MACHINES(Format.V5),
 
   /**
    * EpilogSlurmctld runs, once more if need be, for jobs that were imported while they ended; those
