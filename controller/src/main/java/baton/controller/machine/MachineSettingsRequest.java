@@ -44,6 +44,11 @@ final class MachineSettingsRequest {
     if (conf != null && conf.length() > LONGEST_CONF) {
       throw new IOException("--conf-lines must not exceed 32 KiB");
     }
+    ConfSource source = source(request.getOrDefault(MachineWire.SOURCE, "unchanged"));
+    if (source == ConfSource.GROUP && now.source() != source && now.confInForce() != null) {
+      // The site may have applied its own file since, so the leader's agent must reload.
+      command.confInForce("");
+    }
     // a cluster that got its agents later has its name only in the site's slurm.conf
     String unrecordedName = now.clusterName() == null ? log.state().config().clusterName() : null;
     command
@@ -51,7 +56,7 @@ final class MachineSettingsRequest {
         .meshPort((int) number(request, MachineWire.PORT))
         .slurmConf(conf)
         .allocatesMemory(request.containsKey(MachineWire.MEMORY))
-        .source(source(request.getOrDefault(MachineWire.SOURCE, "unchanged")))
+        .source(source)
         .secrets(secrets(request, now, vault));
     if (request.containsKey(MachineWire.K3S_VERSION)
         || request.containsKey(MachineWire.K3S_FOLLOWS)

@@ -682,4 +682,18 @@ final class MachineServiceTest {
     assertTrue(
         RestoredMachines.replacesSiteConf(generated, log.state().machines().members(), backup));
   }
+
+  @Test
+  void aReturnToGeneratedFilesNeedsAReload() throws IOException {
+    log.submit(
+            SetMachines.builder()
+                .time(clock.now())
+                .source(ConfSource.SITE)
+                .confInForce("old")
+                .build())
+        .toCompletableFuture()
+        .join();
+    assertDone(Map.of(ControlField.OPERATION, MachineWire.SET, MachineWire.SOURCE, "group"));
+    assertEquals("", log.state().machines().settings().confInForce());
+  }
 }
