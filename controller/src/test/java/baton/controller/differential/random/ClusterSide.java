@@ -98,13 +98,16 @@ final class ClusterSide implements Side, AutoCloseable {
     }
     UserShell shell = shell(step.user());
     UserShell.Output output = shell.run(command);
-    // From 24.11, slurmctld sometimes refuses an update because of a stale errno.
-    for (int i = 0;
-        i < STALE_ERRNO_RETRIES && output.err().contains("temporarily unavailable for job");
-        i++) {
+    for (int i = 0; i < STALE_ERRNO_RETRIES && isStaleErrno(step, output); i++) {
       output = shell.run(command);
     }
     return output;
+  }
+
+  /** From 24.11, slurmctld sometimes refuses an update because of a stale errno. */
+  private static boolean isStaleErrno(Step step, UserShell.Output output) {
+    return step.program().equals("scontrol")
+        && output.err().contains("Resource temporarily unavailable");
   }
 
   private UserShell shell(String user) throws IOException {
