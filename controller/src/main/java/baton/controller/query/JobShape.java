@@ -18,7 +18,6 @@ import baton.controller.rules.EmulatedRelease;
 import baton.controller.rules.SelectPlugin;
 import baton.controller.rules.fit.ImplicitNodes;
 import baton.controller.rules.fit.NodeCounts;
-import baton.controller.rules.gres.GpuDefaults;
 import baton.controller.rules.gres.GresText;
 import baton.controller.rules.job.JobLifecycle;
 import baton.controller.rules.job.TaskCount;
@@ -53,14 +52,18 @@ final class JobShape {
   private final boolean completing;
   private final List<NodeAllocation> shares;
 
-  JobShape(ClusterState state, Job job, Requester requester, LargestNodes largestNodes) {
+  JobShape(
+      ClusterState state,
+      Job job,
+      JobRequest request,
+      Requester requester,
+      LargestNodes largestNodes) {
     this.state = state;
     this.job = job;
     this.release = requester.release();
     this.now = requester.now();
     this.largestNodes = largestNodes;
-    Partition tried = state.partitions().get(job.partition()).orElse(null);
-    this.request = GpuDefaults.in(state.config(), tried, job.request());
+    this.request = request;
     this.pending = JobLifecycle.isPending(job);
     this.completing = JobFlag.COMPLETING.isIn(job.stateFlags());
     this.shares = job.allocation().isEmpty() ? List.of() : job.allocation().get(0).nodes();
@@ -200,7 +203,7 @@ final class JobShape {
 
   /**
    * None is told of a job that ran before. From 23.11 it is at least what is asked for, of a job
-   * for which nodes were never looked for.
+   * for which nodes were never looked for, or whose tasks do not fit on its most nodes.
    */
   private long mostNodes() {
     if (job.restartCount() > 0) {
@@ -215,7 +218,12 @@ final class JobShape {
             || (request.tasksPerCore() > 0
                 && request.tasksPerCore() != NoVal.INFINITE16
                 && request.tasksPerCore() != NoVal.NO_VAL16);
-    return Behaviour.UNTRIED_JOBS_HAVE_A_MOST.in(release) && isUntried() && !counted
+    boolean tooFew =
+        pending
+            && !request.overcommit()
+            && request.maxNodes() != 0
+            && request.maxNodes() < askedNodes();
+    return Behaviour.UNTRIED_JOBS_HAVE_A_MOST.in(release) && (tooFew || isUntried()) && !counted
         ? Math.max(askedNodes(), request.maxNodes())
         : request.maxNodes();
   }

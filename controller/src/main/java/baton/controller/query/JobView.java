@@ -10,15 +10,20 @@ import baton.controller.model.Partition;
 import baton.controller.model.PartitionName;
 import baton.controller.model.accounting.QosId;
 import baton.controller.model.flag.RequestFlag;
+import baton.controller.rules.EmulatedRelease;
 import baton.controller.rules.accounting.JobQos;
 import baton.controller.rules.fit.Constraints;
 import baton.controller.rules.fit.ImplicitNodes;
+import baton.controller.rules.fit.PartitionMemory;
 import baton.controller.rules.gres.GpuDefaults;
 import baton.controller.rules.job.HetGroups;
 import baton.controller.rules.job.JobArrays;
 import baton.controller.rules.job.JobLifecycle;
 import baton.controller.rules.job.MailAddress;
 import baton.controller.rules.node.NodeLists;
+import baton.controller.rules.partition.JobsPartition;
+import baton.controller.rules.partition.PartitionAdmission;
+import baton.controller.rules.partition.PartitionLimits;
 import baton.controller.rules.partition.ShownSharing;
 import baton.controller.rules.priority.Multifactor;
 import baton.protocol.message.JobInfo;
@@ -52,8 +57,35 @@ public final class JobView {
     this.state = state;
     this.job = job;
     this.partition = state.partitions().get(job.partition()).orElse(null);
-    this.request = GpuDefaults.in(state.config(), partition, job.request());
+    this.request = GpuDefaults.in(state.config(), partition, withAddedCpus(state, job));
     this.requester = requester;
+  }
+
+  /**
+   * The CPUs that MaxMemPerCPU adds are stored only at the start if a job has several partitions,
+   * or if its memory or the limit has changed. slurmctld shows those of the partition that it tried
+   * last.
+   */
+  private static JobRequest withAddedCpus(ClusterState state, Job job) {
+    JobRequest asked = job.request();
+    List<PartitionName> names = asked.partitions();
+    if (!JobLifecycle.isPending(job) || names.isEmpty()) {
+      return asked;
+    }
+    Partition last = state.partitions().get(names.get(names.size() - 1)).orElse(null);
+    JobRequest raised = last == null ? asked : PartitionMemory.in(state, last, asked);
+    if (raised.cpusPerTask() == asked.cpusPerTask()
+        && raised.minCpusPerNode() == asked.minCpusPerNode()) {
+      return asked;
+    }
+    PartitionAdmission.Denial denial =
+        new PartitionAdmission(state)
+            .denial(
+                PartitionAdmission.Candidate.of(state, job), JobsPartition.of(state, job, last));
+    boolean waitsForGroup =
+        Behaviour.JOBS_OUTSIDE_ALLOW_GROUPS_MAY_QUEUE.in(EmulatedRelease.of(state.config()))
+            && PartitionLimits.isOutsideAllowGroups(asked, last);
+    return denial == null || denial.isForOthers() || waitsForGroup ? raised : asked;
   }
 
   /** How a job looks to an asker. */
@@ -73,7 +105,7 @@ public final class JobView {
     view.texts(info);
     view.paths(info);
     view.demands(info);
-    new JobShape(state, job, requester, largestNodes).fill(info);
+    new JobShape(state, job, view.request, requester, largestNodes).fill(info);
     if (requester.detail()) {
       info.jobResources(
           JobHoldings.used(state, job, JobHoldings.of(state, job, requester.release())));

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import baton.controller.apply.Fixture;
 import baton.controller.fault.Failures;
 import baton.controller.model.Allocation;
 import baton.controller.model.ClusterConfig;
@@ -293,6 +294,33 @@ class AnswersTest {
     assertEquals(1, pending(held.maxNodes(3), 0).numNodes());
     assertEquals(2, pending(held, 1).numNodes());
     assertEquals(1, pending(held.beginTime(START.plusSeconds(60)), 1).numNodes());
+  }
+
+  @Test
+  void aJobWithTooFewNodesShowsThoseThatItsTasksNeed() {
+    JobInfo info = pending(request().maxNodes(1).taskCount(9).minCpus(9), 1);
+    assertEquals(2, info.numNodes());
+    assertEquals(2, info.maxNodes());
+  }
+
+  @Test
+  void memoryThatMaxMemPerCpuDividesIsCountedInFull() {
+    Fixture cluster = Fixture.withNodes(1);
+    cluster.configure(config -> config.maxMemoryMiB(500).maxMemoryPerCpu(true));
+    JobId id = cluster.accepted(Fixture.batch().memoryMiB(1000).memoryPerCpu(true));
+    JobInfo info = JobView.of(cluster.state(), cluster.job(id), asker(Release.V24_11, 0));
+    assertEquals(2, info.cpusPerTask());
+    assertEquals("cpu=1,mem=1000M,node=1,billing=1", info.tresRequested());
+  }
+
+  @Test
+  void aPendingJobShowsTheCpusThatANewMaxMemPerCpuAdds() {
+    Fixture cluster = Fixture.withNodes(1);
+    JobId id = cluster.accepted(Fixture.batch().memoryMiB(1000));
+    cluster.configure(config -> config.maxMemoryMiB(400).maxMemoryPerCpu(true));
+    JobInfo info = JobView.of(cluster.state(), cluster.job(id), asker(Release.V24_11, 0));
+    assertEquals(3, info.minCpusPerNode());
+    assertEquals("cpu=1,mem=1000M,node=1,billing=1", info.tresRequested());
   }
 
   private JobInfo pending(JobRequest.Builder request, long priority) {
