@@ -60,7 +60,7 @@ public enum ReservationRule implements FormatRule {
   /** An empty {@code Features=} clears the features; it was ignored. */
   RESERVED_FEATURES_ARE_CLEARED(Format.V5),
 
-  /** With a new StartTime, Duration=UNLIMITED lasts 136 years; it was 8,166. */
+  /** Once moved, extended or shortened, Duration=UNLIMITED lasts 136 years; it was 8,166. */
   MOVED_DURATIONS_HAVE_32_BITS(Format.V5),
 
   /** Duration+= and Duration-= also work on a reservation that was given an EndTime. */

@@ -15,6 +15,9 @@ import java.time.Instant;
 final class ChangedTimes {
   private static final long LATE_SECONDS = 60;
 
+  /** A duration above this is UNLIMITED, or what {@code Duration-=} has left of it. */
+  private static final long NEARLY_UNLIMITED_MINUTES = NoVal.INFINITE - Integer.MAX_VALUE / 60;
+
   private ChangedTimes() {}
 
   static SlurmError take(
@@ -31,12 +34,7 @@ final class ChangedTimes {
       next.start(wanted.start());
       long minutes = next.build().durationMinutes();
       if (minutes != NoVal.NO_VAL) {
-        // slurmctld counts the seconds in 32 bits, which makes UNLIMITED 136 years.
-        boolean wraps =
-            minutes == NoVal.INFINITE
-                && change.follows(ReservationRule.MOVED_DURATIONS_HAVE_32_BITS);
-        long seconds = wraps ? (60 * minutes) & NoVal.INFINITE : 60 * minutes;
-        next.end(wanted.start().plusSeconds(seconds));
+        next.end(wanted.start().plusSeconds(seconds(change, minutes)));
       }
     }
     if (wanted.end() != null) {
@@ -47,11 +45,19 @@ final class ChangedTimes {
     }
     if (wanted.durationMinutes() != NoVal.NO_VAL) {
       long minutes = minutes(length(change, next.build()), wanted.durationMinutes(), asked);
-      Instant end = next.build().start().plusSeconds(60 * minutes);
+      Instant end = next.build().start().plusSeconds(seconds(change, minutes));
       next.durationMinutes(minutes).end(end.isBefore(now) ? now : end);
     }
     Reservation changed = next.build();
     return changed.start().isBefore(changed.end()) ? null : SlurmError.ESLURM_INVALID_TIME_VALUE;
+  }
+
+  /** slurmctld counts the seconds in 32 bits, which makes UNLIMITED 136 years. */
+  private static long seconds(Change change, long minutes) {
+    boolean wraps =
+        minutes > NEARLY_UNLIMITED_MINUTES
+            && change.follows(ReservationRule.MOVED_DURATIONS_HAVE_32_BITS);
+    return wraps ? (60 * minutes) & NoVal.INFINITE : 60 * minutes;
   }
 
   /** In minutes. One that was given its end has no duration. */

@@ -233,4 +233,24 @@ final class StandingReservationsTest {
     assertNull(site.update(Reserving.changeOf("r").start(cluster.now())));
     assertEquals(cluster.now().plusSeconds((1L << 32) - 60), site.get("r").end());
   }
+
+  @Test
+  void aShortenedUnlimitedReservationEndsAsWithSlurmctld() {
+    site.make(wish("r").start(cluster.now().plusSeconds(600)).durationMinutes(NoVal.INFINITE));
+    assertNull(
+        site.update(
+            Reserving.changeOf("r").durationMinutes(10).flags(ReservationFlag.SHORTER.bit())));
+    assertEquals(site.get("r").start().plusSeconds((1L << 32) - 660), site.get("r").end());
+    assertNull(site.update(Reserving.changeOf("r").start(cluster.now())));
+    assertEquals(cluster.now().plusSeconds((1L << 32) - 660), site.get("r").end());
+  }
+
+  @Test
+  void extendingAnUnlimitedReservationDoesNotEndIt() {
+    site.make(wish("r").start(cluster.now()).durationMinutes(NoVal.INFINITE));
+    assertNull(
+        site.update(
+            Reserving.changeOf("r").durationMinutes(10).flags(ReservationFlag.LONGER.bit())));
+    assertTrue(site.get("r").end().isAfter(cluster.now().plusSeconds(Integer.MAX_VALUE)));
+  }
 }
