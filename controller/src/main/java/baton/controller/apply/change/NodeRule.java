@@ -73,6 +73,9 @@ public enum NodeRule implements FormatRule {
    */
   UPDATES_FOLLOW_THE_SHOWN_STATE(Format.V5),
 
+  /** A node in service still gets jobs after UNDRAIN; it had to register first. */
+  UNDRAIN_KEEPS_NODES_IN_SERVICE(Format.V5),
+
   /** A repeated reason keeps its time and user. A FAIL node keeps its reason when it returns. */
   REASONS_LAST_WITH_THEIR_STATE(Format.V5),
 

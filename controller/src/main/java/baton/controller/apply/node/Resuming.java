@@ -69,7 +69,13 @@ public final class Resuming {
     boolean endsFail =
         change.follows(NodeRule.UPDATES_FOLLOW_THE_SHOWN_STATE) && isIdle(change, node);
     long ended = endsFail ? DRAIN_OR_FAIL : NodeFlag.DRAIN.bit();
-    Node.Builder next = asked(change, node.toBuilder().flags(node.flags() & ~ended));
+    // Scripts undrain whole ranges, which must not stop the nodes that are in service.
+    boolean serves =
+        change.follows(NodeRule.UNDRAIN_KEEPS_NODES_IN_SERVICE) && NodeLifecycle.isAvailable(node);
+    Node.Builder next =
+        serves
+            ? node.toBuilder().lastResponse(change.now()).registrationOwed(true)
+            : asked(change, node.toBuilder().flags(node.flags() & ~ended));
     change.put((restartsIdleTime(change, node) ? next.lastBusy(change.now()) : next).build());
     return null;
   }

@@ -242,6 +242,27 @@ final class NodeStatesEndTest {
   }
 
   @Test
+  void undrainKeepsANodeInService() {
+    cluster.setNode(N1, NodeFlag.UNDRAIN.bit());
+    assertTrue(NodeLifecycle.isAvailable(node()));
+    assertTrue(node().registrationOwed());
+
+    cluster.show(state -> state.with(state.facts().toBuilder().format(Format.V4).build()));
+    cluster.setNode(N1, NodeFlag.UNDRAIN.bit());
+    assertFalse(NodeLifecycle.isAvailable(node()));
+  }
+
+  @Test
+  void aDrainedNodeMustRegisterAfterUndrain() {
+    cluster.setNode(N1, NodeFlag.DRAIN.bit());
+    cluster.setNode(N1, NodeFlag.UNDRAIN.bit());
+    cluster.setNode(N1, NodeFlag.UNDRAIN.bit());
+    assertFalse(NodeLifecycle.isAvailable(node()));
+    cluster.register(N1);
+    assertTrue(NodeLifecycle.isAvailable(node()));
+  }
+
+  @Test
   void aFutureNodeIsLeftAlone() {
     update(NodeState.FUTURE);
     cluster.setNode(N1, NodeFlag.UNDRAIN.bit());
