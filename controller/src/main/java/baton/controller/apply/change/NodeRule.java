@@ -76,6 +76,12 @@ public enum NodeRule implements FormatRule {
   /** A node in service still gets jobs after UNDRAIN; it had to register first. */
   UNDRAIN_KEEPS_NODES_IN_SERVICE(Format.V5),
 
+  /**
+   * The first node decides on AvailableFeatures, and ActiveFeatures stop at the first node that
+   * lacks one. Each node was checked by itself.
+   */
+  FEATURES_ARE_CHECKED_IN_NODE_ORDER(Format.V5),
+
   /** A repeated reason keeps its time and user. A FAIL node keeps its reason when it returns. */
   REASONS_LAST_WITH_THEIR_STATE(Format.V5),
 

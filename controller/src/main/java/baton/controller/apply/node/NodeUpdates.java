@@ -13,6 +13,7 @@ import baton.controller.model.Node;
 import baton.controller.model.NodeDefinition;
 import baton.controller.model.NodeName;
 import baton.controller.model.NodeState;
+import baton.controller.model.collection.LargeSets;
 import baton.controller.model.flag.CpuBindFlag;
 import baton.controller.model.flag.NodeFlag;
 import baton.controller.rules.EmulatedRelease;
@@ -24,7 +25,9 @@ import baton.controller.rules.node.UnknownWork;
 import baton.protocol.error.SlurmError;
 import baton.protocol.type.Behaviour;
 import baton.protocol.type.HostList;
+import baton.protocol.type.NaturalOrder;
 import baton.protocol.type.NoVal;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Set;
 
@@ -62,6 +65,7 @@ public final class NodeUpdates {
     }
     boolean last = change.follows(NodeRule.REFUSED_NODES_KEEP_WEIGHT_AND_GRES);
     SlurmError note = null;
+    Set<NodeName> keepFeatures = keepingTheirFeatures(change, command);
     int index = 0;
     for (NodeName name : command.nodes()) {
       define(
@@ -76,8 +80,12 @@ public final class NodeUpdates {
         note = wrongGres == null ? note : wrongGres;
         weigh(change, command, change.node(name));
       }
-      SlurmError unfit = describe(change, command, change.node(name));
-      note = unfit == null ? note : unfit;
+      boolean unfit =
+          change.follows(NodeRule.FEATURES_ARE_CHECKED_IN_NODE_ORDER)
+              ? keepFeatures.contains(name)
+              : !featuresFit(command, change.node(name));
+      describe(change, command, change.node(name), !unfit);
+      note = unfit ? SlurmError.ESLURM_ACTIVE_FEATURE_NOT_SUBSET : note;
       if (command.state() != NoVal.NO_VAL) {
         SlurmError refused = changeState(change, command, name);
         note = refused == null ? note : refused;
@@ -93,7 +101,7 @@ public final class NodeUpdates {
     if (last && note == null) {
       note = gresAndWeight(change, command);
     }
-    if (command.features() != null || command.featuresActive() != null) {
+    if (setsFeatures(command)) {
       BadConstraintsHold.releaseAll(change);
     }
     return note == null ? Reply.ACCEPTED : new Reply.Accepted(note);
@@ -192,10 +200,14 @@ public final class NodeUpdates {
     }
   }
 
-  /** The texts, numbers and features of a node; says what could not be taken over. */
-  private static SlurmError describe(Change change, UpdateNodes command, Node node) {
+  /** The texts, numbers and features of a node. */
+  private static void describe(
+      Change change, UpdateNodes command, Node node, boolean withFeatures) {
     Node.Builder next = node.toBuilder();
-    SlurmError unfit = features(command, node, next);
+    if (withFeatures && setsFeatures(command)) {
+      String available = orNull(command.features(), node.featuresAvailable());
+      next.featuresAvailable(available).featuresActive(orNull(command.featuresActive(), available));
+    }
     if (command.reason() != null && !command.reason().isEmpty()) {
       // Health checks repeat their drain, and sinfo -R should show when the fault began.
       boolean repeated =
@@ -227,7 +239,6 @@ public final class NodeUpdates {
       next.instanceType(command.instanceType().isEmpty() ? null : command.instanceType());
     }
     change.put(next.build());
-    return unfit;
   }
 
   private static boolean isAnother(long state, Node node) {
@@ -238,19 +249,36 @@ public final class NodeUpdates {
     return state != NoVal.NO_VAL && !same;
   }
 
-  /** What is active must be available; else neither is changed. */
-  private static SlurmError features(UpdateNodes command, Node node, Node.Builder next) {
-    if (command.features() == null && command.featuresActive() == null) {
-      return null;
+  private static boolean setsFeatures(UpdateNodes command) {
+    return command.features() != null || command.featuresActive() != null;
+  }
+
+  /**
+   * The first node that refuses the features, and all after it. If the first node of all accepts
+   * AvailableFeatures, the others do too: their active features are replaced without a check.
+   */
+  private static Set<NodeName> keepingTheirFeatures(Change change, UpdateNodes command) {
+    if (!setsFeatures(command)) {
+      return Set.of();
     }
+    List<NodeName> nodes =
+        command.nodes().stream()
+            .sorted(Comparator.comparing(NodeName::value, NaturalOrder::compare))
+            .toList();
+    for (int i = 0; i < nodes.size(); i++) {
+      boolean isChecked = i == 0 || command.features() == null;
+      if (isChecked && !featuresFit(command, change.node(nodes.get(i)))) {
+        return LargeSets.copyOf(nodes.subList(i, nodes.size()));
+      }
+    }
+    return Set.of();
+  }
+
+  /** What is active must be available. */
+  private static boolean featuresFit(UpdateNodes command, Node node) {
     String available = orNull(command.features(), node.featuresAvailable());
     String active = orNull(command.featuresActive(), node.featuresActive());
-    if (!words(available).containsAll(words(active))) {
-      return SlurmError.ESLURM_ACTIVE_FEATURE_NOT_SUBSET;
-    }
-    boolean follows = command.featuresActive() == null;
-    next.featuresAvailable(available).featuresActive(follows ? available : active);
-    return null;
+    return !setsFeatures(command) || words(available).containsAll(words(active));
   }
 
   private static String orNull(String wanted, String otherwise) {

@@ -60,6 +60,32 @@ class RefusedNodeUpdateTest {
   }
 
   @Test
+  void theFirstNodeDecidesOnAvailableFeatures() {
+    update(UpdateNodes.builder().features("a").featuresActive("a"), N1);
+    update(UpdateNodes.builder().features("b").featuresActive("b"), N2);
+    assertEquals(
+        new Reply.Accepted(SlurmError.ESLURM_ACTIVE_FEATURE_NOT_SUBSET),
+        update(UpdateNodes.builder().features("b,c"), N2, N1));
+    assertEquals("b", node(N2).featuresAvailable());
+    assertEquals(Reply.ACCEPTED, update(UpdateNodes.builder().features("a,c"), N2, N1));
+    assertEquals("a,c", node(N2).featuresActive());
+  }
+
+  @Test
+  void activeFeaturesStopAtTheFirstNodeWithoutThem() {
+    update(UpdateNodes.builder().features("a,c").featuresActive("c"), N1);
+    update(UpdateNodes.builder().features("b,c").featuresActive("c"), N2);
+    update(UpdateNodes.builder().featuresActive("a"), N1, N2);
+    update(UpdateNodes.builder().featuresActive("b"), N1, N2);
+    assertEquals("a", node(N1).featuresActive());
+    assertEquals("c", node(N2).featuresActive());
+
+    cluster.show(state -> state.with(state.facts().toBuilder().format(Format.V4).build()));
+    update(UpdateNodes.builder().featuresActive("b"), N1, N2);
+    assertEquals("b", node(N2).featuresActive());
+  }
+
+  @Test
   void withoutARefusalBothAreSet() {
     cluster.setNode(N1, NodeState.DOWN.value());
     assertEquals(Reply.ACCEPTED, update(resume(), N1));
