@@ -23,6 +23,7 @@ import baton.controller.model.JobReason;
 import baton.controller.model.JobRequest;
 import baton.controller.model.JobState;
 import baton.controller.model.NodeName;
+import baton.controller.model.Partition;
 import baton.controller.rpc.job.StartNow;
 import baton.controller.scheduler.ImmediateStart;
 import baton.protocol.error.SlurmError;
@@ -136,6 +137,17 @@ class AllocationTest {
     Job earlier = cluster.job(cluster.accepted(Fixture.batch()));
     Job later = earlier.toBuilder().id(JobId.of(99)).build();
     assertEquals(expected, ImmediateStart.whyNotNext(cluster.state(), later, cluster.now()));
+  }
+
+  @ParameterizedTest
+  @CsvSource({"22.05, ESLURM_REQUESTED_NODE_CONFIG_UNAVAILABLE", "24.11, ESLURM_PARTITION_DOWN"})
+  void aPartitionThatIsDownQueuesAnySizeInLaterReleases(String release, SlurmError expected) {
+    Partition down = cluster.state().config().partitions().get(0).toBuilder().stateUp(1).build();
+    cluster.configure(config -> config.release(release).partitions(List.of(down)));
+    assertEquals(expected, immediateError(job -> job.memoryMiB(5000)));
+    assertEquals(
+        expected == SlurmError.ESLURM_PARTITION_DOWN,
+        cluster.submit(Fixture.batch().memoryMiB(5000).build()) instanceof Reply.JobAccepted);
   }
 
   @Test

@@ -81,6 +81,11 @@ final class JobCreation {
         && RunnableCheck.isWiderThanAllowed(change, request, standing.qos())) {
       verdict = null;
     }
+    if (verdict != null
+        && verdict.error() == SlurmError.ESLURM_REQUESTED_NODE_CONFIG_UNAVAILABLE
+        && RunnableCheck.awaitsItsPartitions(change, request, whose)) {
+      verdict = null;
+    }
     if (verdict != null) {
       boolean free = dependency.remaining() == null && request.beginTime() == null;
       change.put(

@@ -145,6 +145,22 @@ final class RunnableCheck {
   }
 
   /**
+   * True if a job that fits no nodes is queued all the same, because its partitions are down.
+   * Before 24.11, that needs several partitions.
+   */
+  static boolean awaitsItsPartitions(Change change, JobRequest request, CountedFor whose) {
+    boolean mayWait =
+        request.partitions().size() > 1
+            || Behaviour.HELD_BACK_JOBS_ARE_JUDGED.in(EmulatedRelease.of(change.config()));
+    if (!mayWait || !change.follows(JobRule.PARTITIONS_ADMIT_ALIKE)) {
+      return false;
+    }
+    return request.partitions().stream()
+        .map(name -> denial(change, request.toBuilder().partitions(List.of(name)).build(), whose))
+        .allMatch(denial -> denial != null && denial.reason() == JobReason.PARTITION_DOWN);
+  }
+
+  /**
    * True if a client that waits is told that its partition does not take the job as it is. From
    * 24.11 on it is not where only time or memory is too much.
    */
