@@ -21,6 +21,7 @@ import baton.controller.scheduler.select.NodePool;
 import baton.controller.scheduler.select.NodeSelector;
 import baton.protocol.error.SlurmError;
 import baton.protocol.type.Behaviour;
+import baton.protocol.type.Release;
 import baton.protocol.type.Uid;
 import java.time.Instant;
 import java.util.HashSet;
@@ -46,6 +47,15 @@ public final class ImmediateStart {
           JobReason.PARTITION_NODE_LIMIT,
           JobReason.PARTITION_TIME_LIMIT,
           JobReason.NODE_NOT_AVAILABLE);
+
+  private static final Set<JobReason> NODE_LIMITS =
+      Set.of(
+          JobReason.QOS_GRP_NODE,
+          JobReason.QOS_MAX_NODE_PER_ACCT,
+          JobReason.QOS_MAX_NODE_PER_JOB,
+          JobReason.QOS_MAX_NODE_PER_USER,
+          JobReason.ASSOC_GRP_NODE,
+          JobReason.ASSOC_MAX_NODE_PER_JOB);
 
   private ImmediateStart() {}
 
@@ -89,7 +99,33 @@ public final class ImmediateStart {
         first = first == null ? decision : first;
       }
     }
-    return first == null ? hindered(SlurmError.ESLURM_ACCOUNTING_POLICY) : first;
+    return first == null ? hindered(errorAtLimit(snapshot, partitionFilter, limits, job)) : first;
+  }
+
+  /**
+   * The error for a job that a limit holds. If its only partition denies it too, slurmctld makes at
+   * most a trial selection, which checks only limits on jobs, wall time and nodes.
+   */
+  private static SlurmError errorAtLimit(
+      ClusterState snapshot, PartitionFilter partitionFilter, StartLimits limits, Job job) {
+    JobReason denied = partitionFilter.of(job, JobQueue.partition(snapshot, job, job.partition()));
+    if (denied == null || job.request().partitions().size() > 1) {
+      return SlurmError.ESLURM_ACCOUNTING_POLICY;
+    }
+    Release release = EmulatedRelease.of(snapshot.config());
+    boolean hasTrial =
+        switch (denied) {
+          case PARTITION_DOWN, ACCOUNT_NOT_ALLOWED, QOS_NOT_ALLOWED -> true;
+          case PARTITION_NODE_LIMIT, PARTITION_CONFIG ->
+              Behaviour.HELD_BACK_JOBS_ARE_JUDGED.in(release)
+                  && !Behaviour.TOO_LARGE_JOBS_ARE_NOT_JUDGED.in(release);
+          default -> Behaviour.HELD_BACK_JOBS_ARE_JUDGED.in(release);
+        };
+    JobReason limit = limits.of(job, job.partition());
+    boolean failsTrial =
+        limits.holdsBeforeSelection(job, job.partition())
+            || (limit != null && NODE_LIMITS.contains(limit));
+    return hasTrial && failsTrial ? SlurmError.ESLURM_ACCOUNTING_POLICY : error(denied);
   }
 
   /** Why a new job may not start yet, whatever nodes there are; null if it may. */

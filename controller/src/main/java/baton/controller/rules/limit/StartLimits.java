@@ -129,6 +129,15 @@ public final class StartLimits {
     return new TresLimits(books, limited, Amounts.of(amounts), null).met();
   }
 
+  /** True if a limit on jobs or wall time holds the job; these do not depend on what it gets. */
+  public boolean holdsBeforeSelection(Job job, PartitionName partition) {
+    if (!on) {
+      return false;
+    }
+    CountLimits counts = new CountLimits(books, LimitedJob.of(books, job, partition));
+    return counts.jobs() != null || counts.walls() != null;
+  }
+
   /** The limits that let a job have no further node; null for none. */
   public NodeLimit onNodes(Job job, Partition partition) {
     return on ? NodeLimit.reached(books, LimitedJob.of(books, job, partition.name())) : null;

@@ -44,6 +44,7 @@ import java.util.List;
 import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** What limits mean beside each other, for jobs that run, and for whom they are lifted. */
@@ -411,6 +412,24 @@ class StartLimitsTest {
     assertEquals(JobReason.ASSOC_MAX_CPU_PER_JOB, cluster.job(big).reason());
     Job second = cluster.job(cluster.accepted(Fixture.batch()));
     assertNotNull(ImmediateStart.of(cluster.state(), second, cluster.now()).start());
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "22.05, ESLURM_REQUESTED_PART_CONFIG_UNAVAILABLE",
+    "24.11, ESLURM_ACCOUNTING_POLICY",
+    "26.05, ESLURM_REQUESTED_PART_CONFIG_UNAVAILABLE"
+  })
+  void thePartitionsErrorPrecedesLimitsOnResources(String release, SlurmError atMaxJobs) {
+    cluster.configure(config -> config.release(release));
+    limited.partition(one -> one.maxNodes(1));
+    limited.alice(one -> one.maxTresPerJob(ONE));
+    Job job = cluster.job(cluster.accepted(large().maxNodes(2)));
+    assertEquals(
+        SlurmError.ESLURM_REQUESTED_PART_CONFIG_UNAVAILABLE,
+        ImmediateStart.of(cluster.state(), job, cluster.now()).hindrance());
+    limited.alice(one -> one.maxJobs(0));
+    assertEquals(atMaxJobs, ImmediateStart.of(cluster.state(), job, cluster.now()).hindrance());
   }
 
   @Test
