@@ -11,6 +11,7 @@ import baton.agent.reconcile.Checks;
 import baton.agent.reconcile.KeyStage;
 import baton.agent.reconcile.Reconciler;
 import baton.controller.clock.Pause;
+import baton.controller.machine.RestoredMachines;
 import baton.controller.machine.Secrets;
 import baton.controller.model.machine.GroupSecret;
 import baton.controller.model.machine.KeyChange;
@@ -132,6 +133,7 @@ public final class MungeReconciler implements Reconciler {
     if (wanted.generation() == 0) {
       return List.of();
     }
+    forgetNextKeyAfterRestore(roster);
     List<GroupSecret> missing = new ArrayList<>();
     boolean isThrough = keepKey(wanted, missing);
     Daemon munged = Munged.service(paths.log());
@@ -151,13 +153,25 @@ public final class MungeReconciler implements Reconciler {
     return List.of(look(wanted, missing));
   }
 
+  /**
+   * A restore may cancel a rotation, and the next rotation has another key of the same generation.
+   * The count of restores is in a file, because the second munged outlives the agent.
+   */
+  private void forgetNextKeyAfterRestore(Roster roster) throws IOException {
+    Path file = paths.run().resolve("munge-restores");
+    String restores = Long.toString(RestoredMachines.restoresSince(0, roster.settings()));
+    if (Files.exists(file) && !Files.readString(file).equals(restores)) {
+      given.clear();
+      removeRelay();
+    }
+    HostFile.write(file, restores, HostFile.SECRET);
+  }
+
   /** The key of this generation is munged's. */
   private boolean keepKey(KeyChange wanted, List<GroupSecret> missing) throws IOException {
     long generation = wanted.generation();
     if (isInPlace(generation)) {
       if (wanted.step() == KeyStep.SETTLED) {
-        // A restore may have cancelled a rotation. The next one reuses its generation.
-        given.clear();
         removeRelay();
       }
       return true;
