@@ -7,7 +7,6 @@ import baton.controller.model.ClusterFacts;
 import baton.controller.model.NodeDefinition;
 import baton.controller.model.NodeName;
 import baton.controller.model.machine.ConfSource;
-import baton.controller.model.machine.MachineRole;
 import baton.controller.model.machine.Machines;
 import baton.controller.rules.partition.MissingInUse;
 import java.util.ArrayList;
@@ -57,7 +56,7 @@ final class OutdatedConf {
     Set<NodeName> defined =
         command.config().nodes().stream().map(NodeDefinition::name).collect(Collectors.toSet());
     return machines.members().stream()
-        .filter(machine -> machine.roles().has(MachineRole.NODE))
+        .filter(Machines::isNode)
         .filter(machine -> machine.facts() != null && !machine.facts().isEmpty())
         .map(machine -> NodeName.of(machine.name().value()))
         .anyMatch(name -> !defined.contains(name) && change.node(name) != null);

@@ -298,11 +298,18 @@ public final class MachineReconciler implements Worker {
               && HARDWARE_REASON.matcher(node.reason()).lookingAt();
       if (isValidAgain
           || RestoredMachines.hasFoundController(node)
+          || (mayResume(node, TemporaryDrain.LEAVING) && hasNodeRole(state, node))
           || (mayResume(node, TemporaryDrain.PODS) && !exclusive.contains(node.name().value()))) {
         nodes.add(node.name());
       }
     }
     return update(nodes, NodeFlag.UNDRAIN.bit(), null);
+  }
+
+  private static boolean hasNodeRole(ClusterState state, Node node) {
+    String name = node.name().value();
+    return MachineName.isLegal(name)
+        && state.machines().get(MachineName.of(name)).filter(Machines::isNode).isPresent();
   }
 
   private Optional<Command> update(List<NodeName> nodes, long state, String reason) {

@@ -29,6 +29,9 @@ public enum ClusterRule implements FormatRule {
   /** Where agents write slurm.conf, a file is refused if it lacks a machine that is a node. */
   RELOADS_KEEP_MACHINES(Format.V5),
 
+  /** A machine that stops being a node is drained at once; it got jobs until the next reload. */
+  LEAVING_NODES_ARE_DRAINED(Format.V5),
+
   /**
    * EpilogSlurmctld runs, once more if need be, for jobs that were imported while they ended; those
    * whose nodes had cleaned up stayed COMPLETING for ever.

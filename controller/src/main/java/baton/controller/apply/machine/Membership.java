@@ -3,12 +3,16 @@ package baton.controller.apply.machine;
 import static baton.controller.apply.machine.MachineRules.refused;
 
 import baton.controller.apply.change.Change;
+import baton.controller.apply.change.ClusterRule;
 import baton.controller.apply.change.Reply;
+import baton.controller.apply.health.Draining;
 import baton.controller.command.ChangeRoles;
 import baton.controller.command.InviteMachine;
 import baton.controller.command.JoinMachine;
 import baton.controller.command.RemoveMachine;
 import baton.controller.command.UpdateMachine;
+import baton.controller.model.NodeName;
+import baton.controller.model.machine.ConfSource;
 import baton.controller.model.machine.KeyChange;
 import baton.controller.model.machine.KeyStep;
 import baton.controller.model.machine.Machine;
@@ -16,6 +20,7 @@ import baton.controller.model.machine.MachineFacts;
 import baton.controller.model.machine.MachineName;
 import baton.controller.model.machine.Machines;
 import baton.controller.model.machine.MeshRange;
+import baton.controller.rules.node.TemporaryDrain;
 import java.util.BitSet;
 import java.util.Objects;
 import java.util.Optional;
@@ -43,13 +48,12 @@ public final class Membership {
     } else {
       next = known.toBuilder();
     }
-    change.put(
-        machines.with(
-            next.roles(command.roles())
-                .invitation(command.invitation())
-                .invitedUntil(command.until())
-                .build()));
-    return Reply.ACCEPTED;
+    return putWithRoles(
+        change,
+        next.roles(command.roles())
+            .invitation(command.invitation())
+            .invitedUntil(command.until())
+            .build());
   }
 
   /** The lowest number that no machine has. */
@@ -153,8 +157,7 @@ public final class Membership {
     if (known.isEmpty()) {
       return refused("the cluster has no machine " + command.name());
     }
-    change.put(machines.with(known.get().toBuilder().roles(command.roles()).build()));
-    return Reply.ACCEPTED;
+    return putWithRoles(change, known.get().toBuilder().roles(command.roles()).build());
   }
 
   /** Its name stays as a mark, so that the others learn of it; its address is free again. */
@@ -163,7 +166,26 @@ public final class Membership {
     if (machines.get(command.name()).isEmpty()) {
       return refused("the cluster has no machine " + command.name());
     }
-    change.put(machines.with(Machine.builder().name(command.name()).removed(true).build()));
+    return putWithRoles(change, Machine.builder().name(command.name()).removed(true).build());
+  }
+
+  /**
+   * A node leaves slurm.conf only with the next reload, which would end any job started by then.
+   */
+  private static Reply putWithRoles(Change change, Machine next) {
+    Machines machines = change.machines();
+    if (change.follows(ClusterRule.LEAVING_NODES_ARE_DRAINED)
+        && machines.settings().source() == ConfSource.GROUP
+        && machines.get(next.name()).filter(Machines::isNode).isPresent()
+        && !Machines.isNode(next)) {
+      NodeName node = NodeName.of(next.name().value());
+      if (!change.holdingsOn(node).isEmpty()) {
+        return refused(
+            "a job has just started on " + node + ". Drain the node and wait for its jobs");
+      }
+      Draining.drain(change, node, TemporaryDrain.LEAVING.reason());
+    }
+    change.put(machines.with(next));
     return Reply.ACCEPTED;
   }
 }

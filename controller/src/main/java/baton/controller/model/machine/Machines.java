@@ -40,6 +40,10 @@ public record Machines(MachineSettings settings, SortedTable<MachineName, Machin
     return !machine.removed() && machine.identity() != null;
   }
 
+  public static boolean isNode(Machine machine) {
+    return isMember(machine) && machine.roles().has(MachineRole.NODE);
+  }
+
   /** What has changed since a version, in the order in which it did. */
   public List<Machine> since(long version) {
     return byName.values().stream()

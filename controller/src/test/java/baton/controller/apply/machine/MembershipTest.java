@@ -7,12 +7,15 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import baton.controller.apply.Fixture;
 import baton.controller.apply.change.Reply;
 import baton.controller.command.ChangeKeys;
+import baton.controller.command.ChangeRoles;
 import baton.controller.command.Command;
 import baton.controller.command.InviteMachine;
 import baton.controller.command.JoinMachine;
 import baton.controller.command.RemoveMachine;
 import baton.controller.command.SetMachines;
 import baton.controller.command.UpdateMachine;
+import baton.controller.model.JobState;
+import baton.controller.model.machine.ConfSource;
 import baton.controller.model.machine.GroupSecret;
 import baton.controller.model.machine.KeyStep;
 import baton.controller.model.machine.Machine;
@@ -22,11 +25,14 @@ import baton.controller.model.machine.MachineRole;
 import baton.controller.model.machine.MachineRoles;
 import baton.controller.model.machine.Machines;
 import baton.protocol.type.Bytes;
+import baton.protocol.type.JobId;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Who belongs to the cluster, at which address, and how keys change. */
 final class MembershipTest {
@@ -229,5 +235,34 @@ final class MembershipTest {
         SetMachines.builder().time(cluster.now()).mesh("10.98.0.0/16").mesh6("").build());
     assertEquals(
         Machines.NONE.settings().meshPort(), cluster.state().machines().settings().meshPort());
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"roles", "add", "remove"})
+  void aMachineThatStopsBeingANodeGetsNoJob(String how) {
+    accept(leaving(how));
+    JobId id = cluster.accepted(Fixture.batch());
+    cluster.schedule();
+    assertEquals(JobState.PENDING, cluster.job(id).state());
+  }
+
+  @Test
+  void aJobThatStartsJustBeforeKeepsItsNode() {
+    Command removal = leaving("remove");
+    cluster.accepted(Fixture.batch());
+    cluster.schedule();
+    refuse("a job has just started", removal);
+  }
+
+  private Command leaving(String how) {
+    accept(SetMachines.builder().time(cluster.now()).source(ConfSource.GROUP).build());
+    member("n1", 1);
+    MachineName name = MachineName.of("n1");
+    MachineRoles login = MachineRoles.of(MachineRole.LOGIN);
+    return switch (how) {
+      case "roles" -> ChangeRoles.builder().time(cluster.now()).name(name).roles(login).build();
+      case "add" -> invite("n1", "another").toBuilder().roles(login).build();
+      default -> RemoveMachine.builder().time(cluster.now()).name(name).build();
+    };
   }
 }
