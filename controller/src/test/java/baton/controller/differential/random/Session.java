@@ -18,10 +18,11 @@ record Session(List<String> site, List<Step> steps) {
     List<String> site = new ArrayList<>();
     List<Step> steps = new ArrayList<>();
     for (String line : lines.stream().map(String::strip).toList()) {
+      if (line.matches("|#.*|settle") || line.equals(CREATE_ACCOUNTS.text())) {
+        continue;
+      }
       if (line.matches("(conf|gres) .+")) {
         site.add(line);
-      } else if (line.matches("|#.*|settle") || line.equals(CREATE_ACCOUNTS.text())) {
-        continue;
       } else if (line.matches("([a-z]+ = )?(root|slurm|alice|bob|coordinator|operator|event) .+")) {
         steps.add(new Step(line));
       } else {
