@@ -1,0 +1,72 @@
+# shellcheck shell=bash
+# Sourced by `agents`, after agents-life.sh: changes that a stopped or cut-off agent misses.
+# shellcheck disable=SC2154,SC2317  # the caller's name, work and baton; check and until_true call functions
+
+# without_agent HOST COMMAND...: the agent returns even if the command fails, since the next check needs it.
+without_agent() {
+  local host=$1 status=0
+  shift
+  stop_agent "$host" && on "$host" rm /run/baton-agent/checks || return 1
+  "$@" || status=1
+  run_agent "$host" && come_back "$host" && return $status
+}
+
+# Only the leader's agent reloads. Without it, n4 stays in the active slurm.conf.
+role_leaves_and_returns() {
+  local id status=0
+  job_is() { on n5 squeue -h -t all -j "$id" -o %T | grep -x "$1"; }
+  is_drained() { on n5 sinfo -h -n n4 -o '%T %E' | grep '^drained.* is no longer a node'; }
+  is_resumed() { on n5 sinfo -h -n n4 -o %E | grep -x none; }
+  on n4 "$baton" agent roles n4 login && is_drained && id=$(on n5 sbatch --parsable -w n4 -o /dev/null --wrap true) &&
+    sleep 5 && job_is PENDING && is_drained || status=1
+  on n4 "$baton" agent roles n4 node && [ $status = 0 ] && until_true 60 is_resumed && until_true 90 job_is COMPLETED
+}
+
+node_role_ends() {
+  local host
+  is_free() { on n4 sinfo -h -n n4 -o %T | grep -x idle; }
+  until_true 60 is_free && host=$(leader) && without_agent "$host" role_leaves_and_returns
+}
+
+# shellcheck disable=SC2016  # expanded on the host
+reload_is_refused() {
+  on "$1" sed -i '/^NodeName=n4 /d' /etc/slurm/slurm.conf && on "$1" sh -c 'kill -HUP "$(cat /run/baton-controller.pid)"' &&
+    until_true 30 on "$1" grep 'outdated and lacks a node' /var/log/baton/controller.log &&
+    on n4 squeue -h -w n4 -o %T | grep -x RUNNING
+}
+
+outdated_follower_reloads() {
+  local follower=n2
+  [ "$(leader)" != n2 ] || follower=n3
+  without_agent "$follower" reload_is_refused "$follower"
+}
+
+# n4's stopped agent holds the rotation in its first step and never gets the next key, so a restore there cancels the rotation.
+# n5 has that key, and returns only when the next rotation has begun with another key of the same generation.
+cancelled_key_is_dropped() {
+  local host before old cancelled key=/etc/munge/munge.key next=/run/baton-munge/new.key
+  digest() { on "$1" sha256sum "$2" | cut -d' ' -f1; }
+  is_held() { status | jq -e '.munge_keys | contains("prepare")'; }
+  is_over() { status | jq -e --arg n $((before + 1)) '.munge_keys == $n'; }
+  has_new_key() {
+    local wanted found
+    wanted=$(digest n4 $key) && found=$(digest n5 $key) || return 1
+    echo "digests: n4 ${wanted:0:8}, n5 ${found:0:8}, old ${old:0:8}, cancelled ${cancelled:0:8}"
+    [ "$found" = "$wanted" ] && [ "$found" != "$old" ] && [ "$found" != "$cancelled" ]
+  }
+  before=$(status | jq -r .munge_keys) && old=$(digest n4 $key) || return 1
+  on n4 "$baton" backup "$work/backup" && stop_agent n4 && on n4 "$baton" agent rotate munge --linger 1 &&
+    until_true 60 on n5 test -s $next && is_held && cancelled=$(digest n5 $next) && hosts link "$name" n5 down || return 1
+  for host in n1 n2 n3; do hosts cut "$name" "$host"; done
+  run_agent n4 && on n4 test ! -e $next && on n4 "$baton" restore "$work/backup" --data /var/lib/baton || return 1
+  until_true 120 status && on n4 "$baton" agent rotate munge --linger 1 --without-silent &&
+    [ "$(digest n5 $next)" = "$cancelled" ] && hosts link "$name" n5 up || return 1
+  until_true 180 is_over && until_true 90 has_new_key && until_true 60 on n5 squeue && has_new_key
+}
+
+races() {
+  write_witness
+  check "a node's role ends and returns" node_role_ends
+  check "an outdated follower reloads" across n4 '' outdated_follower_reloads
+  check "a restore cancels a munge key" cancelled_key_is_dropped
+}
