@@ -13,7 +13,6 @@ import baton.controller.model.Node;
 import baton.controller.model.NodeDefinition;
 import baton.controller.model.NodeName;
 import baton.controller.model.NodeState;
-import baton.controller.model.collection.LargeSets;
 import baton.controller.model.flag.CpuBindFlag;
 import baton.controller.model.flag.NodeFlag;
 import baton.controller.rules.EmulatedRelease;
@@ -25,9 +24,7 @@ import baton.controller.rules.node.UnknownWork;
 import baton.protocol.error.SlurmError;
 import baton.protocol.type.Behaviour;
 import baton.protocol.type.HostList;
-import baton.protocol.type.NaturalOrder;
 import baton.protocol.type.NoVal;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Set;
 
@@ -65,7 +62,7 @@ public final class NodeUpdates {
     }
     boolean last = change.follows(NodeRule.REFUSED_NODES_KEEP_WEIGHT_AND_GRES);
     SlurmError note = null;
-    Set<NodeName> keepFeatures = keepingTheirFeatures(change, command);
+    Set<NodeName> keepFeatures = FeatureUpdates.refusingNodes(change, command);
     int index = 0;
     for (NodeName name : command.nodes()) {
       define(
@@ -83,7 +80,7 @@ public final class NodeUpdates {
       boolean unfit =
           change.follows(NodeRule.FEATURES_ARE_CHECKED_IN_NODE_ORDER)
               ? keepFeatures.contains(name)
-              : !featuresFit(command, change.node(name));
+              : !FeatureUpdates.fit(command, change.node(name));
       describe(change, command, change.node(name), !unfit);
       note = unfit ? SlurmError.ESLURM_ACTIVE_FEATURE_NOT_SUBSET : note;
       if (command.state() != NoVal.NO_VAL) {
@@ -101,7 +98,7 @@ public final class NodeUpdates {
     if (last && note == null) {
       note = gresAndWeight(change, command);
     }
-    if (setsFeatures(command)) {
+    if (FeatureUpdates.areIn(command)) {
       BadConstraintsHold.releaseAll(change);
     }
     return note == null ? Reply.ACCEPTED : new Reply.Accepted(note);
@@ -204,9 +201,8 @@ public final class NodeUpdates {
   private static void describe(
       Change change, UpdateNodes command, Node node, boolean withFeatures) {
     Node.Builder next = node.toBuilder();
-    if (withFeatures && setsFeatures(command)) {
-      String available = orNull(command.features(), node.featuresAvailable());
-      next.featuresAvailable(available).featuresActive(orNull(command.featuresActive(), available));
+    if (withFeatures && FeatureUpdates.areIn(command)) {
+      FeatureUpdates.apply(command, node, next);
     }
     if (command.reason() != null && !command.reason().isEmpty()) {
       // Health checks repeat their drain, and sinfo -R should show when the fault began.
@@ -247,49 +243,6 @@ public final class NodeUpdates {
             || ((state == NodeFlag.DRAIN.bit() || state == NodeFlag.FAIL.bit())
                 && NodeLifecycle.hasAny(node, state));
     return state != NoVal.NO_VAL && !same;
-  }
-
-  private static boolean setsFeatures(UpdateNodes command) {
-    return command.features() != null || command.featuresActive() != null;
-  }
-
-  /**
-   * The first node that refuses the features, and all after it. If the first node of all accepts
-   * AvailableFeatures, the others do too: their active features are replaced without a check.
-   */
-  private static Set<NodeName> keepingTheirFeatures(Change change, UpdateNodes command) {
-    if (!setsFeatures(command)) {
-      return Set.of();
-    }
-    List<NodeName> nodes =
-        command.nodes().stream()
-            .sorted(Comparator.comparing(NodeName::value, NaturalOrder::compare))
-            .toList();
-    for (int i = 0; i < nodes.size(); i++) {
-      boolean isChecked = i == 0 || command.features() == null;
-      if (isChecked && !featuresFit(command, change.node(nodes.get(i)))) {
-        return LargeSets.copyOf(nodes.subList(i, nodes.size()));
-      }
-    }
-    return Set.of();
-  }
-
-  /** What is active must be available. */
-  private static boolean featuresFit(UpdateNodes command, Node node) {
-    String available = orNull(command.features(), node.featuresAvailable());
-    String active = orNull(command.featuresActive(), node.featuresActive());
-    return !setsFeatures(command) || words(available).containsAll(words(active));
-  }
-
-  private static String orNull(String wanted, String otherwise) {
-    if (wanted == null) {
-      return otherwise;
-    }
-    return wanted.isEmpty() ? null : wanted;
-  }
-
-  private static Set<String> words(String features) {
-    return features == null ? Set.of() : Set.copyOf(List.of(features.split(",")));
   }
 
   private static SlurmError changeState(Change change, UpdateNodes command, NodeName name) {

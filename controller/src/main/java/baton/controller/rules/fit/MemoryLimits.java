@@ -13,6 +13,7 @@ import baton.controller.model.collection.SortedTable;
 import baton.controller.model.resource.Counts;
 import baton.controller.rules.EmulatedRelease;
 import baton.controller.rules.node.NodeCapacity;
+import baton.controller.rules.tres.DividedMemory;
 import baton.controller.rules.tres.TresPerTask;
 import baton.protocol.type.Behaviour;
 import baton.protocol.type.NoVal;
@@ -58,7 +59,7 @@ public final class MemoryLimits {
       JobRequest request, Partition partition, ClusterState state) {
     ClusterConfig config = state.config();
     boolean current = state.facts().format().atLeast(Format.V5);
-    boolean own = current ? hasOwnLimit(partition) : partition.maxMemoryMiB() != 0;
+    boolean own = current ? DividedMemory.hasOwnLimit(partition) : partition.maxMemoryMiB() != 0;
     long limitMiB = own ? partition.maxMemoryMiB() : config.maxMemoryMiB();
     boolean perCpu = own ? partition.maxMemoryPerCpu() : config.maxMemoryPerCpu();
     if (limitMiB == 0
@@ -81,36 +82,6 @@ public final class MemoryLimits {
     }
     long wanted = limits.ofNode() * (request.memoryPerCpu() ? limits.cpusOfNode() : 1);
     return wanted <= limitMiB ? Optional.of(request) : Optional.empty();
-  }
-
-  /**
-   * The CPUs over which a job's --mem-per-cpu is spread. If a job has no task count, MaxMemPerCPU
-   * divides its memory and enlarges the one task of each node, but leaves its CPU count alone.
-   *
-   * @param partition null if it is gone
-   */
-  public static long cpusWithMemory(JobRequest request, Partition partition, ClusterState state) {
-    long cpus = NodeCapacity.cpusAsked(request);
-    long ofNodes = request.minNodes() * NodeCapacity.cpusPerTask(request);
-    if (ofNodes <= cpus || partition == null || !state.facts().format().atLeast(Format.V5)) {
-      return cpus;
-    }
-    boolean own = hasOwnLimit(partition);
-    long limitMiB = own ? partition.maxMemoryMiB() : state.config().maxMemoryMiB();
-    boolean perCpu = own ? partition.maxMemoryPerCpu() : state.config().maxMemoryPerCpu();
-    // The original request is not stored. A division always leaves more than half of the limit.
-    boolean divided =
-        perCpu
-            && request.memoryMiB() <= limitMiB
-            && request.memoryMiB() > limitMiB / 2
-            && request.minCpusPerNode() == request.cpusPerTask()
-            && !request.overcommit();
-    return divided ? ofNodes : cpus;
-  }
-
-  /** A partition's MaxMemPerCPU=0 lifts the cluster's limit; its MaxMemPerNode=0 says nothing. */
-  private static boolean hasOwnLimit(Partition partition) {
-    return partition.maxMemoryMiB() != 0 || partition.maxMemoryPerCpu();
   }
 
   /** UNLIMITED has all bits set; on the wire the top one is taken for "per CPU". */

@@ -10,7 +10,6 @@ import baton.controller.model.NodeAllocation;
 import baton.controller.model.NodeResources;
 import baton.controller.model.Partition;
 import baton.controller.model.resource.Tres;
-import baton.controller.rules.fit.MemoryLimits;
 import baton.controller.rules.gres.GpuDefaults;
 import baton.controller.rules.node.NodeCapacity;
 import baton.protocol.type.NoVal;
@@ -42,7 +41,7 @@ public record JobTres(Tres tres, OtherTres others, double billing) {
       each = firstNodesMemory(state, partition);
       perCpu = false;
     }
-    long count = perCpu ? MemoryLimits.cpusWithMemory(request, partition, state) : nodes;
+    long count = perCpu ? DividedMemory.cpus(request, partition, state) : nodes;
     long usual = each == NoVal.NO_VAL64 ? 0 : each * count;
     long memory = GpuDefaults.memoryAsked(state.config(), partition, request, usual);
     return billed(
