@@ -103,7 +103,9 @@ final class AgentCommand implements Runnable {
               fields,
               (out, answer) -> {
                 String token = answer.get(MachineWire.TOKEN);
-                boolean isFirst = life != null && shared.compareAndSet(null, token);
+                if (life != null) {
+                  shared.compareAndSet(null, token);
+                }
                 if (access.json()) {
                   Json.print(
                       out,
@@ -111,11 +113,16 @@ final class AgentCommand implements Runnable {
                         json.writeStringField("name", name);
                         json.writeStringField("token", token);
                       });
-                } else if (isFirst || !token.equals(shared.get())) {
-                  out.println((isFirst ? names : name) + ": " + howToJoin(token));
+                } else if (!token.equals(shared.get())) {
+                  out.println(name + ": " + howToJoin(token));
                 }
               });
       worst = Math.max(worst, code);
+    }
+    // Printed last, since the token admits only the names that were added before it is used.
+    if (shared.get() != null && !access.json()) {
+      spec.commandLine().getOut().println(names + ": " + howToJoin(shared.get()));
+      spec.commandLine().getOut().flush();
     }
     return worst;
   }
