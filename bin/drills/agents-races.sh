@@ -30,9 +30,11 @@ node_role_ends() {
 
 # shellcheck disable=SC2016  # expanded on the host
 reload_is_refused() {
-  on "$1" sed -i '/^NodeName=n4 /d' /etc/slurm/slurm.conf && on "$1" sh -c 'kill -HUP "$(cat /run/baton-controller.pid)"' &&
-    until_true 30 on "$1" grep 'outdated and lacks a node' /var/log/baton/controller.log &&
-    on n4 squeue -h -w n4 -o %T | grep -x RUNNING
+  is_active() { on n4 sinfo -h -p added -o %R | grep -x added; }
+  printf 'PartitionName=%s Nodes=ALL\n' 'main Default=YES' added | cat "$work/lines" - >"$work/added"
+  on n4 "$baton" agent set --conf-lines "$work/added" && until_true 60 is_active &&
+    on "$1" sh -c 'kill -HUP "$(cat /run/baton-controller.pid)"' &&
+    until_true 30 on "$1" grep 'it is outdated' /var/log/baton/controller.log && is_active
 }
 
 outdated_follower_reloads() {

@@ -49,6 +49,7 @@ public final class ControllerReconciler implements Reconciler {
 
   private static final String HTTP = "127.0.0.1:8080";
   private static final Duration RELOAD_RETRY = Duration.ofSeconds(15);
+  private static final Duration RELOAD_OVERDUE = Duration.ofMinutes(2);
   private static final String HEAD = "# Written by Baton's agent.";
   private static final int READY_MILLIS = 3000;
 
@@ -60,6 +61,7 @@ public final class ControllerReconciler implements Reconciler {
   private String read;
   private String lastReloaded = "";
   private long lastReloadNanos;
+  private long lastCurrentNanos = System.nanoTime();
 
   /** The name of the member here that the group has removed; empty for none. */
   private String removed = "";
@@ -181,6 +183,15 @@ public final class ControllerReconciler implements Reconciler {
     if (leads && isOutdated && member().filter(ControllerReconciler::isListening).isPresent()) {
       reload(controller, digest);
       read = digest;
+    }
+    if (!isOutdated || roster.leader().isEmpty()) {
+      lastCurrentNanos = System.nanoTime();
+    } else if (System.nanoTime() - lastCurrentNanos > RELOAD_OVERDUE.toNanos()) {
+      return List.of(
+          Checks.warning(
+              name(),
+              "this machine's slurm.conf is not the active one",
+              "check the agent, its version and the controller's log on " + roster.leader()));
     }
     return List.of(
         isReady()

@@ -2,6 +2,7 @@ package baton.agent.slurm;
 
 import baton.agent.group.Roster;
 import baton.controller.machine.HardwareFacts;
+import baton.controller.model.machine.ConfStamp;
 import baton.controller.model.machine.Machine;
 import baton.controller.model.machine.MachineRole;
 import baton.controller.model.machine.MachineSettings;
@@ -20,7 +21,8 @@ import java.util.regex.Pattern;
 public final class SlurmFiles {
   /** How each file that the agent writes begins. */
   public static final String HEAD =
-      "# Written by Baton's agent, which writes it anew when machines change."
+      ConfStamp.GENERATED
+          + ", which writes it anew when machines change."
           + " Lines of your own: baton agent set --conf-lines FILE.\n";
 
   /** What holds where the site says nothing else. */
@@ -62,7 +64,8 @@ public final class SlurmFiles {
     files.put("cgroup.conf", HEAD + "ConstrainCores=yes\nConstrainRAMSpace=yes\n");
     // a digest of slurm.conf stands for all: controllers compare it
     String others = Integer.toHexString(files.hashCode());
-    files.put("slurm.conf", slurm(roster) + "# beside it: " + others + "\n");
+    String stamp = ConfStamp.line(roster.settings(), roster.machines().values());
+    files.put("slurm.conf", slurm(roster) + "# beside it: " + others + "\n" + stamp);
     return files;
   }
 

@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import baton.agent.Machinery;
 import baton.agent.group.Roster;
+import baton.controller.model.machine.ConfStamp;
 import baton.controller.model.machine.Machine;
 import baton.controller.model.machine.MachineRole;
 import baton.controller.model.machine.MachineSettings;
@@ -155,5 +156,41 @@ final class SlurmFilesTest {
     assertEquals(
         "ClusterName=site", Files.readString(directory.resolve("slurm.conf.before-agent")));
     assertEquals(files.size() + 1, directory.toFile().list().length);
+  }
+
+  @Test
+  void theStampChangesWithEveryInputOfTheFile() {
+    Machine.Builder first = Machinery.machine(1, BOTH);
+    List<Roster> rosters =
+        List.of(
+            Machinery.roster(Machinery.settings(), first),
+            Machinery.roster(Machinery.settings().slurmConf("KillWait=5"), first),
+            Machinery.roster(Machinery.settings().clusterName("other"), first),
+            Machinery.roster(Machinery.settings().mesh("10.98.0.0/16"), first),
+            Machinery.roster(Machinery.settings().allocatesMemory(true), first),
+            Machinery.roster(Machinery.settings(), Machinery.machine(1, BOTH).host(9)),
+            Machinery.roster(Machinery.settings(), Machinery.machine(1, BOTH).facts("CPUs=8")),
+            Machinery.roster(
+                Machinery.settings(), Machinery.machine(1, BOTH).gres("Name=gpu Count=1")),
+            Machinery.roster(Machinery.settings(), first, Machinery.machine(2, MachineRole.NODE)),
+            Machinery.roster(
+                Machinery.settings(), first, Machinery.machine(2, MachineRole.CONTROLLER)));
+    assertEquals(
+        rosters.size(),
+        rosters.stream()
+            .map(roster -> ConfStamp.in(SlurmFiles.of(roster).get("slurm.conf")))
+            .distinct()
+            .count());
+  }
+
+  @Test
+  void keysAndLoginMachinesCauseNoReload() {
+    assertEquals(
+        SlurmFiles.of(Machinery.roster(Machinery.settings(), Machinery.machine(1, BOTH))),
+        SlurmFiles.of(
+            Machinery.roster(
+                Machinery.settings().version(99),
+                Machinery.machine(1, BOTH).meshKey("other").endpoint("192.0.2.9"),
+                Machinery.machine(2, MachineRole.LOGIN))));
   }
 }

@@ -8,6 +8,7 @@ import baton.controller.apply.change.NodeRule;
 import baton.controller.apply.change.Reply;
 import baton.controller.apply.health.NodePowerUp;
 import baton.controller.apply.health.NodeReasons;
+import baton.controller.apply.job.BadConstraintsHold;
 import baton.controller.apply.job.Priorities;
 import baton.controller.apply.job.UnsavedWork;
 import baton.controller.apply.node.NodeDevices;
@@ -45,9 +46,9 @@ final class Configuration {
   private Configuration() {}
 
   static Reply configure(Change change, Configure asked) {
-    if (OutdatedConf.lacksMachine(change, asked)) {
+    if (OutdatedConf.isStaleReload(change, asked)) {
       return new Reply.Rejected(
-          SlurmError.SLURM_ERROR, "it is outdated and lacks a node. Check this host's agent");
+          SlurmError.SLURM_ERROR, "it is outdated. If this repeats, run baton agent status");
     }
     ClusterConfig before = change.config();
     ClusterConfig config = before;
@@ -89,6 +90,10 @@ final class Configuration {
     ReservationTimes.reconfigured(change);
     NodePowerUp.reconfigured(change);
     Priorities.configured(change, before);
+    if (command.byAgent() && !config.nodes().equals(before.nodes())) {
+      // Jobs that needed a removed machine may fit on its replacement.
+      BadConstraintsHold.releaseAll(change);
+    }
     return Reply.ACCEPTED;
   }
 

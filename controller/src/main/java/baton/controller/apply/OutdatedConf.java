@@ -7,6 +7,7 @@ import baton.controller.model.ClusterFacts;
 import baton.controller.model.NodeDefinition;
 import baton.controller.model.NodeName;
 import baton.controller.model.machine.ConfSource;
+import baton.controller.model.machine.ConfStamp;
 import baton.controller.model.machine.Machines;
 import baton.controller.rules.partition.MissingInUse;
 import java.util.ArrayList;
@@ -43,16 +44,27 @@ final class OutdatedConf {
   }
 
   /**
-   * Whether a reload brings a file that an agent wrote before a node joined. A former leader can
-   * send one after a pause, and so can any controller whose agent is down.
+   * Whether a reload brings a file that an agent wrote before the latest change. A former leader
+   * can send one after a pause, and so can any controller whose agent is down. The active file may
+   * be reloaded while the agents are still writing the next.
    */
-  static boolean lacksMachine(Change change, Configure command) {
+  static boolean isStaleReload(Change change, Configure command) {
     Machines machines = change.before().machines();
     if (command.start()
         || machines.settings().source() != ConfSource.GROUP
-        || !change.follows(ClusterRule.RELOADS_KEEP_MACHINES)) {
+        || !change.follows(ClusterRule.STALE_RELOADS_ARE_REFUSED)) {
       return false;
     }
+    boolean isActive =
+        command.digest() != null && command.digest().equals(change.facts().confDigest());
+    boolean isStale =
+        command.stamp() != null
+            && !command.stamp().equals(ConfStamp.of(machines.settings(), machines.members()));
+    return (isStale && !isActive) || lacksNode(change, command, machines);
+  }
+
+  /** This also covers a file without a stamp, and one that was edited by hand. */
+  private static boolean lacksNode(Change change, Configure command, Machines machines) {
     Set<NodeName> defined =
         command.config().nodes().stream().map(NodeDefinition::name).collect(Collectors.toSet());
     return machines.members().stream()

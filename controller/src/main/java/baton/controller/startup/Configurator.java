@@ -265,8 +265,10 @@ public final class Configurator implements StateFollower<ClusterState, Delta> {
         () -> {
           try {
             String digest = configuration.digest();
+            // Read first: if the agent replaces the file meanwhile, the older stamp is refused.
+            String stamp = configuration.stamp();
             configuration.reload();
-            if (!commit(fromFiles(false).toBuilder().byAgent(byAgent).build(), true)) {
+            if (!commit(fromFiles(false).toBuilder().byAgent(byAgent).stamp(stamp).build(), true)) {
               return SlurmError.SLURM_ERROR;
             }
             recordForAgents(digest);

@@ -12,6 +12,7 @@ import baton.controller.conf.text.ConfProblem;
 import baton.controller.host.StartRefused;
 import baton.controller.model.ClusterConfig;
 import baton.controller.model.ClusterFacts;
+import baton.controller.model.machine.ConfStamp;
 import baton.controller.query.Requester;
 import baton.controller.rpc.handler.MemberGate;
 import baton.controller.rpc.handler.SharedConfiguration;
@@ -23,6 +24,7 @@ import baton.protocol.net.OwnHost;
 import baton.protocol.net.server.UnansweredReports;
 import baton.protocol.type.Release;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -181,6 +183,15 @@ public final class LoadedConfiguration implements SharedConfiguration {
   String digest() {
     try {
       return Digests.sha256Hex(Files.readAllBytes(slurmConf));
+    } catch (IOException unreadable) {
+      return "";
+    }
+  }
+
+  /** The {@link ConfStamp} of slurm.conf as it is on disk now; empty if it cannot be read. */
+  String stamp() {
+    try {
+      return ConfStamp.in(Files.readString(slurmConf, StandardCharsets.ISO_8859_1));
     } catch (IOException unreadable) {
       return "";
     }

@@ -2,6 +2,7 @@ package baton.controller.startup;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import baton.controller.apply.change.Delta;
@@ -17,13 +18,16 @@ import baton.controller.dispatch.node.NodeTargets;
 import baton.controller.fault.ProcessFaultHandler;
 import baton.controller.journal.ReplicatedCluster;
 import baton.controller.journal.ReplicatorLog;
+import baton.controller.model.ClusterConfig;
 import baton.controller.model.ClusterState;
 import baton.controller.model.Format;
 import baton.controller.model.NodeName;
 import baton.controller.model.NodeRegistration;
 import baton.controller.model.machine.ConfSource;
+import baton.controller.model.machine.ConfStamp;
 import baton.controller.model.machine.MachineName;
 import baton.controller.model.machine.MachineRoles;
+import baton.controller.model.machine.Machines;
 import baton.controller.replication.Replicator;
 import baton.controller.replication.group.ReplicationSettings;
 import baton.protocol.error.SlurmError;
@@ -179,5 +183,49 @@ final class ConfiguratorTest {
           reconfigure(configurator);
           assertEquals(1, nodes.all(MessageType.REQUEST_RECONFIGURE).size());
         });
+  }
+
+  @Test
+  void aGeneratedFileIsReloadedOnlyIfItIsCurrentOrActive() throws Exception {
+    write(1);
+    Path file = directory.resolve("slurm.conf");
+    String site = Files.readString(file);
+    start(
+        false,
+        (configurator, log) -> {
+          String missed = generate(log, site, "OverTimeLimit=1\n");
+          String current = generate(log, site, "OverTimeLimit=60\n");
+          Files.writeString(file, current);
+          reconfigure(configurator);
+          ClusterConfig active = log.state().config();
+          for (String stale : List.of(missed, site)) {
+            Files.writeString(file, stale);
+            assertEquals(
+                SlurmError.SLURM_ERROR, configurator.reload().toCompletableFuture().join());
+            assertEquals(
+                SlurmError.SLURM_ERROR, configurator.reconfigure().toCompletableFuture().join());
+            assertEquals(active, log.state().config());
+          }
+          String reverted = generate(log, site, "OverTimeLimit=1\n");
+          Files.writeString(file, current);
+          reconfigure(configurator);
+          Files.writeString(file, reverted);
+          reconfigure(configurator);
+          assertNotEquals(active, log.state().config());
+        });
+  }
+
+  /** Sets the site's lines, and returns the file that an agent then writes. */
+  private static String generate(ReplicatorLog log, String base, String lines) {
+    log.submit(
+            SetMachines.builder().time(log.now()).source(ConfSource.GROUP).slurmConf(lines).build())
+        .toCompletableFuture()
+        .join();
+    Machines machines = log.state().machines();
+    return ConfStamp.GENERATED
+        + "\n"
+        + base
+        + lines
+        + ConfStamp.line(machines.settings(), machines.members());
   }
 }

@@ -26,8 +26,8 @@ public enum ClusterRule implements FormatRule {
    */
   STARTS_END_NO_JOBS(Format.V5),
 
-  /** Where agents write slurm.conf, a file is refused if it lacks a machine that is a node. */
-  RELOADS_KEEP_MACHINES(Format.V5),
+  /** Where agents write slurm.conf, a file is refused if it is outdated or lacks a node. */
+  STALE_RELOADS_ARE_REFUSED(Format.V5),
 
   /** A machine that stops being a node is drained at once; it got jobs until the next reload. */
   LEAVING_NODES_ARE_DRAINED(Format.V5),

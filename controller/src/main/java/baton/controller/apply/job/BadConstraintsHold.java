@@ -30,7 +30,7 @@ public final class BadConstraintsHold {
         && change.feasibility().check(job.request(), partition) != null;
   }
 
-  /** Features have changed: whoever was held for want of some is looked at again. */
+  /** Releases the held jobs after nodes or their features have changed. */
   public static void releaseAll(Change change) {
     List<JobId> held = new ArrayList<>();
     for (Job job : change.state().index().subsets().unfit().values()) {

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import baton.controller.apply.Fixture;
 import baton.controller.apply.StateAudit;
 import baton.controller.apply.change.Reply;
+import baton.controller.command.Configure;
 import baton.controller.command.JobChanges;
 import baton.controller.command.UpdateNodes;
 import baton.controller.model.JobReason;
@@ -68,6 +69,18 @@ class BadConstraintsHoldTest {
     cluster.schedule();
     assertNotEquals(JobReason.BAD_CONSTRAINTS, cluster.job(waiting).reason());
     assertNotEquals(0, cluster.job(waiting).priority());
+  }
+
+  @Test
+  void isReleasedWhenAMachineJoins() {
+    features("n1", "slow");
+    cluster.schedule();
+    Configure.Builder reload = Configure.builder().time(cluster.now()).byAgent(true);
+    cluster.apply(reload.config(cluster.state().config()).build());
+    assertEquals(0, cluster.job(waiting).priority());
+    cluster.apply(reload.config(Fixture.withNodes(3).state().config()).build());
+    assertNotEquals(0, cluster.job(waiting).priority());
+    StateAudit.check(cluster.state());
   }
 
   private void features(String node, String features) {
