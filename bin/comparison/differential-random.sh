@@ -7,11 +7,15 @@ exec_random_sessions() {
   local file
   [[ ${seed:=$((SRANDOM % 1000000000))} =~ ^[0-9]{1,18}$ ]] || die -2 "--seed takes a number of up to 18 digits"
   [[ ${minutes:=10} =~ ^[1-9][0-9]{0,4}$ ]] || die -2 "--minutes 1 to 99999"
+  # A lane mostly waits, so two cores keep many busy.
+  [ -n "$lanes" ] || lanes=$(awk '/^MemAvailable/ { gib = int($2 / 2^20); print (gib < 1 ? 1 : gib > 16 ? 16 : gib) }' /proc/meminfo)
+  [[ $lanes =~ ^[1-9][0-9]?$ ]] || die -2 "--lanes 1 to 99"
   [ "$slurmctld" != record ] || die -2 "to record a random session, copy it to $sessions and omit --random"
   for file in "$@"; do [ -f "$file" ] || die -2 "no session file $file"; done
   need_root
   "$here/lib/packages" build cluster accounting
   [ "$release" = 22.05 ] || "$here/lib/roots" "$release"
+  [[ $# -gt 0 || $against != "$here/baton" ]] || "$here/lib/class-archive" >/dev/null
   mkdir -p "${results:=${here%/*}/target/differential/$release}"
   read -ra java_options <<<"$brief_java"
   java_options+=("-Dtop=${here%/*}" "-Dclusters=$BATON_CLUSTERS" "-Dresults=$results" "-Drelease=$release" "-Dagainst=$against"

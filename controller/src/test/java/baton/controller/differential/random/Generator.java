@@ -35,6 +35,7 @@ final class Generator {
   private final List<Step> submissions = new ArrayList<>();
   private List<String> favoured;
   private int currentJob;
+  private int nextJob;
 
   Generator(Grammar grammar, long seed, String release, Optional<String> onlyArea) {
     this.grammar = grammar;
@@ -51,6 +52,7 @@ final class Generator {
     facts.retainAll(siteFacts);
     stickyValues.clear();
     submissions.clear();
+    nextJob = 0;
     favoured =
         onlyArea
             .map(List::of)
@@ -121,7 +123,7 @@ final class Generator {
   private String expandRule(String rule) {
     return switch (rule) {
       case "new" -> {
-        currentJob = submissions.size();
+        currentJob = nextJob++;
         yield label(currentJob) + " =";
       }
       case "job" -> "{" + label(random.nextInt(submissions.size())) + "}";

@@ -18,7 +18,7 @@ final class Lane implements AutoCloseable {
   Lane(
       int number, Options options, AcceptedDifferences accepted, Report report, Executor executor) {
     // Mask knows these names. They have the same length, because clients cut columns.
-    String id = "%07d%d".formatted(ProcessHandle.current().pid(), number);
+    String id = "%06d%02d".formatted(ProcessHandle.current().pid() % 1_000_000, number);
     this.expected = new ClusterSide(options, "differe" + id, "slurmctld");
     this.actual = new ClusterSide(options, "differa" + id, options.against());
     this.player = new Player(expected, actual, accepted, executor, Lane::sleep);
