@@ -23,7 +23,7 @@ final class ClusterSide implements Side, AutoCloseable {
   private static final Pattern ACCEPTED =
       Pattern.compile("(?:batch job|Granted job allocation) (\\d+)");
   private static final String SCRIPT_TIMEOUT_SECONDS = "400";
-  private static final int STALE_ERRNO_RETRIES = 9;
+  private static final int RETRIES = 10;
 
   private final Options options;
   private final String name;
@@ -98,16 +98,21 @@ final class ClusterSide implements Side, AutoCloseable {
     }
     UserShell shell = shell(step.user());
     UserShell.Output output = shell.run(command);
-    for (int i = 0; i < STALE_ERRNO_RETRIES && isStaleErrno(step, output); i++) {
-      output = shell.run(command);
+    for (int i = 0; i < RETRIES && asksForRetry(step, output); i++) {
+      output = shell.run("sleep " + i / 5.0 + "; " + command);
     }
     return output;
   }
 
-  /** From 24.11, slurmctld sometimes refuses an update because of a stale errno. */
-  private static boolean isStaleErrno(Step step, UserShell.Output output) {
-    return step.program().equals("scontrol")
-        && output.err().contains("Resource temporarily unavailable");
+  /**
+   * slurmctld refuses some updates for a moment: 22.05 until slurmdbd has the job, and 24.11 and
+   * later because of a stale errno. Baton gets no second chance.
+   */
+  private boolean asksForRetry(Step step, UserShell.Output output) {
+    return controller.equals("slurmctld")
+        && step.program().equals("scontrol")
+        && (output.err().contains("Resource temporarily unavailable")
+            || output.err().contains("DB index is being set"));
   }
 
   private UserShell shell(String user) throws IOException {
