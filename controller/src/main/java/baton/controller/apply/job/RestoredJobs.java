@@ -40,7 +40,7 @@ public final class RestoredJobs {
     for (Job job : List.copyOf(change.jobs().values())) {
       if (JobLifecycle.isPending(job)) {
         // those of scrontab run again and again by their nature; who is held already stays so
-        if (!Cron.isOf(job) && job.priority() != 0) {
+        if (!Cron.isOf(job) && (job.priority() != 0 || (sparesMore && !isHeldByHand(job)))) {
           hold(change, job, BackedUpRuns.IN_DOUBT);
         } else if (!Cron.isOf(job) && sparesMore) {
           change.put(job.toBuilder().stateDescription(BackedUpRuns.IN_DOUBT));
@@ -57,6 +57,11 @@ public final class RestoredJobs {
       change.put(Machines.NONE);
     }
     return Reply.ACCEPTED;
+  }
+
+  /** Other holds, such as BadConstraints, can end without a release. */
+  private static boolean isHeldByHand(Job job) {
+    return job.reason() == JobReason.HELD_BY_USER || job.reason() == JobReason.HELD_BY_ADMIN;
   }
 
   static void hold(Change change, Job job, String why) {

@@ -8,6 +8,7 @@ import baton.controller.apply.StateAudit;
 import baton.controller.apply.change.Reply;
 import baton.controller.command.Configure;
 import baton.controller.command.JobChanges;
+import baton.controller.command.RestoreCluster;
 import baton.controller.command.UpdateNodes;
 import baton.controller.model.JobReason;
 import baton.controller.model.JobState;
@@ -81,6 +82,17 @@ class BadConstraintsHoldTest {
     cluster.apply(reload.config(Fixture.withNodes(3).state().config()).build());
     assertNotEquals(0, cluster.job(waiting).priority());
     StateAudit.check(cluster.state());
+  }
+
+  @Test
+  void staysHeldAfterARestoreBecauseItMayHaveRunSince() {
+    features("n1", "slow");
+    cluster.schedule();
+    cluster.apply(RestoreCluster.builder().time(cluster.now()).idsSkipped(100).build());
+    features("n1", "fast");
+    cluster.update(waiting, JobChanges.builder().comment("new"));
+    assertEquals(0, cluster.job(waiting).priority());
+    assertEquals(JobReason.HELD_BY_ADMIN, cluster.job(waiting).reason());
   }
 
   private void features(String node, String features) {
