@@ -58,6 +58,7 @@ final class Configuration {
               ? DynamicNodes.with(asked.config(), DynamicNodes.of(before))
               : asked.config();
       OutdatedConf.replace(change, asked.digest());
+      OutdatedConf.forgetAgentsFile(change, asked);
     }
     Configure command = asked.toBuilder().config(config).build();
     change.put(config);

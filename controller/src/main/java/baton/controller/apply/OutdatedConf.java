@@ -12,6 +12,7 @@ import baton.controller.model.machine.Machines;
 import baton.controller.rules.partition.MissingInUse;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 import java.util.stream.Collectors;
 
@@ -91,5 +92,15 @@ final class OutdatedConf {
       replaced.remove(0);
     }
     change.put(facts.toBuilder().confDigest(digest).replacedConfs(replaced));
+  }
+
+  /** The new file is recorded by a second command. If a failover loses that, the agent reloads. */
+  static void forgetAgentsFile(Change change, Configure command) {
+    Machines machines = change.before().machines();
+    if (command.stamp() != null
+        && machines.settings().source() == ConfSource.GROUP
+        && !Objects.equals(command.digest(), change.before().facts().confDigest())) {
+      change.put(machines.with(machines.settings().toBuilder().confInForce("").build()));
+    }
   }
 }

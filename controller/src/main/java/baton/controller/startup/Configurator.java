@@ -267,8 +267,13 @@ public final class Configurator implements StateFollower<ClusterState, Delta> {
             String digest = configuration.digest();
             // Read first: if the agent replaces the file meanwhile, the older stamp is refused.
             String stamp = configuration.stamp();
+            Runnable rollback = configuration.checkpoint();
             configuration.reload();
             if (!commit(fromFiles(false).toBuilder().byAgent(byAgent).stamp(stamp).build(), true)) {
+              // If the command commits after all, the agent reloads again.
+              if (log.state().machines().settings().source() == ConfSource.GROUP) {
+                rollback.run();
+              }
               return SlurmError.SLURM_ERROR;
             }
             recordForAgents(digest);

@@ -101,6 +101,12 @@ public final class LoadedConfiguration implements SharedConfiguration {
     debugLevel.accept(LEVEL_OF_START);
   }
 
+  /** Returns an action that restores the files as they are loaded now. */
+  Runnable checkpoint() {
+    Loaded now = loaded;
+    return () -> loaded = now;
+  }
+
   /** The files are read again and again while they are awaited: what was said is not repeated. */
   private List<ConfProblem> news(List<ConfProblem> problems) {
     Set<String> before = told;

@@ -7,6 +7,7 @@ import baton.controller.apply.change.Reply;
 import baton.controller.command.Configure;
 import baton.controller.model.JobState;
 import baton.controller.model.machine.ConfSource;
+import baton.controller.model.machine.ConfStamp;
 import baton.controller.model.machine.Machine;
 import baton.controller.model.machine.MachineName;
 import baton.controller.model.machine.MachineRole;
@@ -15,6 +16,8 @@ import baton.controller.model.machine.MachineSettings;
 import baton.controller.model.machine.Machines;
 import baton.protocol.type.Bytes;
 import baton.protocol.type.JobId;
+import java.util.List;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -38,6 +41,21 @@ final class OutdatedReloadTest {
   void anIdleNodeStaysWhileItsMachineHasTheRole(MachineRole role, int nodes) {
     reload(role, true);
     assertEquals(nodes, cluster.state().nodes().size());
+  }
+
+  @Test
+  void aNewFileEndsTheRecordOfThePreviousOne() {
+    MachineSettings settings =
+        MachineSettings.builder().source(ConfSource.GROUP).confInForce("previous").build();
+    cluster.show(state -> state.toBuilder().machines(Machines.NONE.with(settings)).build());
+    cluster.apply(
+        Configure.builder()
+            .time(cluster.now())
+            .config(Fixture.config(2))
+            .digest("new")
+            .stamp(ConfStamp.of(settings, List.of()))
+            .build());
+    assertEquals("", cluster.state().machines().settings().confInForce());
   }
 
   private Reply reload(MachineRole role, boolean byAgent) {

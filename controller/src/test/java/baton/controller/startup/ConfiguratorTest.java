@@ -205,6 +205,7 @@ final class ConfiguratorTest {
             assertEquals(
                 SlurmError.SLURM_ERROR, configurator.reconfigure().toCompletableFuture().join());
             assertEquals(active, log.state().config());
+            assertTrue(configurator.isInForceHere());
           }
           String reverted = generate(log, site, "OverTimeLimit=1\n");
           Files.writeString(file, current);
