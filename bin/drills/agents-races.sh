@@ -66,9 +66,29 @@ cancelled_key_is_dropped() {
   until_true 180 is_over && until_true 90 has_new_key && until_true 60 on n5 squeue && has_new_key
 }
 
+# n6 joins while a follower's agent is down, so that follower has no WireGuard peer for it.
+lead_without_peer() {
+  local id
+  runs_first() { on n4 squeue -h -j "$id" -O State:,RestartCnt: | grep -x RUNNING0; }
+  has_moved() { [[ $(leader) = n[1-3] && $(leader) != "$1" ]] && on n4 sinfo -h -n n6 -o %T | grep -Ex 'mixed|allocated'; }
+  echo SlurmdTimeout=30 | cat "$work/lines" - >"$work/impatient"
+  hosts boot "$name" n6 && on n4 "$baton" agent add n6 --json | jq -r .token >"$work/token-n6" &&
+    on n6 "$baton" agent join --token-file "$work/token-n6" && until_true 90 runs_jobs n6 &&
+    on n4 "$baton" agent set --conf-lines "$work/impatient" && id=$(on n4 sbatch --parsable -w n6 -o /dev/null --wrap 'sleep 600') &&
+    until_true 60 runs_first && sleep 10 && on n4 "$baton" cluster transfer "$1" &&
+    until_true 150 has_moved "$1" && runs_first && on n4 scancel "$id" && on n4 "$baton" agent set --conf-lines "$work/lines"
+}
+
+outdated_mesh_leads() {
+  local follower=n2
+  [ "$(leader)" != n2 ] || follower=n3
+  without_agent "$follower" lead_without_peer "$follower"
+}
+
 races() {
   write_witness
   check "a node's role ends and returns" node_role_ends
   check "an outdated follower reloads" across n4 '' outdated_follower_reloads
+  check "a leader lacks a mesh peer" outdated_mesh_leads
   check "a restore cancels a munge key" cancelled_key_is_dropped
 }

@@ -1,11 +1,16 @@
 package baton.agent.slurm;
 
 import baton.controller.model.machine.MachineName;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
 /** How slurmd is started, and when it must be started again. Pure. */
 final class SlurmdSetup {
   private static final String EXEC_START = "ExecStart=";
+  private static final Pattern STARTUP_KEY =
+      Pattern.compile(
+          "(?i)^([^#]*\\s)?(GresTypes|PluginDir|(CoreSpec|Task)Plugin|SlurmUser|Port"
+              + "|(Select|Auth|Cred|Proctrack|Switch)Type|Slurmd(Port|SpoolDir|User))\\s*=");
 
   private SlurmdSetup() {}
 
@@ -39,9 +44,7 @@ final class SlurmdSetup {
         .lines()
         .map(String::strip)
         .filter(
-            line ->
-                line.matches("(?i)(GresTypes|SelectType|PluginDir|CoreSpecPlugin)\\s*=.*")
-                    || line.startsWith("NodeName=" + node + " "))
+            line -> STARTUP_KEY.matcher(line).find() || line.startsWith("NodeName=" + node + " "))
         .collect(Collectors.joining(" "));
   }
 }

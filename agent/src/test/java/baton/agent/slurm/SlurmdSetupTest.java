@@ -6,6 +6,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import baton.controller.model.machine.MachineName;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 final class SlurmdSetupTest {
   private static final String OWN = "/etc/systemd/system/slurmd.service.d/baton-agent.conf";
@@ -34,5 +36,12 @@ final class SlurmdSetupTest {
     assertEquals(before, SlurmdSetup.readAtStart(conf + "NodeName=n10 CPUs=2\n", own));
     assertNotEquals(before, SlurmdSetup.readAtStart(conf + "GresTypes=gpu\n", own));
     assertNotEquals(before, SlurmdSetup.readAtStart("NodeName=n1 CPUs=2 Gres=gpu:1\n", own));
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {"SlurmdPort=7003", "KillWait=2 slurmdspooldir = /x", "NodeName=DEFAULT Port=7003"})
+  void aNewPortOrSpoolDirectoryNeedsARestart(String line) {
+    assertEquals(line, SlurmdSetup.readAtStart(line + "\n# " + line, MachineName.of("n1")));
   }
 }

@@ -72,6 +72,7 @@ public final class TimerWorker implements Worker {
   private int underWay;
   private long roundNanos;
   private volatile boolean cutOff;
+  private volatile Predicate<Node> mayBeHealthy = node -> false;
   private long heldUntilNanos;
 
   /** {@code zone} is whose wall clock crontabs mean. */
@@ -94,6 +95,11 @@ public final class TimerWorker implements Worker {
    */
   public void cutOff(boolean is) {
     cutOff = is;
+  }
+
+  /** Postpones limits and timeouts while a node that matches would be set DOWN. Any thread. */
+  public void waitFor(Predicate<Node> mayBeHealthy) {
+    this.mayBeHealthy = mayBeHealthy;
   }
 
   /** Returns whether this process has just stood still for long. Any thread. */
@@ -158,6 +164,15 @@ public final class TimerWorker implements Worker {
   }
 
   private void passTime(ClusterState state, Instant now) {
+    // Apply may use a slightly later time than the command's.
+    Instant soon = now.plusNanos(ANSWERS_NANOS);
+    if (isAny(
+        "node",
+        state.timedNodes(),
+        Node::name,
+        node -> Deadlines.isDue(state.config(), node, soon) && mayBeHealthy.test(node))) {
+      return;
+    }
     boolean spent = isPerhapsDue("TRES-minute limits", () -> minutes.areSpent(state, now));
     List<JobId> due = dueJobs(state, now);
     boolean concernsOthers =

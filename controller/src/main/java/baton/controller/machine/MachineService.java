@@ -81,6 +81,11 @@ public final class MachineService implements MachineHost {
     return new MachineReconciler(log, group, reports, leads, time, quarantine);
   }
 
+  /** {@code handOver} transfers leadership, and may block for seconds. */
+  public MeshWatch meshWatch(Runnable handOver) {
+    return new MeshWatch(log, group, reports, time, handOver);
+  }
+
   @Override
   public Map<String, String> answer(Map<String, String> request) throws IOException {
     String operation = request.getOrDefault(ControlField.OPERATION, "");
@@ -150,7 +155,8 @@ public final class MachineService implements MachineHost {
     Optional<String> harm =
         servers()
             .refusalToSet(request)
-            .or(() -> MachineSettingsRequest.refusalToRewrite(request, log.state()));
+            .or(() -> MachineSettingsRequest.refusalToRewrite(request, log.state()))
+            .or(() -> MachineSettingsRequest.refusalToReload(request, log.state()));
     return harm.isPresent() && !request.containsKey(MachineWire.FORCE)
         ? ControlReplies.refused(harm.get())
         : commits.answer(MachineSettingsRequest.settings(request, log, vault));

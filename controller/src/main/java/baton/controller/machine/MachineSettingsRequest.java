@@ -82,6 +82,15 @@ final class MachineSettingsRequest {
         : Optional.empty();
   }
 
+  /** Why the agents must not apply new lines of the site; empty if they may. */
+  static Optional<String> refusalToReload(Map<String, String> request, ClusterState state) {
+    MachineSettings now = state.machines().settings();
+    String lines = request.get(MachineWire.SLURM_CONF);
+    return lines == null || now.source() != ConfSource.GROUP || state.machines().members().isEmpty()
+        ? Optional.empty()
+        : new ConfLinesChange(now.slurmConf(), lines).refusal(state);
+  }
+
   private static String range(String text) throws IOException {
     try {
       return text.isEmpty() ? "" : MeshRange.of(text).toString();

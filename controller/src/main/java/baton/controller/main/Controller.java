@@ -37,6 +37,7 @@ import baton.controller.journal.ReplicatorLog;
 import baton.controller.journal.WorkerContext;
 import baton.controller.leader.NodeReachabilityWatch;
 import baton.controller.machine.MachineService;
+import baton.controller.machine.MeshWatch;
 import baton.controller.model.ClusterState;
 import baton.controller.model.Format;
 import baton.controller.model.Ownership;
@@ -498,6 +499,9 @@ public final class Controller implements AutoCloseable {
     MachineService machines = new MachineService(log, facts, time);
     member.answerMachines(machines);
     workers.run(machines.reconciler(log::leads, quarantine));
+    MeshWatch mesh = machines.meshWatch(member::handOver);
+    workers.clock().waitFor(mesh::mayHide);
+    workers.run(mesh);
   }
 
   /** Who runs the cluster, and what nodes and clients are still to be told. */

@@ -11,6 +11,8 @@ import baton.controller.clock.TimeSource;
 import baton.controller.command.ChangeKeys;
 import baton.controller.command.Configure;
 import baton.controller.command.NodeRegistered;
+import baton.controller.command.NodeSilence;
+import baton.controller.command.NodesSilent;
 import baton.controller.command.SetMachines;
 import baton.controller.command.SubmitJob;
 import baton.controller.dispatch.LocalLog;
@@ -51,6 +53,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -695,5 +698,46 @@ final class MachineServiceTest {
         .join();
     assertDone(Map.of(ControlField.OPERATION, MachineWire.SET, MachineWire.SOURCE, "group"));
     assertEquals("", log.state().machines().settings().confInForce());
+  }
+
+  @Test
+  void aLeaderWithoutItsAgentBlamesNoLiveNode() throws IOException {
+    AtomicInteger transfers = new AtomicInteger();
+    MeshWatch watch = service.meshWatch(transfers::incrementAndGet);
+    for (String name : List.of("n1", "n2")) {
+      join(name);
+      assertDone(about(MachineWire.ROLES_OF, name, MachineWire.ROLES, "controller,node"));
+    }
+    log.apply(
+        Configure.builder()
+            .time(clock.now())
+            .config(Fixture.withNodes(2).state().config())
+            .start(true)
+            .build());
+    NodeName n2 = NodeName.of("n2");
+    clock.seconds += 1;
+    log.apply(
+        NodesSilent.builder()
+            .time(clock.now())
+            .nodes(List.of(NodeSilence.builder().node(n2).askedTime(clock.now()).build()))
+            .build());
+    Node silent = log.state().nodes().require(n2);
+    assertTrue(watch.mayHide(silent), "a new leader knows nothing yet");
+    reportAfterAMinute(watch, "n2");
+    assertTrue(watch.mayHide(silent));
+    assertEquals(1, transfers.get());
+    reportAfterAMinute(watch);
+    assertFalse(watch.mayHide(silent), "the node's machine is off");
+    reportAfterAMinute(watch, "n1", "n2");
+    assertFalse(watch.mayHide(silent), "the mesh is current");
+    assertEquals(1, transfers.get());
+  }
+
+  private void reportAfterAMinute(MeshWatch watch, String... names) throws IOException {
+    clock.seconds += 61;
+    for (String name : names) {
+      tell(name, report(name));
+    }
+    watch.doWork();
   }
 }
