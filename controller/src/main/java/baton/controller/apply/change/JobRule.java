@@ -119,6 +119,9 @@ public enum JobRule implements FormatRule {
   /** Under CR_ONE_TASK_PER_CORE a job fits if the CPUs of its GPUs fit a node's threads. */
   CPUS_OF_GPUS_MAY_BE_THREADS(Format.V5),
 
+  /** CPUs that whole tasks leave over on several nodes do not add up to another task. */
+  ONLY_WHOLE_TASKS_FIT(Format.V5),
+
   /**
    * A job does not fit where it needs more of a node than MaxCPUsPerNode, or where a whole node of
    * an exclusive partition lacks the memory for its CPUs; it was let in.

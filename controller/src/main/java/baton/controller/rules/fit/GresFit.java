@@ -61,10 +61,13 @@ final class GresFit {
     }
     open = open.limitedTo(partition.maxCpusPerNode());
     int cpus = system.left(request, node.definition(), open.cpus(request));
-    boolean tooFew =
-        WholeCores.areForTasksAlone(config, request)
-            && open.forTasks(request).freeCpus(request) < request.minCpusPerNode();
-    return tooFew ? 0 : WholeCores.usable(open, request, config.selectTypeParameters(), cpus);
+    int usable = WholeCores.usable(open, request, config.selectTypeParameters(), cpus);
+    if (!WholeCores.areForTasksAlone(config, request)) {
+      return usable;
+    }
+    // JobRule.ONLY_WHOLE_TASKS_FIT
+    boolean tooFew = open.forTasks(request).freeCpus(request) < request.minCpusPerNode();
+    return tooFew ? 0 : WholeCores.ofWholeTasks(request, usable);
   }
 
   /** The node, but for cores that are kept for others. */

@@ -81,6 +81,12 @@ public final class WholeCores {
         && GresRequest.of(request).isNone();
   }
 
+  /** Rounds a node's CPUs down to whole tasks, unless the job needs more than that of each node. */
+  public static int ofWholeTasks(JobRequest request, int cpus) {
+    int filled = cpus - cpus % NodeCapacity.cpusPerTask(request);
+    return filled < request.minCpusPerNode() ? cpus : filled;
+  }
+
   private static int divideUp(int count, int each) {
     return (count + each - 1) / each;
   }

@@ -164,7 +164,7 @@ record NodeOffer(
     // where devices are wanted, they choose the cores
     if (cpus > 0 && rules.wholeTasks() && !exclusive && asked.isNone()) {
       capacity = capacity.forTasks(request);
-      cpus = Math.min(cpus, capacity.freeCpus(request));
+      cpus = WholeCores.ofWholeTasks(request, Math.min(cpus, capacity.freeCpus(request)));
       cpus = cpus < request.minCpusPerNode() ? 0 : cpus;
     }
     boolean enough =

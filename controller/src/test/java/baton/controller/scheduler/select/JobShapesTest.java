@@ -112,6 +112,20 @@ class JobShapesTest {
   }
 
   @Test
+  void cpusThatTasksLeaveOverMakeNoFurtherTask() {
+    JobRequest.Builder job =
+        nodes(1, 0).cpusPerTask(17).minCpusPerNode(17).taskCount(4).minCpus(68);
+    assertInstanceOf(Reply.JobFailed.class, cluster.submit(job.build()));
+  }
+
+  @Test
+  void aSpareThreadOnEachNodeMakesNoFurtherTask() {
+    given(nodes(3, 3).tasksPerNode(28).taskCount(84).minCpus(84).minCpusPerNode(28));
+    JobRequest.Builder job = nodes(1, 0).cpusPerTask(3).minCpusPerNode(3);
+    assertEquals("", given(job.taskCount(4).minCpus(12)));
+  }
+
+  @Test
   void gpusBringTheirCpusBesideTasksPerNode() {
     assertEquals(
         "16/4 16/4",
