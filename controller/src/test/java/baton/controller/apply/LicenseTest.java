@@ -8,10 +8,13 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 import baton.controller.apply.change.Reply;
 import baton.controller.command.AccountingChanged;
 import baton.controller.command.Caller;
+import baton.controller.command.EpilogCompleted;
 import baton.controller.command.JobChanges;
+import baton.controller.command.RequeueJob;
 import baton.controller.command.UpdateJob;
 import baton.controller.model.Job;
 import baton.controller.model.JobReason;
+import baton.controller.model.NodeName;
 import baton.controller.model.Parameter;
 import baton.controller.model.RemoteLicense;
 import baton.controller.scheduler.ImmediateStart;
@@ -21,6 +24,8 @@ import baton.protocol.type.Release;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Licences are held by so many jobs as there are, and given back when their nodes are clean. */
 class LicenseTest {
@@ -63,6 +68,20 @@ class LicenseTest {
     assertEquals(0, held("a"));
     cluster.schedule();
     assertNotNull(cluster.job(second.id()).startTime());
+  }
+
+  @ParameterizedTest
+  @CsvSource({"25.05, 'a,b,a'", "26.05, a:2;b:1"})
+  void aRequeueRewritesThemInNewerReleases(String release, String shown) {
+    cluster.configure(config -> config.release(release));
+    JobId id = cluster.accepted(Fixture.batch().licenses("a,b,a").requeue(true));
+    cluster.schedule();
+    cluster.sendLaunch(id);
+    NodeName node = cluster.job(id).batchHost();
+    cluster.apply(RequeueJob.builder().time(cluster.now()).caller(Fixture.ROOT).jobId(id).build());
+    cluster.apply(EpilogCompleted.builder().time(cluster.now()).jobId(id).node(node).build());
+    assertEquals(shown, cluster.job(id).request().licenses());
+    assertEquals(0, held("a"));
   }
 
   @Test

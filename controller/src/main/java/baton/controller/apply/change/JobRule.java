@@ -41,6 +41,9 @@ public enum JobRule implements FormatRule {
   /** Jobs and reservations may ask for licences, which were always refused. */
   LICENSES_ARE_COUNTED(Format.V2),
 
+  /** A requeued job names each license once, with its count, where slurmctld does. */
+  REQUEUES_REWRITE_LICENSES(Format.V5),
+
   /** Jobs may ask for GPUs and other generic resources, which were always refused. */
   GRES_ARE_COUNTED(Format.V2),
 
@@ -198,6 +201,12 @@ public enum JobRule implements FormatRule {
 
   /** MaxMemPerCPU of the first of a job's partitions adds no CPUs to it in the others. */
   MEMORY_IS_SHAPED_WHERE_IT_RUNS(Format.V5),
+
+  /** MaxMemPerCPU also holds for the new memory of a job that it has already given CPUs. */
+  NEW_MEMORY_IS_SHAPED_AGAIN(Format.V5),
+
+  /** The CPUs that MaxMemPerCPU adds count in each priority of a job but its first. */
+  ADDED_CPUS_RANK_AFTER_SUBMISSION(Format.V5),
 
   /** A launch that slurmctld owed may have been sent; one that Baton owes was not. */
   IMPORTED_LAUNCHES_MAY_BE_SENT(Format.V5),

@@ -15,6 +15,7 @@ import baton.controller.model.JobState;
 import baton.controller.model.LaunchState;
 import baton.controller.model.Sluid;
 import baton.controller.model.flag.JobFlag;
+import baton.controller.model.resource.Licenses;
 import baton.controller.rules.AccountingSettings;
 import baton.controller.rules.EmulatedRelease;
 import baton.controller.rules.accounting.JobQos;
@@ -111,6 +112,14 @@ public final class NextRun {
     JobRequest request = draft.request();
     if (change.follows(ReservationRule.RESERVATIONS_ADAPT)) {
       request = MagneticReservations.left(request);
+    }
+    if (change.follows(JobRule.REQUEUES_REWRITE_LICENSES)
+        && Behaviour.REQUEUES_REWRITE_LICENSES.in(EmulatedRelease.of(change.config()))) {
+      String asked = request.licenses();
+      request =
+          request.toBuilder()
+              .licenses(Licenses.parse(asked).map(Licenses::text).orElse(asked))
+              .build();
     }
     if (request.beginTime() == null || !request.beginTime().isAfter(now)) {
       boolean neverSeen =

@@ -3,6 +3,7 @@ package baton.controller.apply.submission;
 import baton.controller.apply.accounting.JobAssociation;
 import baton.controller.apply.change.Change;
 import baton.controller.apply.change.JobIds;
+import baton.controller.apply.change.JobRule;
 import baton.controller.apply.change.Reply;
 import baton.controller.apply.change.ReservationRule;
 import baton.controller.apply.job.Dependents;
@@ -14,10 +15,12 @@ import baton.controller.model.Job;
 import baton.controller.model.JobReason;
 import baton.controller.model.JobRequest;
 import baton.controller.model.JobState;
+import baton.controller.model.resource.Counts;
 import baton.controller.rules.fit.Feasibility;
 import baton.controller.rules.job.Dependencies;
 import baton.controller.rules.job.JobArrays;
 import baton.controller.rules.limit.SubmitLimits;
+import baton.controller.rules.node.NodeCapacity;
 import baton.controller.rules.partition.PartitionAdmission;
 import baton.controller.rules.reservation.Reservations;
 import baton.protocol.error.SlurmError;
@@ -107,6 +110,20 @@ final class JobCreation {
             : note ? SlurmError.ESLURM_REQUESTED_PART_CONFIG_UNAVAILABLE : null);
   }
 
+  /**
+   * slurmctld computes the first priority before MaxMemPerCPU adds CPUs. Only the job size factor
+   * reads maxCpus, so the other factors are unaffected.
+   */
+  private static JobRequest asFirstRanked(Change change, JobRequest request) {
+    if (request.addedCpus() == 0
+        || request.maxCpus() != NoVal.NO_VAL
+        || !change.follows(JobRule.ADDED_CPUS_RANK_AFTER_SUBMISSION)) {
+      return request;
+    }
+    long asked = Math.max(1, NodeCapacity.cpusAsked(request) - request.addedCpus());
+    return request.toBuilder().maxCpus(Counts.kept(asked)).build();
+  }
+
   private static Job.Builder pendingJob(
       Change change,
       JobId id,
@@ -118,7 +135,9 @@ final class JobCreation {
         held
             ? 0
             : Priorities.ofNew(
-                change, request, new CountedFor(standing.association(), standing.qos()));
+                change,
+                asFirstRanked(change, request),
+                new CountedFor(standing.association(), standing.qos()));
     JobRequest kept =
         request.toBuilder()
             .dependency(dependency.remaining())

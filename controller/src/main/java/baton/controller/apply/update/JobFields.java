@@ -8,11 +8,13 @@ import baton.controller.command.JobChanges;
 import baton.controller.model.Job;
 import baton.controller.model.JobReason;
 import baton.controller.model.JobRequest;
+import baton.controller.model.Partition;
 import baton.controller.model.flag.RequestFlag;
 import baton.controller.model.resource.Counts;
 import baton.controller.rules.EmulatedRelease;
 import baton.controller.rules.access.Access;
 import baton.controller.rules.fit.ArbitraryLayout;
+import baton.controller.rules.fit.MemoryLimits;
 import baton.controller.rules.job.JobLifecycle;
 import baton.controller.rules.node.NodeCapacity;
 import baton.controller.rules.tres.TresPerTask;
@@ -85,6 +87,9 @@ final class JobFields {
       Job.Builder next,
       JobRequest.Builder request) {
     SlurmError refusal = memory(job, wanted, request);
+    if (refusal == null && change.follows(JobRule.NEW_MEMORY_IS_SHAPED_AGAIN)) {
+      cpusForNewMemory(change, job, request);
+    }
     if (refusal == null) {
       refusal = JobPlacement.change(change, caller, job, wanted, next, request);
     }
@@ -262,6 +267,31 @@ final class JobFields {
       request.minTmpDiskMiB(wanted.minTmpDiskMiB());
     }
     return null;
+  }
+
+  /** The scheduler applies MaxMemPerCPU only to jobs that have no added CPUs yet. */
+  private static void cpusForNewMemory(Change change, Job job, JobRequest.Builder request) {
+    JobRequest before = job.request();
+    JobRequest now = request.build();
+    boolean same =
+        now.memoryMiB() == before.memoryMiB() && now.memoryPerCpu() == before.memoryPerCpu();
+    if (same || now.addedCpus() == 0) {
+      return;
+    }
+    JobRequest asked = before.memoryPerCpu() ? MemoryLimits.undivided(now) : now;
+    Partition partition = change.partition(job.partition());
+    JobRequest shaped =
+        asked.addedCpus() == 0 || partition == null
+            ? asked
+            : MemoryLimits.within(asked, partition, change.state()).orElse(asked);
+    request
+        .memoryMiB(shaped.memoryMiB())
+        .cpusPerTask(shaped.cpusPerTask())
+        .tresPerTask(shaped.tresPerTask())
+        .minCpus(shaped.minCpus())
+        .maxCpus(shaped.maxCpus())
+        .minCpusPerNode(shaped.minCpusPerNode())
+        .addedCpus(shaped.addedCpus());
   }
 
   static long or(long wanted, long otherwise) {

@@ -84,6 +84,21 @@ public final class MemoryLimits {
     return wanted <= limitMiB ? Optional.of(request) : Optional.empty();
   }
 
+  /**
+   * The request without the CPUs that were added for its --mem-per-cpu. It is unchanged if its task
+   * count does not tell the original size of a task.
+   */
+  public static JobRequest undivided(JobRequest request) {
+    long tasks = request.taskCount();
+    long cpus = NodeCapacity.cpusAsked(request) - request.addedCpus();
+    if (tasks == 0 || tasks == NoVal.NO_VAL || cpus < tasks || request.overcommit()) {
+      return request;
+    }
+    int perTask = (int) Math.min(NodeCapacity.cpusPerTask(request), cpus / tasks);
+    return TresPerTask.agreed(
+        request.toBuilder().cpusPerTask(perTask).minCpus(Counts.kept(cpus)).addedCpus(0).build());
+  }
+
   /** UNLIMITED has all bits set; on the wire the top one is taken for "per CPU". */
   public static boolean isUnlimited(long mebibytes) {
     return mebibytes == -1 || mebibytes == Long.MAX_VALUE;

@@ -18,6 +18,7 @@ import baton.controller.model.flag.PriorityFlag;
 import baton.controller.model.job.Nice;
 import baton.controller.model.resource.Tres;
 import baton.controller.rules.AccountingSettings;
+import baton.controller.rules.fit.PartitionMemory;
 import baton.controller.rules.job.JobLifecycle;
 import baton.controller.rules.node.NodeCapacity;
 import baton.controller.rules.tres.Billing;
@@ -203,7 +204,7 @@ public final class Multifactor {
   public Factors of(Job job, Partition partition, Instant now) {
     Instant since = accruesAlways() ? job.submitTime() : job.accrueTime();
     return of(
-        job.request(),
+        withAddedCpus(job, partition),
         CountedFor.of(job),
         partition,
         job.timeLimitMinutes(),
@@ -255,6 +256,22 @@ public final class Multifactor {
    */
   public long priority(Job job, Partition partition, Instant now) {
     return of(job, partition, now).priority();
+  }
+
+  /**
+   * After an update, the CPUs that MaxMemPerCPU adds are stored only at the start, but count at
+   * once (JobRule.ADDED_CPUS_RANK_AFTER_SUBMISSION).
+   */
+  private JobRequest withAddedCpus(Job job, Partition partition) {
+    JobRequest asked = job.request();
+    if (config.weightJobSize() == 0
+        || partition == null
+        || asked.partitions().size() > 1
+        || !JobLifecycle.isPending(job)) {
+      return asked;
+    }
+    JobRequest shaped = PartitionMemory.in(state, partition, asked);
+    return shaped.addedCpus() > 0 ? shaped : asked;
   }
 
   /** A started job's size is that of its allocation. 0 for other jobs, and before format 5. */

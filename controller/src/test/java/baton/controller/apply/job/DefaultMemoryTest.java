@@ -19,6 +19,7 @@ import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** A job that names no memory gets the default of the partition in which it starts. */
@@ -133,6 +134,18 @@ final class DefaultMemoryTest {
     assertEquals(2, share.cpuCount());
     assertEquals(200, share.memoryMiB());
     assertEquals(2, cluster.job(id).request().cpusPerTask());
+  }
+
+  @ParameterizedTest
+  @CsvSource({"300, 3, 300", "50, 1, 50", "100, 2, 200"})
+  void newMemoryPerCpuIsDividedFromTheOriginalTasks(long wanted, int cpus, long memoryMiB) {
+    cluster.configure(config -> config.maxMemoryMiB(100).maxMemoryPerCpu(true));
+    JobId id = cluster.accepted(job(BIG).taskCount(1));
+    cluster.update(id, JobChanges.builder().memoryMiB(wanted).memoryPerCpu(true));
+    cluster.schedule();
+    NodeAllocation share = cluster.job(id).allocation().get(0).nodes().get(0);
+    assertEquals(cpus, share.cpuCount());
+    assertEquals(memoryMiB, share.memoryMiB());
   }
 
   /** srun refuses to start where the job's two counts differ. */

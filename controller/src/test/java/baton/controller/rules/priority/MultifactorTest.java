@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import baton.controller.apply.Fixture;
+import baton.controller.command.JobChanges;
 import baton.controller.model.Accounting;
 import baton.controller.model.Allocation;
 import baton.controller.model.ClusterConfig;
@@ -33,6 +34,7 @@ import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Two nodes of four CPUs, and what each factor makes of a job there. */
 class MultifactorTest {
@@ -138,6 +140,24 @@ class MultifactorTest {
     assertEquals(800, multifactor.of(whole, NOBODY, main, 60, NOW, NOW.plusSeconds(300)).size());
     JobRequest two = whole.toBuilder().minCpus(5).build();
     assertEquals(1200, multifactor.of(two, NOBODY, main, 60, NOW, NOW.plusSeconds(300)).size());
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void cpusAddedForMemoryCountOnlyAfterTheSubmission(boolean perCpu) {
+    Fixture cluster = Fixture.withNodes(2);
+    cluster.configure(
+        config ->
+            config
+                .release("24.11")
+                .maxMemoryMiB(100)
+                .maxMemoryPerCpu(true)
+                .priorityType("priority/multifactor")
+                .priority(PriorityConfig.builder().weightJobSize(1600).build()));
+    JobId id = cluster.accepted(Fixture.batch().taskCount(1).memoryMiB(200).memoryPerCpu(perCpu));
+    assertEquals(500, cluster.job(id).priority());
+    cluster.update(id, JobChanges.builder().memoryMiB(400).memoryPerCpu(perCpu));
+    assertEquals(800, cluster.job(id).priority());
   }
 
   @Test
