@@ -23,9 +23,9 @@ import baton.controller.rules.job.MailAddress;
 import baton.controller.rules.node.NodeLists;
 import baton.controller.rules.partition.JobsPartition;
 import baton.controller.rules.partition.PartitionAdmission;
-import baton.controller.rules.partition.PartitionLimits;
 import baton.controller.rules.partition.ShownSharing;
 import baton.controller.rules.priority.Multifactor;
+import baton.protocol.error.SlurmError;
 import baton.protocol.message.JobInfo;
 import baton.protocol.message.MultiCoreData;
 import baton.protocol.type.Behaviour;
@@ -84,7 +84,8 @@ public final class JobView {
                 PartitionAdmission.Candidate.of(state, job), JobsPartition.of(state, job, last));
     boolean waitsForGroup =
         Behaviour.JOBS_OUTSIDE_ALLOW_GROUPS_MAY_QUEUE.in(EmulatedRelease.of(state.config()))
-            && PartitionLimits.isOutsideAllowGroups(asked, last);
+            && denial != null
+            && denial.error() == SlurmError.ESLURM_JOB_MISSING_REQUIRED_PARTITION_GROUP;
     return denial == null || denial.isForOthers() || waitsForGroup ? raised : asked;
   }
 

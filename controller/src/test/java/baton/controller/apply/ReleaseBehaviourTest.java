@@ -90,6 +90,16 @@ class ReleaseBehaviourTest {
   }
 
   @Test
+  void maxJobCountFollowsTheRelease() {
+    Fixture cluster = standingInFor("24.11");
+    cluster.configure(config -> config.maxJobCount(1));
+    assertEquals(SlurmError.EAGAIN, refusal(cluster.submit(Fixture.batch().build())));
+    cluster.configure(config -> config.release("26.05"));
+    cluster.accepted(Fixture.batch());
+    assertEquals(SlurmError.ESLURM_MAX_JOB_COUNT, refusal(cluster.submit(Fixture.batch().build())));
+  }
+
+  @Test
   void from2411CpusFollowTheNumberOfTasks() {
     for (String release : List.of("22.05", "24.11")) {
       Fixture cluster = standingInFor(release);

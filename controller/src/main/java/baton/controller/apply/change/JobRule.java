@@ -86,6 +86,15 @@ public enum JobRule implements FormatRule {
    */
   PARTITIONS_ADMIT_ALIKE(Format.V5),
 
+  /**
+   * A job with several faults gets slurmctld's error or reason. AllowGroups follows a partition's
+   * limits. Accounting limits precede dependencies, reservations and the check of nodes.
+   */
+  CHECKS_KEEP_SLURMS_ORDER(Format.V5),
+
+  /** The bound and the error of MaxJobCount are those of the emulated release. */
+  MAX_JOB_COUNT_FOLLOWS_THE_RELEASE(Format.V5),
+
   /** --time-min and --deadline are checked against DefaultTime and --begin. */
   DEFAULT_TIMES_ARE_CHECKED(Format.V5),
 
@@ -147,6 +156,9 @@ public enum JobRule implements FormatRule {
 
   /** A job whose --time-min fits its partition runs for the partition's MaxTime; it never ran. */
   TIME_LIMITS_SHRINK_TO_THE_PARTITION(Format.V5),
+
+  /** A QOS with PartitionTimeLimit allows any --time-min. */
+  QOS_MAY_LIFT_TIME_MIN(Format.V5),
 
   /** An update is judged by its new values, and keeps QOS, wckey and hold unless it names them. */
   UPDATES_ARE_JUDGED_AS_A_WHOLE(Format.V5),

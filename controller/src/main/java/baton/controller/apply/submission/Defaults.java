@@ -75,15 +75,23 @@ final class Defaults {
     if (!caller.may(Permission.FAVOUR_JOBS) && asked.priorityAsked() != 0) {
       full.priorityAsked(NoVal.NO_VAL);
     }
-    // none and an empty one mean the same, and are shown as they were given
-    boolean constrained = asked.features() != null && !asked.features().isEmpty();
     boolean namesEachTask =
         ArbitraryLayout.isAskedBy(asked) && change.follows(JobRule.ARBITRARY_LISTS_ARE_KEPT);
-    return full.features(constrained ? Constraints.normal(asked.features()) : asked.features())
-        .prefer(Constraints.normal(asked.prefer()))
-        .requiredNodes(
+    full.requiredNodes(
             namesEachTask ? asked.requiredNodes() : NamedNodes.normal(asked.requiredNodes()))
-        .excludedNodes(NamedNodes.normal(asked.excludedNodes()))
+        .excludedNodes(NamedNodes.normal(asked.excludedNodes()));
+    return withNormalFeatures(full.build());
+  }
+
+  static JobRequest withNormalFeatures(JobRequest asked) {
+    if (asked.features() == null && asked.prefer() == null) {
+      return asked;
+    }
+    // none and an empty one mean the same, and are shown as they were given
+    boolean constrained = asked.features() != null && !asked.features().isEmpty();
+    return asked.toBuilder()
+        .features(constrained ? Constraints.normal(asked.features()) : asked.features())
+        .prefer(Constraints.normal(asked.prefer()))
         .build();
   }
 }

@@ -55,11 +55,7 @@ final class JobCreation {
     Job.Builder job =
         pendingJob(change, id, request, held, dependency, standing).timeLimitFollows(follows);
     BitSet tasks = SubmissionCheck.tasks(change, request);
-    if (!tasks.isEmpty()) {
-      job.arrayJobId(id)
-          .arrayPendingTasks(BitString.of(tasks.length(), tasks))
-          .arrayThrottle(JobArrays.throttle(request.arrayIndexes()));
-    }
+    addTasks(job, id, tasks);
     JobReason refused = SubmitLimits.refusal(change.state(), job.build(), change.now());
     if (refused != null) {
       return new Reply.Rejected(SlurmError.ESLURM_ACCOUNTING_POLICY, refused.limit());
@@ -89,7 +85,7 @@ final class JobCreation {
         && RunnableCheck.awaitsItsPartitions(change, request, whose)) {
       verdict = null;
     }
-    if (verdict != null) {
+    if (verdict != null && !RunnableCheck.awaitsALimit(change, job.build())) {
       boolean free = dependency.remaining() == null && request.beginTime() == null;
       change.put(
           job.state(JobState.FAILED)
@@ -102,7 +98,8 @@ final class JobCreation {
       return new Reply.JobFailed(id, verdict.error(), verdict.text());
     }
     waiting(change, job.stateDescription(held ? null : groupText), held, limit, dependency);
-    boolean note = isForOthers || RunnableCheck.isWorthTelling(change, request, limit);
+    JobReason told = groupText == null ? limit : JobReason.PARTITION_CONFIG;
+    boolean note = isForOthers || RunnableCheck.isWorthTelling(change, request, told);
     return new Reply.JobAccepted(
         id,
         held
@@ -122,6 +119,31 @@ final class JobCreation {
     }
     long asked = Math.max(1, NodeCapacity.cpusAsked(request) - request.addedCpus());
     return request.toBuilder().maxCpus(Counts.kept(asked)).build();
+  }
+
+  /** Refuses a job for an error that slurmctld finds only if no accounting limit refuses it. */
+  static Reply refuse(
+      Change change, JobRequest request, JobAssociation standing, SlurmError error) {
+    JobId id =
+        change.follows(JobRule.CHECKS_KEEP_SLURMS_ORDER) ? JobIds.next(change).orElse(null) : null;
+    if (id == null) {
+      return Reply.rejected(error);
+    }
+    // as if held, so that nothing reads the faulty part of the request
+    Job.Builder job = pendingJob(change, id, request, true, Dependencies.Parsed.NOTHING, standing);
+    addTasks(job, id, SubmissionCheck.tasks(change, request));
+    JobReason limit = SubmitLimits.refusal(change.state(), job.build(), change.now());
+    return limit == null
+        ? Reply.rejected(error)
+        : new Reply.Rejected(SlurmError.ESLURM_ACCOUNTING_POLICY, limit.limit());
+  }
+
+  private static void addTasks(Job.Builder job, JobId id, BitSet tasks) {
+    if (!tasks.isEmpty()) {
+      job.arrayJobId(id)
+          .arrayPendingTasks(BitString.of(tasks.length(), tasks))
+          .arrayThrottle(JobArrays.throttle(job.request().arrayIndexes()));
+    }
   }
 
   private static Job.Builder pendingJob(

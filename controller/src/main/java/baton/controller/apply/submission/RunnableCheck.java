@@ -19,6 +19,7 @@ import baton.controller.rules.accounting.JobQos;
 import baton.controller.rules.fit.Feasibility;
 import baton.controller.rules.fit.MemoryLimits;
 import baton.controller.rules.fit.RequiredNodes;
+import baton.controller.rules.limit.SubmitLimits;
 import baton.controller.rules.partition.JobsPartition;
 import baton.controller.rules.partition.PartitionAdmission;
 import baton.controller.rules.partition.PartitionLimits;
@@ -158,6 +159,13 @@ final class RunnableCheck {
     return request.partitions().stream()
         .map(name -> denial(change, request.toBuilder().partitions(List.of(name)).build(), whose))
         .allMatch(denial -> denial != null && denial.reason() == JobReason.PARTITION_DOWN);
+  }
+
+  /** The same because of an accounting limit, which slurmctld checks before it looks at nodes. */
+  static boolean awaitsALimit(Change change, Job job) {
+    return change.follows(JobRule.CHECKS_KEEP_SLURMS_ORDER)
+        && job.request().partitions().stream()
+            .anyMatch(name -> SubmitLimits.holdWhenIdle(change.state(), job, name, change.now()));
   }
 
   /**

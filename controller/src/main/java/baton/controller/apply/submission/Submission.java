@@ -26,6 +26,7 @@ import baton.protocol.error.SlurmError;
 import baton.protocol.type.Gid;
 import baton.protocol.type.NoVal;
 import baton.protocol.type.Release;
+import java.util.function.Function;
 
 /** Accepts a job, or refuses it as slurmctld would: same checks, same order, same error numbers. */
 public final class Submission {
@@ -99,14 +100,23 @@ public final class Submission {
     if (!RunnableCheck.mayHaveMemory(change, full)) {
       return Reply.rejected(SlurmError.ESLURM_INVALID_TASK_MEMORY);
     }
-    JobRequest request = RunnableCheck.shaped(change, full, whose);
-    SlurmError refusal = SubmissionCheck.after(change, request);
+    JobRequest shaped = RunnableCheck.shaped(change, full, whose);
+    SlurmError refusal = SubmissionCheck.after(change, shaped);
     if (refusal != null) {
       return Reply.rejected(refusal);
     }
-    request = RequestedNodeCounts.kept(change, request);
+    boolean isOpen = open.timeLimitMinutes() == NoVal.NO_VAL;
+    Function<SlurmError, Reply> refuse =
+        error ->
+            JobCreation.refuse(
+                change, withinMinuteLimits(change, shaped, whose, isOpen), standing, error);
+    refusal = SubmissionCheck.excludedNodes(change, shaped);
+    if (refusal != null) {
+      return refuse.apply(refusal);
+    }
+    JobRequest request = RequestedNodeCounts.kept(change, shaped);
     if (request == null) {
-      return Reply.rejected(SlurmError.ESLURM_INVALID_NODE_COUNT);
+      return refuse.apply(SlurmError.ESLURM_INVALID_NODE_COUNT);
     }
     Dependencies.Parsed dependency =
         Dependents.parse(change, null, choice.names().get(0), request.dependency());
@@ -115,25 +125,19 @@ public final class Submission {
       refusal = SubmissionCheck.last(change, request);
     }
     if (refusal != null) {
-      return Reply.rejected(refusal);
+      return refuse.apply(refusal);
     }
     if (dependency.expandsNow()) {
       request = Expansion.like(request, change.job(dependency.expands()), change.now());
     }
-    boolean follows = full.timeLimitMinutes() != open.timeLimitMinutes();
-    if (open.timeLimitMinutes() == NoVal.NO_VAL
-        && change.follows(AccountingRule.OPEN_JOBS_FOLLOW_LIMITS)) {
-      // Only now is it known how much the job counts for.
-      long minutes = MinuteLimits.given(change.state(), request, whose, change.now());
-      if (minutes != NoVal.NO_VAL && minutes < request.timeLimitMinutes()) {
-        request = request.toBuilder().timeLimitMinutes(minutes).build();
-        follows = true;
-      }
-    }
+    long minutes = request.timeLimitMinutes();
+    request = withinMinuteLimits(change, request, whose, isOpen);
+    boolean follows =
+        full.timeLimitMinutes() != open.timeLimitMinutes() || request.timeLimitMinutes() != minutes;
     boolean isDerived =
         asked.timeLimitMinutes() == NoVal.NO_VAL && full.timeLimitMinutes() != NoVal.NO_VAL;
     if (isDerived && !RunnableCheck.mayHaveTime(change, request, whose)) {
-      return Reply.rejected(SlurmError.ESLURM_REQUESTED_PART_CONFIG_UNAVAILABLE);
+      return refuse.apply(SlurmError.ESLURM_REQUESTED_PART_CONFIG_UNAVAILABLE);
     }
     Reply reply = JobCreation.accept(change, request, follows, dependency, standing);
     if (reply instanceof Reply.JobFailed failed) {
@@ -208,6 +212,22 @@ public final class Submission {
                     standing.association(),
                     standing.qos()))
             .build();
+  }
+
+  /**
+   * The same for limits on TRES minutes, which need the job's final size.
+   *
+   * @param isOpen whether neither --time nor DefaultTime gave it a limit
+   */
+  private static JobRequest withinMinuteLimits(
+      Change change, JobRequest request, CountedFor whose, boolean isOpen) {
+    if (!isOpen || !change.follows(AccountingRule.OPEN_JOBS_FOLLOW_LIMITS)) {
+      return request;
+    }
+    long minutes = MinuteLimits.given(change.state(), request, whose, change.now());
+    return minutes != NoVal.NO_VAL && minutes < request.timeLimitMinutes()
+        ? request.toBuilder().timeLimitMinutes(minutes).build()
+        : request;
   }
 
   private static SlurmError callerMay(Access caller, Gid group, JobRequest asked) {

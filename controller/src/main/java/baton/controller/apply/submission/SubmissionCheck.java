@@ -47,8 +47,15 @@ public final class SubmissionCheck {
 
   private SubmissionCheck() {}
 
-  /** Checks of the message alone; null if all is well. */
+  /** Checks that need no partition; null if all is well. */
   static SlurmError before(Change change, JobRequest asked) {
+    SlurmError refusal =
+        checksFeaturesFirst(change)
+            ? constraints(change, Defaults.withNormalFeatures(asked))
+            : null;
+    if (refusal != null) {
+      return refusal;
+    }
     BitSet tasks = tasks(change, asked);
     if (tasks == null) {
       return SlurmError.ESLURM_INVALID_ARRAY;
@@ -60,8 +67,19 @@ public final class SubmissionCheck {
     if (asked.requiredNodes() != null && NamedNodes.hosts(asked.requiredNodes()) == null) {
       return SlurmError.ESLURM_INVALID_NODE_NAME;
     }
-    int more = Math.max(1, tasks.cardinality());
-    return change.jobCount() + more >= change.config().maxJobCount() ? SlurmError.EAGAIN : null;
+    return jobCount(change, Math.max(1, tasks.cardinality()));
+  }
+
+  private static SlurmError jobCount(Change change, int more) {
+    Release release = EmulatedRelease.of(change.config());
+    boolean byRelease = change.follows(JobRule.MAX_JOB_COUNT_FOLLOWS_THE_RELEASE);
+    int spare = byRelease && Behaviour.MAX_JOB_COUNT_IS_REACHED.in(release) ? 0 : 1;
+    if (change.jobCount() + more <= change.config().maxJobCount() - spare) {
+      return null;
+    }
+    return byRelease && Behaviour.MAX_JOB_COUNT_IS_NAMED.in(release)
+        ? SlurmError.ESLURM_MAX_JOB_COUNT
+        : SlurmError.EAGAIN;
   }
 
   /** The tasks of the array that is asked for: empty for a plain job, null if refused. */
@@ -226,10 +244,10 @@ public final class SubmissionCheck {
     if (SamplingIntervals.areTooLong(change.config(), request)) {
       return SlurmError.ESLURMD_INVALID_ACCT_FREQ;
     }
-    SlurmError gres = gres(change, request);
-    if (gres != null) {
-      return gres;
-    }
+    return gres(change, request);
+  }
+
+  static SlurmError excludedNodes(Change change, JobRequest request) {
     SlurmError unknown = NamedNodes.known(change, request.excludedNodes());
     if (unknown != null) {
       return unknown;
@@ -260,7 +278,7 @@ public final class SubmissionCheck {
 
   /** Checks that come after the dependency's. */
   static SlurmError last(Change change, JobRequest request) {
-    SlurmError refusal = constraints(change, request);
+    SlurmError refusal = checksFeaturesFirst(change) ? null : constraints(change, request);
     if (refusal != null) {
       return refusal;
     }
@@ -272,6 +290,11 @@ public final class SubmissionCheck {
       return SlurmError.ESLURM_BATCH_CONSTRAINT;
     }
     return ReservationAccess.refusal(change.state(), request);
+  }
+
+  private static boolean checksFeaturesFirst(Change change) {
+    return change.follows(JobRule.CHECKS_KEEP_SLURMS_ORDER)
+        && Behaviour.FEATURES_ARE_CHECKED_FIRST.in(EmulatedRelease.of(change.config()));
   }
 
   private static SlurmError constraints(Change change, JobRequest request) {

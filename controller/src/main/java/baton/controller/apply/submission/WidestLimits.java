@@ -52,8 +52,10 @@ final class WidestLimits {
     if (unlimited && change.partition(names.get(0)).defaultTimeMinutes() == 0) {
       return SlurmError.ESLURM_INVALID_TIME_LIMIT;
     }
-    if (request.timeMinMinutes() > most
-        || (!unlimited && request.timeMinMinutes() > request.timeLimitMinutes())) {
+    boolean tooLong =
+        request.timeMinMinutes() > most
+            || (!unlimited && request.timeMinMinutes() > request.timeLimitMinutes());
+    if (tooLong && !(change.follows(JobRule.QOS_MAY_LIFT_TIME_MIN) && liftsTime(change, qos))) {
       return SlurmError.ESLURM_INVALID_TIME_MIN_LIMIT;
     }
     return request.deadline() == null ? null : deadline(change, request);
@@ -68,13 +70,17 @@ final class WidestLimits {
         || !change.follows(JobRule.DEFAULT_TIMES_ARE_CHECKED)) {
       return null;
     }
-    long flags = change.state().accounting().qos().get(qos).map(Qos::flags).orElse(0L);
-    if (request.timeMinMinutes() > minutes && !QosFlag.PARTITION_TIME_LIMIT.isIn(flags)) {
+    if (request.timeMinMinutes() > minutes && !liftsTime(change, qos)) {
       return SlurmError.ESLURM_INVALID_TIME_MIN_LIMIT;
     }
     return request.deadline() == null
         ? null
         : deadline(change, request.toBuilder().timeLimitMinutes(minutes).build());
+  }
+
+  private static boolean liftsTime(Change change, QosId qos) {
+    long flags = change.state().accounting().qos().get(qos).map(Qos::flags).orElse(0L);
+    return QosFlag.PARTITION_TIME_LIMIT.isIn(flags);
   }
 
   /** The least time that a job asked for must fit between its earliest start and its deadline. */

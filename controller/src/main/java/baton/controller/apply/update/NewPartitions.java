@@ -137,6 +137,7 @@ final class NewPartitions {
     // An owner who is not in the groups of a partition may be no bar to naming it.
     boolean strangerWaits =
         Behaviour.JOBS_OUTSIDE_ALLOW_GROUPS_MAY_QUEUE.in(EmulatedRelease.of(change.config()))
+            && !change.follows(JobRule.CHECKS_KEEP_SLURMS_ORDER)
             && PartitionLimits.isOutsideAllowGroups(job.request(), partition);
     return denial != null && denial.reason() == JobReason.PARTITION_CONFIG && !strangerWaits;
   }

@@ -3,6 +3,7 @@ package baton.controller.rules.limit;
 import baton.controller.model.ClusterState;
 import baton.controller.model.PartitionName;
 import baton.controller.model.Qos;
+import baton.controller.model.Usages;
 import baton.controller.model.accounting.QosId;
 import baton.controller.model.flag.QosFlag;
 import baton.controller.rules.AccountingSettings;
@@ -40,6 +41,13 @@ final class LimitLedger {
   /** As if nothing ran: what remains is what a job could never have. */
   static LimitLedger ofNothing(ClusterState state, Instant now) {
     return new LimitLedger(state, now, LimitUse.none(state, now));
+  }
+
+  /** As if nothing had ever run. This reads neither all jobs nor all associations. */
+  static LimitLedger unused(ClusterState state, Instant now) {
+    LimitLedger books = ofNothing(state, now);
+    books.past = new PastUse(state, Usages.NONE);
+    return books;
   }
 
   ClusterState state() {

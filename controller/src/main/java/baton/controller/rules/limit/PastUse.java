@@ -5,6 +5,7 @@ import baton.controller.model.AssociationUsage;
 import baton.controller.model.ClusterState;
 import baton.controller.model.Qos;
 import baton.controller.model.Usage;
+import baton.controller.model.Usages;
 import baton.controller.model.accounting.AssociationId;
 import baton.controller.rules.share.UsageSums;
 import java.util.HashMap;
@@ -14,12 +15,16 @@ import java.util.Map;
 final class PastUse {
   private static final long SECONDS_A_MINUTE = 60;
 
-  private final ClusterState state;
+  private final Usages usages;
   private final Map<AssociationId, Usage> associations = new HashMap<>();
 
   PastUse(ClusterState state) {
-    this.state = state;
-    for (AssociationUsage usage : state.usages().associations().values()) {
+    this(state, state.usages());
+  }
+
+  PastUse(ClusterState state, Usages usages) {
+    this.usages = usages;
+    for (AssociationUsage usage : usages.associations().values()) {
       if (usage.usage().equals(Usage.DEFAULT)) {
         continue;
       }
@@ -37,7 +42,7 @@ final class PastUse {
   }
 
   long minutes(Qos one, long id) {
-    return minutes(state.usages().of(one.id()), id);
+    return minutes(usages.of(one.id()), id);
   }
 
   long wallMinutes(Association one) {
@@ -45,7 +50,7 @@ final class PastUse {
   }
 
   long wallMinutes(Qos one) {
-    return (long) state.usages().of(one.id()).wallSeconds() / SECONDS_A_MINUTE;
+    return (long) usages.of(one.id()).wallSeconds() / SECONDS_A_MINUTE;
   }
 
   private Usage usage(Association one) {

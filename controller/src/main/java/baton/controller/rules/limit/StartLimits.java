@@ -18,6 +18,7 @@ import baton.controller.model.flag.LiftedLimit;
 import baton.controller.model.flag.QosFlag;
 import baton.controller.rules.AccountingSettings;
 import baton.controller.rules.fit.PartitionMemory;
+import baton.controller.rules.partition.JobsPartition;
 import baton.controller.rules.tres.JobTres;
 import baton.protocol.type.NoVal;
 import java.time.Instant;
@@ -98,9 +99,9 @@ public final class StartLimits {
       return wall;
     }
     Partition there = state.partitions().get(partition).orElse(null);
-    // only a job without a time limit may start with another one
-    boolean endless = LimitedJob.minutes(job, there) == NoVal.INFINITE;
-    return ofAmounts(endless ? asStarted(job, partition) : limited, there);
+    boolean mayShrink =
+        job.request().timeMinMinutes() != 0 || LimitedJob.minutes(job, there) == NoVal.INFINITE;
+    return ofAmounts(mayShrink ? asStarted(job, partition) : limited, there);
   }
 
   /**
@@ -187,7 +188,14 @@ public final class StartLimits {
   }
 
   private long minutes(Job job, PartitionName partition) {
-    long minutes = LimitedJob.minutes(job, state.partitions().get(partition).orElse(null));
+    Partition there = state.partitions().get(partition).orElse(null);
+    long minutes = LimitedJob.minutes(job, there);
+    // JobRule.TIME_LIMITS_SHRINK_TO_THE_PARTITION
+    if (job.request().timeMinMinutes() != 0
+        && job.timeLimitMinutes() != NoVal.NO_VAL
+        && state.facts().format().atLeast(Format.V5)) {
+      minutes = JobsPartition.timeLimitMinutes(job, JobsPartition.of(state, job, there));
+    }
     return minutes == NoVal.INFINITE
         ? MinuteLimits.ofEndless(state, job, partition, books.now())
         : minutes;

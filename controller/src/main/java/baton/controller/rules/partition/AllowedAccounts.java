@@ -30,7 +30,14 @@ final class AllowedAccounts {
     if (qosText(state, partition, whose) != null) {
       return JobReason.QOS_NOT_ALLOWED;
     }
-    return accountListsBind(state) && !isForAccount(state, partition, whose)
+    return accountReason(state, partition, whose);
+  }
+
+  /** The same for its account alone. */
+  static JobReason accountReason(ClusterState state, Partition partition, CountedFor whose) {
+    return AccountingSettings.isOn(state.config())
+            && accountListsBind(state)
+            && !isForAccount(state, partition, whose)
         ? notForAccount(state)
         : null;
   }

@@ -36,13 +36,18 @@ public final class PartitionAdmission {
           PartitionAdmission::limits,
           PartitionAdmission::state,
           PartitionAdmission::memory,
-          PartitionAdmission::accountAndQos);
+          PartitionAdmission::accountAndQos,
+          PartitionAdmission::groups);
 
   private final ClusterState state;
   private final boolean explainsAllowGroups;
 
+  /** JobRule.CHECKS_KEEP_SLURMS_ORDER. */
+  private final boolean keepsOrder;
+
   public PartitionAdmission(ClusterState state) {
     this.state = state;
+    this.keepsOrder = state.facts().format().atLeast(Format.V5);
     this.explainsAllowGroups =
         Behaviour.JOBS_OUTSIDE_ALLOW_GROUPS_MAY_QUEUE.in(EmulatedRelease.of(state.config()));
   }
@@ -126,14 +131,53 @@ public final class PartitionAdmission {
    */
   public SlurmError refusal(Candidate job, Partition partition, boolean enforced) {
     Denial denial = limits(job, partition);
-    if (denial == null && enforced) {
+    if (enforced && (denial == null || followsNamedNodes(denial, job, partition))) {
       String mandatory = RequiredNodes.mandatory(job.request(), state.facts().format());
       if (!PartitionLimits.hasAll(state, partition, mandatory)) {
         return SlurmError.ESLURM_REQUESTED_NODES_NOT_IN_PARTITION;
       }
-      denial = accountAndQos(job, partition);
     }
-    return denial == null ? null : denial.error();
+    if (denial != null) {
+      return denial.error();
+    }
+    return enforced ? refusalByLists(job, partition) : null;
+  }
+
+  /** MinNodes, MaxNodes and MaxTime are checked after --nodelist, the partition's size before. */
+  private boolean followsNamedNodes(Denial denial, Candidate job, Partition partition) {
+    return keepsOrder
+        && denial.reason() != JobReason.PARTITION_CONFIG
+        && job.request().minNodes() <= state.totalsOf(partition.name()).tres().nodes();
+  }
+
+  /** Groups, accounts and QOS. Their order at a submission is not that for a pending job. */
+  private SlurmError refusalByLists(Candidate job, Partition partition) {
+    Denial denial = accountAndQos(job, partition);
+    SlurmError error = denial == null ? null : denial.error();
+    boolean qosFirst =
+        !keepsOrder || Behaviour.QOS_LISTS_ARE_CHECKED_FIRST.in(EmulatedRelease.of(state.config()));
+    if (qosFirst && error == SlurmError.ESLURM_INVALID_QOS) {
+      return error;
+    }
+    Denial groups = groups(job, partition);
+    if (groups != null) {
+      return groups.error();
+    }
+    return AllowedAccounts.accountReason(state, partition, job.whose()) == null
+        ? error
+        : SlurmError.ESLURM_INVALID_ACCOUNT;
+  }
+
+  /** From 23.02, AllowGroups is not among the {@link #limits}. */
+  private boolean checksGroupsLast() {
+    return keepsOrder && explainsAllowGroups;
+  }
+
+  private Denial groups(Candidate job, Partition partition) {
+    return checksGroupsLast() && PartitionLimits.isOutsideAllowGroups(job.request(), partition)
+        ? new Denial(
+            JobReason.PARTITION_CONFIG, SlurmError.ESLURM_JOB_MISSING_REQUIRED_PARTITION_GROUP)
+        : null;
   }
 
   /** Who may come in, how large a job may be and how long. */
@@ -150,7 +194,8 @@ public final class PartitionAdmission {
       request = request.toBuilder().minNodes(partition.minNodes()).build();
     }
     SlurmError refusal =
-        PartitionLimits.refusal(request, job.superUser(), job.timeLimitMinutes(), partition, size);
+        PartitionLimits.refusal(
+            request, job.superUser(), job.timeLimitMinutes(), partition, size, !checksGroupsLast());
     return refusal == null ? null : new Denial(PartitionLimits.reason(refusal), refusal);
   }
 
@@ -209,7 +254,9 @@ public final class PartitionAdmission {
       case QOS_NOT_ALLOWED -> AllowedAccounts.qosText(state, partition, job.whose());
       case ACCOUNT_NOT_ALLOWED -> AllowedAccounts.accountText(state, partition, job.whose());
       case PARTITION_CONFIG ->
-          explainsAllowGroups ? PartitionLimits.allowGroupsText(job.request(), partition) : null;
+          explainsAllowGroups && !denial.isForOthers()
+              ? PartitionLimits.allowGroupsText(job.request(), partition)
+              : null;
       default -> null;
     };
   }

@@ -29,14 +29,16 @@ public final class PartitionLimits {
    * @param superUser whether root or SlurmUser asks
    * @param timeLimitMinutes the limit asked for; NO_VAL for none
    * @param size what its nodes have, as they are declared
+   * @param withGroups whether AllowGroups is checked too
    */
   static SlurmError refusal(
       JobRequest request,
       boolean superUser,
       long timeLimitMinutes,
       Partition partition,
-      Tres size) {
-    SlurmError refusal = access(request, superUser, partition);
+      Tres size,
+      boolean withGroups) {
+    SlurmError refusal = access(request, superUser, partition, withGroups);
     if (refusal != null) {
       return refusal;
     }
@@ -81,7 +83,8 @@ public final class PartitionLimits {
     return partition.stateUp() == 0 ? JobReason.PARTITION_INACTIVE : null;
   }
 
-  private static SlurmError access(JobRequest request, boolean superUser, Partition partition) {
+  private static SlurmError access(
+      JobRequest request, boolean superUser, Partition partition, boolean withGroups) {
     if (PartitionFlag.REQUIRES_RESERVATION.isIn(partition.flags())
         && request.reservation() == null) {
       return SlurmError.ESLURM_ACCESS_DENIED;
@@ -92,7 +95,7 @@ public final class PartitionLimits {
     if (PartitionFlag.NO_ROOT.isIn(partition.flags()) && request.userId().value() == 0) {
       return SlurmError.ESLURM_USER_ID_MISSING;
     }
-    if (isOutsideAllowGroups(request, partition)) {
+    if (withGroups && isOutsideAllowGroups(request, partition)) {
       return SlurmError.ESLURM_JOB_MISSING_REQUIRED_PARTITION_GROUP;
     }
     return submitsFrom(partition, request.submitHost()) ? null : SlurmError.ESLURM_ACCESS_DENIED;

@@ -559,4 +559,47 @@ class StartLimitsTest {
     assertEquals(20, cluster.job(second).timeLimitMinutes());
     assertEquals(JobState.PENDING, cluster.job(tooLong).state());
   }
+
+  @Test
+  void tresMinutesCountTheTimeThatMaxTimeLeaves() {
+    limited.qos(one -> one.maxTresMinutesPerJob(TresAmounts.of("1=20")));
+    limited.partition(main -> main.maxTimeMinutes(15));
+    JobId job = cluster.accepted(Fixture.batch().timeLimitMinutes(60).timeMinMinutes(5));
+    cluster.schedule();
+    assertEquals(15, cluster.job(job).timeLimitMinutes());
+  }
+
+  @Test
+  void partitionTimeLimitAllowsAnyTimeMin() {
+    limited.qos(one -> one.flags(QosFlag.PARTITION_TIME_LIMIT.bit()));
+    limited.partition(main -> main.maxTimeMinutes(15));
+    cluster.accepted(Fixture.batch().timeMinMinutes(40));
+  }
+
+  @Test
+  void nodesAreCheckedOnceMaxWallAllowsTheJob() {
+    limited.qos(one -> one.maxWallMinutesPerJob(10));
+    JobRequest.Builder huge = Fixture.batch().memoryMiB(1 << 30);
+    assertInstanceOf(Reply.JobFailed.class, cluster.submit(huge.timeLimitMinutes(10).build()));
+    JobId job = cluster.accepted(huge.timeLimitMinutes(20));
+    cluster.schedule();
+    assertEquals(JobReason.QOS_MAX_WALL_PER_JOB, cluster.job(job).reason());
+    limited.qos(one -> one.maxWallMinutesPerJob(20));
+    cluster.schedule();
+    assertEquals(JobReason.BAD_CONSTRAINTS, cluster.job(job).reason());
+  }
+
+  @Test
+  void submitLimitsHaveTheirPlaceAmongTheChecks() {
+    limited.alice(one -> one.maxSubmitJobs(0));
+    Reply plain = cluster.submit(Fixture.batch().build());
+    assertInstanceOf(Reply.Rejected.class, plain);
+    assertEquals(plain, cluster.submit(Fixture.batch().features("[(").build()));
+    assertEquals(plain, cluster.submit(Fixture.batch().reservation("nowhere").build()));
+    assertEquals(plain, cluster.submit(Fixture.batch().excludedNodes("n[").build()));
+    cluster.configure(config -> config.release("24.11"));
+    assertEquals(
+        Reply.rejected(SlurmError.ESLURM_INVALID_FEATURE),
+        cluster.submit(Fixture.batch().features("nowhere").build()));
+  }
 }

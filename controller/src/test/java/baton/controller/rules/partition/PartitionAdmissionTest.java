@@ -12,6 +12,7 @@ import baton.controller.model.Job;
 import baton.controller.model.JobReason;
 import baton.controller.model.JobRequest;
 import baton.controller.model.JobState;
+import baton.controller.model.NodeName;
 import baton.controller.model.Partition;
 import baton.controller.model.PartitionName;
 import baton.controller.model.flag.PartitionStateFlag;
@@ -108,6 +109,48 @@ final class PartitionAdmissionTest {
     assertEquals(
         cluster.job(batch).stateDescription(),
         cluster.job(((Reply.JobAccepted) reply).jobId()).stateDescription());
+  }
+
+  @Test
+  void allowGroupsFollowsTheLimits() {
+    Fixture cluster =
+        new LimitedCluster().partition(main -> main.allowGroups("staff").maxTimeMinutes(5)).cluster;
+    cluster.configure(config -> config.release("23.02"));
+    check(cluster, JobReason.PARTITION_TIME_LIMIT, cluster.submit(request().build()));
+    check(
+        cluster, JobReason.PARTITION_CONFIG, cluster.submit(request().timeLimitMinutes(5).build()));
+    cluster.configure(config -> config.enforcePartLimits(1));
+    assertEquals(
+        Reply.rejected(SlurmError.ESLURM_INVALID_TIME_LIMIT), cluster.submit(request().build()));
+  }
+
+  @Test
+  void allowQosComesFirstFrom2411() {
+    LimitedCluster limited =
+        new LimitedCluster().partition(main -> main.allowAccounts("others").allowQos("others"));
+    Fixture cluster = limited.cluster;
+    JobRequest job = request().build();
+    cluster.configure(config -> config.release("24.05").enforcePartLimits(1));
+    assertEquals(Reply.rejected(SlurmError.ESLURM_INVALID_ACCOUNT), cluster.submit(job));
+    limited.partition(main -> main.allowGroups("staff"));
+    assertEquals(
+        Reply.rejected(SlurmError.ESLURM_JOB_MISSING_REQUIRED_PARTITION_GROUP),
+        cluster.submit(job));
+    cluster.configure(config -> config.release("24.11"));
+    assertEquals(Reply.rejected(SlurmError.ESLURM_INVALID_QOS), cluster.submit(job));
+  }
+
+  @Test
+  void namedNodesComeBeforeMaxTime() {
+    Fixture cluster =
+        new LimitedCluster()
+            .partition(
+                main -> main.nodes("n1").members(List.of(NodeName.of("n1"))).maxTimeMinutes(5))
+            .cluster;
+    cluster.configure(config -> config.enforcePartLimits(1));
+    assertEquals(
+        Reply.rejected(SlurmError.ESLURM_REQUESTED_NODES_NOT_IN_PARTITION),
+        cluster.submit(request().requiredNodes("n2").build()));
   }
 
   @Test

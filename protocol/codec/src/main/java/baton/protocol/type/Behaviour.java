@@ -201,10 +201,18 @@ public enum Behaviour {
   MEMORY_ENLARGES_TASKS(V24_11),
   /** A time limit that ends after the deadline is refused. */
   TIME_LIMITS_MEET_DEADLINES(V23_02),
+  /** EnforcePartLimits checks AllowQos before AllowGroups and AllowAccounts, not after them. */
+  QOS_LISTS_ARE_CHECKED_FIRST(V24_11),
+  /** --constraint and --prefer are checked before a job's array, partition, account and limits. */
+  FEATURES_ARE_CHECKED_FIRST(V23_02),
   /** Whether nodes could ever run a job is asked of those too that a partition's limits hold. */
   HELD_BACK_JOBS_ARE_JUDGED(V24_11),
   /** But not of what asks for more nodes or CPUs than the partition has. */
   TOO_LARGE_JOBS_ARE_NOT_JUDGED(V25_11),
+  /** There may be MaxJobCount jobs, and not one fewer. */
+  MAX_JOB_COUNT_IS_REACHED(V25_05),
+  /** A job beyond MaxJobCount gets an error of its own instead of EAGAIN. */
+  MAX_JOB_COUNT_IS_NAMED(V26_05),
   /** A running job's new size may be named as least and most. */
   NEW_SIZE_MAY_BE_NAMED_TWICE(V23_02),
   /** ArrayTaskThrottle is refused for tasks and for jobs that are not arrays (job_mgr.c). */
