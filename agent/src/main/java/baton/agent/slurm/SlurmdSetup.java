@@ -10,7 +10,8 @@ final class SlurmdSetup {
   private static final Pattern STARTUP_KEY =
       Pattern.compile(
           "(?i)^([^#]*\\s)?(GresTypes|PluginDir|(CoreSpec|Task)Plugin|SlurmUser|Port"
-              + "|(Select|Auth|Cred|Proctrack|Switch)Type|Slurmd(Port|SpoolDir|User))\\s*=");
+              + "|(Select|Auth|Cred|Proctrack|Switch|JobContainer|Namespace|JobAcctGather)Type"
+              + "|Slurmd(Port|SpoolDir|User))\\s*=");
 
   private SlurmdSetup() {}
 

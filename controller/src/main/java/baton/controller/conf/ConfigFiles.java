@@ -20,6 +20,7 @@ import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 
 /**
@@ -74,6 +75,11 @@ public final class ConfigFiles {
 
   private ConfigFiles(SlurmConf conf) {
     this.slurmdSpoolDir = conf.values().text("SlurmdSpoolDir", conf.release());
+  }
+
+  /** The text of slurm.conf, without included files. */
+  public String slurmConf() {
+    return Objects.toString(contents.get("slurm.conf").text(), "");
   }
 
   /** Reads all files of all releases from the directory of slurm.conf. */

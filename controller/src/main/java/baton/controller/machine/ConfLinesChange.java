@@ -41,11 +41,16 @@ final class ConfLinesChange {
           "ProctrackType",
           "proctrack/cgroup",
           "SwitchType",
-          "switch/none");
+          "switch/none",
+          "JobContainerType",
+          "job_container/none",
+          "NamespaceType",
+          "namespace/none");
 
   private final String before;
   private final String after;
 
+  /** {@code before} is the active slurm.conf, since the agents may have rejected the last lines. */
   ConfLinesChange(String before, String after) {
     this.before = withoutComments(before);
     this.after = withoutComments(after);
@@ -80,9 +85,9 @@ final class ConfLinesChange {
         .findFirst()
         .map(
             name ->
-                "the jobs in partition "
+                "partition "
                     + name
-                    + " would be killed. Keep a PartitionName line for it, or use --force");
+                    + " still has jobs. Keep a PartitionName line for it, or use --force");
   }
 
   private String changed(Map<String, String> defaults) {

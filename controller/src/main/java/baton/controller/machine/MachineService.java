@@ -33,6 +33,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /**
@@ -56,12 +57,16 @@ public final class MachineService implements MachineHost {
   private final SecretVault vault;
   private final MachineReports reports;
   private final MachineOrdering orders;
+  private final Supplier<String> activeConf;
   private final TimeSource time;
 
   /** Those whose agents are of a version that does not follow when the authority is replaced. */
   private final Set<MachineName> unfollowing = ConcurrentHashMap.newKeySet();
 
-  public MachineService(ClusterLog log, GroupFacts group, TimeSource time) {
+  /** {@code activeConf} gives the text of the slurm.conf that this controller has loaded. */
+  public MachineService(
+      ClusterLog log, GroupFacts group, Supplier<String> activeConf, TimeSource time) {
+    this.activeConf = activeConf;
     this.log = log;
     this.group = group;
     this.time = time;
@@ -153,10 +158,12 @@ public final class MachineService implements MachineHost {
 
   private Map<String, String> set(Map<String, String> request) throws IOException {
     Optional<String> harm =
-        servers()
-            .refusalToSet(request)
+        MachineSettingsRequest.refusalToMoveMesh(request, log.state())
+            .or(() -> servers().refusalToSet(request))
             .or(() -> MachineSettingsRequest.refusalToRewrite(request, log.state()))
-            .or(() -> MachineSettingsRequest.refusalToReload(request, log.state()));
+            .or(
+                () ->
+                    MachineSettingsRequest.refusalToReload(request, log.state(), activeConf.get()));
     return harm.isPresent() && !request.containsKey(MachineWire.FORCE)
         ? ControlReplies.refused(harm.get())
         : commits.answer(MachineSettingsRequest.settings(request, log, vault));

@@ -3,6 +3,7 @@ package baton.controller.machine;
 import baton.controller.command.SetMachines;
 import baton.controller.journal.ClusterLog;
 import baton.controller.model.ClusterState;
+import baton.controller.model.NodeName;
 import baton.controller.model.machine.ConfSource;
 import baton.controller.model.machine.GroupSecret;
 import baton.controller.model.machine.K3sSettings;
@@ -24,6 +25,9 @@ import java.util.Optional;
 final class MachineSettingsRequest {
   private static final int LONGEST_CONF = 32 << 10;
 
+  /** A key rotation also uses the next port. */
+  private static final int HIGHEST_MESH_PORT = 65_534;
+
   private MachineSettingsRequest() {}
 
   /**
@@ -43,6 +47,9 @@ final class MachineSettingsRequest {
     String conf = request.get(MachineWire.SLURM_CONF);
     if (conf != null && conf.length() > LONGEST_CONF) {
       throw new IOException("--conf-lines must not exceed 32 KiB");
+    }
+    if (number(request, MachineWire.PORT) > HIGHEST_MESH_PORT) {
+      throw new IOException("--mesh-port must not exceed " + HIGHEST_MESH_PORT);
     }
     ConfSource source = source(request.getOrDefault(MachineWire.SOURCE, "unchanged"));
     if (source == ConfSource.GROUP && now.source() != source && now.confInForce() != null) {
@@ -83,12 +90,27 @@ final class MachineSettingsRequest {
   }
 
   /** Why the agents must not apply new lines of the site; empty if they may. */
-  static Optional<String> refusalToReload(Map<String, String> request, ClusterState state) {
+  static Optional<String> refusalToReload(
+      Map<String, String> request, ClusterState state, String activeConf) {
     MachineSettings now = state.machines().settings();
     String lines = request.get(MachineWire.SLURM_CONF);
     return lines == null || now.source() != ConfSource.GROUP || state.machines().members().isEmpty()
         ? Optional.empty()
-        : new ConfLinesChange(now.slurmConf(), lines).refusal(state);
+        : new ConfLinesChange(activeConf, lines).refusal(state);
+  }
+
+  /** Why the mesh must not move to another port; empty if it may. */
+  static Optional<String> refusalToMoveMesh(Map<String, String> request, ClusterState state)
+      throws IOException {
+    long port = number(request, MachineWire.PORT);
+    boolean moves = port != 0 && port != state.machines().settings().meshPort();
+    return moves
+            && state.machines().members().stream()
+                .anyMatch(one -> !state.holdingsOn(NodeName.of(one.name().value())).isEmpty())
+        ? Optional.of(
+            "a firewall or a stopped agent would cut nodes off, and their jobs would run twice."
+                + " Wait until no jobs run, or check both and use --force")
+        : Optional.empty();
   }
 
   private static String range(String text) throws IOException {

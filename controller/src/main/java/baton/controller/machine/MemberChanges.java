@@ -7,6 +7,7 @@ import baton.controller.command.RemoveMachine;
 import baton.controller.command.UpdateMachine;
 import baton.controller.journal.ClusterLog;
 import baton.controller.model.NodeName;
+import baton.controller.model.flag.NodeFlag;
 import baton.controller.model.machine.ConfSource;
 import baton.controller.model.machine.Machine;
 import baton.controller.model.machine.MachineFacts;
@@ -16,6 +17,7 @@ import baton.controller.model.machine.MachineRoles;
 import baton.controller.model.machine.Machines;
 import baton.controller.replication.control.ControlField;
 import baton.controller.replication.control.ControlReplies;
+import baton.controller.rules.node.NodeLifecycle;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Map;
@@ -80,6 +82,10 @@ final class MemberChanges {
         return ControlReplies.refused(loss.get());
       }
     }
+    Optional<String> cutOff = refusalOfController(machine, roles, request);
+    if (cutOff.isPresent()) {
+      return ControlReplies.refused(cutOff.get());
+    }
     MachineToken token =
         MachineToken.parse(request.getOrDefault(MachineWire.TOKEN, ""))
             .orElseGet(() -> MachineToken.issue(machine, group.addresses(), group.authority()));
@@ -104,8 +110,15 @@ final class MemberChanges {
       return ControlReplies.refused(ROLES_WANTED);
     }
     MachineName machine = MachineName.of(name);
+    boolean isController =
+        machines().get(machine).filter(one -> one.roles().has(MachineRole.CONTROLLER)).isPresent();
     Optional<String> loss =
         refusalOf(name, roles.get())
+            .or(
+                () ->
+                    isController
+                        ? Optional.empty()
+                        : refusalOfController(machine, roles.get(), request))
             .or(
                 () ->
                     dataLoss(machine, request)
@@ -190,6 +203,37 @@ final class MemberChanges {
     return runsJobs(name) && !roles.has(MachineRole.NODE)
         ? Optional.of(drainFirst(name))
         : Optional.empty();
+  }
+
+  /**
+   * A node without its agent never gets a new controller's key, so that leader would set it DOWN.
+   */
+  private Optional<String> refusalOfController(
+      MachineName controller, MachineRoles roles, Map<String, String> request) {
+    long now = time.monotonicNanos();
+    if (!roles.has(MachineRole.CONTROLLER)
+        || !reports.hasHeardAll(now)
+        || request.containsKey(MachineWire.FORCE)) {
+      return Optional.empty();
+    }
+    return machines().members().stream()
+        .map(Machine::name)
+        .filter(name -> !name.equals(controller) && !reports.isHeard(name, now))
+        .filter(name -> hasJobs(name.value()) && slurmdResponds(name))
+        .findFirst()
+        .map(
+            name ->
+                name
+                    + " runs jobs, but its agent is silent. It would not learn of the new controller,"
+                    + " and its jobs could run twice. Start that agent, or use --force");
+  }
+
+  private boolean slurmdResponds(MachineName name) {
+    return log.state()
+        .nodes()
+        .get(NodeName.of(name.value()))
+        .filter(node -> !NodeLifecycle.has(node, NodeFlag.NO_RESPOND))
+        .isPresent();
   }
 
   private Optional<String> dataLoss(MachineName name, Map<String, String> request) {

@@ -5,6 +5,7 @@ import baton.controller.clock.Worker;
 import baton.controller.journal.ClusterLog;
 import baton.controller.model.Node;
 import baton.controller.model.flag.NodeFlag;
+import baton.controller.model.machine.CheckState;
 import baton.controller.model.machine.Machine;
 import baton.controller.model.machine.MachineName;
 import baton.controller.model.machine.MachineRole;
@@ -71,7 +72,7 @@ public final class MeshWatch implements Worker {
         log.state().machines().members().stream()
             .filter(machine -> machine.roles().has(MachineRole.CONTROLLER))
             .toList();
-    if (controllers.stream().noneMatch(one -> !reports.isHeard(one.name(), now) && isOwn(one))) {
+    if (controllers.stream().noneMatch(one -> !updatesMesh(one, now) && isOwn(one))) {
       return 0;
     }
     recoveredNanos = now + RECOVERY_NANOS;
@@ -82,9 +83,9 @@ public final class MeshWatch implements Worker {
     }
     retryNanos = now + RETRY_NANOS;
     LOG.warn(
-        "this machine's agent is down, and nodes that are up do not answer over the mesh."
-            + " Timeouts are postponed. Run: systemctl start baton-agent");
-    if (controllers.stream().anyMatch(one -> reports.isHeard(one.name(), now))) {
+        "this machine's agent does not update the mesh, and nodes that are up do not answer."
+            + " Timeouts are postponed. Run: baton agent status");
+    if (controllers.stream().anyMatch(one -> updatesMesh(one, now))) {
       handOver.run();
     }
     return 1;
@@ -101,6 +102,16 @@ public final class MeshWatch implements Worker {
     }
     reports.leads(group.term(), now);
     return !reports.hasHeardAll(now) || (now - recoveredNanos < 0 && hasOnlyAgent(node, now));
+  }
+
+  /** The mesh check also fails for unreachable peers, which may be at fault themselves. */
+  private boolean updatesMesh(Machine machine, long now) {
+    return reports.isHeard(machine.name(), now)
+        && reports.of(machine.name()).stream()
+            .map(MachineReports.Heard::report)
+            .filter(report -> report.unreachable().isEmpty())
+            .flatMap(report -> report.checks().stream())
+            .noneMatch(check -> "mesh".equals(check.name()) && check.state() == CheckState.FAILED);
   }
 
   /** Agents report outside the mesh. */

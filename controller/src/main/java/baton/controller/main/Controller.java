@@ -496,7 +496,7 @@ public final class Controller implements AutoCloseable {
     member.tellOfCluster(this::clusterStatus);
     member.tellOfConfiguration(configurator::difference);
     RaftGroupFacts facts = new RaftGroupFacts(member, replicator.group()::view);
-    MachineService machines = new MachineService(log, facts, time);
+    MachineService machines = new MachineService(log, facts, configuration::text, time);
     member.answerMachines(machines);
     workers.run(machines.reconciler(log::leads, quarantine));
     MeshWatch mesh = machines.meshWatch(member::handOver);

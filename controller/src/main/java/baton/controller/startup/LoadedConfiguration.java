@@ -175,6 +175,11 @@ public final class LoadedConfiguration implements SharedConfiguration {
     return loaded.conf();
   }
 
+  /** The text of slurm.conf as it was loaded. */
+  public String text() {
+    return loaded.files().slurmConf();
+  }
+
   /** What clients and nodes know of the controllers. */
   public MemberGate.Controllers controllers() {
     SlurmConf conf = conf();

@@ -18,6 +18,7 @@ final class ConfLinesChangeTest {
     "SlurmctldPort=6820-6823, true, true",
     "KillWait=5 slurmuser = other, true, true",
     "ClusterName=other, true, true",
+    "JobContainerType=job_container/tmpfs, false, true",
     "SlurmdPort=7003, false, true",
     "NodeName=DEFAULT Port=7003, false, true",
     "SlurmdSpoolDir=/var/spool/slurmd, false, true",

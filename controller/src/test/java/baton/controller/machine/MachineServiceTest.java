@@ -22,6 +22,7 @@ import baton.controller.model.Node;
 import baton.controller.model.NodeName;
 import baton.controller.model.NodeRegistration;
 import baton.controller.model.flag.NodeFlag;
+import baton.controller.model.machine.CheckState;
 import baton.controller.model.machine.ConfSource;
 import baton.controller.model.machine.GroupSecret;
 import baton.controller.model.machine.KeyChange;
@@ -66,7 +67,7 @@ final class MachineServiceTest {
   private final Clock clock = new Clock();
   private final LocalLog log = new LocalLog(clock);
   private final OneController controller = new OneController();
-  private final MachineService service = new MachineService(log, controller, clock);
+  private final MachineService service = new MachineService(log, controller, () -> "", clock);
   private final MachineReconciler reconciler =
       service.reconciler(
           () -> true, new Quarantine(new RecordingFaultHandler(), clock::monotonicNanos));
@@ -627,8 +628,7 @@ final class MachineServiceTest {
     assertRefused("n5 n7. Add them", about(MachineWire.ROTATE, "", MachineWire.KEYS, "munge"));
   }
 
-  @Test
-  void otherHardwareDoesNotReplaceAMachineThatRunsJobs() throws IOException {
+  private void runJobOnN2() throws IOException {
     join("n2");
     tell("n2", report("n2"));
     log.apply(
@@ -647,6 +647,31 @@ final class MachineServiceTest {
             .request(Fixture.batch().requiredNodes("n2").build())
             .build());
     log.apply(Scheduler.plan(log.state(), clock.now(), Budget.unlimited()).toCommand(clock.now()));
+  }
+
+  @Test
+  void changesThatCouldCutOffRunningJobsNeedForce() throws IOException {
+    assertThrows(
+        IOException.class,
+        () -> service.answer(about(MachineWire.SET, "", MachineWire.PORT, "65535")));
+    assertDone(about(MachineWire.SET, "", MachineWire.PORT, "51000", MachineWire.SOURCE, "group"));
+    runJobOnN2();
+    assertRefused("run twice", about(MachineWire.SET, "", MachineWire.PORT, "52000"));
+    assertRefused(
+        "depend on SlurmdPort", about(MachineWire.SET, "", MachineWire.SLURM_CONF, "SlurmdPort=1"));
+    assertDone(about(MachineWire.SET, "", MachineWire.PORT, "52000", MachineWire.FORCE, ""));
+    join("n3");
+    clock.seconds += 61;
+    for (String operation : List.of(MachineWire.ADD, MachineWire.ROLES_OF)) {
+      assertRefused("n2 runs jobs", about(operation, "n3", MachineWire.ROLES, "controller"));
+    }
+    tell("n2", report("n2"));
+    assertDone(about(MachineWire.ROLES_OF, "n3", MachineWire.ROLES, "controller"));
+  }
+
+  @Test
+  void otherHardwareDoesNotReplaceAMachineThatRunsJobs() throws IOException {
+    runJobOnN2();
     String token =
         assertDone(about(MachineWire.ADD, "n2", MachineWire.ROLES, "node", MachineWire.REPLACE, ""))
             .get(MachineWire.TOKEN);
@@ -731,6 +756,19 @@ final class MachineServiceTest {
     reportAfterAMinute(watch, "n1", "n2");
     assertFalse(watch.mayHide(silent), "the mesh is current");
     assertEquals(1, transfers.get());
+    tell(
+        "n1",
+        report("n1")
+            .checks(
+                List.of(
+                    MachineCheck.builder()
+                        .name("mesh")
+                        .state(CheckState.FAILED)
+                        .detail("disk full")
+                        .build())));
+    clock.seconds += 5;
+    watch.doWork();
+    assertTrue(watch.mayHide(silent));
   }
 
   private void reportAfterAMinute(MeshWatch watch, String... names) throws IOException {
