@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.Semaphore;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -24,6 +25,10 @@ final class ClusterSide implements Side, AutoCloseable {
       Pattern.compile("(?:batch job|Granted job allocation) (\\d+)");
   private static final String SCRIPT_TIMEOUT_SECONDS = "400";
   private static final int RETRIES = 10;
+
+  /** If all lanes start at once, slurmdbd cannot create its tables before controllers give up. */
+  private static final Semaphore STARTS =
+      new Semaphore(3 * Runtime.getRuntime().availableProcessors(), true);
 
   private final Options options;
   private final String name;
@@ -52,7 +57,12 @@ final class ClusterSide implements Side, AutoCloseable {
     } else {
       close();
       String owner = Long.toString(ProcessHandle.current().pid());
-      script(session.site(), "start", name, options.release(), controller, owner);
+      STARTS.acquireUninterruptibly();
+      try {
+        script(session.site(), "start", name, options.release(), controller, owner);
+      } finally {
+        STARTS.release();
+      }
       if (session.hasAccounting()) {
         List<String> output = run(Session.CREATE_ACCOUNTS);
         if (!output.contains(Player.SUCCESS)) {
