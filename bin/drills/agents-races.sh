@@ -76,7 +76,9 @@ lead_without_peer() {
     on n6 "$baton" agent join --token-file "$work/token-n6" && until_true 90 runs_jobs n6 &&
     on n4 "$baton" agent set --conf-lines "$work/impatient" && id=$(on n4 sbatch --parsable -w n6 -o /dev/null --wrap 'sleep 600') &&
     until_true 60 runs_first && sleep 10 && on n4 "$baton" cluster transfer "$1" &&
-    until_true 150 has_moved "$1" && runs_first && on n4 scancel "$id" && on n4 "$baton" agent set --conf-lines "$work/lines"
+    until_true 150 has_moved "$1" && runs_first || return 1
+  on n4 scancel "$id" && until_true 60 on n4 "$baton" agent remove n6 && hosts cut "$name" n6 &&
+    on n4 "$baton" agent set --conf-lines "$work/lines" && echo "job $id ran on, and leadership moved"
 }
 
 outdated_mesh_leads() {

@@ -43,7 +43,8 @@ import picocli.CommandLine.Spec;
 final class AgentCommand implements Runnable {
   private static final int MAX_CONF_LINES_BYTES = 15 << 10;
 
-  private static final String FORCE = "Proceed even if Kubernetes may lose its data.";
+  private static final String FORCE =
+      "Proceed even if jobs may be harmed or Kubernetes may lose its data.";
 
   @Spec private CommandSpec spec;
 
@@ -177,7 +178,9 @@ final class AgentCommand implements Runnable {
       @Parameters(paramLabel = "NAMES") String names,
       @Option(
               names = "--force",
-              description = FORCE + " With your own slurm.conf, also if the machine runs jobs.")
+              description =
+                  "Proceed even if Kubernetes may lose its data."
+                      + " With your own slurm.conf, also if the machine runs jobs.")
           boolean force) {
     int worst = ExitCode.DONE;
     boolean isRemoved = false;
@@ -288,10 +291,7 @@ final class AgentCommand implements Runnable {
               paramLabel = "FILE",
               description = "File with the K3s server token. Needed after baton restore.")
           Path token,
-      @Option(
-              names = "--force",
-              description = "Proceed even if jobs may be killed or Kubernetes may lose its data.")
-          boolean force) {
+      @Option(names = "--force", description = FORCE) boolean force) {
     Map<String, String> fields = new HashMap<>();
     fields.put(ControlField.OPERATION, MachineWire.SET);
     put(fields, MachineWire.SOURCE, source);
