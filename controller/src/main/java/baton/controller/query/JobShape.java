@@ -202,11 +202,12 @@ final class JobShape {
   }
 
   /**
-   * None is told of a job that ran before. From 23.11 it is at least what is asked for, of a job
-   * for which nodes were never looked for, or whose tasks do not fit on its most nodes.
+   * 22.05 shows none for a job that ran before. From 23.11 it is at least what is asked for, of a
+   * job for which nodes were never looked for, or whose tasks do not fit on its most nodes.
    */
   private long mostNodes() {
-    if (job.restartCount() > 0) {
+    boolean requeued = job.restartCount() > 0;
+    if (requeued && (completing || !Behaviour.REQUEUED_JOBS_SHOW_THEIR_RANGE.in(release))) {
       return 0;
     }
     if (ImplicitNodes.areMeant(request) && Behaviour.TASKS_LIMIT_NODES.in(release)) {
@@ -223,7 +224,9 @@ final class JobShape {
             && !request.overcommit()
             && request.maxNodes() != 0
             && request.maxNodes() < askedNodes();
-    return Behaviour.UNTRIED_JOBS_HAVE_A_MOST.in(release) && (tooFew || isUntried()) && !counted
+    return Behaviour.UNTRIED_JOBS_HAVE_A_MOST.in(release)
+            && (tooFew || (!requeued && isUntried()))
+            && !counted
         ? Math.max(askedNodes(), request.maxNodes())
         : request.maxNodes();
   }

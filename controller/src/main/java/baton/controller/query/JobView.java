@@ -175,7 +175,9 @@ public final class JobView {
         .exitCode(job.exitCode())
         .derivedExitCode(job.derivedExitCode())
         .batchHost(name(job.batchHost()))
-        .failedNode(name(job.failedNode()))
+        // a requeued job stores its last run's failed node until it starts again
+        .failedNode(
+            job.restartCount() > 0 && job.allocation().isEmpty() ? null : name(job.failedNode()))
         .partition(partitionText())
         .priorityArray(priorities)
         .priorityArrayNames(priorities.size() == 0 ? null : askedPartitions())

@@ -257,6 +257,23 @@ class AnswersTest {
   }
 
   @Test
+  void aRequeuedJobShowsNoFailedNode() {
+    Job failed = running().toBuilder().restartCount(1).failedNode(NodeName.of("n1")).build();
+    assertEquals("n1", view(failed, Release.V24_11, 0).failedNode());
+    Job requeued = failed.toBuilder().state(JobState.PENDING).allocation(List.of()).build();
+    assertNull(view(requeued, Release.V24_11, 0).failedNode());
+  }
+
+  @Test
+  void from2302ARequeuedJobShowsItsRangeOfNodes() {
+    Fixture cluster = Fixture.withNodes(2);
+    JobId id = cluster.accepted(Fixture.batch().minNodes(2).maxNodes(2).minCpus(2));
+    Job requeued = cluster.job(id).toBuilder().restartCount(1).build();
+    assertEquals(0, JobView.of(cluster.state(), requeued, asker(Release.V22_05, 0)).maxNodes());
+    assertEquals(2, JobView.of(cluster.state(), requeued, asker(Release.V23_02, 0)).maxNodes());
+  }
+
+  @Test
   void argumentsAreShownUpTo2205() {
     assertEquals("/home/alice/job.sh", view(running(), Release.V23_02, 0).command());
   }

@@ -163,6 +163,12 @@ public enum JobRule implements FormatRule {
   /** An update is judged by its new values, and keeps QOS, wckey and hold unless it names them. */
   UPDATES_ARE_JUDGED_AS_A_WHOLE(Format.V5),
 
+  /** StdErr and StdIn, like StdOut, can change only while a job is pending. */
+  STARTED_JOBS_KEEP_THEIR_FILES(Format.V5),
+
+  /** An update that repeats a running job's --nodelist may leave it its other nodes. */
+  SAME_NODE_LIST_IS_NO_RESIZE(Format.V5),
+
   /** ArrayTaskThrottle needs an array's id where slurmctld does; it was ignored for other jobs. */
   ONLY_ARRAYS_ARE_THROTTLED(Format.V5),
 

@@ -111,7 +111,12 @@ final class JobFields {
       Change change, Job job, JobChanges wanted, Job.Builder next, JobRequest.Builder request) {
     boolean holds = JobLifecycle.isRunning(job) || JobLifecycle.isSuspended(job);
     if (wanted.requiredNodes() != null && holds) {
-      SlurmError refusal = Resizing.toNodes(change, job, wanted.requiredNodes(), next);
+      boolean repeated =
+          wanted.requiredNodes().equals(job.request().requiredNodes())
+              && change.follows(JobRule.SAME_NODE_LIST_IS_NO_RESIZE)
+              && Behaviour.SAME_NODE_LIST_IS_NO_RESIZE.in(EmulatedRelease.of(change.config()));
+      SlurmError refusal =
+          repeated ? null : Resizing.toNodes(change, job, wanted.requiredNodes(), next);
       if (refusal != null) {
         return refusal;
       }

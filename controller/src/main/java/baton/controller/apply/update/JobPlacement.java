@@ -49,7 +49,7 @@ final class JobPlacement {
         && change.follows(JobRule.NO_JOB_IS_FEDERATED)) {
       refusal = SlurmError.SLURM_ERROR;
     }
-    if (refusal == null && !JobLifecycle.isPending(job) && changesTexts(job, wanted)) {
+    if (refusal == null && !JobLifecycle.isPending(job) && changesTexts(change, job, wanted)) {
       refusal = SlurmError.ESLURM_JOB_NOT_PENDING;
     }
     if (refusal == null && wanted.tasksPerNode() != NoVal.NO_VAL16) {
@@ -63,9 +63,13 @@ final class JobPlacement {
   }
 
   /** Texts that a job has for good once it has started. */
-  private static boolean changesTexts(Job job, JobChanges wanted) {
+  private static boolean changesTexts(Change change, Job job, JobChanges wanted) {
     JobRequest request = job.request();
-    return JobSettings.isChanged(wanted.workDir(), request.workDir())
+    boolean otherFiles =
+        JobSettings.isChanged(wanted.standardError(), request.standardError())
+            || JobSettings.isChanged(wanted.standardInput(), request.standardInput());
+    return (otherFiles && change.follows(JobRule.STARTED_JOBS_KEEP_THEIR_FILES))
+        || JobSettings.isChanged(wanted.workDir(), request.workDir())
         || JobSettings.isChanged(wanted.standardOutput(), request.standardOutput())
         || JobSettings.isChanged(wanted.wckey(), request.wckey());
   }

@@ -16,6 +16,7 @@ import baton.protocol.type.JobId;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** {@code scontrol update} of a job that waits. */
@@ -64,6 +65,27 @@ final class JobUpdateTest {
   private long cpusAtItsStart(JobId job) {
     cluster.schedule();
     return JobTres.held(cluster.state(), cluster.job(job)).tres().cpus();
+  }
+
+  @Test
+  void aRunningJobKeepsItsErrorAndInputFiles() {
+    JobId job = cluster.accepted(Fixture.batch());
+    assertEquals(Reply.ACCEPTED, cluster.update(job, JobChanges.builder().standardError("/a")));
+    cluster.schedule();
+    Reply refused = Reply.rejected(SlurmError.ESLURM_JOB_NOT_PENDING);
+    assertEquals(refused, cluster.update(job, JobChanges.builder().standardError("/b")));
+    assertEquals(refused, cluster.update(job, JobChanges.builder().standardInput("/b")));
+    assertEquals(Reply.ACCEPTED, cluster.update(job, JobChanges.builder().standardError("/a")));
+  }
+
+  @ParameterizedTest
+  @CsvSource({"22.05, 1", "23.02, 2"})
+  void from2302RepeatingTheNodeListDoesNotShrinkAJob(String release, int nodes) {
+    cluster.configure(config -> config.release(release));
+    JobId job = cluster.accepted(Fixture.batch().minNodes(2).minCpus(2).requiredNodes("n1"));
+    cluster.schedule();
+    assertEquals(Reply.ACCEPTED, cluster.update(job, JobChanges.builder().requiredNodes("n1")));
+    assertEquals(nodes, cluster.job(job).allocation().get(0).nodes().size());
   }
 
   @Test

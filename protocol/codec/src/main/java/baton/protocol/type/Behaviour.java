@@ -161,6 +161,8 @@ public enum Behaviour {
   JOBS_OUTSIDE_ALLOW_GROUPS_MAY_QUEUE(V23_02),
   /** Nothing is judged in a change of a job that is not the caller's: it is refused. */
   STRANGERS_CHANGE_NOTHING(V23_02),
+  /** An update that repeats a running job's --nodelist is ignored; before, it shrank the job. */
+  SAME_NODE_LIST_IS_NO_RESIZE(V23_02),
   /** A step is of the user who asks for it; before, root might name another. */
   STEPS_ARE_THE_CALLERS(V23_02),
   /** So is an allocation; before, root and SlurmUser might name another. */
@@ -366,6 +368,8 @@ public enum Behaviour {
   ASKED_QOS_IS_SHOWN(V24_11),
   /** A resized job counts as having asked for what it holds. */
   RESIZED_JOBS_ASKED_FOR_IT(V23_11),
+  /** A requeued job shows its range of nodes again; before, a single count. */
+  REQUEUED_JOBS_SHOW_THEIR_RANGE(V23_02),
   /** The most nodes of a job for which none were looked for is at least what it asks for. */
   UNTRIED_JOBS_HAVE_A_MOST(V23_11),
   /** How a job holds whole nodes is told in bits; before, as a number. */
