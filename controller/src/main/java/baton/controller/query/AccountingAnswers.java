@@ -67,7 +67,8 @@ public final class AccountingAnswers {
     this.requester = requester;
     this.asked = asked;
     this.failures = failures;
-    this.columns = new TresColumns(accounting.tres());
+    this.columns =
+        accounting.tres().isEmpty() ? TresColumns.BASIC : new TresColumns(accounting.tres());
     // slurmctld counts no jobs where no limit is held against them
     boolean counted = AccountingSettings.enforcesLimits(state.config());
     this.use =

@@ -5,14 +5,30 @@ import baton.controller.model.Usage;
 import baton.controller.model.accounting.TresAmounts;
 import baton.controller.rules.share.UsageSums;
 import baton.controller.rules.tres.OtherTres;
+import baton.controller.rules.tres.TresId;
 import baton.protocol.type.Longs;
 import baton.protocol.type.NoVal;
 import java.util.List;
 import java.util.Locale;
 import java.util.function.ToLongFunction;
+import java.util.stream.IntStream;
 
 /** Amounts of all resources that are counted, in the order in which clients are told of them. */
 record TresColumns(List<TresKind> tres) {
+
+  /** Those of a cluster without slurmdbd. scontrol checks a reservation's TRES against them. */
+  static final TresColumns BASIC =
+      new TresColumns(
+          IntStream.range(0, TresId.BASIC.size()).mapToObj(TresColumns::basic).toList());
+
+  private static TresKind basic(int index) {
+    String[] parts = TresId.BASIC.get(index).split("/", 2);
+    return TresKind.builder()
+        .id(index + 1L)
+        .type(parts[0])
+        .name(parts.length > 1 ? parts[1] : null)
+        .build();
+  }
 
   /** Their names, as in {@code gres/gpu}. */
   List<String> names() {

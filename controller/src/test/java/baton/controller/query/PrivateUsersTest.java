@@ -7,6 +7,7 @@ import baton.controller.command.AccountingChanged;
 import baton.controller.fault.Failures;
 import baton.controller.model.AccountingUser;
 import baton.controller.model.flag.PrivateDataFlag;
+import baton.controller.rules.tres.TresId;
 import baton.protocol.message.AssociationManagerRequest;
 import baton.protocol.type.Gid;
 import baton.protocol.type.Release;
@@ -36,6 +37,17 @@ class PrivateUsersTest {
         .stream()
         .map(user -> user.detail().name())
         .toList();
+  }
+
+  @Test
+  void everyUserSeesTheBasicTresWithoutADatabase() {
+    Requester alice =
+        new Requester(Uid.of(2001), Gid.of(100), false, Release.V22_05, 0, cluster.now());
+    AssociationManagerRequest asked = AssociationManagerRequest.builder().build();
+    assertEquals(
+        TresId.BASIC,
+        AccountingAnswers.of(Fixture.withNodes(1).state(), alice, asked, new Failures())
+            .tresNames());
   }
 
   private static AccountingUser user(String name, long uid) {
