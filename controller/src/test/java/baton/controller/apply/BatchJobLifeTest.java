@@ -23,13 +23,16 @@ import baton.controller.model.Job;
 import baton.controller.model.JobReason;
 import baton.controller.model.JobState;
 import baton.controller.model.LaunchState;
+import baton.controller.model.NodeDefinition;
 import baton.controller.model.NodeName;
 import baton.controller.model.NodeState;
+import baton.controller.model.Partition;
 import baton.controller.model.flag.JobFlag;
 import baton.controller.model.flag.RequestFlag;
 import baton.protocol.error.SlurmError;
 import baton.protocol.type.JobId;
 import baton.protocol.type.Uid;
+import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -171,6 +174,18 @@ class BatchJobLifeTest {
             .build());
     assertTrue(cluster.state().effects().isEmpty());
     assertEquals(NodeState.DOWN, cluster.state().nodes().require(N1).baseState());
+  }
+
+  @Test
+  void aRefusalDoesNotBlameCpusIfOneNodeHasEnough() {
+    Fixture mixed = Fixture.withNodes(2);
+    List<NodeDefinition> nodes = new ArrayList<>(mixed.state().config().nodes());
+    nodes.set(0, nodes.get(0).toBuilder().cpus(2).coresPerSocket(2).build());
+    Partition limited =
+        mixed.state().config().partitions().get(0).toBuilder().maxCpusPerNode(3).build();
+    mixed.configure(config -> config.nodes(nodes).partitions(List.of(limited)));
+    Reply refused = mixed.submit(Fixture.batch().minCpusPerNode(3).shareMode(0).build());
+    assertNull(assertInstanceOf(Reply.JobFailed.class, refused).text());
   }
 
   @Test

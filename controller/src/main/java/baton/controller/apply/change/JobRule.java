@@ -92,6 +92,9 @@ public enum JobRule implements FormatRule {
    */
   CHECKS_KEEP_SLURMS_ORDER(Format.V5),
 
+  /** A refusal does not name what small nodes lack if a large one fails for another reason. */
+  SIZE_IS_BLAMED_ONLY_IF_NO_NODE_HAS_IT(Format.V5),
+
   /** The bound and the error of MaxJobCount are those of the emulated release. */
   MAX_JOB_COUNT_FOLLOWS_THE_RELEASE(Format.V5),
 

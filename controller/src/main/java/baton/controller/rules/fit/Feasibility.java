@@ -91,23 +91,18 @@ public record Feasibility(ClusterState state) {
     boolean memory = SelectTypeParameter.CR_MEMORY.isIn(config.selectTypeParameters());
     long least = leastNodes(request, partition);
     long most = mostNodes(request, required.hosts().size());
+    boolean sinceV5 = state.facts().format().atLeast(Format.V5);
     // before format 5 the CPUs of more nodes than the job may have let it in
     long allowed = request.maxNodes() != 0 ? most : partition.maxNodes();
-    long counted =
-        state.facts().format().atLeast(Format.V5) ? Math.max(allowed, least) : Long.MAX_VALUE;
+    long counted = sinceV5 ? Math.max(allowed, least) : Long.MAX_VALUE;
     long withTasks =
-        state.facts().format().atLeast(Format.V5)
-            ? Math.min(counted, TaskCount.mostNodes(state, request, least))
-            : counted;
+        sinceV5 ? Math.min(counted, TaskCount.mostNodes(state, request, least)) : counted;
     GresFit gres = new GresFit(config, request, state.facts().format(), withTasks);
     long minCpus = request.overcommit() ? 0 : request.minCpus();
-    // JobRule.WHOLE_NODES_KEEP_TO_THE_PARTITION
-    boolean heedsShare = state.facts().format().atLeast(Format.V5);
     boolean hasRoom =
-        !state.facts().format().atLeast(Format.V5)
-            || request.maxNodes() == 0
-            || nodesForTasks(request) <= request.maxNodes();
+        !sinceV5 || request.maxNodes() == 0 || nodesForTasks(request) <= request.maxNodes();
     String text = null;
+    boolean hasLargeNode = false;
     FeatureFit fit =
         new FeatureFit(
             wanted,
@@ -129,7 +124,9 @@ public record Feasibility(ClusterState state) {
         text = lacks;
         continue;
       }
-      if (heedsShare && isTooLarge(config, request, partition, node.definition())) {
+      hasLargeNode = true;
+      // JobRule.WHOLE_NODES_KEEP_TO_THE_PARTITION
+      if (sinceV5 && isTooLarge(config, request, partition, node.definition())) {
         continue;
       }
       int usable = gres.cpus(node, partition, gres.idleCpus(node, partition, memory));
@@ -143,9 +140,11 @@ public record Feasibility(ClusterState state) {
     if (hasRoom && fit.suffices(least, most, minCpus) && gres.suffices()) {
       return null;
     }
+    // JobRule.SIZE_IS_BLAMED_ONLY_IF_NO_NODE_HAS_IT
+    boolean blamesSize = sinceV5 ? !hasLargeNode : fit.isEmpty();
     return new Infeasible(
         SlurmError.ESLURM_REQUESTED_NODE_CONFIG_UNAVAILABLE,
-        fit.isEmpty() ? text : null,
+        blamesSize ? text : null,
         fit.isEmpty());
   }
 
