@@ -57,6 +57,9 @@ public enum ReservationRule implements FormatRule {
   /** Up to 23.02, NodeCnt may get fewer nodes. Too few with the features have their own error. */
   COUNTED_NODES_MAY_BE_FEWER(Format.V5),
 
+  /** From 23.11, NodeCnt prefers nodes of low Weight; it took the first ones. */
+  COUNTED_NODES_GO_BY_WEIGHT(Format.V5),
+
   /** An empty {@code Features=} clears the features; it was ignored. */
   RESERVED_FEATURES_ARE_CLEARED(Format.V5),
 

@@ -194,10 +194,11 @@ public final class ReservationUpdates {
     if (refusal != null) {
       return Reply.rejected(refusal);
     }
-    if (!ReservationAccess.isForKnown(change.state(), next.build())) {
+    // neither a deleted account nor a job stops the refresh of group members
+    if (wanted.groupsBefore() == null
+        && !ReservationAccess.isForKnown(change.state(), next.build())) {
       return Reply.rejected(SlurmError.ESLURM_INVALID_ACCOUNT);
     }
-    // who has left a group has left it, whatever jobs he has
     Job lockedOut =
         wanted.groupsBefore() == null ? LockedOutJobs.first(change, before, next.build()) : null;
     if (lockedOut != null) {

@@ -49,10 +49,12 @@ public final class ReservationAccess {
     return null;
   }
 
-  /** False if it is for accounts or users without an association, where these are enforced. */
+  /** False if it names an unknown account, or a user without an association that is required. */
   public static boolean isForKnown(ClusterState state, Reservation reservation) {
-    if (!state.facts().format().atLeast(Format.V5)
-        || !AccountingSettings.enforcesAssociations(state.config())) {
+    boolean enforced = AccountingSettings.enforcesAssociations(state.config());
+    boolean hasDatabase =
+        AccountingSettings.isOn(state.config()) && !state.accounting().associations().isEmpty();
+    if (!state.facts().format().atLeast(Format.V5) || !(enforced || hasDatabase)) {
       return true;
     }
     List<String> accounts = names(reservation.accounts());
@@ -67,11 +69,16 @@ public final class ReservationAccess {
                         || named.contains(one.userId().toString()))
             .toList();
     if (!accounts.isEmpty() && Reservations.isForUsersInAccounts(reservation)) {
-      return users.stream()
-          .allMatch(
-              user -> accounts.stream().allMatch(one -> known.stream().anyMatch(is(one, user))));
+      boolean required =
+          enforced
+              || Behaviour.RESERVED_USERS_NEED_THE_ACCOUNTS.in(EmulatedRelease.of(state.config()));
+      return !required
+          || users.stream()
+              .allMatch(
+                  user ->
+                      accounts.stream().allMatch(one -> known.stream().anyMatch(is(one, user))));
     }
-    return users.stream().allMatch(user -> known.stream().anyMatch(is(null, user)))
+    return (!enforced || users.stream().allMatch(user -> known.stream().anyMatch(is(null, user))))
         && accounts.stream().allMatch(one -> all.stream().anyMatch(is(one, null)));
   }
 

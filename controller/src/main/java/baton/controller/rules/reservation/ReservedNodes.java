@@ -19,6 +19,7 @@ import baton.controller.rules.EmulatedRelease;
 import baton.controller.rules.reservation.Reservations.Span;
 import baton.protocol.type.Behaviour;
 import baton.protocol.type.BitString;
+import baton.protocol.type.Release;
 import java.time.Instant;
 import java.util.Collection;
 import java.util.HashMap;
@@ -189,6 +190,14 @@ public final class ReservedNodes {
   public static ReservedNodes withShared(ClusterState state, Reservation wanted, Instant now) {
     long shared = ReservationFlag.MAINTENANCE.bit() | ReservationFlag.OVERLAP.bit();
     return besides(state, wanted, now, areShared(state.config()) ? shared : 0);
+  }
+
+  /** Whether a reservation with a NodeCnt prefers nodes of low Weight. */
+  public static boolean goByWeight(ClusterConfig config, Reservation wanted) {
+    Release release = EmulatedRelease.of(config);
+    return Behaviour.RESERVATIONS_CHOOSE_AS_JOBS.in(release)
+        && !(Reservations.has(wanted, ReservationFlag.IGNORE_JOBS)
+            && Behaviour.IGNORE_JOBS_IGNORES_WEIGHTS.in(release));
   }
 
   /** Whether the release knows that second choice. */

@@ -3,6 +3,7 @@ package baton.controller.scheduler.select;
 import baton.controller.command.NodeReplacement;
 import baton.controller.model.ClusterState;
 import baton.controller.model.Format;
+import baton.controller.model.Node;
 import baton.controller.model.NodeName;
 import baton.controller.model.Partition;
 import baton.controller.model.Reservation;
@@ -97,6 +98,9 @@ final class FreshNodes {
     boolean ignores = Reservations.has(one, ReservationFlag.IGNORE_JOBS) && !idle;
     List<NodeName> found = new ArrayList<>();
     List<NodeName> members = new ArrayList<>(partition.members());
+    if (ReservedNodes.goByWeight(nodes.snapshot().config(), one)) {
+      members.sort(Comparator.comparingLong(this::weightOf));
+    }
     members.sort(Comparator.comparing(name -> !unreserved.isOpen(name)));
     for (NodeName name : members) {
       int place = nodes.placeOf(name);
@@ -114,6 +118,10 @@ final class FreshNodes {
       }
     }
     return found;
+  }
+
+  private long weightOf(NodeName name) {
+    return nodes.snapshot().nodes().get(name).map(Node::weight).orElse(0L);
   }
 
   private Partition partition(Reservation one) {

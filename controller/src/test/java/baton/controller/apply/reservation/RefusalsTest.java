@@ -5,12 +5,19 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
 
 import baton.controller.apply.change.Reply;
+import baton.controller.command.AccountingChanged;
 import baton.controller.command.ReservationChanges;
+import baton.controller.model.Association;
 import baton.controller.model.Format;
+import baton.controller.model.NodeDefinition;
+import baton.controller.model.NodeName;
 import baton.controller.model.Parameter;
+import baton.controller.model.accounting.AssociationId;
+import baton.controller.model.flag.NodeFlag;
 import baton.controller.model.flag.ReservationFlag;
 import baton.protocol.error.SlurmError;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -152,6 +159,48 @@ class RefusalsTest {
         refusedIf(after == null, SlurmError.ESLURM_USER_ID_MISSING),
         site.update(changeOf("r").users(asked)));
     assertEquals(after == null ? before : after, site.get("r").users());
+  }
+
+  @ParameterizedTest
+  @CsvSource({"22.05, true", "23.02, true", "23.11, false"})
+  void accountsAreCheckedWithoutEnforcement(String release, boolean checksUsers) {
+    Reserving site = new Reserving(release);
+    Association physics = Association.builder().id(AssociationId.of(1)).account("physics").build();
+    site.cluster
+        .accounted()
+        .apply(
+            AccountingChanged.builder()
+                .time(site.cluster.now())
+                .associations(List.of(physics))
+                .build());
+    SlurmError invalid = SlurmError.ESLURM_INVALID_ACCOUNT;
+    assertEquals(invalid, site.make(site.wish("r").accounts("art")));
+    assertNull(site.make(site.wish("r").accounts("physics")));
+    assertEquals(refusedIf(checksUsers, invalid), site.update(changeOf("r").users("alice")));
+    assertNull(site.make(hers(site, "other").nodes("n2")));
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "23.02, false, n1, n2",
+    "23.11, false, n3, n2",
+    "25.05, true, n3, n2",
+    "25.11, true, n1, n2",
+    "25.11, false, n3, n2"
+  })
+  void countedNodesGoByWeight(String release, boolean ignoresJobs, String first, String second) {
+    Reserving site = new Reserving(release);
+    List<NodeDefinition> nodes = new ArrayList<>();
+    for (NodeDefinition node : site.cluster.state().config().nodes()) {
+      nodes.add(node.toBuilder().weight(9L - nodes.size()).build());
+    }
+    site.cluster.configure(config -> config.nodes(nodes));
+    long flags = ignoresJobs ? ReservationFlag.IGNORE_JOBS.bit() : 0;
+    assertNull(site.make(hers(site, "r").nodes(null).nodeCount(1).flags(flags)));
+    assertEquals(List.of(NodeName.of(first)), site.get("r").nodes());
+    site.cluster.setNode(NodeName.of(first), NodeFlag.DRAIN.bit());
+    site.cluster.schedule();
+    assertEquals(List.of(NodeName.of(second)), site.get("r").nodes());
   }
 
   @Test

@@ -56,6 +56,12 @@ public enum Behaviour {
    * (reservation.c).
    */
   RESERVATIONS_CHOOSE_AS_JOBS(V23_11),
+  /** With IGNORE_JOBS, NodeCnt takes the first nodes regardless of Weight (reservation.c). */
+  IGNORE_JOBS_IGNORES_WEIGHTS(V25_11),
+  /**
+   * Each user of a reservation must be in each of its accounts, enforced or not (reservation.c).
+   */
+  RESERVED_USERS_NEED_THE_ACCOUNTS(V22_05, V23_02),
   /** Any reservation may count nodes of those with MAINT or OVERLAP (reservation.c). */
   COUNTED_NODES_MAY_BE_SHARED(V24_05),
   /** A partition's unknown QOS is an error also where its nodes are given (partition_mgr.c). */

@@ -185,12 +185,15 @@ public final class ReservationNodes {
     return Reservations.has(wanted, ReservationFlag.OVERLAP) ? Tier.RESERVED : Tier.SHARED;
   }
 
-  private record Candidate(NodeName name, Tier tier, boolean used) {}
+  private record Candidate(NodeName name, Tier tier, boolean used, long weight) {}
 
   /** Further nodes of its partition with its features, busy or not, the best first. */
   private static List<Candidate> candidates(Change change, Reservation wanted) {
     Constraints features = Constraints.of(wanted.features());
     Map<NodeName, Tier> reserved = reservedTiers(change, wanted);
+    boolean byWeight =
+        change.follows(ReservationRule.COUNTED_NODES_GO_BY_WEIGHT)
+            && ReservedNodes.goByWeight(change.config(), wanted);
     List<Candidate> found = new ArrayList<>();
     Partition partition = change.partition(wanted.partition());
     List<NodeName> members = partition == null ? List.of() : partition.members();
@@ -202,14 +205,18 @@ public final class ReservationNodes {
             NodeLifecycle.isAvailable(node)
                 ? reserved.getOrDefault(name, Tier.FREE)
                 : Tier.OUT_OF_ORDER;
-        found.add(new Candidate(name, tier, isUsed(change, wanted, List.of(name))));
+        long weight = byWeight ? node.weight() : 0;
+        found.add(new Candidate(name, tier, isUsed(change, wanted, List.of(name)), weight));
       }
     }
     Tier last = lastTier(change, wanted);
     Set<NodeName> own = new HashSet<>(wanted.nodes());
     return found.stream()
         .filter(one -> one.tier().compareTo(last) <= 0 && !own.contains(one.name()))
-        .sorted(Comparator.comparing(Candidate::tier).thenComparing(Candidate::used))
+        .sorted(
+            Comparator.comparing(Candidate::tier)
+                .thenComparing(Candidate::used)
+                .thenComparingLong(Candidate::weight))
         .toList();
   }
 
