@@ -14,7 +14,7 @@ event_wait() { sleep "$1"; }
 event_restart() {
   cluster stop "$name" "$1"
   if [ "$1" = controller ]; then
-    start_controller
+    start_controller -R # Baton always keeps changed partitions (differences.md).
     await_nodes
   else
     start_node "$1"

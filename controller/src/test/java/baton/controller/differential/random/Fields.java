@@ -14,6 +14,9 @@ final class Fields {
   private static final Pattern PAIRS = Pattern.compile("\\s*" + KEY + ".*");
   private static final Pattern BETWEEN_PAIRS = Pattern.compile(" +(?=" + KEY + ")");
 
+  /** A row in differences.md for 2 against 2-2 would also accept 2 against 3. */
+  private static final Pattern SINGLE_NODE_COUNT = Pattern.compile("^(NumNodes=(\\d+))-\\2$");
+
   private Fields() {}
 
   /** Understands tables with bars and a header, and scontrol's records. Other lines stay. */
@@ -51,7 +54,7 @@ final class Fields {
         record = pairs[0].split("=", 2)[1];
       }
       for (String pair : pairs) {
-        fields.add(record + ": " + pair);
+        fields.add(record + ": " + SINGLE_NODE_COUNT.matcher(pair).replaceFirst("$1"));
       }
     }
     return fields;
