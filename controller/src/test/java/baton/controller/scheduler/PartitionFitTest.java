@@ -8,9 +8,11 @@ import baton.controller.model.Job;
 import baton.controller.model.JobReason;
 import baton.controller.model.JobRequest;
 import baton.controller.model.JobState;
+import baton.controller.model.NodeDefinition;
 import baton.controller.model.NodeName;
 import baton.controller.model.Partition;
 import baton.controller.model.PartitionName;
+import baton.controller.model.flag.SelectTypeParameter;
 import baton.protocol.error.SlurmError;
 import baton.protocol.type.JobId;
 import baton.protocol.type.NoVal;
@@ -57,6 +59,22 @@ final class PartitionFitTest {
     assertEquals(
         JobReason.PARTITION_TIME_LIMIT,
         scheduled(Fixture.batch().timeLimitMinutes(100), "short").reason());
+  }
+
+  @Test
+  void maxCpusPerNodeCountsEveryThreadOfAUsedCore() {
+    List<NodeDefinition> nodes =
+        cluster.state().config().nodes().stream()
+            .map(node -> node.toBuilder().sockets(1).coresPerSocket(2).threadsPerCore(2).build())
+            .toList();
+    cluster.configure(
+        config ->
+            config
+                .nodes(nodes)
+                .selectTypeParameters(SelectTypeParameter.CR_CPU.bit())
+                .partitions(List.of(partition("few", "n1").maxCpusPerNode(2).build())));
+    assertEquals(JobState.RUNNING, scheduled(Fixture.batch(), "few").state());
+    assertEquals(JobReason.RESOURCES, scheduled(Fixture.batch(), "few").reason());
   }
 
   @Test

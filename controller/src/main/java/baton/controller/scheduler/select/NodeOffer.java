@@ -105,7 +105,7 @@ record NodeOffer(
       Resources taken = occupation.taken();
       untouched &= taken.memoryMiB() == 0;
       boolean same = other.partition().equals(partition.name());
-      byPartition += same ? other.held().cpus() : 0;
+      byPartition += same ? cpusOfCores(other.held(), defined) : 0;
       if (same && rows > 1 && occupation.shares()) {
         shared.add(taken.cores());
         taken = taken.withoutCores();
@@ -132,6 +132,12 @@ record NodeOffer(
     NodeCapacity capacity =
         new NodeCapacity(defined, free, rules.memory(), untouched, byPartition, limit);
     return ofCapacity(pool, place, request, asked, partition, capacity, exclusive);
+  }
+
+  /** Under CR_CPU a job may hold one thread of a core. MaxCPUsPerNode counts all of them. */
+  private static long cpusOfCores(Resources held, NodeDefinition defined) {
+    return Math.max(
+        held.cpus(), (long) held.cores().cardinality() * NodeCapacity.cpusOfCore(defined));
   }
 
   /** The devices and CPUs that the job can use of what is free, or null if they are too few. */
