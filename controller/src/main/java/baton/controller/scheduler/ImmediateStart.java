@@ -63,16 +63,12 @@ public final class ImmediateStart {
    * What came of it.
    *
    * @param start what it gets; null if it cannot start at once
-   * @param hindrance why it cannot; null if it can, or may as soon as there is a plan
+   * @param hindrance why it cannot; null if it can
    */
   public record Decision(JobStart start, SlurmError hindrance) {}
 
   /** Looks for a place for a waiting job of the snapshot. */
   public static Decision of(ClusterState snapshot, Job job, Instant now) {
-    // a reservation may draw it in, which slurmctld leaves to its scheduler
-    if (job.request().reservation() == null && !MagneticReservations.of(snapshot).isEmpty()) {
-      return hindered(null);
-    }
     PartitionFilter partitionFilter = new PartitionFilter(snapshot, now);
     SlurmError notNext = whyNotNext(snapshot, partitionFilter, job, now);
     if (notNext != null) {
@@ -189,8 +185,7 @@ public final class ImmediateStart {
           hindrance = hindrance == null ? SlurmError.ESLURM_ACCOUNTING_POLICY : hindrance;
           continue;
         }
-        // slurmctld leaves the start of a job with a deadline to its scheduler
-        if (answer.allocation() != null && job.request().deadline() == null) {
+        if (answer.allocation() != null && !needsPlan(snapshot, job)) {
           pool.promise(job, partition, answer.allocation(), now, end);
           return new Decision(
               JobStart.builder()
@@ -210,11 +205,19 @@ public final class ImmediateStart {
           hindrance = hindrance == null ? SlurmError.ESLURM_RESERVATION_BUSY : hindrance;
           continue;
         }
-        denied = answer.reason();
+        boolean busy =
+            answer.reserved() && NodeSelector.lacksOnlyReservedCores(open, asked, partition);
+        denied = busy ? JobReason.RESOURCES : answer.reason();
       }
       hindrance = hindrance == null ? error(denied) : hindrance;
     }
     return hindered(hindrance == null ? SlurmError.ESLURM_NODES_BUSY : hindrance);
+  }
+
+  /** slurmctld leaves deadlines and MAGNETIC reservations to its scheduler. */
+  private static boolean needsPlan(ClusterState snapshot, Job job) {
+    return job.request().deadline() != null
+        || (job.request().reservation() == null && !MagneticReservations.of(snapshot).isEmpty());
   }
 
   private static SlurmError error(JobReason reason) {

@@ -3,6 +3,7 @@ package baton.controller.apply;
 import static baton.controller.apply.Fixture.ROOT;
 import static baton.controller.apply.Fixture.batch;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertNull;
 
 import baton.controller.apply.change.Reply;
@@ -16,12 +17,16 @@ import baton.controller.model.JobRequest;
 import baton.controller.model.JobState;
 import baton.controller.model.NodeName;
 import baton.controller.model.NodeState;
+import baton.controller.model.Partition;
 import baton.controller.model.flag.RequestFlag;
 import baton.controller.model.flag.ReservationFlag;
+import baton.controller.rpc.job.StartNow;
 import baton.controller.rules.reservation.Reservations;
 import baton.controller.scheduler.ImmediateStart;
+import baton.controller.scheduler.PartSearch;
 import baton.protocol.error.SlurmError;
 import baton.protocol.type.JobId;
+import baton.protocol.type.Longs;
 import baton.protocol.type.Uid;
 import java.time.Instant;
 import java.util.List;
@@ -216,6 +221,38 @@ class AdaptingReservationTest {
     JobId job = cluster.accepted(whole(null).timeLimitMinutes(minutes));
     cluster.schedule();
     assertEquals(node, place(job));
+  }
+
+  private SlurmError immediateError(JobRequest.Builder request) {
+    SubmitJob asked =
+        SubmitJob.builder()
+            .time(cluster.now())
+            .caller(ROOT)
+            .immediate(true)
+            .request(request.batch(false).script(null).build())
+            .build();
+    Reply reply = cluster.apply(StartNow.with(cluster.state(), asked)).reply();
+    return assertInstanceOf(Reply.JobFailed.class, reply).error();
+  }
+
+  @ParameterizedTest
+  @CsvSource({"n[1-4], ESLURM_NODE_NOT_AVAIL", "n4, ESLURM_NODES_BUSY"})
+  void anImmediateAllocationIsRefusedInsteadOfQueued(String nodes, SlurmError error) {
+    made(wish(ReservationFlag.MAGNETIC.bit()).nodes(nodes));
+    assertEquals(error, immediateError(whole(null)));
+  }
+
+  @Test
+  void reservedCoresMakeAnExclusivePartitionBusy() {
+    ReservationChanges.Builder cores = wish(0).nodes("n1").coreCount(2);
+    made(
+        cores.parts(
+            PartSearch.of(cluster.state(), cores.build(), Longs.of(2, 0), cluster.now()).parts()));
+    Partition main = cluster.state().config().partitions().get(0);
+    cluster.configure(config -> config.partitions(List.of(main.toBuilder().maxShare(0).build())));
+    assertEquals(SlurmError.ESLURM_NODES_BUSY, immediateError(whole(null).minNodes(4)));
+    assertEquals(
+        SlurmError.ESLURM_NODE_NOT_AVAIL, immediateError(whole(null).minNodes(4).shareMode(0)));
   }
 
   @Test

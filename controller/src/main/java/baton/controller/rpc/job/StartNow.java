@@ -49,8 +49,6 @@ public final class StartNow {
     if (answer.start() != null) {
       return plain.toBuilder().starts(List.of(answer.start())).build();
     }
-    return answer.hindrance() == null
-        ? plain.toBuilder().immediate(false).build()
-        : plain.toBuilder().hindrance(answer.hindrance().wireNumber()).build();
+    return plain.toBuilder().hindrance(answer.hindrance().wireNumber()).build();
   }
 }

@@ -142,6 +142,18 @@ public final class NodeSelector {
         || of(idle, job, partition).allocate() == null;
   }
 
+  /**
+   * Whether a job that waits for a reservation lacks only cores that it did not ask for. It needs
+   * them because its partition allocates whole nodes.
+   */
+  public static boolean lacksOnlyReservedCores(NodePool pool, Job job, Partition partition) {
+    ReservedNodes reserved = pool.reserved(job, partition);
+    return partition.maxShare() == 0
+        && job.request().shareMode() != 0
+        && reserved.hindrance() == null
+        && isEverOpen(pool, job, partition, reserved.withoutParts());
+  }
+
   /** True if a job names a node that is down or drained. */
   public static boolean misses(NodePool pool, Job job, Partition partition) {
     return job.request().requiredNodes() != null && of(pool, job, partition).missesRequiredNodes();
