@@ -180,6 +180,7 @@ public final class ConfReconciler implements Reconciler {
     write(files, trial);
     try {
       SlurmConf conf = LoadedConfiguration.quietly(trial.resolve("slurm.conf"), Release.NEWEST);
+      LoadedConfiguration.requireMunge(conf);
       checkWithSlurm(trial.resolve("slurm.conf"));
       return conf;
     } catch (StartRefused refused) {

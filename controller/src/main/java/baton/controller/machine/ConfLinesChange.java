@@ -12,20 +12,13 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** Finds changes of the site's slurm.conf lines that the agents cannot apply safely. Pure. */
 final class ConfLinesChange {
   /** Controllers read these only at startup. Each has its value in a generated file. */
   private static final Map<String, String> CONTROLLER_KEYS =
-      Map.of(
-          "SlurmctldPort",
-          "6817",
-          "SlurmUser",
-          "slurm",
-          "AuthType",
-          "auth/munge",
-          "CredType",
-          "cred/munge");
+      Map.of("SlurmctldPort", "6817", "SlurmUser", "slurm");
 
   /** Running jobs depend on these. */
   private static final Map<String, String> NODE_KEYS =
@@ -54,6 +47,13 @@ final class ConfLinesChange {
   ConfLinesChange(String before, String after) {
     this.before = withoutComments(before);
     this.after = withoutComments(after);
+  }
+
+  /** No controller would start with other credentials, so nobody could undo the change. */
+  static boolean keepsMunge(String lines) {
+    return Stream.of("AuthType", "CredType")
+        .flatMap(key -> values(withoutComments(lines), key, "munge").stream())
+        .allMatch(value -> value.endsWith("munge"));
   }
 
   /** Why the change needs --force; empty if it is safe. */

@@ -48,6 +48,9 @@ final class MachineSettingsRequest {
     if (conf != null && conf.length() > LONGEST_CONF) {
       throw new IOException("--conf-lines must not exceed 32 KiB");
     }
+    if (!ConfLinesChange.keepsMunge(conf)) {
+      throw new IOException("--conf-lines: Baton supports only munge for AuthType and CredType");
+    }
     if (number(request, MachineWire.PORT) > HIGHEST_MESH_PORT) {
       throw new IOException("--mesh-port must not exceed " + HIGHEST_MESH_PORT);
     }

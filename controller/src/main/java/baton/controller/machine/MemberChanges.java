@@ -82,10 +82,6 @@ final class MemberChanges {
         return ControlReplies.refused(loss.get());
       }
     }
-    Optional<String> cutOff = refusalOfController(machine, roles, request);
-    if (cutOff.isPresent()) {
-      return ControlReplies.refused(cutOff.get());
-    }
     MachineToken token =
         MachineToken.parse(request.getOrDefault(MachineWire.TOKEN, ""))
             .orElseGet(() -> MachineToken.issue(machine, group.addresses(), group.authority()));
@@ -116,9 +112,9 @@ final class MemberChanges {
         refusalOf(name, roles.get())
             .or(
                 () ->
-                    isController
+                    isController || request.containsKey(MachineWire.FORCE)
                         ? Optional.empty()
-                        : refusalOfController(machine, roles.get(), request))
+                        : refusalOfController(machine, roles.get(), "use --force"))
             .or(
                 () ->
                     dataLoss(machine, request)
@@ -188,7 +184,10 @@ final class MemberChanges {
                 + name
                 + " still has jobs, which would run twice. Drain it and wait for them, or power it"
                 + " off and wait a minute. Then join again with the same token")
-        : Optional.empty();
+        : refusalOfController(
+            old.name(),
+            old.roles(),
+            "join without the controller role and add it with baton agent roles --force");
   }
 
   private Optional<String> refusalOf(String name, MachineRoles roles) {
@@ -209,11 +208,9 @@ final class MemberChanges {
    * A node without its agent never gets a new controller's key, so that leader would set it DOWN.
    */
   private Optional<String> refusalOfController(
-      MachineName controller, MachineRoles roles, Map<String, String> request) {
+      MachineName controller, MachineRoles roles, String override) {
     long now = time.monotonicNanos();
-    if (!roles.has(MachineRole.CONTROLLER)
-        || !reports.hasHeardAll(now)
-        || request.containsKey(MachineWire.FORCE)) {
+    if (!roles.has(MachineRole.CONTROLLER)) {
       return Optional.empty();
     }
     return machines().members().stream()
@@ -224,8 +221,9 @@ final class MemberChanges {
         .map(
             name ->
                 name
-                    + " runs jobs, but its agent is silent. It would not learn of the new controller,"
-                    + " and its jobs could run twice. Start that agent, or use --force");
+                    + " runs jobs, but its agent has not reported. It would miss the new controller,"
+                    + " and its jobs could run twice. Start that agent and try again, or "
+                    + override);
   }
 
   private boolean slurmdResponds(MachineName name) {

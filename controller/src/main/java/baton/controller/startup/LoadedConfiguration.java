@@ -124,7 +124,7 @@ public final class LoadedConfiguration implements SharedConfiguration {
   }
 
   /** Nobody could be answered else, and nobody would be told why. */
-  private static void requireMunge(SlurmConf conf) throws StartRefused {
+  public static void requireMunge(SlurmConf conf) throws StartRefused {
     if (!conf.authType().equalsIgnoreCase(MUNGE)) {
       String place =
           conf.placedSettings().stream()

@@ -655,6 +655,17 @@ final class MachineServiceTest {
         IOException.class,
         () -> service.answer(about(MachineWire.SET, "", MachineWire.PORT, "65535")));
     assertDone(about(MachineWire.SET, "", MachineWire.PORT, "51000", MachineWire.SOURCE, "group"));
+    assertThrows(
+        IOException.class,
+        () ->
+            service.answer(
+                about(
+                    MachineWire.SET,
+                    "",
+                    MachineWire.SLURM_CONF,
+                    "AuthType=auth/slurm",
+                    MachineWire.FORCE,
+                    "")));
     runJobOnN2();
     assertRefused("run twice", about(MachineWire.SET, "", MachineWire.PORT, "52000"));
     assertRefused(
@@ -662,10 +673,15 @@ final class MachineServiceTest {
     assertDone(about(MachineWire.SET, "", MachineWire.PORT, "52000", MachineWire.FORCE, ""));
     join("n3");
     clock.seconds += 61;
-    for (String operation : List.of(MachineWire.ADD, MachineWire.ROLES_OF)) {
-      assertRefused("n2 runs jobs", about(operation, "n3", MachineWire.ROLES, "controller"));
-    }
+    String token =
+        assertDone(about(MachineWire.ADD, "n4", MachineWire.ROLES, "controller"))
+            .get(MachineWire.TOKEN);
+    Map<String, String> joining = joining("n4", MachineToken.parse(token).orElseThrow().secret());
+    assertRefused("n2 runs jobs", joining);
+    assertRefused(
+        "n2 runs jobs", about(MachineWire.ROLES_OF, "n3", MachineWire.ROLES, "controller"));
     tell("n2", report("n2"));
+    assertDone(joining);
     assertDone(about(MachineWire.ROLES_OF, "n3", MachineWire.ROLES, "controller"));
   }
 
