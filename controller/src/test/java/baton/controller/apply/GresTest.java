@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import baton.controller.apply.change.Reply;
 import baton.controller.command.ApplyPlan;
 import baton.controller.command.CreateStep;
+import baton.controller.command.JobChanges;
 import baton.controller.command.JobStart;
 import baton.controller.model.Allocation;
 import baton.controller.model.GresLine;
@@ -29,8 +30,11 @@ import baton.controller.model.flag.TaskDistribution;
 import baton.controller.rules.gres.GresFlag;
 import baton.controller.rules.gres.GresText;
 import baton.controller.rules.node.NodeLifecycle;
+import baton.controller.rules.tres.JobTres;
+import baton.protocol.error.SlurmError;
 import baton.protocol.type.BitString;
 import baton.protocol.type.JobId;
+import baton.protocol.type.NoVal;
 import baton.protocol.type.Release;
 import java.util.BitSet;
 import java.util.List;
@@ -96,6 +100,23 @@ class GresTest {
 
   private static JobRequest.Builder gpus(String gres) {
     return Fixture.batch().tresPerNode("gres:" + gres);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"22.05, 1, 3", "26.05, 8, 1"})
+  void aPendingJobTakesNewCpusAndMemoryPerGpu(String release, int minCpus, int each) {
+    cluster.configure(config -> config.release(release));
+    JobId id =
+        cluster.accepted(
+            gpus("gpu:2").cpusPerTres("gres:gpu:4").minCpus(minCpus).memoryMiB(NoVal.NO_VAL64));
+    JobChanges.Builder changes =
+        JobChanges.builder().cpusPerTres("gres:gpu:" + each).memoryPerTres("gres:gpu:300");
+    assertEquals(Reply.ACCEPTED, cluster.update(id, changes));
+    cluster.schedule();
+    JobTres held = JobTres.held(cluster.state(), cluster.job(id));
+    assertEquals(2L * each, held.tres().cpus());
+    assertEquals(600, held.tres().memoryMiB());
+    assertEquals(Reply.rejected(SlurmError.ESLURM_JOB_NOT_PENDING), cluster.update(id, changes));
   }
 
   @Test

@@ -169,6 +169,12 @@ public enum JobRule implements FormatRule {
   /** StdErr and StdIn, like StdOut, can change only while a job is pending. */
   STARTED_JOBS_KEEP_THEIR_FILES(Format.V5),
 
+  /**
+   * An update can change CpusPerTres, MemPerTres, TresBind, TresFreq, Network, MCSLabel, the tasks
+   * per socket and the accrue time. The job's CPU count follows its CPUs per GPU.
+   */
+  UPDATES_COVER_ALL_FIELDS(Format.V5),
+
   /** An update that repeats a running job's --nodelist may leave it its other nodes. */
   SAME_NODE_LIST_IS_NO_RESIZE(Format.V5),
 

@@ -93,6 +93,9 @@ final class JobFields {
     if (refusal == null) {
       refusal = JobPlacement.change(change, caller, job, wanted, next, request);
     }
+    if (refusal == null && change.follows(JobRule.UPDATES_COVER_ALL_FIELDS)) {
+      refusal = JobOptions.change(change, caller, job, wanted, next, request);
+    }
     if (refusal == null) {
       JobPlacement.texts(change, wanted, request);
     }

@@ -74,7 +74,7 @@ final class JobPlacement {
         || JobSettings.isChanged(wanted.wckey(), request.wckey());
   }
 
-  private static SlurmError allowed(Job job, boolean permitted) {
+  static SlurmError allowed(Job job, boolean permitted) {
     if (!JobLifecycle.isPending(job)) {
       return SlurmError.ESLURM_JOB_NOT_PENDING;
     }

@@ -5,14 +5,20 @@ import baton.controller.apply.change.JobRule;
 import baton.controller.command.JobChanges;
 import baton.controller.model.Job;
 import baton.controller.model.JobRequest;
+import baton.controller.model.resource.Counts;
+import baton.controller.rules.EmulatedRelease;
 import baton.controller.rules.access.Access;
 import baton.controller.rules.access.Permission;
 import baton.controller.rules.gres.GresCheck;
+import baton.controller.rules.gres.GresCpus;
+import baton.controller.rules.gres.GresRequest;
 import baton.controller.rules.job.GenericResources;
 import baton.controller.rules.job.JobLifecycle;
 import baton.controller.rules.license.ClusterLicenses;
+import baton.controller.rules.node.NodeCapacity;
 import baton.controller.rules.reservation.ReservationAccess;
 import baton.protocol.error.SlurmError;
+import baton.protocol.type.Behaviour;
 import baton.protocol.type.NoVal;
 import java.util.Arrays;
 import java.util.List;
@@ -96,7 +102,9 @@ final class JobSettings {
             wanted.tresPerNode(),
             wanted.tresPerSocket(),
             wanted.tresPerTask());
-    if (texts.stream().allMatch(Objects::isNull)) {
+    boolean allFields = change.follows(JobRule.UPDATES_COVER_ALL_FIELDS);
+    boolean perGpu = allFields && (wanted.cpusPerTres() != null || wanted.memoryPerTres() != null);
+    if (!perGpu && texts.stream().allMatch(Objects::isNull)) {
       return null;
     }
     if (!JobLifecycle.isPending(job)) {
@@ -105,6 +113,11 @@ final class JobSettings {
     if (!change.follows(JobRule.GRES_ARE_COUNTED)) {
       boolean some = texts.stream().anyMatch(GenericResources::areAsked);
       return some ? SlurmError.ESLURM_INVALID_GRES : null;
+    }
+    if (perGpu) {
+      request
+          .cpusPerTres(orBefore(wanted.cpusPerTres(), job.request().cpusPerTres()))
+          .memoryPerTres(orBefore(wanted.memoryPerTres(), job.request().memoryPerTres()));
     }
     JobRequest before = request.build();
     JobRequest next =
@@ -129,10 +142,30 @@ final class JobSettings {
         .maxNodes(taken.maxNodes())
         .tasksPerNode(taken.tasksPerNode())
         .cpusPerTask(taken.cpusPerTask());
+    if (!allFields) {
+      return null;
+    }
+    request.cpusPerTres(taken.cpusPerTres()).memoryPerTres(taken.memoryPerTres());
+    return cpusOfGpus(change, taken, request);
+  }
+
+  /** At submission the client counts these CPUs. Without a new count, a job could not shrink. */
+  private static SlurmError cpusOfGpus(
+      Change change, JobRequest taken, JobRequest.Builder request) {
+    long cpus = GresCpus.ofJob(GresRequest.of(taken), taken, taken.minNodes());
+    if (cpus <= 0 || !Behaviour.GPUS_RAISE_CPUS.in(EmulatedRelease.of(change.config()))) {
+      return null;
+    }
+    if (taken.maxCpus() != NoVal.NO_VAL && taken.maxCpus() != 0 && taken.maxCpus() < cpus) {
+      return SlurmError.ESLURM_INVALID_CPU_COUNT;
+    }
+    // The job must keep room for all of its tasks.
+    long needed = NodeCapacity.cpusAsked(taken.toBuilder().minCpus(Counts.kept(cpus)).build());
+    request.minCpus(Counts.kept(needed)).addedCpus(0);
     return null;
   }
 
-  private static String orBefore(String wanted, String before) {
+  static String orBefore(String wanted, String before) {
     return wanted == null ? before : wanted.isEmpty() ? null : wanted;
   }
 

@@ -33,6 +33,9 @@ public enum RequestFlag implements LongWireFlag {
 
   /** Shown of a job from its start to its end. */
   WAS_RUNNING(1L << 20),
+
+  /** In an update: ResetAccrueTime. */
+  RESET_ACCRUE_TIME(1L << 21),
   CRON_JOB(1L << 22),
 
   /** The user said how much memory. */

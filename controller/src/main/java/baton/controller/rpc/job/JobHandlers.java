@@ -2,6 +2,7 @@ package baton.controller.rpc.job;
 
 import baton.controller.apply.change.Reply;
 import baton.controller.command.JobAllocationCompleted;
+import baton.controller.command.JobChanges;
 import baton.controller.command.RequeueJob;
 import baton.controller.command.SignalJob;
 import baton.controller.command.SubmitJob;
@@ -17,6 +18,7 @@ import baton.controller.rpc.handler.Replies;
 import baton.controller.rpc.handler.RequestAuthorization;
 import baton.controller.rpc.handler.RpcContext;
 import baton.controller.rpc.handler.TextLimits;
+import baton.controller.rules.EmulatedRelease;
 import baton.controller.rules.access.Permission;
 import baton.protocol.error.SlurmError;
 import baton.protocol.message.CompleteJobAllocation;
@@ -168,7 +170,31 @@ public final class JobHandlers {
             .alone(target.get().alone())
             .changes(JobUpdateDescriptions.of(asked, state.config()))
             .build();
+    if (asked.mcsLabel() != null
+        && Behaviour.MCS_LABELS_CAN_CHANGE.in(EmulatedRelease.of(state.config()))) {
+      return updateWithLabel(state, command, asked.mcsLabel());
+    }
     return context.commands().submit(command).thenApply(Replies::done);
+  }
+
+  /** The label is checked before the log, because mcs/group needs the name service. */
+  private CompletionStage<Answer> updateWithLabel(
+      ClusterState state, UpdateJob command, String wanted) {
+    JobRequest job = state.jobs().get(command.jobId()).map(Job::request).orElse(null);
+    if (job == null) {
+      return Replies.refusedNow(SlurmError.ESLURM_INVALID_JOB_ID);
+    }
+    return McsLabels.of(context, job.userId(), job.groupId())
+        .thenCompose(
+            labels -> {
+              String label = labels.updated(job, wanted);
+              if (label == null) {
+                return Replies.refusedNow(SlurmError.ESLURM_INVALID_MCS_LABEL);
+              }
+              JobChanges changes = command.changes().toBuilder().mcsLabel(label).build();
+              UpdateJob labelled = command.toBuilder().changes(changes).build();
+              return context.commands().submit(labelled).thenApply(Replies::done);
+            });
   }
 
   private CompletionStage<Answer> requeue(Request request) {

@@ -5,6 +5,7 @@ import static baton.controller.rpc.job.JobDescriptions.instant;
 import baton.controller.command.JobChanges;
 import baton.controller.model.ClusterConfig;
 import baton.controller.model.flag.MemoryFlag;
+import baton.controller.model.flag.RequestFlag;
 import baton.protocol.message.JobDescription;
 import baton.protocol.type.NoVal;
 import java.util.regex.Matcher;
@@ -64,6 +65,7 @@ final class JobUpdateDescriptions {
         .burstBuffer(asked.burstBuffer())
         .clusterFeatures(ofFederation(asked))
         .comment(asked.comment())
+        .cpusPerTres(asked.cpusPerTres())
         .dependency(asked.dependency())
         .excludedNodes(asked.excludedNodes())
         .extra(asked.extra())
@@ -71,7 +73,9 @@ final class JobUpdateDescriptions {
         .prefer(asked.prefer())
         .licenses(asked.licenses())
         .mailUser(asked.mailUser())
+        .memoryPerTres(asked.memoryPerTres())
         .name(asked.jobName())
+        .network(asked.network())
         .partitions(asked.partition())
         .qos(asked.qos())
         .requiredNodes(asked.requiredNodes())
@@ -79,6 +83,8 @@ final class JobUpdateDescriptions {
         .standardError(asked.standardError())
         .standardInput(asked.standardInput())
         .standardOutput(asked.standardOutput())
+        .tresBind(asked.tresBind())
+        .tresFrequency(asked.tresFrequency())
         .tresPerJob(asked.tresPerJob())
         .tresPerNode(asked.tresPerNode())
         .tresPerSocket(asked.tresPerSocket())
@@ -117,11 +123,13 @@ final class JobUpdateDescriptions {
         .priority(asked.priority())
         .reboot(asked.reboot() == NoVal.NO_VAL16 ? NO_VAL8 : Math.min(1, asked.reboot()))
         .requeue(asked.requeue())
+        .resetAccrueTime(RequestFlag.RESET_ACCRUE_TIME.isIn(asked.bitFlags()))
         .shareMode(asked.shared())
         .siteFactor(asked.siteFactor())
         .socketsPerNode(asked.socketsPerNode())
         .taskCount(asked.numTasks())
         .tasksPerNode(asked.ntasksPerNode())
+        .tasksPerSocket(asked.ntasksPerSocket())
         .threadsPerCore(asked.threadsPerCore())
         .timeLimitMinutes(asked.timeLimit())
         .timeMinMinutes(asked.timeMin())

@@ -12,6 +12,7 @@ import baton.protocol.type.NoVal;
 import baton.protocol.type.Uid;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
@@ -91,6 +92,16 @@ final class McsLabels {
       return plugin.equals("mcs/group") ? null : job;
     }
     return apart.toBuilder().mcsLabel(possible.get(0)).build();
+  }
+
+  /**
+   * A job's label after an update: empty for none, null if it is refused.
+   *
+   * @param wanted empty for the default label
+   */
+  String updated(JobRequest job, String wanted) {
+    JobRequest next = labelled(job.toBuilder().mcsLabel(wanted.isEmpty() ? null : wanted).build());
+    return next == null ? null : Objects.requireNonNullElse(next.mcsLabel(), "");
   }
 
   /** The one that it names, or else its owner's default. */

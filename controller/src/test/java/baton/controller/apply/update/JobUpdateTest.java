@@ -1,6 +1,7 @@
 package baton.controller.apply.update;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNull;
 
 import baton.controller.apply.Fixture;
 import baton.controller.apply.change.Reply;
@@ -86,6 +87,65 @@ final class JobUpdateTest {
     cluster.schedule();
     assertEquals(Reply.ACCEPTED, cluster.update(job, JobChanges.builder().requiredNodes("n1")));
     assertEquals(nodes, cluster.job(job).allocation().get(0).nodes().size());
+  }
+
+  @Test
+  void onlyAPendingJobThatAccruesHasItsAccrueTimeReset() {
+    JobId job = cluster.accepted(Fixture.batch());
+    JobId held = cluster.accepted(Fixture.batch().priorityAsked(0));
+    JobChanges.Builder reset = JobChanges.builder().resetAccrueTime(true);
+    cluster.pass(60);
+    cluster.update(job, reset);
+    cluster.update(held, reset);
+    assertEquals(cluster.now(), cluster.job(job).accrueTime());
+    assertNull(cluster.job(held).accrueTime());
+    cluster.schedule();
+    assertEquals(Reply.rejected(SlurmError.ESLURM_JOB_NOT_PENDING), cluster.update(job, reset));
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "22.05, 'gpu:verbose,map_gpu:0,1*2', gpu:high, true",
+    "22.05, gres/gpu:closest, , false",
+    "26.05, gres/gpu:mask:0xF+gres/nic:closest, 'gpu:5,memory=low', true",
+    "26.05, gres/shard:closest, , false",
+    "26.05, gres/gpu:map:x, , false",
+    "26.05, , gpu:fast, false"
+  })
+  void bindingAndFrequencyAreChecked(String release, String bind, String frequency, boolean valid) {
+    cluster.configure(config -> config.release(release));
+    JobId job = cluster.accepted(Fixture.batch());
+    assertEquals(
+        valid ? Reply.ACCEPTED : Reply.rejected(SlurmError.ESLURM_INVALID_TRES),
+        cluster.update(job, JobChanges.builder().tresBind(bind).tresFrequency(frequency)));
+    assertEquals(valid ? bind : null, cluster.job(job).request().tresBind());
+    assertEquals(valid ? frequency : null, cluster.job(job).request().tresFrequency());
+  }
+
+  @ParameterizedTest
+  @CsvSource({"mcs/none,", "mcs/user, alice"})
+  void aNewLabelNeedsAPlugin(String plugin, String label) {
+    cluster.configure(config -> config.mcsPlugin(plugin));
+    JobId job = cluster.accepted(Fixture.batch());
+    assertEquals(Reply.ACCEPTED, cluster.update(job, JobChanges.builder().mcsLabel("alice")));
+    assertEquals(label, cluster.job(job).request().mcsLabel());
+  }
+
+  @Test
+  void theOwnerMayChangeTheNetworkButNotTasksPerSocket() {
+    JobId job = cluster.accepted(Fixture.batch().network("old"));
+    cluster.update(job, JobChanges.builder().network("none"));
+    assertNull(cluster.job(job).request().network());
+    JobChanges.Builder changes = JobChanges.builder().tasksPerSocket(2);
+    assertEquals(Reply.rejected(SlurmError.ESLURM_ACCESS_DENIED), cluster.update(job, changes));
+    cluster.apply(
+        UpdateJob.builder()
+            .time(cluster.now())
+            .caller(Fixture.ROOT)
+            .jobId(job)
+            .changes(changes.build())
+            .build());
+    assertEquals(2, cluster.job(job).request().tasksPerSocket());
   }
 
   @Test

@@ -64,6 +64,14 @@ final class McsLabelsTest {
   }
 
   @Test
+  void anUpdateIsCheckedLikeASubmission() {
+    JobRequest job = job().mcsLabel("alice").build();
+    assertNull(labels("mcs/user", "ondemand").updated(job, "bob"));
+    assertEquals("", labels("mcs/user", "ondemand").updated(job, ""));
+    assertEquals("alice", labels("mcs/user", "enforced").updated(job, ""));
+  }
+
+  @Test
   void withSelectNodesAreForOneLabel() {
     JobRequest job = labels("mcs/user", "enforced,select").labelled(job().build());
     assertEquals(FOR_LABEL, job.shareMode());

@@ -169,6 +169,8 @@ public enum Behaviour {
   STRANGERS_CHANGE_NOTHING(V23_02),
   /** An update that repeats a running job's --nodelist is ignored; before, it shrank the job. */
   SAME_NODE_LIST_IS_NO_RESIZE(V23_02),
+  /** An update can change a pending job's MCS label. */
+  MCS_LABELS_CAN_CHANGE(V25_05),
   /** A step is of the user who asks for it; before, root might name another. */
   STEPS_ARE_THE_CALLERS(V23_02),
   /** So is an allocation; before, root and SlurmUser might name another. */
@@ -457,6 +459,8 @@ public enum Behaviour {
 
   /** Generic resources are asked for as gres/gpu:2, before as gres:gpu:2. */
   GRES_ARE_ASKED_WITH_SLASHES(V23_11),
+  /** TresBind names any generic resource, as gres/nic:closest; before, only gpu:closest. */
+  ANY_GRES_CAN_BE_BOUND(V23_11),
   /** A type is all between the name and the count. */
   GRES_TYPES_MAY_HAVE_COLONS(V23_11),
   /** Cores that gres.conf names beside a device are whole sockets. */
