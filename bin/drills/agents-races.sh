@@ -87,10 +87,23 @@ outdated_mesh_leads() {
   without_agent "$follower" lead_without_peer "$follower"
 }
 
+# n5's new controller is paused before it uses its invitation, which the next leader does not know.
+# shellcheck disable=SC2016  # expanded on the host
+failover_during_join() {
+  local next=n2 pause
+  [ "$(leader)" != n2 ] || next=n3
+  on n5 sh -c 'until [ -s $0 ]; do sleep 0.02; done; kill -STOP "$(cat $0)"' /run/baton-controller.pid &
+  pause=$!
+  on n4 "$baton" agent roles n5 controller,node && wait $pause && on n4 "$baton" cluster transfer $next &&
+    on n5 sh -c 'kill -CONT "$(cat /run/baton-controller.pid)"' && until_true 120 on n5 grep -x admitted=true /var/lib/baton/member &&
+    until_true 60 on n4 "$baton" cluster remove n5 && on n4 "$baton" agent roles n5 node && come_back n5
+}
+
 races() {
   write_witness
   check "a node's role ends and returns" node_role_ends
   check "an outdated follower reloads" across n4 '' outdated_follower_reloads
   check "a leader lacks a mesh peer" outdated_mesh_leads
+  check "a failover during a join" failover_during_join
   check "a restore cancels a munge key" cancelled_key_is_dropped
 }

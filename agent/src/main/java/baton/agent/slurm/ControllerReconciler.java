@@ -175,6 +175,8 @@ public final class ControllerReconciler implements Reconciler {
         HostFile.write(mayJoin, "", HostFile.SECRET);
       }
       controller.start();
+    } else {
+      renewInvitation(roster);
     }
     boolean leads =
         roster.leader().equals(member().map(MemberIdentity::id).orElse(roster.self().value()));
@@ -234,22 +236,43 @@ public final class ControllerReconciler implements Reconciler {
     }
   }
 
+  private static String address(Roster roster) {
+    return Endpoint.of(roster.own().orElseThrow().endpoint(), PORT);
+  }
+
+  private Map<String, String> invite(Roster roster, MungeTrust trust) throws IOException {
+    return GroupClient.ask(
+        controllers.get(),
+        Map.of(
+            ControlField.OPERATION,
+            ControlField.ADD,
+            ControlField.ID,
+            roster.self().value(),
+            ControlField.ADDRESS,
+            address(roster)),
+        trust);
+  }
+
+  /** Only the leader knows an invitation, so a failover during the join loses it. */
+  private void renewInvitation(Roster roster) throws IOException {
+    if (roster.leader().isEmpty()
+        || member().filter(own -> own.admitted() || own.founder()).isPresent()) {
+      return;
+    }
+    try (MungeTrust trust = MungeTrust.of(HostPaths.SLURM_CONF, Release.NEWEST)) {
+      // It is refused once the group has this member.
+      Map<String, String> unused = invite(roster, trust);
+    } catch (StartRefused refused) {
+      throw new IOException(String.join("; ", refused.lines()), refused);
+    }
+  }
+
   /** One more controller: the others let it in, since it has the cluster's key for munge. */
   private void prepare(Roster roster) throws IOException {
     String own = roster.self().value();
-    String address = Endpoint.of(roster.own().orElseThrow().endpoint(), PORT);
+
     try (MungeTrust trust = MungeTrust.of(HostPaths.SLURM_CONF, Release.NEWEST)) {
-      Map<String, String> answer =
-          GroupClient.ask(
-              controllers.get(),
-              Map.of(
-                  ControlField.OPERATION,
-                  ControlField.ADD,
-                  ControlField.ID,
-                  own,
-                  ControlField.ADDRESS,
-                  address),
-              trust);
+      Map<String, String> answer = invite(roster, trust);
       if (!ControlField.DONE.equals(answer.get(ControlField.OUTCOME))) {
         throw new IOException(
             "cannot add this controller to the group: " + answer.get(ControlField.WHY));
@@ -269,7 +292,7 @@ public final class ControllerReconciler implements Reconciler {
       writeConf(
           paths,
           own,
-          peers.add(own + "=" + address).toString(),
+          peers.add(own + "=" + address(roster)).toString(),
           versionOf(members.getOrDefault("release", ""), installedSlurm()));
     } catch (StartRefused refused) {
       throw new IOException(String.join("; ", refused.lines()), refused);

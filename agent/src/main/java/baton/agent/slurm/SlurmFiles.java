@@ -31,6 +31,9 @@ public final class SlurmFiles {
   private static final Pattern PARAMETERS_WITHOUT_MARGIN =
       Pattern.compile("(?im)^\\h*SlurmctldParameters\\h*=\\h*\"?(?=\\w)(?!.*node_reg_mem_percent)");
 
+  /** This plug-in refuses CR_Core. */
+  private static final Pattern LINEAR = Pattern.compile("(?im)^\\h*SelectType\\h*=\\h*\\S*linear");
+
   private SlurmFiles() {}
 
   private static Map<String, String> defaults() {
@@ -97,6 +100,9 @@ public final class SlurmFiles {
             .min()
             .ifPresent(least -> defaults.put("DefMemPerCPU", Long.toString(least)));
       }
+    }
+    if (LINEAR.matcher(site).find()) {
+      defaults.remove("SelectTypeParameters");
     }
     if (!settings.allocatesMemory()) {
       // jobs of an older cluster may ask for all of RealMemory, so it stays as it is

@@ -193,4 +193,12 @@ final class SlurmFilesTest {
                 Machinery.machine(1, BOTH).meshKey("other").endpoint("192.0.2.9"),
                 Machinery.machine(2, MachineRole.LOGIN))));
   }
+
+  @Test
+  void wholeNodeSelectionGetsNoCoreParameter() {
+    Roster roster =
+        Machinery.roster(
+            Machinery.settings().slurmConf("SelectType=select/linear"), Machinery.machine(1, BOTH));
+    assertFalse(SlurmFiles.of(roster).get("slurm.conf").contains("CR_Core"));
+  }
 }

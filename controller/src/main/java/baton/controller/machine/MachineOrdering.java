@@ -138,7 +138,7 @@ final class MachineOrdering {
   }
 
   /** While keys change each step waits for the last machine that tells of it. */
-  private static int againMillis(Machines machines) {
+  static int againMillis(Machines machines) {
     boolean isChanging =
         machines.settings().mungeKeys().step() != KeyStep.SETTLED
             || machines.settings().meshKeys().step() != KeyStep.SETTLED;

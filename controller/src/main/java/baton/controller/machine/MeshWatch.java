@@ -28,6 +28,7 @@ public final class MeshWatch implements Worker {
   /** Enough for a returning agent to update the peers, and for the next ping. */
   private static final long RECOVERY_NANOS = Duration.ofMinutes(1).toNanos();
 
+  private static final Duration LATE = Duration.ofSeconds(10);
   private static final long RETRY_NANOS = Duration.ofSeconds(30).toNanos();
 
   private final ClusterLog log;
@@ -72,11 +73,16 @@ public final class MeshWatch implements Worker {
         log.state().machines().members().stream()
             .filter(machine -> machine.roles().has(MachineRole.CONTROLLER))
             .toList();
-    if (controllers.stream().noneMatch(one -> !updatesMesh(one, now) && isOwn(one))) {
+    Optional<Machine> own =
+        controllers.stream()
+            .filter(one -> (isLate(one, now) || !updatesMesh(one, now)) && isOwn(one))
+            .findFirst();
+    if (own.isEmpty()) {
       return 0;
     }
     recoveredNanos = now + RECOVERY_NANOS;
-    if (!reports.hasHeardAll(now)
+    if (updatesMesh(own.get(), now)
+        || !reports.hasHeardAll(now)
         || now - retryNanos < 0
         || log.state().nodes().values().stream().noneMatch(node -> hasOnlyAgent(node, now))) {
       return 0;
@@ -102,6 +108,15 @@ public final class MeshWatch implements Worker {
     }
     reports.leads(group.term(), now);
     return !reports.hasHeardAll(now) || (now - recoveredNanos < 0 && hasOnlyAgent(node, now));
+  }
+
+  /** A short SlurmdTimeout passes before an agent counts as silent. */
+  private boolean isLate(Machine machine, long now) {
+    Duration limit = LATE.plusMillis(MachineOrdering.againMillis(log.state().machines()));
+    return reports
+        .of(machine.name())
+        .filter(last -> now - last.atNanos() < limit.toNanos())
+        .isEmpty();
   }
 
   /** The mesh check also fails for unreachable peers, which may be at fault themselves. */

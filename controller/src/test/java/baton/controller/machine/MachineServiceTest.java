@@ -771,7 +771,12 @@ final class MachineServiceTest {
     assertFalse(watch.mayHide(silent), "the node's machine is off");
     reportAfterAMinute(watch, "n1", "n2");
     assertFalse(watch.mayHide(silent), "the mesh is current");
+    clock.seconds += 15;
+    watch.doWork();
+    assertTrue(watch.mayHide(silent), "the leader's agent is late");
     assertEquals(1, transfers.get());
+    reportAfterAMinute(watch, "n1", "n2");
+    assertFalse(watch.mayHide(silent));
     tell(
         "n1",
         report("n1")
