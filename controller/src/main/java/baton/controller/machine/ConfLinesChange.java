@@ -35,6 +35,8 @@ final class ConfLinesChange {
           "proctrack/cgroup",
           "SwitchType",
           "switch/none",
+          "SelectType",
+          "select/cons_tres",
           "JobContainerType",
           "job_container/none",
           "NamespaceType",

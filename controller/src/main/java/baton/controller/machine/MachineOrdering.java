@@ -41,7 +41,10 @@ final class MachineOrdering {
   private static final int LEAST_MILLIS = 2000;
   private static final int CHANGING_MILLIS = 300;
 
-  /** All machines together report no more often than a hundred times in a second. */
+  /** A healthy agent must report before it counts as silent. */
+  private static final int MOST_MILLIS = 40_000;
+
+  /** Up to 4,000 machines report at most a hundred times a second together. */
   private static final int MILLIS_PER_MACHINE = 10;
 
   private final ClusterLog log;
@@ -144,7 +147,7 @@ final class MachineOrdering {
             || machines.settings().meshKeys().step() != KeyStep.SETTLED;
     return Math.max(
         isChanging ? CHANGING_MILLIS : LEAST_MILLIS,
-        machines.members().size() * MILLIS_PER_MACHINE);
+        Math.min(MOST_MILLIS, machines.members().size() * MILLIS_PER_MACHINE));
   }
 
   private List<String> jobNodes(K3sSettings k3s, Machine machine) {

@@ -294,6 +294,10 @@ public final class MachineService implements MachineHost {
     if (busy.isPresent()) {
       return ControlReplies.refused(busy.get());
     }
+    Optional<String> delay = members.delayOfJoin(invited.get());
+    if (delay.isPresent()) {
+      return ControlReplies.waitFor(delay.get());
+    }
     if (invited.get().invitedUntil() != null && !handOverK3s(invited.get().name())) {
       return ControlReplies.waitFor("another K3s server must be ready first");
     }

@@ -184,10 +184,15 @@ final class MemberChanges {
                 + name
                 + " still has jobs, which would run twice. Drain it and wait for them, or power it"
                 + " off and wait a minute. Then join again with the same token")
-        : refusalOfController(
-            old.name(),
-            old.roles(),
-            "join without the controller role and add it with baton agent roles --force");
+        : Optional.empty();
+  }
+
+  /** Why a machine must try its join again later. */
+  Optional<String> delayOfJoin(Machine invited) {
+    return refusalOfController(
+        invited.name(),
+        invited.roles(),
+        "join without the controller role and add it with baton agent roles --force");
   }
 
   private Optional<String> refusalOf(String name, MachineRoles roles) {

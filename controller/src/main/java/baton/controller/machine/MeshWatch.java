@@ -28,7 +28,9 @@ public final class MeshWatch implements Worker {
   /** Enough for a returning agent to update the peers, and for the next ping. */
   private static final long RECOVERY_NANOS = Duration.ofMinutes(1).toNanos();
 
-  private static final Duration LATE = Duration.ofSeconds(10);
+  /** A frozen follower delays a report by 15 seconds. */
+  private static final Duration LATE = Duration.ofSeconds(20);
+
   private static final long RETRY_NANOS = Duration.ofSeconds(30).toNanos();
 
   private final ClusterLog log;

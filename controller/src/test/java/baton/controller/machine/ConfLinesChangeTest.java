@@ -19,6 +19,7 @@ final class ConfLinesChangeTest {
     "KillWait=5 slurmuser = other, true, true",
     "ClusterName=other, true, true",
     "JobContainerType=job_container/tmpfs, false, true",
+    "SelectType=select/linear, false, true",
     "SlurmdPort=7003, false, true",
     "NodeName=DEFAULT Port=7003, false, true",
     "SlurmdSpoolDir=/var/spool/slurmd, false, true",

@@ -677,7 +677,7 @@ final class MachineServiceTest {
         assertDone(about(MachineWire.ADD, "n4", MachineWire.ROLES, "controller"))
             .get(MachineWire.TOKEN);
     Map<String, String> joining = joining("n4", MachineToken.parse(token).orElseThrow().secret());
-    assertRefused("n2 runs jobs", joining);
+    assertEquals(ControlField.WAIT, service.answer(joining).get(ControlField.OUTCOME));
     assertRefused(
         "n2 runs jobs", about(MachineWire.ROLES_OF, "n3", MachineWire.ROLES, "controller"));
     tell("n2", report("n2"));
@@ -771,7 +771,7 @@ final class MachineServiceTest {
     assertFalse(watch.mayHide(silent), "the node's machine is off");
     reportAfterAMinute(watch, "n1", "n2");
     assertFalse(watch.mayHide(silent), "the mesh is current");
-    clock.seconds += 15;
+    clock.seconds += 25;
     watch.doWork();
     assertTrue(watch.mayHide(silent), "the leader's agent is late");
     assertEquals(1, transfers.get());
@@ -798,5 +798,16 @@ final class MachineServiceTest {
       tell(name, report(name));
     }
     watch.doWork();
+  }
+
+  @Test
+  void agentsOfALargeClusterReportBeforeTheyCountAsSilent() {
+    Machines many = Machines.NONE;
+    for (int i = 0; i < 7000; i++) {
+      many =
+          many.with(
+              Machine.builder().name(MachineName.of("n" + i)).identity(Bytes.of((byte) 1)).build());
+    }
+    assertTrue(MachineOrdering.againMillis(many) < MachineReports.SILENT.toMillis());
   }
 }
