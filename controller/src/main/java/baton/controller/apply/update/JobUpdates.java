@@ -56,7 +56,8 @@ final class JobUpdates {
     if (refusal != null) {
       return Reply.rejected(refusal);
     }
-    next.request(request.build());
+    JobRequest sized = request.build();
+    next.request(sized);
     SlurmError note = null;
     if (wanted.priority() != NoVal.NO_VAL) {
       refusal = priority(change, caller, next, wanted);
@@ -89,7 +90,7 @@ final class JobUpdates {
       return Reply.rejected(refusal);
     }
     if (change.follows(AccountingRule.OPERATORS_LIFT_LIMITS)) {
-      LiftedLimits.change(change, caller, job, wanted, next);
+      LiftedLimits.change(change, caller, job, wanted, sized, next);
     }
     NewAssociation.limitTime(change, job, next);
     change.put(next.priority(Priorities.now(change, updated)));

@@ -4,14 +4,18 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 
 import baton.controller.apply.Fixture;
+import baton.controller.apply.StateMachine;
 import baton.controller.apply.change.Reply;
 import baton.controller.command.JobChanges;
+import baton.controller.command.UpdateJob;
+import baton.controller.model.ClusterState;
 import baton.controller.model.Job;
 import baton.controller.model.JobRequest;
 import baton.controller.model.NodeAllocation;
 import baton.controller.model.NodeName;
 import baton.controller.model.Partition;
 import baton.controller.model.PartitionName;
+import baton.controller.model.flag.LiftedLimit;
 import baton.protocol.error.SlurmError;
 import baton.protocol.type.JobId;
 import baton.protocol.type.NoVal;
@@ -146,6 +150,43 @@ final class DefaultMemoryTest {
     NodeAllocation share = cluster.job(id).allocation().get(0).nodes().get(0);
     assertEquals(cpus, share.cpuCount());
     assertEquals(memoryMiB, share.memoryMiB());
+  }
+
+  @Test
+  void cpusAddedForAnOperatorsNewMemoryStayUnderLimits() {
+    cluster.configure(config -> config.maxMemoryMiB(100).maxMemoryPerCpu(true));
+    JobId id = cluster.accepted(job(BIG).taskCount(1));
+    updateAsRoot(id, JobChanges.builder().memoryMiB(400).memoryPerCpu(true));
+    assertEquals(LiftedLimit.MEMORY, cluster.job(id).liftedLimits());
+  }
+
+  @Test
+  void anOwnersNewMemoryKeepsALiftedCpuLimit() {
+    cluster.configure(config -> config.maxMemoryMiB(100).maxMemoryPerCpu(true));
+    JobId id = cluster.accepted(job(BIG).taskCount(1));
+    ClusterState lifted =
+        cluster.state().with(cluster.job(id).toBuilder().liftedLimits(LiftedLimit.CPUS).build());
+    JobChanges changes = JobChanges.builder().memoryMiB(400).memoryPerCpu(true).build();
+    UpdateJob update =
+        UpdateJob.builder()
+            .time(cluster.now())
+            .caller(Fixture.ALICE)
+            .jobId(id)
+            .changes(changes)
+            .build();
+    Job job = StateMachine.apply(lifted, update).next().jobs().require(id);
+    assertEquals(400, job.request().memoryMiB());
+    assertEquals(LiftedLimit.CPUS, job.liftedLimits());
+  }
+
+  private void updateAsRoot(JobId id, JobChanges.Builder changes) {
+    cluster.apply(
+        UpdateJob.builder()
+            .time(cluster.now())
+            .caller(Fixture.ROOT)
+            .jobId(id)
+            .changes(changes.build())
+            .build());
   }
 
   /** srun refuses to start where the job's two counts differ. */
