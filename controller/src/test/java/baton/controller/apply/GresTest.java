@@ -119,6 +119,23 @@ class GresTest {
     assertEquals(Reply.rejected(SlurmError.ESLURM_JOB_NOT_PENDING), cluster.update(id, changes));
   }
 
+  @ParameterizedTest
+  @CsvSource({"gres/gpu:2, , 1, 2", ", gres/gpu:2, 2, 4"})
+  void aNewNodeCountKeepsTheNewCpusPerGpu(String perJob, String perNode, int nodes, int cpus) {
+    cluster.configure(config -> config.release("26.05"));
+    JobId id =
+        cluster.accepted(
+            Fixture.batch()
+                .tresPerJob(perJob)
+                .tresPerNode(perNode)
+                .cpusPerTres("gres/gpu:4")
+                .minCpus(8));
+    cluster.update(
+        id, JobChanges.builder().cpusPerTres("gres/gpu:1").minNodes(nodes).maxNodes(nodes));
+    assertEquals(nodes, cluster.job(id).request().minNodes());
+    assertEquals(cpus, cluster.job(id).request().minCpus());
+  }
+
   @Test
   void eachTaskHasItsGpuThoughTwoShareACore() {
     cluster.configure(

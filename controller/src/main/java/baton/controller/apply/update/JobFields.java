@@ -166,6 +166,10 @@ final class JobFields {
       return sizeAfterStart(change, wanted, nodes, next);
     }
     JobRequest before = job.request();
+    if (change.follows(JobRule.UPDATES_COVER_ALL_FIELDS)) {
+      // The same update may have counted the CPUs of the job's GPUs again.
+      before = before.toBuilder().minCpus(request.minCpus()).build();
+    }
     if (change.follows(JobRule.IMPLIED_NODE_LIMITS_GIVE_WAY)
         && RequestFlag.IMPLICIT_MAX_NODES.isIn(before.bitFlags())) {
       before = before.toBuilder().maxNodes(0).build();

@@ -146,7 +146,9 @@ final class JobSettings {
       return null;
     }
     request.cpusPerTres(taken.cpusPerTres()).memoryPerTres(taken.memoryPerTres());
-    return cpusOfGpus(change, taken, request);
+    JobRequest resized =
+        taken.toBuilder().minNodes(JobFields.or(wanted.minNodes(), taken.minNodes())).build();
+    return cpusOfGpus(change, resized, request);
   }
 
   /** At submission the client counts these CPUs. Without a new count, a job could not shrink. */
