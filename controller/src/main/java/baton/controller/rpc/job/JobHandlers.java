@@ -19,7 +19,9 @@ import baton.controller.rpc.handler.RequestAuthorization;
 import baton.controller.rpc.handler.RpcContext;
 import baton.controller.rpc.handler.TextLimits;
 import baton.controller.rules.EmulatedRelease;
+import baton.controller.rules.access.Access;
 import baton.controller.rules.access.Permission;
+import baton.controller.rules.job.JobLifecycle;
 import baton.protocol.error.SlurmError;
 import baton.protocol.message.CompleteJobAllocation;
 import baton.protocol.message.JobDescription;
@@ -30,6 +32,7 @@ import baton.protocol.net.server.Answer;
 import baton.protocol.net.server.Request;
 import baton.protocol.type.Behaviour;
 import baton.protocol.type.JobId;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 
@@ -172,23 +175,40 @@ public final class JobHandlers {
             .build();
     if (asked.mcsLabel() != null
         && Behaviour.MCS_LABELS_CAN_CHANGE.in(EmulatedRelease.of(state.config()))) {
-      return updateWithLabel(state, command, asked.mcsLabel());
+      return updateWithLabel(
+          context.access(request), target.get().records(state), command, asked.mcsLabel());
     }
     return context.commands().submit(command).thenApply(Replies::done);
   }
 
   /** The label is checked before the log, because mcs/group needs the name service. */
   private CompletionStage<Answer> updateWithLabel(
-      ClusterState state, UpdateJob command, String wanted) {
-    JobRequest job = state.jobs().get(command.jobId()).map(Job::request).orElse(null);
-    if (job == null) {
+      Access caller, List<Job> records, UpdateJob command, String wanted) {
+    if (records.isEmpty()) {
       return Replies.refusedNow(SlurmError.ESLURM_INVALID_JOB_ID);
     }
-    return McsLabels.of(context, job.userId(), job.groupId())
+    // Permission comes first: whether a label is valid reveals the job's account, user or group.
+    List<Job> permitted =
+        records.stream().filter(job -> caller.may(Permission.MANAGE_JOB, job)).toList();
+    if (permitted.isEmpty()) {
+      return Replies.refusedNow(SlurmError.ESLURM_USER_ID_MISSING);
+    }
+    List<JobRequest> pending =
+        permitted.stream().filter(JobLifecycle::isPending).map(Job::request).toList();
+    if (pending.isEmpty()) {
+      return Replies.refusedNow(
+          permitted.stream().allMatch(JobLifecycle::isFinished)
+              ? SlurmError.ESLURM_JOB_FINISHED
+              : SlurmError.ESLURM_JOB_NOT_PENDING);
+    }
+    JobRequest first = pending.get(0);
+    return McsLabels.of(context, first.userId(), first.groupId())
         .thenCompose(
             labels -> {
-              String label = labels.updated(job, wanted);
-              if (label == null) {
+              // The command carries one label, so it must suit every record.
+              String label = labels.updated(first, wanted);
+              if (label == null
+                  || !pending.stream().allMatch(job -> label.equals(labels.updated(job, wanted)))) {
                 return Replies.refusedNow(SlurmError.ESLURM_INVALID_MCS_LABEL);
               }
               JobChanges changes = command.changes().toBuilder().mcsLabel(label).build();

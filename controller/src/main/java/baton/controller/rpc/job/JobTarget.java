@@ -4,8 +4,12 @@ import baton.controller.model.ClusterState;
 import baton.controller.model.Job;
 import baton.controller.model.Sluid;
 import baton.controller.rules.job.HetGroups;
+import baton.controller.rules.job.JobArrays;
 import baton.protocol.type.JobId;
 import baton.protocol.type.NoVal;
+import java.util.ArrayList;
+import java.util.BitSet;
+import java.util.List;
 import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -51,6 +55,30 @@ record JobTarget(JobId jobId, String arrayTasks, boolean alone) {
     return hasNumber || sluid == 0
         ? Optional.of(number)
         : bySluid(state, Sluid.of(sluid)).map(Job::id);
+  }
+
+  /** The records that an update reaches. An array's first one stands for its unsplit tasks. */
+  List<Job> records(ClusterState state) {
+    Optional<Job> head = state.jobs().get(jobId);
+    if (alone) {
+      return head.stream().toList();
+    }
+    List<Job> records = new ArrayList<>();
+    if (arrayTasks == null) {
+      head.ifPresent(job -> records.addAll(HetGroups.of(state, job)));
+      state.arrays().tasksOf(jobId).stream()
+          .filter(id -> !id.equals(jobId))
+          .forEach(id -> records.add(state.jobs().require(id)));
+      return records;
+    }
+    BitSet tasks = JobArrays.tasks(arrayTasks, state.config().maxArraySize());
+    if (tasks != null) {
+      head.filter(JobArrays::isUnsplit)
+          .filter(job -> job.arrayPendingTasks().toBitSet().intersects(tasks))
+          .ifPresent(records::add);
+      state.arrays().tasksOf(jobId, tasks).forEach(id -> records.add(state.jobs().require(id)));
+    }
+    return records;
   }
 
   private static Optional<Job> bySluid(ClusterState state, Sluid sluid) {
