@@ -99,8 +99,18 @@ failover_during_join() {
     until_true 60 on n4 "$baton" cluster remove n5 && on n4 "$baton" agent roles n5 node && come_back n5
 }
 
+# The controllers lose power after they have learned of a new munge key, and before they have recorded it.
+power_cut_before_key() {
+  local host
+  for host in n1 n2 n3; do
+    stop_agent "$host" && on "$host" sed -i 's/^[0-9]*/0/' /var/lib/baton-agent/munge-key || return 1
+  done
+  reboot_and_come_back n1 n2 n3
+}
+
 races() {
   write_witness
+  check "a power cut ends a rotation" power_cut_before_key
   check "a node's role ends and returns" node_role_ends
   check "an outdated follower reloads" across n4 '' outdated_follower_reloads
   check "a leader lacks a mesh peer" outdated_mesh_leads

@@ -137,7 +137,10 @@ public final class MungeReconciler implements Reconciler {
     List<GroupSecret> missing = new ArrayList<>();
     boolean isThrough = keepKey(wanted, missing);
     Daemon munged = Munged.service(paths.log());
-    if (isThrough && !munged.isRunning()) {
+    // An older key of this cluster will do: the current one needs a leader, and that needs munged.
+    boolean hasKey =
+        isThrough || (Files.exists(generationFile) && Files.exists(HostPaths.MUNGE_KEY));
+    if (hasKey && !munged.isRunning()) {
       munged.start();
     } else if (isThrough && hadSocket && !Files.exists(SOCKET)) {
       munged.restart();
