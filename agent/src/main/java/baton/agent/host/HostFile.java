@@ -62,6 +62,10 @@ public final class HostFile {
       Files.write(file, content);
       Files.delete(temporary);
     }
+    // The group may commit a key as soon as this returns, so the rename must survive a power cut.
+    try (FileChannel directory = FileChannel.open(file.toAbsolutePath().getParent())) {
+      directory.force(true);
+    }
     return true;
   }
 
