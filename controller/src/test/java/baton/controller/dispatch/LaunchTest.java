@@ -181,6 +181,16 @@ final class LaunchTest extends DispatcherScene {
   }
 
   @Test
+  void aNodeWithAnotherMungeKeyFailsNoJob() {
+    JobId id = startJob();
+    work();
+    launches().get(0).answer(SlurmError.SLURM_PROTOCOL_AUTHENTICATION_ERROR.wireNumber());
+    pass(5);
+    assertEquals(JobState.RUNNING, job(id).state());
+    assertEquals(LaunchState.SENDING, job(id).launchState());
+  }
+
+  @Test
   void aSignOfTheScriptEndsTheDoubt() {
     JobId id = startJob();
     work();

@@ -2,7 +2,9 @@ package baton.controller.dispatch.node;
 
 import baton.controller.dispatch.effect.SingleOutcome;
 import baton.controller.fault.Quarantine;
+import baton.protocol.error.SlurmError;
 import baton.protocol.net.client.NodeTarget;
+import baton.protocol.net.client.Replied;
 import baton.protocol.net.client.SendFailure;
 import baton.protocol.net.client.SendOutcome;
 import baton.protocol.net.frame.Message;
@@ -27,7 +29,8 @@ public final class GuardedNodeChannel implements NodeChannel {
 
   @Override
   public void send(NodeTarget node, Message message, BiConsumer<NodeTarget, SendOutcome> told) {
-    SingleOutcome<SendOutcome> once = new SingleOutcome<>(outcome -> told.accept(node, outcome));
+    SingleOutcome<SendOutcome> once =
+        new SingleOutcome<>(outcome -> told.accept(node, authenticated(outcome)));
     try {
       channel.send(node, message, (same, outcome) -> once.accept(outcome));
     } catch (RuntimeException | StackOverflowError thrown) {
@@ -40,7 +43,8 @@ public final class GuardedNodeChannel implements NodeChannel {
       List<NodeTarget> nodes, Message message, BiConsumer<NodeTarget, SendOutcome> each) {
     Map<String, SingleOutcome<SendOutcome>> open = new HashMap<>();
     for (NodeTarget node : nodes) {
-      open.put(node.name(), new SingleOutcome<>(outcome -> each.accept(node, outcome)));
+      open.put(
+          node.name(), new SingleOutcome<>(outcome -> each.accept(node, authenticated(outcome))));
     }
     try {
       channel.sendToAll(nodes, message, (node, outcome) -> open.get(node.name()).accept(outcome));
@@ -48,6 +52,20 @@ public final class GuardedNodeChannel implements NodeChannel {
       SendFailure failure = failure(message, thrown);
       open.values().forEach(once -> once.accept(failure));
     }
+  }
+
+  /**
+   * If slurmd cannot verify a credential, older releases close the connection and newer ones answer
+   * with an error. Taken as a reply, that error would fail every job sent to the node.
+   */
+  private static SendOutcome authenticated(SendOutcome outcome) {
+    return outcome instanceof Replied reply
+            && reply.returnCode().orElse(0)
+                == SlurmError.SLURM_PROTOCOL_AUTHENTICATION_ERROR.wireNumber()
+        ? new SendFailure(
+            SendFailure.Reason.CLOSED,
+            "slurmd rejected the credential: check its munged, munge key and clock")
+        : outcome;
   }
 
   private SendFailure failure(Message message, Throwable thrown) {
