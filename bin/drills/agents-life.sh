@@ -217,7 +217,7 @@ socket_is_deleted() { on n5 rm /run/munge/munge.socket.2 && until_true 30 on n5 
 conf_is_truncated() { on n5 truncate -s 0 /etc/slurm/slurm.conf && kill_slurmd n5 && runs_jobs n5; }
 
 key_is_misspelled() {
-  echo 'PartitionName=typo Nodes=ALL MaxTiem=60' | cat "$work/lines" - >"$work/typo"
+  echo 'PartitionName=main Nodes=ALL MaxTiem=60' | cat "$work/lines" - >"$work/typo"
   on n4 "$baton" agent set --conf-lines "$work/typo" && until_true 30 on n5 grep 'invalid.*MaxTiem' /run/baton-agent/checks &&
     runs_jobs n5 && on n4 "$baton" agent set --conf-lines "$work/lines" && come_back n5
 }

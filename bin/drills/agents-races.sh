@@ -108,8 +108,21 @@ power_cut_before_key() {
   reboot_and_come_back n1 n2 n3
 }
 
+reload_waits_for_prolog() {
+  local id
+  has_loaded() { on n5 grep -q '^Prolog=' /etc/slurm/slurm.conf && on n5 grep "$(on n5 sha256sum /etc/slurm/slurm.conf | cut -d' ' -f1)" /var/lib/baton-agent/slurmd; }
+  has_completed() { on n4 squeue -h -t all -j "$id" -o %T | grep -x COMPLETED; }
+  printf '#!/bin/sh\n: >%s\nwhile [ -e %s ]; do /bin/sleep 1; done\n' "$work/in-prolog"{,} >"$work/prolog" && chmod 755 "$work/prolog"
+  echo "Prolog=$work/prolog" | cat "$work/lines" - >"$work/with-prolog"
+  on n4 "$baton" agent set --conf-lines "$work/with-prolog" && until_true 60 has_loaded && sleep 5 &&
+    id=$(on n4 sbatch --parsable --no-requeue -w n5 -o /dev/null --wrap true) && until_true 60 test -e "$work/in-prolog" &&
+    on n4 "$baton" agent set --conf-lines "$work/lines" && until_true 60 on n5 grep 'will reload after' /run/baton-agent/checks &&
+    rm "$work/in-prolog" && until_true 60 has_completed && come_back n5
+}
+
 races() {
   write_witness
+  check "a reload waits for a prolog" reload_waits_for_prolog
   check "a power cut ends a rotation" power_cut_before_key
   check "a node's role ends and returns" node_role_ends
   check "an outdated follower reloads" across n4 '' outdated_follower_reloads

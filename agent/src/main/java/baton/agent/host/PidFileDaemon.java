@@ -42,7 +42,8 @@ public record PidFileDaemon(
     environment = Map.copyOf(environment);
   }
 
-  private Optional<ProcessHandle> process() throws IOException {
+  @Override
+  public Optional<ProcessHandle> process() throws IOException {
     if (!Files.isReadable(pidFile)) {
       return Optional.empty();
     }

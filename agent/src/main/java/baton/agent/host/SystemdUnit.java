@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Optional;
 
 /** A daemon that systemd runs. */
 public record SystemdUnit(String name) implements Daemon {
@@ -18,6 +19,15 @@ public record SystemdUnit(String name) implements Daemon {
   @Override
   public boolean isRunning() throws IOException {
     return Programs.run("systemctl", "is-active", "--quiet", name).succeeded();
+  }
+
+  @Override
+  public Optional<ProcessHandle> process() throws IOException {
+    String pid =
+        Programs.run("systemctl", "show", "--property=MainPID", "--value", name).output().strip();
+    return pid.matches("[1-9][0-9]{0,8}")
+        ? ProcessHandle.of(Long.parseLong(pid))
+        : Optional.empty();
   }
 
   /** It starts with the machine, too. */

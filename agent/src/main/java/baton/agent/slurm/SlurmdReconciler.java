@@ -21,6 +21,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -32,6 +33,7 @@ import java.util.function.Supplier;
  * controllers.
  */
 public final class SlurmdReconciler implements Reconciler {
+  private static final Duration LONGEST_SCRIPT = Duration.ofMinutes(30);
   private static final Duration WAKE_DRIVER_EVERY = Duration.ofMinutes(1);
 
   private final HostPaths paths;
@@ -86,7 +88,9 @@ public final class SlurmdReconciler implements Reconciler {
     if (obstacle.isPresent()) {
       return List.of(obstacle.get());
     }
-    keepCurrent(slurmd, roster.self());
+    if (!keepCurrent(slurmd, roster.self())) {
+      return List.of(Checks.warning(name(), "will reload after its prolog or epilog", null));
+    }
     if (isFromControllers
         && slurmd.isRunning()
         && ConfReconciler.isGenerated(HostPaths.SLURM_CONF)) {
@@ -133,8 +137,12 @@ public final class SlurmdReconciler implements Reconciler {
     }
   }
 
-  /** What slurmd has read is kept on disk: systemd starts it before the agent has the new files. */
-  private void keepCurrent(Daemon slurmd, MachineName self) throws IOException {
+  /**
+   * What slurmd has read is kept on disk: systemd starts it before the agent has the new files.
+   *
+   * @return false if the reload must wait
+   */
+  private boolean keepCurrent(Daemon slurmd, MachineName self) throws IOException {
     Path file = paths.state().resolve("slurmd");
     if (loaded.isEmpty() && Files.exists(file)) {
       loaded = Files.readAllLines(file);
@@ -142,7 +150,10 @@ public final class SlurmdReconciler implements Reconciler {
     String digest = confDigest.get();
     boolean isRunning = slurmd.isRunning();
     if (isRunning && (digest.isEmpty() || loaded.contains(digest))) {
-      return;
+      return true;
+    }
+    if (isRunning && runsScript(slurmd)) {
+      return false;
     }
     String atStart =
         digest.isEmpty()
@@ -159,6 +170,22 @@ public final class SlurmdReconciler implements Reconciler {
     }
     loaded = List.of(digest, atStart);
     HostFile.write(file, digest + "\n" + atStart + "\n", HostFile.SECRET);
+    return true;
+  }
+
+  /**
+   * A restart abandons launches that wait for their prolog, and from 23.11 so does a reload. Only
+   * scripts stay children of slurmd, since slurmstepd detaches. A zombie has no command line.
+   */
+  private static boolean runsScript(Daemon slurmd) throws IOException {
+    Instant hungSince = Instant.now().minus(LONGEST_SCRIPT);
+    return slurmd.process().stream()
+        .flatMap(ProcessHandle::children)
+        .map(ProcessHandle::info)
+        .anyMatch(
+            child ->
+                child.commandLine().isPresent()
+                    && child.startInstant().filter(hungSince::isAfter).isEmpty());
   }
 
   private MachineCheck look(Daemon slurmd) throws IOException {

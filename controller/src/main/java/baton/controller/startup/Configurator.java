@@ -16,7 +16,6 @@ import baton.controller.model.ClusterState;
 import baton.controller.model.Format;
 import baton.controller.model.Node;
 import baton.controller.model.Ownership;
-import baton.controller.model.flag.NodeFlag;
 import baton.controller.model.machine.ConfSource;
 import baton.controller.model.machine.MachineName;
 import baton.controller.model.machine.MachineSettings;
@@ -25,7 +24,6 @@ import baton.controller.replication.state.StateAt;
 import baton.controller.replication.state.StateFollower;
 import baton.controller.report.ConfDifference;
 import baton.controller.rules.node.DynamicNodes;
-import baton.controller.rules.node.NodeLifecycle;
 import baton.controller.rules.partition.MissingInUse;
 import baton.controller.rules.setting.SlurmctldParameters;
 import baton.protocol.error.SlurmError;
@@ -421,12 +419,10 @@ public final class Configurator implements StateFollower<ClusterState, Delta> {
   }
 
   /**
-   * A drained node may lack a GPU, and slurmd would then exit at a reload. Its agent checks first.
+   * A reload ends a slurmd that lacks a GPU, and can abandon a prolog. The agent checks both first.
    */
   private static boolean isLeftToItsAgent(ClusterState state, Node node) {
     String name = node.name().value();
-    return NodeLifecycle.has(node, NodeFlag.DRAIN)
-        && MachineName.isLegal(name)
-        && state.machines().get(MachineName.of(name)).isPresent();
+    return MachineName.isLegal(name) && state.machines().get(MachineName.of(name)).isPresent();
   }
 }

@@ -136,14 +136,14 @@ final class ConfiguratorTest {
   }
 
   @Test
-  void anAgentsReloadLeavesADrainedNodeToItsAgent() throws Exception {
+  void anAgentsReloadLeavesANodeToItsAgent() throws Exception {
     Files.writeString(
         directory.resolve("slurm.conf"),
         """
         ClusterName=c
         SlurmctldHost=ctl
         SlurmUser=root
-        NodeName=n1 NodeAddr=127.0.0.1 State=DRAIN
+        NodeName=n1 NodeAddr=127.0.0.1
         PartitionName=p Nodes=ALL
         """);
     start(
