@@ -181,7 +181,7 @@ agent_starts_during_rotation() {
 restored_again() {
   local host
   on n4 sbatch -w n5 -o /dev/null --wrap 'exec sleep 777' && until_true 60 on n5 pgrep -fx 'sleep 777' || return 1
-  echo 'PartitionName=gone Nodes=n9' | cat "$work/lines" - >"$work/unusable"
+  echo 'PartitionName=main Nodes=n9' | cat "$work/lines" - >"$work/unusable"
   on n4 "$baton" agent set --conf-lines "$work/unusable" && until_true 30 on n5 grep 'new slurm.conf is invalid' /run/baton-agent/checks || return 1
   for host in n1 n2 n3 n4; do hosts cut "$name" "$host"; done
   on n5 "$baton" restore "$work/backup" --data /var/lib/baton || return 1

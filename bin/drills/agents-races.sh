@@ -111,13 +111,14 @@ power_cut_before_key() {
 reload_waits_for_prolog() {
   local id
   has_loaded() { on n5 grep -q '^Prolog=' /etc/slurm/slurm.conf && on n5 grep "$(on n5 sha256sum /etc/slurm/slurm.conf | cut -d' ' -f1)" /var/lib/baton-agent/slurmd; }
+  reason_is() { on n4 sinfo -h -n n5 -o %E | grep -x "$1"; }
   has_completed() { on n4 squeue -h -t all -j "$id" -o %T | grep -x COMPLETED; }
   printf '#!/bin/sh\n: >%s\nwhile [ -e %s ]; do /bin/sleep 1; done\n' "$work/in-prolog"{,} >"$work/prolog" && chmod 755 "$work/prolog"
   echo "Prolog=$work/prolog" | cat "$work/lines" - >"$work/with-prolog"
   on n4 "$baton" agent set --conf-lines "$work/with-prolog" && until_true 60 has_loaded && sleep 5 &&
     id=$(on n4 sbatch --parsable --no-requeue -w n5 -o /dev/null --wrap true) && until_true 60 test -e "$work/in-prolog" &&
-    on n4 "$baton" agent set --conf-lines "$work/lines" && until_true 60 on n5 grep 'will reload after' /run/baton-agent/checks &&
-    rm "$work/in-prolog" && until_true 60 has_completed && come_back n5
+    on n4 "$baton" agent set --conf-lines "$work/lines" && until_true 60 reason_is 'waits to reload slurm.conf' &&
+    rm "$work/in-prolog" && until_true 60 has_completed && until_true 60 reason_is none && come_back n5
 }
 
 races() {

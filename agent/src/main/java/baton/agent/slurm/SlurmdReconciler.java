@@ -11,6 +11,7 @@ import baton.agent.host.SystemdUnit;
 import baton.agent.reconcile.Checks;
 import baton.agent.reconcile.Reconciler;
 import baton.controller.machine.HardwareFacts;
+import baton.controller.machine.MachineWire;
 import baton.controller.model.machine.ConfSource;
 import baton.controller.model.machine.Machine;
 import baton.controller.model.machine.MachineCheck;
@@ -89,7 +90,8 @@ public final class SlurmdReconciler implements Reconciler {
       return List.of(obstacle.get());
     }
     if (!keepCurrent(slurmd, roster.self())) {
-      return List.of(Checks.warning(name(), "will reload after its prolog or epilog", null));
+      return List.of(
+          Checks.warning(MachineWire.RELOAD_CHECK, "will reload after its prolog or epilog", null));
     }
     if (isFromControllers
         && slurmd.isRunning()

@@ -21,6 +21,7 @@ import baton.controller.model.machine.KeyChange;
 import baton.controller.model.machine.KeyStep;
 import baton.controller.model.machine.Machine;
 import baton.controller.model.machine.MachineName;
+import baton.controller.model.machine.MachineReport;
 import baton.controller.model.machine.MachineSettings;
 import baton.controller.model.machine.Machines;
 import baton.controller.replication.proposal.CommitOutcome;
@@ -36,6 +37,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.BiPredicate;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import java.util.regex.Pattern;
@@ -59,7 +61,7 @@ public final class MachineReconciler implements Worker {
   private final Quarantine quarantine;
   private final BooleanSupplier leads;
   private long resumedAtNanos;
-  private long countedGpusAtNanos;
+  private long checkedNodesAtNanos;
 
   MachineReconciler(
       ClusterLog log,
@@ -75,7 +77,7 @@ public final class MachineReconciler implements Worker {
     this.time = time;
     this.quarantine = quarantine;
     this.resumedAtNanos = time.monotonicNanos();
-    this.countedGpusAtNanos = resumedAtNanos;
+    this.checkedNodesAtNanos = resumedAtNanos;
   }
 
   @Override
@@ -95,7 +97,7 @@ public final class MachineReconciler implements Worker {
         + attempt("the mesh keys", () -> moveOn(machines, machines.settings().meshKeys(), true))
         + attempt("the K3s servers", () -> placeK3s(machines))
         + attempt("nodes with pods", () -> drainForPods(k3s))
-        + attempt("nodes that lack GPUs", () -> drainForGpus(machines))
+        + attempt("nodes that are not ready", () -> drainUnready(machines))
         + attempt("nodes to resume", () -> resume(machines.settings()));
   }
 
@@ -218,12 +220,29 @@ public final class MachineReconciler implements Worker {
         : update(toDrain, NodeFlag.DRAIN.bit(), TemporaryDrain.PODS.reason());
   }
 
-  /** slurmd counts its GPUs only when it starts. */
-  private Optional<Command> drainForGpus(Machines machines) {
-    if (!log.isLeader() || time.monotonicNanos() - countedGpusAtNanos < RESUME_EVERY.toNanos()) {
+  /** slurmd counts its GPUs only when it starts, and reaches only the nodes of its loaded file. */
+  private Optional<Command> drainUnready(Machines machines) {
+    long now = time.monotonicNanos();
+    if (!log.isLeader() || now - checkedNodesAtNanos < RESUME_EVERY.toNanos()) {
       return Optional.empty();
     }
-    countedGpusAtNanos = time.monotonicNanos();
+    checkedNodesAtNanos = now;
+    return drainWhile(
+            machines,
+            TemporaryDrain.GPUS,
+            (machine, report) -> HardwareFacts.lacksGpus(machine, report.facts().gres()))
+        .or(
+            () ->
+                drainWhile(
+                    machines,
+                    TemporaryDrain.RELOAD,
+                    (machine, report) ->
+                        report.checks().stream()
+                            .anyMatch(check -> MachineWire.RELOAD_CHECK.equals(check.name()))));
+  }
+
+  private Optional<Command> drainWhile(
+      Machines machines, TemporaryDrain drain, BiPredicate<Machine, MachineReport> cause) {
     List<NodeName> toDrain = new ArrayList<>();
     List<NodeName> toResume = new ArrayList<>();
     for (Machine machine : machines.members()) {
@@ -232,18 +251,18 @@ public final class MachineReconciler implements Worker {
       if (heard.isEmpty() || node == null) {
         continue;
       }
-      boolean lacks =
+      boolean isUnready =
           machines.settings().source() == ConfSource.GROUP
-              && HardwareFacts.lacksGpus(machine, heard.get().report().facts().gres());
-      if (lacks && mayDrain(node) && !NodeLifecycle.isDown(node)) {
+              && cause.test(machine, heard.get().report());
+      if (isUnready && mayDrain(node) && !NodeLifecycle.isDown(node)) {
         toDrain.add(node.name());
-      } else if (!lacks && mayResume(node, TemporaryDrain.GPUS)) {
+      } else if (!isUnready && mayResume(node, drain)) {
         toResume.add(node.name());
       }
     }
     return toDrain.isEmpty()
         ? update(toResume, NodeFlag.UNDRAIN.bit(), null)
-        : update(toDrain, NodeFlag.DRAIN.bit(), TemporaryDrain.GPUS.reason());
+        : update(toDrain, NodeFlag.DRAIN.bit(), drain.reason());
   }
 
   /** A drain of a node that is powering up ends the job that waits for it. */

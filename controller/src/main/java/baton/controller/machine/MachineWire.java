@@ -88,6 +88,9 @@ public final class MachineWire {
   /** The check of the server that looks after Kubernetes' nodes and lists their pods. */
   public static final String K3S_NODES_CHECK = "k3s nodes";
 
+  /** The check that an agent reports while slurmd waits for a reload. */
+  public static final String RELOAD_CHECK = "slurmd reload";
+
   /** The first format that knows machines. */
   public static final Format FIRST = Format.V4;
 

@@ -39,6 +39,7 @@ import baton.controller.model.machine.SealedSecret;
 import baton.controller.replication.control.ControlField;
 import baton.controller.replication.identity.Certificates;
 import baton.controller.replication.identity.Hex;
+import baton.controller.rules.node.NodeLifecycle;
 import baton.controller.rules.node.TemporaryDrain;
 import baton.controller.scheduler.Budget;
 import baton.controller.scheduler.Scheduler;
@@ -809,5 +810,25 @@ final class MachineServiceTest {
               Machine.builder().name(MachineName.of("n" + i)).identity(Bytes.of((byte) 1)).build());
     }
     assertTrue(MachineOrdering.againMillis(many) < MachineReports.SILENT.toMillis());
+  }
+
+  @Test
+  void aNodeTakesNoJobsWhileItsReloadWaits() throws IOException {
+    assertDone(about(MachineWire.SET, "", MachineWire.SOURCE, "group"));
+    runJobOnN2();
+    MachineCheck waits =
+        MachineCheck.builder()
+            .name(MachineWire.RELOAD_CHECK)
+            .state(CheckState.WARNING)
+            .detail("prolog")
+            .build();
+    for (List<MachineCheck> checks : List.of(List.of(waits), List.<MachineCheck>of())) {
+      tell("n2", report("n2").checks(checks));
+      clock.seconds += 3;
+      reconciler.doWork();
+      assertEquals(
+          !checks.isEmpty(),
+          NodeLifecycle.has(log.state().nodes().require(NodeName.of("n2")), NodeFlag.DRAIN));
+    }
   }
 }

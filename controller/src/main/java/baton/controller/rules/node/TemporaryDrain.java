@@ -7,6 +7,7 @@ import java.util.Arrays;
 public enum TemporaryDrain {
   PODS("runs pods of Kubernetes"),
   GPUS("lacks GPUs: see baton agent status"),
+  RELOAD("waits to reload slurm.conf"),
   LEAVING("is no longer a node: see baton agent status"),
   RESTORE("has not found the restored controller yet");
 
