@@ -188,6 +188,10 @@ final class Configuration {
     if (featuresChanged || !keepsManualChanges(command)) {
       next.featuresAvailable(definition.features()).featuresActive(definition.features());
     }
+    // slurmd may have registered its smaller hardware before this reload, and says so only once.
+    if (command.byAgent() && NodeLifecycle.has(known, NodeFlag.INVALID_REGISTRATION)) {
+      next.registrationOwed(true);
+    }
     return heardAnew(next, command).build();
   }
 

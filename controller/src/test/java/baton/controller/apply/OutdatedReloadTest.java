@@ -1,11 +1,16 @@
 package baton.controller.apply;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import baton.controller.apply.change.Reply;
 import baton.controller.command.Configure;
+import baton.controller.command.NodeRegistered;
 import baton.controller.model.JobState;
+import baton.controller.model.NodeName;
+import baton.controller.model.NodeRegistration;
 import baton.controller.model.machine.ConfSource;
 import baton.controller.model.machine.ConfStamp;
 import baton.controller.model.machine.Machine;
@@ -56,6 +61,19 @@ final class OutdatedReloadTest {
             .stamp(ConfStamp.of(settings, List.of()))
             .build());
     assertEquals("", cluster.state().machines().settings().confInForce());
+  }
+
+  @Test
+  void aNodeThatTheOldFileMadeInvalidRegistersAgain() {
+    NodeName n1 = NodeName.of("n1");
+    NodeRegistration smaller =
+        cluster.state().nodes().require(n1).registration().get(0).toBuilder()
+            .realMemoryMiB(1)
+            .build();
+    cluster.apply(NodeRegistered.builder().time(cluster.now()).registration(smaller).build());
+    assertFalse(cluster.state().nodes().require(n1).registrationOwed());
+    reload(MachineRole.LOGIN, true);
+    assertTrue(cluster.state().nodes().require(n1).registrationOwed());
   }
 
   private Reply reload(MachineRole role, boolean byAgent) {
