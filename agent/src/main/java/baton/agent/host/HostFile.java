@@ -1,5 +1,6 @@
 package baton.agent.host;
 
+import baton.controller.snapshot.DurableFile;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
@@ -63,9 +64,7 @@ public final class HostFile {
       Files.delete(temporary);
     }
     // The group may commit a key as soon as this returns, so the rename must survive a power cut.
-    try (FileChannel directory = FileChannel.open(file.toAbsolutePath().getParent())) {
-      directory.force(true);
-    }
+    DurableFile.forceDirectory(file.toAbsolutePath().getParent());
     return true;
   }
 
