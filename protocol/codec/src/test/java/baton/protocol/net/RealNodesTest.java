@@ -85,6 +85,11 @@ class RealNodesTest {
           new NodeTarget(
               SlurmCluster.nodeName(index), SlurmCluster.nodeAddress(index), Release.V22_05, true));
     }
+    return pingTargets(treeWidth, nodes);
+  }
+
+  private static Map<String, SendOutcome> pingTargets(int treeWidth, List<NodeTarget> nodes)
+      throws Exception {
     TreeOptions options =
         new TreeOptions(treeWidth, Duration.ofSeconds(30), Audience.only(Uid.ROOT), DigestType.K12);
     Message ping = Message.empty(MessageType.REQUEST_PING);
@@ -134,6 +139,18 @@ class RealNodesTest {
     assertEquals(Reason.NOT_FORWARDED, failure.reason());
     assertEquals(2, outcomes.size());
     outcomes.values().forEach(RealNodesTest::assertAnswers);
+  }
+
+  @Test
+  void aNodeThatTheHeadDoesNotKnowIsReachedDirectly() throws Exception {
+    Map<String, SendOutcome> outcomes =
+        pingTargets(
+            1,
+            List.of(
+                new NodeTarget(
+                    SlurmCluster.nodeName(1), SlurmCluster.nodeAddress(1), Release.V22_05, true),
+                new NodeTarget("added", SlurmCluster.nodeAddress(2), Release.V22_05, true)));
+    assertAnswers(outcomes.get("added"));
   }
 
   @Test

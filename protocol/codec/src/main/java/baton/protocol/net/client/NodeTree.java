@@ -1,5 +1,6 @@
 package baton.protocol.net.client;
 
+import baton.protocol.error.SlurmError;
 import baton.protocol.message.MessageType;
 import baton.protocol.net.client.SendFailure.Reason;
 import baton.protocol.net.frame.ForwardSection;
@@ -143,7 +144,9 @@ public final class NodeTree {
       }
       for (NodeTarget node : behind) {
         ReturnItem item = items.get(node.name());
-        if (item == null) {
+        // A slurmd that has not reloaded slurm.conf does not know the newest nodes.
+        if (item == null
+            || item.errorCode() == SlurmError.SLURM_UNKNOWN_FORWARD_ADDR.wireNumber()) {
           direct(node);
         } else {
           told(node, outcome(head, item));
