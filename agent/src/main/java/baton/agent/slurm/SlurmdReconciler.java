@@ -38,6 +38,7 @@ public final class SlurmdReconciler implements Reconciler {
   private static final Duration WAKE_DRIVER_EVERY = Duration.ofMinutes(1);
 
   private final HostPaths paths;
+  private final SlurmdReloads reloads = new SlurmdReloads();
   private final Supplier<String> confDigest;
 
   /** Empty until a controller has told it. */
@@ -91,7 +92,8 @@ public final class SlurmdReconciler implements Reconciler {
     }
     if (!keepCurrent(slurmd, roster.self())) {
       return List.of(
-          Checks.warning(MachineWire.RELOAD_CHECK, "will reload after its prolog or epilog", null));
+          Checks.warning(
+              MachineWire.RELOAD_CHECK, "will reload once no job is starting or ending", null));
     }
     if (isFromControllers
         && slurmd.isRunning()
@@ -151,10 +153,15 @@ public final class SlurmdReconciler implements Reconciler {
     }
     String digest = confDigest.get();
     boolean isRunning = slurmd.isRunning();
-    if (isRunning && (digest.isEmpty() || loaded.contains(digest))) {
+    boolean isCurrent =
+        digest.isEmpty()
+            || (loaded.contains(digest)
+                && !reloads.wasLost(pid -> ProcessHandle.of(pid).isPresent()));
+    if (isRunning ? isCurrent : reloads.maySoonRun(System.nanoTime())) {
       return true;
     }
-    if (isRunning && runsScript(slurmd)) {
+    if (isRunning
+        && (runsScript(slurmd) || (isCompleting(self) && reloads.keepWaiting(System.nanoTime())))) {
       return false;
     }
     String atStart =
@@ -165,10 +172,13 @@ public final class SlurmdReconciler implements Reconciler {
       HostFile.directory(Path.of("/var/log/slurm"), "rwxr-xr-x", "slurm");
       HostFile.directory(Path.of("/var/lib/slurm/slurmd"), "rwxr-xr-x", null);
       slurmd.start();
+      reloads.started();
     } else if (loaded.contains(atStart)) {
+      slurmd.process().ifPresent(process -> reloads.signalled(process.pid(), System.nanoTime()));
       slurmd.reload();
     } else {
       slurmd.restart();
+      reloads.started();
     }
     loaded = List.of(digest, atStart);
     HostFile.write(file, digest + "\n" + atStart + "\n", HostFile.SECRET);
@@ -188,6 +198,16 @@ public final class SlurmdReconciler implements Reconciler {
             child ->
                 child.commandLine().isPresent()
                     && child.startInstant().filter(hungSince::isAfter).isEmpty());
+  }
+
+  /**
+   * A reloading slurmd waits for the jobs that it is terminating, and launches no step meanwhile.
+   */
+  private static boolean isCompleting(MachineName self) throws IOException {
+    return Programs.run(
+            "timeout", "3", "sinfo", "-ah", "-n", self.value(), "-O", "StateComplete:200")
+        .output()
+        .contains("completing");
   }
 
   private MachineCheck look(Daemon slurmd) throws IOException {
