@@ -19,6 +19,7 @@ import baton.controller.model.Ownership;
 import baton.controller.model.machine.ConfSource;
 import baton.controller.model.machine.MachineName;
 import baton.controller.model.machine.MachineSettings;
+import baton.controller.model.machine.Machines;
 import baton.controller.replication.proposal.CommitOutcome;
 import baton.controller.replication.state.StateAt;
 import baton.controller.replication.state.StateFollower;
@@ -423,6 +424,7 @@ public final class Configurator implements StateFollower<ClusterState, Delta> {
    */
   private static boolean isLeftToItsAgent(ClusterState state, Node node) {
     String name = node.name().value();
-    return MachineName.isLegal(name) && state.machines().get(MachineName.of(name)).isPresent();
+    return MachineName.isLegal(name)
+        && state.machines().get(MachineName.of(name)).filter(Machines::isMember).isPresent();
   }
 }

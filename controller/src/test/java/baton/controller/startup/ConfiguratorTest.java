@@ -10,6 +10,7 @@ import baton.controller.apply.change.Reply;
 import baton.controller.clock.TimeSource;
 import baton.controller.command.Command;
 import baton.controller.command.InviteMachine;
+import baton.controller.command.JoinMachine;
 import baton.controller.command.NodeRegistered;
 import baton.controller.command.SetMachines;
 import baton.controller.dispatch.RecordedChannel;
@@ -25,6 +26,7 @@ import baton.controller.model.NodeName;
 import baton.controller.model.NodeRegistration;
 import baton.controller.model.machine.ConfSource;
 import baton.controller.model.machine.ConfStamp;
+import baton.controller.model.machine.MachineFacts;
 import baton.controller.model.machine.MachineName;
 import baton.controller.model.machine.MachineRoles;
 import baton.controller.model.machine.Machines;
@@ -32,6 +34,7 @@ import baton.controller.replication.Replicator;
 import baton.controller.replication.group.ReplicationSettings;
 import baton.protocol.error.SlurmError;
 import baton.protocol.message.MessageType;
+import baton.protocol.type.Bytes;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.nio.file.Files;
@@ -179,9 +182,25 @@ final class ConfiguratorTest {
           }
 
           configurator.reload().toCompletableFuture().join();
-          assertEquals(List.of(), nodes.all(MessageType.REQUEST_RECONFIGURE));
-          reconfigure(configurator);
+          assertEquals(1, nodes.all(MessageType.REQUEST_RECONFIGURE).size(), "no agent yet");
+          JoinMachine join =
+              JoinMachine.builder()
+                  .time(log.now())
+                  .name(MachineName.of("n1"))
+                  .invitation("digest")
+                  .identity(Bytes.of((byte) 1))
+                  .facts(
+                      MachineFacts.builder()
+                          .hardware("board")
+                          .endpoint("192.0.2.1")
+                          .meshKey("key")
+                          .build())
+                  .build();
+          log.submit(join).toCompletableFuture().join();
+          configurator.reload().toCompletableFuture().join();
           assertEquals(1, nodes.all(MessageType.REQUEST_RECONFIGURE).size());
+          reconfigure(configurator);
+          assertEquals(2, nodes.all(MessageType.REQUEST_RECONFIGURE).size());
         });
   }
 
