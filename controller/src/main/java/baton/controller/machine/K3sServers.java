@@ -159,8 +159,10 @@ final class K3sServers {
         k3s.followsLeader() ? Stream.ofNullable(k3s.server()).toList() : servers();
     boolean isServer = servers.contains(machine.name());
     if (isServer && !isReady(machine.name())) {
-      // nothing is lost, and it may wait for a corrected version
-      return servers.stream().allMatch(one -> one.equals(machine.name()) || isReady(one));
+      // It may wait for a corrected version. Later servers may only lack the quorum because of it.
+      return servers.stream()
+          .flatMap(one -> machines.get(one).stream())
+          .allMatch(one -> one.host() >= machine.host() || isReady(one.name()));
     }
     List<Machine> members = machines.members();
     boolean isOneStarting =

@@ -18,6 +18,7 @@ import baton.controller.model.machine.Machines;
 import baton.controller.replication.control.ControlField;
 import baton.controller.replication.control.ControlReplies;
 import baton.controller.rules.node.NodeLifecycle;
+import baton.controller.rules.node.UnknownWork;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Map;
@@ -251,10 +252,19 @@ final class MemberChanges {
   }
 
   private boolean hasJobs(String name) {
-    return !log.state().holdingsOn(NodeName.of(name)).isEmpty();
+    return !log.state().holdingsOn(NodeName.of(name)).isEmpty() || runsUnknownJob(name);
   }
 
-  private static String drainFirst(String name) {
+  private boolean runsUnknownJob(String name) {
+    return log.state().nodes().get(NodeName.of(name)).filter(UnknownWork::isOn).isPresent();
+  }
+
+  private String drainFirst(String name) {
+    if (runsUnknownJob(name)) {
+      return "that machine runs a job that squeue does not show: see sinfo -R. When it has ended, run scontrol update NodeName="
+          + name
+          + " State=RESUME";
+    }
     return "jobs on that machine would be killed. First run scontrol update NodeName="
         + name
         + " State=DRAIN Reason=maintenance, and wait until squeue -w "

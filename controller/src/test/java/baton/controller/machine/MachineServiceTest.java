@@ -15,6 +15,7 @@ import baton.controller.command.NodeSilence;
 import baton.controller.command.NodesSilent;
 import baton.controller.command.SetMachines;
 import baton.controller.command.SubmitJob;
+import baton.controller.command.UpdateNodes;
 import baton.controller.dispatch.LocalLog;
 import baton.controller.fault.Quarantine;
 import baton.controller.fault.RecordingFaultHandler;
@@ -41,9 +42,11 @@ import baton.controller.replication.identity.Certificates;
 import baton.controller.replication.identity.Hex;
 import baton.controller.rules.node.NodeLifecycle;
 import baton.controller.rules.node.TemporaryDrain;
+import baton.controller.rules.node.UnknownWork;
 import baton.controller.scheduler.Budget;
 import baton.controller.scheduler.Scheduler;
 import baton.protocol.type.Bytes;
+import baton.protocol.type.JobId;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.security.PrivateKey;
@@ -538,6 +541,7 @@ final class MachineServiceTest {
     assertTrue(serves("n2", "v1.30.4").changesK3s());
     tell("n2", report("n2"));
     assertFalse(serves("n3", "v1.30.4").changesK3s(), "the new version has not started on n2");
+    assertFalse(tell("n3", report("n3").k3sVersion("v1.30.4")).changesK3s(), "it has no quorum");
     assertTrue(tell("n2", report("n2").k3sVersion("v1.31.0-broken")).changesK3s());
     serves("n2", "v1.31.0");
     assertTrue(serves("n3", "v1.30.4").changesK3s());
@@ -684,6 +688,26 @@ final class MachineServiceTest {
     tell("n2", report("n2"));
     assertDone(joining);
     assertDone(about(MachineWire.ROLES_OF, "n3", MachineWire.ROLES, "controller"));
+  }
+
+  @Test
+  void aMachineWithAJobThatARestoreSparedIsNotRemoved() throws IOException {
+    join("n2");
+    log.apply(
+        Configure.builder()
+            .time(clock.now())
+            .config(Fixture.withNodes(2).state().config())
+            .start(true)
+            .build());
+    log.apply(
+        UpdateNodes.builder()
+            .time(clock.now())
+            .caller(MachineReconciler.ROOT)
+            .nodes(List.of(NodeName.of("n2")))
+            .state(NodeFlag.DRAIN.bit())
+            .reason(UnknownWork.reason(log.state().facts(), JobId.of(7)))
+            .build());
+    assertRefused("squeue does not show", about(MachineWire.REMOVE, "n2"));
   }
 
   @Test
