@@ -1,6 +1,7 @@
 package baton.controller.apply;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import baton.controller.apply.change.Reply;
@@ -15,6 +16,7 @@ import baton.controller.model.NodeName;
 import baton.controller.model.NodeState;
 import baton.controller.model.flag.NodeFlag;
 import baton.controller.model.flag.ReservationFlag;
+import baton.controller.rules.node.TemporaryDrain;
 import baton.protocol.type.JobId;
 import baton.protocol.type.NoVal;
 import java.util.List;
@@ -45,13 +47,17 @@ class RebootTest {
   }
 
   private static void drain(Fixture cluster) {
+    update(cluster, NodeFlag.DRAIN, "new disk");
+  }
+
+  private static void update(Fixture cluster, NodeFlag flag, String reason) {
     cluster.apply(
         UpdateNodes.builder()
             .time(cluster.now())
             .caller(Fixture.ROOT)
             .nodes(List.of(N1))
-            .state(NodeFlag.DRAIN.bit())
-            .reason("new disk")
+            .state(flag.bit())
+            .reason(reason)
             .build());
   }
 
@@ -216,5 +222,23 @@ class RebootTest {
     return cluster.state().effects().values().stream()
         .filter(owed -> owed.kind() == EffectKind.REBOOT)
         .count();
+  }
+
+  @Test
+  void aRebootDoesNotMakeATemporaryDrainPermanent() {
+    Fixture cluster = cluster("24.11");
+    update(cluster, NodeFlag.DRAIN, TemporaryDrain.RELOAD.reason());
+    reboot(cluster, true, NoVal.NO_VAL);
+    assertEquals(NodeState.IDLE, afterReboot(cluster));
+    assertEquals(0, node(cluster).flags());
+  }
+
+  @Test
+  void aNodeRespondsRightAfterTheDrainForAReload() {
+    Fixture cluster = cluster("24.11");
+    update(cluster, NodeFlag.DRAIN, TemporaryDrain.RELOAD.reason());
+    update(cluster, NodeFlag.UNDRAIN, null);
+    assertEquals(0, node(cluster).flags());
+    assertNull(node(cluster).reason());
   }
 }

@@ -76,6 +76,9 @@ public enum NodeRule implements FormatRule {
   /** A node in service still gets jobs after UNDRAIN; it had to register first. */
   UNDRAIN_KEEPS_NODES_IN_SERVICE(Format.V5),
 
+  /** A reboot ASAP that replaces a temporary drain's reason ends that drain; it lasted for ever. */
+  REBOOTS_END_TEMPORARY_DRAINS(Format.V5),
+
   /**
    * The first node decides on AvailableFeatures, and ActiveFeatures stop at the first node that
    * lacks one. Each node was checked by itself.

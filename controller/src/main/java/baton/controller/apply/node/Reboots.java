@@ -16,6 +16,7 @@ import baton.controller.rules.EmulatedRelease;
 import baton.controller.rules.access.Permission;
 import baton.controller.rules.node.NodeLifecycle;
 import baton.controller.rules.node.PowerSaving;
+import baton.controller.rules.node.TemporaryDrain;
 import baton.protocol.error.SlurmError;
 import baton.protocol.type.Behaviour;
 import baton.protocol.type.JobId;
@@ -76,7 +77,11 @@ public final class Reboots {
     long nextState = command.nextState();
     String reason = command.reason() == null ? node.reason() : command.reason();
     if (command.soon() || command.force()) {
-      if (!NodeLifecycle.has(node, NodeFlag.DRAIN)) {
+      boolean replacesDrain =
+          change.follows(NodeRule.REBOOTS_END_TEMPORARY_DRAINS)
+              && command.reason() != null
+              && TemporaryDrain.isAnyReasonOf(node);
+      if (!NodeLifecycle.has(node, NodeFlag.DRAIN) || replacesDrain) {
         nextState = NodeFlag.UNDRAIN.bit() | (nextState == NoVal.NO_VAL ? 0 : nextState);
       }
       flags |= NodeFlag.DRAIN.bit();

@@ -10,6 +10,7 @@ import baton.controller.model.flag.NodeFlag;
 import baton.controller.rules.EmulatedRelease;
 import baton.controller.rules.job.JobLifecycle;
 import baton.controller.rules.node.NodeLifecycle;
+import baton.controller.rules.node.TemporaryDrain;
 import baton.protocol.error.SlurmError;
 import baton.protocol.type.Behaviour;
 import baton.protocol.type.NoVal;
@@ -70,11 +71,17 @@ public final class Resuming {
         change.follows(NodeRule.UPDATES_FOLLOW_THE_SHOWN_STATE) && isIdle(change, node);
     long ended = endsFail ? DRAIN_OR_FAIL : NodeFlag.DRAIN.bit();
     // Scripts undrain whole ranges, which must not stop the nodes that are in service.
+    // Nor must the end of a reload: a step that meets a silent node sleeps for minutes.
+    Node undrained =
+        TemporaryDrain.RELOAD.isReasonOf(node)
+            ? node.toBuilder().flags(node.flags() & ~NodeFlag.DRAIN.bit()).build()
+            : node;
     boolean serves =
-        change.follows(NodeRule.UNDRAIN_KEEPS_NODES_IN_SERVICE) && NodeLifecycle.isAvailable(node);
+        change.follows(NodeRule.UNDRAIN_KEEPS_NODES_IN_SERVICE)
+            && NodeLifecycle.isAvailable(undrained);
     Node.Builder next =
         serves
-            ? node.toBuilder().lastResponse(change.now()).registrationOwed(true)
+            ? undrained.toBuilder().lastResponse(change.now()).registrationOwed(true)
             : asked(change, node.toBuilder().flags(node.flags() & ~ended));
     change.put((restartsIdleTime(change, node) ? next.lastBusy(change.now()) : next).build());
     return null;

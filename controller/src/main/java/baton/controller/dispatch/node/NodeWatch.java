@@ -288,9 +288,10 @@ public final class NodeWatch implements Worker {
       return;
     }
     // one that is down comes back by itself, or when it answers a ping, as with slurmctld
+    boolean returnsUnasked =
+        NodeLifecycle.isDown(node) && !NodeLifecycle.has(node, NodeFlag.INVALID_REGISTRATION);
     boolean owed =
-        (node.registrationOwed() && !NodeLifecycle.isDown(node))
-            || node.baseState() == NodeState.UNKNOWN;
+        (node.registrationOwed() && !returnsUnasked) || node.baseState() == NodeState.UNKNOWN;
     if (wanted || (owed && sight.askNanos - now <= 0)) {
       if (mayBeStartingScript(state, node.name()) && sight.postponed < MOST_POSTPONED) {
         sight.postponed++;

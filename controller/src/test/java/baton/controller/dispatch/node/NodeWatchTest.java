@@ -97,6 +97,22 @@ final class NodeWatchTest {
   }
 
   @Test
+  void aDownNodeIsAskedOnlyIfItsRegistrationWasInvalid() {
+    Node down =
+        log.state().nodes().require(N1).toBuilder()
+            .baseState(NodeState.DOWN)
+            .registrationOwed(true)
+            .build();
+    log.show(state -> state.with(down));
+    pass(10);
+    assertEquals(0, asked());
+    log.show(
+        state -> state.with(down.toBuilder().flags(NodeFlag.INVALID_REGISTRATION.bit()).build()));
+    pass(10);
+    assertEquals(1, asked());
+  }
+
+  @Test
   void whoFollowsAsksNobodyOfItself() {
     log.lead(false);
     pass(600);
