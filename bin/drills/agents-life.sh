@@ -111,7 +111,7 @@ unused_token() {
   local key
   key=$(on n5 cat /var/lib/baton-agent/mesh)
   on n4 "$baton" agent add n3 --replace && status | jq -e '.machines[] | select(.name == "n3") | .roles == "controller,node"' &&
-    ! on n5 "$baton" agent join --token-file "$work/token-n5" && [ "$key" = "$(on n5 cat /var/lib/baton-agent/mesh)" ]
+    { on n5 "$baton" agent join --token-file "$work/token-n5"; [ $? = 4 ]; } && [ "$key" = "$(on n5 cat /var/lib/baton-agent/mesh)" ]
 }
 
 reinstall() {
@@ -274,6 +274,30 @@ another_cluster() {
     hosts cut "$name" n6 && hosts wipe "$name" n6
 }
 
+# From 23.11, a reload abandons a prolog. The job's prolog ends only after n5 has the new slurm.conf.
+conf_changes_during_prolog() {
+  local id
+  printf '#!/bin/sh\ntouch "%s"; while [ -e "%s" ]; do /bin/sleep 1; done\n' "$work/in-prolog" "$work/in-prolog" >"$work/prolog"
+  chmod 755 "$work/prolog"
+  echo "Prolog=$work/prolog" | cat "$work/lines" - >"$work/with-prolog"
+  on n4 "$baton" agent set --conf-lines "$work/with-prolog" && until_true 30 on n5 grep ^Prolog /etc/slurm/slurm.conf && sleep 10 &&
+    id=$(on n4 sbatch --parsable --no-requeue -w n5 -o /dev/null --wrap true) && until_true 60 test -e "$work/in-prolog" || return 1
+  is_drained() { on n4 sinfo -h -n n5 -o %E | grep reload; }
+  has_run() { on n4 squeue -h -t all -j "$id" -o %T | grep -x COMPLETED; }
+  on n4 "$baton" agent set --conf-lines "$work/lines" && until_true 60 is_drained && sleep 15 && rm "$work/in-prolog" &&
+    until_true 60 has_run && runs_jobs n5
+}
+
+# slurmd has no child while it waits for a cancelled job, but a reload would keep it from launching steps.
+conf_changes_during_kill_wait() {
+  local id
+  sed 's/^KillWait=.*/KillWait=60/' "$work/lines" >"$work/patient"
+  on n4 "$baton" agent set --conf-lines "$work/patient" && until_true 30 on n5 grep KillWait=60 /etc/slurm/slurm.conf && sleep 10 &&
+    id=$(on n4 sbatch --parsable -w n5 -o /dev/null --wrap 'trap "" TERM; sleep 99') && until_true 60 on n5 pgrep -fx 'sleep 99' &&
+    on n4 scancel "$id" && on n4 "$baton" agent set --conf-lines "$work/lines" &&
+    until_true 40 on n5 grep 'will reload' /run/baton-agent/checks && runs_jobs n5
+}
+
 repairs() {
   local all='n1 n2 n3 n4 n5'
   write_witness
@@ -281,6 +305,8 @@ repairs() {
   check "slurm.conf is truncated" across "$all" '' conf_is_truncated
   check "a key is misspelled" across "$all" '' key_is_misspelled
   check "a leader's slurm.conf is outdated" across "$all" '' outdated_controller_leads
+  check "slurm.conf changes in a prolog" across "$all" '' conf_changes_during_prolog
+  check "  and while a job is cancelled" across "$all" '' conf_changes_during_kill_wait
   check "baton.yaml is unusable" across "$all" '' service_conf_is_unusable
   check "munge's socket is deleted" across "$all" '' socket_is_deleted
   check "slurmd -C hangs" across "$all" '' hardware_probe_hangs
