@@ -298,10 +298,21 @@ conf_changes_during_kill_wait() {
     until_true 40 on n5 grep 'will reload' /run/baton-agent/checks && runs_jobs n5
 }
 
+# A routing rule plays a firewall that lets only the mesh's current port through.
+next_port_is_blocked() {
+  local before port
+  before=$(status | jq -r .mesh_keys)
+  port=$((51820 + (before + 1) % 2))
+  is_over() { status | jq -e --arg n $((before + 1)) '.mesh_keys == $n'; }
+  on n5 ip rule add ipproto udp dport $port blackhole && on n4 "$baton" agent rotate mesh --linger 1 && sleep 30 &&
+    status | grep "open UDP port $port" && runs_jobs n5 && on n5 ip rule delete ipproto udp dport $port blackhole && until_true 120 is_over
+}
+
 repairs() {
   local all='n1 n2 n3 n4 n5'
   write_witness
   check "the mesh's link goes down" across "$all" '' link_goes_down
+  check "its next port is blocked" across "$all" '' next_port_is_blocked
   check "slurm.conf is truncated" across "$all" '' conf_is_truncated
   check "a key is misspelled" across "$all" '' key_is_misspelled
   check "a leader's slurm.conf is outdated" across "$all" '' outdated_controller_leads

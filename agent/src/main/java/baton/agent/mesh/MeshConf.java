@@ -3,6 +3,7 @@ package baton.agent.mesh;
 import baton.agent.group.Endpoint;
 import baton.agent.group.Roster;
 import baton.controller.model.machine.Machine;
+import baton.controller.model.machine.MachineRole;
 import baton.controller.model.machine.MachineSettings;
 import baton.controller.model.machine.MeshRange;
 import java.util.ArrayList;
@@ -72,7 +73,8 @@ final class MeshConf {
         text.append("\nEndpoint = ")
             .append(Endpoint.of(machine.endpoint(), port(settings, generation)));
       }
-      if (isKeptOpen) {
+      // Nothing else uses the next interface yet, and a rotation waits for these handshakes.
+      if (isKeptOpen || (next && machine.roles().has(MachineRole.CONTROLLER))) {
         text.append("\nPersistentKeepalive = ").append(KEPT_OPEN_SECONDS);
       }
       text.append('\n');

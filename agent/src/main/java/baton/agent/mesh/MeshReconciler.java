@@ -10,6 +10,7 @@ import baton.controller.model.machine.KeyStep;
 import baton.controller.model.machine.Machine;
 import baton.controller.model.machine.MachineCheck;
 import baton.controller.model.machine.MachineName;
+import baton.controller.model.machine.MachineRole;
 import baton.controller.model.machine.MachineSettings;
 import java.io.IOException;
 import java.net.NetworkInterface;
@@ -98,6 +99,17 @@ public final class MeshReconciler implements Reconciler {
       synced.remove(old);
       wireGuard.remove(old);
     }
+    List<String> blocked =
+        accepts && !uses ? withoutNextHandshake(roster, generation + 1) : List.of();
+    if (!blocked.isEmpty()) {
+      return List.of(
+          Checks.warning(
+              name(),
+              "the key rotation waits for a handshake with " + String.join(" ", blocked),
+              "if this persists, open UDP port "
+                  + MeshConf.port(settings, generation + 1)
+                  + " between all machines"));
+    }
     boolean isThrough =
         switch (wanted.step()) {
           case SETTLED -> true;
@@ -108,6 +120,19 @@ public final class MeshReconciler implements Reconciler {
       done = wanted;
     }
     return List.of(look(roster, MeshConf.name(uses ? generation + 1 : generation), uses));
+  }
+
+  /**
+   * The controllers that the next interface has not reached. A firewall may block only its port.
+   */
+  private List<String> withoutNextHandshake(Roster roster, long generation) throws IOException {
+    Map<String, Long> handshakes = wireGuard.handshakes(MeshConf.name(generation));
+    return roster.with(MachineRole.CONTROLLER).stream()
+        .filter(peer -> !peer.name().equals(roster.self()) && peer.nextMeshKey() != null)
+        .filter(peer -> handshakes.getOrDefault(peer.nextMeshKey(), 0L) == 0)
+        .map(peer -> peer.name().value())
+        .filter(peer -> !roster.silent().contains(peer))
+        .toList();
   }
 
   /** The group says which of this machine's keys is in use. */
