@@ -15,6 +15,7 @@ import baton.protocol.type.Bytes;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -35,6 +36,9 @@ public final class K3sReconciler implements Reconciler {
   private static final int LOOK_MILLIS = 200;
   private static final String SEE_LOG = "if this persists, see journalctl -u k3s";
 
+  /** While another member restarts, etcd may elect a leader, and no server is ready. */
+  private static final long ELECTION_NANOS = Duration.ofSeconds(30).toNanos();
+
   private final K3sService service;
   private final Supplier<String> meshDevice;
   private final KubeNodes nodes = new KubeNodes();
@@ -42,6 +46,7 @@ public final class K3sReconciler implements Reconciler {
   private volatile List<GroupSecret> wants = List.of();
   private volatile List<String> podNodes = List.of();
   private volatile String version;
+  private long memberAtNanos = System.nanoTime() - ELECTION_NANOS;
 
   /**
    * @param meshDevice the interface of the mesh
@@ -135,11 +140,14 @@ public final class K3sReconciler implements Reconciler {
         keepsVersion ? Optional.of(Path.of(last.get().program())) : K3sService.program(next);
     if (program.isEmpty()) {
       version = isRunning ? last.get().version() : null;
-      return List.of(
+      MachineCheck missing =
           Checks.failed(
               name(),
               "version " + next + " is not installed",
-              "install it at " + K3sService.place(next)));
+              "install it at " + K3sService.place(next));
+      return isRunning && managesNodes(roster)
+          ? List.of(missing, keepNodes(roster, new Kubectl(last.get().program())))
+          : List.of(missing);
     }
     boolean isServer = K3sConf.isServer(roster);
     String conf = K3sConf.of(roster, device, datastore(k3s, isServer));
@@ -156,14 +164,18 @@ public final class K3sReconciler implements Reconciler {
       service.configure(wanted, conf);
       isCurrent = true;
     }
-    boolean awaitsTurn = isMember && !roster.changesK3s();
+    memberAtNanos = isMember ? System.nanoTime() : memberAtNanos;
+    boolean awaitsTurn =
+        isMember
+            ? !roster.changesK3s()
+            : isRunning && System.nanoTime() - memberAtNanos < ELECTION_NANOS;
     if (!isCurrent && !awaitsTurn) {
       // the version stays as it was until the next round, so no other machine gets a turn meanwhile
       restart(last, wanted, conf, k3s);
       version = isRunning ? version : next;
       return List.of(Checks.warning(name(), "starting as " + wanted.mode() + " " + next, SEE_LOG));
     }
-    version = isCurrent ? next : next + RESTART_DUE;
+    version = isCurrent ? next : last.orElseThrow().version() + RESTART_DUE;
     if (isServer && !isReady) {
       return List.of(Checks.warning(name(), "the server is not ready", SEE_LOG));
     }
@@ -173,11 +185,17 @@ public final class K3sReconciler implements Reconciler {
         k3s.version().equals(version)
             ? Checks.good(name(), detail)
             : Checks.warning(name(), detail + ", waiting for its turn to restart", null));
-    // a roster from the disk does not tell where jobs run
-    if (isServer && roster.self().equals(k3s.server()) && !roster.leader().isEmpty()) {
+    if (managesNodes(roster)) {
       checks.add(keepNodes(roster, kubectl));
     }
     return checks;
+  }
+
+  /** A roster from the disk does not tell where jobs run. */
+  private static boolean managesNodes(Roster roster) {
+    return K3sConf.isServer(roster)
+        && roster.self().equals(roster.settings().k3s().server())
+        && !roster.leader().isEmpty();
   }
 
   private void restart(Optional<K3sInstance> last, K3sInstance wanted, String conf, K3sSettings k3s)

@@ -152,12 +152,15 @@ final class K3sServers {
 
   /** One machine at a time, servers first, and none while that could cost etcd its quorum. */
   boolean mayRestart(Machine machine) {
-    if (!isBehind(machine)) {
-      return false;
-    }
     List<MachineName> servers =
         k3s.followsLeader() ? Stream.ofNullable(k3s.server()).toList() : servers();
     boolean isServer = servers.contains(machine.name());
+    if (!isServer || !isBehind(machine)) {
+      reports.endK3sTurn(machine.name());
+    }
+    if (!isBehind(machine)) {
+      return false;
+    }
     if (isServer && !isReady(machine.name())) {
       // It may wait for a corrected version. Later servers may only lack the quorum because of it.
       return servers.stream()
@@ -174,16 +177,18 @@ final class K3sServers {
         members.stream()
             .anyMatch(one -> !servers.contains(one.name()) && isNeededByEtcd(one.name()));
     boolean costsQuorum = isServer && restartCostsQuorum();
-    return !isOneStarting
-        && !isOneLeaving
-        && !costsQuorum
-        && members.stream()
+    if (isOneStarting || isOneLeaving || costsQuorum) {
+      return false;
+    }
+    boolean isNext =
+        members.stream()
             .filter(this::isBehind)
             .min(
                 Comparator.comparing((Machine other) -> !servers.contains(other.name()))
                     .thenComparing(Machine::host))
             .filter(next -> next.name().equals(machine.name()))
             .isPresent();
+    return isServer ? reports.takeK3sTurn(machine.name(), isNext, nowNanos) : isNext;
   }
 
   private boolean isBehind(Machine machine) {

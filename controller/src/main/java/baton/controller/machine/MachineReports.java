@@ -27,6 +27,9 @@ final class MachineReports {
   /** When other hardware last came with a machine's identity. */
   private final Map<MachineName, Long> challengedAtNanos = new HashMap<>();
 
+  /** The K3s server that was told to restart. Its last report may still say that it is ready. */
+  private Optional<MachineName> k3sTurn = Optional.empty();
+
   private boolean isMungeExcused;
   private boolean isMeshExcused;
   private long ledSinceNanos;
@@ -52,6 +55,7 @@ final class MachineReports {
       term = now;
       ledSinceNanos = nowNanos;
       heard.clear();
+      k3sTurn = Optional.empty();
       challengedAtNanos.clear();
       isMungeExcused = false;
       isMeshExcused = false;
@@ -83,6 +87,21 @@ final class MachineReports {
     } else {
       isMungeExcused = excused;
     }
+  }
+
+  /**
+   * Whether a K3s server has the turn to restart. If it is next, it takes the turn from a silent
+   * holder or none.
+   */
+  synchronized boolean takeK3sTurn(MachineName server, boolean isNext, long nowNanos) {
+    if (isNext && k3sTurn.filter(holder -> isHeard(holder, nowNanos)).isEmpty()) {
+      k3sTurn = Optional.of(server);
+    }
+    return k3sTurn.equals(Optional.of(server));
+  }
+
+  synchronized void endK3sTurn(MachineName server) {
+    k3sTurn = k3sTurn.filter(holder -> !holder.equals(server));
   }
 
   synchronized void forget(MachineName name) {
