@@ -111,7 +111,7 @@ public final class NodeAgent implements AutoCloseable {
     List<String> relay = new ArrayList<>(options.baton());
     relay.addAll(List.of("agent", "munge-relay"));
     this.munge = new MungeReconciler(options.paths(), relay);
-    this.conf = new ConfReconciler(options.paths());
+    this.conf = new ConfReconciler(options.paths(), () -> identity.controllers());
     this.lost = new LostGroups(options.paths().state());
     this.controller =
         new ControllerReconciler(

@@ -21,6 +21,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Supplier;
 
 /**
  * Writes slurm.conf, cgroup.conf and gres.conf if the agents manage them. New files must pass the
@@ -30,12 +31,17 @@ public final class ConfReconciler implements Reconciler {
   private static final String INVALID = "the new slurm.conf is invalid and was not applied: ";
 
   private final HostPaths paths;
+  private final Supplier<List<String>> endpoints;
   private String digest = "";
   private String digestOnDisk = "";
   private SlurmConf checked;
   private Optional<MachineCheck> unguarded = Optional.empty();
 
-  public ConfReconciler(HostPaths paths) {
+  /**
+   * @param endpoints the controllers, as HOST:PORT
+   */
+  public ConfReconciler(HostPaths paths, Supplier<List<String>> endpoints) {
+    this.endpoints = endpoints;
     this.paths = paths;
   }
 
@@ -104,7 +110,7 @@ public final class ConfReconciler implements Reconciler {
   /** Slurm does without the names, so a failure holds up no slurm.conf. */
   private Optional<MachineCheck> keepHosts(Roster roster) {
     try {
-      HostsFile.write(Path.of("/etc/hosts"), SlurmFiles.hosts(roster));
+      HostsFile.write(Path.of("/etc/hosts"), SlurmFiles.hosts(roster, endpoints.get()));
       return Optional.empty();
     } catch (IOException e) {
       return Optional.of(

@@ -179,11 +179,20 @@ public final class SlurmFiles {
     return text.toString();
   }
 
-  /** The lines of /etc/hosts that let machines find each other by name. */
-  public static String hosts(Roster roster) {
+  /**
+   * The lines of /etc/hosts that let machines find each other by name.
+   *
+   * @param endpoints the controllers, as HOST:PORT. They listen outside the mesh, so their names
+   *     must keep their addresses.
+   */
+  public static String hosts(Roster roster, List<String> endpoints) {
     TreeSet<String> lines = new TreeSet<>();
     for (Machine machine : roster.machines().values()) {
-      lines.add(MeshRange.address(roster.settings(), machine) + " " + machine.name());
+      String prefix = machine.name() + ":";
+      if (endpoints.stream()
+          .noneMatch(one -> one.regionMatches(true, 0, prefix, 0, prefix.length()))) {
+        lines.add(MeshRange.address(roster.settings(), machine) + " " + machine.name());
+      }
     }
     return String.join("\n", lines) + "\n";
   }

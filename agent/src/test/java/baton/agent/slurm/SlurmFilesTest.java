@@ -201,4 +201,12 @@ final class SlurmFilesTest {
             Machinery.settings().slurmConf("SelectType=select/linear"), Machinery.machine(1, BOTH));
     assertFalse(SlurmFiles.of(roster).get("slurm.conf").contains("CR_Core"));
   }
+
+  @Test
+  void aNameThatControllersListenOnKeepsItsAddress() {
+    Roster roster =
+        Machinery.roster(
+            Machinery.settings(), Machinery.machine(1, BOTH), Machinery.machine(2, BOTH));
+    assertEquals("10.99.0.2 n2\n", SlurmFiles.hosts(roster, List.of("N1:6900", "n22:6900")));
+  }
 }
