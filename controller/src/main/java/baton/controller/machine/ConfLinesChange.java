@@ -3,6 +3,7 @@ package baton.controller.machine;
 import baton.controller.model.ClusterState;
 import baton.controller.model.Job;
 import baton.controller.rules.job.JobLifecycle;
+import baton.controller.rules.node.UnknownWork;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -73,7 +74,10 @@ final class ConfLinesChange {
     String onNodes = changed(NODE_KEYS);
     List<Job> queue =
         state.jobs().values().stream().filter(job -> !JobLifecycle.isCompleted(job)).toList();
-    if (!onNodes.isEmpty() && !queue.stream().allMatch(JobLifecycle::isPending)) {
+    boolean jobsRun =
+        !queue.stream().allMatch(JobLifecycle::isPending)
+            || state.nodes().values().stream().anyMatch(UnknownWork::mayRunOn);
+    if (!onNodes.isEmpty() && jobsRun) {
       return Optional.of(
           "running jobs depend on "
               + onNodes

@@ -10,6 +10,7 @@ import baton.controller.model.machine.K3sSettings;
 import baton.controller.model.machine.MachineSettings;
 import baton.controller.model.machine.MeshRange;
 import baton.controller.rules.job.JobLifecycle;
+import baton.controller.rules.node.UnknownWork;
 import baton.protocol.type.Bytes;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -109,7 +110,7 @@ final class MachineSettingsRequest {
     boolean moves = port != 0 && port != state.machines().settings().meshPort();
     return moves
             && state.machines().members().stream()
-                .anyMatch(one -> !state.holdingsOn(NodeName.of(one.name().value())).isEmpty())
+                .anyMatch(one -> UnknownWork.isBusy(state, NodeName.of(one.name().value())))
         ? Optional.of(
             "a firewall or a stopped agent would cut nodes off, and their jobs would run twice."
                 + " Wait until no jobs run, or check both and use --force")

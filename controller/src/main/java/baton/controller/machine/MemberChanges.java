@@ -252,15 +252,11 @@ final class MemberChanges {
   }
 
   private boolean hasJobs(String name) {
-    return !log.state().holdingsOn(NodeName.of(name)).isEmpty() || runsUnknownJob(name);
-  }
-
-  private boolean runsUnknownJob(String name) {
-    return log.state().nodes().get(NodeName.of(name)).filter(UnknownWork::isOn).isPresent();
+    return UnknownWork.isBusy(log.state(), NodeName.of(name));
   }
 
   private String drainFirst(String name) {
-    if (runsUnknownJob(name)) {
+    if (log.state().holdingsOn(NodeName.of(name)).isEmpty()) {
       return "that machine runs a job that squeue does not show: see sinfo -R. When it has ended, run scontrol update NodeName="
           + name
           + " State=RESUME";

@@ -3,6 +3,7 @@ package baton.controller.machine;
 import baton.controller.model.ClusterState;
 import baton.controller.model.NodeName;
 import baton.controller.model.PartitionName;
+import baton.controller.rules.node.UnknownWork;
 import java.util.Collection;
 import java.util.List;
 import java.util.SortedSet;
@@ -27,7 +28,7 @@ final class SharedNodes {
   /** Of those, the ones that run a job of any partition. */
   static List<String> withJobs(ClusterState state, Collection<String> partitions) {
     return of(state, partitions).stream()
-        .filter(node -> !state.holdingsOn(NodeName.of(node)).isEmpty())
+        .filter(node -> UnknownWork.isBusy(state, NodeName.of(node)))
         .toList();
   }
 }

@@ -224,11 +224,12 @@ class RebootTest {
         .count();
   }
 
-  @Test
-  void aRebootDoesNotMakeATemporaryDrainPermanent() {
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void aRebootDoesNotMakeATemporaryDrainPermanent(boolean soon) {
     Fixture cluster = cluster("24.11");
     update(cluster, NodeFlag.DRAIN, TemporaryDrain.RELOAD.reason());
-    reboot(cluster, true, NoVal.NO_VAL);
+    reboot(cluster, soon, NoVal.NO_VAL);
     assertEquals(NodeState.IDLE, afterReboot(cluster));
     assertEquals(0, node(cluster).flags());
   }

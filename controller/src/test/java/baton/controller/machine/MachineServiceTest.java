@@ -13,15 +13,16 @@ import baton.controller.command.Configure;
 import baton.controller.command.NodeRegistered;
 import baton.controller.command.NodeSilence;
 import baton.controller.command.NodesSilent;
+import baton.controller.command.RestoreCluster;
 import baton.controller.command.SetMachines;
 import baton.controller.command.SubmitJob;
-import baton.controller.command.UpdateNodes;
 import baton.controller.dispatch.LocalLog;
 import baton.controller.fault.Quarantine;
 import baton.controller.fault.RecordingFaultHandler;
 import baton.controller.model.Node;
 import baton.controller.model.NodeName;
 import baton.controller.model.NodeRegistration;
+import baton.controller.model.RunningStep;
 import baton.controller.model.flag.NodeFlag;
 import baton.controller.model.machine.CheckState;
 import baton.controller.model.machine.ConfSource;
@@ -42,7 +43,6 @@ import baton.controller.replication.identity.Certificates;
 import baton.controller.replication.identity.Hex;
 import baton.controller.rules.node.NodeLifecycle;
 import baton.controller.rules.node.TemporaryDrain;
-import baton.controller.rules.node.UnknownWork;
 import baton.controller.scheduler.Budget;
 import baton.controller.scheduler.Scheduler;
 import baton.protocol.type.Bytes;
@@ -561,6 +561,20 @@ final class MachineServiceTest {
   }
 
   @Test
+  void aServerKeepsItsTurnWhenAnEarlierOneFallsBehind() throws IOException {
+    assertDone(version("v1.31.0"));
+    for (String name : List.of("n2", "n3", "n4")) {
+      server(name);
+      serves(name, "v1.31.0");
+    }
+    assertTrue(serves("n3", "v1.31.0, restart due").changesK3s());
+    assertFalse(serves("n2", "v1.31.0, restart due").changesK3s());
+    assertTrue(serves("n3", "v1.31.0, restart due").changesK3s());
+    serves("n3", "v1.31.0");
+    assertTrue(serves("n2", "v1.31.0, restart due").changesK3s());
+  }
+
+  @Test
   void noServerRestartsWhileTheQuorumNeedsIt() throws IOException {
     assertDone(version("v1.31.0"));
     for (String name : List.of("n2", "n3", "n4")) {
@@ -699,14 +713,18 @@ final class MachineServiceTest {
             .config(Fixture.withNodes(2).state().config())
             .start(true)
             .build());
-    log.apply(
-        UpdateNodes.builder()
-            .time(clock.now())
-            .caller(MachineReconciler.ROOT)
-            .nodes(List.of(NodeName.of("n2")))
-            .state(NodeFlag.DRAIN.bit())
-            .reason(UnknownWork.reason(log.state().facts(), JobId.of(7)))
-            .build());
+    log.apply(RestoreCluster.builder().time(clock.now()).idsSkipped(100).build());
+    NodeRegistration node =
+        Fixture.withNodes(2)
+            .state()
+            .nodes()
+            .require(NodeName.of("n2"))
+            .registration()
+            .get(0)
+            .toBuilder()
+            .runningSteps(List.of(RunningStep.builder().jobId(JobId.of(7)).build()))
+            .build();
+    log.apply(NodeRegistered.builder().time(clock.now()).registration(node).build());
     assertRefused("squeue does not show", about(MachineWire.REMOVE, "n2"));
   }
 

@@ -76,8 +76,11 @@ public enum NodeRule implements FormatRule {
   /** A node in service still gets jobs after UNDRAIN; it had to register first. */
   UNDRAIN_KEEPS_NODES_IN_SERVICE(Format.V5),
 
-  /** A reboot ASAP that replaces a temporary drain's reason ends that drain; it lasted for ever. */
+  /** A reboot that replaces a temporary drain's reason ends that drain; it lasted for ever. */
   REBOOTS_END_TEMPORARY_DRAINS(Format.V5),
+
+  /** Reboots and power saving wait for a job that a restore has spared; they killed it. */
+  UNKNOWN_WORK_KEEPS_NODES_UP(Format.V5),
 
   /**
    * The first node decides on AvailableFeatures, and ActiveFeatures stop at the first node that

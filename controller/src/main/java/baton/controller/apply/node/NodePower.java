@@ -15,6 +15,7 @@ import baton.controller.model.flag.NodeFlag;
 import baton.controller.rules.job.JobLifecycle;
 import baton.controller.rules.node.NodeLifecycle;
 import baton.controller.rules.node.PowerSaving;
+import baton.controller.rules.node.UnknownWork;
 import baton.controller.rules.setting.PowerSettings;
 import baton.controller.rules.setting.Setting;
 import baton.controller.rules.setting.SlurmctldParameters;
@@ -93,7 +94,7 @@ public final class NodePower {
         if (NodeLifecycle.has(node, NodeFlag.POWER_UP)) {
           asked.add(node);
         }
-      } else if (free && isIdle(saving, node, now)) {
+      } else if (free && isIdle(saving, node, now) && !isSpared(node, follows)) {
         idle.add(node);
       }
     }
@@ -116,6 +117,12 @@ public final class NodePower {
             : PowerSettings.RESUME_RATE_BEFORE_V5;
     asked = atMost(asked, saving.rate(resumeRate), nodes, NodeFlag.POWERING_UP.bit(), now);
     return new Due(idle, off, late, asked);
+  }
+
+  private static boolean isSpared(Node node, Predicate<NodeRule> follows) {
+    return UnknownWork.mayRunOn(node)
+        && !NodeLifecycle.has(node, NodeFlag.POWER_DOWN)
+        && follows.test(NodeRule.UNKNOWN_WORK_KEEPS_NODES_UP);
   }
 
   private static void add(Node node, Duration time, Instant now, List<Node> over) {

@@ -17,12 +17,14 @@ import baton.controller.rules.access.Permission;
 import baton.controller.rules.node.NodeLifecycle;
 import baton.controller.rules.node.PowerSaving;
 import baton.controller.rules.node.TemporaryDrain;
+import baton.controller.rules.node.UnknownWork;
 import baton.protocol.error.SlurmError;
 import baton.protocol.type.Behaviour;
 import baton.protocol.type.JobId;
 import baton.protocol.type.NoVal;
 import java.time.Instant;
 import java.util.List;
+import java.util.Objects;
 
 /**
  * {@code scontrol reboot}: nodes are told to reboot as soon as nobody uses them, and are down until
@@ -38,6 +40,8 @@ public final class Reboots {
           | NodeFlag.POWER_DOWN.bit()
           | NodeFlag.POWERED_DOWN.bit()
           | NodeFlag.POWERING_DOWN.bit();
+
+  private static final String ASAP = "Reboot ASAP";
 
   private Reboots() {}
 
@@ -75,20 +79,22 @@ public final class Reboots {
     Node node = change.node(name);
     long flags = (node.flags() & ~PASSED_OVER) | NodeFlag.REBOOT_REQUESTED.bit();
     long nextState = command.nextState();
-    String reason = command.reason() == null ? node.reason() : command.reason();
-    if (command.soon() || command.force()) {
-      boolean replacesDrain =
-          change.follows(NodeRule.REBOOTS_END_TEMPORARY_DRAINS)
-              && command.reason() != null
-              && TemporaryDrain.isAnyReasonOf(node);
-      if (!NodeLifecycle.has(node, NodeFlag.DRAIN) || replacesDrain) {
-        nextState = NodeFlag.UNDRAIN.bit() | (nextState == NoVal.NO_VAL ? 0 : nextState);
-      }
+    String given = reasonFor(change, command, node);
+    String reason = given == null ? node.reason() : given;
+    boolean drains = command.soon() || command.force();
+    boolean replacesDrain =
+        change.follows(NodeRule.REBOOTS_END_TEMPORARY_DRAINS)
+            && given != null
+            && TemporaryDrain.isAnyReasonOf(node);
+    if (replacesDrain || (drains && !NodeLifecycle.has(node, NodeFlag.DRAIN))) {
+      nextState = NodeFlag.UNDRAIN.bit() | (nextState == NoVal.NO_VAL ? 0 : nextState);
+    }
+    if (drains) {
       flags |= NodeFlag.DRAIN.bit();
-      reason = reason == null ? "Reboot ASAP" : reason;
+      reason = reason == null ? ASAP : reason;
     }
     Node.Builder next = node.toBuilder().flags(flags).nextState(nextState);
-    if (command.reason() != null || node.reason() == null) {
+    if (given != null || node.reason() == null) {
       next.reason(reason == null ? "reboot requested" : reason)
           .reasonTime(change.now())
           .reasonUid(command.caller().uid());
@@ -96,19 +102,29 @@ public final class Reboots {
     change.put(next.build());
   }
 
+  /** The node's new reason, or null. Only a forced reboot replaces one that protects a job. */
+  private static String reasonFor(Change change, RebootNodes command, Node node) {
+    if (!runsUnknownWork(change.state(), node)) {
+      return command.reason();
+    }
+    return command.force() ? Objects.requireNonNullElse(command.reason(), ASAP) : null;
+  }
+
+  private static boolean runsUnknownWork(ClusterState state, Node node) {
+    return NodeRule.UNKNOWN_WORK_KEEPS_NODES_UP.holdsIn(state) && UnknownWork.mayRunOn(node);
+  }
+
   /** True if a node can be told to reboot, or has not come back. */
   public static boolean isDue(ClusterState state, Instant now) {
     return state.timedNodes().stream()
-        .anyMatch(
-            node ->
-                isIdle(node, state.holdingsOn(node.name()).isEmpty())
-                    || isLate(state.config(), node, now));
+        .anyMatch(node -> isIdle(state, node) || isLate(state.config(), node, now));
   }
 
-  private static boolean isIdle(Node node, boolean free) {
+  private static boolean isIdle(ClusterState state, Node node) {
     long coming = NodeFlag.NO_RESPOND.bit() | NodeFlag.POWERING_UP.bit();
     return NodeLifecycle.has(node, NodeFlag.REBOOT_REQUESTED)
-        && free
+        && state.holdingsOn(node.name()).isEmpty()
+        && !runsUnknownWork(state, node)
         && (NodeLifecycle.isDown(node) || !NodeLifecycle.hasAny(node, coming));
   }
 
@@ -120,9 +136,7 @@ public final class Reboots {
 
   public static void timePassed(Change change) {
     List<Node> asked =
-        change.state().timedNodes().stream()
-            .filter(node -> isIdle(node, change.holdingsOn(node.name()).isEmpty()))
-            .toList();
+        change.state().timedNodes().stream().filter(node -> isIdle(change.state(), node)).toList();
     List<Node> late =
         change.state().timedNodes().stream()
             .filter(node -> isLate(change.config(), node, change.now()))

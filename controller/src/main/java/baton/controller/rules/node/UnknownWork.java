@@ -1,7 +1,9 @@
 package baton.controller.rules.node;
 
 import baton.controller.model.ClusterFacts;
+import baton.controller.model.ClusterState;
 import baton.controller.model.Node;
+import baton.controller.model.NodeName;
 import baton.controller.model.flag.NodeFlag;
 import baton.protocol.type.JobId;
 
@@ -28,5 +30,17 @@ public final class UnknownWork {
     return NodeLifecycle.has(node, NodeFlag.DRAIN)
         && node.reason() != null
         && node.reason().startsWith(RUNS);
+  }
+
+  /** The same, unless its last registration shows that the job has ended. */
+  public static boolean mayRunOn(Node node) {
+    return isOn(node)
+        && node.registration().stream().anyMatch(last -> !last.runningSteps().isEmpty());
+  }
+
+  /** Whether a node has any job, known or not. */
+  public static boolean isBusy(ClusterState state, NodeName name) {
+    return !state.holdingsOn(name).isEmpty()
+        || state.nodes().get(name).filter(UnknownWork::mayRunOn).isPresent();
   }
 }

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import baton.controller.apply.Fixture;
 import baton.controller.command.JobChanges;
+import baton.controller.command.RebootNodes;
 import baton.controller.command.RestoreCluster;
 import baton.controller.command.SignalJob;
 import baton.controller.command.TimePassed;
@@ -16,6 +17,7 @@ import baton.controller.model.JobReason;
 import baton.controller.model.JobState;
 import baton.controller.model.Node;
 import baton.controller.model.NodeName;
+import baton.controller.model.Parameter;
 import baton.controller.model.RunningStep;
 import baton.controller.model.flag.NodeFlag;
 import baton.controller.rules.node.NodeLifecycle;
@@ -186,6 +188,47 @@ final class RestoredJobsTest {
     assertTrue(UnknownWork.isOn(node()));
     assertEquals(
         "runs job 7, which is not in the restored backup; before that: bad disk", node().reason());
+  }
+
+  @Test
+  void aRebootWaitsForIt() {
+    restore();
+    cluster.register(N1, script(JobId.of(7)));
+    cluster.apply(
+        RebootNodes.builder()
+            .time(cluster.now())
+            .caller(Fixture.ROOT)
+            .nodes(List.of(N1))
+            .reason("new kernel")
+            .build());
+    runTimersAfter(60);
+    assertFalse(NodeLifecycle.has(node(), NodeFlag.REBOOT_ISSUED));
+    cluster.register(N1);
+    runTimersAfter(60);
+    assertTrue(NodeLifecycle.has(node(), NodeFlag.REBOOT_ISSUED));
+  }
+
+  @Test
+  void powerSavingWaitsForIt() {
+    cluster.configure(
+        config ->
+            config.parameters(
+                List.of(
+                    Parameter.builder().name("SuspendProgram").value("/bin/true").build(),
+                    Parameter.builder().name("ResumeProgram").value("/bin/true").build(),
+                    Parameter.builder().name("SuspendTime").value("120").build())));
+    restore();
+    cluster.register(N1, script(JobId.of(7)));
+    runTimersAfter(130);
+    assertFalse(NodeLifecycle.has(node(), NodeFlag.POWERING_DOWN));
+    cluster.register(N1);
+    runTimersAfter(130);
+    assertTrue(NodeLifecycle.has(node(), NodeFlag.POWERING_DOWN));
+  }
+
+  private void runTimersAfter(long seconds) {
+    cluster.pass(seconds);
+    cluster.apply(TimePassed.builder().time(cluster.now()).build());
   }
 
   @Test
