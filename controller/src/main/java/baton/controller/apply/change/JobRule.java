@@ -235,6 +235,9 @@ public enum JobRule implements FormatRule {
   /** The CPUs that MaxMemPerCPU adds count in each priority of a job but its first. */
   ADDED_CPUS_RANK_AFTER_SUBMISSION(Format.V5),
 
+  /** A priority adds its TRES factors as one sum. Added one by one, they rounded differently. */
+  TRES_FACTORS_ARE_SUMMED_FIRST(Format.V5),
+
   /** A launch that slurmctld owed may have been sent; one that Baton owes was not. */
   IMPORTED_LAUNCHES_MAY_BE_SENT(Format.V5),
 

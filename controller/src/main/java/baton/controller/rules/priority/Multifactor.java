@@ -62,6 +62,7 @@ public final class Multifactor {
    * @param tres one for each of {@link #tresNames}
    * @param site offset by 0x80000000
    * @param nice offset by 0x80000000
+   * @param sumsTresFirst JobRule.TRES_FACTORS_ARE_SUMMED_FIRST
    */
   public record Factors(
       double age,
@@ -72,10 +73,12 @@ public final class Multifactor {
       double qos,
       List<Double> tres,
       long site,
-      long nice) {
+      long nice,
+      boolean sumsTresFirst) {
 
     /** Their sum within 1 to 2^32 - 1; 0 is for jobs that are held. */
     public long priority() {
+      // The sum is truncated, so another order of additions can change it by one.
       double sum =
           age
               + association
@@ -83,12 +86,18 @@ public final class Multifactor {
               + size
               + partition
               + qos
+              + (sumsTresFirst ? plusTres(0) : 0)
               + (site - Nice.OFFSET)
               - (nice - Nice.OFFSET);
+      return (long) Math.max(1, Math.min(0xffffffffL, sumsTresFirst ? sum : plusTres(sum)));
+    }
+
+    private double plusTres(double start) {
+      double sum = start;
       for (double part : tres) {
         sum += part;
       }
-      return (long) Math.max(1, Math.min(0xffffffffL, sum));
+      return sum;
     }
   }
 
@@ -246,7 +255,8 @@ public final class Multifactor {
         qos(whose.qos()) * config.weightQos(),
         tres(request, partition),
         request.siteFactor(),
-        request.nice());
+        request.nice(),
+        state.facts().format().atLeast(Format.V5));
   }
 
   /**

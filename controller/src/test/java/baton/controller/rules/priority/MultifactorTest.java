@@ -167,6 +167,16 @@ class MultifactorTest {
     assertEquals(500, factors(with(priority.flags(0x100)), request().build()).partition());
   }
 
+  @ParameterizedTest
+  @CsvSource({"V4, 1000", "V5, 1001"})
+  void tresFactorsAreSummedBeforeTheyAreAdded(Format format, long expected) {
+    ClusterState state =
+        state(
+            PriorityConfig.builder().weightPartition(4000).weightTres("CPU=1.2,Mem=1.2,Node=0.8"));
+    state = state.toBuilder().facts(state.facts().toBuilder().format(format).build()).build();
+    assertEquals(expected, factors(Multifactor.of(state), request().build()).priority());
+  }
+
   @Test
   void tresAreSharesOfThePartition() {
     Multifactor multifactor = with(PriorityConfig.builder().weightTres("CPU=400,Mem=1000"));
