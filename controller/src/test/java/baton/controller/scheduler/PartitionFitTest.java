@@ -103,6 +103,18 @@ final class PartitionFitTest {
   }
 
   @Test
+  void aQueuedJobWaitsWhileMinNodesExceedsItsSize() {
+    JobId id = cluster.accepted(Fixture.batch().partitions(List.of(PartitionName.of("last"))));
+    Partition.Builder last = partition("last", "n2", "n3");
+    cluster.configure(config -> config.partitions(List.of(last.minNodes(2).build())));
+    cluster.schedule();
+    assertEquals(JobReason.PARTITION_NODE_LIMIT, cluster.job(id).reason());
+    cluster.configure(config -> config.partitions(List.of(last.minNodes(1).build())));
+    cluster.schedule();
+    assertEquals(JobState.RUNNING, cluster.job(id).state());
+  }
+
+  @Test
   void fewerTasksThanMinNodesAreRefusedFrom2605() {
     JobRequest.Builder job =
         Fixture.batch().partitions(List.of(PartitionName.of("wide"))).taskCount(1);

@@ -185,7 +185,8 @@ public final class SubmissionCheck {
             request,
             request.timeLimitMinutes(),
             whose,
-            caller.may(Permission.USE_ROOT_ONLY_PARTITIONS));
+            caller.may(Permission.USE_ROOT_ONLY_PARTITIONS),
+            false);
     Partition partition =
         JobsPartition.of(change.state(), request, whose.qos(), change.partition(name));
     return new PartitionAdmission(change.state())

@@ -63,26 +63,38 @@ public final class PartitionAdmission {
    * @param timeLimitMinutes the limit in force; NO_VAL for none
    * @param whose whom the job counts for
    * @param superUser whether root or SlurmUser asks
+   * @param queued whether it was accepted earlier; only a new job is raised to MinNodes
    */
   public record Candidate(
-      JobRequest request, long timeLimitMinutes, CountedFor whose, boolean superUser) {
+      JobRequest request,
+      long timeLimitMinutes,
+      CountedFor whose,
+      boolean superUser,
+      boolean queued) {
     /** A job that waits. */
     public static Candidate of(ClusterState state, Job job) {
-      return of(state, job.request(), CountedFor.of(job)).withTimeLimit(job.timeLimitMinutes());
+      return new Candidate(
+          job.request(),
+          job.timeLimitMinutes(),
+          CountedFor.of(job),
+          isSuperUser(state, job.request().userId()),
+          true);
     }
 
     /** A job that is being submitted. */
     public static Candidate of(ClusterState state, JobRequest request, CountedFor whose) {
-      Uid owner = request.userId();
-      boolean superUser =
-          owner.equals(Uid.ROOT)
-              || (owner.equals(state.config().slurmUserUid())
-                  && state.facts().format().atLeast(Format.V5));
-      return new Candidate(request, request.timeLimitMinutes(), whose, superUser);
+      return new Candidate(
+          request, request.timeLimitMinutes(), whose, isSuperUser(state, request.userId()), false);
+    }
+
+    private static boolean isSuperUser(ClusterState state, Uid owner) {
+      return owner.equals(Uid.ROOT)
+          || (owner.equals(state.config().slurmUserUid())
+              && state.facts().format().atLeast(Format.V5));
     }
 
     public Candidate withTimeLimit(long minutes) {
-      return new Candidate(request, minutes, whose, superUser);
+      return new Candidate(request, minutes, whose, superUser, queued);
     }
   }
 
@@ -190,7 +202,7 @@ public final class PartitionAdmission {
       long cpus = Math.max(1, request.minCpus() - request.addedCpus());
       request = request.toBuilder().minCpus(cpus).build();
     }
-    if (takesMinNodes(request, partition)) {
+    if (!job.queued() && takesMinNodes(request, partition)) {
       request = request.toBuilder().minNodes(partition.minNodes()).build();
     }
     SlurmError refusal =
