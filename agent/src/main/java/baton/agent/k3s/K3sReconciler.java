@@ -29,8 +29,6 @@ import java.util.function.Supplier;
  * thread; the other methods are thread-safe.
  */
 public final class K3sReconciler implements Reconciler {
-  /** After the version: the leader then gives this machine a turn, as for an upgrade. */
-  private static final String RESTART_DUE = " (restart due)";
 
   private static final int REMOVAL_LOOKS = 100;
   private static final int LOOK_MILLIS = 200;
@@ -175,7 +173,7 @@ public final class K3sReconciler implements Reconciler {
       version = isRunning ? version : next;
       return List.of(Checks.warning(name(), "starting as " + wanted.mode() + " " + next, SEE_LOG));
     }
-    version = isCurrent ? next : last.orElseThrow().version() + RESTART_DUE;
+    version = isCurrent ? next : last.orElseThrow().version() + MachineWire.K3S_RESTART_DUE;
     if (isServer && !isReady) {
       return List.of(Checks.warning(name(), "the server is not ready", SEE_LOG));
     }

@@ -127,11 +127,13 @@ public final class MeshReconciler implements Reconciler {
    */
   private List<String> withoutNextHandshake(Roster roster, long generation) throws IOException {
     Map<String, Long> handshakes = wireGuard.handshakes(MeshConf.name(generation));
+    // A new leader lists all machines as silent, which says nothing about the port.
+    boolean portWorks = handshakes.values().stream().anyMatch(seconds -> seconds != 0);
     return roster.with(MachineRole.CONTROLLER).stream()
         .filter(peer -> !peer.name().equals(roster.self()) && peer.nextMeshKey() != null)
         .filter(peer -> handshakes.getOrDefault(peer.nextMeshKey(), 0L) == 0)
         .map(peer -> peer.name().value())
-        .filter(peer -> !roster.silent().contains(peer))
+        .filter(peer -> !(portWorks && roster.silent().contains(peer)))
         .toList();
   }
 

@@ -161,7 +161,7 @@ public final class SlurmdReconciler implements Reconciler {
       return true;
     }
     if (isRunning
-        && (runsScript(slurmd) || (isCompleting(self) && reloads.keepWaiting(System.nanoTime())))) {
+        && ((isCompleting(self) && reloads.keepWaiting(System.nanoTime())) || runsScript(slurmd))) {
       return false;
     }
     String atStart =

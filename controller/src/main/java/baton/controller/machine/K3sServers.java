@@ -162,10 +162,7 @@ final class K3sServers {
       return false;
     }
     if (isServer && !isReady(machine.name())) {
-      // It may wait for a corrected version. Later servers may only lack the quorum because of it.
-      return servers.stream()
-          .flatMap(one -> machines.get(one).stream())
-          .allMatch(one -> one.host() >= machine.host() || isReady(one.name()));
+      return mayCorrectVersion(machine, servers);
     }
     List<Machine> members = machines.members();
     boolean isOneStarting =
@@ -189,6 +186,14 @@ final class K3sServers {
             .filter(next -> next.name().equals(machine.name()))
             .isPresent();
     return isServer ? reports.takeK3sTurn(machine.name(), isNext, nowNanos) : isNext;
+  }
+
+  /** For a server that is not ready. Later ones may lack the quorum only because of it. */
+  private boolean mayCorrectVersion(Machine machine, List<MachineName> servers) {
+    return !running(machine).equals(Optional.of(k3s.version() + MachineWire.K3S_RESTART_DUE))
+        && servers.stream()
+            .flatMap(one -> machines.get(one).stream())
+            .allMatch(one -> one.host() >= machine.host() || isReady(one.name()));
   }
 
   private boolean isBehind(Machine machine) {

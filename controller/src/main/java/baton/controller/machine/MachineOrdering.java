@@ -25,6 +25,7 @@ import baton.controller.rules.setting.Settings;
 import baton.protocol.type.Bytes;
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -159,8 +160,10 @@ final class MachineOrdering {
   private List<String> silent(Machines machines) {
     long now = time.monotonicNanos();
     return machines.members().stream()
-        .map(machine -> machine.name())
-        .filter(name -> !reports.isHeard(name, now))
+        .filter(machine -> !reports.isHeard(machine.name(), now))
+        // Controllers must fit into the list, because a mesh rotation waits for them.
+        .sorted(Comparator.comparing(machine -> !machine.roles().has(MachineRole.CONTROLLER)))
+        .map(Machine::name)
         .limit(MOST_SILENT)
         .map(MachineName::value)
         .toList();

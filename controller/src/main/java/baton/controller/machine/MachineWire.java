@@ -85,6 +85,9 @@ public final class MachineWire {
 
   public static final String K3S_SERVING = "server ";
 
+  /** Follows the version of a K3s that waits for its turn to load a new configuration. */
+  public static final String K3S_RESTART_DUE = " (restart due)";
+
   /** The check of the server that looks after Kubernetes' nodes and lists their pods. */
   public static final String K3S_NODES_CHECK = "k3s nodes";
 

@@ -567,11 +567,12 @@ final class MachineServiceTest {
       server(name);
       serves(name, "v1.31.0");
     }
-    assertTrue(serves("n3", "v1.31.0, restart due").changesK3s());
-    assertFalse(serves("n2", "v1.31.0, restart due").changesK3s());
-    assertTrue(serves("n3", "v1.31.0, restart due").changesK3s());
+    assertTrue(serves("n3", "v1.31.0 (restart due)").changesK3s());
+    assertFalse(tell("n2", report("n2").k3sVersion("v1.31.0 (restart due)")).changesK3s());
+    assertFalse(serves("n2", "v1.31.0 (restart due)").changesK3s());
+    assertTrue(serves("n3", "v1.31.0 (restart due)").changesK3s());
     serves("n3", "v1.31.0");
-    assertTrue(serves("n2", "v1.31.0, restart due").changesK3s());
+    assertTrue(serves("n2", "v1.31.0 (restart due)").changesK3s());
   }
 
   @Test
