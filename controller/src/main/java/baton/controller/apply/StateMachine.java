@@ -22,6 +22,7 @@ import baton.controller.apply.node.NodeHealth;
 import baton.controller.apply.node.NodeUpdates;
 import baton.controller.apply.node.Reboots;
 import baton.controller.apply.node.Registration;
+import baton.controller.apply.node.RestoredNodes;
 import baton.controller.apply.node.ScriptResults;
 import baton.controller.apply.node.WaitingClients;
 import baton.controller.apply.notice.ClientNotices;
@@ -131,7 +132,12 @@ public final class StateMachine {
     on(ImportState.class, Importing::take);
     on(ChangeOwnership.class, OwnershipChanges::change);
     on(HoldMove.class, MigrationLock::hold);
-    on(RestoreCluster.class, RestoredJobs::restored);
+    on(
+        RestoreCluster.class,
+        (change, command) -> {
+          RestoredNodes.restored(change);
+          return RestoredJobs.restored(change, command);
+        });
     on(SubmitJob.class, Submission::submit);
     on(SubmitHetJob.class, HetJobs::submit);
     on(UpdateCrontab.class, Crontabs::update);

@@ -76,7 +76,8 @@ final class ConfLinesChange {
         state.jobs().values().stream().filter(job -> !JobLifecycle.isCompleted(job)).toList();
     boolean jobsRun =
         !queue.stream().allMatch(JobLifecycle::isPending)
-            || state.nodes().values().stream().anyMatch(UnknownWork::mayRunOn);
+            || state.nodes().values().stream()
+                .anyMatch(node -> UnknownWork.mayRunOn(state.facts(), node));
     if (!onNodes.isEmpty() && jobsRun) {
       return Optional.of(
           "running jobs depend on "

@@ -28,7 +28,6 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import java.util.function.Function;
 import java.util.function.Predicate;
 
 /**
@@ -58,22 +57,12 @@ public final class NodePower {
   /** True if some node is to be powered up or down, or has been. */
   public static boolean isDue(ClusterState state, Instant now) {
     Optional<PowerSaving> saving = PowerSaving.of(state);
-    return saving.isPresent()
-        && due(
-                saving.get(),
-                state.nodes().values(),
-                state::holdingsOn,
-                now,
-                rule -> rule.holdsIn(state))
-            .any();
+    return saving.isPresent() && due(saving.get(), state, now, rule -> rule.holdsIn(state)).any();
   }
 
   private static Due due(
-      PowerSaving saving,
-      Collection<Node> nodes,
-      Function<NodeName, List<Holding>> holdings,
-      Instant now,
-      Predicate<NodeRule> follows) {
+      PowerSaving saving, ClusterState state, Instant now, Predicate<NodeRule> follows) {
+    Collection<Node> nodes = state.nodes().values();
     boolean knowsSetsAndJobs = follows.test(NodeRule.EXCLUSIONS_KNOW_SETS_AND_JOBS);
     List<Node> idle = new ArrayList<>();
     List<Node> off = new ArrayList<>();
@@ -82,7 +71,7 @@ public final class NodePower {
     Set<NodeName> usable = new HashSet<>();
     Set<NodeName> busy = new HashSet<>();
     for (Node node : nodes) {
-      boolean free = holdings.apply(node.name()).isEmpty();
+      boolean free = state.holdingsOn(node.name()).isEmpty();
       if (NodeLifecycle.isAvailable(node) && !NodeLifecycle.hasAny(node, IN_MOTION)) {
         (free ? usable : busy).add(node.name());
       }
@@ -94,7 +83,7 @@ public final class NodePower {
         if (NodeLifecycle.has(node, NodeFlag.POWER_UP)) {
           asked.add(node);
         }
-      } else if (free && isIdle(saving, node, now) && !isSpared(node, follows)) {
+      } else if (free && isIdle(saving, node, now) && !isSpared(state, node, follows)) {
         idle.add(node);
       }
     }
@@ -119,8 +108,8 @@ public final class NodePower {
     return new Due(idle, off, late, asked);
   }
 
-  private static boolean isSpared(Node node, Predicate<NodeRule> follows) {
-    return UnknownWork.mayRunOn(node)
+  private static boolean isSpared(ClusterState state, Node node, Predicate<NodeRule> follows) {
+    return UnknownWork.mayRunOn(state.facts(), node)
         && !NodeLifecycle.has(node, NodeFlag.POWER_DOWN)
         && follows.test(NodeRule.UNKNOWN_WORK_KEEPS_NODES_UP);
   }
@@ -162,13 +151,7 @@ public final class NodePower {
     if (saving.isEmpty()) {
       return;
     }
-    Due due =
-        due(
-            saving.get(),
-            change.nodes().values(),
-            change::holdingsOn,
-            change.now(),
-            change::follows);
+    Due due = due(saving.get(), change.state(), change.now(), change::follows);
     change.each("powering down node", due.off(), Node::name, node -> isOff(change, node));
     change.each(
         "timing out the power-up of node", due.late(), Node::name, node -> isLate(change, node));

@@ -111,7 +111,8 @@ public final class Reboots {
   }
 
   private static boolean runsUnknownWork(ClusterState state, Node node) {
-    return NodeRule.UNKNOWN_WORK_KEEPS_NODES_UP.holdsIn(state) && UnknownWork.mayRunOn(node);
+    return NodeRule.UNKNOWN_WORK_KEEPS_NODES_UP.holdsIn(state)
+        && UnknownWork.mayRunOn(state.facts(), node);
   }
 
   /** True if a node can be told to reboot, or has not come back. */

@@ -53,7 +53,10 @@ public final class Registration {
     if (node == null) {
       return Reply.rejected(SlurmError.ENOENT);
     }
-    if (NodePowerUp.isOutdated(node, said.bootTime())) {
+    boolean mayBeUp =
+        change.follows(NodeRule.UNKNOWN_WORK_KEEPS_NODES_UP)
+            && UnknownWork.mayBeUp(change.facts(), node, change.now());
+    if (!mayBeUp && NodePowerUp.isOutdated(node, said.bootTime())) {
       return Reply.ACCEPTED;
     }
     boolean askedAgain = ReportedWork.compare(change, node, said);

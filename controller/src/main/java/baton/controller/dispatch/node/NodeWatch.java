@@ -22,6 +22,7 @@ import baton.controller.model.Ownership;
 import baton.controller.model.StepKey;
 import baton.controller.model.flag.NodeFlag;
 import baton.controller.rules.node.NodeLifecycle;
+import baton.controller.rules.node.UnknownWork;
 import baton.protocol.message.MessageType;
 import baton.protocol.message.PingSlurmdResponse;
 import baton.protocol.net.client.NodeTarget;
@@ -289,7 +290,8 @@ public final class NodeWatch implements Worker {
     }
     // one that is down comes back by itself, or when it answers a ping, as with slurmctld
     boolean returnsUnasked =
-        NodeLifecycle.isDown(node) && !NodeLifecycle.has(node, NodeFlag.INVALID_REGISTRATION);
+        NodeLifecycle.isDown(node)
+            && !NodeLifecycle.hasAny(node, NodeFlag.INVALID_REGISTRATION, NodeFlag.REBOOT_ISSUED);
     boolean owed =
         (node.registrationOwed() && !returnsUnasked) || node.baseState() == NodeState.UNKNOWN;
     if (wanted || (owed && sight.askNanos - now <= 0)) {
@@ -311,8 +313,11 @@ public final class NodeWatch implements Worker {
     }
   }
 
-  /** A slurmctld that died may have heard that it is up, and it says so only once. */
-  private static boolean mayBeUp(ClusterState state, Node node) {
+  /** A lost controller may have heard that it is up, and it says so only once. */
+  private boolean mayBeUp(ClusterState state, Node node) {
+    if (UnknownWork.mayBeUp(state.facts(), node, log.now())) {
+      return true;
+    }
     return state.facts().unsavedAt() != null
         && node.registrationOwed()
         && (node.flags() & NOT_TO_BE_ASKED) == NodeFlag.POWERING_UP.bit();

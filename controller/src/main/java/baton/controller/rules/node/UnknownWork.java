@@ -6,6 +6,8 @@ import baton.controller.model.Node;
 import baton.controller.model.NodeName;
 import baton.controller.model.flag.NodeFlag;
 import baton.protocol.type.JobId;
+import java.time.Duration;
+import java.time.Instant;
 
 /**
  * Nodes that run a job which the state lacks, after a restore or the death of a slurmctld: it is
@@ -13,6 +15,8 @@ import baton.protocol.type.JobId;
  */
 public final class UnknownWork {
   private static final String RUNS = "runs job ";
+
+  private static final Duration SEARCH_AFTER_RESTORE = Duration.ofHours(1);
 
   private UnknownWork() {}
 
@@ -32,15 +36,29 @@ public final class UnknownWork {
         && node.reason().startsWith(RUNS);
   }
 
-  /** The same, unless its last registration shows that the job has ended. */
-  public static boolean mayRunOn(Node node) {
-    return isOn(node)
-        && node.registration().stream().anyMatch(last -> !last.runningSteps().isEmpty());
+  /** Whether its last registration shows such a job. A new reason hides it until the next one. */
+  public static boolean mayRunOn(ClusterFacts facts, Node node) {
+    return (isOn(node) || (NodeLifecycle.has(node, NodeFlag.DRAIN) && node.registrationOwed()))
+        && node.registration().stream()
+            .flatMap(last -> last.runningSteps().stream())
+            .anyMatch(step -> step.jobId().value() <= facts.lastIdInDoubt());
+  }
+
+  /**
+   * Whether a node's power state still comes from a backup that was restored within the last hour.
+   */
+  public static boolean mayBeUp(ClusterFacts facts, Node node, Instant now) {
+    Instant restored = facts.restoredAt();
+    return restored != null
+        && now.isBefore(restored.plus(SEARCH_AFTER_RESTORE))
+        && node.registrationOwed()
+        && node.registration().stream()
+            .noneMatch(last -> last.madeAt() != null && !last.madeAt().isBefore(restored));
   }
 
   /** Whether a node has any job, known or not. */
   public static boolean isBusy(ClusterState state, NodeName name) {
     return !state.holdingsOn(name).isEmpty()
-        || state.nodes().get(name).filter(UnknownWork::mayRunOn).isPresent();
+        || state.nodes().get(name).filter(node -> mayRunOn(state.facts(), node)).isPresent();
   }
 }

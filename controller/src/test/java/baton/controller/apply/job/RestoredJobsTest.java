@@ -194,6 +194,7 @@ final class RestoredJobsTest {
   void aRebootWaitsForIt() {
     restore();
     cluster.register(N1, script(JobId.of(7)));
+    drain("kernel");
     cluster.apply(
         RebootNodes.builder()
             .time(cluster.now())
@@ -218,12 +219,25 @@ final class RestoredJobsTest {
                     Parameter.builder().name("ResumeProgram").value("/bin/true").build(),
                     Parameter.builder().name("SuspendTime").value("120").build())));
     restore();
+    runTimersAfter(130);
+    assertFalse(NodeLifecycle.has(node(), NodeFlag.POWERING_DOWN), "it has not registered yet");
     cluster.register(N1, script(JobId.of(7)));
     runTimersAfter(130);
     assertFalse(NodeLifecycle.has(node(), NodeFlag.POWERING_DOWN));
     cluster.register(N1);
     runTimersAfter(130);
     assertTrue(NodeLifecycle.has(node(), NodeFlag.POWERING_DOWN));
+  }
+
+  @Test
+  void aRebootFromTheBackupIsNotRepeated() {
+    cluster.apply(
+        RebootNodes.builder().time(cluster.now()).caller(Fixture.ROOT).nodes(List.of(N1)).build());
+    assertFalse(cluster.state().effects().isEmpty());
+    restore();
+    assertTrue(cluster.state().effects().isEmpty());
+    cluster.register(N1, told -> told.bootTime(cluster.now().minusSeconds(5)));
+    assertTrue(NodeLifecycle.isAvailable(node()));
   }
 
   private void runTimersAfter(long seconds) {

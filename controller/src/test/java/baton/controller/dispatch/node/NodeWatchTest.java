@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import baton.controller.clock.WakeSignal;
 import baton.controller.command.ChangeOwnership;
 import baton.controller.command.Configure;
+import baton.controller.command.RestoreCluster;
 import baton.controller.conf.value.HealthCheck;
 import baton.controller.dispatch.HandTime;
 import baton.controller.dispatch.LocalLog;
@@ -187,6 +188,17 @@ final class NodeWatchTest {
     assertEquals(0, asked());
     ClusterFacts facts = log.state().facts().toBuilder().unsavedAt(time.now()).build();
     log.show(state -> state.with(facts));
+    pass(1);
+    assertEquals(1, asked());
+  }
+
+  @Test
+  void aNodeThatWasPoweredDownInTheBackupIsAsked() {
+    Node node = log.state().nodes().require(N1);
+    log.show(state -> state.with(node.toBuilder().flags(NodeFlag.POWERED_DOWN.bit()).build()));
+    pass(10);
+    assertEquals(0, asked());
+    log.apply(RestoreCluster.builder().time(time.now()).build());
     pass(1);
     assertEquals(1, asked());
   }
