@@ -298,14 +298,14 @@ conf_changes_during_kill_wait() {
     until_true 40 on n5 grep 'will reload' /run/baton-agent/checks && runs_jobs n5
 }
 
-# A routing rule plays a firewall that lets only the mesh's current port through.
+# A firewall lets only the mesh's current port through.
 next_port_is_blocked() {
   local before port
   before=$(status | jq -r .mesh_keys)
   port=$((51820 + (before + 1) % 2))
   is_over() { status | jq -e --arg n $((before + 1)) '.mesh_keys == $n'; }
-  on n5 ip rule add ipproto udp dport $port blackhole && on n4 "$baton" agent rotate mesh --linger 1 && sleep 30 &&
-    status | grep "open UDP port $port" && runs_jobs n5 && on n5 ip rule delete ipproto udp dport $port blackhole && until_true 120 is_over
+  on n5 iptables -A INPUT -p udp --dport $port -j DROP && on n4 "$baton" agent rotate mesh --linger 1 && sleep 30 &&
+    status | grep "open UDP port $port" && runs_jobs n5 && on n5 iptables -F INPUT && until_true 120 is_over
 }
 
 repairs() {
