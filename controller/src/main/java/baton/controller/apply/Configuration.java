@@ -13,6 +13,7 @@ import baton.controller.apply.job.Priorities;
 import baton.controller.apply.job.UnsavedWork;
 import baton.controller.apply.node.NodeDevices;
 import baton.controller.apply.node.NodeFailure;
+import baton.controller.apply.node.RestoredNodes;
 import baton.controller.apply.node.WaitingClients;
 import baton.controller.apply.notice.Triggers;
 import baton.controller.apply.reservation.ReservationTimes;
@@ -123,7 +124,10 @@ final class Configuration {
       Node node =
           known == null
               ? created(command.config(), definition, command.time())
-              : kept(known, definition(change, known, definition), command);
+              : kept(
+                  command.start() ? RestoredNodes.atStart(change, known) : known,
+                  definition(change, known, definition),
+                  command);
       boolean counted =
           change.follows(JobRule.GRES_ARE_COUNTED)
               && change.attempt(

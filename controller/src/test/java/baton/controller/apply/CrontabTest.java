@@ -9,6 +9,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import baton.controller.apply.change.Reply;
 import baton.controller.command.CronStart;
 import baton.controller.command.CronStarts;
+import baton.controller.command.RestoreCluster;
 import baton.controller.command.SignalJob;
 import baton.controller.command.SubmitJob;
 import baton.controller.command.UpdateCrontab;
@@ -18,7 +19,9 @@ import baton.controller.model.Job;
 import baton.controller.model.JobRequest;
 import baton.controller.model.JobState;
 import baton.controller.model.LineRange;
+import baton.controller.model.NodeName;
 import baton.controller.model.PartitionName;
+import baton.controller.model.RunningStep;
 import baton.controller.model.flag.RequestFlag;
 import baton.protocol.error.SlurmError;
 import baton.protocol.type.JobId;
@@ -83,6 +86,16 @@ class CrontabTest {
     assertInstanceOf(Reply.CrontabAccepted.class, update(null));
     assertEquals(JobState.CANCELLED, fixture.job(second.id()).state());
     assertTrue(fixture.state().crontabs().get(ALICE.uid()).isEmpty());
+  }
+
+  @Test
+  void aRestoreNeitherRepeatsNorAbortsARun() {
+    JobId id = accepted("one", line(0, Fixture.batch())).id();
+    fixture.pass(86_400);
+    fixture.apply(RestoreCluster.builder().time(fixture.now()).build());
+    assertTrue(fixture.schedule().starts().isEmpty());
+    fixture.register(NodeName.of("n1"), RunningStep.builder().jobId(id).build());
+    assertTrue(fixture.state().effects().isEmpty());
   }
 
   @Test

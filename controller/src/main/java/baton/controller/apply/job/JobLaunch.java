@@ -54,7 +54,7 @@ public final class JobLaunch {
   }
 
   /** Its time limit counts from now on. */
-  private static Instant endFromNow(Change change, Job job) {
+  static Instant endFromNow(Change change, Job job) {
     long minutes = job.timeLimitMinutes();
     return RunLimit.endAfter(change.now(), minutes == NoVal.NO_VAL ? NoVal.INFINITE : minutes);
   }
@@ -210,7 +210,7 @@ public final class JobLaunch {
     return change.follows(JobRule.IMPORTED_LAUNCHES_MAY_BE_SENT) ? null : job.launchAnswerTime();
   }
 
-  private static boolean isHeldBack(Job leader) {
+  static boolean isHeldBack(Job leader) {
     return leader.request().batch()
         && leader.launchState() == LaunchState.NONE
         && leader.batchHost() != null;

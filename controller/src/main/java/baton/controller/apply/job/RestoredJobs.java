@@ -11,14 +11,19 @@ import baton.controller.model.JobReason;
 import baton.controller.model.LaunchState;
 import baton.controller.model.Node;
 import baton.controller.model.NodeName;
+import baton.controller.model.flag.JobFlag;
 import baton.controller.model.machine.Machines;
+import baton.controller.model.resource.Counts;
 import baton.controller.rules.job.BackedUpRuns;
 import baton.controller.rules.job.Cron;
+import baton.controller.rules.job.HetGroups;
 import baton.controller.rules.job.JobLifecycle;
 import baton.controller.rules.job.LaunchLifecycle;
 import baton.protocol.type.JobId;
 import baton.protocol.type.NoVal;
+import java.util.EnumSet;
 import java.util.List;
+import java.util.Set;
 
 /**
  * Jobs of a state that comes from a backup. What waited then may have run since, and what ran may
@@ -26,6 +31,19 @@ import java.util.List;
  * the state merely does not know.
  */
 public final class RestoredJobs {
+  /** Nodes know a job only by its id, so these could hit a later run. */
+  private static final Set<EffectKind> OLD_ORDERS =
+      EnumSet.of(
+          EffectKind.ABORT_JOB,
+          EffectKind.SIGNAL_JOB,
+          EffectKind.SUSPEND_JOB,
+          EffectKind.LAUNCH_PROLOG,
+          EffectKind.RUN_PROLOG,
+          EffectKind.RUN_EPILOG);
+
+  /** A job skips one in this many of the step ids that MaxStepCount leaves it. */
+  private static final int STEP_ID_SHARE = 4;
+
   private RestoredJobs() {}
 
   /** The cluster goes on from a backup. */
@@ -36,6 +54,11 @@ public final class RestoredJobs {
     boolean sparesMore = change.follows(ClusterRule.RESTORES_SPARE_LATER_RUNS);
     if (sparesMore) {
       change.put(change.facts().toBuilder().restoredAt(change.now()));
+      if (change.facts().prioritiesAt() != null) {
+        // Jobs that have ended since the backup must not be charged until now.
+        change.put(change.facts().toBuilder().prioritiesAt(change.now()));
+      }
+      dropOldOrders(change);
     }
     for (Job job : List.copyOf(change.jobs().values())) {
       if (JobLifecycle.isPending(job)) {
@@ -44,9 +67,11 @@ public final class RestoredJobs {
           hold(change, job, BackedUpRuns.IN_DOUBT);
         } else if (!Cron.isOf(job) && sparesMore) {
           change.put(job.toBuilder().stateDescription(BackedUpRuns.IN_DOUBT));
+        } else if (sparesMore) {
+          change.put(job.toBuilder().cronDue(true));
         }
       } else if (JobLifecycle.isRunning(job) || JobLifecycle.isSuspended(job)) {
-        goOn(change, job);
+        goOn(change, sparesMore ? asIfLaunched(change, job) : job);
       }
     }
     for (Node node : List.copyOf(change.nodes().values())) {
@@ -57,6 +82,38 @@ public final class RestoredJobs {
       change.put(Machines.NONE);
     }
     return Reply.ACCEPTED;
+  }
+
+  /** The lost controllers have carried them out. A completing job may turn pending here. */
+  private static void dropOldOrders(Change change) {
+    for (Effect effect : List.copyOf(change.state().effects().values())) {
+      if (OLD_ORDERS.contains(effect.kind())) {
+        change.settle(effect.id());
+      }
+    }
+    for (Job job : List.copyOf(change.jobs().values())) {
+      JobEnd.epilogRan(change, job);
+      JobEnd.cleanedUp(change, job, Set.copyOf(job.completingNodes()));
+    }
+  }
+
+  /** The job has got its nodes since the backup, and may have started steps. */
+  private static Job asIfLaunched(Change change, Job job) {
+    long skipped = Math.max(0, change.config().maxStepCount() - job.nextStepId()) / STEP_ID_SHARE;
+    Job.Builder next =
+        job.toBuilder()
+            .nextStepId(Counts.kept(job.nextStepId() + skipped))
+            .stateFlags(
+                job.stateFlags() & ~(JobFlag.CONFIGURING.bit() | JobFlag.POWER_UP_NODE.bit()))
+            .prologNodes(List.of())
+            .reason(job.reason() == JobReason.PROLOG ? JobReason.NONE : job.reason());
+    if (JobLifecycle.isConfiguring(job)) {
+      next.endTime(JobLaunch.endFromNow(change, job)).launchTime(change.now());
+    }
+    if (JobLaunch.isHeldBack(job) && (!HetGroups.isComponent(job) || HetGroups.isLeader(job))) {
+      next.launchState(LaunchState.ACCEPTED).launchAnswerTime(change.now());
+    }
+    return next.build();
   }
 
   /** Other holds, such as BadConstraints, can end without a release. */
@@ -98,6 +155,7 @@ public final class RestoredJobs {
     return id.value() <= change.facts().lastIdInDoubt()
         && (job == null
             || BackedUpRuns.mayHaveMovedTo(change.facts(), job, node)
+            || BackedUpRuns.isCronInDoubt(change.facts(), job)
             || BackedUpRuns.IN_DOUBT.equals(job.stateDescription())
             || UnsavedWork.BEGUN.equals(job.stateDescription()));
   }

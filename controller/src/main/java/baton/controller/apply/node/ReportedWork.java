@@ -18,6 +18,7 @@ import baton.controller.model.Node;
 import baton.controller.model.NodeName;
 import baton.controller.model.NodeRegistration;
 import baton.controller.model.RunningStep;
+import baton.controller.model.resource.Counts;
 import baton.controller.rules.job.JobLifecycle;
 import baton.controller.rules.job.LaunchLifecycle;
 import baton.controller.rules.job.UnseenScript;
@@ -136,6 +137,11 @@ final class ReportedWork {
         && !job.launchTime().isAfter(seen)) {
       change.put(job.toBuilder().launchState(LaunchState.ACCEPTED).launchAnswerTime(change.now()));
       settleLaunch(change, job.id());
+    } else if (change.facts().restoredAt() != null
+        && step.stepId() >= job.nextStepId()
+        && step.stepId() < change.config().maxStepCount()) {
+      // Two steps with one id share a cgroup, and the first to end kills the other.
+      change.put(job.toBuilder().nextStepId(Counts.kept(step.stepId() + 1)));
     }
   }
 

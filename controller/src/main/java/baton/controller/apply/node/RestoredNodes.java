@@ -6,6 +6,8 @@ import baton.controller.model.Effect;
 import baton.controller.model.EffectKind;
 import baton.controller.model.Node;
 import baton.controller.model.flag.NodeFlag;
+import baton.controller.rules.node.NodeLifecycle;
+import baton.controller.rules.node.UnknownWork;
 import baton.protocol.type.JobId;
 import java.util.List;
 
@@ -27,12 +29,20 @@ public final class RestoredNodes {
       Reboots.cancel(change, saved);
       Node node = change.node(saved.name());
       // SuspendTime counts from lastBusy, which the next registration sets.
-      change.put(
-          node.toBuilder()
-              .flags(node.flags() & ~NodeFlag.POWER_DOWN.bit())
-              .lastBusy(null)
-              .powerTime(node.powerTime() == null ? null : change.now())
-              .build());
+      Node.Builder next = node.toBuilder().lastBusy(null);
+      if (NodeLifecycle.has(node, NodeFlag.POWER_DOWN)) {
+        // The power-down would have ended the drain too.
+        next.flags(node.flags() & ~(NodeFlag.POWER_DOWN.bit() | NodeFlag.DRAIN.bit()))
+            .reason(NodeLifecycle.isDown(node) ? node.reason() : null);
+      }
+      change.put(next.powerTime(node.powerTime() == null ? null : change.now()).build());
     }
+  }
+
+  /** Restarts a node's timeout once more when the restored controller starts. */
+  public static Node atStart(Change change, Node node) {
+    return node.powerTime() != null && UnknownWork.mayBeUp(change.facts(), node, change.now())
+        ? node.toBuilder().powerTime(change.now()).build()
+        : node;
   }
 }

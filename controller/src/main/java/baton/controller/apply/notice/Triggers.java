@@ -16,6 +16,7 @@ import baton.controller.model.flag.NodeFlag;
 import baton.controller.rules.TriggerEvent;
 import baton.controller.rules.job.JobLifecycle;
 import baton.controller.rules.node.NodeLifecycle;
+import baton.controller.rules.node.UnknownWork;
 import baton.protocol.type.HostList;
 import baton.protocol.type.HostListException;
 import baton.protocol.type.JobId;
@@ -250,6 +251,7 @@ public final class Triggers {
   private static boolean isIdleSince(Change change, Node node, Instant since) {
     return node.baseState() == NodeState.IDLE
         && change.holdingsOn(node.name()).isEmpty()
+        && !UnknownWork.mayBeUp(change.facts(), node, change.now())
         && (node.lastBusy() == null || !node.lastBusy().isAfter(since));
   }
 

@@ -21,6 +21,7 @@ import baton.controller.model.Reservation;
 import baton.controller.model.flag.JobFlag;
 import baton.controller.model.flag.ReservationFlag;
 import baton.controller.rules.access.Permission;
+import baton.controller.rules.job.BackedUpRuns;
 import baton.controller.rules.job.JobLifecycle;
 import baton.controller.rules.reservation.Reservations;
 import baton.controller.rules.reservation.ReservedNodes;
@@ -100,6 +101,7 @@ public final class ReservationTimes {
         left == null
             && JobLifecycle.isPending(job)
             && job.reason() != JobReason.HELD_BY_ADMIN
+            && !BackedUpRuns.isInDoubt(change.facts(), job)
             && !Reservations.has(gone, ReservationFlag.NO_HOLD_JOBS);
     if (holds) {
       next.priority(0)

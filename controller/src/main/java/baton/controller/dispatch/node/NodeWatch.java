@@ -291,7 +291,8 @@ public final class NodeWatch implements Worker {
     // one that is down comes back by itself, or when it answers a ping, as with slurmctld
     boolean returnsUnasked =
         NodeLifecycle.isDown(node)
-            && !NodeLifecycle.hasAny(node, NodeFlag.INVALID_REGISTRATION, NodeFlag.REBOOT_ISSUED);
+            && !NodeLifecycle.has(node, NodeFlag.INVALID_REGISTRATION)
+            && !UnknownWork.mayBeUp(state.facts(), node, log.now());
     boolean owed =
         (node.registrationOwed() && !returnsUnasked) || node.baseState() == NodeState.UNKNOWN;
     if (wanted || (owed && sight.askNanos - now <= 0)) {

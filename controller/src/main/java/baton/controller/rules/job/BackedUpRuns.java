@@ -35,6 +35,17 @@ public final class BackedUpRuns {
     return facts.restoredAt() != null && IN_DOUBT.equals(job.stateDescription());
   }
 
+  /**
+   * Whether a job of scrontab has waited since the restore. Nobody could release it, so it has no
+   * hold.
+   */
+  public static boolean isCronInDoubt(ClusterFacts facts, Job job) {
+    return facts.restoredAt() != null
+        && Cron.isOf(job)
+        && JobLifecycle.isPending(job)
+        && !job.submitTime().isAfter(facts.restoredAt());
+  }
+
   private static boolean beganBefore(ClusterFacts facts, Job job) {
     return facts.restoredAt() != null
         && job.startTime() != null

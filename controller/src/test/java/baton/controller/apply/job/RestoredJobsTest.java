@@ -15,11 +15,15 @@ import baton.controller.model.EffectKind;
 import baton.controller.model.Job;
 import baton.controller.model.JobReason;
 import baton.controller.model.JobState;
+import baton.controller.model.LaunchState;
 import baton.controller.model.Node;
 import baton.controller.model.NodeName;
+import baton.controller.model.NodeState;
 import baton.controller.model.Parameter;
 import baton.controller.model.RunningStep;
 import baton.controller.model.flag.NodeFlag;
+import baton.controller.rules.job.BackedUpRuns;
+import baton.controller.rules.job.JobLifecycle;
 import baton.controller.rules.node.NodeLifecycle;
 import baton.controller.rules.node.UnknownWork;
 import baton.protocol.type.JobId;
@@ -81,6 +85,78 @@ final class RestoredJobsTest {
     Job ended = cluster.job(id);
     assertEquals(JobState.NODE_FAIL, ended.state());
     assertEquals(0, ended.restartCount());
+  }
+
+  @Test
+  void aJobThatWasConfiguringIsNotLaunchedAgain() {
+    Parameter prolog = Parameter.builder().name("PrologSlurmctld").value("/bin/true").build();
+    cluster.configure(config -> config.parameters(List.of(prolog)));
+    JobId id = cluster.accepted(Fixture.batch());
+    cluster.schedule();
+    assertTrue(JobLifecycle.isConfiguring(cluster.job(id)));
+    restore();
+    cluster.register(N1, script(id));
+    assertTrue(cluster.state().effects().isEmpty());
+    assertEquals(LaunchState.ACCEPTED, cluster.job(id).launchState());
+    assertFalse(JobLifecycle.isConfiguring(cluster.job(id)));
+  }
+
+  @Test
+  void theAbortOfAnEarlierRunIsNotRepeated() {
+    JobId id = cluster.accepted(Fixture.batch().requeue(true));
+    cluster.schedule();
+    cluster.setNode(N1, NodeState.DOWN.value());
+    assertTrue(owesAnAbort());
+    restore();
+    cluster.register(N1, script(id));
+    assertFalse(owesAnAbort());
+  }
+
+  @Test
+  void aJobThatWasBeingRequeuedIsHeldAndNotTerminatedAgain() {
+    JobId id = cluster.accepted(Fixture.batch().requeue(true));
+    cluster.schedule();
+    cluster.sendLaunch(id);
+    cluster.register(N1, script(id));
+    cluster.pass(100);
+    cluster.register(N1);
+    cluster.pass(20);
+    cluster.register(N1);
+    assertTrue(JobLifecycle.isCompleting(cluster.job(id)));
+    restore();
+    assertTrue(cluster.state().effects().isEmpty());
+    assertEquals(BackedUpRuns.IN_DOUBT, cluster.job(id).stateDescription());
+  }
+
+  @Test
+  void stepIdsFromAfterTheBackupAreNotReused() {
+    JobId id = cluster.accepted(Fixture.batch());
+    cluster.schedule();
+    restore();
+    assertEquals(10_000, cluster.job(id).nextStepId());
+    cluster.register(N1, script(id), RunningStep.builder().jobId(id).stepId(12_000).build());
+    assertEquals(12_001, cluster.job(id).nextStepId());
+  }
+
+  @Test
+  void theTimeSinceTheBackupIsNotCharged() {
+    cluster.show(
+        state -> state.with(state.facts().toBuilder().prioritiesAt(cluster.now()).build()));
+    cluster.pass(86_400);
+    restore();
+    assertEquals(cluster.now(), cluster.state().facts().prioritiesAt());
+  }
+
+  @Test
+  void aCancelledPowerDownLeavesNoDrain() {
+    cluster.show(
+        state ->
+            state.with(
+                node().toBuilder()
+                    .flags(NodeFlag.POWER_DOWN.bit() | NodeFlag.DRAIN.bit())
+                    .build()));
+    restore();
+    assertEquals(0, node().flags());
   }
 
   @Test
