@@ -14,6 +14,7 @@ import baton.controller.apply.job.Requeueing;
 import baton.controller.apply.node.NodePower;
 import baton.controller.apply.node.NodeTransitions;
 import baton.controller.apply.node.Reboots;
+import baton.controller.apply.node.RestoredNodes;
 import baton.controller.apply.node.Resuming;
 import baton.controller.apply.notice.ClientNotices;
 import baton.controller.apply.notice.Mail;
@@ -152,6 +153,7 @@ public final class Deadlines {
             silent.add(node.name());
           }
         });
+    silent.removeAll(RestoredNodes.markPoweredDown(change, silent));
     NodeTransitions.allDown(change, silent, Draining.NOT_RESPONDING);
     change.each("resuming node", resumed, Node::name, node -> Resuming.resumeNow(change, node));
   }

@@ -135,8 +135,9 @@ public final class StateMachine {
     on(
         RestoreCluster.class,
         (change, command) -> {
+          Reply reply = RestoredJobs.restored(change, command);
           RestoredNodes.restored(change);
-          return RestoredJobs.restored(change, command);
+          return reply;
         });
     on(SubmitJob.class, Submission::submit);
     on(SubmitHetJob.class, HetJobs::submit);

@@ -99,6 +99,16 @@ class CrontabTest {
   }
 
   @Test
+  void aRestoreRestartsTheTimeLimitOfWhatMayBeALaterRun() {
+    JobId id = accepted("one", line(0, Fixture.batch().timeLimitMinutes(10))).id();
+    fixture.pass(3600);
+    fixture.schedule();
+    fixture.pass(86_400);
+    fixture.apply(RestoreCluster.builder().time(fixture.now()).build());
+    assertEquals(fixture.now().plusSeconds(600), fixture.job(id).endTime());
+  }
+
+  @Test
   void aTableWithOneBadLineChangesNothing() {
     Job first = accepted("one", line(0, Fixture.batch()));
     SubmitJob good = line(0, Fixture.batch());

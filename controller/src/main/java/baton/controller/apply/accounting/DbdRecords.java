@@ -62,10 +62,7 @@ public final class DbdRecords {
         new TreeSet<>(change.changedReservations()),
         name -> name,
         reservations::changed);
-    // what a restore changes of jobs is older news than their records
-    boolean restores =
-        !Objects.equals(change.before().facts().restoredAt(), change.facts().restoredAt());
-    if (AccountingSettings.recordsJobs(change.config()) && !restores) {
+    if (AccountingSettings.recordsJobs(change.config()) && !restores(change)) {
       change.each(OF_JOB, change.transitions(), one -> one.to().id(), records::became);
       change.each(OF_JOB, new TreeSet<>(change.changedJobs()), id -> id, records::changed);
     }
@@ -76,6 +73,11 @@ public final class DbdRecords {
           key -> key,
           key -> StepStarts.changed(change, key));
     }
+  }
+
+  /** What a restore changes of jobs and steps is older news than their records. */
+  static boolean restores(Change change) {
+    return !Objects.equals(change.before().facts().restoredAt(), change.facts().restoredAt());
   }
 
   /** All that is so now is told, as far as slurmdbd may not know it. */

@@ -149,7 +149,7 @@ public final class StepEnds {
   }
 
   private static void tell(Change change, DbdStepComplete record) {
-    if (isTold(change)) {
+    if (isTold(change) && !DbdRecords.restores(change)) {
       DbdQueue.tell(change, MessageType.DBD_STEP_COMPLETE, record);
     }
   }

@@ -106,6 +106,18 @@ public final class UsageCount {
     }
   }
 
+  /** After a restore, usage decays but does not grow: the running jobs may have ended long ago. */
+  public static void skipUntilNow(Change change) {
+    Instant last = change.facts().prioritiesAt();
+    if (last == null) {
+      return;
+    }
+    if (isOn(change)) {
+      decay(change, Math.max(0, Duration.between(last, change.now()).toSeconds()));
+    }
+    change.put(change.facts().toBuilder().prioritiesAt(change.now()));
+  }
+
   /** The time for all: older usage counts less, and that of jobs that run is added. */
   public static void timePassed(Change change) {
     Instant last = change.facts().prioritiesAt();

@@ -1,5 +1,6 @@
 package baton.controller.apply.job;
 
+import baton.controller.apply.accounting.UsageCount;
 import baton.controller.apply.change.Change;
 import baton.controller.apply.change.ClusterRule;
 import baton.controller.apply.change.Reply;
@@ -8,6 +9,7 @@ import baton.controller.model.Effect;
 import baton.controller.model.EffectKind;
 import baton.controller.model.Job;
 import baton.controller.model.JobReason;
+import baton.controller.model.JobState;
 import baton.controller.model.LaunchState;
 import baton.controller.model.Node;
 import baton.controller.model.NodeName;
@@ -54,10 +56,7 @@ public final class RestoredJobs {
     boolean sparesMore = change.follows(ClusterRule.RESTORES_SPARE_LATER_RUNS);
     if (sparesMore) {
       change.put(change.facts().toBuilder().restoredAt(change.now()));
-      if (change.facts().prioritiesAt() != null) {
-        // Jobs that have ended since the backup must not be charged until now.
-        change.put(change.facts().toBuilder().prioritiesAt(change.now()));
-      }
+      UsageCount.skipUntilNow(change);
       dropOldOrders(change);
     }
     for (Job job : List.copyOf(change.jobs().values())) {
@@ -107,13 +106,32 @@ public final class RestoredJobs {
                 job.stateFlags() & ~(JobFlag.CONFIGURING.bit() | JobFlag.POWER_UP_NODE.bit()))
             .prologNodes(List.of())
             .reason(job.reason() == JobReason.PROLOG ? JobReason.NONE : job.reason());
-    if (JobLifecycle.isConfiguring(job)) {
+    // What runs under the id of a scrontab job may be a later run.
+    if (JobLifecycle.isConfiguring(job) || Cron.isOf(job)) {
       next.endTime(JobLaunch.endFromNow(change, job)).launchTime(change.now());
     }
     if (JobLaunch.isHeldBack(job) && (!HetGroups.isComponent(job) || HetGroups.isLeader(job))) {
-      next.launchState(LaunchState.ACCEPTED).launchAnswerTime(change.now());
+      next.launchState(LaunchState.SENDING);
     }
-    return next.build();
+    Job launched = next.build();
+    return launched.toBuilder()
+        .unseen(false)
+        .mayBeUnsent(LaunchLifecycle.isUnanswered(launched))
+        .build();
+  }
+
+  /**
+   * Holds a job whose node lacks its script, if the backup does not show that it was launched.
+   *
+   * @return false if there is no such doubt
+   */
+  static boolean holdIfUnsent(Change change, Job job) {
+    if (!job.restored() || !job.mayBeUnsent() || Cron.isOf(job)) {
+      return false;
+    }
+    hold(change, NextRun.again(change, job).build(), BackedUpRuns.IN_DOUBT);
+    JobEnd.requeue(change, change.job(job.id()), JobState.NODE_FAIL);
+    return true;
   }
 
   /** Other holds, such as BadConstraints, can end without a release. */
@@ -155,7 +173,7 @@ public final class RestoredJobs {
     return id.value() <= change.facts().lastIdInDoubt()
         && (job == null
             || BackedUpRuns.mayHaveMovedTo(change.facts(), job, node)
-            || BackedUpRuns.isCronInDoubt(change.facts(), job)
+            || BackedUpRuns.isCronInDoubt(change.facts(), job, change.node(node))
             || BackedUpRuns.IN_DOUBT.equals(job.stateDescription())
             || UnsavedWork.BEGUN.equals(job.stateDescription()));
   }

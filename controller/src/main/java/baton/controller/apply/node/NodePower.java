@@ -83,7 +83,7 @@ public final class NodePower {
         if (NodeLifecycle.has(node, NodeFlag.POWER_UP)) {
           asked.add(node);
         }
-      } else if (free && isIdle(saving, node, now) && !isSpared(state, node, follows)) {
+      } else if (free && isIdle(saving, node, now) && !isSpared(state, node, now, follows)) {
         idle.add(node);
       }
     }
@@ -108,8 +108,10 @@ public final class NodePower {
     return new Due(idle, off, late, asked);
   }
 
-  private static boolean isSpared(ClusterState state, Node node, Predicate<NodeRule> follows) {
-    return UnknownWork.mayRunOn(state.facts(), node)
+  private static boolean isSpared(
+      ClusterState state, Node node, Instant now, Predicate<NodeRule> follows) {
+    return (UnknownWork.mayRunOn(state.facts(), node)
+            || UnknownWork.mayBeUp(state.facts(), node, now))
         && !NodeLifecycle.has(node, NodeFlag.POWER_DOWN)
         && follows.test(NodeRule.UNKNOWN_WORK_KEEPS_NODES_UP);
   }

@@ -5,11 +5,16 @@ import baton.controller.apply.change.NodeRule;
 import baton.controller.model.Effect;
 import baton.controller.model.EffectKind;
 import baton.controller.model.Node;
+import baton.controller.model.NodeName;
 import baton.controller.model.flag.NodeFlag;
 import baton.controller.rules.node.NodeLifecycle;
+import baton.controller.rules.node.PowerSaving;
+import baton.controller.rules.node.TemporaryDrain;
 import baton.controller.rules.node.UnknownWork;
 import baton.protocol.type.JobId;
 import java.util.List;
+import java.util.Optional;
+import java.util.Set;
 
 /** Any node may have got a job since the backup, so its power and reboot orders are outdated. */
 public final class RestoredNodes {
@@ -44,5 +49,33 @@ public final class RestoredNodes {
     return node.powerTime() != null && UnknownWork.mayBeUp(change.facts(), node, change.now())
         ? node.toBuilder().powerTime(change.now()).build()
         : node;
+  }
+
+  /**
+   * Finds the silent nodes that power saving has probably turned off since the backup. As DOWN
+   * nodes, nothing would wake them.
+   *
+   * @return those that are now POWERED_DOWN
+   */
+  public static Set<NodeName> markPoweredDown(Change change, List<NodeName> silent) {
+    if (change.facts().restoredAt() == null || silent.isEmpty()) {
+      return Set.of();
+    }
+    Optional<PowerSaving> saving = PowerSaving.of(change.state());
+    List<NodeName> off =
+        silent.stream()
+            .filter(name -> UnknownWork.isUnheardSinceRestore(change.facts(), change.node(name)))
+            .filter(name -> saving.flatMap(settings -> settings.idleTime(name)).isPresent())
+            .toList();
+    for (NodeName name : off) {
+      Node node = change.node(name);
+      Node.Builder next = node.toBuilder().silentSince(null);
+      if (TemporaryDrain.RESTORE.isReasonOf(node)) {
+        next.flags(node.flags() & ~NodeFlag.DRAIN.bit()).reason(null);
+      }
+      NodePower.isOff(change, next.build());
+    }
+    NodeFailure.endJobsOn(change, off);
+    return Set.copyOf(off);
   }
 }

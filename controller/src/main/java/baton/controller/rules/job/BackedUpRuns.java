@@ -3,7 +3,9 @@ package baton.controller.rules.job;
 import baton.controller.model.ClusterFacts;
 import baton.controller.model.Job;
 import baton.controller.model.JobState;
+import baton.controller.model.Node;
 import baton.controller.model.NodeName;
+import baton.controller.rules.node.UnknownWork;
 
 /** Jobs of a restored backup of which the nodes and slurmdbd may know more than the state. */
 public final class BackedUpRuns {
@@ -36,14 +38,14 @@ public final class BackedUpRuns {
   }
 
   /**
-   * Whether a job of scrontab has waited since the restore. Nobody could release it, so it has no
-   * hold.
+   * Whether a scrontab job may have a run from before the restore on this node. Such a job has no
+   * hold to show that.
    */
-  public static boolean isCronInDoubt(ClusterFacts facts, Job job) {
+  public static boolean isCronInDoubt(ClusterFacts facts, Job job, Node node) {
     return facts.restoredAt() != null
         && Cron.isOf(job)
-        && JobLifecycle.isPending(job)
-        && !job.submitTime().isAfter(facts.restoredAt());
+        && (UnknownWork.mayRunOn(facts, node)
+            || (JobLifecycle.isPending(job) && !job.submitTime().isAfter(facts.restoredAt())));
   }
 
   private static boolean beganBefore(ClusterFacts facts, Job job) {

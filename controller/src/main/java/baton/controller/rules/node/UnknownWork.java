@@ -48,9 +48,14 @@ public final class UnknownWork {
    * Whether a node's power state still comes from a backup that was restored within the last hour.
    */
   public static boolean mayBeUp(ClusterFacts facts, Node node, Instant now) {
+    return isUnheardSinceRestore(facts, node)
+        && now.isBefore(facts.restoredAt().plus(SEARCH_AFTER_RESTORE));
+  }
+
+  /** Whether the cluster was restored, and the node has not registered since. */
+  public static boolean isUnheardSinceRestore(ClusterFacts facts, Node node) {
     Instant restored = facts.restoredAt();
     return restored != null
-        && now.isBefore(restored.plus(SEARCH_AFTER_RESTORE))
         && node.registrationOwed()
         && node.registration().stream()
             .noneMatch(last -> last.madeAt() != null && !last.madeAt().isBefore(restored));

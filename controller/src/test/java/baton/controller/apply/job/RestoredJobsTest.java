@@ -6,6 +6,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import baton.controller.apply.Fixture;
 import baton.controller.command.JobChanges;
+import baton.controller.command.NodeSilence;
+import baton.controller.command.NodesSilent;
 import baton.controller.command.RebootNodes;
 import baton.controller.command.RestoreCluster;
 import baton.controller.command.SignalJob;
@@ -82,9 +84,23 @@ final class RestoredJobsTest {
     cluster.register(N1);
     cluster.pass(10);
     cluster.register(N1);
-    Job ended = cluster.job(id);
-    assertEquals(JobState.NODE_FAIL, ended.state());
-    assertEquals(0, ended.restartCount());
+    Job held = cluster.job(id);
+    assertEquals(JobState.PENDING, held.state());
+    assertEquals(0, held.priority());
+    assertEquals(BackedUpRuns.IN_DOUBT, held.stateDescription());
+  }
+
+  @Test
+  void aScriptThatWasRunningAndIsGoneHasEnded() {
+    JobId id = cluster.accepted(Fixture.batch());
+    cluster.schedule();
+    cluster.register(N1, script(id));
+    restore();
+    cluster.pass(3600);
+    cluster.register(N1);
+    cluster.pass(10);
+    cluster.register(N1);
+    assertEquals(JobState.NODE_FAIL, cluster.job(id).state());
   }
 
   @Test
@@ -192,11 +208,15 @@ final class RestoredJobsTest {
     assertTrue(UnknownWork.isOn(two.state().nodes().require(NodeName.of("n2"))));
   }
 
-  @Test
-  void slurmdbdKeepsWhatItKnowsBetter() {
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void slurmdbdKeepsWhatItKnowsBetter(boolean launched) {
     cluster.accounted();
     JobId ran = cluster.accepted(Fixture.batch());
     cluster.schedule();
+    if (launched) {
+      cluster.register(N1, script(ran));
+    }
     JobId waited = cluster.accepted(Fixture.batch());
     int told = cluster.state().dbdMessages().size();
     cluster.pass(100);
@@ -208,7 +228,7 @@ final class RestoredJobsTest {
       cluster.register(N1);
     }
     assertEquals(JobState.CANCELLED, cluster.job(waited).state());
-    assertEquals(JobState.NODE_FAIL, cluster.job(ran).state());
+    assertEquals(launched ? JobState.NODE_FAIL : JobState.PENDING, cluster.job(ran).state());
     assertEquals(told, cluster.state().dbdMessages().size());
   }
 
@@ -285,8 +305,7 @@ final class RestoredJobsTest {
     assertTrue(NodeLifecycle.has(node(), NodeFlag.REBOOT_ISSUED));
   }
 
-  @Test
-  void powerSavingWaitsForIt() {
+  private void savePower() {
     cluster.configure(
         config ->
             config.parameters(
@@ -294,6 +313,27 @@ final class RestoredJobsTest {
                     Parameter.builder().name("SuspendProgram").value("/bin/true").build(),
                     Parameter.builder().name("ResumeProgram").value("/bin/true").build(),
                     Parameter.builder().name("SuspendTime").value("120").build())));
+    cluster.pass(1);
+  }
+
+  @Test
+  void aNodeThatPowerSavingHasTurnedOffSinceCanBeWoken() {
+    savePower();
+    restore();
+    cluster.apply(
+        NodesSilent.builder()
+            .time(cluster.now())
+            .nodes(List.of(NodeSilence.builder().node(N1).askedTime(cluster.now()).build()))
+            .build());
+    runTimersAfter(400);
+    assertEquals(NodeFlag.POWERED_DOWN.bit(), node().flags());
+    cluster.accepted(Fixture.batch());
+    assertEquals(1, cluster.schedule().starts().size());
+  }
+
+  @Test
+  void powerSavingWaitsForIt() {
+    savePower();
     restore();
     runTimersAfter(130);
     assertFalse(NodeLifecycle.has(node(), NodeFlag.POWERING_DOWN), "it has not registered yet");
