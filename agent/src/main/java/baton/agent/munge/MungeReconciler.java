@@ -17,6 +17,7 @@ import baton.controller.model.machine.GroupSecret;
 import baton.controller.model.machine.KeyChange;
 import baton.controller.model.machine.KeyStep;
 import baton.controller.model.machine.MachineCheck;
+import baton.controller.model.machine.MachineSettings;
 import baton.controller.snapshot.Digests;
 import baton.protocol.type.Bytes;
 import java.io.IOException;
@@ -27,6 +28,8 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Keeps munged running with the cluster's key.
@@ -35,6 +38,7 @@ import java.util.Map;
  * both. Finally the main munged restarts with the new key.
  */
 public final class MungeReconciler implements Reconciler {
+  private static final Logger LOG = LoggerFactory.getLogger(MungeReconciler.class);
   private static final String KEY_MODE = "r--------";
   private static final Duration RELAY_WITHIN = Duration.ofSeconds(20);
   private static final int LOOK_MILLIS = 50;
@@ -51,6 +55,7 @@ public final class MungeReconciler implements Reconciler {
   private static final Path DIRECTORY = Path.of("/run/baton-munge");
 
   private final Path nextKey;
+  private final NextKeyFile savedNextKey;
   private final Path generationFile;
   private final Map<Long, Bytes> given = new HashMap<>();
 
@@ -67,6 +72,7 @@ public final class MungeReconciler implements Reconciler {
     this.paths = paths;
     this.relayCommand = List.copyOf(relayCommand);
     this.nextKey = DIRECTORY.resolve("new.key");
+    this.savedNextKey = new NextKeyFile(paths.state());
     this.generationFile = generationFile(paths);
   }
 
@@ -77,6 +83,7 @@ public final class MungeReconciler implements Reconciler {
   /** Lets a machine that joins ask for the cluster's key, whatever it had. */
   public static void forget(HostPaths paths) throws IOException {
     Files.deleteIfExists(generationFile(paths));
+    new NextKeyFile(paths.state()).delete();
   }
 
   /** The cluster's key as this machine has it, and the next one during a rotation. */
@@ -134,6 +141,7 @@ public final class MungeReconciler implements Reconciler {
       return List.of();
     }
     forgetNextKeyAfterRestore(roster);
+    syncSavedNextKey(roster.settings());
     List<GroupSecret> missing = new ArrayList<>();
     boolean isThrough = keepKey(wanted, missing);
     Daemon munged = Munged.service(paths.log());
@@ -168,6 +176,23 @@ public final class MungeReconciler implements Reconciler {
       removeRelay();
     }
     HostFile.write(file, restores, HostFile.SECRET);
+  }
+
+  private void syncSavedNextKey(MachineSettings settings) throws IOException {
+    long restores = RestoredMachines.restoresSince(0, settings);
+    long next = settings.mungeKeys().generation() + 1;
+    if (settings.mungeKeys().step() == KeyStep.SETTLED) {
+      savedNextKey.delete();
+    } else if (!given.containsKey(next)) {
+      savedNextKey.load(restores, next).ifPresent(key -> given.put(next, key));
+    } else {
+      try {
+        savedNextKey.save(restores, next, given.get(next));
+      } catch (IOException e) {
+        // A full disk must not stop munged.
+        LOG.debug("cannot save the next munge key: {}", e.getMessage());
+      }
+    }
   }
 
   /** The key of this generation is munged's. */
