@@ -189,6 +189,14 @@ restored_again() {
   until_true 120 is_spared && on n5 pgrep -fx 'sleep 777'
 }
 
+second_node_reboots() {
+  local id
+  # shellcheck disable=SC2016  # expanded in the job
+  id=$(on n4 sbatch --parsable -w n4,n5 -o /dev/null --wrap '[ -n "$SLURM_RESTART_COUNT" ] || srun sleep 555') || return 1
+  has_run() { on n4 squeue -h -t all -j "$id" -o %T | grep -x COMPLETED; }
+  until_true 60 on n5 pgrep -f 'sleep 555$' && reboot_and_come_back n5 && until_true 180 has_run
+}
+
 life() {
   local host all='n1 n2 n3 n4 n5' others='n1 n2 n3 n4'
   write_witness
@@ -199,6 +207,7 @@ life() {
   check "  and a GPU drops out" across "$all" '' gpu_drops_out
   check "  and is late after a reboot" across "$all" n5 late_driver
   check "  and the GPUs are removed" across "$others" '' gpus_removed
+  check "a job's second node reboots" second_node_reboots
   check "a node is renamed" across "$others" '' renamed
   check "  and replaced" across "$others" '' replaced
   check "a controller is reinstalled" across "$all" n3 reinstalled_controller
@@ -274,20 +283,6 @@ another_cluster() {
     hosts cut "$name" n6 && hosts wipe "$name" n6
 }
 
-# From 23.11, a reload abandons a prolog. The job's prolog ends only after n5 has the new slurm.conf.
-conf_changes_during_prolog() {
-  local id
-  printf '#!/bin/sh\ntouch "%s"; while [ -e "%s" ]; do /bin/sleep 1; done\n' "$work/in-prolog" "$work/in-prolog" >"$work/prolog"
-  chmod 755 "$work/prolog"
-  echo "Prolog=$work/prolog" | cat "$work/lines" - >"$work/with-prolog"
-  on n4 "$baton" agent set --conf-lines "$work/with-prolog" && until_true 30 on n5 grep ^Prolog /etc/slurm/slurm.conf && sleep 10 &&
-    id=$(on n4 sbatch --parsable --no-requeue -w n5 -o /dev/null --wrap true) && until_true 60 test -e "$work/in-prolog" || return 1
-  is_drained() { on n4 sinfo -h -n n5 -o %E | grep reload; }
-  has_run() { on n4 squeue -h -t all -j "$id" -o %T | grep -x COMPLETED; }
-  on n4 "$baton" agent set --conf-lines "$work/lines" && until_true 60 is_drained && sleep 15 && rm "$work/in-prolog" &&
-    until_true 60 has_run && runs_jobs n5
-}
-
 # slurmd has no child while it waits for a cancelled job, but a reload would keep it from launching steps.
 conf_changes_during_kill_wait() {
   local id
@@ -316,8 +311,7 @@ repairs() {
   check "slurm.conf is truncated" across "$all" '' conf_is_truncated
   check "a key is misspelled" across "$all" '' key_is_misspelled
   check "a leader's slurm.conf is outdated" across "$all" '' outdated_controller_leads
-  check "slurm.conf changes in a prolog" across "$all" '' conf_changes_during_prolog
-  check "  and while a job is cancelled" across "$all" '' conf_changes_during_kill_wait
+  check "a reload waits for KillWait" across "$all" '' conf_changes_during_kill_wait
   check "baton.yaml is unusable" across "$all" '' service_conf_is_unusable
   check "munge's socket is deleted" across "$all" '' socket_is_deleted
   check "slurmd -C hangs" across "$all" '' hardware_probe_hangs

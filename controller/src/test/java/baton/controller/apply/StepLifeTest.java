@@ -28,6 +28,9 @@ import baton.controller.model.Step;
 import baton.controller.model.StepRequest;
 import baton.controller.model.StepShare;
 import baton.controller.model.flag.StepFlag;
+import baton.controller.model.machine.ConfSource;
+import baton.controller.model.machine.MachineSettings;
+import baton.controller.model.machine.Machines;
 import baton.controller.query.JobView;
 import baton.controller.query.Requester;
 import baton.protocol.error.SlurmError;
@@ -276,6 +279,34 @@ class StepLifeTest {
     assertTrue(missing().isEmpty());
     cluster.register(NodeName.of("n1"), alive(BATCH));
     assertEquals("n1", owed(EffectKind.CLIENT_STEP_MISSING).text());
+  }
+
+  @Test
+  void srunHearsAtOnceOfAStepThatARebootHasEnded() {
+    rebootN2DuringAStep();
+    assertEquals("n2", owed(EffectKind.CLIENT_STEP_MISSING).text());
+    assertEquals(JobState.RUNNING, cluster.job(job).state());
+  }
+
+  @Test
+  void withAgentsSuchARebootRequeuesTheJob() {
+    MachineSettings settings = MachineSettings.builder().source(ConfSource.GROUP).build();
+    cluster.show(state -> state.toBuilder().machines(Machines.NONE.with(settings)).build());
+    rebootN2DuringAStep();
+    assertEquals(JobState.PENDING, cluster.job(job).state());
+  }
+
+  private void rebootN2DuringAStep() {
+    cluster.configure(config -> config.returnToService(2));
+    Runnable boot =
+        () ->
+            cluster.register(
+                NodeName.of("n2"),
+                told -> told.bootTime(cluster.now()).slurmdStartTime(cluster.now()));
+    boot.run();
+    created(asks(2, 8));
+    cluster.pass(5);
+    boot.run();
   }
 
   @Test

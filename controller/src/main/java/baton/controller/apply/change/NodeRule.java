@@ -83,6 +83,12 @@ public enum NodeRule implements FormatRule {
   UNKNOWN_WORK_KEEPS_NODES_UP(Format.V5),
 
   /**
+   * A step that began before its node booted is missing at once; a young one hung until the next
+   * registration. Where agents write slurm.conf, its job loses the node.
+   */
+  REBOOTS_END_STEPS(Format.V5),
+
+  /**
    * The first node decides on AvailableFeatures, and ActiveFeatures stop at the first node that
    * lacks one. Each node was checked by itself.
    */

@@ -44,7 +44,7 @@ public final class NodeFailure {
   private NodeFailure() {}
 
   /** A component of a heterogeneous job goes back into the queue with its leader alone. */
-  private static boolean mayRequeue(Job job) {
+  static boolean mayRequeue(Job job) {
     return HetGroups.hasScript(job) && job.request().requeue();
   }
 
@@ -221,7 +221,7 @@ public final class NodeFailure {
     }
   }
 
-  private static void take(Change change, JobId id, NodeName name) {
+  static void take(Change change, JobId id, NodeName name) {
     Job job = change.job(id);
     StepSignals.nodesFailed(change, job, Set.of(name));
     ClientNotices.nodeFailed(change, job, name);

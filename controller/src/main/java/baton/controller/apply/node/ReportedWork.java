@@ -3,6 +3,7 @@ package baton.controller.apply.node;
 import baton.controller.apply.change.Change;
 import baton.controller.apply.change.ClusterRule;
 import baton.controller.apply.change.JobRule;
+import baton.controller.apply.change.NodeRule;
 import baton.controller.apply.job.FailedLaunch;
 import baton.controller.apply.job.Requeueing;
 import baton.controller.apply.job.RestoredJobs;
@@ -18,6 +19,7 @@ import baton.controller.model.Node;
 import baton.controller.model.NodeName;
 import baton.controller.model.NodeRegistration;
 import baton.controller.model.RunningStep;
+import baton.controller.model.machine.ConfSource;
 import baton.controller.model.resource.Counts;
 import baton.controller.rules.job.JobLifecycle;
 import baton.controller.rules.job.LaunchLifecycle;
@@ -110,9 +112,52 @@ final class ReportedWork {
             }
           }
         });
-    Instant known = seen.minusSeconds(graceSeconds(change.config()));
-    Steps.notSeen(change, node.name(), said.runningSteps(), known);
+    compareSteps(change, node, said, alive);
     return !missed.isEmpty();
+  }
+
+  private static void compareSteps(
+      Change change, Node node, NodeRegistration said, Set<JobId> alive) {
+    Instant known = seen(change, said).minusSeconds(graceSeconds(change.config()));
+    if (change.follows(NodeRule.REBOOTS_END_STEPS) && hasRebooted(node, said)) {
+      known = said.bootTime().isAfter(known) ? said.bootTime() : known;
+      failJobsThatLostTasks(change, said, alive);
+    }
+    Steps.notSeen(change, node.name(), said.runningSteps(), known);
+  }
+
+  /** The boot time is computed from the uptime, so it also moves with the controller's clock. */
+  private static boolean hasRebooted(Node before, NodeRegistration said) {
+    return before.registration().stream()
+        .anyMatch(
+            last ->
+                isAfter(said.bootTime(), last.bootTime())
+                    && isAfter(said.slurmdStartTime(), last.slurmdStartTime()));
+  }
+
+  /**
+   * Agents set ReturnToService=2, under which a reboot is no node failure. A job whose script runs
+   * on another node would fail instead of being requeued.
+   */
+  private static void failJobsThatLostTasks(
+      Change change, NodeRegistration said, Set<JobId> alive) {
+    if (change.state().machines().settings().source() != ConfSource.GROUP) {
+      return;
+    }
+    change.each(
+        "checking a node's report of job",
+        List.copyOf(change.holdingsOn(said.node())),
+        Holding::jobId,
+        holding -> {
+          Job job = change.job(holding.jobId());
+          if (JobLifecycle.isRunning(job)
+              && NodeFailure.mayRequeue(job)
+              && !alive.contains(job.id())
+              && change.stepsOf(job.id()).stream()
+                  .anyMatch(step -> Steps.ranOn(step, said.node(), said.bootTime()))) {
+            NodeFailure.take(change, job.id(), said.node());
+          }
+        });
   }
 
   /**

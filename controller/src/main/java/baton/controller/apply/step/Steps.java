@@ -201,12 +201,7 @@ public final class Steps {
           change.stepsOf(holding.jobId()),
           StepKey::of,
           step -> {
-            int number = step.shares().stream().map(StepShare::node).toList().indexOf(node);
-            boolean over = number < 0 || exited(step).get(number);
-            boolean old = step.lastActive() != null && step.lastActive().isBefore(known);
-            if (step.state() == JobState.RUNNING
-                && !over
-                && old
+            if (ranOn(step, node, known)
                 && alive.stream().noneMatch(there -> isSame(there, step))) {
               StepSignals.missing(change, step, node);
             }
@@ -233,6 +228,16 @@ public final class Steps {
     BitSet exited = exited(step);
     exited.set(number);
     goOnOrEnd(change, job, step.toBuilder().exitedNodes(BitString.of(nodes, exited)).build());
+  }
+
+  /** Whether a step began before that time, and has not ended on the node. */
+  public static boolean ranOn(Step step, NodeName node, Instant before) {
+    int number = step.shares().stream().map(StepShare::node).toList().indexOf(node);
+    return step.state() == JobState.RUNNING
+        && number >= 0
+        && !exited(step).get(number)
+        && step.lastActive() != null
+        && step.lastActive().isBefore(before);
   }
 
   private static boolean isSame(RunningStep there, Step step) {
