@@ -25,6 +25,7 @@ import baton.controller.model.RunningStep;
 import baton.controller.model.flag.RequestFlag;
 import baton.protocol.error.SlurmError;
 import baton.protocol.type.JobId;
+import baton.protocol.type.StepId;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -103,6 +104,8 @@ class CrontabTest {
     JobId id = accepted("one", line(0, Fixture.batch().timeLimitMinutes(10))).id();
     fixture.pass(3600);
     fixture.schedule();
+    fixture.register(
+        NodeName.of("n1"), RunningStep.builder().jobId(id).stepId(StepId.BATCH.value()).build());
     fixture.pass(86_400);
     fixture.apply(RestoreCluster.builder().time(fixture.now()).build());
     assertEquals(fixture.now().plusSeconds(600), fixture.job(id).endTime());

@@ -12,6 +12,7 @@ import baton.controller.command.CreateStep;
 import baton.controller.command.EpilogCompleted;
 import baton.controller.command.JobChanges;
 import baton.controller.command.RequeueJob;
+import baton.controller.command.RestoreCluster;
 import baton.controller.command.ScriptEnded;
 import baton.controller.command.SignalJob;
 import baton.controller.command.SubmitHetJob;
@@ -30,6 +31,7 @@ import baton.controller.model.Parameter;
 import baton.controller.model.StepRequest;
 import baton.controller.model.flag.JobFlag;
 import baton.controller.model.flag.StepFlag;
+import baton.controller.rules.job.BackedUpRuns;
 import baton.controller.scheduler.Budget;
 import baton.controller.scheduler.Plan;
 import baton.controller.scheduler.Scheduler;
@@ -79,6 +81,17 @@ class HetJobTest {
             .flatMap(effect -> effect.environment().stream())
             .toList();
     assertTrue(told.contains("SLURM_HET_JOB_NODELIST=n[1-3]"), told::toString);
+  }
+
+  @Test
+  void aRestoreHoldsAllComponentsOfAJobThatWasStarting() {
+    JobId leader = submitted(1, 1);
+    cluster.schedule();
+    cluster.apply(RestoreCluster.builder().time(cluster.now()).build());
+    for (JobId id : List.of(leader, JobId.of(leader.value() + 1))) {
+      assertEquals(BackedUpRuns.IN_DOUBT, cluster.job(id).stateDescription());
+    }
+    assertTrue(cluster.state().effects().isEmpty());
   }
 
   /** Source: job_mgr.c, _het_job_configuring_test and _het_job_time_limit_incr. */

@@ -129,7 +129,7 @@ public final class Requeueing {
   public static void lost(Change change, Job job) {
     if (UnsavedWork.runsAgain(change, job)) {
       afterScriptFault(change, job.toBuilder().exitCode(1).build());
-    } else if (!UnsavedWork.holdIfUnsent(change, job) && !RestoredJobs.holdIfUnsent(change, job)) {
+    } else if (!UnsavedWork.holdIfUnsent(change, job)) {
       Job failed = job.toBuilder().exitCode(1).launchState(LaunchState.ENDED).build();
       JobEnd.end(change, failed, JobState.NODE_FAIL, EffectKind.TERMINATE_JOB);
     }

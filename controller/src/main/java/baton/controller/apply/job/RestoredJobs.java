@@ -57,6 +57,7 @@ public final class RestoredJobs {
     if (sparesMore) {
       change.put(change.facts().toBuilder().restoredAt(change.now()));
       UsageCount.skipUntilNow(change);
+      requeueUnlaunched(change);
       dropOldOrders(change);
     }
     for (Job job : List.copyOf(change.jobs().values())) {
@@ -81,6 +82,20 @@ public final class RestoredJobs {
       change.put(Machines.NONE);
     }
     return Reply.ACCEPTED;
+  }
+
+  /** A script that no node had accepted yet may or may not have run, like that of a pending job. */
+  private static void requeueUnlaunched(Change change) {
+    List<Job> unlaunched =
+        change.jobs().values().stream()
+            .filter(job -> JobLifecycle.isRunning(job) && !HetGroups.isFollower(job))
+            .filter(job -> JobLaunch.isHeldBack(job) || LaunchLifecycle.isUnanswered(job))
+            .flatMap(job -> HetGroups.withOthers(change.state(), job).stream())
+            .filter(JobLifecycle::isRunning)
+            .toList();
+    for (Job job : unlaunched) {
+      JobEnd.requeue(change, NextRun.again(change, job).build(), JobState.NODE_FAIL);
+    }
   }
 
   /** The lost controllers have carried them out. A completing job may turn pending here. */
@@ -110,28 +125,7 @@ public final class RestoredJobs {
     if (JobLifecycle.isConfiguring(job) || Cron.isOf(job)) {
       next.endTime(JobLaunch.endFromNow(change, job)).launchTime(change.now());
     }
-    if (JobLaunch.isHeldBack(job) && (!HetGroups.isComponent(job) || HetGroups.isLeader(job))) {
-      next.launchState(LaunchState.SENDING);
-    }
-    Job launched = next.build();
-    return launched.toBuilder()
-        .unseen(false)
-        .mayBeUnsent(LaunchLifecycle.isUnanswered(launched))
-        .build();
-  }
-
-  /**
-   * Holds a job whose node lacks its script, if the backup does not show that it was launched.
-   *
-   * @return false if there is no such doubt
-   */
-  static boolean holdIfUnsent(Change change, Job job) {
-    if (!job.restored() || !job.mayBeUnsent() || Cron.isOf(job)) {
-      return false;
-    }
-    hold(change, NextRun.again(change, job).build(), BackedUpRuns.IN_DOUBT);
-    JobEnd.requeue(change, change.job(job.id()), JobState.NODE_FAIL);
-    return true;
+    return next.build();
   }
 
   /** Other holds, such as BadConstraints, can end without a release. */

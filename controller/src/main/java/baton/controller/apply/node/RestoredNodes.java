@@ -2,11 +2,15 @@ package baton.controller.apply.node;
 
 import baton.controller.apply.change.Change;
 import baton.controller.apply.change.NodeRule;
+import baton.controller.apply.job.Requeueing;
 import baton.controller.model.Effect;
 import baton.controller.model.EffectKind;
+import baton.controller.model.Holding;
+import baton.controller.model.Job;
 import baton.controller.model.Node;
 import baton.controller.model.NodeName;
 import baton.controller.model.flag.NodeFlag;
+import baton.controller.rules.job.JobLifecycle;
 import baton.controller.rules.node.NodeLifecycle;
 import baton.controller.rules.node.PowerSaving;
 import baton.controller.rules.node.TemporaryDrain;
@@ -41,6 +45,11 @@ public final class RestoredNodes {
             .reason(NodeLifecycle.isDown(node) ? node.reason() : null);
       }
       change.put(next.powerTime(node.powerTime() == null ? null : change.now()).build());
+      if (NodeLifecycle.hasAny(node, NodeFlag.POWERING_UP, NodeFlag.POWERING_DOWN)
+          && change.holdingsOn(node.name()).isEmpty()) {
+        // If it is up after all, it will register.
+        NodePower.isOff(change, next.flags(next.flags() & ~NodeFlag.POWERING_UP.bit()).build());
+      }
     }
   }
 
@@ -62,10 +71,15 @@ public final class RestoredNodes {
       return Set.of();
     }
     Optional<PowerSaving> saving = PowerSaving.of(change.state());
+    if (saving.isEmpty()) {
+      return Set.of();
+    }
+    Set<NodeName> alwaysOn =
+        saving.get().excluded(change.nodes().values(), Set.of(), Set.of(), true);
     List<NodeName> off =
         silent.stream()
             .filter(name -> UnknownWork.isUnheardSinceRestore(change.facts(), change.node(name)))
-            .filter(name -> saving.flatMap(settings -> settings.idleTime(name)).isPresent())
+            .filter(name -> saving.get().idleTime(name).isPresent() && !alwaysOn.contains(name))
             .toList();
     for (NodeName name : off) {
       Node node = change.node(name);
@@ -74,6 +88,14 @@ public final class RestoredNodes {
         next.flags(node.flags() & ~NodeFlag.DRAIN.bit()).reason(null);
       }
       NodePower.isOff(change, next.build());
+    }
+    for (Holding holding :
+        off.stream().flatMap(name -> change.holdingsOn(name).stream()).toList()) {
+      Job job = change.job(holding.jobId());
+      if (job.restored() && JobLifecycle.isRunning(job)) {
+        // Not as a node failure, which would overwrite the true end in slurmdbd.
+        Requeueing.lost(change, job);
+      }
     }
     NodeFailure.endJobsOn(change, off);
     return Set.copyOf(off);

@@ -17,7 +17,6 @@ import baton.controller.model.EffectKind;
 import baton.controller.model.Job;
 import baton.controller.model.JobReason;
 import baton.controller.model.JobState;
-import baton.controller.model.LaunchState;
 import baton.controller.model.Node;
 import baton.controller.model.NodeName;
 import baton.controller.model.NodeState;
@@ -33,6 +32,7 @@ import baton.protocol.type.StepId;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** The cluster goes on from a backup, and knows nothing of what happened since. */
@@ -113,8 +113,7 @@ final class RestoredJobsTest {
     restore();
     cluster.register(N1, script(id));
     assertTrue(cluster.state().effects().isEmpty());
-    assertEquals(LaunchState.ACCEPTED, cluster.job(id).launchState());
-    assertFalse(JobLifecycle.isConfiguring(cluster.job(id)));
+    assertEquals(BackedUpRuns.IN_DOUBT, cluster.job(id).stateDescription());
   }
 
   @Test
@@ -148,6 +147,7 @@ final class RestoredJobsTest {
   void stepIdsFromAfterTheBackupAreNotReused() {
     JobId id = cluster.accepted(Fixture.batch());
     cluster.schedule();
+    cluster.register(N1, script(id));
     restore();
     assertEquals(10_000, cluster.job(id).nextStepId());
     cluster.register(N1, script(id), RunningStep.builder().jobId(id).stepId(12_000).build());
@@ -161,6 +161,14 @@ final class RestoredJobsTest {
     cluster.pass(86_400);
     restore();
     assertEquals(cluster.now(), cluster.state().facts().prioritiesAt());
+  }
+
+  @ParameterizedTest
+  @EnumSource(names = {"POWERING_UP", "POWERING_DOWN"})
+  void aNodeThatWasChangingItsPowerCountsAsOff(NodeFlag flag) {
+    cluster.show(state -> state.with(node().toBuilder().flags(flag.bit()).build()));
+    restore();
+    assertEquals(NodeFlag.POWERED_DOWN.bit(), node().flags());
   }
 
   @Test
@@ -201,6 +209,7 @@ final class RestoredJobsTest {
     Fixture two = Fixture.withNodes(2);
     JobId id = two.accepted(Fixture.batch());
     two.schedule();
+    two.register(N1, script(id));
     two.pass(100);
     two.apply(RestoreCluster.builder().time(two.now()).idsSkipped(SKIPPED).build());
     two.register(NodeName.of("n2"), script(id));
@@ -238,6 +247,7 @@ final class RestoredJobsTest {
     cluster.accounted();
     JobId id = cluster.accepted(Fixture.batch().timeLimitMinutes(10));
     cluster.schedule();
+    cluster.register(N1, script(id));
     restore();
     if (shown) {
       cluster.register(N1, script(id));
