@@ -304,8 +304,9 @@ class StepLifeTest {
                 NodeName.of("n2"),
                 told -> told.bootTime(cluster.now()).slurmdStartTime(cluster.now()));
     boot.run();
-    created(asks(2, 8));
+    Step step = created(asks(2, 8));
     cluster.pass(5);
+    ended(step, 0, 0, 0);
     boot.run();
   }
 

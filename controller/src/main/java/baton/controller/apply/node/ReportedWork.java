@@ -21,6 +21,7 @@ import baton.controller.model.NodeRegistration;
 import baton.controller.model.RunningStep;
 import baton.controller.model.machine.ConfSource;
 import baton.controller.model.resource.Counts;
+import baton.controller.rules.job.HetGroups;
 import baton.controller.rules.job.JobLifecycle;
 import baton.controller.rules.job.LaunchLifecycle;
 import baton.controller.rules.job.UnseenScript;
@@ -28,6 +29,7 @@ import baton.protocol.type.JobId;
 import java.time.Instant;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 
 /** What runs on a node, as its registration tells, beside what should. */
@@ -119,11 +121,12 @@ final class ReportedWork {
   private static void compareSteps(
       Change change, Node node, NodeRegistration said, Set<JobId> alive) {
     Instant known = seen(change, said).minusSeconds(graceSeconds(change.config()));
-    if (change.follows(NodeRule.REBOOTS_END_STEPS) && hasRebooted(node, said)) {
-      known = said.bootTime().isAfter(known) ? said.bootTime() : known;
+    boolean rebooted = change.follows(NodeRule.REBOOTS_END_STEPS) && hasRebooted(node, said);
+    if (rebooted) {
       failJobsThatLostTasks(change, said, alive);
     }
-    Steps.notSeen(change, node.name(), said.runningSteps(), known);
+    Optional<Instant> boot = rebooted ? Optional.of(said.bootTime()) : Optional.empty();
+    Steps.notSeen(change, node.name(), said.runningSteps(), known, boot);
   }
 
   /** The boot time is computed from the uptime, so it also moves with the controller's clock. */
@@ -150,11 +153,12 @@ final class ReportedWork {
         Holding::jobId,
         holding -> {
           Job job = change.job(holding.jobId());
-          if (JobLifecycle.isRunning(job)
-              && NodeFailure.mayRequeue(job)
+          if ((JobLifecycle.isRunning(job) || JobLifecycle.isSuspended(job))
+              && HetGroups.withOthers(change.state(), job).stream()
+                  .anyMatch(NodeFailure::mayRequeue)
               && !alive.contains(job.id())
               && change.stepsOf(job.id()).stream()
-                  .anyMatch(step -> Steps.ranOn(step, said.node(), said.bootTime()))) {
+                  .anyMatch(step -> Steps.predatesBoot(step, said.node(), said.bootTime()))) {
             NodeFailure.take(change, job.id(), said.node());
           }
         });

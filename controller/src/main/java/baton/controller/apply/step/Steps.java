@@ -27,6 +27,7 @@ import baton.protocol.type.StepId;
 import java.time.Instant;
 import java.util.BitSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.stream.IntStream;
 
@@ -193,15 +194,23 @@ public final class Steps {
    * can look whether that is so, and end the step.
    *
    * @param known steps made before this must be in the list
+   * @param boot when the node booted, if that was after its last registration
    */
-  public static void notSeen(Change change, NodeName node, List<RunningStep> alive, Instant known) {
+  public static void notSeen(
+      Change change,
+      NodeName node,
+      List<RunningStep> alive,
+      Instant known,
+      Optional<Instant> boot) {
     for (Holding holding : change.holdingsOn(node)) {
       change.each(
           "checking a node's report of step",
           change.stepsOf(holding.jobId()),
           StepKey::of,
           step -> {
-            if (ranOn(step, node, known)
+            boolean old = step.lastActive() != null && step.lastActive().isBefore(known);
+            if (((old && runsOn(step, node))
+                    || boot.filter(time -> predatesBoot(step, node, time)).isPresent())
                 && alive.stream().noneMatch(there -> isSame(there, step))) {
               StepSignals.missing(change, step, node);
             }
@@ -230,14 +239,14 @@ public final class Steps {
     goOnOrEnd(change, job, step.toBuilder().exitedNodes(BitString.of(nodes, exited)).build());
   }
 
-  /** Whether a step began before that time, and has not ended on the node. */
-  public static boolean ranOn(Step step, NodeName node, Instant before) {
+  /** Whether a step has not ended on a node, and began before that node booted. */
+  public static boolean predatesBoot(Step step, NodeName node, Instant boot) {
+    return runsOn(step, node) && step.startTime() != null && step.startTime().isBefore(boot);
+  }
+
+  private static boolean runsOn(Step step, NodeName node) {
     int number = step.shares().stream().map(StepShare::node).toList().indexOf(node);
-    return step.state() == JobState.RUNNING
-        && number >= 0
-        && !exited(step).get(number)
-        && step.lastActive() != null
-        && step.lastActive().isBefore(before);
+    return step.state() == JobState.RUNNING && number >= 0 && !exited(step).get(number);
   }
 
   private static boolean isSame(RunningStep there, Step step) {
