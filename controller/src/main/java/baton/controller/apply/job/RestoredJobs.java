@@ -120,6 +120,8 @@ public final class RestoredJobs {
             .stateFlags(
                 job.stateFlags() & ~(JobFlag.CONFIGURING.bit() | JobFlag.POWER_UP_NODE.bit()))
             .prologNodes(List.of())
+            .unseen(false)
+            .mayBeUnsent(false)
             .reason(job.reason() == JobReason.PROLOG ? JobReason.NONE : job.reason());
     // What runs under the id of a scrontab job may be a later run.
     if (JobLifecycle.isConfiguring(job) || Cron.isOf(job)) {

@@ -47,8 +47,9 @@ public final class RestoredNodes {
       change.put(next.powerTime(node.powerTime() == null ? null : change.now()).build());
       if (NodeLifecycle.hasAny(node, NodeFlag.POWERING_UP, NodeFlag.POWERING_DOWN)
           && change.holdingsOn(node.name()).isEmpty()) {
-        // If it is up after all, it will register.
+        // It keeps its address, so that it can be asked to register if it is up after all.
         NodePower.isOff(change, next.flags(next.flags() & ~NodeFlag.POWERING_UP.bit()).build());
+        change.put(change.node(node.name()).toBuilder().definition(node.definition()).build());
       }
     }
   }
@@ -74,8 +75,8 @@ public final class RestoredNodes {
     if (saving.isEmpty()) {
       return Set.of();
     }
-    Set<NodeName> alwaysOn =
-        saving.get().excluded(change.nodes().values(), Set.of(), Set.of(), true);
+    // Without nodes, SuspendExcStates matches none. Their present states come from the restore.
+    Set<NodeName> alwaysOn = saving.get().excluded(List.of(), Set.of(), Set.of(), true);
     List<NodeName> off =
         silent.stream()
             .filter(name -> UnknownWork.isUnheardSinceRestore(change.facts(), change.node(name)))
@@ -92,7 +93,7 @@ public final class RestoredNodes {
     for (Holding holding :
         off.stream().flatMap(name -> change.holdingsOn(name).stream()).toList()) {
       Job job = change.job(holding.jobId());
-      if (job.restored() && JobLifecycle.isRunning(job)) {
+      if (job.restored() && (JobLifecycle.isRunning(job) || JobLifecycle.isSuspended(job))) {
         // Not as a node failure, which would overwrite the true end in slurmdbd.
         Requeueing.lost(change, job);
       }

@@ -90,11 +90,13 @@ final class RestoredJobsTest {
     assertEquals(BackedUpRuns.IN_DOUBT, held.stateDescription());
   }
 
-  @Test
-  void aScriptThatWasRunningAndIsGoneHasEnded() {
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void aScriptThatWasRunningAndIsGoneHasEnded(boolean justTakenOver) {
     JobId id = cluster.accepted(Fixture.batch());
     cluster.schedule();
     cluster.register(N1, script(id));
+    cluster.show(state -> state.with(cluster.job(id).toBuilder().unseen(justTakenOver).build()));
     restore();
     cluster.pass(3600);
     cluster.register(N1);
@@ -322,6 +324,7 @@ final class RestoredJobsTest {
                 List.of(
                     Parameter.builder().name("SuspendProgram").value("/bin/true").build(),
                     Parameter.builder().name("ResumeProgram").value("/bin/true").build(),
+                    Parameter.builder().name("SuspendExcStates").value("NOT_RESPONDING").build(),
                     Parameter.builder().name("SuspendTime").value("120").build())));
     cluster.pass(1);
   }
