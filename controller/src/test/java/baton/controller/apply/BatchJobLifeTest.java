@@ -13,6 +13,7 @@ import baton.controller.command.BatchLaunchAnswered;
 import baton.controller.command.BatchScriptCompleted;
 import baton.controller.command.EffectAnswered;
 import baton.controller.command.EpilogCompleted;
+import baton.controller.command.JobChanges;
 import baton.controller.command.LaunchesSending;
 import baton.controller.command.RequeueJob;
 import baton.controller.command.SignalJob;
@@ -155,6 +156,18 @@ class BatchJobLifeTest {
             .jobId(id)
             .flags(JobFlag.REQUEUE_HOLD.bit() | JobFlag.LAUNCH_FAILED.bit())
             .build());
+  }
+
+  @Test
+  void startTimeNowDoesNotStartAJobInTheSecondOfItsRequeue() {
+    JobId id = running();
+    cluster.pass(10);
+    cluster.apply(RequeueJob.builder().time(cluster.now()).caller(Fixture.ROOT).jobId(id).build());
+    epilog(id);
+    cluster.update(id, JobChanges.builder().beginTime(cluster.now()));
+    assertEquals(0, cluster.schedule().starts().size());
+    cluster.pass(2);
+    assertEquals(1, cluster.schedule().starts().size());
   }
 
   @Test

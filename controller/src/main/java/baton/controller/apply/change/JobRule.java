@@ -59,6 +59,9 @@ public enum JobRule implements FormatRule {
   /** A launch is as young as the last command, and not as the plan that decided it. */
   LAUNCHES_ARE_YOUNGER_THAN_FENCES(Format.V5),
 
+  /** StartTime=now does not start a job in the second of its requeue; its launch failed. */
+  RESTARTS_OUTLAST_REVOCATIONS(Format.V5),
+
   /** A script that its node does not show is given up when the node is asked again later. */
   SCRIPTS_ARE_MISSED_TWICE(Format.V5),
 

@@ -52,7 +52,22 @@ public final class NextRun {
   /** Where none may: slurmd needs 2 s to forget an old revocation. */
   private static final long LEAST_AFTER_FENCE_SECONDS = 4;
 
+  private static final long REVOCATION_SECONDS = 2;
+
   private NextRun() {}
+
+  /**
+   * slurmd refuses a launch from the second in which it revoked the last run, and the job fails.
+   */
+  public static Instant earliestStart(Change change, Job job) {
+    if (job.restartCount() == 0
+        || JobLifecycle.isCompleting(job)
+        || !change.follows(JobRule.RESTARTS_OUTLAST_REVOCATIONS)) {
+      return change.now();
+    }
+    Instant safe = job.submitTime().plusSeconds(REVOCATION_SECONDS);
+    return safe.isAfter(change.now()) ? safe : change.now();
+  }
 
   /** Clears what the last run left, so that the job looks new. */
   static void makeNew(Change change, Job.Builder next) {

@@ -3,6 +3,7 @@ package baton.controller.apply.update;
 import baton.controller.apply.change.Change;
 import baton.controller.apply.change.JobRule;
 import baton.controller.apply.job.Dependents;
+import baton.controller.apply.job.NextRun;
 import baton.controller.apply.submission.SubmissionCheck;
 import baton.controller.command.JobChanges;
 import baton.controller.model.Job;
@@ -216,7 +217,8 @@ final class JobPlacement {
     if (!JobLifecycle.isPending(job)) {
       return SlurmError.ESLURM_JOB_NOT_PENDING;
     }
-    Instant begin = wanted.beginTime().isBefore(change.now()) ? change.now() : wanted.beginTime();
+    Instant earliest = NextRun.earliestStart(change, job);
+    Instant begin = wanted.beginTime().isBefore(earliest) ? earliest : wanted.beginTime();
     request.beginTime(begin);
     next.eligibleTime(begin).accrueTime(null);
     return null;
