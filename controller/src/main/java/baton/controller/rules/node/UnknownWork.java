@@ -38,7 +38,11 @@ public final class UnknownWork {
 
   /** Whether its last registration shows such a job. A new reason hides it until the next one. */
   public static boolean mayRunOn(ClusterFacts facts, Node node) {
-    return (isOn(node) || (NodeLifecycle.has(node, NodeFlag.DRAIN) && node.registrationOwed()))
+    boolean mayBeHidden =
+        NodeLifecycle.has(node, NodeFlag.DRAIN)
+            && node.registrationOwed()
+            && !NodeLifecycle.isDown(node);
+    return (isOn(node) || mayBeHidden)
         && node.registration().stream()
             .flatMap(last -> last.runningSteps().stream())
             .anyMatch(step -> step.jobId().value() <= facts.lastIdInDoubt());

@@ -26,6 +26,7 @@ import baton.controller.model.flag.NodeFlag;
 import baton.controller.rules.job.BackedUpRuns;
 import baton.controller.rules.job.JobLifecycle;
 import baton.controller.rules.node.NodeLifecycle;
+import baton.controller.rules.node.TemporaryDrain;
 import baton.controller.rules.node.UnknownWork;
 import baton.protocol.type.JobId;
 import baton.protocol.type.StepId;
@@ -171,6 +172,17 @@ final class RestoredJobsTest {
     cluster.show(state -> state.with(node().toBuilder().flags(flag.bit()).build()));
     restore();
     assertEquals(NodeFlag.POWERED_DOWN.bit(), node().flags());
+  }
+
+  @Test
+  void aLostNodeIsNotBusyOnceItIsSetDown() {
+    JobId id = cluster.accepted(Fixture.batch());
+    cluster.schedule();
+    cluster.register(N1, script(id));
+    restore();
+    drain(TemporaryDrain.RESTORE.reason());
+    cluster.setNode(N1, NodeState.DOWN.value());
+    assertFalse(UnknownWork.isBusy(cluster.state(), N1));
   }
 
   @Test
