@@ -27,6 +27,7 @@ import baton.controller.model.RunningStep;
 import baton.controller.model.Step;
 import baton.controller.model.StepRequest;
 import baton.controller.model.StepShare;
+import baton.controller.model.flag.PrologFlag;
 import baton.controller.model.flag.StepFlag;
 import baton.controller.model.machine.ConfSource;
 import baton.controller.model.machine.MachineSettings;
@@ -45,6 +46,8 @@ import baton.protocol.type.Release;
 import baton.protocol.type.Uid;
 import java.util.List;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class StepLifeTest {
   private static final int SHOW_DETAIL = 0x2;
@@ -290,24 +293,40 @@ class StepLifeTest {
 
   @Test
   void withAgentsSuchARebootRequeuesTheJob() {
-    MachineSettings settings = MachineSettings.builder().source(ConfSource.GROUP).build();
-    cluster.show(state -> state.toBuilder().machines(Machines.NONE.with(settings)).build());
+    useAgents();
     rebootN2DuringAStep();
     assertEquals(JobState.PENDING, cluster.job(job).state());
   }
 
+  @ParameterizedTest
+  @CsvSource({"false, RUNNING", "true, PENDING"})
+  void aRebootBetweenStepsHarmsOnlyAJobThatHadAPrologThere(boolean prolog, JobState expected) {
+    useAgents();
+    cluster.configure(
+        config -> config.returnToService(2).prologFlags(prolog ? PrologFlag.ALLOC.bit() : 0));
+    bootN2();
+    cluster.pass(5);
+    bootN2();
+    assertEquals(expected, cluster.job(job).state());
+  }
+
+  private void useAgents() {
+    MachineSettings settings = MachineSettings.builder().source(ConfSource.GROUP).build();
+    cluster.show(state -> state.toBuilder().machines(Machines.NONE.with(settings)).build());
+  }
+
+  private void bootN2() {
+    cluster.register(
+        NodeName.of("n2"), told -> told.bootTime(cluster.now()).slurmdStartTime(cluster.now()));
+  }
+
   private void rebootN2DuringAStep() {
     cluster.configure(config -> config.returnToService(2));
-    Runnable boot =
-        () ->
-            cluster.register(
-                NodeName.of("n2"),
-                told -> told.bootTime(cluster.now()).slurmdStartTime(cluster.now()));
-    boot.run();
+    bootN2();
     Step step = created(asks(2, 8));
     cluster.pass(5);
     ended(step, 0, 0, 0);
-    boot.run();
+    bootN2();
   }
 
   @Test

@@ -19,9 +19,7 @@ import baton.controller.model.Node;
 import baton.controller.model.NodeName;
 import baton.controller.model.NodeRegistration;
 import baton.controller.model.RunningStep;
-import baton.controller.model.machine.ConfSource;
 import baton.controller.model.resource.Counts;
-import baton.controller.rules.job.HetGroups;
 import baton.controller.rules.job.JobLifecycle;
 import baton.controller.rules.job.LaunchLifecycle;
 import baton.controller.rules.job.UnseenScript;
@@ -121,47 +119,13 @@ final class ReportedWork {
   private static void compareSteps(
       Change change, Node node, NodeRegistration said, Set<JobId> alive) {
     Instant known = seen(change, said).minusSeconds(graceSeconds(change.config()));
-    boolean rebooted = change.follows(NodeRule.REBOOTS_END_STEPS) && hasRebooted(node, said);
+    boolean rebooted =
+        change.follows(NodeRule.REBOOTS_END_STEPS) && UnannouncedReboot.isShownBy(node, said);
     if (rebooted) {
-      failJobsThatLostTasks(change, said, alive);
+      UnannouncedReboot.failJobs(change, said, alive);
     }
     Optional<Instant> boot = rebooted ? Optional.of(said.bootTime()) : Optional.empty();
     Steps.notSeen(change, node.name(), said.runningSteps(), known, boot);
-  }
-
-  /** The boot time is computed from the uptime, so it also moves with the controller's clock. */
-  private static boolean hasRebooted(Node before, NodeRegistration said) {
-    return before.registration().stream()
-        .anyMatch(
-            last ->
-                isAfter(said.bootTime(), last.bootTime())
-                    && isAfter(said.slurmdStartTime(), last.slurmdStartTime()));
-  }
-
-  /**
-   * Agents set ReturnToService=2, under which a reboot is no node failure. A job whose script runs
-   * on another node would fail instead of being requeued.
-   */
-  private static void failJobsThatLostTasks(
-      Change change, NodeRegistration said, Set<JobId> alive) {
-    if (change.state().machines().settings().source() != ConfSource.GROUP) {
-      return;
-    }
-    change.each(
-        "checking a node's report of job",
-        List.copyOf(change.holdingsOn(said.node())),
-        Holding::jobId,
-        holding -> {
-          Job job = change.job(holding.jobId());
-          if ((JobLifecycle.isRunning(job) || JobLifecycle.isSuspended(job))
-              && HetGroups.withOthers(change.state(), job).stream()
-                  .anyMatch(NodeFailure::mayRequeue)
-              && !alive.contains(job.id())
-              && change.stepsOf(job.id()).stream()
-                  .anyMatch(step -> Steps.predatesBoot(step, said.node(), said.bootTime()))) {
-            NodeFailure.take(change, job.id(), said.node());
-          }
-        });
   }
 
   /**
@@ -233,7 +197,7 @@ final class ReportedWork {
         || isAfter(said.bootTime(), job.launchAnswerTime());
   }
 
-  private static boolean isAfter(Instant time, Instant other) {
+  static boolean isAfter(Instant time, Instant other) {
     return time != null && other != null && time.isAfter(other);
   }
 
