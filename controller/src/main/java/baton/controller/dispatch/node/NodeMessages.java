@@ -8,6 +8,7 @@ import baton.controller.model.Effect;
 import baton.controller.model.EffectKind;
 import baton.controller.model.Job;
 import baton.controller.model.JobRequest;
+import baton.controller.model.JobState;
 import baton.controller.model.NodeAllocation;
 import baton.controller.model.NodeName;
 import baton.controller.model.flag.KillFlag;
@@ -184,7 +185,7 @@ final class NodeMessages {
             .exitCode(job.exitCode())
             .hetJobId(HetGroups.leaderOf(job))
             .stepId(Credentials.step(job.id(), NoVal.NO_VAL))
-            .jobState(job.state().value() | job.stateFlags())
+            .jobState(stateOfRun(job).value() | job.stateFlags())
             .userId(request.userId())
             .groupId(request.groupId())
             .nodes(Credentials.hosts(job))
@@ -195,6 +196,20 @@ final class NodeMessages {
             .workDirectory(request.workDir())
             .build();
     return new Message(type(kind), body);
+  }
+
+  /** slurmd takes the cause that it writes into the job's output from this state. */
+  private static JobState stateOfRun(Job job) {
+    if (job.state() != JobState.PENDING || job.failedNode() == null) {
+      return job.state();
+    }
+    // A job that survived the failure with --no-kill no longer has that node.
+    boolean endedByNode =
+        HetGroups.isComponent(job)
+            || job.allocation().stream()
+                .flatMap(allocation -> allocation.nodes().stream())
+                .anyMatch(share -> share.node().equals(job.failedNode()));
+    return endedByNode ? JobState.NODE_FAIL : JobState.PENDING;
   }
 
   /**

@@ -6,6 +6,8 @@ import baton.controller.apply.Fixture;
 import baton.controller.model.Effect;
 import baton.controller.model.EffectKind;
 import baton.controller.model.Job;
+import baton.controller.model.JobState;
+import baton.controller.model.NodeName;
 import baton.protocol.message.Identity;
 import baton.protocol.message.KillJob;
 import baton.protocol.type.JobId;
@@ -42,16 +44,28 @@ class EpilogFactsTest {
 
   @Test
   void aComponentNamesItsHeterogeneousJob() {
-    KillJob told =
-        (KillJob)
-            NodeMessages.kill(
-                    cluster.state(),
-                    effect,
-                    job,
-                    Identity.DEFAULT,
-                    Release.NEWEST,
-                    EffectKind.TERMINATE_JOB)
-                .body();
-    assertEquals(LEADER, told.hetJobId());
+    assertEquals(LEADER, termination(job).hetJobId());
+  }
+
+  @Test
+  void aRequeuedJobNamesTheNodeFailureThatEndedItsRun() {
+    Job.Builder requeued = cluster.job(job.id()).toBuilder().state(JobState.PENDING).stateFlags(0);
+    assertEquals(JobState.PENDING.value(), termination(requeued.build()).jobState());
+    requeued.failedNode(NodeName.of("lost-earlier"));
+    assertEquals(JobState.PENDING.value(), termination(requeued.build()).jobState());
+    requeued.failedNode(job.batchHost());
+    assertEquals(JobState.NODE_FAIL.value(), termination(requeued.build()).jobState());
+  }
+
+  private KillJob termination(Job ended) {
+    return (KillJob)
+        NodeMessages.kill(
+                cluster.state(),
+                effect,
+                ended,
+                Identity.DEFAULT,
+                Release.NEWEST,
+                EffectKind.TERMINATE_JOB)
+            .body();
   }
 }
