@@ -172,6 +172,9 @@ public enum JobRule implements FormatRule {
   /** StdErr and StdIn, like StdOut, can change only while a job is pending. */
   STARTED_JOBS_KEEP_THEIR_FILES(Format.V5),
 
+  /** A started job's Prefer, wckey and file names cannot be cleared, even if they are unset. */
+  EMPTY_TEXTS_ARE_CHANGES(Format.V5),
+
   /**
    * An update can change CpusPerTres, MemPerTres, TresBind, TresFreq, Network, MCSLabel, the tasks
    * per socket and the accrue time. The job's CPU count follows its CPUs per GPU.

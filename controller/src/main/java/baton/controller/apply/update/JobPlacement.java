@@ -67,12 +67,19 @@ final class JobPlacement {
   private static boolean changesTexts(Change change, Job job, JobChanges wanted) {
     JobRequest request = job.request();
     boolean otherFiles =
-        JobSettings.isChanged(wanted.standardError(), request.standardError())
-            || JobSettings.isChanged(wanted.standardInput(), request.standardInput());
+        isChanged(change, wanted.standardError(), request.standardError())
+            || isChanged(change, wanted.standardInput(), request.standardInput());
     return (otherFiles && change.follows(JobRule.STARTED_JOBS_KEEP_THEIR_FILES))
-        || JobSettings.isChanged(wanted.workDir(), request.workDir())
-        || JobSettings.isChanged(wanted.standardOutput(), request.standardOutput())
-        || JobSettings.isChanged(wanted.wckey(), request.wckey());
+        || isChanged(change, wanted.workDir(), request.workDir())
+        || isChanged(change, wanted.standardOutput(), request.standardOutput())
+        || isChanged(change, wanted.wckey(), request.wckey());
+  }
+
+  /** Clearing an unset text counts as a change, so it is refused for a started job. */
+  private static boolean isChanged(Change change, String wanted, String before) {
+    return change.follows(JobRule.EMPTY_TEXTS_ARE_CHANGES)
+        ? wanted != null && !wanted.equals(before)
+        : JobSettings.isChanged(wanted, before);
   }
 
   static SlurmError allowed(Job job, boolean permitted) {
@@ -171,7 +178,7 @@ final class JobPlacement {
 
   private static SlurmError preference(
       Change change, Job job, JobChanges wanted, JobRequest.Builder request) {
-    if (!JobSettings.isChanged(wanted.prefer(), job.request().prefer())) {
+    if (!isChanged(change, wanted.prefer(), job.request().prefer())) {
       return null;
     }
     if (!JobLifecycle.isPending(job)) {

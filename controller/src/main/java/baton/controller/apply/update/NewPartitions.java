@@ -113,11 +113,16 @@ final class NewPartitions {
     if (partition == null) {
       return null;
     }
-    PartitionAdmission.Denial denial =
-        new PartitionAdmission(change.state())
-            .denial(
-                PartitionAdmission.Candidate.of(change.state(), job),
-                JobsPartition.of(change.state(), job, partition));
+    PartitionAdmission admission = new PartitionAdmission(change.state());
+    PartitionAdmission.Candidate candidate = PartitionAdmission.Candidate.of(change.state(), job);
+    Partition effective = JobsPartition.of(change.state(), job, partition);
+    // EnforcePartLimits checks the access lists after size and time, before the partition's state.
+    if (change.config().enforcePartLimits() != 0
+        && admission.limits(candidate, effective) == null
+        && admission.refusalByLists(candidate, effective) != null) {
+      return SlurmError.ESLURM_REQUESTED_PART_CONFIG_UNAVAILABLE;
+    }
+    PartitionAdmission.Denial denial = admission.denial(candidate, effective);
     boolean barred =
         denial != null
             && switch (denial.reason()) {

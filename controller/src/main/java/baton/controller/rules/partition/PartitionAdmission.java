@@ -163,7 +163,7 @@ public final class PartitionAdmission {
   }
 
   /** Groups, accounts and QOS. Their order at a submission is not that for a pending job. */
-  private SlurmError refusalByLists(Candidate job, Partition partition) {
+  public SlurmError refusalByLists(Candidate job, Partition partition) {
     Denial denial = accountAndQos(job, partition);
     SlurmError error = denial == null ? null : denial.error();
     boolean qosFirst =

@@ -63,6 +63,38 @@ final class StandingUpdateTest {
   }
 
   @Test
+  void enforcedAccessListsMakeAnUpdateReportAnError() {
+    JobId job = cluster.accepted(Fixture.batch().qos("high"));
+    cluster.configure(
+        config ->
+            config
+                .enforcePartLimits(0)
+                .partitions(
+                    config.build().partitions().stream()
+                        .map(one -> one.toBuilder().denyQos("high").build())
+                        .toList()));
+    assertEquals(Reply.ACCEPTED, cluster.update(job, JobChanges.builder().comment("x")));
+    cluster.configure(config -> config.enforcePartLimits(1));
+    assertEquals(
+        new Reply.Accepted(SlurmError.ESLURM_REQUESTED_PART_CONFIG_UNAVAILABLE),
+        cluster.update(job, JobChanges.builder().comment("y")));
+    assertEquals("y", cluster.job(job).request().comment());
+  }
+
+  @Test
+  void unsetTextsCanBeClearedOnlyBeforeTheStart() {
+    JobId running = cluster.accepted(Fixture.batch());
+    cluster.schedule();
+    JobId pending = cluster.accepted(Fixture.batch());
+    for (JobChanges.Builder cleared :
+        List.of(JobChanges.builder().prefer(""), JobChanges.builder().standardError(""))) {
+      assertEquals(
+          Reply.rejected(SlurmError.ESLURM_JOB_NOT_PENDING), cluster.update(running, cleared));
+      assertEquals(Reply.ACCEPTED, cluster.update(pending, cleared));
+    }
+  }
+
+  @Test
   void aDefaultWckeyStays() {
     JobId job = cluster.accepted(Fixture.batch());
     assertEquals(Reply.ACCEPTED, cluster.update(job, JobChanges.builder().partitions("other")));
