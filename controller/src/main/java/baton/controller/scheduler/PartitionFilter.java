@@ -57,6 +57,23 @@ final class PartitionFilter {
     return denial == null ? null : denial.reason();
   }
 
+  /**
+   * Whether the job shows its partitions' reason instead of this one. slurmctld checks a
+   * partition's state, nodes, time and memory before accounting limits and licenses.
+   */
+  boolean hides(Job job, JobReason limit) {
+    if (limit.limit() == null && limit != JobReason.LICENSES) {
+      return false;
+    }
+    for (PartitionName name : job.request().partitions()) {
+      JobReason denied = of(job, JobQueue.partition(snapshot, job, name));
+      if (!GONE_WITH_THE_NEXT.contains(denied) && denied != JobReason.MAX_MEMORY_PER_LIMIT) {
+        return false;
+      }
+    }
+    return true;
+  }
+
   /** With --time-min, a job is shortened to MaxTime unless another partition can run it whole. */
   private PartitionAdmission.Candidate candidate(Job job, Partition partition) {
     PartitionAdmission.Candidate whole = PartitionAdmission.Candidate.of(snapshot, job);

@@ -356,6 +356,10 @@ final class SchedulingCycle implements Plan.Sequel {
         return;
       }
       JobReason limit = limits.refusal(entry);
+      if (limit != null && partitionFilter.hides(job, limit)) {
+        waitingFor(job);
+        return;
+      }
       if (limit != null) {
         pendingReport.put(job, limit, null);
         return;
@@ -387,7 +391,9 @@ final class SchedulingCycle implements Plan.Sequel {
       return false;
     }
     boolean down = NodeSelector.misses(pool, entry.asked(), partition);
-    if (!apart && !down && job.request().minNodes() > blocked.nodesLeft(partition)) {
+    boolean tooFewNodes =
+        !apart && !down && job.request().minNodes() > blocked.nodesLeft(partition);
+    if (tooFewNodes) {
       known = waitingFor(job);
       known.refused(entry, JobReason.RESOURCES, NODES_NOT_LEFT);
     } else if (!apart && blocked.overlaps(partition)) {
@@ -418,6 +424,9 @@ final class SchedulingCycle implements Plan.Sequel {
     boolean looksAgain = entry.prefers() && preferringHoldsNobodyUp;
     if (known.reason() == JobReason.RESOURCES && !looksAgain) {
       blocked.block(job.request(), partition);
+      if (tooFewNodes) {
+        blocked.block(partition); // slurmctld makes no exception for --nodelist here
+      }
       inFront.add(job.id());
     }
     return false;

@@ -93,6 +93,18 @@ final class SchedulingTest {
   }
 
   @Test
+  void aJobThatFindsTooFewNodesBlocksItsPartitionDespiteItsNodeList() {
+    cluster.accepted(sized(12, 3, 60));
+    cluster.schedule();
+    cluster.accepted(sized(2, 2, 10).requiredNodes("n[1-2]"));
+    JobId named = cluster.accepted(sized(2, 2, 10).requiredNodes("n[2-3]"));
+    JobId behind = cluster.accepted(sized(1, 1, 10));
+    cluster.schedule();
+    assertEquals(JobReason.RESOURCES, cluster.job(named).reason());
+    assertEquals(JobReason.PRIORITY, cluster.job(behind).reason());
+  }
+
+  @Test
   void aNodeThatIsDrainedMakesItsJobsWait() {
     cluster.setNode(NodeName.of("n2"), NodeFlag.DRAIN.bit());
     JobId there = cluster.accepted(sized(1, 1, 10).requiredNodes("n2"));

@@ -7,6 +7,7 @@ import baton.controller.apply.Fixture;
 import baton.controller.model.Association;
 import baton.controller.model.JobReason;
 import baton.controller.model.JobRequest;
+import baton.controller.model.Partition;
 import baton.controller.model.Qos;
 import baton.controller.model.accounting.TresAmounts;
 import baton.protocol.type.JobId;
@@ -14,6 +15,7 @@ import java.util.List;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.DynamicTest;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestFactory;
 
 /** Each limit, wherever it can be set, holds back what goes beyond it, and nothing before. */
@@ -180,6 +182,19 @@ class EachLimitTest {
   @TestFactory
   Stream<DynamicTest> ofThePartitionsQos() {
     return QOS.stream().map(row -> test(row, new LimitedCluster().partitionQos(row.limit())));
+  }
+
+  @Test
+  void aPartitionThatIsDownHidesALimit() {
+    Fixture cluster = new LimitedCluster().qos(one -> one.groupTres(CPUS)).cluster;
+    JobId large = cluster.accepted(job().minCpus(3));
+    cluster.schedule();
+    assertEquals(JobReason.QOS_GRP_CPU, cluster.job(large).reason());
+
+    Partition down = cluster.state().config().partitions().get(0).toBuilder().stateUp(1).build();
+    cluster.configure(config -> config.partitions(List.of(down)));
+    cluster.schedule();
+    assertEquals(JobReason.PARTITION_DOWN, cluster.job(large).reason());
   }
 
   private static DynamicTest test(String name, OfAssociation row, LimitedCluster cluster) {
