@@ -147,6 +147,22 @@ final class FeatureSelectionTest {
   }
 
   @Test
+  void batchFeaturesMustMatchThePreferenceToo() {
+    JobRequest.Builder asked = sized(1, 1).features("fast|slow").batchFeatures("fast");
+    assertEquals(
+        Reply.rejected(SlurmError.ESLURM_BATCH_CONSTRAINT),
+        cluster.submit(asked.prefer("slow").build()));
+    cluster.accepted(asked.prefer("fast"));
+    JobId id = cluster.accepted(asked.features(null));
+    assertEquals(
+        Reply.rejected(SlurmError.ESLURM_INVALID_FEATURE),
+        cluster.update(id, JobChanges.builder().features("slow")));
+    assertEquals(
+        Reply.rejected(SlurmError.ESLURM_INVALID_PREFER),
+        cluster.update(id, JobChanges.builder().prefer("slow")));
+  }
+
+  @Test
   void alternativesAreTakenWhereThereIsRoom() {
     cluster.accepted(sized(1, 4).requiredNodes("n1"));
     cluster.accepted(sized(1, 4).requiredNodes("n2"));

@@ -95,6 +95,12 @@ public enum JobRule implements FormatRule {
    */
   CHECKS_KEEP_SLURMS_ORDER(Format.V5),
 
+  /** EnforcePartLimits checks default memory after the request, and not in a down partition. */
+  DEFAULT_MEMORY_IS_ENFORCED_LAST(Format.V5),
+
+  /** {@code --batch} must agree with {@code --prefer} too, and with an update of either list. */
+  BATCH_FEATURES_MATCH_EACH_LIST(Format.V5),
+
   /** A refusal does not name what small nodes lack if a large one fails for another reason. */
   SIZE_IS_BLAMED_ONLY_IF_NO_NODE_HAS_IT(Format.V5),
 

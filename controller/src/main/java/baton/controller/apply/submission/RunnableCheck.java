@@ -13,6 +13,8 @@ import baton.controller.model.PartitionName;
 import baton.controller.model.Reservation;
 import baton.controller.model.accounting.QosId;
 import baton.controller.model.collection.LargeSets;
+import baton.controller.model.flag.PartitionStateFlag;
+import baton.controller.model.flag.RequestFlag;
 import baton.controller.model.flag.ReservationFlag;
 import baton.controller.rules.EmulatedRelease;
 import baton.controller.rules.accounting.JobQos;
@@ -265,7 +267,7 @@ final class RunnableCheck {
    * all of them must have so much for a job, or any.
    */
   static boolean mayHaveMemory(Change change, JobRequest request) {
-    if (change.config().enforcePartLimits() == 0) {
+    if (change.config().enforcePartLimits() == 0 || checksMemoryLast(change, request)) {
       return true;
     }
     if (!change.follows(JobRule.PARTITIONS_ADMIT_ALIKE)) {
@@ -273,6 +275,27 @@ final class RunnableCheck {
     }
     PartitionAdmission admission = new PartitionAdmission(change.state());
     return inEnough(change, request, name -> admission.hasMemory(request, change.partition(name)));
+  }
+
+  /** The same for default memory, which slurmctld checks only when it tries a partition. */
+  static boolean mayHaveDefaultMemory(Change change, JobRequest request) {
+    if (change.config().enforcePartLimits() == 0 || !checksMemoryLast(change, request)) {
+      return true;
+    }
+    PartitionAdmission admission = new PartitionAdmission(change.state());
+    return inEnough(
+        change,
+        request,
+        name -> {
+          Partition partition = change.partition(name);
+          return partition.stateUp() == PartitionStateFlag.SUBMIT.bit()
+              || admission.hasMemory(request, partition);
+        });
+  }
+
+  private static boolean checksMemoryLast(Change change, JobRequest request) {
+    return !RequestFlag.MEMORY_GIVEN.isIn(request.bitFlags())
+        && change.follows(JobRule.DEFAULT_MEMORY_IS_ENFORCED_LAST);
   }
 
   /**

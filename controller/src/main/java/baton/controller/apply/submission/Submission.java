@@ -86,10 +86,9 @@ public final class Submission {
       PartitionChoice.Choice choice,
       JobAssociation standing) {
     CountedFor whose = new CountedFor(standing.association(), standing.qos());
-    boolean hasTasks =
-        (change.follows(JobRule.DERIVED_TASKS_ARE_NOT_GIVEN) ? command.request() : asked)
-                .taskCount()
-            != NoVal.NO_VAL;
+    JobRequest given =
+        change.follows(JobRule.DERIVED_TASKS_ARE_NOT_GIVEN) ? command.request() : asked;
+    boolean hasTasks = given.taskCount() != NoVal.NO_VAL;
     JobRequest open =
         Defaults.completed(change, caller, standing.request(), choice.names(), hasTasks);
     if (RequestedNodeCounts.exceedTasks(change, open, standing.qos())) {
@@ -136,7 +135,8 @@ public final class Submission {
         full.timeLimitMinutes() != open.timeLimitMinutes() || request.timeLimitMinutes() != minutes;
     boolean isDerived =
         asked.timeLimitMinutes() == NoVal.NO_VAL && full.timeLimitMinutes() != NoVal.NO_VAL;
-    if (isDerived && !RunnableCheck.mayHaveTime(change, request, whose)) {
+    if ((isDerived && !RunnableCheck.mayHaveTime(change, request, whose))
+        || !RunnableCheck.mayHaveDefaultMemory(change, full)) {
       return refuse.apply(SlurmError.ESLURM_REQUESTED_PART_CONFIG_UNAVAILABLE);
     }
     Reply reply = JobCreation.accept(change, request, follows, dependency, standing);

@@ -286,11 +286,27 @@ public final class SubmissionCheck {
     boolean placed =
         change.follows(JobRule.SCRIPTS_RUN_BY_FEATURES)
             && request.batchFeatures() != null
-            && BatchFeatures.areValid(request, features(change));
+            && hasValidBatchFeatures(change, request);
     if (request.batchFeatures() != null && !placed) {
       return SlurmError.ESLURM_BATCH_CONSTRAINT;
     }
     return ReservationAccess.refusal(change.state(), request);
+  }
+
+  private static boolean hasValidBatchFeatures(Change change, JobRequest request) {
+    if (request.prefer() == null || !change.follows(JobRule.BATCH_FEATURES_MATCH_EACH_LIST)) {
+      return BatchFeatures.areValid(request, request.features(), features(change));
+    }
+    return !omitsBatchFeatures(change, request, request.features())
+        && !omitsBatchFeatures(change, request, request.prefer());
+  }
+
+  /** True if a constraint or preference is given, and lacks what {@code --batch} names. */
+  public static boolean omitsBatchFeatures(Change change, JobRequest request, String list) {
+    return list != null
+        && request.batchFeatures() != null
+        && change.follows(JobRule.BATCH_FEATURES_MATCH_EACH_LIST)
+        && !BatchFeatures.areValid(request, list, features(change));
   }
 
   private static boolean checksFeaturesFirst(Change change) {

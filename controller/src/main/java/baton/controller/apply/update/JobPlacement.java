@@ -173,7 +173,10 @@ final class JobPlacement {
     }
     request.features(features);
     Release release = EmulatedRelease.of(change.config());
-    return Constraints.refusal(features, SubmissionCheck.features(change), release);
+    SlurmError refusal = Constraints.refusal(features, SubmissionCheck.features(change), release);
+    return refusal == null && SubmissionCheck.omitsBatchFeatures(change, job.request(), features)
+        ? SlurmError.ESLURM_INVALID_FEATURE
+        : refusal;
   }
 
   private static SlurmError preference(
@@ -189,7 +192,9 @@ final class JobPlacement {
     Set<String> known =
         SubmissionCheck.ignoresPreference(change) ? null : SubmissionCheck.features(change);
     SlurmError refusal = Constraints.refusal(prefer, known, EmulatedRelease.of(change.config()));
-    return refusal == null ? null : SlurmError.ESLURM_INVALID_PREFER;
+    return refusal == null && !SubmissionCheck.omitsBatchFeatures(change, job.request(), prefer)
+        ? null
+        : SlurmError.ESLURM_INVALID_PREFER;
   }
 
   private static SlurmError dependency(

@@ -15,12 +15,13 @@ public final class BatchFeatures {
   private BatchFeatures() {}
 
   /**
-   * True if they go with the job's constraint.
+   * True if they go with a list of the job's features.
    *
+   * @param list its constraint or its preference
    * @param known the features that some node has
    */
-  public static boolean areValid(JobRequest request, Set<String> known) {
-    Set<String> named = Constraints.of(request.features()).names();
+  public static boolean areValid(JobRequest request, String list, Set<String> known) {
+    Set<String> named = Constraints.of(list).names();
     boolean either = request.batchFeatures().indexOf('|') >= 0;
     boolean some = false;
     for (String feature : request.batchFeatures().split("[&|]", -1)) {

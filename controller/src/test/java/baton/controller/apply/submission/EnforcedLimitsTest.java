@@ -56,6 +56,14 @@ final class EnforcedLimitsTest {
   }
 
   @Test
+  void defaultMemoryIsCheckedAfterTheRequest() {
+    partitions(ANY);
+    JobRequest.Builder open = Fixture.batch().memoryMiB(NoVal.NO_VAL64);
+    assertEquals(SlurmError.ESLURM_REQUESTED_PART_CONFIG_UNAVAILABLE, refusal(open, "small"));
+    assertEquals(SlurmError.ESLURM_BATCH_CONSTRAINT, refusal(open.batchFeatures("ssd"), "small"));
+  }
+
+  @Test
   void oneOfItsPartitionsMustTakeAJobOrAllOfThem() {
     partitions(ANY);
     assertNull(refusal(Fixture.batch().timeLimitMinutes(11), "short", "main"));
