@@ -197,6 +197,16 @@ second_node_reboots() {
   until_true 60 on n5 pgrep -f 'sleep 555$' && reboot_and_come_back n5 && until_true 180 has_run
 }
 
+# After a power cut, slurmd does not know that it has run the job's prolog.
+second_node_reboots_between_steps() {
+  local id
+  has_run() { on n4 squeue -h -t all -j "$id" -O State:,RestartCnt: | grep -x COMPLETED0; }
+  printf '%s\n' PrologFlags=Alloc Prolog=/bin/true | cat "$work/lines" - >"$work/with-prolog"
+  on n4 "$baton" agent set --conf-lines "$work/with-prolog" && until_true 60 on n4 sh -c 'scontrol show config | grep "= Alloc"' && sleep 10 &&
+    id=$(on n4 sbatch --parsable -w n4,n5 -o /dev/null --wrap "until [ -e $work/rebooted ]; do sleep 1; done; srun true") && sleep 10 &&
+    reboot_and_come_back n5 && touch "$work/rebooted" && until_true 90 has_run && on n4 "$baton" agent set --conf-lines "$work/lines"
+}
+
 life() {
   local host all='n1 n2 n3 n4 n5' others='n1 n2 n3 n4'
   write_witness
@@ -208,6 +218,7 @@ life() {
   check "  and is late after a reboot" across "$all" n5 late_driver
   check "  and the GPUs are removed" across "$others" '' gpus_removed
   check "a job's second node reboots" second_node_reboots
+  check "  and between two steps" second_node_reboots_between_steps
   check "a node is renamed" across "$others" '' renamed
   check "  and replaced" across "$others" '' replaced
   check "a controller is reinstalled" across "$all" n3 reinstalled_controller

@@ -299,15 +299,17 @@ class StepLifeTest {
   }
 
   @ParameterizedTest
-  @CsvSource({"false, RUNNING", "true, PENDING"})
-  void aRebootBetweenStepsHarmsOnlyAJobThatHadAPrologThere(boolean prolog, JobState expected) {
+  @CsvSource({"ALLOC, RUNNING, LAUNCH_PROLOG", "CONTAIN, PENDING, TERMINATE_JOB"})
+  void aRebootBetweenStepsRepeatsThePrologOrRequeues(
+      PrologFlag flag, JobState state, EffectKind order) {
     useAgents();
     cluster.configure(
-        config -> config.returnToService(2).prologFlags(prolog ? PrologFlag.ALLOC.bit() : 0));
+        config -> config.returnToService(2).prologFlags(PrologFlag.ALLOC.bit() | flag.bit()));
     bootN2();
     cluster.pass(5);
     bootN2();
-    assertEquals(expected, cluster.job(job).state());
+    assertEquals(state, cluster.job(job).state());
+    assertTrue(owed(order).nodes().contains(NodeName.of("n2")));
   }
 
   private void useAgents() {

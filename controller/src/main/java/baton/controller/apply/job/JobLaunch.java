@@ -93,6 +93,14 @@ public final class JobLaunch {
   }
 
   /**
+   * Repeats it on one node, with a new credential. A slurmd that knows the job runs no second one.
+   */
+  public static void repeatProlog(Change change, Job job, NodeName node) {
+    change.put(job.toBuilder().launchTime(launchTime(change)));
+    change.owe(owed(job, EffectKind.LAUNCH_PROLOG, List.of(node)));
+  }
+
+  /**
    * Nor may the client of an allocation have been told that it has it, and it would wait for ever.
    * One that was told listens there no more.
    */

@@ -122,7 +122,7 @@ final class ReportedWork {
     boolean rebooted =
         change.follows(NodeRule.REBOOTS_END_STEPS) && UnannouncedReboot.isShownBy(node, said);
     if (rebooted) {
-      UnannouncedReboot.failJobs(change, said, alive);
+      UnannouncedReboot.recoverJobs(change, said, alive);
     }
     Optional<Instant> boot = rebooted ? Optional.of(said.bootTime()) : Optional.empty();
     Steps.notSeen(change, node.name(), said.runningSteps(), known, boot);

@@ -1,10 +1,12 @@
 package baton.controller.apply.node;
 
 import baton.controller.apply.change.Change;
+import baton.controller.apply.job.JobLaunch;
 import baton.controller.apply.step.Steps;
 import baton.controller.model.EffectKind;
 import baton.controller.model.Holding;
 import baton.controller.model.Job;
+import baton.controller.model.LaunchState;
 import baton.controller.model.Node;
 import baton.controller.model.NodeRegistration;
 import baton.controller.model.flag.PrologFlag;
@@ -31,8 +33,8 @@ final class UnannouncedReboot {
                     && ReportedWork.isAfter(said.slurmdStartTime(), last.slurmdStartTime()));
   }
 
-  /** Where agents write slurm.conf, the jobs that the reboot has harmed lose the node. */
-  static void failJobs(Change change, NodeRegistration said, Set<JobId> alive) {
+  /** Where agents write slurm.conf, requeues or repairs the jobs that the reboot has harmed. */
+  static void recoverJobs(Change change, NodeRegistration said, Set<JobId> alive) {
     if (change.state().machines().settings().source() != ConfSource.GROUP) {
       return;
     }
@@ -43,26 +45,34 @@ final class UnannouncedReboot {
         holding -> {
           Job job = change.job(holding.jobId());
           if ((JobLifecycle.isRunning(job) || JobLifecycle.isSuspended(job))
-              && !alive.contains(job.id())
-              && (lostTasks(change, job, said) || lostProlog(change, job, said))) {
-            NodeFailure.take(change, job.id(), said.node());
+              && !alive.contains(job.id())) {
+            recover(change, job, said);
           }
         });
   }
 
-  /** A job that cannot be requeued is better off with a failed step. */
-  private static boolean lostTasks(Change change, Job job, NodeRegistration said) {
-    return HetGroups.withOthers(change.state(), job).stream().anyMatch(NodeFailure::mayRequeue)
-        && change.stepsOf(job.id()).stream()
+  /** A job that cannot be requeued is better off with a failed step than with a failed node. */
+  private static void recover(Change change, Job job, NodeRegistration said) {
+    boolean lostTasks =
+        change.stepsOf(job.id()).stream()
             .anyMatch(step -> Steps.predatesBoot(step, said.node(), said.bootTime()));
+    boolean lostProlog = lostProlog(change, job, said);
+    boolean lostContainer = lostProlog && PrologFlag.CONTAIN.isIn(change.config().prologFlags());
+    boolean lostScript = HetGroups.hasScript(job) && said.node().equals(job.batchHost());
+    if ((lostTasks || lostContainer)
+        && HetGroups.withOthers(change.state(), job).stream().anyMatch(NodeFailure::mayRequeue)) {
+      NodeFailure.take(change, job.id(), said.node());
+    } else if (lostProlog && !lostScript && job.launchState() != LaunchState.SENDING) {
+      JobLaunch.repeatProlog(change, job, said.node());
+    }
   }
 
-  /** With PrologFlags=Alloc, the job's next step would wait for a prolog, and drain the node. */
+  /** If slurmd has not saved the job, its next step would wait for a prolog and drain the node. */
   private static boolean lostProlog(Change change, Job job, NodeRegistration said) {
     return PrologFlag.ALLOC.isIn(change.config().prologFlags())
         && !JobLifecycle.isConfiguring(job)
         && !job.restored()
-        && ReportedWork.isAfter(said.bootTime(), job.launchTime())
+        && ReportedWork.isAfter(said.bootTime(), job.startTime())
         && change.effectsOf(job.id()).stream()
             .noneMatch(
                 effect ->
