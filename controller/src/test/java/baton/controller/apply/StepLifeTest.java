@@ -19,6 +19,7 @@ import baton.controller.command.TimePassed;
 import baton.controller.model.ClusterConfig;
 import baton.controller.model.Effect;
 import baton.controller.model.EffectKind;
+import baton.controller.model.Job;
 import baton.controller.model.JobState;
 import baton.controller.model.NodeDefinition;
 import baton.controller.model.NodeName;
@@ -310,6 +311,21 @@ class StepLifeTest {
     bootN2();
     assertEquals(state, cluster.job(job).state());
     assertTrue(owed(order).nodes().contains(NodeName.of("n2")));
+  }
+
+  @Test
+  void aNoKillJobKeepsARebootedNode() {
+    useAgents();
+    Job running = cluster.job(job);
+    cluster.show(
+        state ->
+            state.with(
+                running.toBuilder()
+                    .request(running.request().toBuilder().killOnNodeFail(false).build())
+                    .build()));
+    rebootN2DuringAStep();
+    assertEquals(running.allocation(), cluster.job(job).allocation());
+    assertEquals(JobState.RUNNING, cluster.job(job).state());
   }
 
   private void useAgents() {

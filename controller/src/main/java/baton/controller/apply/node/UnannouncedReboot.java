@@ -2,6 +2,7 @@ package baton.controller.apply.node;
 
 import baton.controller.apply.change.Change;
 import baton.controller.apply.job.JobLaunch;
+import baton.controller.apply.job.Resizing;
 import baton.controller.apply.step.Steps;
 import baton.controller.model.EffectKind;
 import baton.controller.model.Holding;
@@ -51,7 +52,7 @@ final class UnannouncedReboot {
         });
   }
 
-  /** A job that cannot be requeued is better off with a failed step than with a failed node. */
+  /** A job that would not be requeued is better off with a failed step than with a failed node. */
   private static void recover(Change change, Job job, NodeRegistration said) {
     boolean lostTasks =
         change.stepsOf(job.id()).stream()
@@ -60,6 +61,7 @@ final class UnannouncedReboot {
     boolean lostContainer = lostProlog && PrologFlag.CONTAIN.isIn(change.config().prologFlags());
     boolean lostScript = HetGroups.hasScript(job) && said.node().equals(job.batchHost());
     if ((lostTasks || lostContainer)
+        && !Resizing.survives(job, said.node())
         && HetGroups.withOthers(change.state(), job).stream().anyMatch(NodeFailure::mayRequeue)) {
       NodeFailure.take(change, job.id(), said.node());
     } else if (lostProlog && !lostScript && job.launchState() != LaunchState.SENDING) {
