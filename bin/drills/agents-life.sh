@@ -189,12 +189,14 @@ restored_again() {
   until_true 120 is_spared && on n5 pgrep -fx 'sleep 777'
 }
 
+# One job is requeued. The other must not be, and needs the lost step's CPUs for its next one.
 second_node_reboots() {
-  local id
+  local requeued kept
   # shellcheck disable=SC2016  # expanded in the job
-  id=$(on n4 sbatch --parsable -w n4,n5 -o /dev/null --wrap '[ -n "$SLURM_RESTART_COUNT" ] || srun sleep 555') || return 1
-  has_run() { on n4 squeue -h -t all -j "$id" -o %T | grep -x COMPLETED; }
-  until_true 60 on n5 pgrep -f 'sleep 555$' && reboot_and_come_back n5 && until_true 180 has_run
+  requeued=$(on n4 sbatch --parsable -w n4,n5 -o /dev/null --wrap '[ -n "$SLURM_RESTART_COUNT" ] || srun sleep 555') &&
+    kept=$(on n4 sbatch --parsable -w n4,n5 --no-requeue -o /dev/null --wrap 'srun sleep 556; srun true') || return 1
+  have_run() { on n4 squeue -h -t all -j "$requeued,$kept" -o %T | grep -cx COMPLETED | grep -x 2; }
+  until_true 60 on n5 pgrep -f 'sleep 555$' && until_true 60 on n5 pgrep -f 'sleep 556$' && reboot_and_come_back n5 && until_true 180 have_run
 }
 
 # After a power cut, slurmd does not know that it has run the job's prolog.

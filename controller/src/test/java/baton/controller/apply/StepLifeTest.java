@@ -325,7 +325,8 @@ class StepLifeTest {
                     .build()));
     rebootN2DuringAStep();
     assertEquals(running.allocation(), cluster.job(job).allocation());
-    assertEquals(JobState.RUNNING, cluster.job(job).state());
+    assertTrue(cluster.state().stepsOf(job).isEmpty());
+    created(asks(2, 8));
   }
 
   private void useAgents() {

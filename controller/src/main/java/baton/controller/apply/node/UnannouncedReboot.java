@@ -3,6 +3,7 @@ package baton.controller.apply.node;
 import baton.controller.apply.change.Change;
 import baton.controller.apply.job.JobLaunch;
 import baton.controller.apply.job.Resizing;
+import baton.controller.apply.step.StepSignals;
 import baton.controller.apply.step.Steps;
 import baton.controller.model.EffectKind;
 import baton.controller.model.Holding;
@@ -64,8 +65,15 @@ final class UnannouncedReboot {
         && !Resizing.survives(job, said.node())
         && HetGroups.withOthers(change.state(), job).stream().anyMatch(NodeFailure::mayRequeue)) {
       NodeFailure.take(change, job.id(), said.node());
-    } else if (lostProlog && !lostScript && job.launchState() != LaunchState.SENDING) {
-      JobLaunch.repeatProlog(change, job, said.node());
+      return;
+    }
+    if (lostTasks) {
+      // srun only aborts a missing step, which would keep its CPUs from the job's next one.
+      StepSignals.nodesFailed(change, job, Set.of(said.node()));
+      Steps.nodesLost(change, job, Set.of(said.node()), true);
+    }
+    if (lostProlog && !lostScript && job.launchState() != LaunchState.SENDING) {
+      JobLaunch.repeatProlog(change, change.job(job.id()), said.node());
     }
   }
 
