@@ -325,6 +325,7 @@ class StepLifeTest {
                     .build()));
     rebootN2DuringAStep();
     assertEquals(running.allocation(), cluster.job(job).allocation());
+    assertEquals("n2", owed(EffectKind.CLIENT_STEP_MISSING).text());
     assertTrue(cluster.state().stepsOf(job).isEmpty());
     created(asks(2, 8));
   }

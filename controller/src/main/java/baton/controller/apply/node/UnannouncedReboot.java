@@ -3,7 +3,6 @@ package baton.controller.apply.node;
 import baton.controller.apply.change.Change;
 import baton.controller.apply.job.JobLaunch;
 import baton.controller.apply.job.Resizing;
-import baton.controller.apply.step.StepSignals;
 import baton.controller.apply.step.Steps;
 import baton.controller.model.EffectKind;
 import baton.controller.model.Holding;
@@ -67,10 +66,8 @@ final class UnannouncedReboot {
       NodeFailure.take(change, job.id(), said.node());
       return;
     }
-    if (lostTasks) {
-      // srun only aborts a missing step, which would keep its CPUs from the job's next one.
-      StepSignals.nodesFailed(change, job, Set.of(said.node()));
-      Steps.nodesLost(change, job, Set.of(said.node()), true);
+    if (JobLifecycle.isRunning(job)) {
+      Steps.rebooted(change, job.id(), said.node(), said.bootTime());
     }
     if (lostProlog && !lostScript && job.launchState() != LaunchState.SENDING) {
       JobLaunch.repeatProlog(change, change.job(job.id()), said.node());

@@ -22,6 +22,7 @@ import baton.controller.rules.accounting.StepUsages;
 import baton.controller.rules.job.JobLifecycle;
 import baton.protocol.error.SlurmError;
 import baton.protocol.type.BitString;
+import baton.protocol.type.JobId;
 import baton.protocol.type.NoVal;
 import baton.protocol.type.StepId;
 import java.time.Instant;
@@ -228,15 +229,31 @@ public final class Steps {
     if (step == null || step.state() != JobState.RUNNING || !JobLifecycle.isRunning(job)) {
       return;
     }
+    endOn(change, job, step, missing.text());
+  }
+
+  private static void endOn(Change change, Job job, Step step, String node) {
     int nodes = step.shares().size();
-    int number =
-        step.shares().stream().map(share -> share.node().value()).toList().indexOf(missing.text());
+    int number = step.shares().stream().map(share -> share.node().value()).toList().indexOf(node);
     if (number < 0) {
       return;
     }
     BitSet exited = exited(step);
     exited.set(number);
     goOnOrEnd(change, job, step.toBuilder().exitedNodes(BitString.of(nodes, exited)).build());
+  }
+
+  /**
+   * Ends a rebooted node's part of a job's steps. Only srun knows whether tasks still ran there, so
+   * it decides about the other nodes. It reports no end, so the step would keep its CPUs.
+   */
+  public static void rebooted(Change change, JobId id, NodeName node, Instant boot) {
+    for (Step step : change.stepsOf(id)) {
+      if (predatesBoot(step, node, boot)) {
+        StepSignals.missing(change, step, node);
+        endOn(change, change.job(id), step, node.value());
+      }
+    }
   }
 
   /** Whether a step has not ended on a node, and began before that node booted. */
