@@ -152,14 +152,16 @@ final class K3sServers {
 
   /** One machine at a time, servers first, and none while that could cost etcd its quorum. */
   boolean mayRestart(Machine machine) {
+    // First, because every report comes here and listing the servers reads all machines.
+    if (!isBehind(machine)) {
+      reports.endK3sTurn(machine.name());
+      return false;
+    }
     List<MachineName> servers =
         k3s.followsLeader() ? Stream.ofNullable(k3s.server()).toList() : servers();
     boolean isServer = servers.contains(machine.name());
-    if (!isServer || !isBehind(machine)) {
+    if (!isServer) {
       reports.endK3sTurn(machine.name());
-    }
-    if (!isBehind(machine)) {
-      return false;
     }
     if (isServer && !isReady(machine.name())) {
       return mayCorrectVersion(machine, servers);
