@@ -219,7 +219,9 @@ public final class PeerNetwork implements GroupNetwork, AutoCloseable {
               refused.complete(
                   done.cause() instanceof ConnectException
                       && !(done.cause() instanceof ConnectTimeoutException));
-              ChannelFuture unusedEnd = done.channel().close();
+              if (done.isSuccess()) {
+                ChannelFuture unusedEnd = done.channel().close();
+              }
             });
     return refused;
   }

@@ -22,6 +22,7 @@ import io.netty.bootstrap.Bootstrap;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufAllocator;
 import io.netty.channel.Channel;
+import io.netty.channel.ChannelException;
 import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
@@ -31,6 +32,7 @@ import io.netty.channel.EventLoop;
 import io.netty.channel.socket.SocketChannel;
 import io.netty.util.ReferenceCountUtil;
 import io.netty.util.concurrent.ScheduledFuture;
+import java.net.BindException;
 import java.net.ConnectException;
 import java.net.InetSocketAddress;
 import java.util.List;
@@ -104,7 +106,8 @@ final class Exchange extends ChannelInboundHandlerAdapter {
     try {
       ByteBuf body = OutgoingMessage.body(ByteBufAllocator.DEFAULT, message, release);
       loop.execute(() -> seal(body));
-    } catch (WireException notEncodable) {
+    } catch (RuntimeException notEncodable) {
+      // a WireException, unless a codec has a fault, which must not leave the caller waiting
       String detail = message.type() + ": " + notEncodable.getMessage();
       loop.execute(() -> fail(Reason.NOT_ENCODABLE, detail));
     }
@@ -147,6 +150,11 @@ final class Exchange extends ChannelInboundHandlerAdapter {
       own.option(ChannelOption.SO_LINGER, RESET);
     }
     ChannelFuture connecting = own.connect(peer);
+    // Without a socket, Netty returns a placeholder channel that throws when it is closed.
+    if (connecting.cause() instanceof ChannelException) {
+      connected(connecting.cause(), section, body);
+      return;
+    }
     channel = connecting.channel();
     connecting.addListener(done -> connected(done.cause(), section, body));
   }
@@ -162,10 +170,23 @@ final class Exchange extends ChannelInboundHandlerAdapter {
     }
     body.release();
     if (failure != null) {
-      boolean refused =
-          failure instanceof ConnectException && !(failure instanceof ConnectTimeoutException);
-      fail(refused ? Reason.REFUSED : Reason.UNREACHABLE, peer + ": " + failure.getMessage());
+      fail(reasonOf(failure), peer + ": " + rootCause(failure).getMessage());
     }
+  }
+
+  /** A host that has run out of descriptors or local ports has learned nothing about the peer. */
+  private static Reason reasonOf(Throwable failure) {
+    Throwable cause = rootCause(failure);
+    if (failure instanceof ChannelException || cause instanceof BindException) {
+      return Reason.NO_SOCKET;
+    }
+    boolean refused =
+        failure instanceof ConnectException && !(failure instanceof ConnectTimeoutException);
+    return refused ? Reason.REFUSED : Reason.UNREACHABLE;
+  }
+
+  private static Throwable rootCause(Throwable failure) {
+    return failure.getCause() == null ? failure : rootCause(failure.getCause());
   }
 
   private void write(AuthSection section, ByteBuf body) {
@@ -305,12 +326,16 @@ final class Exchange extends ChannelInboundHandlerAdapter {
     if (deadline != null) {
       deadline.cancel(false);
     }
-    if (channel != null) {
-      channel.close();
+    try {
+      if (channel != null) {
+        channel.close();
+      }
+      if (assembler != null) {
+        assembler.release();
+      }
+    } finally {
+      // The deadline is cancelled, so nothing else would end the caller's wait.
+      result.complete(outcome);
     }
-    if (assembler != null) {
-      assembler.release();
-    }
-    result.complete(outcome);
   }
 }

@@ -15,6 +15,8 @@ public record SendFailure(Reason reason, String detail) implements SendOutcome {
     NO_CREDENTIAL,
     /** Too many messages wait to be sent. */
     TOO_MANY,
+    /** This host has no free file descriptor or local port. */
+    NO_SOCKET,
     /** Nobody listens there. */
     REFUSED,
     /** No connection within the time for it, or no way to the host. */
@@ -39,7 +41,7 @@ public record SendFailure(Reason reason, String detail) implements SendOutcome {
 
     /** Whether the sender did not get as far as asking, so that it says nothing of the peer. */
     public boolean isOfTheSender() {
-      return this == NO_CREDENTIAL || this == TOO_MANY || this == STOPPED;
+      return this == NO_CREDENTIAL || this == TOO_MANY || this == NO_SOCKET || this == STOPPED;
     }
   }
 

@@ -8,6 +8,7 @@ import baton.protocol.net.frame.ForwardSection;
 import baton.protocol.net.frame.Message;
 import baton.protocol.type.Release;
 import io.netty.bootstrap.Bootstrap;
+import io.netty.channel.ChannelFactory;
 import io.netty.channel.ChannelOption;
 import io.netty.channel.EventLoop;
 import io.netty.channel.socket.nio.NioSocketChannel;
@@ -54,6 +55,14 @@ public final class SlurmClient implements AutoCloseable {
 
   /** Uses the loops and the authenticator, and closes neither. */
   public SlurmClient(EventLoops loops, Authenticator authenticator, Settings settings) {
+    this(loops, authenticator, settings, NioSocketChannel::new);
+  }
+
+  SlurmClient(
+      EventLoops loops,
+      Authenticator authenticator,
+      Settings settings,
+      ChannelFactory<NioSocketChannel> sockets) {
     this.settings = settings;
     this.loops = loops;
     this.authenticator = authenticator;
@@ -62,7 +71,7 @@ public final class SlurmClient implements AutoCloseable {
     this.bootstrap =
         new Bootstrap()
             .group(loops.group())
-            .channel(NioSocketChannel.class)
+            .channelFactory(sockets)
             .option(ChannelOption.TCP_NODELAY, true)
             .option(
                 ChannelOption.CONNECT_TIMEOUT_MILLIS, (int) settings.connectTimeout().toMillis());
