@@ -110,6 +110,8 @@ final class ReportedWork {
               // what ran there before is lost, and did not end
               Requeueing.lost(change, rebooted ? job.toBuilder().unseen(false).build() : job);
             }
+          } else if (mayHaveDiedWithSlurmd(change, job, said)) {
+            missed.add(job.id());
           }
         });
     compareSteps(change, node, said, alive);
@@ -138,6 +140,17 @@ final class ReportedWork {
         && !isNewer(said, job)
         && (job.missedTime() == null
             || seen.isBefore(job.missedTime().plusSeconds(SECONDS_TO_COME)));
+  }
+
+  /**
+   * Whether slurmd has restarted since it accepted a launch whose grace time has not passed. The
+   * next routine registration may be half an hour away.
+   */
+  private static boolean mayHaveDiedWithSlurmd(Change change, Job job, NodeRegistration said) {
+    return change.follows(JobRule.SCRIPTS_ARE_MISSED_TWICE)
+        && isLaunchedOn(job, said.node())
+        && said.slurmdStartTime() != null
+        && !said.slurmdStartTime().isBefore(job.launchAnswerTime());
   }
 
   /** The node has it: if it is the script, its launch is answered with that. */
@@ -224,13 +237,16 @@ final class ReportedWork {
 
   /** A batch script that had been there long enough by {@code seen}, and was not there any more. */
   private static boolean isMissing(Job job, NodeName node, Instant seen, int grace) {
+    return isLaunchedOn(job, node) && job.launchAnswerTime().plusSeconds(grace).isBefore(seen);
+  }
+
+  private static boolean isLaunchedOn(Job job, NodeName node) {
     return job.request().batch()
         && (JobLifecycle.isRunning(job) || JobLifecycle.isSuspended(job))
         && !JobLifecycle.isConfiguring(job)
         && job.launchState() == LaunchState.ACCEPTED
         && node.equals(job.batchHost())
-        && job.launchAnswerTime() != null
-        && job.launchAnswerTime().plusSeconds(grace).isBefore(seen);
+        && job.launchAnswerTime() != null;
   }
 
   private static void abort(Change change, NodeName node, JobId jobId) {

@@ -14,6 +14,7 @@ import baton.controller.model.JobState;
 import baton.controller.model.NodeName;
 import baton.controller.model.RunningStep;
 import baton.protocol.type.JobId;
+import java.time.Instant;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -90,6 +91,22 @@ final class MissingScriptTest {
     cluster.pass(COMES_WITHIN_SECONDS);
     cluster.register(N1);
     assertEquals(JobState.RUNNING, state(id), "it is missed for the first time");
+  }
+
+  @Test
+  void aSlurmdThatRestartsRightAfterALaunchIsAskedUntilTheGraceTimeIsOver() {
+    JobId id = launched();
+    cluster.pass(2);
+    Instant restart = cluster.now();
+    cluster.register(N1, told -> told.slurmdStartTime(restart.minusSeconds(600)));
+    assertFalse(cluster.state().nodes().require(N1).registrationOwed(), "the same slurmd");
+    cluster.register(N1, told -> told.slurmdStartTime(restart));
+    assertEquals(JobState.RUNNING, state(id));
+    assertTrue(cluster.state().nodes().require(N1).registrationOwed());
+    cluster.pass(GRACE_SECONDS);
+    cluster.register(N1, told -> told.slurmdStartTime(restart));
+    assertEquals(JobState.PENDING, state(id));
+    assertFalse(cluster.state().nodes().require(N1).registrationOwed());
   }
 
   @Test
