@@ -158,6 +158,7 @@ public final class SlurmdReconciler implements Reconciler {
             || (loaded.contains(digest)
                 && !reloads.wasLost(pid -> ProcessHandle.of(pid).isPresent()));
     if (isRunning ? isCurrent : reloads.maySoonRun(System.nanoTime())) {
+      reloads.cancelWait();
       return true;
     }
     if (isRunning

@@ -42,6 +42,11 @@ final class SlurmdReloads {
     return signalledPid != 0 && nowNanos - signalledAtNanos < SUCCESSOR_WITHIN.toNanos();
   }
 
+  /** No reload is due any more, so the next one gets its full wait. */
+  void cancelWait() {
+    waitingSinceNanos = OptionalLong.empty();
+  }
+
   /** Starts or continues the wait for completing jobs; false once it has taken too long. */
   boolean keepWaiting(long nowNanos) {
     long since = waitingSinceNanos.orElse(nowNanos);

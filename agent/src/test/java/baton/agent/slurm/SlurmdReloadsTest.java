@@ -36,4 +36,11 @@ final class SlurmdReloadsTest {
     reloads.signalled(7, 5 * MINUTE);
     assertTrue(reloads.keepWaiting(6 * MINUTE));
   }
+
+  @Test
+  void aChangeThatWasUndoneDoesNotShortenTheNextWait() {
+    assertTrue(reloads.keepWaiting(0));
+    reloads.cancelWait();
+    assertTrue(reloads.keepWaiting(6 * MINUTE));
+  }
 }
