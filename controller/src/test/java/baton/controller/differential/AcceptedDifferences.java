@@ -18,7 +18,8 @@ import java.util.regex.PatternSyntaxException;
  * which it occurs, or {@code all}; the command as in the session, user first, with {@code *} for
  * any text; a regular expression found in the differing line. {@code \|} stands for a bar. A reason
  * that begins with {@code now and then:} is about a race inside slurmctld: its row need not be
- * used.
+ * used. One that begins with {@code ends the session:} is about a fault of slurmctld after which
+ * the two clusters cannot be compared.
  */
 public final class AcceptedDifferences {
   private static final Pattern ROW =
@@ -31,7 +32,11 @@ public final class AcceptedDifferences {
   private final List<Row> rows = new ArrayList<>();
   private final Set<Row> used = new LinkedHashSet<>();
 
-  private record Row(String text, Pattern command, Pattern line, boolean always) {}
+  private record Row(String text, Pattern command, Pattern line, boolean always, boolean ends) {
+    boolean applies(List<String> session, String printed) {
+      return line.matcher(printed).find() && session.stream().anyMatch(command.asMatchPredicate());
+    }
+  }
 
   /**
    * @param release rows of others are left out
@@ -72,7 +77,8 @@ public final class AcceptedDifferences {
                 text,
                 glob(row.group("command")),
                 Pattern.compile(unescape(row.group("line"))),
-                !row.group("reason").startsWith("now and then:")));
+                !row.group("reason").startsWith("now and then:"),
+                row.group("reason").startsWith("ends the session:")));
       } catch (PatternSyntaxException e) {
         throw new IOException(file + ": " + e.getDescription() + " in " + text, e);
       }
@@ -94,11 +100,12 @@ public final class AcceptedDifferences {
 
   /** Whether a row accepts the line after any of these lines of a session. Thread-safe. */
   public boolean acceptsAfter(List<String> session, String line) {
-    return rows.stream()
-        .anyMatch(
-            row ->
-                row.line().matcher(line).find()
-                    && session.stream().anyMatch(row.command().asMatchPredicate()));
+    return rows.stream().anyMatch(row -> !row.ends() && row.applies(session, line));
+  }
+
+  /** Whether this line, which only slurmctld's side printed, ends the session. Thread-safe. */
+  public boolean endsSession(List<String> session, String line) {
+    return rows.stream().anyMatch(row -> row.ends() && row.applies(session, line));
   }
 
   /** Rows that no difference needed, though each run should. */

@@ -27,6 +27,10 @@ public record Difference(Played played, List<String> expected, List<String> actu
     return expected.isEmpty() && actual.isEmpty();
   }
 
+  public boolean isInOrderOnly() {
+    return actual.equals(List.of(ORDER));
+  }
+
   private static List<String> without(List<String> lines, List<String> others) {
     List<String> left = new ArrayList<>(others);
     List<String> only = new ArrayList<>();

@@ -1,6 +1,7 @@
 package baton.controller.differential.random;
 
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;
 import java.util.Set;
@@ -18,6 +19,13 @@ record Finding(Session session, List<String> expected, List<String> actual) {
   private static final Pattern FIELD = Pattern.compile("(?!stderr)\\S*: ([^= ]+)=(.*)");
   private static final Pattern STATE_KEY = Pattern.compile("(?i).*(state|reason)");
   private static final int MAX_SHOWN_FIELDS = 12;
+
+  /** Two outputs have the same fields in another order: shows the first place where they part. */
+  static Finding ofOrder(Session session, List<String> expected, List<String> actual) {
+    int first = Arrays.mismatch(expected.toArray(), actual.toArray());
+    return new Finding(
+        session, List.of("first " + expected.get(first)), List.of("first " + actual.get(first)));
+  }
 
   /**
    * Identifies the kind of difference, whichever jobs and numbers show it. A run reports each kind

@@ -74,6 +74,29 @@ final class JudgeTest {
   }
 
   @Test
+  void aListedFaultOfSlurmctldEndsTheSessionAndExcusesNoFaultOfBaton() throws IOException {
+    Session longer =
+        SESSION.withSteps(
+            Stream.concat(SESSION.steps().stream(), Stream.of(new Step("root sinfo"))).toList());
+    Player.Result result =
+        player(side -> "Stuck=1 CPUs=1", side -> "CPUs=2").play(longer, Player.Pace.FAST);
+    assertEquals(List.of(), result.findings());
+    assertEquals(SESSION.steps().size(), result.commands());
+
+    result = player(side -> "CPUs=1", side -> "Stuck=1 CPUs=1").play(longer, Player.Pace.FAST);
+    assertEquals(List.of("{b}: Stuck=1"), result.findings().get(0).actual());
+    assertFalse(result.endedByRow());
+  }
+
+  @Test
+  void anotherOrderIsShownWhereItBegins() throws IOException {
+    Player player = player(side -> "CPUs=1 Nodes=2", side -> "Nodes=2 CPUs=1");
+    assertEquals(
+        List.of("slurmctld: first {b}: CPUs=1", "here:      first {b}: Nodes=2"),
+        player.play(SESSION, Player.Pace.FAST).findings().get(0).describe());
+  }
+
+  @Test
   void jobStatesAgreeWhateverTheirReasons() {
     JobStates pending = new JobStates(List.of("{a}|PENDING||None|stay"));
     assertTrue(pending.agreesWith(new JobStates(List.of("{a}|PENDING||Resources|stay"))));
@@ -94,6 +117,7 @@ final class JudgeTest {
         | all | `*` | `CPUs=` | only in written sessions |
         ## Differences in random sessions
         | all | `*--hold*` | `Listed=` | applies |
+        | all | `*--hold*` | `Stuck=` | ends the session: the job is lost |
         | all | `*--nodes=2*` | `CPUs=` | applies to another job |
         """);
     return new Player(

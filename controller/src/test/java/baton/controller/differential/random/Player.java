@@ -45,8 +45,10 @@ final class Player {
   /**
    * @param commands how many of the session's commands were compared
    * @param lastExpected the fields that slurmctld's side printed last
+   * @param endedByRow whether a listed difference has ended the session
    */
-  record Result(int commands, List<Finding> findings, List<String> lastExpected) {}
+  record Result(
+      int commands, List<Finding> findings, List<String> lastExpected, boolean endedByRow) {}
 
   private record Outputs(List<String> expected, List<String> actual) {}
 
@@ -61,6 +63,7 @@ final class Player {
   private final IntConsumer sleepMillis;
 
   private List<String> lastExpected = List.of();
+  private boolean endedByRow;
 
   Player(
       Side expected,
@@ -87,6 +90,7 @@ final class Player {
               side.prepare(session);
               return List.of();
             });
+    endedByRow = false;
     List<Step> played = new ArrayList<>();
     List<Finding> findings = new ArrayList<>();
     for (Step step : session.steps()) {
@@ -94,12 +98,12 @@ final class Player {
         continue;
       }
       played.add(step);
-      if (!playLastStep(session.withSteps(played), pace, findings)) {
+      if (!playLastStep(session.withSteps(played), pace, findings) || endedByRow) {
         break;
       }
     }
-    return new Result(
-        (int) played.stream().filter(step -> !step.isEvent()).count(), findings, lastExpected);
+    int commands = (int) played.stream().filter(step -> !step.isEvent()).count();
+    return new Result(commands, findings, lastExpected, endedByRow);
   }
 
   /** Returns whether the session can continue. */
@@ -114,7 +118,8 @@ final class Player {
     }
     Outputs outputs = run(step);
     compare(played, outputs).ifPresent(findings::add);
-    if (outputs.expected().contains(SUCCESS) != outputs.actual().contains(SUCCESS)
+    if (endedByRow
+        || outputs.expected().contains(SUCCESS) != outputs.actual().contains(SUCCESS)
         || !expected.jobs().equals(actual.jobs())) {
       return false;
     }
@@ -170,13 +175,21 @@ final class Player {
     if (theirs.equals(ours)) {
       return Optional.empty();
     }
+    theirs = unlisted(played, theirs);
+    ours = unlisted(played, ours);
     Difference difference =
-        Difference.between(
-            new Played("", command, unlisted(played, theirs)),
-            new Played("", command, unlisted(played, ours)));
-    return difference.isNone()
-        ? Optional.empty()
-        : Optional.of(new Finding(played, difference.expected(), difference.actual()));
+        Difference.between(new Played("", command, theirs), new Played("", command, ours));
+    endedByRow =
+        difference.expected().stream()
+            .anyMatch(
+                field -> accepted.endsSession(played.linesAbout(jobsOf(field, played)), field));
+    if (difference.isNone() || endedByRow) {
+      return Optional.empty();
+    }
+    return Optional.of(
+        difference.isInOrderOnly()
+            ? Finding.ofOrder(played, theirs, ours)
+            : new Finding(played, difference.expected(), difference.actual()));
   }
 
   private List<String> unlisted(Session played, List<String> fields) {

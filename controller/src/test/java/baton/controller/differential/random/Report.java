@@ -25,6 +25,7 @@ final class Report {
   private long commands;
   private long replayedCommands;
   private int repeats;
+  private int endedByRows;
   private int failures;
 
   Report(Path results, PrintStream out) {
@@ -35,6 +36,7 @@ final class Report {
   /** Returns the findings of a kind that no lane has yet. The caller must judge them. */
   synchronized List<Finding> played(Player.Result result) {
     commands += result.commands();
+    endedByRows += result.endedByRow() ? 1 : 0;
     List<Finding> fresh = new ArrayList<>();
     for (Finding finding : result.findings()) {
       if (commandsUntilKind.putIfAbsent(finding.kind(), commands) == null) {
@@ -86,7 +88,7 @@ final class Report {
     int differences = count(Verdict.DIFFERENCE);
     out.printf(
         Locale.ROOT,
-        "%d s: %d commands and %d replayed (%.1f a second), %d differences and %d repeats%s, %d intermittent, %d chance, %d sessions failed%n",
+        "%d s: %d commands and %d replayed (%.1f a second), %d differences and %d repeats%s, %d intermittent, %d chance, %d sessions ended by a listed difference, %d failed%n",
         elapsed.toSeconds(),
         commands,
         replayedCommands,
@@ -96,6 +98,7 @@ final class Report {
         differences == 0 ? "" : " (one in " + commands / (differences + repeats) + ")",
         count(Verdict.INTERMITTENT),
         count(Verdict.CHANCE),
+        endedByRows,
         failures);
   }
 
