@@ -80,7 +80,7 @@ new_bridge() {
 
 load_driver() { on n5 sh -c 'mknod /dev/nvidia0 c 1 3 && mknod /dev/nvidia1 c 1 5'; }
 gpus_appear() { load_driver && until_true 90 on n4 timeout 20 srun --gres=gpu:2 true; }
-misses_gpus() { status | grep 'has 0 of 2 GPUs'; }
+misses_gpus() { status_says 'has 0 of 2 GPUs'; }
 
 gpu_drops_out() {
   is_drained() { on n4 sinfo -h -n n5 -o %E | grep 'lacks GPUs'; }
@@ -238,9 +238,20 @@ link_goes_down() { on n5 sh -c 'ip link set "$(wg show interfaces)" down' && run
 socket_is_deleted() { on n5 rm /run/munge/munge.socket.2 && until_true 30 on n5 munge -n && runs_jobs n5; }
 conf_is_truncated() { on n5 truncate -s 0 /etc/slurm/slurm.conf && kill_slurmd n5 && runs_jobs n5; }
 
+status_says() { status | grep "$1"; }
+
+# A directory in the place of a file makes each write fail, as a full disk does.
+# shellcheck disable=SC2016  # expanded on the host
+state_is_unwritable() {
+  on n5 sh -ec 'cd /run/baton-agent; rm checks munge-restores; mkdir -p checks/obstacle munge-restores/obstacle; kill "$(cat /run/munge/munged.pid)"' &&
+    until_true 30 on n5 grep 'round failed' /var/log/baton/agent.log && until_true 60 on n5 munge -n &&
+    on n5 rm -r /run/baton-agent/checks /run/baton-agent/munge-restores && come_back n5
+}
+
 key_is_misspelled() {
   echo 'PartitionName=main Nodes=ALL MaxTiem=60' | cat "$work/lines" - >"$work/typo"
   on n4 "$baton" agent set --conf-lines "$work/typo" && until_true 30 on n5 grep 'invalid.*MaxTiem' /run/baton-agent/checks &&
+    until_true 30 status_says 'correct your lines' &&
     runs_jobs n5 && on n4 "$baton" agent set --conf-lines "$work/lines" && come_back n5
 }
 
@@ -327,6 +338,7 @@ repairs() {
   check "a reload waits for KillWait" across "$all" '' conf_changes_during_kill_wait
   check "baton.yaml is unusable" across "$all" '' service_conf_is_unusable
   check "munge's socket is deleted" across "$all" '' socket_is_deleted
+  check "the agent's files are unwritable" across "$all" '' state_is_unwritable
   check "slurmd -C hangs" across "$all" '' hardware_probe_hangs
   check "the founder leaves and rejoins" across "$all" '' founder_rejoins
   check "a host with another cluster" another_cluster

@@ -39,7 +39,7 @@ import picocli.CommandLine.Spec;
     })
 final class AgentRunCommand implements Callable<Integer> {
   private static final Logger LOG = LoggerFactory.getLogger(AgentRunCommand.class);
-  private static final long REFUSED_MILLIS = 10_000;
+  private static final long RETRY_MILLIS = 10_000;
 
   @Spec private CommandSpec spec;
   @Mixin private AgentHost host;
@@ -80,7 +80,14 @@ final class AgentRunCommand implements Callable<Integer> {
           }
           // jobs may run here: a person must decide
           LOG.error("{}", refused.getMessage());
-          rest = REFUSED_MILLIS;
+          rest = RETRY_MILLIS;
+        } catch (IOException shortage) {
+          if (!hasBegun) {
+            throw shortage;
+          }
+          // A full disk or a lack of file descriptors passes, and nothing may restart this process.
+          LOG.error("the agent's round failed and will be repeated: {}", shortage.getMessage());
+          rest = RETRY_MILLIS;
         }
         if (stopped.await(rest, TimeUnit.MILLISECONDS)) {
           return ExitCode.DONE;

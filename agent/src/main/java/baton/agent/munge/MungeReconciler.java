@@ -140,17 +140,18 @@ public final class MungeReconciler implements Reconciler {
     if (wanted.generation() == 0) {
       return List.of();
     }
-    forgetNextKeyAfterRestore(roster);
-    syncSavedNextKey(roster.settings());
     List<GroupSecret> missing = new ArrayList<>();
-    boolean isThrough = keepKey(wanted, missing);
     Daemon munged = Munged.service(paths.log());
-    // An older key of this cluster will do: the current one needs a leader, and that needs munged.
-    boolean hasKey =
-        isThrough || (Files.exists(generationFile) && Files.exists(HostPaths.MUNGE_KEY));
-    if (hasKey && !munged.isRunning()) {
-      munged.start();
-    } else if (isThrough && hadSocket && !Files.exists(SOCKET)) {
+    boolean isThrough;
+    try {
+      forgetNextKeyAfterRestore(roster);
+      syncSavedNextKey(roster.settings());
+      isThrough = keepKey(wanted, missing);
+    } catch (IOException diskFault) {
+      startIfStopped(munged);
+      throw diskFault;
+    }
+    if (!startIfStopped(munged) && isThrough && hadSocket && !Files.exists(SOCKET)) {
       munged.restart();
     }
     hadSocket = Files.exists(SOCKET);
@@ -162,6 +163,18 @@ public final class MungeReconciler implements Reconciler {
       done = wanted;
     }
     return List.of(look(wanted, missing));
+  }
+
+  /**
+   * An older key of this cluster will do: the current one needs a leader, and that needs munged.
+   */
+  private boolean startIfStopped(Daemon munged) throws IOException {
+    boolean starts =
+        Files.exists(generationFile) && Files.exists(HostPaths.MUNGE_KEY) && !munged.isRunning();
+    if (starts) {
+      munged.start();
+    }
+    return starts;
   }
 
   /**

@@ -28,7 +28,12 @@ import java.util.function.Supplier;
  * controller's validation before they replace the old ones.
  */
 public final class ConfReconciler implements Reconciler {
-  private static final String INVALID = "the new slurm.conf is invalid and was not applied: ";
+  /** A retry cannot help until somebody changes the site's lines. */
+  private static final class InvalidConf extends IOException {
+    InvalidConf(String faults) {
+      super("the new slurm.conf is invalid and was not applied: " + faults);
+    }
+  }
 
   private final HostPaths paths;
   private final Supplier<List<String>> endpoints;
@@ -88,6 +93,10 @@ public final class ConfReconciler implements Reconciler {
       }
       try {
         checked = check(files, paths);
+      } catch (InvalidConf invalid) {
+        updateControllers(files);
+        String advice = "correct your lines, and run baton agent set --conf-lines FILE again";
+        return List.of(Checks.failed(name(), invalid.getMessage(), advice));
       } catch (IOException unusable) {
         updateControllers(files);
         throw unusable;
@@ -190,7 +199,7 @@ public final class ConfReconciler implements Reconciler {
       checkWithSlurm(trial.resolve("slurm.conf"));
       return conf;
     } catch (StartRefused refused) {
-      throw new IOException(INVALID + String.join("; ", refused.lines()), refused);
+      throw new InvalidConf(String.join("; ", refused.lines()));
     }
   }
 
@@ -204,7 +213,7 @@ public final class ConfReconciler implements Reconciler {
               Map.of("SLURM_CONF", file.toString()),
               List.of("scontrol", "show", "hostnames", "node"));
       if (!parsed.succeeded()) {
-        throw new IOException(INVALID + parsed.line());
+        throw new InvalidConf(parsed.line());
       }
     }
   }
