@@ -70,7 +70,7 @@ public final class PriorityAnswers {
     return begin == null || !begin.isAfter(requester.now());
   }
 
-  /** One record for each partition of the job, in the order of their tiers. */
+  /** One record for each partition and QOS of the job, in the order of their priorities. */
   private static void add(
       ClusterState state,
       Requester requester,
@@ -89,11 +89,15 @@ public final class PriorityAnswers {
         asked == null || asked.partitions() == null
             ? Set.of()
             : Set.of(asked.partitions().split(","));
+    List<Job> choices =
+        factors != null && JobLifecycle.isPending(job) ? JobQos.each(state, job) : List.of(job);
     for (PartitionName name : names) {
       if (wanted.isEmpty() || wanted.contains(name.value())) {
         Partition partition = state.partitions().get(name).orElse(null);
-        JobPriority priority = of(job, name, partition, factors, requester.now());
-        jobs.add(priority.toBuilder().qos(JobQos.name(state, job)).build());
+        for (Job choice : choices) {
+          JobPriority priority = of(choice, name, partition, factors, requester.now());
+          jobs.add(priority.toBuilder().qos(JobQos.name(state, choice)).build());
+        }
       }
     }
   }

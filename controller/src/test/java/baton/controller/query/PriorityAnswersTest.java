@@ -2,6 +2,8 @@ package baton.controller.query;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import baton.controller.apply.Fixture;
+import baton.controller.command.AccountingChanged;
 import baton.controller.dispatch.HandTime;
 import baton.controller.dispatch.LocalLog;
 import baton.controller.dispatch.OneNode;
@@ -12,11 +14,14 @@ import baton.controller.model.Job;
 import baton.controller.model.JobRequest;
 import baton.controller.model.PartitionName;
 import baton.controller.model.PriorityConfig;
+import baton.controller.model.Qos;
+import baton.controller.model.accounting.QosId;
 import baton.protocol.type.Gid;
 import baton.protocol.type.JobId;
 import baton.protocol.type.Release;
 import baton.protocol.type.Uid;
 import java.util.List;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -55,5 +60,33 @@ final class PriorityAnswersTest {
     assertEquals(
         flags == ACCRUE_ALWAYS,
         PriorityAnswers.of(state, root, null, new Failures()).jobs() != null);
+  }
+
+  @Test
+  void aPendingJobIsShownWithEachOfItsQos() {
+    Fixture cluster = Fixture.withNodes(1).accounted();
+    cluster.configure(
+        config ->
+            config
+                .release("24.11")
+                .priorityType("priority/multifactor")
+                .priority(PriorityConfig.builder().weightQos(1000).build()));
+    cluster.apply(
+        AccountingChanged.builder()
+            .time(cluster.now())
+            .qos(List.of(qos(1, "low", 1), qos(2, "high", 4)))
+            .build());
+    JobId unused = cluster.accepted(Fixture.batch().qos("low,high"));
+    Requester root = new Requester(Uid.ROOT, Gid.of(0), true, Release.V24_11, 0, cluster.now());
+
+    assertEquals(
+        List.of("high 1000.0", "low 250.0"),
+        PriorityAnswers.of(cluster.state(), root, null, new Failures()).jobs().stream()
+            .map(job -> job.qos() + " " + job.qosPriority())
+            .toList());
+  }
+
+  private static Qos qos(int id, String name, long priority) {
+    return Qos.builder().id(QosId.of(id)).name(name).priority(priority).build();
   }
 }
