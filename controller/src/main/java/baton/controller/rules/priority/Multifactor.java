@@ -33,6 +33,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.LongToDoubleFunction;
 import java.util.stream.Stream;
 
@@ -202,7 +203,7 @@ public final class Multifactor {
       long timeLimitMinutes,
       Instant since,
       Instant now) {
-    return of(request, whose, partition, timeLimitMinutes, 0, since, now);
+    return of(request, whose, partition, timeLimitMinutes, Optional.empty(), since, now);
   }
 
   /**
@@ -217,7 +218,7 @@ public final class Multifactor {
         CountedFor.of(job),
         partition,
         job.timeLimitMinutes(),
-        heldCpus(job),
+        held(job),
         since,
         now);
   }
@@ -227,7 +228,7 @@ public final class Multifactor {
       CountedFor whose,
       Partition partition,
       long timeLimitMinutes,
-      long heldCpus,
+      Optional<JobTres> held,
       Instant since,
       Instant now) {
     return new Factors(
@@ -248,12 +249,12 @@ public final class Multifactor {
                     request,
                     partition,
                     timeLimitMinutes,
-                    heldCpus,
+                    held.map(all -> all.tres().cpus()).orElse(0L),
                     since != null && now.isAfter(since))
                 * config.weightJobSize(),
         partition(partition) * config.weightPartition(),
         qos(whose.qos()) * config.weightQos(),
-        tres(request, partition),
+        tres(request, held, partition),
         request.siteFactor(),
         request.nice(),
         state.facts().format().atLeast(Format.V5));
@@ -284,12 +285,12 @@ public final class Multifactor {
     return shaped.addedCpus() > 0 ? shaped : asked;
   }
 
-  /** A started job's size is that of its allocation. 0 for other jobs, and before format 5. */
-  private long heldCpus(Job job) {
+  /** From format 5 on, a started job's size and TRES are those of its allocation. */
+  private Optional<JobTres> held(Job job) {
     boolean started = !JobLifecycle.isPending(job) && !job.allocation().isEmpty();
     return started && state.facts().format().atLeast(Format.V5)
-        ? JobTres.held(state, job).tres().cpus()
-        : 0;
+        ? Optional.of(JobTres.held(state, job))
+        : Optional.empty();
   }
 
   private double age(Instant since, Instant now) {
@@ -381,14 +382,15 @@ public final class Multifactor {
     return request.maxCpus() == NoVal.NO_VAL ? request.minCpus() : request.maxCpus();
   }
 
-  private List<Double> tres(JobRequest request, Partition partition) {
+  private List<Double> tres(JobRequest request, Optional<JobTres> held, Partition partition) {
     if (tresWeights == null) {
       return List.of();
     }
     boolean raw = PriorityFlag.NO_NORMAL_TRES.isIn(config.flags());
     double[] parts = new double[TresId.BASIC.size()];
     if (shares != null) {
-      LongToDoubleFunction share = shares.of(request, partition, raw);
+      JobTres counted = held.orElseGet(() -> JobTres.asked(state, request, partition));
+      LongToDoubleFunction share = shares.of(counted, partition, raw);
       for (int i = 0; i < parts.length; i++) {
         // slurmdbd numbers them in this order, from 1 on
         parts[i] = share.applyAsDouble(i + 1L) * tresWeights[i];

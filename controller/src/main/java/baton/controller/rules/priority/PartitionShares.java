@@ -1,7 +1,6 @@
 package baton.controller.rules.priority;
 
 import baton.controller.model.ClusterState;
-import baton.controller.model.JobRequest;
 import baton.controller.model.Partition;
 import baton.controller.model.PartitionName;
 import baton.controller.rules.tres.JobTres;
@@ -10,8 +9,9 @@ import java.util.Map;
 import java.util.function.LongToDoubleFunction;
 
 /**
- * How much of what its partition has a job asks for, of each trackable resource. Whole numbers are
- * compared, as slurmctld does. Counts a partition when it is first asked about. Not for sharing.
+ * How much of what its partition has a job asks for or holds, of each trackable resource. Whole
+ * numbers are compared, as slurmctld does. Counts a partition when it is first asked about. Not for
+ * sharing.
  */
 final class PartitionShares {
   private final ClusterState state;
@@ -27,17 +27,16 @@ final class PartitionShares {
    * @param partition where it would run; null if that is gone
    * @param raw whether amounts count as they are
    */
-  LongToDoubleFunction of(JobRequest request, Partition partition, boolean raw) {
-    JobTres asked = JobTres.asked(state, request, partition);
+  LongToDoubleFunction of(JobTres job, Partition partition, boolean raw) {
     if (raw) {
-      return id -> whole(asked, id);
+      return id -> whole(job, id);
     }
     if (partition == null) {
       return id -> 0;
     }
     JobTres there =
         counted.computeIfAbsent(partition.name(), name -> JobTres.ofPartition(state, partition));
-    return id -> whole(there, id) == 0 ? 0 : (double) whole(asked, id) / whole(there, id);
+    return id -> whole(there, id) == 0 ? 0 : (double) whole(job, id) / whole(there, id);
   }
 
   private static long whole(JobTres tres, long id) {

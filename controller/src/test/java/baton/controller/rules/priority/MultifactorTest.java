@@ -268,6 +268,13 @@ class MultifactorTest {
     assertEquals(500, Multifactor.of(state).priority(job, LOW, NOW));
     assertEquals(375, Multifactor.of(state).priority(requeued, LOW, NOW));
     assertEquals(375, Multifactor.of(format(state, Format.V4)).priority(job, LOW, NOW));
+
+    // It holds four of eight CPUs and no memory, and asked for two CPUs and a quarter of the
+    // memory.
+    state = state(PriorityConfig.builder().weightTres("CPU=1000,Mem=2000"));
+    assertEquals(500, Multifactor.of(state).priority(job, LOW, NOW));
+    assertEquals(750, Multifactor.of(state).priority(requeued, LOW, NOW));
+    assertEquals(750, Multifactor.of(format(state, Format.V4)).priority(job, LOW, NOW));
   }
 
   @Test
