@@ -3,6 +3,7 @@ package baton.controller.query;
 import baton.controller.model.Allocation;
 import baton.controller.model.ClusterState;
 import baton.controller.model.Job;
+import baton.controller.model.JobReason;
 import baton.controller.model.JobRequest;
 import baton.controller.model.Node;
 import baton.controller.model.NodeAllocation;
@@ -41,6 +42,12 @@ import java.util.Set;
  * <p>Source of the behaviour: 22.05-26.05 src/slurmctld/job_mgr.c.
  */
 final class JobShape {
+  /** slurmctld checks these limits before it selects nodes. */
+  private static final Set<JobReason> BEYOND_LIMITS =
+      Set.of(
+          JobReason.PARTITION_NODE_LIMIT,
+          JobReason.PARTITION_TIME_LIMIT,
+          JobReason.MAX_MEMORY_PER_LIMIT);
 
   private final ClusterState state;
   private final Job job;
@@ -177,6 +184,7 @@ final class JobShape {
     return pending
         && ((held && job.eligibleTime() == null)
             || deferred
+            || BEYOND_LIMITS.contains(job.reason())
             || PartitionLimits.isOutsideAllowGroups(request, partition()));
   }
 

@@ -14,6 +14,7 @@ import baton.controller.model.EffectId;
 import baton.controller.model.Format;
 import baton.controller.model.HeldGres;
 import baton.controller.model.Job;
+import baton.controller.model.JobReason;
 import baton.controller.model.JobRequest;
 import baton.controller.model.JobState;
 import baton.controller.model.Node;
@@ -311,6 +312,16 @@ class AnswersTest {
     assertEquals(1, pending(held.maxNodes(3), 0).numNodes());
     assertEquals(2, pending(held, 1).numNodes());
     assertEquals(1, pending(held.beginTime(START.plusSeconds(60)), 1).numNodes());
+  }
+
+  @Test
+  void aJobBeyondItsPartitionsLimitsShowsTheLeastOfItsRange() {
+    pending(request().maxNodes(3), 1);
+    Job job = state().jobs().require(JobId.of(7));
+    for (JobReason reason :
+        List.of(JobReason.PARTITION_TIME_LIMIT, JobReason.MAX_MEMORY_PER_LIMIT)) {
+      assertEquals(1, view(add(job.toBuilder().reason(reason)), Release.V22_05, 0).numNodes());
+    }
   }
 
   @Test
