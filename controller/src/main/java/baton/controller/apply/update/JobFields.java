@@ -181,7 +181,7 @@ final class JobFields {
       request.bitFlags(request.bitFlags() | RequestFlag.TASKS_GIVEN.bit());
     }
     if (tasksGetCpus) {
-      return NewSize.of(before, wanted, request);
+      return NewSize.of(before, wanted, request, EmulatedRelease.of(change.config()));
     }
     return sizeWithDerivedCpus(before, wanted, request);
   }

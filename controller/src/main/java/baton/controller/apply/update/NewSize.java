@@ -7,7 +7,9 @@ import baton.controller.model.JobRequest;
 import baton.controller.model.resource.Counts;
 import baton.controller.rules.node.NodeCapacity;
 import baton.protocol.error.SlurmError;
+import baton.protocol.type.Behaviour;
 import baton.protocol.type.NoVal;
+import baton.protocol.type.Release;
 
 /**
  * Another number of tasks, nodes or CPUs for a job that waits: where its tasks change and nothing
@@ -18,7 +20,8 @@ import baton.protocol.type.NoVal;
 final class NewSize {
   private NewSize() {}
 
-  static SlurmError of(JobRequest before, JobChanges wanted, JobRequest.Builder request) {
+  static SlurmError of(
+      JobRequest before, JobChanges wanted, JobRequest.Builder request, Release release) {
     long tasksBefore = before.taskCount() == NoVal.NO_VAL ? 0 : before.taskCount();
     long tasks = tasks(before, wanted);
     boolean changed = tasks != NoVal.NO_VAL && tasks != tasksBefore;
@@ -44,7 +47,13 @@ final class NewSize {
     }
     long kept = changed ? tasks : before.taskCount();
     SlurmError refusal = JobFields.sized(before, wanted, request, minCpus, kept, cpusPerNode);
-    return refusal == null && changed && tasks == 0 ? SlurmError.ESLURM_BAD_TASK_COUNT : refusal;
+    long fewest =
+        Behaviour.TASKS_MUST_COVER_MIN_NODES.in(release)
+            ? or(wanted.minNodes(), before.minNodes())
+            : 1;
+    return refusal == null && changed && tasks < fewest
+        ? SlurmError.ESLURM_BAD_TASK_COUNT
+        : refusal;
   }
 
   /**

@@ -156,6 +156,18 @@ final class JobUpdateTest {
         cluster.update(job, JobChanges.builder().clusterFeatures("x")));
   }
 
+  @ParameterizedTest
+  @CsvSource({"25.11, true", "26.05, false"})
+  void from2605AJobKeepsATaskForEachNode(String release, boolean accepted) {
+    cluster.configure(config -> config.release(release));
+    JobId job = cluster.accepted(Fixture.batch().minNodes(2).minCpus(2));
+    assertEquals(
+        accepted ? Reply.ACCEPTED : Reply.rejected(SlurmError.ESLURM_BAD_TASK_COUNT),
+        cluster.update(job, JobChanges.builder().taskCount(1)));
+    assertEquals(
+        Reply.ACCEPTED, cluster.update(job, JobChanges.builder().taskCount(1).minNodes(1)));
+  }
+
   @Test
   void from2302AWaitingJobHasAsManyCpusAsNewTasks() {
     for (String release : List.of("22.05", "23.02")) {

@@ -195,7 +195,10 @@ public enum Behaviour {
   GIVEN_TASKS_ARE_FLAGGED(V23_02),
   /** Where the number of nodes is left open, tasks limit it (node_scheduler.c). */
   TASKS_LIMIT_NODES(V26_05),
-  /** A job with fewer tasks than its partition's MinNodes is refused (job_mgr.c). */
+  /**
+   * A job with fewer tasks than its partition's MinNodes is refused, and so is an update to fewer
+   * tasks than the job has nodes (job_mgr.c).
+   */
   TASKS_MUST_COVER_MIN_NODES(V26_05),
   /** scontrol reboot says which nodes it passes over (proc_req.c). */
   SKIPPED_REBOOTS_ARE_TOLD(V24_05),
