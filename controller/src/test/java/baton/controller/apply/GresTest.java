@@ -137,6 +137,15 @@ class GresTest {
   }
 
   @Test
+  void aJobWithoutATaskCountTakesNewGpusPerTask() {
+    JobId id = cluster.accepted(Fixture.batch().cpusPerTask(1));
+    assertEquals(
+        Reply.ACCEPTED, cluster.update(id, JobChanges.builder().tresPerTask("gres:gpu:2")));
+    cluster.schedule();
+    assertEquals(List.of("gpu:a100:2(IDX:0-1),gpu:v100:0(IDX:)"), devices(cluster.job(id)));
+  }
+
+  @Test
   void eachTaskHasItsGpuThoughTwoShareACore() {
     cluster.configure(
         config ->

@@ -127,7 +127,7 @@ final class JobSettings {
             .tresPerSocket(orBefore(wanted.tresPerSocket(), before.tresPerSocket()))
             .tresPerTask(orBefore(wanted.tresPerTask(), before.tresPerTask()))
             .build();
-    GresCheck.Checked checked = GresCheck.of(change.config(), next, change.facts().format());
+    GresCheck.Checked checked = checked(change, next);
     if (checked.refusal() != null) {
       return checked.refusal();
     }
@@ -149,6 +149,23 @@ final class JobSettings {
     JobRequest resized =
         taken.toBuilder().minNodes(JobFields.or(wanted.minNodes(), taken.minNodes())).build();
     return cpusOfGpus(change, resized, request);
+  }
+
+  /**
+   * A submission needs a number of tasks for resources per task. An update does not: the job has
+   * the tasks that its nodes imply.
+   */
+  private static GresCheck.Checked checked(Change change, JobRequest asked) {
+    GresCheck.Checked checked = GresCheck.of(change.config(), asked, change.facts().format());
+    if (checked.refusal() == null
+        || asked.tresPerTask() == null
+        || asked.taskCount() != NoVal.NO_VAL
+        || !change.follows(JobRule.UPDATES_COVER_ALL_FIELDS)) {
+      return checked;
+    }
+    long tasks = Counts.kept(asked.minNodes() * Math.max(1, asked.tasksPerNode()));
+    return GresCheck.of(
+        change.config(), asked.toBuilder().taskCount(tasks).build(), change.facts().format());
   }
 
   /** At submission the client counts these CPUs. Without a new count, a job could not shrink. */
