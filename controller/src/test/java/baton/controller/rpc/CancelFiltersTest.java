@@ -13,8 +13,10 @@ import baton.controller.model.JobState;
 import baton.controller.scheduler.Budget;
 import baton.controller.scheduler.Scheduler;
 import baton.protocol.message.JobIdMessage;
+import baton.protocol.message.JobStepKill;
 import baton.protocol.message.KillJobs;
 import baton.protocol.message.MessageType;
+import baton.protocol.message.StepId;
 import baton.protocol.net.server.Answer;
 import baton.protocol.type.JobId;
 import baton.protocol.type.NoVal;
@@ -63,6 +65,19 @@ final class CancelFiltersTest {
     send(SIGKILL, KillJobs.builder().jobIds(List.of("1+1")));
     assertEquals(JobState.RUNNING, job(1).state());
     assertEquals(JobState.CANCELLED, job(2).state());
+  }
+
+  @Test
+  void aPlainJobHasNoComponentZero() {
+    controller.apply(submission(Fixture.batch()));
+    JobStepKill kill =
+        JobStepKill.builder()
+            .stepId(StepId.builder().jobId(JobId.of(NoVal.NO_VAL)).stepId(NoVal.NO_VAL).build())
+            .jobIdString("1+0")
+            .signal(SIGKILL)
+            .build();
+    controller.ask(Release.NEWEST, MessageType.REQUEST_KILL_JOB, kill, OWNER);
+    assertEquals(JobState.PENDING, job(1).state());
   }
 
   @Test

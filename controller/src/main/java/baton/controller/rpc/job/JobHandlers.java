@@ -21,6 +21,7 @@ import baton.controller.rpc.handler.TextLimits;
 import baton.controller.rules.EmulatedRelease;
 import baton.controller.rules.access.Access;
 import baton.controller.rules.access.Permission;
+import baton.controller.rules.job.HetGroups;
 import baton.controller.rules.job.JobLifecycle;
 import baton.protocol.error.SlurmError;
 import baton.protocol.message.CompleteJobAllocation;
@@ -105,6 +106,13 @@ public final class JobHandlers {
     Optional<JobTarget> target = JobTarget.of(state, asked.stepId().jobId(), asked.jobIdString());
     if (target.isEmpty()) {
       return Replies.refusedNow(SlurmError.ESLURM_INVALID_JOB_ID);
+    }
+    Job named = state.jobs().get(target.get().jobId()).orElse(null);
+    // An update takes 12+0 for plain job 12, but a signal does not.
+    if (JobTarget.namesComponent(asked.jobIdString())
+        && !HetGroups.isComponent(named)
+        && context.access(request).may(Permission.MANAGE_JOB, named)) {
+      return Replies.refusedNow(SlurmError.ESLURM_NOT_HET_JOB);
     }
     SignalJob.Builder command =
         SignalJob.builder()

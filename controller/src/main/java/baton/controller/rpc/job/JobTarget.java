@@ -49,6 +49,11 @@ record JobTarget(JobId jobId, String arrayTasks, boolean alone) {
         .findFirst();
   }
 
+  /** True if the text names a component, such as {@code 12+0}. */
+  static boolean namesComponent(String text) {
+    return text != null && COMPONENT.matcher(text.trim()).matches();
+  }
+
   /** The job that a query means: its SLUID counts where it gives no id. Empty if none has that. */
   static Optional<JobId> idOf(ClusterState state, JobId number, long sluid) {
     boolean hasNumber = number.value() != 0 && number.value() != NoVal.NO_VAL;
