@@ -178,7 +178,7 @@ public enum JobRule implements FormatRule {
   /** StdErr and StdIn, like StdOut, can change only while a job is pending. */
   STARTED_JOBS_KEEP_THEIR_FILES(Format.V5),
 
-  /** A started job's Prefer, wckey and file names cannot be cleared, even if they are unset. */
+  /** A started job's Prefer, ExcNodeList, wckey and files cannot be cleared, even if unset. */
   EMPTY_TEXTS_ARE_CHANGES(Format.V5),
 
   /**

@@ -130,7 +130,7 @@ final class JobFields {
       }
       request.requiredNodes(orNull(wanted.requiredNodes()));
     }
-    if (JobSettings.isChanged(wanted.excludedNodes(), job.request().excludedNodes())) {
+    if (JobPlacement.isChanged(change, wanted.excludedNodes(), job.request().excludedNodes())) {
       if (!JobLifecycle.isPending(job)) {
         return SlurmError.ESLURM_JOB_NOT_PENDING;
       }

@@ -76,7 +76,7 @@ final class JobPlacement {
   }
 
   /** Clearing an unset text counts as a change, so it is refused for a started job. */
-  private static boolean isChanged(Change change, String wanted, String before) {
+  static boolean isChanged(Change change, String wanted, String before) {
     return change.follows(JobRule.EMPTY_TEXTS_ARE_CHANGES)
         ? wanted != null && !wanted.equals(before)
         : JobSettings.isChanged(wanted, before);

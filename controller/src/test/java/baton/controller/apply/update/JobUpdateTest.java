@@ -169,6 +169,15 @@ final class JobUpdateTest {
   }
 
   @Test
+  void onlyAPendingJobsExcludedNodesCanBeCleared() {
+    JobId job = cluster.accepted(Fixture.batch());
+    JobChanges.Builder cleared = JobChanges.builder().excludedNodes("");
+    assertEquals(Reply.ACCEPTED, cluster.update(job, cleared));
+    cluster.schedule();
+    assertEquals(Reply.rejected(SlurmError.ESLURM_JOB_NOT_PENDING), cluster.update(job, cleared));
+  }
+
+  @Test
   void from2302AWaitingJobHasAsManyCpusAsNewTasks() {
     for (String release : List.of("22.05", "23.02")) {
       cluster.configure(config -> config.release(release));
