@@ -296,7 +296,9 @@ public final class JobView {
     if (isPending && JobQos.isList(request.qos())) {
       return request.qos();
     }
-    return shown ? JobQos.name(state, job) : null;
+    String name = shown ? JobQos.name(state, job) : null;
+    // Where QOS exist, slurmctld sends an empty name for a job that has none.
+    return name == null && !state.accounting().qos().isEmpty() ? "" : name;
   }
 
   private void paths(JobInfo.Builder info) {

@@ -8,7 +8,12 @@ import baton.controller.apply.Fixture;
 import baton.controller.command.JobChanges;
 import baton.controller.model.JobReason;
 import baton.controller.model.JobState;
+import baton.controller.query.JobView;
+import baton.controller.query.Requester;
+import baton.protocol.type.Gid;
 import baton.protocol.type.JobId;
+import baton.protocol.type.Release;
+import baton.protocol.type.Uid;
 import org.junit.jupiter.api.Test;
 
 /** Jobs whose QOS their association does not have, or not any more. */
@@ -49,6 +54,15 @@ final class WithdrawnQosTest {
     cluster.schedule();
     assertEquals(JobState.RUNNING, cluster.job(job).state());
     assertEquals(JobState.RUNNING, cluster.job(listed).state());
+  }
+
+  @Test
+  void aJobThatRunsWithoutAQosShowsAnEmptyName() {
+    cluster.configure(config -> config.accountingStorageEnforce(0));
+    JobId job = cluster.accepted(Fixture.batch().qos("nowhere"));
+    cluster.schedule();
+    Requester asker = new Requester(Uid.of(0), Gid.of(0), true, Release.NEWEST, 0, cluster.now());
+    assertEquals("", JobView.of(cluster.state(), cluster.job(job), asker).qos());
   }
 
   @Test
