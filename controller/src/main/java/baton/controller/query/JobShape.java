@@ -3,7 +3,6 @@ package baton.controller.query;
 import baton.controller.model.Allocation;
 import baton.controller.model.ClusterState;
 import baton.controller.model.Job;
-import baton.controller.model.JobReason;
 import baton.controller.model.JobRequest;
 import baton.controller.model.Node;
 import baton.controller.model.NodeAllocation;
@@ -42,12 +41,6 @@ import java.util.Set;
  * <p>Source of the behaviour: 22.05-26.05 src/slurmctld/job_mgr.c.
  */
 final class JobShape {
-  /** slurmctld checks these limits before it selects nodes. */
-  private static final Set<JobReason> BEYOND_LIMITS =
-      Set.of(
-          JobReason.PARTITION_NODE_LIMIT,
-          JobReason.PARTITION_TIME_LIMIT,
-          JobReason.MAX_MEMORY_PER_LIMIT);
 
   private final ClusterState state;
   private final Job job;
@@ -184,8 +177,18 @@ final class JobShape {
     return pending
         && ((held && job.eligibleTime() == null)
             || deferred
-            || BEYOND_LIMITS.contains(job.reason())
+            || isStoppedByLimit()
             || PartitionLimits.isOutsideAllowGroups(request, partition()));
+  }
+
+  /** True if the job exceeds a limit that slurmctld checks before it selects nodes. */
+  private boolean isStoppedByLimit() {
+    return switch (job.reason()) {
+      case PARTITION_NODE_LIMIT -> true;
+      case PARTITION_TIME_LIMIT, MAX_MEMORY_PER_LIMIT ->
+          !Behaviour.JOBS_BEYOND_LIMITS_ARE_TRIED.in(EmulatedRelease.of(state.config()));
+      default -> false;
+    };
   }
 
   /** The fewest nodes that the tasks fit on, as far as the partition's largest node tells. */

@@ -315,12 +315,14 @@ class AnswersTest {
   }
 
   @Test
-  void aJobBeyondItsPartitionsLimitsShowsTheLeastOfItsRange() {
-    pending(request().maxNodes(3), 1);
-    Job job = state().jobs().require(JobId.of(7));
-    for (JobReason reason :
-        List.of(JobReason.PARTITION_TIME_LIMIT, JobReason.MAX_MEMORY_PER_LIMIT)) {
-      assertEquals(1, view(add(job.toBuilder().reason(reason)), Release.V22_05, 0).numNodes());
+  void before2411AJobBeyondMaxTimeShowsTheLeastOfItsRange() {
+    for (String release : List.of("24.05", "24.11")) {
+      Fixture cluster = Fixture.withNodes(2);
+      cluster.configure(config -> config.release(release));
+      Job job = cluster.job(cluster.accepted(Fixture.batch().maxNodes(2)));
+      Job stopped = job.toBuilder().reason(JobReason.PARTITION_TIME_LIMIT).build();
+      JobInfo info = JobView.of(cluster.state(), stopped, asker(Release.V24_05, 0));
+      assertEquals(release.equals("24.05") ? 1 : 2, info.numNodes());
     }
   }
 

@@ -193,6 +193,8 @@ public enum Behaviour {
   NO_REQUEUE_OUTRANKS_EXIT_CODES(V23_11),
   /** A flag keeps whether the number of tasks was asked for. */
   GIVEN_TASKS_ARE_FLAGGED(V23_02),
+  /** Nodes are selected on trial for a job beyond a partition's time or memory (job_mgr.c). */
+  JOBS_BEYOND_LIMITS_ARE_TRIED(V24_11),
   /** Where the number of nodes is left open, tasks limit it (node_scheduler.c). */
   TASKS_LIMIT_NODES(V26_05),
   /**
