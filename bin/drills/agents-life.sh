@@ -248,6 +248,14 @@ state_is_unwritable() {
     on n5 rm -r /run/baton-agent/checks /run/baton-agent/munge-restores && come_back n5
 }
 
+# The agent starts with no room in its run directory, and must then build a lost interface again.
+# shellcheck disable=SC2016  # expanded on the host
+run_directory_is_full() {
+  stop_agent n5 && on n5 sh -ec 'mount -t tmpfs -o size=4k,mode=700 full /run/baton-agent; head -c 4096 /dev/zero >/run/baton-agent/filler' &&
+    run_agent n5 && sleep 15 && runs_jobs n5 && on n5 sh -c 'ip link delete "$(wg show interfaces)"' && runs_jobs n5 &&
+    on n5 umount /run/baton-agent && come_back n5
+}
+
 key_is_misspelled() {
   echo 'PartitionName=main Nodes=ALL MaxTiem=60' | cat "$work/lines" - >"$work/typo"
   on n4 "$baton" agent set --conf-lines "$work/typo" && until_true 30 on n5 grep 'invalid.*MaxTiem' /run/baton-agent/checks &&
@@ -339,6 +347,7 @@ repairs() {
   check "baton.yaml is unusable" across "$all" '' service_conf_is_unusable
   check "munge's socket is deleted" across "$all" '' socket_is_deleted
   check "the agent's files are unwritable" across "$all" '' state_is_unwritable
+  check "  and its run directory is full" across "$all" '' run_directory_is_full
   check "slurmd -C hangs" across "$all" '' hardware_probe_hangs
   check "the founder leaves and rejoins" across "$all" '' founder_rejoins
   check "a host with another cluster" another_cluster

@@ -4,6 +4,7 @@ import baton.agent.group.Endpoint;
 import baton.agent.group.Roster;
 import baton.agent.host.Daemon;
 import baton.agent.host.HostFacts;
+import baton.agent.host.HostFile;
 import baton.agent.host.HostPaths;
 import baton.agent.munge.MungeReconciler;
 import baton.agent.slurm.ConfReconciler;
@@ -112,7 +113,7 @@ public final class ClusterBootstrap {
     }
     boolean hasOthers =
         isGenerated
-            && Files.readString(HostPaths.SLURM_CONF)
+            && HostFile.read(HostPaths.SLURM_CONF)
                 .lines()
                 .anyMatch(
                     line ->

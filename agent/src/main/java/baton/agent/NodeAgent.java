@@ -107,7 +107,7 @@ public final class NodeAgent implements AutoCloseable {
     this.savedIdentity = identity;
     this.savedSettings = roster.isWhole() ? roster.settings() : null;
     this.meshKeys = MeshKeys.in(state);
-    this.mesh = new MeshReconciler(meshKeys, options.paths().run());
+    this.mesh = new MeshReconciler(meshKeys);
     List<String> relay = new ArrayList<>(options.baton());
     relay.addAll(List.of("agent", "munge-relay"));
     this.munge = new MungeReconciler(options.paths(), relay);

@@ -97,6 +97,10 @@ final class AgentRunCommand implements Callable<Integer> {
       err.println(refused.getMessage());
       err.flush();
       return ExitCode.UNSAFE;
+    } catch (IOException unusable) {
+      err.println("the agent cannot start: " + unusable.getMessage());
+      err.flush();
+      return ExitCode.FAILED;
     }
   }
 

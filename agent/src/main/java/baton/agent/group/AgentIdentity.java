@@ -80,7 +80,7 @@ public record AgentIdentity(
       return Optional.empty();
     }
     Properties all = new Properties();
-    all.load(new StringReader(Files.readString(file)));
+    all.load(new StringReader(HostFile.read(file)));
     try {
       String next = all.getProperty("next", "");
       return Optional.of(

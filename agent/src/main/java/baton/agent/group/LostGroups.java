@@ -29,7 +29,7 @@ public final class LostGroups {
   }
 
   private String text() throws IOException {
-    return Files.exists(file()) ? Files.readString(file()) : "";
+    return Files.exists(file()) ? HostFile.read(file()) : "";
   }
 
   public boolean contains(String authority) throws IOException {

@@ -30,7 +30,7 @@ public final class RosterFile {
       return Roster.of(self);
     }
     try {
-      List<String> lines = Files.readAllLines(file);
+      List<String> lines = HostFile.readLines(file);
       MachineOrders orders = MachineWire.orders(lines.get(1), MachineWire.format(lines.get(0)));
       return Roster.of(self).with(orders.toBuilder().leader("").build());
     } catch (IOException | RuntimeException unusable) {

@@ -27,7 +27,8 @@ public final class MachineHealth {
    * @param clockAheadMillis how far this machine's clock is ahead of the leader's
    */
   public static List<MachineCheck> look(long clockAheadMillis) throws IOException {
-    return List.of(disks(List.of(Path.of("/var"), Path.of("/tmp"))), clock(clockAheadMillis));
+    return List.of(
+        disks(List.of(Path.of("/var"), Path.of("/tmp"), Path.of("/run"))), clock(clockAheadMillis));
   }
 
   static MachineCheck disks(List<Path> places) throws IOException {

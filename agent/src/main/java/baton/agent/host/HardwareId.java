@@ -59,7 +59,7 @@ public record HardwareId(String board, Set<String> cards) {
    * @param fresh the id to take if there is none, or if the file is of other hardware
    */
   public String id(Path file, String fresh) throws IOException {
-    List<String> kept = Files.exists(file) ? Files.readAllLines(file) : List.of();
+    List<String> kept = Files.exists(file) ? HostFile.readLines(file) : List.of();
     boolean isSame =
         kept.size() == LINES
             && kept.get(1).equals(board)

@@ -94,7 +94,7 @@ public final class HostFacts {
 
   static Optional<String> board() throws IOException {
     Path file = Path.of("/sys/class/dmi/id/product_uuid");
-    return Files.isReadable(file) ? Optional.of(Files.readString(file).strip()) : Optional.empty();
+    return Files.isReadable(file) ? Optional.of(HostFile.read(file).strip()) : Optional.empty();
   }
 
   /**

@@ -14,6 +14,7 @@ import java.nio.file.attribute.PosixFileAttributeView;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.Arrays;
 import java.util.EnumSet;
+import java.util.List;
 
 /** Files that are there whole or as they were, never in part, and never readable by more. */
 public final class HostFile {
@@ -70,6 +71,16 @@ public final class HostFile {
 
   public static boolean write(Path file, String content, String mode) throws IOException {
     return write(file, content.getBytes(StandardCharsets.UTF_8), mode, null);
+  }
+
+  /** A file's text. Damaged bytes do not throw, so the caller can repair or name the file. */
+  public static String read(Path file) throws IOException {
+    return new String(Files.readAllBytes(file), StandardCharsets.UTF_8);
+  }
+
+  /** As {@link #read}, line by line. */
+  public static List<String> readLines(Path file) throws IOException {
+    return read(file).lines().toList();
   }
 
   /** Whether a file is there with just that content. */

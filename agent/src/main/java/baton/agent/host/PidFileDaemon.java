@@ -47,7 +47,7 @@ public record PidFileDaemon(
     if (!Files.isReadable(pidFile)) {
       return Optional.empty();
     }
-    String text = Files.readString(pidFile).strip();
+    String text = HostFile.read(pidFile).strip();
     if (!text.matches("[0-9]{1,9}")) {
       return Optional.empty();
     }
@@ -120,11 +120,21 @@ public record PidFileDaemon(
       if (forks) {
         awaitFork(process);
       } else {
-        HostFile.write(pidFile, process.pid() + "\n", HostFile.PUBLIC);
+        record(process);
       }
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
       throw new InterruptedIOException("stopped");
+    }
+  }
+
+  /** Without its pid file, each round would start another one. */
+  private void record(Process process) throws IOException {
+    try {
+      HostFile.write(pidFile, process.pid() + "\n", HostFile.PUBLIC);
+    } catch (IOException unwritable) {
+      process.destroyForcibly();
+      throw unwritable;
     }
   }
 
@@ -147,7 +157,7 @@ public record PidFileDaemon(
   }
 
   private String lastLine() throws IOException {
-    List<String> lines = Files.readAllLines(log);
+    List<String> lines = HostFile.readLines(log);
     return lines.isEmpty() ? "its log is empty" : lines.get(lines.size() - 1);
   }
 

@@ -1,8 +1,10 @@
 package baton.agent.host;
 
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.InterruptedIOException;
+import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -11,10 +13,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 
-/** Runs local programs with no shell, no input, and no secrets in arguments. */
+/** Runs local programs with no shell and no secrets in arguments. */
 public final class Programs {
   private static final Duration PATIENCE = Duration.ofSeconds(30);
   private static final int LONGEST_OUTPUT = 1 << 20;
+  private static final int DRAIN_MILLIS = 20;
 
   private Programs() {}
 
@@ -45,47 +48,70 @@ public final class Programs {
 
   public static Result run(Map<String, String> environment, List<String> command)
       throws IOException {
-    return run(PATIENCE, environment, command);
+    return run(PATIENCE, environment, command, "");
   }
 
+  /**
+   * Uses pipes, because on a full disk every program would seem to print nothing. A daemon that the
+   * program forks must not keep them: they are closed when the program ends.
+   */
   private static Result run(
-      Duration patience, Map<String, String> environment, List<String> command) throws IOException {
-    Path output = outputFile(".out");
-    Path errors = outputFile(".err");
-    try {
-      ProcessBuilder builder =
-          new ProcessBuilder(command)
-              .redirectInput(Path.of("/dev/null").toFile())
-              .redirectOutput(output.toFile())
-              .redirectError(errors.toFile());
-      prepare(builder, environment);
-      Process process = builder.start();
-      if (!process.waitFor(patience.toSeconds(), TimeUnit.SECONDS)) {
-        process.destroyForcibly();
-        throw new IOException(command.get(0) + " timed out and was killed");
+      Duration patience, Map<String, String> environment, List<String> command, String input)
+      throws IOException {
+    ProcessBuilder builder = new ProcessBuilder(command);
+    prepare(builder, environment);
+    Process process = builder.start();
+    try (InputStream out = process.getInputStream();
+        InputStream err = process.getErrorStream()) {
+      feed(process, input);
+      ByteArrayOutputStream output = new ByteArrayOutputStream();
+      ByteArrayOutputStream errors = new ByteArrayOutputStream();
+      long end = System.nanoTime() + patience.toNanos();
+      boolean hasEnded = false;
+      while (!hasEnded) {
+        if (System.nanoTime() - end > 0) {
+          throw new IOException(command.get(0) + " timed out and was killed");
+        }
+        hasEnded = process.waitFor(DRAIN_MILLIS, TimeUnit.MILLISECONDS);
+        drain(out, output);
+        drain(err, errors);
       }
-      return new Result(process.exitValue(), read(output), read(errors));
+      return new Result(
+          process.exitValue(),
+          output.toString(StandardCharsets.UTF_8),
+          errors.toString(StandardCharsets.UTF_8));
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
       throw new InterruptedIOException("stopped");
     } finally {
-      Files.delete(output);
-      Files.delete(errors);
+      process.toHandle().destroyForcibly();
     }
   }
 
-  /** Jobs fill /tmp, and the output of every program would look empty then. */
-  private static Path outputFile(String suffix) throws IOException {
-    Path run = HostPaths.DEBIAN.run();
-    return Files.isWritable(run)
-        ? Files.createTempFile(run, "baton-", suffix)
-        : Files.createTempFile("baton-", suffix);
+  /** On its own thread, because a program that hangs would block a long input for ever. */
+  private static void feed(Process process, String input) throws IOException {
+    if (input.isEmpty()) {
+      process.getOutputStream().close();
+      return;
+    }
+    Thread writer =
+        new Thread(
+            () -> {
+              try (OutputStream in = process.getOutputStream()) {
+                in.write(input.getBytes(StandardCharsets.UTF_8));
+              } catch (IOException ended) {
+                // its exit code says why
+              }
+            },
+            "program-input");
+    writer.setDaemon(true);
+    writer.start();
   }
 
-  private static String read(Path file) throws IOException {
-    try (InputStream in = Files.newInputStream(file)) {
-      return new String(in.readNBytes(LONGEST_OUTPUT), StandardCharsets.UTF_8);
-    }
+  /** Never blocks. Discards what exceeds the limit, so that the program can go on. */
+  private static void drain(InputStream pipe, ByteArrayOutputStream kept) throws IOException {
+    byte[] bytes = pipe.readNBytes(pipe.available());
+    kept.write(bytes, 0, Math.min(bytes.length, LONGEST_OUTPUT - kept.size()));
   }
 
   /**
@@ -99,7 +125,15 @@ public final class Programs {
 
   /** The same for one that may take longer. */
   static String require(Duration patience, String... command) throws IOException {
-    Result result = run(patience, Map.of(), List.of(command));
+    return outputOf(run(patience, Map.of(), List.of(command), ""), command);
+  }
+
+  /** The same for one that reads this text from its standard input. */
+  public static String requireWithInput(String input, String... command) throws IOException {
+    return outputOf(run(PATIENCE, Map.of(), List.of(command), input), command);
+  }
+
+  private static String outputOf(Result result, String... command) throws IOException {
     if (!result.succeeded()) {
       throw new IOException(String.join(" ", command) + ": " + result.line());
     }

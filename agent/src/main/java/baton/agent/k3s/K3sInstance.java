@@ -1,5 +1,6 @@
 package baton.agent.k3s;
 
+import baton.agent.host.HostFile;
 import baton.controller.snapshot.Digests;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -30,7 +31,7 @@ record K3sInstance(String program, String version, String mode, String conf) {
     if (!Files.exists(file)) {
       return Optional.empty();
     }
-    List<String> lines = Files.readAllLines(file);
+    List<String> lines = HostFile.readLines(file);
     return lines.size() == LINES
         ? Optional.of(new K3sInstance(lines.get(0), lines.get(1), lines.get(2), lines.get(3)))
         : Optional.empty();

@@ -79,7 +79,7 @@ final class K3sService {
       return false;
     }
     Path file = DATA.resolve("token");
-    String stored = Files.exists(file) ? Files.readString(file).strip() : "";
+    String stored = Files.exists(file) ? HostFile.read(file).strip() : "";
     return token.filter(stored::endsWith).isEmpty();
   }
 
@@ -107,7 +107,7 @@ final class K3sService {
 
   /** Its config.yaml; empty if there is none. */
   String conf() throws IOException {
-    return Files.exists(CONFIG) ? Files.readString(CONFIG) : "";
+    return Files.exists(CONFIG) ? HostFile.read(CONFIG) : "";
   }
 
   void configure(K3sInstance wanted, String conf) throws IOException {

@@ -33,7 +33,7 @@ public final class MeshKeys {
   public static MeshKeys in(Path state) throws IOException {
     Path file = state.resolve(FILE);
     if (Files.exists(file)) {
-      List<String> lines = Files.readAllLines(file);
+      List<String> lines = HostFile.readLines(file);
       if (!lines.isEmpty() && lines.stream().allMatch(MeshKeys::isKey)) {
         return new MeshKeys(file, lines.get(0), lines.stream().skip(1).findFirst());
       }

@@ -14,7 +14,6 @@ import baton.controller.model.machine.MachineRole;
 import baton.controller.model.machine.MachineSettings;
 import java.io.IOException;
 import java.net.NetworkInterface;
-import java.nio.file.Path;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
@@ -38,9 +37,9 @@ public final class MeshReconciler implements Reconciler {
   private long keysGeneration;
   private volatile String routed = "";
 
-  public MeshReconciler(MeshKeys keys, Path run) {
+  public MeshReconciler(MeshKeys keys) {
     this.keys = keys;
-    this.wireGuard = new WireGuard(run);
+    this.wireGuard = new WireGuard();
   }
 
   @Override
@@ -155,13 +154,14 @@ public final class MeshReconciler implements Reconciler {
         && !wireGuard.has(name, MeshConf.addresses(roster.settings(), own).get(0))) {
       wireGuard.remove(name); // this machine has joined again, with another number
     }
-    boolean isNew = !wireGuard.isThere(name);
-    if (isNew) {
-      wireGuard.create(name, MeshConf.addresses(roster.settings(), own), mtu());
+    if (!wireGuard.isThere(name)) {
+      // first, so that the next round finishes what this one fails to do
+      synced.remove(name);
       routed = "";
+      wireGuard.create(name, MeshConf.addresses(roster.settings(), own), mtu());
     }
     String text = MeshConf.text(roster, generation, key, next);
-    if (isNew || !text.equals(synced.get(name))) {
+    if (!text.equals(synced.get(name))) {
       wireGuard.sync(name, text);
       synced.put(name, text);
     }

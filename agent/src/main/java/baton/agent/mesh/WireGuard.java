@@ -1,6 +1,5 @@
 package baton.agent.mesh;
 
-import baton.agent.host.HostFile;
 import baton.agent.host.Programs;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -20,12 +19,6 @@ final class WireGuard {
 
   private static final Path INTERFACES = Path.of("/proc/self/net/dev");
 
-  private final Path run;
-
-  WireGuard(Path run) {
-    this.run = run;
-  }
-
   /** Read where it is of this process's own network namespace, which /sys may not be. */
   boolean isThere(String name) throws IOException {
     try (Stream<String> interfaces = Files.lines(INTERFACES)) {
@@ -40,9 +33,10 @@ final class WireGuard {
         throw new IOException(
             "the kernel has no WireGuard: install wireguard-go, or a kernel from 5.6 on");
       }
+      // With a LOG_LEVEL, the daemon would keep the pipes, and die at its first message.
       Programs.Result started =
           Programs.run(
-              Map.of("WG_I_PREFER_BUGGY_USERSPACE_TO_POLISHED_KMOD", "1", "LOG_LEVEL", "error"),
+              Map.of("WG_I_PREFER_BUGGY_USERSPACE_TO_POLISHED_KMOD", "1", "LOG_LEVEL", ""),
               List.of("wireguard-go", name));
       if (!started.succeeded()) {
         throw new IOException("wireguard-go " + name + ": " + started.line());
@@ -72,14 +66,8 @@ final class WireGuard {
 
   /** Changes keys and peers without dropping a session that stays. */
   void sync(String name, String text) throws IOException {
-    HostFile.directory(run, "rwx------", null);
-    Path file = run.resolve(name + ".conf");
-    HostFile.write(file, text, HostFile.SECRET);
-    try {
-      Programs.require("wg", "syncconf", name, file.toString());
-    } finally {
-      Files.deleteIfExists(file);
-    }
+    // No file: a node with a full disk must stay in the mesh.
+    Programs.requireWithInput(text, "wg", "syncconf", name, "/dev/stdin");
   }
 
   /** Sends what is for a network through an interface. */

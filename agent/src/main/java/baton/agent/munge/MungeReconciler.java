@@ -148,7 +148,9 @@ public final class MungeReconciler implements Reconciler {
       syncSavedNextKey(roster.settings());
       isThrough = keepKey(wanted, missing);
     } catch (IOException diskFault) {
-      startIfStopped(munged);
+      if (startIfStopped(munged) && relay().isRunning()) {
+        keepRelay(); // munged has taken its socket, and may lack the key that is in use
+      }
       throw diskFault;
     }
     if (!startIfStopped(munged) && isThrough && hadSocket && !Files.exists(SOCKET)) {
@@ -184,7 +186,7 @@ public final class MungeReconciler implements Reconciler {
   private void forgetNextKeyAfterRestore(Roster roster) throws IOException {
     Path file = paths.run().resolve("munge-restores");
     String restores = Long.toString(RestoredMachines.restoresSince(0, roster.settings()));
-    if (Files.exists(file) && !Files.readString(file).equals(restores)) {
+    if (Files.exists(file) && !HostFile.read(file).equals(restores)) {
       given.clear();
       removeRelay();
     }
@@ -261,7 +263,7 @@ public final class MungeReconciler implements Reconciler {
   private boolean isInPlace(long generation) throws IOException {
     return Files.exists(generationFile)
         && Files.exists(HostPaths.MUNGE_KEY)
-        && Files.readString(generationFile).equals(mark(generation));
+        && HostFile.read(generationFile).equals(mark(generation));
   }
 
   /** Says of which generation munge's key is, for as long as that file is the same. */

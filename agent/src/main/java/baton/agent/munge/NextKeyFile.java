@@ -28,7 +28,7 @@ final class NextKeyFile {
   }
 
   Optional<Bytes> load(long restores, long generation) throws IOException {
-    String text = Files.exists(file) ? Files.readString(file) : "";
+    String text = Files.exists(file) ? HostFile.read(file) : "";
     String header = header(restores, generation);
     return text.startsWith(header)
         ? Optional.of(Bytes.ofHex(text.substring(header.length())))

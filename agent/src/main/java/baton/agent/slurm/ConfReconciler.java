@@ -158,7 +158,7 @@ public final class ConfReconciler implements Reconciler {
   /** While the site's lines are unusable, the old slurm.conf must still follow the controllers. */
   private void updateControllers(Map<String, String> files) throws IOException {
     if (isGenerated(HostPaths.SLURM_CONF)) {
-      String old = Files.readString(HostPaths.SLURM_CONF);
+      String old = HostFile.read(HostPaths.SLURM_CONF);
       String text = SlurmFiles.withControllersOf(files.get("slurm.conf"), old);
       HostFile.write(HostPaths.SLURM_CONF, text, HostFile.PUBLIC);
       digestOnDisk = Digests.sha256Hex(text.getBytes(StandardCharsets.UTF_8));

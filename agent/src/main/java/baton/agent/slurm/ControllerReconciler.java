@@ -220,7 +220,7 @@ public final class ControllerReconciler implements Reconciler {
    * Where the administrator has its figures served elsewhere, that it runs is all that is known.
    */
   private static boolean isReady() throws IOException {
-    if (!Files.readString(HostPaths.BATON_CONF).contains("http: " + HTTP)) {
+    if (!HostFile.read(HostPaths.BATON_CONF).contains("http: " + HTTP)) {
       return true;
     }
     HttpURLConnection page =
@@ -320,7 +320,7 @@ public final class ControllerReconciler implements Reconciler {
       text.append("slurm-version: ").append(version).append('\n');
     }
     if (Files.exists(HostPaths.BATON_CONF)
-        && !Files.readString(HostPaths.BATON_CONF).contentEquals(text)) {
+        && !HostFile.read(HostPaths.BATON_CONF).contentEquals(text)) {
       // it may have settings of the site
       Files.copy(
           HostPaths.BATON_CONF,
@@ -370,7 +370,7 @@ public final class ControllerReconciler implements Reconciler {
 
   private static boolean hasWrittenConf() throws IOException {
     return Files.exists(HostPaths.BATON_CONF)
-        && Files.readString(HostPaths.BATON_CONF).startsWith(HEAD);
+        && HostFile.read(HostPaths.BATON_CONF).startsWith(HEAD);
   }
 
   /**

@@ -54,7 +54,7 @@ public final class SlurmctldGuard {
     Path directory = directory(conf);
     Path file = directory.resolve("clustername");
     // a takeover or handback manages its own marks
-    if (Files.exists(file) && Files.readString(file).contains("-baton")) {
+    if (Files.exists(file) && HostFile.read(file).contains("-baton")) {
       return;
     }
     int slurmUser = (int) conf.slurmUser().uid().value();

@@ -149,7 +149,7 @@ public final class SlurmdReconciler implements Reconciler {
   private boolean keepCurrent(Daemon slurmd, MachineName self) throws IOException {
     Path file = paths.state().resolve("slurmd");
     if (loaded.isEmpty() && Files.exists(file)) {
-      loaded = Files.readAllLines(file);
+      loaded = HostFile.readLines(file);
     }
     String digest = confDigest.get();
     boolean isRunning = slurmd.isRunning();
@@ -166,9 +166,7 @@ public final class SlurmdReconciler implements Reconciler {
       return false;
     }
     String atStart =
-        digest.isEmpty()
-            ? ""
-            : SlurmdSetup.readAtStart(Files.readString(HostPaths.SLURM_CONF), self);
+        digest.isEmpty() ? "" : SlurmdSetup.readAtStart(HostFile.read(HostPaths.SLURM_CONF), self);
     if (!isRunning) {
       HostFile.directory(Path.of("/var/log/slurm"), "rwxr-xr-x", "slurm");
       HostFile.directory(Path.of("/var/lib/slurm/slurmd"), "rwxr-xr-x", null);
@@ -220,7 +218,7 @@ public final class SlurmdReconciler implements Reconciler {
   /** slurmd refuses to start on a machine that slurm.conf does not name. */
   private static boolean isNamed(Roster roster) throws IOException {
     return Files.exists(HostPaths.SLURM_CONF)
-        && Files.readString(HostPaths.SLURM_CONF).contains("NodeName=" + roster.self() + " ");
+        && HostFile.read(HostPaths.SLURM_CONF).contains("NodeName=" + roster.self() + " ");
   }
 
   private String servers(Roster roster) {

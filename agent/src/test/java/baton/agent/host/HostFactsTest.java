@@ -54,4 +54,22 @@ final class HostFactsTest {
     assertEquals("a b\n", Programs.require("echo", "a b"));
     assertEquals(3, Programs.run("sh", "-c", "exit 3").exitCode());
   }
+
+  @Test
+  void aProgramsOutputNeedsNoDisk() throws IOException {
+    String streams = Programs.require("readlink", "/proc/self/fd/1", "/proc/self/fd/2");
+    assertEquals(2, streams.lines().filter(line -> line.startsWith("pipe:")).count(), streams);
+  }
+
+  @Test
+  void inputAndOutputMayExceedAPipe() throws IOException {
+    String text = "0123456789\n".repeat(50_000);
+    assertEquals(text, Programs.requireWithInput(text, "cat", "/dev/stdin"));
+  }
+
+  @Test
+  void damagedBytesInAFileDoNotThrow(@TempDir Path directory) throws IOException {
+    Path file = Files.write(directory.resolve("state"), new byte[] {'a', '\n', (byte) 0xff});
+    assertEquals("a", HostFile.readLines(file).get(0));
+  }
 }

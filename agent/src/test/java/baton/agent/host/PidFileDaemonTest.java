@@ -2,6 +2,7 @@ package baton.agent.host;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import baton.protocol.program.TestProgram;
@@ -11,6 +12,7 @@ import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -22,6 +24,25 @@ final class PidFileDaemonTest {
       [ "$1" != 0 ] || { touch "$0.last"; exec tail -f "$0"; }
       exec "$0" $(($1 - 1))
       """;
+
+  @Test
+  void aDaemonWhosePidCannotBeWrittenIsEnded(@TempDir Path directory) throws IOException {
+    Path followed = Files.createFile(directory.resolve("followed"));
+    PidFileDaemon daemon =
+        new PidFileDaemon(
+            "tail",
+            List.of("tail", "-f", followed.toString()),
+            Map.of(),
+            followed.resolve("pid"),
+            false,
+            directory.resolve("log"));
+    assertThrows(IOException.class, daemon::start);
+    for (ProcessHandle child : ProcessHandle.current().children().toList()) {
+      if (child.info().commandLine().orElse("").contains(followed.toString())) {
+        assertFalse(child.onExit().orTimeout(1, TimeUnit.MINUTES).join().isAlive());
+      }
+    }
+  }
 
   @Test
   void aDaemonRunsWhileItBecomesAnotherProgram(@TempDir Path directory)
