@@ -198,8 +198,8 @@ final class AgentCommand implements Runnable {
           "A removed machine keeps the munge key, which allows submitting and cancelling jobs as"
               + " any user. On the machine, run: systemctl disable --now baton-agent baton"
               + " slurmd munge; rm -rf /var/lib/baton-agent /var/lib/baton"
-              + " /etc/munge/munge.key. If others can access it or its disk, run: baton agent"
-              + " rotate munge");
+              + " /etc/munge/munge.key /etc/rancher/k3s; reboot. If others can access it or its"
+              + " disk, run: baton agent rotate munge");
       err.flush();
     }
     return worst;
