@@ -68,7 +68,7 @@ public final class StepAnswers {
    *     tasks of arrays
    * @param stepId NO_VAL for all steps
    * @param failures takes jobs whose steps cannot be shown
-   * @return empty if the asker knows no such job
+   * @return empty if there is no such job; one that the asker may not see has no steps
    */
   public static Optional<JobStepInfoResponse> of(
       ClusterState state, Requester requester, JobId jobId, long stepId, Failures failures) {
@@ -79,8 +79,8 @@ public final class StepAnswers {
     List<StepManagerJob> managed = new ArrayList<>();
     for (Job job : all ? state.jobs().values() : named(state, jobId)) {
       try {
+        found = true;
         if (visibility.shows(job)) {
-          found = true;
           if (!all) { // or each squeue -s would ask a node of every job
             StepManagers.of(job).ifPresent(node -> managed.add(managedOn(node, job)));
           }

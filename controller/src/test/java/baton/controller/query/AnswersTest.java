@@ -589,6 +589,7 @@ class AnswersTest {
     assertEquals(
         1, JobAnswers.single(state(), asker(Release.V22_05, 0), JobId.of(5), failures).size());
     assertEquals(List.of(), failures.all());
+    assertEquals(0, batchSteps(JobId.of(5)));
   }
 
   @Test
