@@ -3,6 +3,7 @@ package baton.controller.scheduler;
 import baton.controller.model.Job;
 import baton.controller.model.JobRequest;
 import baton.controller.model.Partition;
+import baton.controller.rules.limit.NodeRanges;
 import baton.controller.rules.partition.JobsPartition;
 import baton.protocol.type.NoVal;
 import java.time.Duration;
@@ -59,6 +60,7 @@ final class RequestShape {
           (request.contiguous() ? 1 : 0)
               + (request.overcommit() ? 2 : 0)
               + (request.memoryPerCpu() ? 4 : 0)
+              + (NodeRanges.takesFewest(job) ? 8 : 0)
         },
         partition.name().value(),
         request.tresPerNode(),

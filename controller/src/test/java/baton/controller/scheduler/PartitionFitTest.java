@@ -4,6 +4,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import baton.controller.apply.Fixture;
 import baton.controller.apply.change.Reply;
+import baton.controller.command.JobChanges;
+import baton.controller.command.UpdateJob;
 import baton.controller.model.Job;
 import baton.controller.model.JobReason;
 import baton.controller.model.JobRequest;
@@ -164,5 +166,29 @@ final class PartitionFitTest {
     scheduled(Fixture.batch(), "one");
     assertEquals(JobReason.RESOURCES, scheduled(Fixture.batch().minCpus(4), "one").reason());
     assertEquals(NodeName.of("n2"), scheduled(Fixture.batch(), "all").batchHost());
+  }
+
+  @Test
+  void aRangeOfNodesFromAnOperatorGivesTheFewest() {
+    cluster.configure(
+        config -> config.partitions(List.of(partition("all", "n1", "n2", "n3").build())));
+    JobId id =
+        cluster.accepted(
+            Fixture.batch()
+                .partitions(List.of(PartitionName.of("all")))
+                .minNodes(3)
+                .maxNodes(3)
+                .minCpus(3));
+    JobChanges fewer = JobChanges.builder().minNodes(1).build();
+    cluster.apply(
+        UpdateJob.builder()
+            .time(cluster.now())
+            .caller(Fixture.ROOT)
+            .jobId(id)
+            .changes(fewer)
+            .build());
+    cluster.schedule();
+    assertEquals(3, cluster.job(id).request().maxNodes());
+    assertEquals(1, cluster.job(id).allocation().get(0).nodes().size());
   }
 }

@@ -7,6 +7,7 @@ import baton.controller.model.JobRequest;
 import baton.controller.model.Partition;
 import baton.controller.model.Qos;
 import baton.controller.model.accounting.TresAmounts;
+import baton.controller.model.flag.LiftedLimit;
 import baton.controller.rules.AccountingSettings;
 import baton.controller.rules.fit.Feasibility;
 import baton.controller.rules.tres.TresId;
@@ -43,6 +44,11 @@ public final class NodeRanges {
     // where so few nodes cannot run it, it waits for the limit, and holds nobody up
     JobRequest fewer = request.toBuilder().maxNodes(most).build();
     return new Feasibility(state).check(fewer, partition) == null ? fewer : request;
+  }
+
+  /** Whether an operator has set the job's node count, which makes it prefer the fewest nodes. */
+  public static boolean takesFewest(Job job) {
+    return (job.liftedLimits() & LiftedLimit.NODES) != 0;
   }
 
   /** Where a QOS sets a kind of limit, those after it do not. */
