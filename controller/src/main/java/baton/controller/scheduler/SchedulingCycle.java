@@ -9,14 +9,18 @@ import baton.controller.model.ClusterState;
 import baton.controller.model.Job;
 import baton.controller.model.JobReason;
 import baton.controller.model.Partition;
+import baton.controller.model.Reservation;
+import baton.controller.model.ReservationName;
 import baton.controller.model.accounting.AssociationId;
 import baton.controller.model.accounting.QosId;
+import baton.controller.model.collection.OrderedTable;
 import baton.controller.rules.EmulatedRelease;
 import baton.controller.rules.job.HetGroups;
 import baton.controller.rules.job.JobArrays;
 import baton.controller.rules.job.StartDeadline;
 import baton.controller.rules.limit.NodeLimit;
 import baton.controller.rules.reservation.MagneticReservations;
+import baton.controller.rules.reservation.Reservations;
 import baton.controller.rules.setting.SchedulerParameters;
 import baton.controller.scheduler.select.NodePool;
 import baton.controller.scheduler.select.NodeSelector;
@@ -58,6 +62,7 @@ final class SchedulingCycle implements Plan.Sequel {
 
   private final Instant now;
   private final NodePool pool;
+  private final OrderedTable<ReservationName, Reservation> reservations;
 
   /** Nodes that reservations get first; the first part of the plan has them. */
   private List<NodeReplacement> replacements;
@@ -119,6 +124,7 @@ final class SchedulingCycle implements Plan.Sequel {
   SchedulingCycle(ClusterState snapshot, Instant now, NodePool pool) {
     this.now = now;
     this.pool = pool;
+    this.reservations = snapshot.reservations();
     this.replacements = pool.replaceNodes();
     this.schedule =
         new BackfillSchedule(
@@ -339,10 +345,29 @@ final class SchedulingCycle implements Plan.Sequel {
       pendingReport.put(job, notYet, notYet == job.reason() ? job.stateDescription() : null);
       return;
     }
-    startAsManyAsCanBe(entry);
+    if (isBeforeItsReservation(job)) {
+      awaitReservation(entry);
+    } else {
+      startAsManyAsCanBe(entry);
+    }
     PendingJob known = waiting.get(job.id());
     if (backfill && known != null && known.isOpenAt(entry)) {
       open.add(entry);
+    }
+  }
+
+  private boolean isBeforeItsReservation(Job job) {
+    return job.request().reservation() != null
+        && !Reservations.haveBegun(reservations, job.request(), now)
+        && !arrays.isFull(job);
+  }
+
+  /** Until its reservation begins, slurmctld checks neither a job's partition nor its limits. */
+  private void awaitReservation(JobQueue.Entry entry) {
+    PendingJob known = waitingFor(entry.job());
+    known.refused(entry, JobReason.RESERVATION, null);
+    if (partitionFilter.of(entry.job(), entry.partition()) == null) {
+      known.reserved(entry);
     }
   }
 

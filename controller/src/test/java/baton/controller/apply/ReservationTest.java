@@ -30,6 +30,7 @@ import baton.controller.model.JobState;
 import baton.controller.model.NodeName;
 import baton.controller.model.NodeState;
 import baton.controller.model.Parameter;
+import baton.controller.model.Partition;
 import baton.controller.model.Reservation;
 import baton.controller.model.accounting.AssociationId;
 import baton.controller.model.flag.NodeFlag;
@@ -472,5 +473,16 @@ class ReservationTest {
 
     assertEquals(Reply.ACCEPTED, update(ReservationChanges.builder().users("alicia")));
     assertEquals(JobState.RUNNING, scheduled(waits).state());
+  }
+
+  @Test
+  void aReservationThatHasNotBegunHidesThePartitionsReason() {
+    made(wish("hers", "n1").start(fixture.now().plusSeconds(HOUR)));
+    JobId early = job("hers", 10);
+    Partition down = fixture.state().config().partitions().get(0).toBuilder().stateUp(1).build();
+    fixture.configure(config -> config.partitions(List.of(down)));
+    assertEquals(JobReason.RESERVATION, scheduled(early).reason());
+    fixture.pass(HOUR);
+    assertEquals(JobReason.PARTITION_DOWN, scheduled(early).reason());
   }
 }
