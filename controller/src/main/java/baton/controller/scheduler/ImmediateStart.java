@@ -241,7 +241,10 @@ public final class ImmediateStart {
     return SchedulerParameters.DEFER.in(snapshot.config()) && !batchAlone;
   }
 
-  /** False if a waiting job goes first, in this partition or in one that has nodes in common. */
+  /**
+   * False if a waiting job goes first, in this partition or in one that has nodes in common. Before
+   * 24.11, only priorities decide that, and PriorityTier does not.
+   */
   private static boolean isFirst(
       ClusterState snapshot, PartitionFilter partitionFilter, Job job, Partition own, Instant now) {
     boolean strict =
@@ -252,14 +255,15 @@ public final class ImmediateStart {
     Set<PartitionName> equal = new HashSet<>(Set.of(lowest.name()));
     Set<NodeName> nodes = new HashSet<>();
     for (Partition other : snapshot.partitions().values()) {
-      if (other.priorityTier() < lowest.priorityTier() || other.name().equals(lowest.name())) {
+      int tiersAbove = strict ? other.priorityTier() - lowest.priorityTier() : 0;
+      if (tiersAbove < 0 || other.name().equals(lowest.name())) {
         continue;
       }
       if (nodes.isEmpty()) {
         wanted.forEach(partition -> nodes.addAll(partition.members()));
       }
       if (other.members().stream().anyMatch(nodes::contains)) {
-        (other.priorityTier() > lowest.priorityTier() ? higher : equal).add(other.name());
+        (tiersAbove > 0 ? higher : equal).add(other.name());
       }
     }
     ArrayRun arrays = new ArrayRun(snapshot);

@@ -24,6 +24,7 @@ import baton.controller.model.JobRequest;
 import baton.controller.model.JobState;
 import baton.controller.model.NodeName;
 import baton.controller.model.Partition;
+import baton.controller.model.PartitionName;
 import baton.controller.rpc.job.StartNow;
 import baton.controller.scheduler.ImmediateStart;
 import baton.protocol.error.SlurmError;
@@ -136,6 +137,29 @@ class AllocationTest {
     cluster.configure(config -> config.release(release));
     Job earlier = cluster.job(cluster.accepted(Fixture.batch()));
     Job later = earlier.toBuilder().id(JobId.of(99)).build();
+    assertEquals(expected, ImmediateStart.whyNotNext(cluster.state(), later, cluster.now()));
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "22.05, 9, 1,",
+    "24.11, 9, 1, ESLURM_NOT_TOP_PRIORITY",
+    "22.05, 0, -1, ESLURM_NOT_TOP_PRIORITY",
+    "24.11, 0, -1,"
+  })
+  void tiersCountInLaterReleases(String release, int tier, int lead, SlurmError expected) {
+    Partition own =
+        cluster.state().config().partitions().get(0).toBuilder().priorityTier(5).build();
+    Partition other = own.toBuilder().name(PartitionName.of("other")).priorityTier(tier).build();
+    cluster.configure(config -> config.release(release).partitions(List.of(own, other)));
+    Job waiting = cluster.job(cluster.accepted(Fixture.batch().partitions(List.of(other.name()))));
+    Job later =
+        waiting.toBuilder()
+            .id(JobId.of(99))
+            .priority(waiting.priority() + lead)
+            .partition(own.name())
+            .request(waiting.request().toBuilder().partitions(List.of(own.name())).build())
+            .build();
     assertEquals(expected, ImmediateStart.whyNotNext(cluster.state(), later, cluster.now()));
   }
 
