@@ -191,4 +191,19 @@ final class PartitionFitTest {
     assertEquals(3, cluster.job(id).request().maxNodes());
     assertEquals(1, cluster.job(id).allocation().get(0).nodes().size());
   }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"22.05", "26.05"})
+  void aSingleThreadNeedsNoMemoryForItsWholeCore(String release) {
+    List<NodeDefinition> nodes =
+        cluster.state().config().nodes().stream()
+            .map(node -> node.toBuilder().sockets(1).coresPerSocket(2).threadsPerCore(2).build())
+            .toList();
+    int parameters = SelectTypeParameter.CR_CPU.bit() | SelectTypeParameter.CR_MEMORY.bit();
+    cluster.configure(
+        config -> config.release(release).nodes(nodes).selectTypeParameters(parameters));
+    long most = nodes.get(0).realMemoryMiB() * 3 / 4;
+    Job job = scheduled(Fixture.batch().memoryPerCpu(true).memoryMiB(most), "short");
+    assertEquals(JobState.RUNNING, job.state());
+  }
 }

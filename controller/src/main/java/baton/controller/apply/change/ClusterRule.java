@@ -94,6 +94,9 @@ public enum ClusterRule implements FormatRule {
   /** Jobs for a partition that takes none go to its Alternate; they were refused. */
   ALTERNATE_PARTITIONS_TAKE_JOBS(Format.V5),
 
+  /** Under CR_CPU a job fits if its own threads have memory; every thread of a core needed it. */
+  MEMORY_LIMITS_SINGLE_THREADS(Format.V5),
+
   /** A restore spares jobs that were released or requeued since, and their records in slurmdbd. */
   RESTORES_SPARE_LATER_RUNS(Format.V5);
 

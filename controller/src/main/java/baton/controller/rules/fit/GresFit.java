@@ -60,7 +60,9 @@ final class GresFit {
       return system.left(request, node.definition(), open.cpus(request, partition));
     }
     open = open.limitedTo(partition.maxCpusPerNode());
-    int cpus = system.left(request, node.definition(), open.cpus(request));
+    // ClusterRule.MEMORY_LIMITS_SINGLE_THREADS
+    int offered = WholeCores.offered(open, request, partition, config.selectTypeParameters());
+    int cpus = system.left(request, node.definition(), offered);
     int usable = WholeCores.usable(open, request, config.selectTypeParameters(), cpus);
     if (!WholeCores.areForTasksAlone(config, request)) {
       return usable;

@@ -3,6 +3,7 @@ package baton.controller.rules.fit;
 import baton.controller.model.ClusterConfig;
 import baton.controller.model.JobRequest;
 import baton.controller.model.NodeDefinition;
+import baton.controller.model.Partition;
 import baton.controller.model.flag.SelectTypeParameter;
 import baton.controller.rules.EmulatedRelease;
 import baton.controller.rules.gres.GresRequest;
@@ -28,6 +29,38 @@ public final class WholeCores {
     return request.tasksPerCore() == 1
         ? cpus / perTask * divideUp(perTask, used) + divideUp(cpus % perTask, used)
         : divideUp(cpus, used);
+  }
+
+  /**
+   * The CPUs that a job's tasks could use of a node. Under CR_CPU a job gets single threads, so
+   * memory per CPU need not suffice for all threads of a core.
+   *
+   * @param selectParameters of the job's partition
+   */
+  public static int offered(
+      NodeCapacity capacity, JobRequest request, Partition partition, int selectParameters) {
+    boolean byThread =
+        !SelectTypeParameter.allocatesCores(selectParameters)
+            && capacity.memoryCounts()
+            && request.memoryPerCpu()
+            && request.memoryMiB() > 0
+            && request.shareMode() != 0
+            && partition.maxShare() != 0;
+    if (!byThread) {
+      return capacity.cpus(request, partition);
+    }
+    NodeCapacity withoutMemory =
+        new NodeCapacity(
+            capacity.defined(),
+            capacity.free(),
+            false,
+            capacity.untouchedMemory(),
+            capacity.heldByPartition(),
+            capacity.limitOfPartition());
+    long inMemory = Math.max(0, capacity.free().memoryMiB()) / request.memoryMiB();
+    long cpus = Math.min(withoutMemory.cpus(request, partition), inMemory);
+    cpus -= cpus % NodeCapacity.cpusPerTask(request);
+    return cpus < request.tasksPerNode() ? 0 : (int) cpus;
   }
 
   /**

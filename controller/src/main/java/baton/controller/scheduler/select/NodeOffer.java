@@ -163,9 +163,11 @@ record NodeOffer(
       }
       capacity = capacity.withCores(BitString.of(free.cores().size(), cores));
     }
-    int cpus = rules.system().left(request, node.definition(), capacity.cpus(request, partition));
+    int parameters = pool.selectParameters(partition);
+    int offered = WholeCores.offered(capacity, request, partition, parameters);
+    int cpus = rules.system().left(request, node.definition(), offered);
     if (!exclusive) {
-      cpus = WholeCores.usable(capacity, request, pool.selectParameters(partition), cpus);
+      cpus = WholeCores.usable(capacity, request, parameters, cpus);
     }
     // where devices are wanted, they choose the cores
     if (cpus > 0 && rules.wholeTasks() && !exclusive && asked.isNone()) {
