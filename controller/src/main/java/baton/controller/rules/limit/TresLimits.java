@@ -180,13 +180,18 @@ final class TresLimits {
 
   /**
    * What all would have with this job. Nodes that they share count once: until it is known which
-   * this one gets, they might be those that others have.
+   * this one gets, they might be those that others have. A job that adds no node passes even a
+   * limit that was lowered below their number.
    */
   private long held(RunningUsage used, long id) {
-    if (id == TresId.NODE) {
-      return nodes == null ? asked.nodes() : used.nodesWith(nodes);
+    if (id != TresId.NODE) {
+      return asked.of(id) + used.tres().of(id);
     }
-    return asked.of(id) + used.tres().of(id);
+    if (nodes == null) {
+      return asked.nodes();
+    }
+    long all = used.nodesWith(nodes);
+    return all == used.nodeCount() ? nodes.cardinality() : all;
   }
 
   /** What all may use yet with this job. */

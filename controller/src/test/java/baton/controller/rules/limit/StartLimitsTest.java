@@ -248,6 +248,18 @@ class StartLimitsTest {
   }
 
   @Test
+  void aJobThatAddsNoNodePassesALoweredLimit() {
+    cluster.accepted(Fixture.batch().minNodes(2).minCpus(2));
+    cluster.schedule();
+    limited.account(one -> one.groupTres(TresAmounts.of("4=1")));
+    JobId beside = cluster.accepted(Fixture.batch());
+    JobId wide = cluster.accepted(Fixture.batch().minNodes(2).minCpus(2));
+    cluster.schedule();
+    assertNotNull(cluster.job(beside).startTime());
+    assertEquals(JobReason.ASSOC_GRP_NODE, cluster.job(wide).reason());
+  }
+
+  @Test
   void aJobWithoutATimeLimitGetsTheTightestAndFollowsIt() {
     limited.alice(one -> one.maxWallMinutesPerJob(7)).qos(one -> one.maxWallMinutesPerJob(5));
     JobId id = cluster.accepted(Fixture.batch());
