@@ -122,6 +122,11 @@ class StepLifeTest {
   }
 
   @Test
+  void missingGresAreNamedBeforeMissingCpus() {
+    refused(SlurmError.ESLURM_INVALID_GRES, create(asManyAsFit(2, 5).tresPerNode("gres:gpu:1")));
+  }
+
+  @Test
   void withoutANumberOfTasksThereAreAsManyAsFit() {
     refused(SlurmError.ESLURM_TOO_MANY_REQUESTED_CPUS, create(asManyAsFit(2, 5)));
     Step both = created(asManyAsFit(2, 2));

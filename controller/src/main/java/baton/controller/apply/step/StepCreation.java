@@ -74,7 +74,11 @@ public final class StepCreation {
             ? OpenTaskCount.of(room, command.request())
             : new OpenTaskCount(command.request(), null);
     if (counted.refusal() != null) {
-      return refused(change, job, command, (int) job.nextStepNode(), counted.refusal());
+      SlurmError error =
+          lacksGres(change, job, room, command.request())
+              ? SlurmError.ESLURM_INVALID_GRES
+              : counted.refusal();
+      return refused(change, job, command, (int) job.nextStepNode(), error);
     }
     StepGresCheck.Checked checked = withGres(change, job, StepChecks.decided(counted.request()));
     if (checked.refusal() != null) {
@@ -94,6 +98,22 @@ public final class StepCreation {
       return refused(change, job, command, place.nextNode(), ports.refusal());
     }
     return add(change, job, command, request, place, ports);
+  }
+
+  /**
+   * Whether not even one task could have its GRES. slurmctld checks that before it counts tasks.
+   */
+  private static boolean lacksGres(Change change, Job job, StepResources room, StepRequest open) {
+    StepRequest one = StepChecks.decided(open.toBuilder().taskCount(1).cpuCount(1).build());
+    StepGresCheck.Checked checked = withGres(change, job, one);
+    SlurmError refusal = checked.refusal();
+    if (refusal == null && !checked.gres().isNone()) {
+      refusal =
+          StepPlacement.of(
+                  room, checked.request(), checked.gres(), false, name -> isNode(change, name))
+              .refusal();
+    }
+    return refusal == SlurmError.ESLURM_INVALID_GRES;
   }
 
   private static List<Step> inTheWay(Change change, Job job) {
