@@ -598,7 +598,9 @@ final class SchedulingCycle implements Plan.Sequel {
     } else {
       Instant start = later == null ? null : later.start();
       String nodes = later == null ? null : PendingReport.nodes(later.allocation());
-      pendingReport.put(job, reason, behind.text(), start, nodes, behind.tried());
+      // a text would hide the reason that the job takes from its array
+      String text = reason == behind.reason() ? behind.text() : null;
+      pendingReport.put(job, reason, text, start, nodes, behind.tried());
     }
   }
 

@@ -1,6 +1,7 @@
 package baton.controller.scheduler;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNull;
 
 import baton.controller.apply.Fixture;
 import baton.controller.apply.change.Reply;
@@ -205,5 +206,36 @@ final class PartitionFitTest {
     long most = nodes.get(0).realMemoryMiB() * 3 / 4;
     Job job = scheduled(Fixture.batch().memoryPerCpu(true).memoryMiB(most), "short");
     assertEquals(JobState.RUNNING, job.state());
+  }
+
+  @Test
+  void tasksThatWaitForOneNamedNodeShowOneReason() {
+    cluster.configure(config -> config.partitions(List.of(partition("last", "n2", "n3").build())));
+    JobId array =
+        cluster.accepted(
+            Fixture.batch()
+                .partitions(List.of(PartitionName.of("last")))
+                .arrayIndexes("0-2")
+                .requiredNodes("n3")
+                .minCpus(4));
+    JobChanges split = JobChanges.builder().name("split").build();
+    cluster.apply(
+        UpdateJob.builder()
+            .time(cluster.now())
+            .caller(Fixture.ROOT)
+            .jobId(array)
+            .arrayTasks("0-1")
+            .changes(split)
+            .build());
+    cluster.schedule();
+    List<Job> waiting =
+        cluster.state().jobs().values().stream()
+            .filter(task -> task.state() == JobState.PENDING)
+            .toList();
+    assertEquals(2, waiting.size());
+    for (Job task : waiting) {
+      assertEquals(JobReason.RESOURCES, task.reason());
+      assertNull(task.stateDescription());
+    }
   }
 }
