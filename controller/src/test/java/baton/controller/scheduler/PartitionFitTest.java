@@ -24,6 +24,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Jobs that do not fit a partition as they stand, and that slurmctld starts all the same. */
@@ -237,5 +238,18 @@ final class PartitionFitTest {
       assertEquals(JobReason.RESOURCES, task.reason());
       assertNull(task.stateDescription());
     }
+  }
+
+  @ParameterizedTest
+  @CsvSource({"24.11, n2", "26.05, n1"})
+  void aJobOfOneNodeGetsTheFirstInLaterReleases(String release, String node) {
+    cluster.configure(
+        config ->
+            config.release(release).partitions(List.of(partition("all", "n1", "n2").build())));
+    scheduled(Fixture.batch().requiredNodes("n2"), "all");
+    assertEquals(
+        NodeName.of("n2"), scheduled(Fixture.batch().taskCount(NoVal.NO_VAL), "all").batchHost());
+    assertEquals(NodeName.of(node), scheduled(Fixture.batch().maxNodes(1), "all").batchHost());
+    assertEquals(NodeName.of(node), scheduled(Fixture.batch().taskCount(1), "all").batchHost());
   }
 }

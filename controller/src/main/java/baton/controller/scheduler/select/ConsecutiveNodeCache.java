@@ -39,6 +39,19 @@ final class ConsecutiveNodeCache {
     }
 
     @Override
+    NodeOffer first(long least, Predicate<NodeOffer> fits) {
+      int found = end;
+      for (BitSet places : bySize.tailMap(least, true).values()) {
+        for (int at = places.nextSetBit(first);
+            at >= 0 && at < found;
+            at = places.nextSetBit(at + 1)) {
+          found = fits.test(offers[at]) ? at : found;
+        }
+      }
+      return found < end ? offers[found] : null;
+    }
+
+    @Override
     NodeOffer smallest(long least, Predicate<NodeOffer> fits) {
       for (BitSet places : bySize.tailMap(least, true).values()) {
         for (int at = places.nextSetBit(first);

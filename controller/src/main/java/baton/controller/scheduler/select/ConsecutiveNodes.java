@@ -23,6 +23,16 @@ class ConsecutiveNodes {
     this.members = members;
   }
 
+  /** The first node that offers as much and fits; null if none does. */
+  NodeOffer first(long least, Predicate<NodeOffer> fits) {
+    for (NodeOffer offer : members) {
+      if (offer.cpus() >= least && fits.test(offer)) {
+        return offer;
+      }
+    }
+    return null;
+  }
+
   /** The smallest node that offers as much and fits, and of equals the first; null if none does. */
   NodeOffer smallest(long least, Predicate<NodeOffer> fits) {
     NodeOffer best = null;

@@ -30,6 +30,9 @@ final class NodeChoice {
   private final int wantedNodes;
   private final GresQuota gres;
 
+  /** Whether a job that may have only one node gets the first that fits. */
+  private final boolean firstFit;
+
   /** CPUs taken, by the node's place in the cluster. */
   private final Map<Integer, Integer> taken = new TreeMap<>();
 
@@ -45,7 +48,9 @@ final class NodeChoice {
       Set<Integer> required,
       int minNodes,
       int maxNodes,
-      int wantedNodes) {
+      int wantedNodes,
+      boolean firstFit) {
+    this.firstFit = firstFit;
     this.request = request;
     this.exclusive = exclusive;
     this.required = required;
@@ -141,6 +146,10 @@ final class NodeChoice {
 
   /** Uses the runs up, the best one first. */
   private boolean chooseAmong(List<ConsecutiveNodes> runs) {
+    NodeOffer first = firstFit && taken.isEmpty() ? firstThatFits(runs) : null;
+    if (first != null) {
+      take(first, first.cpus());
+    }
     while (!runs.isEmpty() && nodesLeft > 0) {
       ConsecutiveNodes best = best(runs);
       if (best == null || (request.contiguous() && !suffices(best))) {
@@ -153,6 +162,19 @@ final class NodeChoice {
       runs.remove(best);
     }
     return missingCpus <= 0 && gres.isMet() && enoughNodes(0);
+  }
+
+  /** Of the lightest nodes that suffice alone, the first; null if none does. */
+  private NodeOffer firstThatFits(List<ConsecutiveNodes> runs) {
+    NodeOffer best = null;
+    for (ConsecutiveNodes run : runs) {
+      if (best == null
+          || NodeOffer.withoutGpus(run.weight) < NodeOffer.withoutGpus(best.weight())) {
+        NodeOffer found = run.first(missingCpus, offer -> gres.suffice(List.of(offer)));
+        best = found == null ? best : found;
+      }
+    }
+    return best;
   }
 
   /** --spread-job: node after node, the lightest first, until each wanted one has something. */

@@ -60,6 +60,11 @@ record NodeOffer(
     return own * (MOST_GPUS + 1) + MOST_GPUS - (gres == null ? 0 : gres.nearGpus());
   }
 
+  /** A {@link #weight} without the part that counts GPUs. */
+  static long withoutGpus(long weight) {
+    return weight / (MOST_GPUS + 1);
+  }
+
   /**
    * The offer of a node, or null if it can give this job nothing. All that matters of the request
    * here must stand in {@link OfferCache}, which gives other jobs the same answer.

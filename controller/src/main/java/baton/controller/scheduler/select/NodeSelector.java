@@ -347,12 +347,25 @@ public final class NodeSelector {
         && wanted.alternatives() == 0;
   }
 
+  /** From 26.05, select/cons_tres looks for no best fit if a job may have only one node. */
+  private boolean isFirstFit() {
+    PlannedNodes.Rules rules = pool.nodes().rules;
+    boolean oneTask = request.maxNodes() == 0 && request.taskCount() == 1 && leastNodes() == 1;
+    return rules.firstFit() && !rules.wholeNodes() && (mostNodes() == 1 || oneTask);
+  }
+
   /** By the first choice of nodes; null if that does not do. */
   private Allocation allocate(ConsecutiveNodeCache runs) {
     Numbers numbers = numbers(leastNodes());
     Map<Integer, Integer> taken =
         new NodeChoice(
-                request, exclusive, Set.of(), numbers.least(), numbers.most(), numbers.wanted())
+                request,
+                exclusive,
+                Set.of(),
+                numbers.least(),
+                numbers.most(),
+                numbers.wanted(),
+                isFirstFit())
             .choose(runs);
     return taken == null
         ? null
@@ -394,7 +407,7 @@ public final class NodeSelector {
     }
     Constraints constraints = Constraints.of(request.features());
     FeatureChoice features =
-        new FeatureChoice(pool.nodes()::featuresOf, constraints, exclusive, offers);
+        new FeatureChoice(pool.nodes()::featuresOf, constraints, exclusive, isFirstFit(), offers);
     Set<Integer> counted = features.counted(request, most);
     if (counted == null) {
       return null;

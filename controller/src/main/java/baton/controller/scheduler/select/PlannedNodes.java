@@ -118,7 +118,12 @@ final class PlannedNodes {
    * @param wholeTasks whether a node offers no cores beyond those that whole tasks fill
    * @param system which cores are kept for the system
    */
-  record Rules(boolean memory, boolean wholeNodes, boolean wholeTasks, SystemCores system) {}
+  record Rules(
+      boolean memory,
+      boolean wholeNodes,
+      boolean wholeTasks,
+      boolean firstFit,
+      SystemCores system) {}
 
   PlannedNodes(ClusterState snapshot, Instant now, boolean exhaustive) {
     this.exhaustive = exhaustive;
@@ -134,6 +139,7 @@ final class PlannedNodes {
             SelectTypeParameter.CR_MEMORY.isIn(snapshot.config().selectTypeParameters()),
             SelectPlugin.isLinear(snapshot.config()),
             Behaviour.NODES_OFFER_WHOLE_TASKS.in(EmulatedRelease.of(snapshot.config())),
+            Behaviour.SINGLE_NODES_ARE_FIRST_FIT.in(EmulatedRelease.of(snapshot.config())),
             SystemCores.of(snapshot.config()));
     this.kinds = new int[nodes.length];
     Map<Kind, Integer> known = new HashMap<>();

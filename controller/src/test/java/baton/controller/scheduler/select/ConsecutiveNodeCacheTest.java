@@ -32,8 +32,8 @@ class ConsecutiveNodeCacheTest {
     return new NodeOffer(node, place, null, cpus, null, null, null);
   }
 
-  private static NodeChoice choice(JobRequest request, int nodes, int most) {
-    return new NodeChoice(request, false, Set.of(), nodes, most, nodes);
+  private static NodeChoice choice(JobRequest request, int nodes, int most, boolean firstFit) {
+    return new NodeChoice(request, false, Set.of(), nodes, most, nodes, firstFit);
   }
 
   @Property(tries = 300)
@@ -50,10 +50,11 @@ class ConsecutiveNodeCacheTest {
       JobRequest request =
           JobRequest.builder().minCpus(nodes + random.nextInt(2 * MOST_CPUS)).build();
       int most = nodes + random.nextInt(2) * NODES;
+      boolean firstFit = most == 1 && random.nextBoolean();
       standing.refresh(place -> now[place]);
       assertEquals(listed(now), standing.all());
-      Map<Integer, Integer> taken = choice(request, nodes, most).choose(standing);
-      Map<Integer, Integer> expected = choice(request, nodes, most).choose(listed(now));
+      Map<Integer, Integer> taken = choice(request, nodes, most, firstFit).choose(standing);
+      Map<Integer, Integer> expected = choice(request, nodes, most, firstFit).choose(listed(now));
       if (taken != null) {
         assertEquals(expected, taken);
       }

@@ -325,6 +325,8 @@ public enum Behaviour {
   PREFERENCES_HOLD_NOBODY_UP(V25_11),
   /** A node offers no cores beyond those that whole tasks fill (select/cons_tres). */
   NODES_OFFER_WHOLE_TASKS(V23_02),
+  /** A job limited to one node gets the first of the lightest, not the tightest (job_test.c). */
+  SINGLE_NODES_ARE_FIRST_FIT(V26_05),
   /** With --ntasks-per-node a job may get more nodes than it has tasks (common_topo.c). */
   TASKS_PER_NODE_LIMIT_NO_NODES(V23_11),
   /** With --ntasks-per-gpu and no fixed number of nodes, each has as many as its GPUs serve. */
