@@ -32,14 +32,14 @@ public record ShownSharing(JobRequest request, Partition partition) {
   public static ShownSharing of(ClusterState state, Job job) {
     Partition partition = state.partitions().get(job.partition()).orElse(null);
     JobRequest request = job.request();
-    // once slurmctld has looked for a job's nodes, FORCE counts as the job's own wish
+    // once slurmctld has looked for a job's nodes, FORCE and EXCLUSIVE count as the job's own wish
     boolean tried = job.priority() != 0 || !job.allocation().isEmpty();
-    if (tried
-        && request.shareMode() == NoVal.NO_VAL16
-        && partition != null
-        && isForced(partition)
-        && state.facts().format().atLeast(Format.V5)) {
-      request = request.toBuilder().shareMode(SHARED).build();
+    if (tried && partition != null && state.facts().format().atLeast(Format.V5)) {
+      if (request.shareMode() == NoVal.NO_VAL16 && isForced(partition)) {
+        request = request.toBuilder().shareMode(SHARED).build();
+      } else if (request.shareMode() == SHARED && partition.maxShare() == 0) {
+        request = request.toBuilder().shareMode(ALONE).build();
+      }
     }
     return new ShownSharing(request, partition);
   }

@@ -41,6 +41,18 @@ final class SharingUpdateTest {
   }
 
   @Test
+  void anExclusivePartitionOverridesTheWishToShare() {
+    cluster.configure(
+        config ->
+            config.partitions(
+                config.build().partitions().stream()
+                    .map(one -> one.toBuilder().maxShare(0).build())
+                    .toList()));
+    JobId job = cluster.accepted(Fixture.batch().shareMode(ShareMode.SHARED));
+    assertEquals("NO", ShownSharing.of(cluster.state(), cluster.job(job)).sharedWord());
+  }
+
+  @Test
   void anExclusiveOneStaysSo() {
     JobId job = changed(Fixture.batch().shareMode(ShareMode.ALONE));
     assertEquals(ShareMode.ALONE, cluster.job(job).request().shareMode());
