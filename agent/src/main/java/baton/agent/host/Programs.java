@@ -55,7 +55,7 @@ public final class Programs {
    * Uses pipes, because on a full disk every program would seem to print nothing. A daemon that the
    * program forks must not keep them: they are closed when the program ends.
    */
-  private static Result run(
+  static Result run(
       Duration patience, Map<String, String> environment, List<String> command, String input)
       throws IOException {
     ProcessBuilder builder = new ProcessBuilder(command);

@@ -4,10 +4,16 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** A daemon that systemd runs. */
 public record SystemdUnit(String name) implements Daemon {
+  private static final Logger LOG = LoggerFactory.getLogger(SystemdUnit.class);
+
   /** A controller with a long log takes minutes to start, and has no limit of its own. */
   private static final Duration PATIENCE = Duration.ofMinutes(6);
 
@@ -30,10 +36,18 @@ public record SystemdUnit(String name) implements Daemon {
         : Optional.empty();
   }
 
-  /** It starts with the machine, too. */
+  /**
+   * It starts with the machine, too. Not {@code enable --now}: that reloads systemd first, which
+   * refuses while /run is nearly full.
+   */
   @Override
   public void start() throws IOException {
-    Programs.require(PATIENCE, "systemctl", "enable", "--now", name);
+    Programs.Result enabled =
+        Programs.run(PATIENCE, Map.of(), List.of("systemctl", "enable", name), "");
+    Programs.require(PATIENCE, "systemctl", "start", name);
+    if (!enabled.succeeded()) {
+      LOG.warn("systemctl enable {}: {}", name, enabled.line());
+    }
   }
 
   @Override

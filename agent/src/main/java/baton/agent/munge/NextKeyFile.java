@@ -30,7 +30,7 @@ final class NextKeyFile {
   Optional<Bytes> load(long restores, long generation) throws IOException {
     String text = Files.exists(file) ? HostFile.read(file) : "";
     String header = header(restores, generation);
-    return text.startsWith(header)
+    return text.startsWith(header) && text.substring(header.length()).matches("(\\p{XDigit}{2})++")
         ? Optional.of(Bytes.ofHex(text.substring(header.length())))
         : Optional.empty();
   }

@@ -4,8 +4,11 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import baton.protocol.type.Bytes;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.util.Optional;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -18,5 +21,14 @@ final class NextKeyFileTest {
     assertEquals(Optional.of(key), afterReboot.load(0, 2));
     assertEquals(Optional.empty(), afterReboot.load(1, 2));
     assertEquals(Optional.empty(), afterReboot.load(0, 3));
+  }
+
+  @Test
+  void aDamagedKeyIsRequestedAgain(@TempDir Path state) throws IOException {
+    new NextKeyFile(state).save(0, 2, Bytes.ofHex("00ff"));
+    try (Stream<Path> files = Files.list(state)) {
+      Files.writeString(files.findAny().orElseThrow(), "zz", StandardOpenOption.APPEND);
+    }
+    assertEquals(Optional.empty(), new NextKeyFile(state).load(0, 2));
   }
 }
