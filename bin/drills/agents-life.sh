@@ -256,6 +256,19 @@ run_directory_is_full() {
     on n5 umount /run/baton-agent && come_back n5
 }
 
+# A reload and a rotation must reach the daemons all the same.
+pid_files_are_lost() {
+  local before
+  before=$(status | jq -r .munge_keys)
+  is_over() { status | jq -e --arg n $((before + 1)) '.munge_keys == $n'; }
+  has_prolog() { on n4 timeout 20 srun -w n5 true | grep -x reloaded; }
+  printf '#!/bin/sh\necho print reloaded\n' | install /dev/stdin "$work/task-prolog"
+  echo "TaskProlog=$work/task-prolog" | cat "$work/lines" - >"$work/with-task-prolog"
+  sleep 11 && on n5 rm /run/slurmd.pid /run/munge/munged.pid && sleep 5 &&
+    on n4 "$baton" agent set --conf-lines "$work/with-task-prolog" && until_true 60 has_prolog &&
+    on n4 "$baton" agent set --conf-lines "$work/lines" && on n4 "$baton" agent rotate munge --linger 1 && until_true 120 is_over && runs_jobs n5
+}
+
 key_is_misspelled() {
   echo 'PartitionName=main Nodes=ALL MaxTiem=60' | cat "$work/lines" - >"$work/typo"
   on n4 "$baton" agent set --conf-lines "$work/typo" && until_true 30 on n5 grep 'invalid.*MaxTiem' /run/baton-agent/checks &&
@@ -348,6 +361,7 @@ repairs() {
   check "munge's socket is deleted" across "$all" '' socket_is_deleted
   check "the agent's files are unwritable" across "$all" '' state_is_unwritable
   check "  and its run directory is full" across "$all" '' run_directory_is_full
+  check "pid files are lost" across "$all" '' pid_files_are_lost
   check "slurmd -C hangs" across "$all" '' hardware_probe_hangs
   check "the founder leaves and rejoins" across "$all" '' founder_rejoins
   check "a host with another cluster" another_cluster

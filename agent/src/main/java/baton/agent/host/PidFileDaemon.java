@@ -9,11 +9,13 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 
 /**
  * A daemon of a machine without systemd, known by its pid file. The agent may be restarted
@@ -44,6 +46,51 @@ public record PidFileDaemon(
 
   @Override
   public Optional<ProcessHandle> process() throws IOException {
+    Optional<ProcessHandle> recorded = recorded();
+    return recorded.isPresent() || !forks ? recorded : unrecorded();
+  }
+
+  /**
+   * A daemon that forks runs on if it cannot write its pid file, and a second one could not bind
+   * its port. A young process may yet write the file, and may not handle signals so far.
+   */
+  private Optional<ProcessHandle> unrecorded() {
+    Instant latest = Instant.now().minus(STARTS_WITHIN);
+    try (Stream<ProcessHandle> all = ProcessHandle.allProcesses()) {
+      return all.filter(this::runsCommand)
+          .filter(this::isTrusted)
+          .filter(process -> process.info().startInstant().filter(latest::isAfter).isPresent())
+          .filter(process -> process.parent().filter(this::runsCommand).isEmpty())
+          .findFirst();
+    }
+  }
+
+  /** A job or a container can give its processes any name. */
+  private boolean isTrusted(ProcessHandle process) {
+    String user = process.info().user().orElse("");
+    try {
+      return (user.equals(System.getProperty("user.name")) || command.contains("--reuid=" + user))
+          && Files.readSymbolicLink(Path.of("/proc", Long.toString(process.pid()), "ns", "pid"))
+              .equals(Files.readSymbolicLink(Path.of("/proc/self/ns/pid")));
+    } catch (IOException gone) {
+      return false;
+    }
+  }
+
+  private boolean runsCommand(ProcessHandle process) {
+    try {
+      List<String> words = List.of(commandLine(process).split("\0", -1));
+      List<String> own = command.subList(programIndex(), command.size());
+      // The last word is empty, because each one ends with a zero byte.
+      return words.size() == own.size() + 1
+          && ("/" + words.get(0)).endsWith("/" + marker())
+          && words.subList(1, own.size()).equals(own.subList(1, own.size()));
+    } catch (IOException gone) {
+      return false;
+    }
+  }
+
+  private Optional<ProcessHandle> recorded() throws IOException {
     if (!Files.isReadable(pidFile)) {
       return Optional.empty();
     }
@@ -83,12 +130,16 @@ public record PidFileDaemon(
   }
 
   private String marker() {
-    for (String word : command) {
-      if (!word.equals("setpriv") && !word.startsWith("--")) {
-        return Path.of(word).getFileName().toString();
-      }
+    return Path.of(command.get(programIndex())).getFileName().toString();
+  }
+
+  /** Where the daemon's own command begins, after setpriv and its options. */
+  private int programIndex() {
+    int index = 0;
+    while (command.get(index).equals("setpriv") || command.get(index).startsWith("--")) {
+      index++;
     }
-    return name;
+    return index;
   }
 
   @Override
@@ -147,12 +198,12 @@ public record PidFileDaemon(
       throw new IOException(
           name + " failed to start (exit code " + process.exitValue() + "): " + lastLine());
     }
-    long end = System.nanoTime() + STARTS_WITHIN.toNanos();
-    while (!isRunning()) {
-      if (System.nanoTime() - end > 0) {
-        throw new IOException(name + " exited right after starting: " + lastLine());
-      }
+    long end = System.nanoTime() + STARTS_WITHIN.plusSeconds(1).toNanos();
+    while (recorded().isEmpty() && System.nanoTime() - end < 0) {
       Thread.sleep(PAUSE_MILLIS);
+    }
+    if (!isRunning()) {
+      throw new IOException(name + " exited right after starting: " + lastLine());
     }
   }
 

@@ -45,6 +45,28 @@ final class PidFileDaemonTest {
   }
 
   @Test
+  void aForkingDaemonIsFoundWithoutItsPidFile(@TempDir Path directory)
+      throws IOException, InterruptedException {
+    List<String> command =
+        List.of("tail", "-f", Files.createFile(directory.resolve("a")).toString());
+    Path pidFile = directory.resolve("pid");
+    Path log = directory.resolve("log");
+    PidFileDaemon daemon = new PidFileDaemon("tail", command, Map.of(), pidFile, true, log);
+    List<String> otherCommand = List.of("tail", "-f", directory.resolve("b").toString());
+    PidFileDaemon other = new PidFileDaemon("tail", otherCommand, Map.of(), pidFile, true, log);
+    Process process = new ProcessBuilder(command).start();
+    try {
+      for (int i = 0; i < 240 && !daemon.isRunning(); i++) {
+        Thread.sleep(500);
+      }
+      assertEquals(process.pid(), daemon.process().orElseThrow().pid());
+      assertFalse(other.isRunning());
+    } finally {
+      process.destroy();
+    }
+  }
+
+  @Test
   void aDaemonRunsWhileItBecomesAnotherProgram(@TempDir Path directory)
       throws IOException, InterruptedException {
     Path program = TestProgram.write(directory.resolve("becomes"), BECOMES_ANOTHER);
