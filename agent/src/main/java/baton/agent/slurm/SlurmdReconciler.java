@@ -90,10 +90,9 @@ public final class SlurmdReconciler implements Reconciler {
     if (obstacle.isPresent()) {
       return List.of(obstacle.get());
     }
-    if (!keepCurrent(slurmd, roster.self())) {
-      return List.of(
-          Checks.warning(
-              MachineWire.RELOAD_CHECK, "will reload once no job is starting or ending", null));
+    Optional<MachineCheck> unsettled = keepCurrent(slurmd, roster.self());
+    if (unsettled.isPresent()) {
+      return List.of(unsettled.get());
     }
     if (isFromControllers
         && slurmd.isRunning()
@@ -144,9 +143,9 @@ public final class SlurmdReconciler implements Reconciler {
   /**
    * What slurmd has read is kept on disk: systemd starts it before the agent has the new files.
    *
-   * @return false if the reload must wait
+   * @return a warning if the reload must wait, or if slurmd was down and may exit again
    */
-  private boolean keepCurrent(Daemon slurmd, MachineName self) throws IOException {
+  private Optional<MachineCheck> keepCurrent(Daemon slurmd, MachineName self) throws IOException {
     Path file = paths.state().resolve("slurmd");
     if (loaded.isEmpty() && Files.exists(file)) {
       loaded = HostFile.readLines(file);
@@ -159,11 +158,13 @@ public final class SlurmdReconciler implements Reconciler {
                 && !reloads.wasLost(pid -> ProcessHandle.of(pid).isPresent()));
     if (isRunning ? isCurrent : reloads.maySoonRun(System.nanoTime())) {
       reloads.cancelWait();
-      return true;
+      return Optional.empty();
     }
     if (isRunning
         && ((isCompleting(self) && reloads.keepWaiting(System.nanoTime())) || runsScript(slurmd))) {
-      return false;
+      return Optional.of(
+          Checks.warning(
+              MachineWire.RELOAD_CHECK, "will reload once no job is starting or ending", null));
     }
     String atStart =
         digest.isEmpty() ? "" : SlurmdSetup.readAtStart(HostFile.read(HostPaths.SLURM_CONF), self);
@@ -181,7 +182,10 @@ public final class SlurmdReconciler implements Reconciler {
     }
     loaded = List.of(digest, atStart);
     HostFile.write(file, digest + "\n" + atStart + "\n", HostFile.SECRET);
-    return true;
+    return isRunning
+        ? Optional.empty()
+        : Optional.of(
+            Checks.warning(name(), "has just been started", "if this persists, check its log"));
   }
 
   /**
