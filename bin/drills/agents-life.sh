@@ -269,6 +269,13 @@ pid_files_are_lost() {
     on n4 "$baton" agent set --conf-lines "$work/lines" && on n4 "$baton" agent rotate munge --linger 1 && until_true 120 is_over && runs_jobs n5
 }
 
+# The list of machines comes in batches, and nothing is set up before the last one.
+join_among_many() {
+  hosts boot "$name" n6
+  on n4 "$baton" agent add 'x[1-90]' --roles login >/dev/null && join n6 n6 >"$work/joined" 2>&1 && grep 'slurmd: good' "$work/joined" &&
+    hosts cut "$name" n6 && hosts wipe "$name" n6 && on n4 "$baton" agent remove 'x[1-90],n6' >/dev/null 2>&1
+}
+
 key_is_misspelled() {
   echo 'PartitionName=main Nodes=ALL MaxTiem=60' | cat "$work/lines" - >"$work/typo"
   on n4 "$baton" agent set --conf-lines "$work/typo" && until_true 30 on n5 grep 'invalid.*MaxTiem' /run/baton-agent/checks &&
@@ -364,6 +371,7 @@ repairs() {
   check "pid files are lost" across "$all" '' pid_files_are_lost
   check "slurmd -C hangs" across "$all" '' hardware_probe_hangs
   check "the founder leaves and rejoins" across "$all" '' founder_rejoins
+  check "a join among 90 invitations" join_among_many
   check "a host with another cluster" another_cluster
 }
 

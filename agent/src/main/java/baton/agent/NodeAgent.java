@@ -164,6 +164,9 @@ public final class NodeAgent implements AutoCloseable {
         found.addAll(reconciler.attempt(roster));
       }
       found.addAll(MachineChanges.look(roster, facts));
+    } else if (isConfirmed) {
+      // Without it all checks would be good, and a join would return before anything is set up.
+      found.add(Checks.warning("machines", "waiting for the list of machines", null));
     }
     try {
       found.addAll(MachineHealth.look(clockAheadMillis));

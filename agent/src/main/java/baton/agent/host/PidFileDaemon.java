@@ -70,11 +70,19 @@ public record PidFileDaemon(
     String user = process.info().user().orElse("");
     try {
       return (user.equals(System.getProperty("user.name")) || command.contains("--reuid=" + user))
-          && Files.readSymbolicLink(Path.of("/proc", Long.toString(process.pid()), "ns", "pid"))
-              .equals(Files.readSymbolicLink(Path.of("/proc/self/ns/pid")));
+          && namespaceDepth(process) == namespaceDepth(ProcessHandle.current());
     } catch (IOException gone) {
       return false;
     }
+  }
+
+  /** Not the link in ns, which needs CAP_SYS_PTRACE for another user's process. */
+  private static long namespaceDepth(ProcessHandle process) throws IOException {
+    return HostFile.readLines(Path.of("/proc", Long.toString(process.pid()), "status")).stream()
+        .filter(line -> line.startsWith("NSpid:"))
+        .flatMapToInt(String::chars)
+        .filter(character -> character == '\t')
+        .count();
   }
 
   private boolean runsCommand(ProcessHandle process) {

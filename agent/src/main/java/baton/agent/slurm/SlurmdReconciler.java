@@ -143,7 +143,7 @@ public final class SlurmdReconciler implements Reconciler {
   /**
    * What slurmd has read is kept on disk: systemd starts it before the agent has the new files.
    *
-   * @return a warning if the reload must wait, or if slurmd was down and may exit again
+   * @return a warning if the reload must wait, or if slurmd has just started and may exit again
    */
   private Optional<MachineCheck> keepCurrent(Daemon slurmd, MachineName self) throws IOException {
     Path file = paths.state().resolve("slurmd");
@@ -168,12 +168,13 @@ public final class SlurmdReconciler implements Reconciler {
     }
     String atStart =
         digest.isEmpty() ? "" : SlurmdSetup.readAtStart(HostFile.read(HostPaths.SLURM_CONF), self);
+    boolean isReload = isRunning && loaded.contains(atStart);
     if (!isRunning) {
       HostFile.directory(Path.of("/var/log/slurm"), "rwxr-xr-x", "slurm");
       HostFile.directory(Path.of("/var/lib/slurm/slurmd"), "rwxr-xr-x", null);
       slurmd.start();
       reloads.started();
-    } else if (loaded.contains(atStart)) {
+    } else if (isReload) {
       slurmd.process().ifPresent(process -> reloads.signalled(process.pid(), System.nanoTime()));
       slurmd.reload();
     } else {
@@ -182,7 +183,7 @@ public final class SlurmdReconciler implements Reconciler {
     }
     loaded = List.of(digest, atStart);
     HostFile.write(file, digest + "\n" + atStart + "\n", HostFile.SECRET);
-    return isRunning
+    return isReload
         ? Optional.empty()
         : Optional.of(
             Checks.warning(name(), "has just been started", "if this persists, check its log"));
