@@ -218,7 +218,6 @@ final class MachineOrdering {
   Map<String, String> status(Map<String, String> request) throws IOException {
     Machines machines = log.state().machines();
     String after = request.getOrDefault(MachineWire.AFTER, "");
-    long now = time.monotonicNanos();
     List<MachineStatus> all = new ArrayList<>();
     boolean more = false;
     var rest =
@@ -234,12 +233,13 @@ final class MachineOrdering {
         break;
       }
       MachineStatus.Builder status = MachineStatus.builder().machine(machine);
+      // The clock is read after the report, because a negative age means "never heard".
       reports
           .of(machine.name())
           .ifPresent(
               heard ->
                   status
-                      .heardMillisAgo((now - heard.atNanos()) / 1_000_000)
+                      .heardMillisAgo((time.monotonicNanos() - heard.atNanos()) / 1_000_000)
                       .report(heard.report()));
       all.add(status.build());
     }
