@@ -30,11 +30,14 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.function.IntFunction;
 
 /** Builds the responses to agent reports and to administrators' status requests. */
 final class MachineOrdering {
-  /** How many machines fit into an answer at the control endpoint. */
   private static final int MACHINES_AT_ONCE = 80;
+
+  /** An answer at the control endpoint has 64 KiB, including its other fields. */
+  private static final int LONGEST_BODY = 60_000;
 
   private static final int MOST_SILENT = 100;
   private static final int STATUSES_AT_ONCE = 16;
@@ -115,12 +118,9 @@ final class MachineOrdering {
       throws IOException {
     Machines machines = log.state().machines();
     List<Machine> changed = machines.since(report.knows());
-    boolean more = changed.size() > MACHINES_AT_ONCE;
-    MachineOrders orders =
+    MachineOrders.Builder orders =
         MachineOrders.builder()
             .settings(open(machines.settings()))
-            .machines(more ? changed.subList(0, MACHINES_AT_ONCE) : changed)
-            .more(more)
             .members(machines.members().size())
             .secrets(secrets(machine, machines.settings(), report))
             .controllers(group.addresses())
@@ -131,14 +131,27 @@ final class MachineOrdering {
             .silent(silent(machines))
             .changesK3s(
                 new K3sServers(machines, reports, time.monotonicNanos()).mayRestart(machine))
-            .jobNodes(jobNodes(machines.settings().k3s(), machine))
-            .build();
+            .jobNodes(jobNodes(machines.settings().k3s(), machine));
     Format format = MachineWire.format(request.getOrDefault(MachineWire.FORMAT, ""));
-    Map<String, String> answer = answer(MachineWire.encode(orders, format));
+    IntFunction<String> first =
+        count ->
+            MachineWire.encode(
+                orders.machines(changed.subList(0, count)).more(count < changed.size()).build(),
+                format);
+    Map<String, String> answer = answer(fitting(first, Math.min(changed.size(), MACHINES_AT_ONCE)));
     Settings.FIRST_SLURMCTLD_PORT
         .in(log.state().config())
         .ifPresent(port -> answer.put(MachineWire.SLURMCTLD_PORT, port));
     return answer;
+  }
+
+  /**
+   * The body with as many of {@code most} machines as fit. The site's lines share the room, and an
+   * answer that is too long would fail at every retry.
+   */
+  private static String fitting(IntFunction<String> bodyOfFirst, int most) {
+    String body = bodyOfFirst.apply(most);
+    return body.length() <= LONGEST_BODY || most <= 1 ? body : fitting(bodyOfFirst, most / 2);
   }
 
   /** While keys change each step waits for the last machine that tells of it. */
@@ -243,10 +256,15 @@ final class MachineOrdering {
                       .report(heard.report()));
       all.add(status.build());
     }
-    MachineList list =
-        MachineList.builder().settings(open(machines.settings())).machines(all).more(more).build();
+    MachineList.Builder list = MachineList.builder().settings(open(machines.settings()));
+    boolean isCut = more;
     Format format = MachineWire.format(request.getOrDefault(MachineWire.FORMAT, ""));
-    Map<String, String> answer = answer(MachineWire.encode(list, format));
+    IntFunction<String> first =
+        count ->
+            MachineWire.encode(
+                list.machines(all.subList(0, count)).more(isCut || count < all.size()).build(),
+                format);
+    Map<String, String> answer = answer(fitting(first, all.size()));
     answer.put(MachineWire.FORMAT, Long.toString(format.value())); // the command decodes by it
     return answer;
   }

@@ -365,6 +365,37 @@ final class MachineServiceTest {
     assertEquals(100, first.machines().size() + second.machines().size());
   }
 
+  @Test
+  void largeRecordsComeInSmallerParts() throws IOException {
+    String facts = "CPUs=1 Feature=" + "f".repeat(900);
+    for (int i = 0; i < 80; i++) {
+      MachineReport.Builder report = report("m" + i);
+      join("m" + i);
+      tell("m" + i, report.facts(report.build().facts().toBuilder().facts(facts).build()));
+    }
+    long seen = 0;
+    int count = 0;
+    for (boolean more = true; more; ) {
+      MachineReport report =
+          report("m79")
+              .facts(
+                  MachineFacts.builder()
+                      .hardware("board of m79")
+                      .meshKey("key of m79")
+                      .facts(facts)
+                      .build())
+              .knows(seen)
+              .build();
+      String body = assertDone(by("m79", MachineWire.REPORT, report)).get(MachineWire.BODY);
+      assertTrue(body.length() < 64 << 10, body.length() + " characters");
+      MachineOrders orders = MachineWire.orders(body, MachineWire.FIRST);
+      seen = orders.machines().stream().mapToLong(Machine::changed).max().orElseThrow();
+      count += orders.machines().size();
+      more = orders.more();
+    }
+    assertEquals(80, count);
+  }
+
   private MachineSettings settings() {
     return log.state().machines().settings();
   }
