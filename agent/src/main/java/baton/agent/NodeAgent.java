@@ -84,6 +84,7 @@ public final class NodeAgent implements AutoCloseable {
   private long factsAtNanos;
   private long clockAheadMillis;
   private List<MachineCheck> checks = List.of();
+  private final List<MachineCheck> reconciled = new ArrayList<>();
   private boolean isConfirmed;
   private long unanswered;
 
@@ -160,11 +161,15 @@ public final class NodeAgent implements AutoCloseable {
               "free up space in " + state + " before a reboot"));
     }
     if (roster.isWhole() && (isConfirmed || isSameHardware())) {
+      reconciled.clear();
       for (Reconciler reconciler : reconcilers) {
-        found.addAll(reconciler.attempt(roster));
+        reconciled.addAll(reconciler.attempt(roster));
       }
-      found.addAll(MachineChanges.look(roster, facts));
+      reconciled.addAll(MachineChanges.look(roster, facts));
+      found.addAll(reconciled);
     } else if (isConfirmed) {
+      // The leader would take a missing check for a finished reload, or for a stopped K3s.
+      found.addAll(reconciled);
       // Without it all checks would be good, and a join would return before anything is set up.
       found.add(Checks.warning("machines", "waiting for the list of machines", null));
     }
