@@ -254,9 +254,11 @@ public final class K3sReconciler implements Reconciler {
           kubectl.run(command);
         }
       }
-      podNodes = roster.settings().k3s().exclusive().isEmpty() ? List.of() : kubectl.podNodes();
+      List<String> withPods =
+          roster.settings().k3s().exclusive().isEmpty() ? List.of() : kubectl.podNodes();
+      podNodes = PodNodes.reportable(withPods);
       List<String> shared = new ArrayList<>();
-      for (String name : podNodes) {
+      for (String name : withPods) {
         // a pod has its own time to end, however long kubectl waits for it
         if (roster.jobNodes().contains(name)
             && !kubectl
@@ -267,6 +269,12 @@ public final class K3sReconciler implements Reconciler {
                 .succeeded()) {
           shared.add(name);
         }
+      }
+      if (podNodes.size() < withPods.size()) {
+        return Checks.failed(
+            MachineWire.K3S_NODES_CHECK,
+            "only " + podNodes.size() + " of " + withPods.size() + " nodes with pods refuse jobs",
+            "run pods on fewer nodes, or give jobs and pods separate machines");
       }
       return shared.isEmpty()
           ? Checks.good(MachineWire.K3S_NODES_CHECK, "in sync with the machines")
