@@ -121,9 +121,23 @@ reload_waits_for_prolog() {
     rm "$work/in-prolog" && until_true 60 has_completed && until_true 60 reason_is none && come_back n5
 }
 
+# A directory in the place of its log keeps the next relay from starting. n1's stopped agent holds the rotation open.
+# shellcheck disable=SC2016  # expanded on the host
+relay_fails_to_restart() {
+  local log=/var/log/baton/munge-relay.log
+  has_failed() { on n5 grep -E '^failed.munge' /run/baton-agent/checks; }
+  is_settled() { status | jq -e '.munge_keys | test("^[0-9]+$")'; }
+  on n4 "$baton" agent rotate munge --linger 15 && until_true 60 on n5 test -e /run/baton-munge/use-new && stop_agent n1 &&
+    on n5 sh -ec 'rm $0; mkdir $0; kill -KILL "$(cat /run/baton-agent/munge-relay.pid)"' $log &&
+    until_true 30 has_failed && sleep 2 && on n5 rmdir $log &&
+    until_true 30 on n5 sh -c 'munge -n -S /run/baton-munge/old | unmunge -S /run/baton-munge/old' &&
+    run_agent n1 && until_true 90 is_settled && come_back n5
+}
+
 races() {
   write_witness
   check "a reload waits for a prolog" reload_waits_for_prolog
+  check "a munge relay fails to restart" relay_fails_to_restart
   check "a power cut ends a rotation" power_cut_before_key
   check "a node's role ends and returns" node_role_ends
   check "an outdated follower reloads" across n4 '' outdated_follower_reloads

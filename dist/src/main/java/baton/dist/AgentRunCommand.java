@@ -81,13 +81,6 @@ final class AgentRunCommand implements Callable<Integer> {
           // jobs may run here: a person must decide
           LOG.error("{}", refused.getMessage());
           rest = RETRY_MILLIS;
-        } catch (IOException shortage) {
-          if (!hasBegun) {
-            throw shortage;
-          }
-          // A full disk or a lack of file descriptors passes, and nothing may restart this process.
-          LOG.error("the agent's round failed and will be repeated: {}", shortage.getMessage());
-          rest = RETRY_MILLIS;
         }
         if (stopped.await(rest, TimeUnit.MILLISECONDS)) {
           return ExitCode.DONE;
@@ -119,13 +112,18 @@ final class AgentRunCommand implements Callable<Integer> {
     }
   }
 
-  private static void tell(NodeAgent agent) throws IOException {
+  private static void tell(NodeAgent agent) {
     StringBuilder text = new StringBuilder();
     for (MachineCheck check : agent.checks()) {
       text.append(check.state().name().toLowerCase(Locale.ROOT)).append('\t');
       text.append(check.name()).append('\t');
       text.append(check.detail().replace('\t', ' ').replace('\n', ' ')).append('\n');
     }
-    HostFile.write(checksFile(), text.toString(), HostFile.SECRET);
+    try {
+      HostFile.write(checksFile(), text.toString(), HostFile.SECRET);
+    } catch (IOException full) {
+      // The disk check reports it, and the rounds must go on at their usual pace.
+      LOG.debug("cannot write {}: {}", checksFile(), full.getMessage());
+    }
   }
 }

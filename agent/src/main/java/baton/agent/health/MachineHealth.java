@@ -11,6 +11,15 @@ import java.util.List;
 
 /** Checks what no cluster daemon reports: disk space and the clock. */
 public final class MachineHealth {
+  private static final List<Path> ALWAYS =
+      List.of(Path.of("/var"), Path.of("/tmp"), Path.of("/run"));
+  private static final List<Path> IF_SEPARATE =
+      List.of(
+          Path.of("/etc"),
+          Path.of("/var/log"),
+          Path.of("/var/lib/slurm/slurmd"),
+          Path.of("/var/lib/rancher"),
+          Path.of("/var/lib/baton"));
   private static final int FULL_PERCENT = 95;
   private static final int NEARLY_FULL_PERCENT = 85;
 
@@ -27,8 +36,26 @@ public final class MachineHealth {
    * @param clockAheadMillis how far this machine's clock is ahead of the leader's
    */
   public static List<MachineCheck> look(long clockAheadMillis) throws IOException {
-    return List.of(
-        disks(List.of(Path.of("/var"), Path.of("/tmp"), Path.of("/run"))), clock(clockAheadMillis));
+    return List.of(disks(places()), clock(clockAheadMillis));
+  }
+
+  private static List<Path> places() throws IOException {
+    List<Path> places = new ArrayList<>(ALWAYS);
+    for (Path place : IF_SEPARATE) {
+      if (Files.isDirectory(place) && !sharesDisk(place, places)) {
+        places.add(place);
+      }
+    }
+    return places;
+  }
+
+  private static boolean sharesDisk(Path place, List<Path> others) throws IOException {
+    for (Path other : others) {
+      if (Files.getAttribute(other, "unix:dev").equals(Files.getAttribute(place, "unix:dev"))) {
+        return true;
+      }
+    }
+    return false;
   }
 
   static MachineCheck disks(List<Path> places) throws IOException {

@@ -24,6 +24,9 @@ public final class HostFile {
   /** For all to read. */
   public static final String PUBLIC = "rw-r--r--";
 
+  private static final Path MOUNTS = Path.of("/proc/self/mounts");
+  private static final int PROBE_BYTES = 64 * 1024;
+
   private HostFile() {}
 
   /**
@@ -39,7 +42,7 @@ public final class HostFile {
       return false;
     }
     Files.createDirectories(file.toAbsolutePath().getParent());
-    Path temporary = file.resolveSibling("." + file.getFileName() + ".new");
+    Path temporary = temporaryOf(file);
     Files.deleteIfExists(temporary);
     try (FileChannel channel =
         FileChannel.open(
@@ -59,14 +62,37 @@ public final class HostFile {
     try {
       Files.move(
           temporary, file, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
-    } catch (FileSystemException mounted) {
-      // in containers some files of /etc are mounts, which can be written to alone
-      Files.write(file, content);
+    } catch (FileSystemException refused) {
       Files.delete(temporary);
+      if (!isMountPoint(file)) {
+        throw refused;
+      }
+      Files.write(file, content);
     }
     // The group may commit a key as soon as this returns, so the rename must survive a power cut.
     DurableFile.forceDirectory(file.toAbsolutePath().getParent());
     return true;
+  }
+
+  /** In containers some files of /etc are mounts, which cannot be replaced. */
+  private static boolean isMountPoint(Path file) throws IOException {
+    String field = " " + file.toAbsolutePath().getParent().toRealPath().resolve(file.getFileName());
+    return readLines(MOUNTS).stream().anyMatch(mount -> mount.contains(field + " "));
+  }
+
+  /** Fails unless the directory takes a few small files. */
+  public static void requireRoom(Path directory) throws IOException {
+    Path probe = directory.resolve("baton-probe");
+    try {
+      write(probe, new byte[PROBE_BYTES], SECRET, null);
+    } finally {
+      Files.deleteIfExists(temporaryOf(probe));
+      Files.deleteIfExists(probe);
+    }
+  }
+
+  private static Path temporaryOf(Path file) {
+    return file.resolveSibling("." + file.getFileName() + ".new");
   }
 
   public static boolean write(Path file, String content, String mode) throws IOException {

@@ -17,9 +17,15 @@ public record SystemdUnit(String name) implements Daemon {
   /** A controller with a long log takes minutes to start, and has no limit of its own. */
   private static final Duration PATIENCE = Duration.ofMinutes(6);
 
+  private static final Path RUN = Path.of("/run/systemd/system");
+  private static final long RELOAD_BYTES = 17L * 1024 * 1024;
+
+  /** Of all units, since systemd reloads them together. */
+  private static volatile boolean isReloadDue;
+
   /** Whether systemd runs this machine. */
   public static boolean isInCharge() {
-    return Files.isDirectory(Path.of("/run/systemd/system"));
+    return Files.isDirectory(RUN);
   }
 
   @Override
@@ -82,7 +88,24 @@ public record SystemdUnit(String name) implements Daemon {
     if (text.isEmpty()
         ? Files.deleteIfExists(dropIn())
         : HostFile.write(dropIn(), text, HostFile.PUBLIC)) {
-      Programs.require("systemctl", "daemon-reload");
+      reloadUnits();
+    } else if (isReloadDue) {
+      // No exception: a daemon that does not run must start all the same.
+      isReloadDue = !Programs.run("systemctl", "daemon-reload").succeeded();
     }
+  }
+
+  /** Fails if systemd would refuse {@link #reloadUnits}, as it does while /run is nearly full. */
+  public static void requireRoomToReload() throws IOException {
+    if (Files.getFileStore(RUN).getUsableSpace() < RELOAD_BYTES) {
+      throw new IOException("/run is nearly full, so systemd cannot load a changed unit");
+    }
+  }
+
+  /** Makes systemd read changed unit files. */
+  public static void reloadUnits() throws IOException {
+    isReloadDue = true;
+    Programs.require("systemctl", "daemon-reload");
+    isReloadDue = false;
   }
 }

@@ -198,6 +198,9 @@ public final class K3sReconciler implements Reconciler {
 
   private void restart(Optional<K3sInstance> last, K3sInstance wanted, String conf, K3sSettings k3s)
       throws IOException {
+    if (last.isPresent() && service.isRunning(last.get())) {
+      service.requireRoom(wanted); // an outdated K3s is better than one that cannot start again
+    }
     // without a last one, the installer of K3s may have started the unit
     if (last.isPresent() || service.isRunning(wanted)) {
       service.stop(last.orElse(wanted));

@@ -7,6 +7,7 @@ import baton.agent.host.PidFileDaemon;
 import baton.agent.host.Programs;
 import baton.agent.host.SystemdUnit;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
@@ -119,6 +120,18 @@ final class K3sService {
     HostFile.write(runningFile, wanted.text(), HostFile.SECRET);
   }
 
+  /** Fails if {@link #start} would fail for lack of disk space. */
+  void requireRoom(K3sInstance wanted) throws IOException {
+    HostFile.directory(CONFIG.getParent(), "rwxr-xr-x", null);
+    HostFile.requireRoom(CONFIG.getParent());
+    HostFile.requireRoom(paths.state());
+    HostFile.requireRoom(paths.run());
+    if (SystemdUnit.isInCharge()
+        && !HostFile.has(UNIT, wanted.unit().getBytes(StandardCharsets.UTF_8))) {
+      SystemdUnit.requireRoomToReload();
+    }
+  }
+
   /** Starts it, and does not wait until it is ready. */
   void start(K3sInstance wanted, String conf, String token, String agentToken) throws IOException {
     HostFile.directory(CONFIG.getParent(), "rwxr-xr-x", null);
@@ -162,7 +175,7 @@ final class K3sService {
   private Daemon daemon(K3sInstance running) throws IOException {
     if (SystemdUnit.isInCharge()) {
       if (HostFile.write(UNIT, running.unit(), HostFile.PUBLIC)) {
-        Programs.require("systemctl", "daemon-reload");
+        SystemdUnit.reloadUnits();
       }
       return new SystemdUnit("k3s");
     }

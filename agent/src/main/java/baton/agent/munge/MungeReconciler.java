@@ -23,6 +23,7 @@ import baton.protocol.type.Bytes;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -53,6 +54,9 @@ public final class MungeReconciler implements Reconciler {
 
   /** Not below munge's own, which systemd removes with the service. All may come through it. */
   private static final Path DIRECTORY = Path.of("/run/baton-munge");
+
+  /** A link to the socket of a relay that has died, so that it is not mistaken for munged's. */
+  private static final String FORMER_RELAY = "former-relay";
 
   private final Path nextKey;
   private final NextKeyFile savedNextKey;
@@ -301,29 +305,36 @@ public final class MungeReconciler implements Reconciler {
   private void keepRelay() throws IOException {
     Daemon relay = relay();
     Path own = DIRECTORY.resolve(MungeRelay.OWN);
-    boolean isInPlace = Files.exists(own) && isSame(own, SOCKET);
-    if (relay.isRunning() && isInPlace) {
+    if (relay.isRunning() && isSocket(own)) {
       return;
     }
     Path old = DIRECTORY.resolve("old");
-    if (!isInPlace) {
+    if (!isSocketOfRelay()) {
       // munged is there, perhaps started anew by somebody: it stays to be found under this name
       Files.deleteIfExists(old);
       Files.createLink(old, SOCKET);
     }
     relay.stop();
+    if (isSocket(own)) {
+      Files.move(own, DIRECTORY.resolve(FORMER_RELAY), StandardCopyOption.ATOMIC_MOVE);
+    }
     Files.deleteIfExists(own);
     relay.start();
     awaitRelay(own);
   }
 
-  private static boolean isSame(Path one, Path other) throws IOException {
-    return Files.getAttribute(one, "unix:ino").equals(Files.getAttribute(other, "unix:ino"));
+  /** Also after a relay has died, and its successor has failed to start. */
+  private static boolean isSocketOfRelay() throws IOException {
+    return isSocket(DIRECTORY.resolve(MungeRelay.OWN)) || isSocket(DIRECTORY.resolve(FORMER_RELAY));
+  }
+
+  private static boolean isSocket(Path link) throws IOException {
+    return Files.exists(link) && Files.exists(SOCKET) && Files.isSameFile(link, SOCKET);
   }
 
   private void awaitRelay(Path own) throws IOException {
     long end = System.nanoTime() + RELAY_WITHIN.toNanos();
-    while (!Files.exists(own) || !isSame(own, SOCKET)) {
+    while (!isSocket(own)) {
       if (System.nanoTime() - end > 0 || !relay().isRunning()) {
         throw new IOException("the munge relay failed to start: see " + paths.log());
       }
@@ -349,14 +360,14 @@ public final class MungeReconciler implements Reconciler {
     if (!Files.exists(nextKey)) {
       return;
     }
-    Path own = DIRECTORY.resolve(MungeRelay.OWN);
-    if (Files.exists(own) && Files.exists(SOCKET) && isSame(own, SOCKET)) {
+    if (isSocketOfRelay()) {
       restart(Munged.service(paths.log())); // a restore has called the rotation off
     }
     Pause.ofMillis(ANSWER_MILLIS);
     relay().stop();
     Munged.aside(DIRECTORY, nextKey, paths.log()).stop();
-    for (String name : List.of("old", "new", "new.key", MungeRelay.OWN, MungeRelay.USE_NEW)) {
+    for (String name :
+        List.of("old", "new", "new.key", FORMER_RELAY, MungeRelay.OWN, MungeRelay.USE_NEW)) {
       Files.deleteIfExists(DIRECTORY.resolve(name));
     }
   }
