@@ -86,7 +86,13 @@ public final class ClusterRestore {
                 Map.of(id, Endpoint.of(own.endpoint(), ControllerReconciler.PORT)),
                 Instant.now())
             .asAdmitted();
-    Machine controller = own.toBuilder().roles(own.roles().with(MachineRole.CONTROLLER)).build();
+    Machine controller =
+        Machines.isController(own)
+            ? own
+            : own.toBuilder()
+                .roles(own.roles().with(MachineRole.CONTROLLER))
+                .controllerSince(Instant.now())
+                .build();
     Machines machines =
         RestoredMachines.of(
             RestoredMachines.withSiteLines(

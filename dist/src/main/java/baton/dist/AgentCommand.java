@@ -179,7 +179,7 @@ final class AgentCommand implements Runnable {
       @Option(
               names = "--force",
               description =
-                  "Proceed even if Kubernetes may lose its data."
+                  "Proceed even if Kubernetes may lose its data, or jobs their only controller."
                       + " With your own slurm.conf, also if the machine runs jobs.")
           boolean force) {
     int worst = ExitCode.DONE;

@@ -100,7 +100,7 @@ final class K3sServers {
         ? Optional.of(
             "the K3s servers must restart for this, and etcd would lose its quorum. First start"
                 + " these servers or remove their k3s-server role: "
-                + String.join(" ", down))
+                + Samples.of(down))
         : Optional.empty();
   }
 

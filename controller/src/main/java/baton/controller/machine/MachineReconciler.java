@@ -248,7 +248,8 @@ public final class MachineReconciler implements Worker {
     for (Machine machine : machines.members()) {
       Optional<MachineReports.Heard> heard = reports.of(machine.name());
       Node node = log.state().nodes().get(NodeName.of(machine.name().value())).orElse(null);
-      if (heard.isEmpty() || node == null) {
+      // An agent that has just started reports no checks, because it has not looked.
+      if (heard.isEmpty() || heard.get().report().checks().isEmpty() || node == null) {
         continue;
       }
       boolean isUnready =

@@ -42,7 +42,6 @@ import java.util.stream.Stream;
  */
 public final class MachineService implements MachineHost {
   private static final String MUNGE = "munge";
-  private static final int HOSTS_NAMED = 20;
   private static final String MESH = "mesh";
 
   private static final String K3S = "k3s";
@@ -136,7 +135,7 @@ public final class MachineService implements MachineHost {
         : ControlReplies.refused(
             "the agents on these machines are too old to accept a new certificate authority."
                 + " Upgrade them first: "
-                + String.join(" ", old));
+                + Samples.of(old));
   }
 
   /** Who has the old key, and a copy of the log, can read what is sealed by it. */
@@ -204,7 +203,7 @@ public final class MachineService implements MachineHost {
     if (!unmanaged.isEmpty()) {
       return ControlReplies.refused(
           "hosts without an agent would lose contact with the cluster, among them "
-              + String.join(" ", unmanaged)
+              + Samples.of(unmanaged)
               + ". Add them with baton agent add. To copy the new key to them yourself,"
               + " use --without-silent");
     }
@@ -216,7 +215,7 @@ public final class MachineService implements MachineHost {
     if (!silent.isEmpty() && !request.containsKey(MachineWire.WITHOUT_SILENT)) {
       return ControlReplies.refused(
           "these machines do not respond, and would keep the old keys until they return: "
-              + String.join(" ", silent)
+              + Samples.of(silent)
               + ". To rotate anyway, use --without-silent");
     }
     MachineSettings settings = machines().settings();
@@ -253,7 +252,6 @@ public final class MachineService implements MachineHost {
     return Stream.of(hosts.slurmdbds(config), hosts.controllers(controllers), hosts.nodes(config))
         .flatMap(names -> names)
         .distinct()
-        .limit(HOSTS_NAMED)
         .toList();
   }
 

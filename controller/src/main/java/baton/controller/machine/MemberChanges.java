@@ -19,8 +19,10 @@ import baton.controller.replication.control.ControlField;
 import baton.controller.replication.control.ControlReplies;
 import baton.controller.rules.node.NodeLifecycle;
 import baton.controller.rules.node.UnknownWork;
+import baton.protocol.type.JobId;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
@@ -73,7 +75,7 @@ final class MemberChanges {
       }
       // roles count at once, and the machine that joins may have an empty disk
       Optional<String> loss =
-          refusalOf(name, roles)
+          refusalOf(name, roles, request)
               .or(
                   () ->
                       servers()
@@ -110,7 +112,7 @@ final class MemberChanges {
     boolean isController =
         machines().get(machine).filter(one -> one.roles().has(MachineRole.CONTROLLER)).isPresent();
     Optional<String> loss =
-        refusalOf(name, roles.get())
+        refusalOf(name, roles.get(), request)
             .or(
                 () ->
                     isController || request.containsKey(MachineWire.FORCE)
@@ -132,7 +134,8 @@ final class MemberChanges {
       return ControlReplies.refused("invalid machine name: " + name);
     }
     MachineName machine = MachineName.of(name);
-    Optional<String> loss = refusalOf(name, MachineRoles.of()).or(() -> dataLoss(machine, request));
+    Optional<String> loss =
+        refusalOf(name, MachineRoles.of(), request).or(() -> dataLoss(machine, request));
     if (loss.isPresent()) {
       return ControlReplies.refused(loss.get());
     }
@@ -196,8 +199,21 @@ final class MemberChanges {
         "join without the controller role and add it with baton agent roles --force");
   }
 
-  private Optional<String> refusalOf(String name, MachineRoles roles) {
+  private Optional<String> refusalOf(String name, MachineRoles roles, Map<String, String> request) {
     MachineName machine = MachineName.of(name);
+    List<JobId> stranded =
+        roles.has(MachineRole.CONTROLLER) || request.containsKey(MachineWire.FORCE)
+            ? List.of()
+            : StrandedJobs.without(machine, log.state());
+    if (!stranded.isEmpty()) {
+      return Optional.of(
+          "these jobs can report only to the controller on "
+              + name
+              + ", and could run twice without it: "
+              + Samples.of(stranded)
+              + ". Wait for them or cancel them, or use --force. If that controller has already"
+              + " left the group, empty its /var/lib/baton, and it rejoins");
+    }
     Optional<String> member =
         group.memberOn(
             machines().get(machine).orElseGet(() -> Machine.builder().name(machine).build()));

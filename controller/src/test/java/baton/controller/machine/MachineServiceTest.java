@@ -737,6 +737,35 @@ final class MachineServiceTest {
   }
 
   @Test
+  void theOnlyControllerThatAJobKnowsKeepsItsRole() throws IOException {
+    assertDone(about(MachineWire.SET, "", MachineWire.SOURCE, "group"));
+    for (String name : List.of("n3", "n4", "n5")) {
+      join(name);
+    }
+    assertDone(about(MachineWire.ROLES_OF, "n3", MachineWire.ROLES, "controller"));
+    assertDone(about(MachineWire.ROLES_OF, "n4", MachineWire.ROLES, "controller"));
+    clock.seconds += 30;
+    runJobOnN2();
+    clock.seconds += 1;
+    assertDone(about(MachineWire.ROLES_OF, "n5", MachineWire.ROLES, "controller"));
+    assertDone(about(MachineWire.ROLES_OF, "n3", MachineWire.ROLES, "login"));
+
+    String why = "only to the controller on n4, and could run twice without it: 1.";
+    assertRefused(why, about(MachineWire.ROLES_OF, "n4", MachineWire.ROLES, "login"));
+    assertRefused(why, about(MachineWire.REMOVE, "n4"));
+    assertDone(about(MachineWire.ROLES_OF, "n5", MachineWire.ROLES, "login"));
+    assertDone(about(MachineWire.REMOVE, "n4", MachineWire.FORCE, ""));
+  }
+
+  @Test
+  void aRefusalNamesOnlySomeOfManySilentMachines() throws IOException {
+    for (int i = 10; i < 35; i++) {
+      join("n" + i);
+    }
+    assertRefused("n28 n29 and 5 more.", about(MachineWire.ROTATE, "", MachineWire.KEYS, "mesh"));
+  }
+
+  @Test
   void aMachineWithAJobThatARestoreSparedIsNotRemoved() throws IOException {
     join("n2");
     log.apply(
@@ -896,12 +925,14 @@ final class MachineServiceTest {
             .state(CheckState.WARNING)
             .detail("prolog")
             .build();
-    for (List<MachineCheck> checks : List.of(List.of(waits), List.<MachineCheck>of())) {
+    List<MachineCheck> done = List.of(waits.toBuilder().name("slurmd").build());
+    List<MachineCheck> justStarted = List.of();
+    for (List<MachineCheck> checks : List.of(List.of(waits), justStarted, done)) {
       tell("n2", report("n2").checks(checks));
       clock.seconds += 3;
       reconciler.doWork();
       assertEquals(
-          !checks.isEmpty(),
+          !checks.equals(done),
           NodeLifecycle.has(log.state().nodes().require(NodeName.of("n2")), NodeFlag.DRAIN));
     }
   }

@@ -98,7 +98,10 @@ public enum ClusterRule implements FormatRule {
   MEMORY_LIMITS_SINGLE_THREADS(Format.V5),
 
   /** A restore spares jobs that were released or requeued since, and their records in slurmdbd. */
-  RESTORES_SPARE_LATER_RUNS(Format.V5);
+  RESTORES_SPARE_LATER_RUNS(Format.V5),
+
+  /** A machine records when it became a controller, which tells the jobs that know of it. */
+  CONTROLLER_ROLES_ARE_DATED(Format.V5);
 
   private final Format since;
 

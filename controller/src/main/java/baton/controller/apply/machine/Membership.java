@@ -97,7 +97,7 @@ public final class Membership {
             .sealing(command.sealing())
             .meshKey(command.facts().meshKey())
             .nextMeshKey(null);
-    change.put(machines.with(tell(next, command.facts()).build()));
+    change.put(machines.with(dated(change, tell(next, command.facts()).build())));
     return Reply.ACCEPTED;
   }
 
@@ -185,7 +185,18 @@ public final class Membership {
       }
       Draining.drain(change, node, TemporaryDrain.LEAVING.reason());
     }
-    change.put(machines.with(next));
+    change.put(machines.with(dated(change, next)));
     return Reply.ACCEPTED;
+  }
+
+  /** A reinstalled controller keeps its date, because it keeps its address. */
+  private static Machine dated(Change change, Machine next) {
+    boolean wasController =
+        change.machines().get(next.name()).filter(Machines::isController).isPresent();
+    if (!change.follows(ClusterRule.CONTROLLER_ROLES_ARE_DATED)
+        || wasController == Machines.isController(next)) {
+      return next;
+    }
+    return next.toBuilder().controllerSince(wasController ? null : change.now()).build();
   }
 }

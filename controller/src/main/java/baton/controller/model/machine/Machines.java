@@ -44,6 +44,10 @@ public record Machines(MachineSettings settings, SortedTable<MachineName, Machin
     return isMember(machine) && machine.roles().has(MachineRole.NODE);
   }
 
+  public static boolean isController(Machine machine) {
+    return isMember(machine) && machine.roles().has(MachineRole.CONTROLLER);
+  }
+
   /** What has changed since a version, in the order in which it did. */
   public List<Machine> since(long version) {
     return byName.values().stream()
