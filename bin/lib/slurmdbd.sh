@@ -23,6 +23,9 @@ ensure_slurmdbd() {
     die "slurmdbd could not be added ($BATON_CACHE/roots/slurmdbd-$1.log)"
 }
 
+# No test cuts the database's power, and its syncs and its 96 MiB log took most of a cluster's start.
+database_options=(--debug-no-sync --innodb-flush-log-at-trx-commit=2 --innodb-doublewrite=0 --innodb-log-file-size=8M)
+
 # All of these end with the cluster, being in its network namespace.
 start_database() {
   local dir
@@ -31,7 +34,7 @@ start_database() {
   chown mysql: "$dir/mysql" "$dir/mysql.tmp"
   # A server that starts clears its TMPDIR of others' tables.
   TMPDIR=$dir/mysql.tmp mariadb-install-db --no-defaults --datadir="$dir/mysql" --user=mysql \
-    --auth-root-authentication-method=normal --skip-test-db >"$dir/log/install-db.out" 2>&1 ||
+    --auth-root-authentication-method=normal --skip-test-db "${database_options[@]}" >"$dir/log/install-db.out" 2>&1 ||
     die "no database could be made: $(tail -n 3 "$dir/log/install-db.out")"
   printf '%s\n' 'CREATE DATABASE slurm;' "CREATE USER slurm@'%' IDENTIFIED BY 'slurm';" \
     "GRANT ALL ON slurm.* TO slurm@'%';" >"$dir/mysql.sql"
@@ -43,7 +46,7 @@ run_database() {
   dir=$("$cluster" dir "$name")
   : >"$dir/log/mariadbd.out"
   TMPDIR=$dir/mysql.tmp "$cluster" exec "$name" mariadbd --no-defaults --datadir="$dir/mysql" --user=mysql --bind-address=10.77.0.99 \
-    --socket="$dir/mysql/socket" --init-file="$dir/mysql.sql" --skip-name-resolve \
+    --socket="$dir/mysql/socket" --init-file="$dir/mysql.sql" --skip-name-resolve "${database_options[@]}" \
     >>"$dir/log/mariadbd.out" 2>&1 </dev/null &
   database=$!
   await_start MariaDB 'ready for connections' "$dir/log/mariadbd.out"
