@@ -16,7 +16,7 @@ import java.util.concurrent.TimeUnit;
 /** Runs local programs with no shell and no secrets in arguments. */
 public final class Programs {
   private static final Duration PATIENCE = Duration.ofSeconds(30);
-  private static final int LONGEST_OUTPUT = 1 << 20;
+  private static final int LONGEST_OUTPUT = 8 << 20;
   private static final int DRAIN_MILLIS = 20;
 
   private Programs() {}
@@ -40,7 +40,7 @@ public final class Programs {
   /**
    * Runs a program to its end.
    *
-   * @throws IOException when it is not there, or takes more than half a minute
+   * @throws IOException when it is not there, prints too much, or takes more than half a minute
    */
   public static Result run(String... command) throws IOException {
     return run(Map.of(), List.of(command));
@@ -75,6 +75,9 @@ public final class Programs {
         hasEnded = process.waitFor(DRAIN_MILLIS, TimeUnit.MILLISECONDS);
         drain(out, output);
         drain(err, errors);
+      }
+      if (output.size() == LONGEST_OUTPUT) {
+        throw new IOException(command.get(0) + " printed more than the agent can read (8 MiB)");
       }
       return new Result(
           process.exitValue(),

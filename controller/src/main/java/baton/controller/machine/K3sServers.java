@@ -176,7 +176,9 @@ final class K3sServers {
         members.stream()
             .anyMatch(one -> !servers.contains(one.name()) && isNeededByEtcd(one.name()));
     boolean costsQuorum = isServer && restartCostsQuorum();
-    if (isOneStarting || isOneLeaving || costsQuorum) {
+    // A kubelet must not be newer than the servers, and silent ones may still be behind.
+    boolean areAllDown = servers.stream().noneMatch(this::isReady);
+    if (isOneStarting || isOneLeaving || costsQuorum || areAllDown) {
       return false;
     }
     boolean isNext =

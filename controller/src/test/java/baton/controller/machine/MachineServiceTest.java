@@ -579,6 +579,19 @@ final class MachineServiceTest {
   }
 
   @Test
+  void agentsDoNotUpgradeBeforeASilentServer() throws IOException {
+    assertDone(version("v1.30.4"));
+    server("n2");
+    join("n3");
+    serves("n2", "v1.30.4");
+    assertDone(version("v1.31.0"));
+    clock.seconds += 61;
+    assertFalse(tell("n3", report("n3").k3sVersion("v1.30.4")).changesK3s());
+    serves("n2", "v1.31.0");
+    assertTrue(tell("n3", report("n3").k3sVersion("v1.30.4")).changesK3s());
+  }
+
+  @Test
   void machinesJoinKubernetesThroughAServerThatHasItsData() throws IOException {
     assertDone(version("v1.30.4"));
     server("n2");
