@@ -152,8 +152,8 @@ public final class MungeReconciler implements Reconciler {
       syncSavedNextKey(roster.settings());
       isThrough = keepKey(wanted, missing);
     } catch (IOException diskFault) {
-      if (startIfStopped(munged) && relay().isRunning()) {
-        keepRelay(); // munged has taken its socket, and may lack the key that is in use
+      if ((startIfStopped(munged) && relay().isRunning()) || isSocketOfRelay()) {
+        keepRelay(); // munged may lack the key that is in use
       }
       throw diskFault;
     }
