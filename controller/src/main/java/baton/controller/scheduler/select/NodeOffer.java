@@ -81,7 +81,7 @@ record NodeOffer(
       Partition partition,
       boolean share,
       Resources closed) {
-    if (pool.isFenced(place)) {
+    if (pool.isFenced(place) || pool.nodes().separation.keepsOff(pool, place, request, partition)) {
       return null;
     }
     Node node = pool.nodes().at(place);

@@ -74,6 +74,7 @@ final class PlannedNodes {
   final boolean exhaustive;
 
   final Rules rules;
+  final SharingSeparation separation;
 
   /** What a request says of nodes by name or feature. */
   private record Texts(PartitionName partition, String features, String named, String excluded) {}
@@ -141,6 +142,7 @@ final class PlannedNodes {
             Behaviour.NODES_OFFER_WHOLE_TASKS.in(EmulatedRelease.of(snapshot.config())),
             Behaviour.SINGLE_NODES_ARE_FIRST_FIT.in(EmulatedRelease.of(snapshot.config())),
             SystemCores.of(snapshot.config()));
+    this.separation = new SharingSeparation(snapshot);
     this.kinds = new int[nodes.length];
     Map<Kind, Integer> known = new HashMap<>();
     for (int i = 0; i < nodes.length; i++) {

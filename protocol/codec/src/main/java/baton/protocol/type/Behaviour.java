@@ -327,6 +327,8 @@ public enum Behaviour {
   NODES_OFFER_WHOLE_TASKS(V23_02),
   /** A job limited to one node gets the first of the lightest, not the tightest (job_test.c). */
   SINGLE_NODES_ARE_FIRST_FIT(V26_05),
+  /** A job of an OverSubscribe=YES partition keeps other partitions off only beside sharing. */
+  ONLY_SHARING_SEPARATES_PARTITIONS(V23_11),
   /** With --ntasks-per-node a job may get more nodes than it has tasks (common_topo.c). */
   TASKS_PER_NODE_LIMIT_NO_NODES(V23_11),
   /** With --ntasks-per-gpu and no fixed number of nodes, each has as many as its GPUs serve. */

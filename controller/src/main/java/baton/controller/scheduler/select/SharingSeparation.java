@@ -1,0 +1,63 @@
+package baton.controller.scheduler.select;
+
+import baton.controller.model.ClusterState;
+import baton.controller.model.JobRequest;
+import baton.controller.model.Partition;
+import baton.controller.model.PartitionName;
+import baton.controller.model.flag.OverSubscribeFlag;
+import baton.controller.rules.EmulatedRelease;
+import baton.protocol.type.Behaviour;
+import java.util.HashSet;
+import java.util.Set;
+
+/**
+ * Keeps jobs that oversubscribe and jobs that do not on separate nodes, even if cores are free.
+ * Immutable.
+ *
+ * <p>Source of the behaviour: 22.05 src/plugins/select/cons_common/job_test.c, 24.11-26.05
+ * src/plugins/select/cons_tres/job_test.c.
+ */
+final class SharingSeparation {
+  /** Partitions that may give a core to several jobs. */
+  private final Set<PartitionName> sharing = new HashSet<>();
+
+  /** With FORCE:1 no core is shared, but the jobs count as oversubscribing. */
+  private final Set<PartitionName> forcedToOne = new HashSet<>();
+
+  private final boolean needsSharingJob;
+
+  SharingSeparation(ClusterState snapshot) {
+    for (Partition partition : snapshot.partitions().values()) {
+      if ((partition.maxShare() & ~OverSubscribeFlag.FORCE.bit()) > 1) {
+        sharing.add(partition.name());
+      } else if (OverSubscribeFlag.FORCE.isIn(partition.maxShare())) {
+        forcedToOne.add(partition.name());
+      }
+    }
+    this.needsSharingJob =
+        Behaviour.ONLY_SHARING_SEPARATES_PARTITIONS.in(EmulatedRelease.of(snapshot.config()));
+  }
+
+  /** True if the jobs on a node, in the pool's span of time, keep this one off it. */
+  boolean keepsOff(NodePool pool, int place, JobRequest request, Partition partition) {
+    if (sharing.isEmpty() && forcedToOne.isEmpty()) {
+      return false;
+    }
+    boolean hasSharingJob = false;
+    boolean hasPlainJob = false;
+    boolean hasOtherSharingPartition = false;
+    for (Occupation occupation : pool.nodes().occupationsOf(place)) {
+      if (pool.concerns(occupation) && !occupation.holding().suspended()) {
+        PartitionName where = occupation.holding().partition();
+        boolean shares = occupation.shares() || forcedToOne.contains(where);
+        hasSharingJob |= shares;
+        hasPlainJob |= !shares;
+        hasOtherSharingPartition |= sharing.contains(where) && !where.equals(partition.name());
+      }
+    }
+    if (NodeOffer.sharesCores(request, partition) || forcedToOne.contains(partition.name())) {
+      return hasPlainJob;
+    }
+    return hasOtherSharingPartition && (hasSharingJob || !needsSharingJob);
+  }
+}

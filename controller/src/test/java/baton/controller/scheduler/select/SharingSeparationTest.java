@@ -1,0 +1,66 @@
+package baton.controller.scheduler.select;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import baton.controller.apply.Fixture;
+import baton.controller.model.JobState;
+import baton.controller.model.Partition;
+import baton.controller.model.PartitionName;
+import baton.controller.model.flag.ShareMode;
+import baton.protocol.type.JobId;
+import java.util.List;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** Two jobs of one CPU on a node of four cores. A plus stands for --oversubscribe. */
+final class SharingSeparationTest {
+  private final Fixture cluster = Fixture.withNodes(1);
+
+  @ParameterizedTest
+  @CsvSource({
+    "22.05, main, force, PENDING",
+    "22.05, main+, force, PENDING",
+    "22.05, force, main, PENDING",
+    "22.05, force, force, RUNNING",
+    "22.05, force, yes+, RUNNING",
+    "22.05, yes, yes+, PENDING",
+    "22.05, yes+, yes, RUNNING",
+    "22.05, main, yes, RUNNING",
+    "22.05, yes, main, PENDING",
+    "24.11, yes, main, RUNNING",
+    "24.11, yes+, main, PENDING",
+    "26.05, main, force, PENDING",
+    "26.05, main, one, PENDING",
+    "26.05, one, main, RUNNING",
+    "26.05, one, force, RUNNING"
+  })
+  void freeCoresAreNotEnough(String release, String first, String second, JobState expected) {
+    Partition main = cluster.state().config().partitions().get(0);
+    cluster.configure(
+        config ->
+            config
+                .release(release)
+                .partitions(
+                    List.of(
+                        main,
+                        like(main, "yes", 2),
+                        like(main, "force", 0x8002),
+                        like(main, "one", 0x8001))));
+    assertEquals(JobState.RUNNING, scheduled(first));
+    assertEquals(expected, scheduled(second));
+  }
+
+  private static Partition like(Partition main, String name, int maxShare) {
+    return main.toBuilder().name(PartitionName.of(name)).flags(0).maxShare(maxShare).build();
+  }
+
+  private JobState scheduled(String where) {
+    JobId id =
+        cluster.accepted(
+            Fixture.batch()
+                .partitions(List.of(PartitionName.of(where.replace("+", ""))))
+                .shareMode(where.endsWith("+") ? ShareMode.SHARED : ShareMode.UNSET));
+    cluster.schedule();
+    return cluster.job(id).state();
+  }
+}
