@@ -18,6 +18,7 @@ import baton.controller.rules.EmulatedRelease;
 import baton.controller.rules.SelectPlugin;
 import baton.controller.rules.fit.ImplicitNodes;
 import baton.controller.rules.fit.NodeCounts;
+import baton.controller.rules.fit.RequiredNodes;
 import baton.controller.rules.gres.GresText;
 import baton.controller.rules.job.JobLifecycle;
 import baton.controller.rules.job.TaskCount;
@@ -160,7 +161,8 @@ final class JobShape {
         || partition == null
         || request.maxNodes() > partition.maxNodes()
         || isUntried()) {
-      return askedNodes();
+      long named = isUntried() ? 0 : RequiredNodes.covered(state, request).minNodes();
+      return Math.max(askedNodes(), request.maxNodes() == 0 ? named : 0);
     }
     long most = Math.min(request.maxNodes(), partition.members().size());
     return Math.max(askedNodes(), tasksGiven() ? Math.min(most, request.taskCount()) : most);

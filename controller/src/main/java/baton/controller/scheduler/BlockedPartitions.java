@@ -69,7 +69,7 @@ final class BlockedPartitions {
   /** Who has named all the nodes that it needs, or has nodes of its own, waits for those alone. */
   void block(JobRequest request, Partition partition) {
     BitSet own = new BitSet();
-    for (String host : RequiredNodes.of(request).all().hosts()) {
+    for (String host : RequiredNodes.of(RequiredNodes.covered(snapshot, request)).all().hosts()) {
       int place = snapshot.order().indexOf(NodeName.of(host));
       if (place >= 0) {
         own.set(place);

@@ -135,7 +135,9 @@ final class JobQueue {
       return all;
     }
     List<NodeName> named =
-        RequiredNodes.of(request).all().hosts().stream().map(NodeName::of).toList();
+        RequiredNodes.of(RequiredNodes.covered(snapshot, request)).all().hosts().stream()
+            .map(NodeName::of)
+            .toList();
     List<PartitionName> fitting =
         all.stream()
             .filter(name -> named.stream().allMatch(node -> snapshot.has(name, node)))

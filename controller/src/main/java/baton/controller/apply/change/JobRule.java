@@ -278,7 +278,10 @@ public enum JobRule implements FormatRule {
   ONLY_DEPENDENCY_PARAMETERS_KILL(Format.V5),
 
   /** A start is dropped if its partition no longer admits the job, or has lost one of its nodes. */
-  STARTS_ARE_ADMITTED_AGAIN(Format.V5);
+  STARTS_ARE_ADMITTED_AGAIN(Format.V5),
+
+  /** With 22.05 a job needs all nodes of an updated list; it got as many as it had asked for. */
+  UPDATED_NODE_LISTS_ARE_NO_CHOICE(Format.V5);
 
   private final Format since;
 

@@ -253,7 +253,7 @@ public final class SubmissionCheck {
     if (unknown != null) {
       return unknown;
     }
-    String mandatory = RequiredNodes.mandatory(request, change.facts().format());
+    String mandatory = RequiredNodes.mandatory(change.state(), request);
     if (request.excludedNodes() != null && mandatory != null) {
       Set<String> excluded = new HashSet<>(NamedNodes.hosts(request.excludedNodes()).hosts());
       for (String host : NamedNodes.hosts(mandatory).hosts()) {

@@ -60,7 +60,7 @@ public record Feasibility(ClusterState state) {
    * others only where these may not do.
    */
   public Infeasible check(JobRequest request, Partition partition) {
-    RequiredNodes named = RequiredNodes.of(request);
+    RequiredNodes named = RequiredNodes.of(RequiredNodes.covered(state, request));
     if (named.all().isEmpty() && named.any().isEmpty()) {
       return check(request, partition, partition.members());
     }
@@ -82,7 +82,7 @@ public record Feasibility(ClusterState state) {
   /** Null if some of the partition's nodes could run it. */
   public Infeasible check(JobRequest asked, Partition partition, List<NodeName> among) {
     ClusterConfig config = state.config();
-    JobRequest there = PartitionMemory.in(state, partition, asked);
+    JobRequest there = PartitionMemory.in(state, partition, RequiredNodes.covered(state, asked));
     JobRequest request = atLeast(GpuDefaults.in(config, partition, there));
     Set<String> excluded = excluded(request);
     RequiredNodes named = RequiredNodes.of(request);

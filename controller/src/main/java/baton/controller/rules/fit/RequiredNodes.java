@@ -1,13 +1,16 @@
 package baton.controller.rules.fit;
 
+import baton.controller.model.ClusterState;
 import baton.controller.model.Format;
 import baton.controller.model.JobRequest;
+import baton.controller.rules.EmulatedRelease;
+import baton.protocol.type.Behaviour;
 import baton.protocol.type.HostList;
 import baton.protocol.type.HostListException;
 
 /**
  * The nodes that a job names (--nodelist). It gets all of them; if it asks for fewer than it names,
- * which is refused up to 22.05, it gets some of them and no others.
+ * it gets some of them and no others. For 22.05, see {@link #covered}.
  *
  * @param all those that it must have; empty if there are none
  * @param any the only ones that it may have; empty if it may have others
@@ -32,11 +35,28 @@ public record RequiredNodes(HostList all, HostList any) {
   }
 
   /**
+   * The request with room for all named nodes, where the release knows no choice among them. A
+   * submission has that room, but an update may name more nodes or ask for fewer.
+   */
+  public static JobRequest covered(ClusterState state, JobRequest request) {
+    // JobRule.UPDATED_NODE_LISTS_ARE_NO_CHOICE
+    if (request.requiredNodes() == null
+        || Behaviour.NAMED_NODES_ARE_A_CHOICE.in(EmulatedRelease.of(state.config()))
+        || !state.facts().format().atLeast(Format.V5)) {
+      return request;
+    }
+    long named = of(request).any().size();
+    return named == 0
+        ? request
+        : request.toBuilder().minNodes(named).minCpus(Math.max(request.minCpus(), named)).build();
+  }
+
+  /**
    * The list as a submission is checked against it: null if the job needs no particular node.
    * Before format 5 a choice counted too.
    */
-  public static String mandatory(JobRequest request, Format format) {
-    return format.atLeast(Format.V5) && of(request).all().isEmpty()
+  public static String mandatory(ClusterState state, JobRequest request) {
+    return state.facts().format().atLeast(Format.V5) && of(covered(state, request)).all().isEmpty()
         ? null
         : request.requiredNodes();
   }

@@ -144,7 +144,7 @@ public final class PartitionAdmission {
   public SlurmError refusal(Candidate job, Partition partition, boolean enforced) {
     Denial denial = limits(job, partition);
     if (enforced && (denial == null || followsNamedNodes(denial, job, partition))) {
-      String mandatory = RequiredNodes.mandatory(job.request(), state.facts().format());
+      String mandatory = RequiredNodes.mandatory(state, job.request());
       if (!PartitionLimits.hasAll(state, partition, mandatory)) {
         return SlurmError.ESLURM_REQUESTED_NODES_NOT_IN_PARTITION;
       }

@@ -75,8 +75,8 @@ public final class NodeSelector {
   /** What a job asks for in this partition. */
   static JobRequest asked(NodePool pool, Job job, Partition partition) {
     ClusterState state = pool.nodes().snapshot();
-    JobRequest request =
-        PartitionMemory.in(state, partition, NodeRanges.within(state, job, partition));
+    JobRequest sized = RequiredNodes.covered(state, NodeRanges.within(state, job, partition));
+    JobRequest request = PartitionMemory.in(state, partition, sized);
     return NodeRanges.takesFewest(job)
         ? request.toBuilder().bitFlags(request.bitFlags() | RequestFlag.USE_MIN_NODES.bit()).build()
         : request;

@@ -1,0 +1,45 @@
+package baton.controller.scheduler;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import baton.controller.apply.Fixture;
+import baton.controller.command.JobChanges;
+import baton.controller.model.Job;
+import baton.controller.model.JobReason;
+import baton.controller.model.JobState;
+import baton.protocol.type.JobId;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** Jobs with --nodelist, on three nodes of four cores. */
+final class NamedNodesTest {
+  private final Fixture cluster = Fixture.withNodes(3);
+
+  private Job givenTwoNodes(String release, long maxNodes) {
+    cluster.configure(config -> config.release(release));
+    JobId id = cluster.accepted(Fixture.batch().maxNodes(maxNodes));
+    cluster.update(id, JobChanges.builder().requiredNodes("n1,n2"));
+    cluster.schedule();
+    return cluster.job(id);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"22.05, 2", "24.11, 1", "26.05, 1"})
+  void anUpdatedListIsAChoiceOnlyInLaterReleases(String release, int nodes) {
+    assertEquals(nodes, givenTwoNodes(release, 0).allocation().get(0).nodes().size());
+  }
+
+  @ParameterizedTest
+  @CsvSource({"22.05, PENDING", "24.11, RUNNING"})
+  void oneBusyNodeOfTheListHoldsTheJob(String release, JobState expected) {
+    JobId unused = cluster.accepted(Fixture.batch().requiredNodes("n2").minCpus(4));
+    cluster.schedule();
+    assertEquals(expected, givenTwoNodes(release, 0).state());
+  }
+
+  @Test
+  void moreNamedNodesThanTheJobMayHaveAreBadConstraints() {
+    assertEquals(JobReason.BAD_CONSTRAINTS, givenTwoNodes("22.05", 1).reason());
+  }
+}
