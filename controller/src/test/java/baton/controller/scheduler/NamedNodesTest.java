@@ -42,4 +42,13 @@ final class NamedNodesTest {
   void moreNamedNodesThanTheJobMayHaveAreBadConstraints() {
     assertEquals(JobReason.BAD_CONSTRAINTS, givenTwoNodes("22.05", 1).reason());
   }
+
+  @Test
+  void oneListIsAChoiceForOneJobAndAPartForAnother() {
+    cluster.configure(config -> config.release("24.11"));
+    JobId unused = cluster.accepted(Fixture.batch().requiredNodes("n[1-2]"));
+    JobId wide = cluster.accepted(Fixture.batch().requiredNodes("n[1-2]").minNodes(3).minCpus(3));
+    cluster.schedule();
+    assertEquals(JobState.RUNNING, cluster.job(wide).state());
+  }
 }

@@ -76,8 +76,13 @@ final class PlannedNodes {
   final Rules rules;
   final SharingSeparation separation;
 
-  /** What a request says of nodes by name or feature. */
-  private record Texts(PartitionName partition, String features, String named, String excluded) {}
+  /**
+   * What a request says of nodes by name or feature.
+   *
+   * @param minNodes decides whether the named nodes are a choice; 0 if none are named
+   */
+  private record Texts(
+      PartitionName partition, String features, String named, long minNodes, String excluded) {}
 
   /** What nodes have in common that offer the same to everybody while nobody uses them. */
   private record Kind(
@@ -287,7 +292,11 @@ final class PlannedNodes {
   Region region(JobRequest request, Partition partition) {
     Texts texts =
         new Texts(
-            partition.name(), request.features(), request.requiredNodes(), request.excludedNodes());
+            partition.name(),
+            request.features(),
+            request.requiredNodes(),
+            request.requiredNodes() == null ? 0 : request.minNodes(),
+            request.excludedNodes());
     return regions.computeIfAbsent(texts, key -> new Region(meant(request, partition)));
   }
 
