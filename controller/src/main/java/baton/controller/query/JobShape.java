@@ -22,6 +22,7 @@ import baton.controller.rules.fit.RequiredNodes;
 import baton.controller.rules.gres.GresText;
 import baton.controller.rules.job.JobLifecycle;
 import baton.controller.rules.job.TaskCount;
+import baton.controller.rules.limit.NodeRanges;
 import baton.controller.rules.node.NodeLists;
 import baton.controller.rules.partition.JobsPartition;
 import baton.controller.rules.partition.PartitionLimits;
@@ -155,6 +156,7 @@ final class JobShape {
     Partition partition = JobsPartition.of(state, job, partition());
     boolean takesMost =
         request.maxNodes() > request.minNodes()
+            && !NodeRanges.takesFewest(job)
             && !RequestFlag.USE_MIN_NODES.isIn(request.bitFlags())
             && !RequestFlag.IMPLICIT_MAX_NODES.isIn(request.bitFlags());
     if (!takesMost

@@ -27,6 +27,7 @@ import baton.controller.model.Partition;
 import baton.controller.model.PartitionName;
 import baton.controller.model.collection.SortedTable;
 import baton.controller.model.flag.JobFlag;
+import baton.controller.model.flag.LiftedLimit;
 import baton.controller.model.flag.RequestFlag;
 import baton.controller.model.resource.Resources;
 import baton.protocol.message.JobInfo;
@@ -295,6 +296,21 @@ class AnswersTest {
         NodeAnswers.single(state(), asker(Release.V22_05, 0), "n2", new Failures()).nodes().get(0);
     assertEquals(0x402, node.nodeState());
     assertEquals(0, node.allocatedCpus());
+  }
+
+  @Test
+  void aPendingJobShowsTheStartOfARangeThatAnOperatorSet() {
+    Job job =
+        add(
+            Job.builder()
+                .id(JobId.of(7))
+                .request(request().maxNodes(3).build())
+                .state(JobState.PENDING)
+                .priority(1)
+                .eligibleTime(START)
+                .liftedLimits(LiftedLimit.NODES)
+                .partition(PartitionName.of("main")));
+    assertEquals(1, view(job, Release.V24_11, 0).numNodes());
   }
 
   @Test
