@@ -3,10 +3,12 @@ package baton.controller.scheduler;
 import baton.controller.model.ClusterState;
 import baton.controller.model.Job;
 import baton.controller.model.JobReason;
+import baton.controller.model.NodeName;
 import baton.controller.model.Partition;
 import baton.controller.model.PartitionName;
 import baton.controller.rules.fit.Feasibility;
 import baton.controller.rules.limit.StartLimits;
+import baton.controller.rules.node.NodeLifecycle;
 import baton.controller.rules.partition.JobsPartition;
 import baton.controller.rules.partition.PartitionAdmission;
 import baton.controller.rules.reservation.Reservations;
@@ -37,6 +39,8 @@ final class PartitionFilter {
   private final Feasibility feasibility;
   private final Map<RequestShape, Optional<Feasibility.Infeasible>> verdicts = new HashMap<>();
   private final Map<Reserved, Boolean> tooSmall = new HashMap<>();
+  private final Map<PartitionName, List<NodeName>> available = new HashMap<>();
+  private final Map<RequestShape, Boolean> lacking = new HashMap<>();
 
   // made when first needed, because they read all running jobs
   private StartLimits limits;
@@ -138,6 +142,23 @@ final class PartitionFilter {
     Feasibility.Infeasible verdict = verdict(entry.job(), entry.partition()).orElse(null);
     boolean alone = entry.job().request().partitions().size() == 1;
     return verdict != null && (alone || verdict.nowhere());
+  }
+
+  /** True if the job fits the partition, but not without its down and drained nodes. */
+  boolean needsUnavailableNodes(Job job, Partition partition) {
+    List<NodeName> up = available.computeIfAbsent(partition.name(), name -> available(partition));
+    return up.size() < partition.members().size()
+        && lacking.computeIfAbsent(
+            RequestShape.of(job, partition),
+            shape ->
+                feasibility.check(job.request(), partition, up) != null
+                    && verdict(job, partition).isEmpty());
+  }
+
+  private List<NodeName> available(Partition partition) {
+    return partition.members().stream()
+        .filter(name -> snapshot.nodes().get(name).filter(NodeLifecycle::isAvailable).isPresent())
+        .toList();
   }
 
   /** True if the job wants more nodes of the partition than its reservation has there. */

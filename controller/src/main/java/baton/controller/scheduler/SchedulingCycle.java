@@ -412,7 +412,7 @@ final class SchedulingCycle implements Plan.Sequel {
       return false; // slurmctld passes it over, and says nothing
     }
     if (apart ? blocked.hasReservationOf(job.request()) : blocked.has(partition)) {
-      waitingFor(job).behindOthers(entry);
+      waitBehindOthers(entry);
       return false;
     }
     boolean down = NodeSelector.misses(pool, entry.asked(), partition);
@@ -455,6 +455,27 @@ final class SchedulingCycle implements Plan.Sequel {
       inFront.add(job.id());
     }
     return false;
+  }
+
+  /**
+   * slurmctld tries each job at its submission. If that finds nodes missing, {@code Priority} never
+   * replaces the reason. Other jobs behind the front are not tried.
+   */
+  private void waitBehindOthers(JobQueue.Entry entry) {
+    Job job = entry.job();
+    PendingJob known = waitingFor(job);
+    boolean isNew =
+        job.reason() == JobReason.NONE
+            && job.restartCount() == 0
+            && job.submitTime().equals(job.eligibleTime());
+    if ((isNew || job.reason() == JobReason.NODE_NOT_AVAILABLE)
+        && job.request().reservation() == null
+        && job.request().partitions().size() == 1
+        && partitionFilter.needsUnavailableNodes(job, entry.partition())) {
+      known.denied(
+          JobReason.NODE_NOT_AVAILABLE, NodeSelector.missing(pool, job, entry.partition()));
+    }
+    known.behindOthers(entry);
   }
 
   /** What a job can have now of the nodes that no job in front waits for; null for nothing. */

@@ -163,6 +163,11 @@ public final class NodeSelector {
     return job.request().requiredNodes() != null && of(pool, job, partition).missesRequiredNodes();
   }
 
+  /** The reason's text for a job that needs nodes that are down or drained. */
+  public static String missing(NodePool pool, Job job, Partition partition) {
+    return of(pool, job, partition).notAvailable(false).text();
+  }
+
   /** What a job can have of a partition in the pool's span of time; null for nothing. */
   public static Allocation find(NodePool pool, Job job, Partition partition) {
     NodeSelector selector = of(pool, job, partition);

@@ -1,0 +1,53 @@
+package baton.controller.scheduler;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import baton.controller.apply.Fixture;
+import baton.controller.model.JobReason;
+import baton.controller.model.JobRequest;
+import baton.controller.model.NodeName;
+import baton.controller.model.flag.NodeFlag;
+import baton.protocol.type.JobId;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+/** Reasons of jobs behind one that waits for resources, on two full nodes. */
+final class UnavailableNodesTest {
+  private final Fixture cluster = Fixture.withNodes(2);
+
+  @BeforeEach
+  void fill() {
+    for (int i = 0; i < 3; i++) {
+      scheduled(Fixture.batch().minCpus(4).maxNodes(1));
+    }
+  }
+
+  private JobId scheduled(JobRequest.Builder request) {
+    JobId id = cluster.accepted(request);
+    cluster.schedule();
+    return id;
+  }
+
+  private void drain() {
+    cluster.setNode(NodeName.of("n2"), NodeFlag.DRAIN.bit());
+  }
+
+  @Test
+  void aNewJobNamesTheNodesThatItLacks() {
+    drain();
+    JobId wide = scheduled(Fixture.batch().minNodes(2).minCpus(2));
+    JobId named = scheduled(Fixture.batch().requiredNodes("n2"));
+    JobId small = scheduled(Fixture.batch());
+    assertEquals("ReqNodeNotAvail, UnavailableNodes:n2", cluster.job(wide).stateDescription());
+    assertEquals(JobReason.NODE_NOT_AVAILABLE, cluster.job(named).reason());
+    assertEquals(JobReason.PRIORITY, cluster.job(small).reason());
+  }
+
+  @Test
+  void anOlderJobKeepsItsReason() {
+    JobId wide = scheduled(Fixture.batch().minNodes(2).minCpus(2));
+    drain();
+    cluster.schedule();
+    assertEquals(JobReason.PRIORITY, cluster.job(wide).reason());
+  }
+}
