@@ -80,12 +80,17 @@ public final class ImmediateStart {
     }
     NodePool pool = new NodePool(snapshot, now);
     StartLimits limits = new StartLimits(snapshot, now, new IdleClusterFit(pool));
+    boolean isTrial = needsPlan(snapshot, job);
     Decision first = null;
     for (Job choice : JobQos.each(snapshot, job)) {
       Job one = WallLimits.under(snapshot, job, choice.qosId(), own.name());
       List<Partition> allowed =
           JobQueue.byTier(snapshot, one).stream()
-              .filter(partition -> limits.of(one, partition.name()) == null)
+              .filter(
+                  partition ->
+                      isTrial
+                          ? !failsTrial(limits, one, partition.name())
+                          : limits.of(one, partition.name()) == null)
               .toList();
       if (!allowed.isEmpty()) {
         Decision decision = choose(snapshot, pool, allowed, partitionFilter, limits, one, now);
@@ -100,7 +105,7 @@ public final class ImmediateStart {
 
   /**
    * The error for a job that a limit holds. If its only partition denies it too, slurmctld makes at
-   * most a trial selection, which checks only limits on jobs, wall time and nodes.
+   * most a trial selection.
    */
   private static SlurmError errorAtLimit(
       ClusterState snapshot, PartitionFilter partitionFilter, StartLimits limits, Job job) {
@@ -117,11 +122,16 @@ public final class ImmediateStart {
                   && !Behaviour.TOO_LARGE_JOBS_ARE_NOT_JUDGED.in(release);
           default -> Behaviour.HELD_BACK_JOBS_ARE_JUDGED.in(release);
         };
-    JobReason limit = limits.of(job, job.partition());
-    boolean failsTrial =
-        limits.holdsBeforeSelection(job, job.partition())
-            || (limit != null && NODE_LIMITS.contains(limit));
-    return hasTrial && failsTrial ? SlurmError.ESLURM_ACCOUNTING_POLICY : error(denied);
+    return hasTrial && failsTrial(limits, job, job.partition())
+        ? SlurmError.ESLURM_ACCOUNTING_POLICY
+        : error(denied);
+  }
+
+  /** A selection that is to start nothing checks only limits on jobs, wall time and nodes. */
+  private static boolean failsTrial(StartLimits limits, Job job, PartitionName partition) {
+    JobReason limit = limits.of(job, partition);
+    return limits.holdsBeforeSelection(job, partition)
+        || (limit != null && NODE_LIMITS.contains(limit));
   }
 
   /** Why a new job may not start yet, whatever nodes there are; null if it may. */
@@ -167,12 +177,13 @@ public final class ImmediateStart {
       Instant now) {
     SlurmError hindrance = null;
     boolean prefers = job.request().prefer() != null;
+    boolean isTrial = needsPlan(snapshot, job);
     Job asked = prefers ? JobQueue.preferring(job) : job;
     for (Partition partition : partitions) {
       JobReason denied = partitionFilter.of(job, partition);
       if (denied == null) {
         Instant end = now.plus(RequestShape.time(job, partition));
-        NodeLimit reached = limits.onNodes(job, partition);
+        NodeLimit reached = isTrial ? null : limits.onNodes(job, partition);
         NodePool open = pool.during(now, end);
         NodeSelector.Selected answer =
             NodeSelector.choose(
@@ -180,12 +191,12 @@ public final class ImmediateStart {
         boolean limited =
             answer.allocation() == null
                 ? reached != null
-                : limits.of(job, partition, answer.allocation()) != null;
+                : !isTrial && limits.of(job, partition, answer.allocation()) != null;
         if (limited) {
           hindrance = hindrance == null ? SlurmError.ESLURM_ACCOUNTING_POLICY : hindrance;
           continue;
         }
-        if (answer.allocation() != null && !needsPlan(snapshot, job)) {
+        if (answer.allocation() != null && !isTrial) {
           pool.promise(job, partition, answer.allocation(), now, end);
           return new Decision(
               JobStart.builder()

@@ -30,6 +30,7 @@ import baton.controller.model.PartitionName;
 import baton.controller.model.accounting.AssociationId;
 import baton.controller.model.accounting.QosId;
 import baton.controller.model.accounting.TresAmounts;
+import baton.controller.model.flag.NodeFlag;
 import baton.controller.model.flag.QosFlag;
 import baton.controller.rules.gres.GresFlag;
 import baton.controller.rules.job.JobArrays;
@@ -442,6 +443,22 @@ class StartLimitsTest {
         ImmediateStart.of(cluster.state(), job, cluster.now()).hindrance());
     limited.alice(one -> one.maxJobs(0));
     assertEquals(atMaxJobs, ImmediateStart.of(cluster.state(), job, cluster.now()).hindrance());
+  }
+
+  @Test
+  void anAllocationThatIsLeftToThePlanMeetsNoLimitOnCpus() {
+    limited.alice(one -> one.maxTresPerJob(ONE));
+    cluster.setNode(NodeName.of("n2"), NodeFlag.DRAIN.bit());
+    JobRequest.Builder request =
+        large().timeLimitMinutes(10).deadline(cluster.now().plusSeconds(3600));
+    Job job = cluster.job(cluster.accepted(request));
+    assertEquals(
+        SlurmError.ESLURM_NODE_NOT_AVAIL,
+        ImmediateStart.of(cluster.state(), job, cluster.now()).hindrance());
+    limited.alice(one -> one.maxJobs(0));
+    assertEquals(
+        SlurmError.ESLURM_ACCOUNTING_POLICY,
+        ImmediateStart.of(cluster.state(), job, cluster.now()).hindrance());
   }
 
   @Test
