@@ -3,11 +3,13 @@ package baton.controller.query;
 import baton.controller.fault.Failures;
 import baton.controller.model.ClusterState;
 import baton.controller.model.Job;
+import baton.controller.model.JobReason;
 import baton.controller.model.Partition;
 import baton.controller.model.PartitionName;
 import baton.controller.rules.accounting.JobQos;
 import baton.controller.rules.job.JobLifecycle;
 import baton.controller.rules.priority.Multifactor;
+import baton.controller.rules.reservation.Reservations;
 import baton.protocol.message.JobPriority;
 import baton.protocol.message.PriorityFactorsRequest;
 import baton.protocol.message.PriorityFactorsResponse;
@@ -54,7 +56,7 @@ public final class PriorityAnswers {
           if (counts
               && job.priority() != 0
               && visibility.showsOwner(job)
-              && ((multifactor && factors.accruesAlways()) || isEligible(job, requester))) {
+              && ((multifactor && factors.accruesAlways()) || isEligible(state, job, requester))) {
             add(state, requester, asked, multifactor ? factors : null, job, jobs);
           }
         });
@@ -62,12 +64,19 @@ public final class PriorityAnswers {
   }
 
   /** A job that may not run yet has no priority to be seen. */
-  private static boolean isEligible(Job job, Requester requester) {
-    if (!job.dependencySatisfied() && JobLifecycle.isPending(job)) {
+  private static boolean isEligible(ClusterState state, Job job, Requester requester) {
+    boolean pending = JobLifecycle.isPending(job);
+    if (pending && (!job.dependencySatisfied() || job.reason() == JobReason.ARRAY_TASK_LIMIT)) {
       return false;
     }
     Instant begin = job.request().beginTime();
-    return begin == null || !begin.isAfter(requester.now());
+    if (begin != null) {
+      return !begin.isAfter(requester.now());
+    }
+    // an eligible time from before its reservation was set or moved stays valid
+    return !pending
+        || (job.eligibleTime() != null && !job.eligibleTime().isAfter(requester.now()))
+        || Reservations.haveBegun(state.reservations(), job.request(), requester.now());
   }
 
   /** One record for each partition and QOS of the job, in the order of their priorities. */

@@ -4,6 +4,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import baton.controller.apply.Fixture;
 import baton.controller.command.AccountingChanged;
+import baton.controller.command.ReservationChanges;
+import baton.controller.command.UpdateReservation;
 import baton.controller.dispatch.HandTime;
 import baton.controller.dispatch.LocalLog;
 import baton.controller.dispatch.OneNode;
@@ -16,6 +18,7 @@ import baton.controller.model.PartitionName;
 import baton.controller.model.PriorityConfig;
 import baton.controller.model.Qos;
 import baton.controller.model.accounting.QosId;
+import baton.protocol.message.JobPriority;
 import baton.protocol.type.Gid;
 import baton.protocol.type.JobId;
 import baton.protocol.type.Release;
@@ -84,6 +87,56 @@ final class PriorityAnswersTest {
         PriorityAnswers.of(cluster.state(), root, null, new Failures()).jobs().stream()
             .map(job -> job.qos() + " " + job.qosPriority())
             .toList());
+  }
+
+  @Test
+  void anArrayAtItsThrottleIsNotShown() {
+    Fixture cluster = weighingSize();
+    JobId unused = cluster.accepted(Fixture.batch().arrayIndexes("1-4%2"));
+    assertEquals(1, shown(cluster).size());
+    cluster.schedule();
+    assertEquals(List.of(), shown(cluster));
+  }
+
+  @Test
+  void aJobIsNotShownBeforeItsReservation() {
+    Fixture cluster = weighingSize();
+    ReservationChanges later =
+        ReservationChanges.builder()
+            .name("later")
+            .users("alice")
+            .nodes("n1")
+            .start(cluster.now().plusSeconds(600))
+            .durationMinutes(60)
+            .build();
+    cluster.apply(
+        UpdateReservation.builder()
+            .time(cluster.now())
+            .caller(Fixture.ROOT)
+            .create(true)
+            .changes(later)
+            .build());
+    JobId unused = cluster.accepted(Fixture.batch().userName("alice").reservation("later"));
+    assertEquals(List.of(), shown(cluster));
+    cluster.pass(600);
+    assertEquals(1, shown(cluster).size());
+  }
+
+  private static Fixture weighingSize() {
+    Fixture cluster = Fixture.withNodes(2);
+    cluster.configure(
+        config ->
+            config
+                .priorityType("priority/multifactor")
+                .priority(
+                    PriorityConfig.builder().weightJobSize(1600).calcPeriodSeconds(300).build()));
+    return cluster;
+  }
+
+  private static List<JobPriority> shown(Fixture cluster) {
+    Requester root = new Requester(Uid.ROOT, Gid.of(0), true, Release.V24_11, 0, cluster.now());
+    List<JobPriority> jobs = PriorityAnswers.of(cluster.state(), root, null, new Failures()).jobs();
+    return jobs == null ? List.of() : jobs;
   }
 
   private static Qos qos(int id, String name, long priority) {
