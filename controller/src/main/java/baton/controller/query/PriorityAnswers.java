@@ -17,6 +17,7 @@ import baton.protocol.type.Behaviour;
 import baton.protocol.type.Longs;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Set;
 
@@ -79,7 +80,7 @@ public final class PriorityAnswers {
         || Reservations.haveBegun(state.reservations(), job.request(), requester.now());
   }
 
-  /** One record for each partition and QOS of the job, in the order of their priorities. */
+  /** One record for each partition and QOS of the job, by PriorityTier and the QOS's priority. */
   private static void add(
       ClusterState state,
       Requester requester,
@@ -93,6 +94,8 @@ public final class PriorityAnswers {
     List<PartitionName> names = job.request().partitions();
     if (factors == null || names.size() < 2 || !JobLifecycle.isPending(job)) {
       names = List.of(job.partition());
+    } else {
+      names = names.stream().sorted(Comparator.comparingInt(name -> -tier(state, name))).toList();
     }
     Set<String> wanted =
         asked == null || asked.partitions() == null
@@ -109,6 +112,10 @@ public final class PriorityAnswers {
         }
       }
     }
+  }
+
+  private static int tier(ClusterState state, PartitionName name) {
+    return state.partitions().get(name).map(Partition::priorityTier).orElse(0);
   }
 
   private static boolean isAsked(PriorityFactorsRequest asked, Job job) {

@@ -14,6 +14,8 @@ import baton.controller.model.ClusterConfig;
 import baton.controller.model.ClusterState;
 import baton.controller.model.Job;
 import baton.controller.model.JobRequest;
+import baton.controller.model.NodeName;
+import baton.controller.model.Partition;
 import baton.controller.model.PartitionName;
 import baton.controller.model.PriorityConfig;
 import baton.controller.model.Qos;
@@ -120,6 +122,24 @@ final class PriorityAnswersTest {
     assertEquals(List.of(), shown(cluster));
     cluster.pass(600);
     assertEquals(1, shown(cluster).size());
+  }
+
+  @Test
+  void partitionsAreShownByTierEvenIfTheFirstIsTooSmall() {
+    Fixture cluster = weighingSize();
+    Partition main = cluster.state().config().partitions().get(0);
+    Partition small =
+        Partition.builder()
+            .name(PartitionName.of("small"))
+            .members(List.of(NodeName.of("n1")))
+            .priorityTier(9)
+            .build();
+    cluster.configure(config -> config.partitions(List.of(main, small)));
+    JobId unused =
+        cluster.accepted(
+            Fixture.batch().minNodes(2).minCpus(2).partitions(List.of(main.name(), small.name())));
+    assertEquals(
+        List.of("small", "main"), shown(cluster).stream().map(JobPriority::partition).toList());
   }
 
   private static Fixture weighingSize() {
