@@ -103,15 +103,28 @@ public final class PriorityAnswers {
             : Set.of(asked.partitions().split(","));
     List<Job> choices =
         factors != null && JobLifecycle.isPending(job) ? JobQos.each(state, job) : List.of(job);
+    Instant at =
+        factors == null ? requester.now() : computedAt(state, factors, job, requester.now());
     for (PartitionName name : names) {
       if (wanted.isEmpty() || wanted.contains(name.value())) {
         Partition partition = state.partitions().get(name).orElse(null);
         for (Job choice : choices) {
-          JobPriority priority = of(choice, name, partition, factors, requester.now());
+          JobPriority priority = of(choice, name, partition, factors, at);
           jobs.add(priority.toBuilder().qos(JobQos.name(state, choice)).build());
         }
       }
     }
+  }
+
+  /**
+   * slurmctld shows the factors that made the job's priority, and those are not stored here. They
+   * are the factors of the last periodic calculation if those give that priority. Otherwise the job
+   * has changed since, and the current ones are nearer.
+   */
+  private static Instant computedAt(ClusterState state, Multifactor factors, Job job, Instant now) {
+    Instant last = state.facts().prioritiesAt();
+    Partition own = state.partitions().get(job.partition()).orElse(null);
+    return last != null && factors.priority(job, own, last) == job.priority() ? last : now;
   }
 
   private static int tier(ClusterState state, PartitionName name) {

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import baton.controller.apply.Fixture;
 import baton.controller.command.AccountingChanged;
 import baton.controller.command.ReservationChanges;
+import baton.controller.command.TimePassed;
 import baton.controller.command.UpdateReservation;
 import baton.controller.dispatch.HandTime;
 import baton.controller.dispatch.LocalLog;
@@ -20,6 +21,7 @@ import baton.controller.model.PartitionName;
 import baton.controller.model.PriorityConfig;
 import baton.controller.model.Qos;
 import baton.controller.model.accounting.QosId;
+import baton.controller.model.flag.ShareMode;
 import baton.protocol.message.JobPriority;
 import baton.protocol.type.Gid;
 import baton.protocol.type.JobId;
@@ -140,6 +142,18 @@ final class PriorityAnswersTest {
             Fixture.batch().minNodes(2).minCpus(2).partitions(List.of(main.name(), small.name())));
     assertEquals(
         List.of("small", "main"), shown(cluster).stream().map(JobPriority::partition).toList());
+  }
+
+  @Test
+  void aWholeNodeCountsOnceThePriorityIsComputedAgain() {
+    Fixture cluster = weighingSize();
+    cluster.apply(TimePassed.builder().time(cluster.now()).build());
+    JobId unused = cluster.accepted(Fixture.batch().shareMode(ShareMode.ALONE));
+    cluster.pass(10);
+    assertEquals(500.0, shown(cluster).get(0).jobSizePriority());
+    cluster.pass(300);
+    cluster.apply(TimePassed.builder().time(cluster.now()).build());
+    assertEquals(800.0, shown(cluster).get(0).jobSizePriority());
   }
 
   private static Fixture weighingSize() {
