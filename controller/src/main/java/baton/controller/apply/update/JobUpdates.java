@@ -27,7 +27,7 @@ import java.time.Instant;
 
 /**
  * scontrol update, hold and release of a job, checked in slurmctld's order. Unlike there, a refused
- * update changes nothing.
+ * update changes none of the job's fields.
  */
 final class JobUpdates {
   private static final int USER_HOLD = 2;
@@ -42,11 +42,35 @@ final class JobUpdates {
     JobChanges wanted = command.changes();
     Access caller = change.access(command.caller());
     SlurmError refusal = mayChange(change, caller, job, wanted);
+    if (refusal != null) {
+      return Reply.rejected(refusal);
+    }
+    if (!change.follows(JobRule.REFUSED_UPDATES_RENEW_PRIORITIES)) {
+      return update(change, caller, job, wanted);
+    }
+    Reply reply = change.undoneIfRejected(() -> update(change, caller, job, wanted));
+    return reply instanceof Reply.Rejected rejected
+        ? withNewPriority(change, job, rejected)
+        : reply;
+  }
+
+  /**
+   * slurmctld computes the priority again even if it refuses the update. A rejected command leaves
+   * the state alone, so the error is then the note of an accepted one.
+   */
+  private static Reply withNewPriority(Change change, Job job, Reply.Rejected rejected) {
+    long priority = Priorities.now(change, job);
+    if (priority == job.priority()) {
+      return rejected;
+    }
+    change.put(job.toBuilder().priority(priority));
+    return new Reply.Accepted(rejected.error());
+  }
+
+  private static Reply update(Change change, Access caller, Job job, JobChanges wanted) {
     Job.Builder next = job.toBuilder();
     JobRequest.Builder request = job.request().toBuilder();
-    if (refusal == null) {
-      refusal = NewPartitions.change(change, caller, job, wanted, next, request);
-    }
+    SlurmError refusal = NewPartitions.change(change, caller, job, wanted, next, request);
     if (refusal == null && change.follows(JobRule.UPDATES_ARE_JUDGED_AS_A_WHOLE)) {
       refusal = NewAssociation.first(change, caller, job, wanted, next, request);
     }
