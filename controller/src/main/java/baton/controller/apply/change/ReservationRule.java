@@ -60,6 +60,9 @@ public enum ReservationRule implements FormatRule {
   /** From 23.11, NodeCnt prefers nodes of low Weight; it took the first ones. */
   COUNTED_NODES_GO_BY_WEIGHT(Format.V5),
 
+  /** From 23.11, NodeCnt takes the tightest fit among nodes of one Weight; it took the first. */
+  COUNTED_NODES_FIT_TIGHTLY(Format.V5),
+
   /** An empty {@code Features=} clears the features; it was ignored. */
   RESERVED_FEATURES_ARE_CLEARED(Format.V5),
 

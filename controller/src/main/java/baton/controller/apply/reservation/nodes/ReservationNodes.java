@@ -29,6 +29,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Predicate;
 import java.util.regex.Pattern;
 
 /** Which nodes a reservation gets: those that are named, or as many as are asked for. */
@@ -116,8 +117,36 @@ public final class ReservationNodes {
         return null;
       }
     }
-    taken.forEach(one -> nodes.add(one.name()));
+    if (taken.size() == missing && fitsTightly(change, reservation, taken)) {
+      nodes.addAll(tightest(change, candidates, taken));
+    } else {
+      taken.forEach(one -> nodes.add(one.name()));
+    }
     return ordered(change, new HashSet<>(nodes));
+  }
+
+  private static boolean fitsTightly(Change change, Reservation wanted, List<Candidate> first) {
+    boolean isFirstFit =
+        first.size() == 1
+            && Behaviour.SINGLE_NODES_ARE_FIRST_FIT.in(EmulatedRelease.of(change.config()));
+    return change.follows(ReservationRule.COUNTED_NODES_FIT_TIGHTLY)
+        && ReservedNodes.goByWeight(change.config(), wanted)
+        && !isFirstFit
+        && !first.isEmpty()
+        && first.stream().noneMatch(Candidate::used);
+  }
+
+  /** The first candidates, but with the best fit among all that are as good as the last of them. */
+  private static List<NodeName> tightest(
+      Change change, List<Candidate> candidates, List<Candidate> first) {
+    Candidate last = first.get(first.size() - 1);
+    Predicate<Candidate> isAsGood =
+        one -> one.tier() == last.tier() && !one.used() && one.weight() == last.weight();
+    List<NodeName> chosen =
+        new ArrayList<>(first.stream().filter(isAsGood.negate()).map(Candidate::name).toList());
+    List<NodeName> equals = candidates.stream().filter(isAsGood).map(Candidate::name).toList();
+    chosen.addAll(TightestRuns.take(change, equals, first.size() - chosen.size()));
+    return chosen;
   }
 
   /** Why {@link #resized} found too few nodes. */
