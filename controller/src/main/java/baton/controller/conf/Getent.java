@@ -67,8 +67,11 @@ final class Getent {
     try {
       return entries(asked, process, atMost, answered);
     } finally {
-      // the program may be a script of the site, whose children hold the output open
-      process.descendants().forEach(ProcessHandle::destroyForcibly);
+      // The program may be a script of the site, whose children hold the output open. One that has
+      // ended has no children, and the search reads every process of the host.
+      if (process.isAlive()) {
+        process.descendants().forEach(ProcessHandle::destroyForcibly);
+      }
       process.destroyForcibly();
     }
   }
