@@ -24,7 +24,6 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Consumer;
 import java.util.function.Function;
-import java.util.function.Supplier;
 
 /**
  * The state while one command is applied: starts as the old state, takes replacements, and ends as
@@ -59,18 +58,6 @@ public final class Change extends ChangingState {
   /** Whether a rule holds for this command: not for one of a format that was before the rule. */
   public boolean follows(FormatRule rule) {
     return before.facts().format().atLeast(rule.since());
-  }
-
-  /** Runs a rule and undoes it if it rejects, so that the caller may still change something. */
-  public Reply undoneIfRejected(Supplier<Reply> rule) {
-    ClusterState start = state;
-    int became = transitions.size();
-    Reply reply = rule.get();
-    if (reply instanceof Reply.Rejected) {
-      state = start;
-      transitions.subList(became, transitions.size()).clear();
-    }
-    return reply;
   }
 
   // --- one of many ---

@@ -45,23 +45,29 @@ final class JobUpdates {
     if (refusal != null) {
       return Reply.rejected(refusal);
     }
-    if (!change.follows(JobRule.REFUSED_UPDATES_RENEW_PRIORITIES)) {
-      return update(change, caller, job, wanted);
-    }
-    Reply reply = change.undoneIfRejected(() -> update(change, caller, job, wanted));
-    return reply instanceof Reply.Rejected rejected
-        ? withNewPriority(change, job, rejected)
-        : reply;
+    Reply noted = refusalWithNewPriority(change, caller, job, wanted);
+    return noted == null ? update(change, caller, job, wanted) : noted;
   }
 
   /**
    * slurmctld computes the priority again even if it refuses the update. A rejected command leaves
    * the state alone, so the error is then the note of an accepted one.
+   *
+   * @return null if the priority is current, or the update would be accepted
    */
-  private static Reply withNewPriority(Change change, Job job, Reply.Rejected rejected) {
+  private static Reply refusalWithNewPriority(
+      Change change, Access caller, Job job, JobChanges wanted) {
+    if (!change.follows(JobRule.REFUSED_UPDATES_RENEW_PRIORITIES)) {
+      return null;
+    }
     long priority = Priorities.now(change, job);
     if (priority == job.priority()) {
-      return rejected;
+      return null;
+    }
+    // tried on a copy, because an update may resize the job before it finds a bad field
+    Reply trial = update(new Change(change.state(), change.now()), caller, job, wanted);
+    if (!(trial instanceof Reply.Rejected rejected)) {
+      return null;
     }
     change.put(job.toBuilder().priority(priority));
     return new Reply.Accepted(rejected.error());
