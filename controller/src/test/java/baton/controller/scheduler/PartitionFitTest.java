@@ -1,6 +1,7 @@
 package baton.controller.scheduler;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertNull;
 
 import baton.controller.apply.Fixture;
@@ -79,6 +80,43 @@ final class PartitionFitTest {
                 .partitions(List.of(partition("few", "n1").maxCpusPerNode(2).build())));
     assertEquals(JobState.RUNNING, scheduled(Fixture.batch(), "few").state());
     assertEquals(JobReason.RESOURCES, scheduled(Fixture.batch(), "few").reason());
+  }
+
+  private void twoSocketsWithALimit(long cpus) {
+    List<NodeDefinition> nodes =
+        cluster.state().config().nodes().stream()
+            .map(
+                node ->
+                    node.name().equals(NodeName.of("n2"))
+                        ? node.toBuilder().sockets(2).coresPerSocket(2).build()
+                        : node)
+            .toList();
+    cluster.configure(
+        config ->
+            config
+                .release("26.05")
+                .nodes(nodes)
+                .partitions(
+                    List.of(
+                        partition("few", "n1", "n2").maxCpusPerSocket(cpus).build(),
+                        partition("all", "n1", "n2").build())));
+  }
+
+  @Test
+  void maxCpusPerSocketLimitsEachJob() {
+    twoSocketsWithALimit(2);
+    JobRequest.Builder three = Fixture.batch().taskCount(3).minCpus(3).maxNodes(1);
+    assertEquals(NodeName.of("n2"), scheduled(three, "few").batchHost());
+    assertInstanceOf(Reply.JobFailed.class, cluster.submit(three.requiredNodes("n1").build()));
+  }
+
+  @Test
+  void maxCpusPerSocketClosesASocketToItsPartition() {
+    twoSocketsWithALimit(1);
+    JobRequest.Builder job = Fixture.batch().requiredNodes("n1");
+    assertEquals(JobState.RUNNING, scheduled(job, "all").state());
+    assertEquals(JobState.RUNNING, scheduled(job, "few").state());
+    assertEquals(JobReason.RESOURCES, scheduled(job, "few").reason());
   }
 
   @Test

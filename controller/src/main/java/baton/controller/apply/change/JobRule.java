@@ -152,6 +152,9 @@ public enum JobRule implements FormatRule {
    */
   WHOLE_NODES_KEEP_TO_THE_PARTITION(Format.V5),
 
+  /** A job does not fit where it needs more of a socket than MaxCPUsPerSocket. */
+  SOCKETS_KEEP_TO_THE_PARTITION(Format.V5),
+
   /**
    * RequeueExit and RequeueExitHold heed --no-requeue where slurmctld does; such a job ran again.
    */

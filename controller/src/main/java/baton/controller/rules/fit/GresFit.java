@@ -60,6 +60,8 @@ final class GresFit {
       return system.left(request, node.definition(), open.cpus(request, partition));
     }
     open = open.limitedTo(partition.maxCpusPerNode());
+    // JobRule.SOCKETS_KEEP_TO_THE_PARTITION
+    open = open.limitedPerSocket(partition.maxCpusPerSocket(), new BitSet());
     // ClusterRule.MEMORY_LIMITS_SINGLE_THREADS
     int offered = WholeCores.offered(open, request, partition, config.selectTypeParameters());
     int cpus = system.left(request, node.definition(), offered);

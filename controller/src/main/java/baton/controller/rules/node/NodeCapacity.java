@@ -152,6 +152,29 @@ public record NodeCapacity(
     return new NodeCapacity(defined, free, memoryCounts, untouchedMemory, heldByPartition, cpus);
   }
 
+  /**
+   * The same under MaxCPUsPerSocket. Like slurmctld, it limits each job, and closes a socket once
+   * the partition has reached the limit there. So the last job may take the partition beyond it.
+   *
+   * @param ofPartition the cores of the partition's jobs; those that are free to share do not count
+   */
+  public NodeCapacity limitedPerSocket(long cpus, BitSet ofPartition) {
+    if (cpus == NoVal.INFINITE) {
+      return this;
+    }
+    BitSet held = (BitSet) ofPartition.clone();
+    held.andNot(free.cores().toBitSet());
+    int threads = cpusOfCore(defined);
+    BitSet usable = new BitSet();
+    for (int socket = 0; socket < defined.sockets(); socket++) {
+      int first = socket * defined.coresPerSocket();
+      if ((long) held.get(first, first + defined.coresPerSocket()).cardinality() * threads < cpus) {
+        first(usable, socket, cpus / threads);
+      }
+    }
+    return withCores(BitString.of(free.cores().size(), usable));
+  }
+
   /** All CPUs of the free cores that the request could use. */
   public int freeCpus(JobRequest request) {
     return free.cores().cardinality() * usedOfCore(request, defined);

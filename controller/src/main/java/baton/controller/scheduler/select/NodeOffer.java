@@ -136,7 +136,22 @@ record NodeOffer(
         partition.maxCpusPerNode() == NoVal.INFINITE ? Long.MAX_VALUE : partition.maxCpusPerNode();
     NodeCapacity capacity =
         new NodeCapacity(defined, free, rules.memory(), untouched, byPartition, limit);
+    if (!exclusive && partition.maxCpusPerSocket() != NoVal.INFINITE) {
+      capacity =
+          capacity.limitedPerSocket(partition.maxCpusPerSocket(), coresOf(pool, place, partition));
+    }
     return ofCapacity(pool, place, request, asked, partition, capacity, exclusive);
+  }
+
+  /** The cores that a partition's jobs take of a node, in the pool's span of time. */
+  private static BitSet coresOf(NodePool pool, int place, Partition partition) {
+    BitSet cores = new BitSet();
+    for (Occupation occupation : pool.nodes().occupationsOf(place)) {
+      if (pool.concerns(occupation) && occupation.holding().partition().equals(partition.name())) {
+        cores.or(occupation.taken().cores().toBitSet());
+      }
+    }
+    return cores;
   }
 
   /** Under CR_CPU a job may hold one thread of a core. MaxCPUsPerNode counts all of them. */
