@@ -163,7 +163,10 @@ public enum JobRule implements FormatRule {
   /** A job may list its numbers of nodes; any from the least to the most did. */
   NODE_COUNTS_ARE_LISTED(Format.V5),
 
-  /** A new job's node count is raised to MinNodes; before, it stayed as submitted. */
+  /**
+   * A new job's node count is raised to MinNodes, unless EnforcePartLimits refuses it; before, it
+   * stayed as submitted.
+   */
   REQUESTS_RISE_TO_MIN_NODES(Format.V5),
 
   /** Other CPUs for a task are said in its TRES, too; srun failed where the two differed. */

@@ -202,13 +202,19 @@ public final class PartitionAdmission {
       long cpus = Math.max(1, request.minCpus() - request.addedCpus());
       request = request.toBuilder().minCpus(cpus).build();
     }
-    if (!job.queued() && takesMinNodes(request, partition)) {
+    if (!job.queued() && takesMinNodes(request, partition) && !enforcesMinNodes()) {
       request = request.toBuilder().minNodes(partition.minNodes()).build();
     }
     SlurmError refusal =
         PartitionLimits.refusal(
             request, job.superUser(), job.timeLimitMinutes(), partition, size, !checksGroupsLast());
     return refusal == null ? null : new Denial(PartitionLimits.reason(refusal), refusal);
+  }
+
+  /** True if a job without --nodes is refused, instead of being raised to MinNodes. */
+  private boolean enforcesMinNodes() {
+    return state.config().enforcePartLimits() != 0
+        && Behaviour.MIN_NODES_MUST_BE_ASKED_FOR.in(EmulatedRelease.of(state.config()));
   }
 
   /** True if it names fewer nodes than MinNodes, or none, and may have so many. */

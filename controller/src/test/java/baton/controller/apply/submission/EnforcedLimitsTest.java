@@ -167,6 +167,19 @@ final class EnforcedLimitsTest {
   }
 
   @Test
+  void aJobMustAskForMinNodesFrom2411() {
+    Partition wide = cluster.state().config().partitions().get(0).toBuilder().minNodes(2).build();
+    cluster.configure(
+        config -> config.release("22.05").partitions(List.of(wide)).enforcePartLimits(ANY));
+    assertNull(refusal(Fixture.batch(), "main"));
+    cluster.configure(config -> config.release("24.11"));
+    assertEquals(SlurmError.ESLURM_INVALID_NODE_COUNT, refusal(Fixture.batch(), "main"));
+    assertNull(refusal(Fixture.batch().minNodes(2), "main"));
+    cluster.configure(config -> config.enforcePartLimits(0));
+    assertNull(refusal(Fixture.batch(), "main"));
+  }
+
+  @Test
   void aPartitionThatIsDownStillEnforcesItsLeastNodes() {
     Partition main = cluster.state().config().partitions().get(0);
     Partition down = main.toBuilder().stateUp(1).minNodes(2).build();

@@ -202,6 +202,8 @@ public enum Behaviour {
    * tasks than the job has nodes (job_mgr.c).
    */
   TASKS_MUST_COVER_MIN_NODES(V26_05),
+  /** EnforcePartLimits takes a job without --nodes for one of a single node (job_mgr.c). */
+  MIN_NODES_MUST_BE_ASKED_FOR(V24_11),
   /** scontrol reboot says which nodes it passes over (proc_req.c). */
   SKIPPED_REBOOTS_ARE_TOLD(V24_05),
   /** A job that has started has --ntasks-per-node on each node, if fewer too (node_scheduler.c). */
