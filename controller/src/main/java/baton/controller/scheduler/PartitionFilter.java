@@ -179,7 +179,9 @@ final class PartitionFilter {
     for (Partition partition : partitions) {
       PartitionAdmission.Candidate candidate = candidate(job, partition);
       PartitionAdmission.Denial denial = admission.denial(candidate, partition);
-      if (denial != null) {
+      if (denial != null && partition != null && admission.isBarredByLists(candidate, partition)) {
+        pending.denied(JobReason.PARTITION_CONFIG, null);
+      } else if (denial != null) {
         pending.denied(denial.reason(), admission.text(denial, candidate, partition));
       } else if (pending.reason() != null && GONE_WITH_THE_NEXT.contains(pending.reason())) {
         pending.denied(null, null);

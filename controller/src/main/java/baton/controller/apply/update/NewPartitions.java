@@ -116,10 +116,7 @@ final class NewPartitions {
     PartitionAdmission admission = new PartitionAdmission(change.state());
     PartitionAdmission.Candidate candidate = PartitionAdmission.Candidate.of(change.state(), job);
     Partition effective = JobsPartition.of(change.state(), job, partition);
-    // EnforcePartLimits checks the access lists after size and time, before the partition's state.
-    if (change.config().enforcePartLimits() != 0
-        && admission.limits(candidate, effective) == null
-        && admission.refusalByLists(candidate, effective) != null) {
+    if (admission.isBarredByLists(candidate, effective)) {
       return SlurmError.ESLURM_REQUESTED_PART_CONFIG_UNAVAILABLE;
     }
     PartitionAdmission.Denial denial = admission.denial(candidate, effective);

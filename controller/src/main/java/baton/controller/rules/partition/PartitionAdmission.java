@@ -180,6 +180,16 @@ public final class PartitionAdmission {
         : SlurmError.ESLURM_INVALID_ACCOUNT;
   }
 
+  /**
+   * True if EnforcePartLimits keeps a job out for its group, account or QOS. slurmctld checks that
+   * after size and time, before the partition's state, and does not say which list it was.
+   */
+  public boolean isBarredByLists(Candidate job, Partition partition) {
+    return state.config().enforcePartLimits() != 0
+        && limits(job, partition) == null
+        && refusalByLists(job, partition) != null;
+  }
+
   /** From 23.02, AllowGroups is not among the {@link #limits}. */
   private boolean checksGroupsLast() {
     return keepsOrder && explainsAllowGroups;

@@ -2,6 +2,7 @@ package baton.controller.rules.partition;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import baton.controller.apply.Fixture;
@@ -122,6 +123,27 @@ final class PartitionAdmissionTest {
     cluster.configure(config -> config.enforcePartLimits(1));
     assertEquals(
         Reply.rejected(SlurmError.ESLURM_INVALID_TIME_LIMIT), cluster.submit(request().build()));
+  }
+
+  @ParameterizedTest
+  @CsvSource({"22.05", "24.11", "26.05"})
+  void enforcedListsAreNotNamedInTheReason(String release) {
+    List<UnaryOperator<Partition.Builder>> lists =
+        List.of(
+            main -> main.allowQos("others"),
+            main -> main.allowAccounts("others"),
+            main -> main.allowGroups("staff"),
+            main -> main.allowQos("others").stateUp(PartitionStateFlag.SUBMIT.bit()));
+    for (UnaryOperator<Partition.Builder> list : lists) {
+      LimitedCluster limited = new LimitedCluster();
+      Fixture cluster = limited.cluster;
+      cluster.configure(config -> config.release(release).enforcePartLimits(1));
+      JobId id = cluster.accepted(request());
+      limited.partition(list);
+      cluster.schedule();
+      assertEquals(JobReason.PARTITION_CONFIG, cluster.job(id).reason());
+      assertNull(cluster.job(id).stateDescription());
+    }
   }
 
   @Test
