@@ -104,6 +104,9 @@ public enum JobRule implements FormatRule {
   /** A refusal does not name what small nodes lack if a large one fails for another reason. */
   SIZE_IS_BLAMED_ONLY_IF_NO_NODE_HAS_IT(Format.V5),
 
+  /** A refusal does not name a node's CPUs if --ntasks-per-core would make up for them. */
+  TASKS_PER_CORE_EXCUSE_CPUS(Format.V5),
+
   /** The bound and the error of MaxJobCount are those of the emulated release. */
   MAX_JOB_COUNT_FOLLOWS_THE_RELEASE(Format.V5),
 

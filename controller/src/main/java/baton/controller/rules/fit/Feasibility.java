@@ -16,6 +16,7 @@ import baton.controller.rules.EmulatedRelease;
 import baton.controller.rules.SelectPlugin;
 import baton.controller.rules.gres.GpuDefaults;
 import baton.controller.rules.job.TaskCount;
+import baton.controller.rules.node.NodeCapacity;
 import baton.controller.rules.node.NodeLifecycle;
 import baton.controller.rules.node.SystemCores;
 import baton.protocol.error.SlurmError;
@@ -119,7 +120,7 @@ public record Feasibility(ClusterState state) {
           || !wanted.accepts(NodeLifecycle.activeFeatures(node))) {
         continue;
       }
-      String lacks = lacks(request, node.definition());
+      String lacks = blamedFor(request, node.definition());
       if (lacks != null) {
         text = lacks;
         continue;
@@ -195,7 +196,7 @@ public record Feasibility(ClusterState state) {
 
   /** True if the node is no smaller than the job wants each of its nodes, whoever else uses it. */
   public static boolean isLargeEnough(JobRequest request, NodeDefinition node) {
-    return lacks(request, node) == null;
+    return lacks(request, node, node.cpus()) == null;
   }
 
   /**
@@ -220,9 +221,20 @@ public record Feasibility(ClusterState state) {
     return counted * threads > partition.maxCpusPerNode();
   }
 
-  /** What slurmctld says about the first thing that a node is too small for; null if nothing is. */
-  private static String lacks(JobRequest request, NodeDefinition node) {
-    if (node.cpus() < request.minCpusPerNode()) {
+  /**
+   * What slurmctld says that a node lacks. It credits each core with the CPUs of --ntasks-per-core
+   * tasks, and finds out only later that they are not there (JobRule.TASKS_PER_CORE_EXCUSE_CPUS).
+   */
+  private String blamedFor(JobRequest request, NodeDefinition node) {
+    boolean credits =
+        request.tasksPerCore() != NoVal.INFINITE16 && state.facts().format().atLeast(Format.V5);
+    long ofCore = credits ? (long) request.tasksPerCore() * NodeCapacity.cpusPerTask(request) : 0;
+    return lacks(request, node, Math.max(node.cpus(), ofCore * NodeResources.coreCount(node)));
+  }
+
+  /** The first thing that a node is too small for, in slurmctld's words; null if nothing is. */
+  private static String lacks(JobRequest request, NodeDefinition node, long cpus) {
+    if (cpus < request.minCpusPerNode()) {
       return "CPU count per node can not be satisfied";
     }
     if (node.realMemoryMiB() < request.memoryMiB()) {

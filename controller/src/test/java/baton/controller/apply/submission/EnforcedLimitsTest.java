@@ -117,6 +117,17 @@ final class EnforcedLimitsTest {
     }
   }
 
+  @Test
+  void aRefusalCountsTasksPerCoreAsCpus() {
+    JobRequest.Builder job = Fixture.batch().tasksPerCore(2);
+    Reply eight = cluster.submit(job.minCpusPerNode(8).build());
+    assertNull(assertInstanceOf(Reply.JobFailed.class, eight).text());
+    Reply nine = cluster.submit(job.minCpusPerNode(9).build());
+    assertEquals(
+        "CPU count per node can not be satisfied",
+        assertInstanceOf(Reply.JobFailed.class, nine).text());
+  }
+
   private void reserve(String name, int inSeconds) {
     cluster.apply(
         UpdateReservation.builder()
