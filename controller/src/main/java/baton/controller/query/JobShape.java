@@ -206,7 +206,10 @@ final class JobShape {
       least = tasks / request.tasksPerNode();
     } else if (request.cpusPerTask() > 1 && request.cpusPerTask() != NoVal.NO_VAL16) {
       long perNode = Math.max(1, cpus / request.cpusPerTask());
-      least = ceiling(tasks, perNode);
+      boolean roundsDown =
+          Behaviour.UNTRIED_JOBS_ROUND_NODES_DOWN.in(EmulatedRelease.of(state.config()))
+              && isUntried();
+      least = roundsDown ? tasks / perNode : ceiling(tasks, perNode);
     } else if (perCore > 0 && perCore != NoVal.INFINITE16 && perCore != NoVal.NO_VAL16) {
       long cores = NodeResources.coreCount(largest);
       least = ceiling(ceiling(tasks, perCore), cores);

@@ -331,6 +331,21 @@ class AnswersTest {
   }
 
   @Test
+  void from2411AnUntriedJobShowsTheNodesThatItsTasksFill() {
+    for (String release : List.of("22.05", "24.11")) {
+      Fixture cluster = Fixture.withNodes(3);
+      cluster.configure(config -> config.release(release));
+      JobRequest.Builder five = Fixture.batch().taskCount(5).cpusPerTask(2).minCpus(10);
+      Job tried = cluster.job(cluster.accepted(five));
+      Job held = cluster.job(cluster.accepted(five.priorityAsked(0)));
+      assertEquals(3, JobView.of(cluster.state(), tried, asker(Release.V22_05, 0)).numNodes());
+      assertEquals(
+          release.equals("22.05") ? 3 : 2,
+          JobView.of(cluster.state(), held, asker(Release.V22_05, 0)).numNodes());
+    }
+  }
+
+  @Test
   void before2411AJobBeyondMaxTimeShowsTheLeastOfItsRange() {
     for (String release : List.of("24.05", "24.11")) {
       Fixture cluster = Fixture.withNodes(2);

@@ -391,6 +391,8 @@ public enum Behaviour {
   REQUEUED_JOBS_SHOW_THEIR_RANGE(V23_02),
   /** The most nodes of a job for which none were looked for is at least what it asks for. */
   UNTRIED_JOBS_HAVE_A_MOST(V23_11),
+  /** With --cpus-per-task, such a job shows only the nodes that its tasks fill (job_mgr.c). */
+  UNTRIED_JOBS_ROUND_NODES_DOWN(V24_11),
   /** How a job holds whole nodes is told in bits; before, as a number. */
   WHOLE_NODES_ARE_BITS(V24_05),
   /** Where nodes are hidden, the table has blanks. */
