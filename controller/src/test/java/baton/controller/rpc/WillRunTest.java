@@ -3,7 +3,10 @@ package baton.controller.rpc;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 
+import baton.controller.apply.Fixture;
 import baton.controller.command.Configure;
+import baton.controller.command.ReservationChanges;
+import baton.controller.command.UpdateReservation;
 import baton.controller.model.Partition;
 import baton.controller.model.PartitionName;
 import baton.protocol.error.SlurmError;
@@ -59,6 +62,29 @@ final class WillRunTest {
   void aLimitOfItsPartitionKeepsNoJobFromAStart() {
     starts(ask(job().timeLimit(61)));
     starts(ask(job().priority(0)));
+  }
+
+  @Test
+  void aFutureReservationNeedsABeginTimeWithinIt() {
+    // The handler reads the system's clock.
+    Instant start = Instant.ofEpochSecond(Instant.now().getEpochSecond() + 86_400);
+    controller.apply(
+        UpdateReservation.builder()
+            .time(controller.now())
+            .caller(Fixture.ROOT)
+            .create(true)
+            .changes(
+                ReservationChanges.builder()
+                    .name("later")
+                    .users("-bob")
+                    .nodes("n1")
+                    .start(start)
+                    .durationMinutes(60)
+                    .build())
+            .build());
+    JobDescription.Builder job = job().reservation("later").timeLimit(10);
+    assertEquals(Message.returnCode(SlurmError.ESLURM_INVALID_TIME_VALUE), ask(job));
+    starts(ask(job.beginTime(start.getEpochSecond())));
   }
 
   @Test

@@ -6,6 +6,8 @@ import baton.controller.apply.change.Reply;
 import baton.controller.command.SubmitJob;
 import baton.controller.model.ClusterState;
 import baton.controller.model.JobRequest;
+import baton.controller.model.Reservation;
+import baton.controller.model.flag.ReservationFlag;
 import baton.controller.query.WillRunAnswers;
 import baton.controller.rpc.handler.HandlerTable;
 import baton.controller.rpc.handler.Replies;
@@ -22,6 +24,8 @@ import baton.protocol.message.MessageType;
 import baton.protocol.net.server.Answer;
 import baton.protocol.net.server.Request;
 import baton.protocol.type.Release;
+import java.time.Instant;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -73,6 +77,9 @@ public final class WillRunHandlers {
     if (reply instanceof Reply.Rejected) {
       return Replies.submitted(reply, submission.request(), state);
     }
+    if (isBeforeItsReservations(state, submission)) {
+      return Answer.returnCode(SlurmError.ESLURM_INVALID_TIME_VALUE);
+    }
     ClusterState open = UnrestrictedCluster.of(state);
     SubmitJob free =
         submission.toBuilder().request(UnrestrictedCluster.freed(submission.request())).build();
@@ -94,5 +101,20 @@ public final class WillRunHandlers {
                 Answer.of(
                     MessageType.RESPONSE_JOB_WILL_RUN, WillRunAnswers.of(state, start, release)))
         .orElseGet(() -> Answer.returnCode(SlurmError.ESLURM_REQUESTED_NODE_CONFIG_UNAVAILABLE));
+  }
+
+  /** slurmctld predicts a start in a future reservation only if {@code --begin} reaches it. */
+  private static boolean isBeforeItsReservations(ClusterState state, SubmitJob submission) {
+    Instant now = submission.time();
+    Instant asked = submission.request().beginTime();
+    Instant begin = asked != null && asked.isAfter(now) ? asked : now;
+    List<Reservation> named =
+        Reservations.namedBy(state.reservations(), submission.request()).toList();
+    return !named.isEmpty()
+        && named.stream()
+            .allMatch(
+                one ->
+                    !Reservations.has(one, ReservationFlag.FLEXIBLE)
+                        && Reservations.span(one, now).start().isAfter(begin));
   }
 }
