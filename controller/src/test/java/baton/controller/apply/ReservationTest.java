@@ -244,6 +244,20 @@ class ReservationTest {
     assertEquals("ReqNodeNotAvail, " + text, scheduled(id).stateDescription());
   }
 
+  @ParameterizedTest
+  @CsvSource({
+    "false, false, NODE_NOT_AVAILABLE",
+    "true, false, RESOURCES",
+    "false, true, RESOURCES"
+  })
+  void aBusyNodeThatIsNotSharedHidesTheReservation(
+      boolean runsAlone, boolean waitsAlone, JobReason reason) {
+    made(wish("hers", "n1"));
+    scheduled(fixture.accepted(batch().shareMode(runsAlone ? 0 : NoVal.NO_VAL16)));
+    JobId id = fixture.accepted(batch().minNodes(3).shareMode(waitsAlone ? 0 : NoVal.NO_VAL16));
+    assertEquals(reason, scheduled(id).reason());
+  }
+
   @Test
   void whoWaitsForOneUntilItsEndIsHeld() {
     made(wish("later", "n1").start(fixture.now().plusSeconds(HOUR)));

@@ -146,6 +146,18 @@ public final class NodePool {
     return !isFenced(place);
   }
 
+  /** True if a job has a whole node now, or any part of it if {@code anyPart}. */
+  boolean isTakenNow(int place, boolean anyPart) {
+    Instant now = nodes.now();
+    for (Occupation occupation : nodes.occupationsOf(place)) {
+      if (occupation.concerns(now, now, now)
+          && (anyPart || occupation.holding().wholeNode() == 1)) {
+        return true;
+      }
+    }
+    return false;
+  }
+
   /** Nodes that are first for others, by their places. */
   BitSet closed() {
     return closed;

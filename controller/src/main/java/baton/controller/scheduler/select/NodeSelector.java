@@ -130,11 +130,24 @@ public final class NodeSelector {
     // who shares nodes is told that others hold the rest of them
     ReservedNodes kept = selector.exclusive ? reserved : reserved.withoutParts();
     if (kept.keepsSome() && !isEverOpen(pool, job, partition, kept)) {
-      return selector.notAvailable(true);
+      return selector.findsBusyNodes(kept)
+          ? new Selected(null, JobReason.RESOURCES, null)
+          : selector.notAvailable(true);
     }
     boolean allAvailable = selector.candidates().allMatch(pool.nodes()::isAvailable);
     boolean idle = allAvailable || of(pool.idle(), job, partition).allocate() != null;
     return idle ? new Selected(null, JobReason.RESOURCES, null) : selector.notAvailable(false);
+  }
+
+  /**
+   * True if another job has one of the open nodes, and either of the two does not share nodes.
+   * slurmctld then says {@code Resources}, even if the open nodes can never be enough.
+   */
+  private boolean findsBusyNodes(ReservedNodes kept) {
+    return required.isEmpty()
+        && pool.nodes().region(request, partition).nodes().stream()
+            .filter(place -> pool.isOpen(place) && kept.isOpen(pool.nodes().at(place).name()))
+            .anyMatch(place -> pool.isTakenNow(place, exclusive));
   }
 
   /** True if what is not reserved would do, were it idle, or if not even all nodes would. */
