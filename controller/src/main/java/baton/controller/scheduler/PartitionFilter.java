@@ -63,7 +63,8 @@ final class PartitionFilter {
 
   /**
    * Whether the job shows its partitions' reason instead of this one. slurmctld checks a
-   * partition's state, nodes, time and memory before accounting limits and licenses.
+   * partition's state, nodes, time and memory before accounting limits and licenses. It checks the
+   * access lists after limits on jobs and wall time, but before those on TRES.
    */
   boolean hides(Job job, JobReason limit) {
     if (limit.limit() == null && limit != JobReason.LICENSES) {
@@ -71,7 +72,13 @@ final class PartitionFilter {
     }
     for (PartitionName name : job.request().partitions()) {
       JobReason denied = of(job, JobQueue.partition(snapshot, job, name));
-      if (!GONE_WITH_THE_NEXT.contains(denied) && denied != JobReason.MAX_MEMORY_PER_LIMIT) {
+      boolean first =
+          GONE_WITH_THE_NEXT.contains(denied)
+              || denied == JobReason.MAX_MEMORY_PER_LIMIT
+              || (denied != null
+                  && limit != JobReason.LICENSES
+                  && !limits().holdsBeforeSelection(job, name));
+      if (!first) {
         return false;
       }
     }

@@ -197,6 +197,22 @@ class EachLimitTest {
     assertEquals(JobReason.PARTITION_DOWN, cluster.job(large).reason());
   }
 
+  @Test
+  void anAccessListHidesALimitOnTresButNotOneOnJobs() {
+    LimitedCluster limited = new LimitedCluster().qos(one -> one.groupTres(CPUS));
+    Fixture cluster = limited.cluster;
+    cluster.accepted(job());
+    JobId large = cluster.accepted(job().minCpus(3));
+    cluster.schedule();
+    limited.partition(one -> one.denyQos("normal"));
+    cluster.schedule();
+    assertEquals(JobReason.QOS_NOT_ALLOWED, cluster.job(large).reason());
+
+    limited.qos(one -> one.groupJobs(1));
+    cluster.schedule();
+    assertEquals(JobReason.QOS_GRP_JOB, cluster.job(large).reason());
+  }
+
   private static DynamicTest test(String name, OfAssociation row, LimitedCluster cluster) {
     return DynamicTest.dynamicTest(name, () -> check(cluster, row.beyond(), row.reason()));
   }
