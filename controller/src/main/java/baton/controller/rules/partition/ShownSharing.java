@@ -14,6 +14,8 @@ import baton.controller.model.JobRequest;
 import baton.controller.model.Partition;
 import baton.controller.model.flag.OverSubscribeFlag;
 import baton.controller.model.flag.PartitionFlag;
+import baton.controller.rules.EmulatedRelease;
+import baton.protocol.type.Behaviour;
 import baton.protocol.type.NoVal;
 import java.util.List;
 
@@ -33,7 +35,11 @@ public record ShownSharing(JobRequest request, Partition partition) {
     Partition partition = state.partitions().get(job.partition()).orElse(null);
     JobRequest request = job.request();
     // once slurmctld has looked for a job's nodes, FORCE and EXCLUSIVE count as the job's own wish
-    boolean tried = job.priority() != 0 || !job.allocation().isEmpty();
+    boolean tried =
+        !job.allocation().isEmpty()
+            || (job.priority() != 0
+                && !Behaviour.WAITING_JOBS_KEEP_THEIR_SHARING.in(
+                    EmulatedRelease.of(state.config())));
     if (tried && partition != null && state.facts().format().atLeast(Format.V5)) {
       if (request.shareMode() == NoVal.NO_VAL16 && isForced(partition)) {
         request = request.toBuilder().shareMode(SHARED).build();

@@ -53,6 +53,22 @@ final class SharingUpdateTest {
   }
 
   @Test
+  void from2411ForceCountsAsAJobsOwnWishOnlyOnceItStarts() {
+    cluster.configure(
+        config ->
+            config
+                .release("26.05")
+                .partitions(
+                    config.build().partitions().stream()
+                        .map(one -> one.toBuilder().maxShare(0x8002).build())
+                        .toList()));
+    JobId job = cluster.accepted(Fixture.batch());
+    assertEquals("OK", ShownSharing.of(cluster.state(), cluster.job(job)).oversubscribeWord());
+    cluster.schedule();
+    assertEquals("YES", ShownSharing.of(cluster.state(), cluster.job(job)).oversubscribeWord());
+  }
+
+  @Test
   void anExclusiveOneStaysSo() {
     JobId job = changed(Fixture.batch().shareMode(ShareMode.ALONE));
     assertEquals(ShareMode.ALONE, cluster.job(job).request().shareMode());

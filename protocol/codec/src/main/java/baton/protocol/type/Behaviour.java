@@ -77,6 +77,8 @@ public enum Behaviour {
    * ReqNodeNotAvail names nodes that are DOWN, and no drained or awaited ones (node_scheduler.c).
    */
   REASONS_NAME_ONLY_DOWN_NODES(V24_11),
+  /** A partition's OverSubscribe replaces a job's own only when it starts (node_scheduler.c). */
+  WAITING_JOBS_KEEP_THEIR_SHARING(V24_11),
   /** Cores are reserved of as many nodes as there are, unless a number is given (reservation.c). */
   RESERVATIONS_SPREAD(V25_11),
   /** A change of nodes is refused to reservations of cores in so many words (reservation.c). */
