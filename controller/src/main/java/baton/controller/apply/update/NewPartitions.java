@@ -16,6 +16,7 @@ import baton.controller.rules.AccountingSettings;
 import baton.controller.rules.EmulatedRelease;
 import baton.controller.rules.access.Access;
 import baton.controller.rules.access.Permission;
+import baton.controller.rules.fit.PartitionMemory;
 import baton.controller.rules.job.JobLifecycle;
 import baton.controller.rules.partition.JobsPartition;
 import baton.controller.rules.partition.PartitionAdmission;
@@ -142,6 +143,22 @@ final class NewPartitions {
             && !change.follows(JobRule.CHECKS_KEEP_SLURMS_ORDER)
             && PartitionLimits.isOutsideAllowGroups(job.request(), partition);
     return denial != null && denial.reason() == JobReason.PARTITION_CONFIG && !strangerWaits;
+  }
+
+  /** A moved job that names no memory gets the default of its new partition, if that admits it. */
+  static void takeDefaultMemory(Change change, Job before, Job.Builder next) {
+    Job job = next.build();
+    Partition partition = change.partition(job.partition());
+    if (!change.follows(JobRule.MOVED_JOBS_TAKE_DEFAULT_MEMORY)
+        || partition == null
+        || job.partition().equals(before.partition())) {
+      return;
+    }
+    PartitionAdmission.Candidate candidate = PartitionAdmission.Candidate.of(change.state(), job);
+    Partition effective = JobsPartition.of(change.state(), job, partition);
+    if (new PartitionAdmission(change.state()).denial(candidate, effective) == null) {
+      next.request(PartitionMemory.withDefault(change.state(), partition, job.request()));
+    }
   }
 
   /** A change may put them in the order in which they are tried: by PriorityTier. */

@@ -65,6 +65,7 @@ final class DefaultMemoryTest {
   void whenItsPartitionWasChanged() {
     JobId id = cluster.accepted(job(SMALL));
     cluster.update(id, JobChanges.builder().partitions("big"));
+    assertEquals(200, cluster.job(id).request().memoryMiB());
     assertStartsInBigWith(200, id);
   }
 
