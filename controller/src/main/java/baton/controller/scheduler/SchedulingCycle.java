@@ -484,8 +484,8 @@ final class SchedulingCycle implements Plan.Sequel {
    */
   private PendingJob waitBesideOthers(JobQueue.Entry entry) {
     PendingJob known = waitingFor(entry.job());
-    // A quick plan keeps no places, so there the job must hold up those behind it.
-    NodeSelector.Selected answer = isQuick ? null : forAwaitedNodes(entry);
+    // Only backfill keeps places. Without it, the job must hold up those behind it, or it starves.
+    NodeSelector.Selected answer = isQuick || !backfill ? null : forAwaitedNodes(entry);
     if (answer == null) {
       known.refused(entry, JobReason.RESOURCES, null);
     } else {
