@@ -74,7 +74,6 @@ final class SchedulingCycle implements Plan.Sequel {
   private final BlockedPartitions blocked;
   private final LimitsAndLicenses limits;
   private final Map<RequestShape, NodeSelector.Selected> failed = new HashMap<>();
-  private final Map<RequestShape, NodeSelector.Selected> needingAwaited = new HashMap<>();
   private final Map<Held, JobReason> heldBack = new HashMap<>();
 
   /** The same for the places that backfill has found. */
@@ -428,7 +427,8 @@ final class SchedulingCycle implements Plan.Sequel {
       if (aside != null) {
         return startsWith(entry, aside);
       }
-      known = waitBesideOthers(entry);
+      known = waitingFor(job);
+      known.refused(entry, JobReason.RESOURCES, null);
     } else {
       NodeLimit reached = limits.nodeLimit(entry);
       if (reached != null) {
@@ -476,34 +476,6 @@ final class SchedulingCycle implements Plan.Sequel {
           JobReason.NODE_NOT_AVAILABLE, NodeSelector.missing(pool, job, entry.partition()));
     }
     known.behindOthers(entry);
-  }
-
-  /**
-   * slurmctld treats the nodes that jobs in front wait for as unavailable. A job that cannot do
-   * without them holds up nobody, but backfill keeps a place for it.
-   */
-  private PendingJob waitBesideOthers(JobQueue.Entry entry) {
-    PendingJob known = waitingFor(entry.job());
-    // Only backfill keeps places. Without it, the job must hold up those behind it, or it starves.
-    NodeSelector.Selected answer = isQuick || !backfill ? null : forAwaitedNodes(entry);
-    if (answer == null) {
-      known.refused(entry, JobReason.RESOURCES, null);
-    } else {
-      known.refused(entry, answer.reason(), answer.text());
-      known.reserved(entry);
-    }
-    return known;
-  }
-
-  /** Null if other nodes would do. Awaited nodes only become more, so other answers are kept. */
-  private NodeSelector.Selected forAwaitedNodes(JobQueue.Entry entry) {
-    return needingAwaited.computeIfAbsent(
-        RequestShape.of(entry.asked(), entry.partition()),
-        shape ->
-            NodeSelector.forClosedNodes(
-                pool.during(now, now.plus(shape.time())).without(blocked.awaited()),
-                entry.asked(),
-                entry.partition()));
   }
 
   /** What a job can have now of the nodes that no job in front waits for; null for nothing. */

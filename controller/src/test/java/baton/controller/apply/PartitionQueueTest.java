@@ -1,7 +1,6 @@
 package baton.controller.apply;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -22,8 +21,6 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
 
 /** Jobs for several partitions: what 22.05's slurmctld does with them in the same cluster. */
 final class PartitionQueueTest {
@@ -93,47 +90,6 @@ final class PartitionQueueTest {
     JobId waits = cluster.accepted(asking(20, "lazy", "urgent"));
     cluster.schedule();
     assertWaits(JobReason.RESOURCES, NODES_NOT_LEFT, waits);
-  }
-
-  @ParameterizedTest
-  @CsvSource({"22.05, UnavailableNodes:n1", "26.05, May be reserved for other job"})
-  void jobsThatNeedNodesOfAJobInFrontHoldUpNobody(String release, String text) {
-    cluster.configure(config -> config.release(release));
-    fill();
-    cluster.accepted(asking(20, "urgent"));
-    JobId first = cluster.accepted(asking(20, "main").requiredNodes("n1"));
-    JobId second = cluster.accepted(asking(20, "main").excludedNodes("n[2-3]"));
-    JobId anywhere = cluster.accepted(asking(20, "main"));
-    cluster.schedule();
-    assertWaits(JobReason.NODE_NOT_AVAILABLE, "ReqNodeNotAvail, " + text, first);
-    assertWaits(JobReason.NODE_NOT_AVAILABLE, "ReqNodeNotAvail, " + text, second);
-    assertNotNull(cluster.job(second).expectedStart());
-    assertWaits(JobReason.RESOURCES, null, anywhere);
-  }
-
-  @Test
-  void reservedNodesDoNotStandInForThoseOfAJobInFront() {
-    cluster.configure(config -> config.release("26.05"));
-    cluster.apply(
-        UpdateReservation.builder()
-            .time(cluster.now())
-            .caller(Fixture.ROOT)
-            .create(true)
-            .changes(
-                ReservationChanges.builder()
-                    .name("his")
-                    .users("bob")
-                    .nodes("n[2-3]")
-                    .start(cluster.now())
-                    .durationMinutes(60)
-                    .build())
-            .build());
-    cluster.accepted(asking(20, "urgent"));
-    cluster.accepted(asking(20, "urgent"));
-    JobId waits = cluster.accepted(asking(20, "main"));
-    cluster.schedule();
-    assertWaits(
-        JobReason.NODE_NOT_AVAILABLE, "ReqNodeNotAvail, May be reserved for other job", waits);
   }
 
   @Test

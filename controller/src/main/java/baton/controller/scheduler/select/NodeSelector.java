@@ -140,26 +140,6 @@ public final class NodeSelector {
   }
 
   /**
-   * Why a job waits that needs some of the pool's closed nodes, however many other jobs end.
-   *
-   * @return null if it waits for {@code Resources}
-   */
-  public static Selected forClosedNodes(NodePool pool, Job job, Partition partition) {
-    NodeSelector selector = of(pool, job, partition);
-    if (selector.reserved.hindrance() != null) {
-      return null;
-    }
-    ReservedNodes kept = selector.exclusive ? selector.reserved : selector.reserved.withoutParts();
-    NodePool open = pool.idle().without(pool.closed());
-    boolean needsThem =
-        !selector.findsBusyNodes(kept)
-            && new NodeSelector(open, asked(open, job, partition), partition, kept).allocate()
-                == null
-            && find(pool.idle(), job, partition) != null;
-    return needsThem ? selector.notAvailable(true) : null;
-  }
-
-  /**
    * True if another job has one of the open nodes, and either of the two does not share nodes.
    * slurmctld then says {@code Resources}, even if the open nodes can never be enough.
    */
