@@ -293,10 +293,7 @@ public enum JobRule implements FormatRule {
   STARTS_ARE_ADMITTED_AGAIN(Format.V5),
 
   /** With 22.05 a job needs all nodes of an updated list; it got as many as it had asked for. */
-  UPDATED_NODE_LISTS_ARE_NO_CHOICE(Format.V5),
-
-  /** Under priority/multifactor a refused update computes the job's priority again. */
-  REFUSED_UPDATES_RENEW_PRIORITIES(Format.V5);
+  UPDATED_NODE_LISTS_ARE_NO_CHOICE(Format.V5);
 
   private final Format since;
 

@@ -27,7 +27,7 @@ import java.time.Instant;
 
 /**
  * scontrol update, hold and release of a job, checked in slurmctld's order. Unlike there, a refused
- * update changes none of the job's fields.
+ * update changes nothing.
  */
 final class JobUpdates {
   private static final int USER_HOLD = 2;
@@ -42,41 +42,11 @@ final class JobUpdates {
     JobChanges wanted = command.changes();
     Access caller = change.access(command.caller());
     SlurmError refusal = mayChange(change, caller, job, wanted);
-    if (refusal != null) {
-      return Reply.rejected(refusal);
-    }
-    Reply noted = refusalWithNewPriority(change, caller, job, wanted);
-    return noted == null ? update(change, caller, job, wanted) : noted;
-  }
-
-  /**
-   * slurmctld computes the priority again even if it refuses the update. A rejected command leaves
-   * the state alone, so the error is then the note of an accepted one.
-   *
-   * @return null if the priority is current, or the update would be accepted
-   */
-  private static Reply refusalWithNewPriority(
-      Change change, Access caller, Job job, JobChanges wanted) {
-    if (!change.follows(JobRule.REFUSED_UPDATES_RENEW_PRIORITIES)) {
-      return null;
-    }
-    long priority = Priorities.now(change, job);
-    if (priority == job.priority()) {
-      return null;
-    }
-    // tried on a copy, because an update may resize the job before it finds a bad field
-    Reply trial = update(new Change(change.state(), change.now()), caller, job, wanted);
-    if (!(trial instanceof Reply.Rejected rejected)) {
-      return null;
-    }
-    change.put(job.toBuilder().priority(priority));
-    return new Reply.Accepted(rejected.error());
-  }
-
-  private static Reply update(Change change, Access caller, Job job, JobChanges wanted) {
     Job.Builder next = job.toBuilder();
     JobRequest.Builder request = job.request().toBuilder();
-    SlurmError refusal = NewPartitions.change(change, caller, job, wanted, next, request);
+    if (refusal == null) {
+      refusal = NewPartitions.change(change, caller, job, wanted, next, request);
+    }
     if (refusal == null && change.follows(JobRule.UPDATES_ARE_JUDGED_AS_A_WHOLE)) {
       refusal = NewAssociation.first(change, caller, job, wanted, next, request);
     }
