@@ -9,6 +9,7 @@ import baton.controller.model.ClusterState;
 import baton.controller.model.Job;
 import baton.controller.model.JobReason;
 import baton.controller.model.Partition;
+import baton.controller.model.PartitionName;
 import baton.controller.model.Reservation;
 import baton.controller.model.ReservationName;
 import baton.controller.model.accounting.AssociationId;
@@ -74,6 +75,7 @@ final class SchedulingCycle implements Plan.Sequel {
   private final BlockedPartitions blocked;
   private final LimitsAndLicenses limits;
   private final Map<RequestShape, NodeSelector.Selected> failed = new HashMap<>();
+  private final Map<PartitionName, String> missingNodes = new HashMap<>();
   private final Map<Held, JobReason> heldBack = new HashMap<>();
 
   /** The same for the places that backfill has found. */
@@ -472,10 +474,17 @@ final class SchedulingCycle implements Plan.Sequel {
         && job.request().reservation() == null
         && job.request().partitions().size() == 1
         && partitionFilter.needsUnavailableNodes(job, entry.partition())) {
-      known.denied(
-          JobReason.NODE_NOT_AVAILABLE, NodeSelector.missing(pool, job, entry.partition()));
+      known.denied(JobReason.NODE_NOT_AVAILABLE, missingNodes(job, entry.partition()));
     }
     known.behindOthers(entry);
+  }
+
+  /** Without a node list the text is the same for all jobs, and takes a look at every node. */
+  private String missingNodes(Job job, Partition partition) {
+    return job.request().requiredNodes() != null
+        ? NodeSelector.missing(pool, job, partition)
+        : missingNodes.computeIfAbsent(
+            partition.name(), name -> NodeSelector.missing(pool, job, partition));
   }
 
   /** What a job can have now of the nodes that no job in front waits for; null for nothing. */
