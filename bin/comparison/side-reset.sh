@@ -40,13 +40,15 @@ reset_accounting() {
 }
 
 reset_nodes() {
-  local line
-  while read -r line; do
-    [[ $line =~ ^(NodeName=n[0-9]).*Feature=([a-z,]+)\ (Weight=[0-9]+) ]] || continue
-    quietly "update() { scontrol update ${BASH_REMATCH[1]} \"\$@\"; }
-      update AvailableFeatures=${BASH_REMATCH[2]} ActiveFeatures=${BASH_REMATCH[2]} ${BASH_REMATCH[3]} Comment= Extra=
-      update State=RESUME" </dev/null
+  local nodes rest features weight
+  while read -r nodes rest; do
+    [[ $nodes = NodeName=* ]] || continue
+    features='' weight=1
+    [[ ! $rest =~ Features?=([^ ]+) ]] || features=${BASH_REMATCH[1]}
+    [[ ! $rest =~ Weight=([0-9]+) ]] || weight=${BASH_REMATCH[1]}
+    quietly "scontrol update '$nodes' AvailableFeatures=$features ActiveFeatures=$features Weight=$weight Comment= Extra=" </dev/null
   done <"$dir/conf/slurm.conf"
+  quietly 'for node in n1 n2 n3; do scontrol update NodeName=$node State=RESUME; done'
   within 30 all_nodes_idle || die "nodes do not become idle with ${controller##*/}: $(as_root sinfo -a -N)"
 }
 

@@ -4,8 +4,10 @@ import baton.controller.differential.Mask;
 import java.io.IOException;
 import java.io.Writer;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -158,6 +160,22 @@ final class ClusterSide implements Side, AutoCloseable {
       }
     } finally {
       Files.delete(log);
+    }
+  }
+
+  /**
+   * Copies the daemons' logs, which {@link #close} deletes, into a directory named for the side.
+   */
+  void copyLogs(Path parent) throws IOException {
+    Path logs = directory.resolve("log");
+    if (!Files.isDirectory(logs)) {
+      return;
+    }
+    Path copy = Files.createDirectories(parent.resolve(name));
+    try (DirectoryStream<Path> files = Files.newDirectoryStream(logs, "*.{log,out,before}")) {
+      for (Path file : files) {
+        Files.copy(file, copy.resolve(file.getFileName()), StandardCopyOption.REPLACE_EXISTING);
+      }
     }
   }
 

@@ -3,6 +3,7 @@ package baton.controller.differential.random;
 import baton.controller.differential.AcceptedDifferences;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.nio.file.Path;
 import java.util.ArrayDeque;
 import java.util.Queue;
 import java.util.concurrent.Executor;
@@ -39,7 +40,9 @@ final class Lane implements AutoCloseable {
       return true;
     } catch (UncheckedIOException e) {
       unjudged.forEach(report::forget);
-      report.failed(name, session, e.getCause());
+      Path logs = report.failed(name, session, e.getCause());
+      expected.copyLogs(logs);
+      actual.copyLogs(logs);
       close();
       return false;
     }

@@ -78,10 +78,14 @@ final class Report {
     commandsUntilKind.remove(unconfirmed.kind());
   }
 
-  synchronized void failed(String name, Session session, IOException cause) throws IOException {
+  /** Returns the directory where the caller should keep the clusters' logs. */
+  synchronized Path failed(String name, Session session, IOException cause) throws IOException {
     failures++;
-    List<String> comments = String.valueOf(cause.getMessage()).lines().toList();
+    Path logs = results.resolve("failed").resolve(name + "-logs");
+    List<String> comments = new ArrayList<>(String.valueOf(cause.getMessage()).lines().toList());
+    comments.add("The logs are kept in " + logs);
     out.println(write("failed", name, comments, session) + "\n  " + String.join("\n  ", comments));
+    return logs;
   }
 
   synchronized void printTotals(Duration elapsed) {
