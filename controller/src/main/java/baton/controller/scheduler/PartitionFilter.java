@@ -48,6 +48,18 @@ final class PartitionFilter {
 
   private record Reserved(String reservation, PartitionName partition, long nodes) {}
 
+  /**
+   * A denial by a partition's access lists that leaves the job its turn there.
+   *
+   * @param text null for an account from 23.02, of which slurmctld's schedulers say nothing
+   */
+  record Exclusion(JobReason reason, String text) {
+    /** Backfill checks the QOS of every job, and the other lists only to start one. */
+    boolean isKnownToBackfill() {
+      return reason == JobReason.QOS_NOT_ALLOWED;
+    }
+  }
+
   PartitionFilter(ClusterState snapshot, Instant now) {
     this.snapshot = snapshot;
     this.now = now;
@@ -61,23 +73,35 @@ final class PartitionFilter {
     return denial == null ? null : denial.reason();
   }
 
+  /** What a partition's access lists say in the job's turn; null if they are not asked or agree. */
+  Exclusion exclusion(Job job, Partition partition) {
+    PartitionAdmission.Candidate candidate = candidate(job, partition);
+    PartitionAdmission.Denial denial = admission.denial(candidate, partition);
+    return denial == null || !admission.isFoundLate(denial)
+        ? null
+        : new Exclusion(denial.reason(), admission.text(denial, candidate, partition));
+  }
+
   /**
-   * Whether the job shows its partitions' reason instead of this one. slurmctld checks a
-   * partition's state, nodes, time and memory before accounting limits and licenses. It checks the
-   * access lists after limits on jobs and wall time, but before those on TRES.
+   * Whether the job shows its partitions' reason instead of this one. slurmctld checks a partition
+   * before accounting limits and licenses. Only an {@link Exclusion} comes later: after limits on
+   * jobs and wall time, but before those on TRES.
    */
   boolean hides(Job job, JobReason limit) {
     if (limit.limit() == null && limit != JobReason.LICENSES) {
       return false;
     }
     for (PartitionName name : job.request().partitions()) {
-      JobReason denied = of(job, JobQueue.partition(snapshot, job, name));
+      Partition partition = JobQueue.partition(snapshot, job, name);
+      if (of(job, partition) == null) {
+        return false;
+      }
+      Exclusion late = exclusion(job, partition);
       boolean first =
-          GONE_WITH_THE_NEXT.contains(denied)
-              || denied == JobReason.MAX_MEMORY_PER_LIMIT
-              || (denied != null
-                  && limit != JobReason.LICENSES
-                  && !limits().holdsBeforeSelection(job, name));
+          late == null
+              || (limit == JobReason.LICENSES
+                  ? late.isKnownToBackfill()
+                  : !limits().holdsBeforeSelection(job, name));
       if (!first) {
         return false;
       }

@@ -383,11 +383,7 @@ final class SchedulingCycle implements Plan.Sequel {
         return;
       }
       JobReason limit = limits.refusal(entry);
-      if (limit != null && partitionFilter.hides(job, limit)) {
-        waitingFor(job);
-        return;
-      }
-      if (limit != null) {
+      if (limit != null && !partitionFilter.hides(job, limit)) {
         pendingReport.put(job, limit, null);
         return;
       }
@@ -400,7 +396,7 @@ final class SchedulingCycle implements Plan.Sequel {
     Job job = entry.job();
     Partition partition = entry.partition();
     if (partitionFilter.of(job, partition) != null) {
-      waitingFor(job);
+      waitDenied(entry);
       return false;
     }
     JobReason held = heldBack.isEmpty() ? null : heldBack.get(Held.of(entry));
@@ -457,6 +453,52 @@ final class SchedulingCycle implements Plan.Sequel {
       inFront.add(job.id());
     }
     return false;
+  }
+
+  /**
+   * The turn of a job in a partition that denies it. slurmctld reads the access lists last, so what
+   * ends the turn sooner gives the reason. No place is kept for such a job.
+   */
+  private void waitDenied(JobQueue.Entry entry) {
+    Job job = entry.job();
+    Partition partition = entry.partition();
+    PendingJob known = waitingFor(job);
+    PartitionFilter.Exclusion exclusion = partitionFilter.exclusion(job, partition);
+    if (exclusion == null) {
+      return;
+    }
+    boolean apart = job.request().reservation() != null;
+    boolean restated = backfill && exclusion.isKnownToBackfill();
+    if (apart ? blocked.hasReservationOf(job.request()) : blocked.has(partition)) {
+      boolean general =
+          known.reason() == exclusion.reason() || known.reason() == JobReason.RESOURCES;
+      if (general && !restated && !isToldBehindOthers(entry, exclusion)) {
+        known.denied(JobReason.PRIORITY, null);
+      }
+    } else if (!apart && job.request().minNodes() > blocked.nodesLeft(partition)) {
+      if (!restated) {
+        known.denied(JobReason.RESOURCES, NODES_NOT_LEFT);
+      }
+      // without backfill, the jobs behind would wait for one that can never start
+      if (backfill) {
+        blocked.block(partition);
+        inFront.add(job.id());
+      }
+    } else if (exclusion.text() != null) {
+      known.denied(exclusion.reason(), exclusion.text());
+    }
+  }
+
+  /** True if the job was told earlier or at its submission, or if backfill tries to start it. */
+  private boolean isToldBehindOthers(JobQueue.Entry entry, PartitionFilter.Exclusion exclusion) {
+    Job job = entry.job();
+    boolean isNew = job.version() == 1 && job.reason() == JobReason.NONE;
+    boolean stays =
+        job.request().reservation() == null && (isNew || job.reason() == exclusion.reason());
+    return stays
+        || (backfill
+            && exclusion.text() != null
+            && schedule.mayHaveRoomNow(entry.asked(), entry.partition()));
   }
 
   /**

@@ -190,6 +190,16 @@ public final class PartitionAdmission {
         && refusalByLists(job, partition) != null;
   }
 
+  /**
+   * True if slurmctld finds this only when it comes to select the job's nodes: the access lists,
+   * without EnforcePartLimits. Any other denial keeps the job out of the partition's queue.
+   */
+  public boolean isFoundLate(Denial denial) {
+    boolean byGroups = denial.error() == SlurmError.ESLURM_JOB_MISSING_REQUIRED_PARTITION_GROUP;
+    return state.config().enforcePartLimits() == 0
+        && (denial.isForOthers() || (byGroups && checksGroupsLast()));
+  }
+
   /** From 23.02, AllowGroups is not among the {@link #limits}. */
   private boolean checksGroupsLast() {
     return keepsOrder && explainsAllowGroups;

@@ -198,7 +198,7 @@ class EachLimitTest {
   }
 
   @Test
-  void anAccessListHidesALimitOnTresButNotOneOnJobs() {
+  void anAccessListHidesALimitOnTresButOneOnJobsOnlyIfEnforced() {
     LimitedCluster limited = new LimitedCluster().qos(one -> one.groupTres(CPUS));
     Fixture cluster = limited.cluster;
     cluster.accepted(job());
@@ -211,6 +211,10 @@ class EachLimitTest {
     limited.qos(one -> one.groupJobs(1));
     cluster.schedule();
     assertEquals(JobReason.QOS_GRP_JOB, cluster.job(large).reason());
+
+    cluster.configure(config -> config.enforcePartLimits(1));
+    cluster.schedule();
+    assertEquals(JobReason.PARTITION_CONFIG, cluster.job(large).reason());
   }
 
   private static DynamicTest test(String name, OfAssociation row, LimitedCluster cluster) {

@@ -1,0 +1,127 @@
+package baton.controller.scheduler;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNull;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import baton.controller.apply.Fixture;
+import baton.controller.apply.change.Reply;
+import baton.controller.command.SubmitJob;
+import baton.controller.model.JobReason;
+import baton.controller.model.JobRequest;
+import baton.controller.model.JobState;
+import baton.controller.model.NodeName;
+import baton.controller.model.NodeState;
+import baton.controller.model.Partition;
+import baton.controller.model.PartitionName;
+import baton.controller.rules.limit.LimitedCluster;
+import baton.protocol.type.JobId;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** Why a job waits that a partition's access lists exclude, when something else stops it too. */
+final class ExcludedJobsTest {
+  private final LimitedCluster limited = new LimitedCluster();
+  private final Fixture cluster = limited.cluster;
+
+  private static JobRequest.Builder everything() {
+    return Fixture.batch().minNodes(2).minCpus(8).taskCount(8).timeLimitMinutes(10);
+  }
+
+  private JobId scheduled(JobRequest.Builder request) {
+    JobId id = cluster.accepted(request);
+    cluster.schedule();
+    return id;
+  }
+
+  /** Root has no association here, so no list excludes it. */
+  private JobId scheduledForRoot(JobRequest.Builder request) {
+    SubmitJob submit =
+        SubmitJob.builder()
+            .time(cluster.now())
+            .caller(Fixture.ROOT)
+            .request(request.userId(Fixture.ROOT.uid()).build())
+            .build();
+    JobId id = ((Reply.JobAccepted) cluster.apply(submit).reply()).jobId();
+    cluster.schedule();
+    return id;
+  }
+
+  private JobReason reason(JobId id) {
+    cluster.schedule();
+    return cluster.job(id).reason();
+  }
+
+  @ParameterizedTest
+  @CsvSource({"22.05", "24.11", "26.05"})
+  void missingNodesComeBeforeAccountsButNotBeforeQos(String release) {
+    cluster.configure(config -> config.release(release));
+    limited.partition(main -> main.allowAccounts("others"));
+    cluster.setNode(NodeName.of("n1"), NodeState.DOWN.value());
+    JobId id = scheduled(everything());
+    assertEquals(JobReason.RESOURCES, reason(id));
+    assertTrue(cluster.job(id).stateDescription().startsWith("Nodes required for job are DOWN"));
+    assertNull(cluster.job(id).expectedStart());
+
+    limited.partition(main -> main.denyQos("normal"));
+    assertEquals(JobReason.QOS_NOT_ALLOWED, reason(id));
+  }
+
+  @ParameterizedTest
+  @CsvSource({"sched/backfill", "sched/builtin"})
+  void anExcludedJobKeepsNobodyFromStarting(String scheduler) {
+    cluster.configure(
+        config -> config.release("24.11").schedulerType(scheduler).accountingStorageEnforce(0));
+    limited.partition(main -> main.allowGroups("staff"));
+    cluster.setNode(NodeName.of("n1"), NodeState.DOWN.value());
+    scheduled(everything());
+    JobId behind = scheduledForRoot(Fixture.batch());
+    assertEquals(JobState.RUNNING, cluster.job(behind).state());
+  }
+
+  @Test
+  void behindOthersOnlyANewJobLearnsOfItsAccount() {
+    cluster.configure(config -> config.release("22.05").accountingStorageEnforce(0));
+    scheduled(everything());
+    scheduledForRoot(everything());
+    JobId earlier = scheduled(everything());
+    limited.partition(one -> one.denyAccounts("lab"));
+    assertEquals(JobReason.PRIORITY, reason(earlier));
+    assertEquals(JobReason.ACCOUNT_NOT_ALLOWED, reason(scheduled(everything())));
+
+    limited.partition(one -> one.denyQos("normal"));
+    assertEquals(JobReason.QOS_NOT_ALLOWED, reason(earlier));
+  }
+
+  @ParameterizedTest
+  @CsvSource({"22.05, 0, ACCOUNT_NOT_ALLOWED", "22.05, 9, RESOURCES", "24.11, 0, RESOURCES"})
+  void theLastPartitionThatSaysSomethingGivesTheReason(
+      String release, int tier, JobReason expected) {
+    Partition all = cluster.state().config().partitions().get(0);
+    Partition open =
+        all.toBuilder().nodes("n1").members(List.of(NodeName.of("n1"))).priorityTier(5).build();
+    Partition closed =
+        all.toBuilder()
+            .name(PartitionName.of("closed"))
+            .flags(0)
+            .priorityTier(tier)
+            .allowAccounts("others")
+            .build();
+    cluster.configure(config -> config.release(release).partitions(List.of(open, closed)));
+    scheduled(Fixture.batch().minCpus(4).taskCount(4));
+    JobId id = scheduled(Fixture.batch().partitions(List.of(open.name(), closed.name())));
+    assertEquals(expected, reason(id));
+  }
+
+  @Test
+  void licensesComeBeforeAccountsButNotBeforeQos() {
+    scheduled(Fixture.batch().licenses("a:9"));
+    JobId id = scheduled(Fixture.batch().licenses("a:1"));
+    limited.partition(main -> main.allowAccounts("others"));
+    assertEquals(JobReason.LICENSES, reason(id));
+    limited.partition(main -> main.denyQos("normal"));
+    assertEquals(JobReason.QOS_NOT_ALLOWED, reason(id));
+  }
+}
