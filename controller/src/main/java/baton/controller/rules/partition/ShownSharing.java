@@ -43,7 +43,7 @@ public record ShownSharing(JobRequest request, Partition partition) {
     if (tried && partition != null && state.facts().format().atLeast(Format.V5)) {
       if (request.shareMode() == NoVal.NO_VAL16 && isForced(partition)) {
         request = request.toBuilder().shareMode(SHARED).build();
-      } else if (request.shareMode() == SHARED && partition.maxShare() == 0) {
+      } else if (partition.maxShare() == 0 && request.shareMode() != FOR_TOPOLOGY) {
         request = request.toBuilder().shareMode(ALONE).build();
       }
     }

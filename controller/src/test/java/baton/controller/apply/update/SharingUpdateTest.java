@@ -11,6 +11,8 @@ import baton.controller.model.flag.ShareMode;
 import baton.controller.rules.partition.ShownSharing;
 import baton.protocol.type.JobId;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** {@code scontrol update OverSubscribe=}, on a node of four cores. */
 final class SharingUpdateTest {
@@ -40,16 +42,19 @@ final class SharingUpdateTest {
     assertEquals("NO", shown.exclusiveWord());
   }
 
-  @Test
-  void anExclusivePartitionOverridesTheWishToShare() {
+  @ParameterizedTest
+  @ValueSource(ints = {ShareMode.SHARED, ShareMode.FOR_USER, ShareMode.FOR_LABEL})
+  void anExclusivePartitionOverridesTheWishToShare(int wish) {
     cluster.configure(
         config ->
             config.partitions(
                 config.build().partitions().stream()
                     .map(one -> one.toBuilder().maxShare(0).build())
                     .toList()));
-    JobId job = cluster.accepted(Fixture.batch().shareMode(ShareMode.SHARED));
-    assertEquals("NO", ShownSharing.of(cluster.state(), cluster.job(job)).sharedWord());
+    JobId job = cluster.accepted(Fixture.batch().shareMode(wish));
+    ShownSharing shown = ShownSharing.of(cluster.state(), cluster.job(job));
+    assertEquals("NO", shown.sharedWord());
+    assertEquals("NODE", shown.exclusiveWord());
   }
 
   @Test
