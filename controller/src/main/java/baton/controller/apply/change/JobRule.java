@@ -199,6 +199,9 @@ public enum JobRule implements FormatRule {
   /** An update that repeats a running job's --nodelist may leave it its other nodes. */
   SAME_NODE_LIST_IS_NO_RESIZE(Format.V5),
 
+  /** An update that names all of a running job's nodes is recorded as a resize; it was ignored. */
+  FULL_NODE_LISTS_ARE_RESIZES(Format.V5),
+
   /** ArrayTaskThrottle needs an array's id where slurmctld does; it was ignored for other jobs. */
   ONLY_ARRAYS_ARE_THROTTLED(Format.V5),
 

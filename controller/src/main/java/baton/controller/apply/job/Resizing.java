@@ -2,6 +2,7 @@ package baton.controller.apply.job;
 
 import baton.controller.apply.accounting.StepEnds;
 import baton.controller.apply.change.Change;
+import baton.controller.apply.change.JobRule;
 import baton.controller.apply.change.StepRule;
 import baton.controller.apply.step.Steps;
 import baton.controller.model.Allocation;
@@ -46,7 +47,11 @@ public final class Resizing {
     if (kept.isEmpty() || !new HashSet<>(has).containsAll(kept) || batchHostGoes || expands) {
       return SlurmError.ESLURM_INVALID_NODE_NAME;
     }
-    giveBack(change, job, has.stream().filter(name -> !kept.contains(name)).toList(), false, next);
+    List<NodeName> gone = has.stream().filter(name -> !kept.contains(name)).toList();
+    if (gone.isEmpty() && change.follows(JobRule.FULL_NODE_LISTS_ARE_RESIZES)) {
+      JobTres.priced(change.state(), next.resizeTime(change.now()));
+    }
+    giveBack(change, job, gone, false, next);
     return null;
   }
 

@@ -1,6 +1,7 @@
 package baton.controller.apply.job;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNull;
 
 import baton.controller.apply.Fixture;
 import baton.controller.apply.StateAudit;
@@ -44,6 +45,18 @@ class ResizingTest {
     }
     assertEquals(Reply.ACCEPTED, cluster.update(id, JobChanges.builder().requiredNodes("n[1,3]")));
     assertEquals(List.of("n1", "n3"), nodes(id));
+  }
+
+  @Test
+  void namingAllItsNodesIsAResizeButTheirNumberIsNot() {
+    JobId id = running(Fixture.batch());
+    cluster.update(id, JobChanges.builder().minNodes(3));
+    assertNull(cluster.job(id).resizeTime());
+    int effects = cluster.state().effects().size();
+    assertEquals(Reply.ACCEPTED, cluster.update(id, JobChanges.builder().requiredNodes("n[1-3]")));
+    assertEquals(cluster.now(), cluster.job(id).resizeTime());
+    assertEquals(3, nodes(id).size());
+    assertEquals(effects, cluster.state().effects().size());
   }
 
   @Test
