@@ -356,7 +356,11 @@ public final class Multifactor {
       size = Math.max(wantedCpus, wantedNodes * cpus / nodes) / Math.max(1, minutes) / cpus;
       size = config.favorSmall() ? 1 - size : size;
     } else if (config.favorSmall()) {
-      size = ((nodes - wantedNodes) / nodes + (cpus - wantedCpus) / cpus) / 2;
+      double otherNodes = nodes - wantedNodes;
+      if (state.facts().format().atLeast(Format.V5)) {
+        otherNodes = Math.max(0, otherNodes);
+      }
+      size = (otherNodes / nodes + (cpus - wantedCpus) / cpus) / 2;
     } else {
       size = (wantedNodes / nodes + wantedCpus / cpus) / 2;
     }

@@ -129,6 +129,15 @@ class MultifactorTest {
   }
 
   @Test
+  void moreNodesThanThereAreCountAsAllOfThem() {
+    Fixture cluster = Fixture.withNodes(2);
+    PriorityConfig small = PriorityConfig.builder().weightJobSize(1600).favorSmall(true).build();
+    cluster.configure(config -> config.priority(small));
+    JobRequest three = request().minNodes(3).minCpus(3).build();
+    assertEquals(500, factors(Multifactor.of(cluster.state()), three).size());
+  }
+
+  @Test
   void aJobThatWaitsForAWholeNodeCountsAllItsCpus() {
     Fixture cluster = Fixture.withNodes(2);
     cluster.configure(
