@@ -6,6 +6,7 @@ import baton.controller.model.machine.MachineName;
 import baton.controller.model.machine.MachineReport;
 import baton.controller.model.machine.MachineRole;
 import baton.controller.model.machine.Machines;
+import baton.controller.report.Samples;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;

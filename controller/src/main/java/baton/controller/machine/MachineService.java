@@ -23,6 +23,7 @@ import baton.controller.model.machine.Machines;
 import baton.controller.replication.control.ControlField;
 import baton.controller.replication.control.ControlReplies;
 import baton.controller.replication.control.MachineHost;
+import baton.controller.report.Samples;
 import baton.protocol.type.Bytes;
 import java.io.IOException;
 import java.util.Base64;

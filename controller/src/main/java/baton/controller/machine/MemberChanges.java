@@ -17,6 +17,7 @@ import baton.controller.model.machine.MachineRoles;
 import baton.controller.model.machine.Machines;
 import baton.controller.replication.control.ControlField;
 import baton.controller.replication.control.ControlReplies;
+import baton.controller.report.Samples;
 import baton.controller.rules.node.NodeLifecycle;
 import baton.controller.rules.node.UnknownWork;
 import baton.protocol.type.JobId;

@@ -67,9 +67,7 @@ public final class ConfDifference {
 
   private static void add(List<String> parts, String kind, Set<String> names) {
     if (!names.isEmpty()) {
-      String first = String.join(", ", names.stream().limit(MOST_NAMES).toList());
-      int more = names.size() - MOST_NAMES;
-      parts.add(kind + first + (more > 0 ? " and " + more + " more" : ""));
+      parts.add(kind + Samples.withCommas(names, MOST_NAMES));
     }
   }
 }

@@ -1,6 +1,5 @@
 package baton.shadow.preflight;
 
-import java.util.List;
 
 /**
  * What a check saw.
@@ -29,12 +28,5 @@ public record Finding(
 
   static Finding noGo(String check, String found, String otherwise, String remedy) {
     return new Finding(check, Verdict.NO_GO, found, otherwise, remedy);
-  }
-
-  /** Lists the first of several things, and says how many more there are. */
-  static String list(List<String> all, int most) {
-    String some = String.join("; ", all.subList(0, Math.min(all.size(), most)));
-    int more = all.size() - most;
-    return more > 0 ? some + "; and " + more + " more" : some;
   }
 }

@@ -1,10 +1,10 @@
 package baton.shadow.preflight;
 
 import baton.controller.conf.text.PlacedSetting;
+import baton.controller.report.Samples;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
-import java.util.StringJoiner;
 
 /** Settings of slurm.conf that Baton does not honour, or not as slurmctld does. */
 public final class SettingsCheck implements Check {
@@ -58,9 +58,7 @@ public final class SettingsCheck implements Check {
   }
 
   private static String places(List<PlacedSetting> set, int most) {
-    StringJoiner places = new StringJoiner(", ");
-    set.stream().limit(most).forEach(setting -> places.add(place(setting)));
-    return set.size() > most ? places + " and " + (set.size() - most) + " more" : places.toString();
+    return Samples.withCommas(set.stream().map(SettingsCheck::place).toList(), most);
   }
 
   /** Where a key stands, and what it says, unless that may be a password. */

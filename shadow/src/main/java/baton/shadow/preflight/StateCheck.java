@@ -1,6 +1,7 @@
 package baton.shadow.preflight;
 
 import baton.controller.conf.SlurmConf;
+import baton.controller.report.Samples;
 import baton.importer.map.trigger.TriggerMap;
 import baton.importer.read.ConsistencyCheck;
 import baton.importer.read.StateDirectory;
@@ -181,7 +182,7 @@ public final class StateCheck implements Check {
   }
 
   private static String some(List<Fault> faults, int most) {
-    return Finding.list(faults.stream().map(Fault::toString).toList(), most);
+    return Samples.withSemicolons(faults, most);
   }
 
   private List<Finding> others(Reading reading) {

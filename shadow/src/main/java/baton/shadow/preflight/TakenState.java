@@ -5,6 +5,7 @@ import baton.controller.command.Configure;
 import baton.controller.conf.ClusterConfigs;
 import baton.controller.conf.SlurmConf;
 import baton.controller.model.ClusterState;
+import baton.controller.report.Samples;
 import baton.importer.ImportAhead;
 import baton.importer.StateImporter;
 import baton.importer.read.StateDirectory;
@@ -46,8 +47,8 @@ public final class TakenState {
     return new Finding(
         NAME,
         Verdict.NO_GO,
-        found + Finding.list(reasons, reasons.size()),
-        found + Finding.list(reasons, MOST_NAMED),
+        found + Samples.withSemicolons(reasons, reasons.size()),
+        found + Samples.withSemicolons(reasons, MOST_NAMED),
         "baton takeover refuses. With --without-lost it continues, and any of these jobs"
             + " that are running are killed.",
         "Let them end first, or give slurm.conf the nodes and partitions that they need.");

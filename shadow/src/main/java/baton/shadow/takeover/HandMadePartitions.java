@@ -9,6 +9,7 @@ import baton.controller.model.JobState;
 import baton.controller.model.PartitionName;
 import baton.controller.model.Reservation;
 import baton.controller.model.flag.JobFlag;
+import baton.controller.report.Samples;
 import baton.controller.rules.job.JobLifecycle;
 import baton.importer.read.StateDirectory;
 import baton.importer.read.StateSource;
@@ -158,13 +159,6 @@ record HandMadePartitions(List<String> names, List<String> jobs, List<String> re
 
   /** Such as {@code jobs 2, 3}; of many, the first ones. */
   static String list(String what, List<String> all) {
-    return (all.size() == 1 ? what + " " : what + "s ") + first(all, MOST_NAMED);
-  }
-
-  /** Such as {@code 2, 3 and 5 more}. */
-  static String first(List<?> all, int most) {
-    int more = all.size() - most;
-    return all.stream().limit(most).map(Object::toString).collect(Collectors.joining(", "))
-        + (more > 0 ? " and " + more + " more" : "");
+    return (all.size() == 1 ? what + " " : what + "s ") + Samples.withCommas(all, MOST_NAMED);
   }
 }

@@ -3,6 +3,7 @@ package baton.shadow.takeover;
 import baton.controller.conf.ControllerHost;
 import baton.controller.conf.text.ConfReader;
 import baton.controller.model.Job;
+import baton.controller.report.Samples;
 import baton.controller.rules.job.JobLifecycle;
 import baton.controller.scheduler.Budget;
 import baton.controller.snapshot.DurableFile;
@@ -210,11 +211,7 @@ public final class Rehearsal {
         .left()
         .forEach(
             (reason, jobs) ->
-                say(
-                    "  would not start ("
-                        + reason
-                        + "): "
-                        + HandMadePartitions.first(jobs, MOST_NAMED)));
+                say("  would not start (" + reason + "): " + Samples.withCommas(jobs, MOST_NAMED)));
     List<JobId> suspended =
         cluster.state().jobs().values().stream()
             .filter(JobLifecycle::isSuspended)
@@ -223,7 +220,7 @@ public final class Rehearsal {
     if (!suspended.isEmpty()) {
       say(
           "  stay suspended, and keep memory and GPUs: "
-              + HandMadePartitions.first(suspended, MOST_NAMED));
+              + Samples.withCommas(suspended, MOST_NAMED));
     }
     if (outlook.started() > 0) {
       compareWithPlan(outlook.planned(), from);
