@@ -8,6 +8,7 @@ import baton.controller.model.Partition;
 import baton.controller.model.PartitionName;
 import baton.controller.rules.accounting.JobQos;
 import baton.controller.rules.job.JobLifecycle;
+import baton.controller.rules.partition.TierOrder;
 import baton.controller.rules.priority.Multifactor;
 import baton.controller.rules.reservation.Reservations;
 import baton.protocol.message.JobPriority;
@@ -17,7 +18,6 @@ import baton.protocol.type.Behaviour;
 import baton.protocol.type.Longs;
 import java.time.Instant;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Set;
 
@@ -95,7 +95,7 @@ public final class PriorityAnswers {
     if (factors == null || names.size() < 2 || !JobLifecycle.isPending(job)) {
       names = List.of(job.partition());
     } else {
-      names = names.stream().sorted(Comparator.comparingInt(name -> -tier(state, name))).toList();
+      names = names.stream().sorted(TierOrder.names(state)).toList();
     }
     Set<String> wanted =
         asked == null || asked.partitions() == null
@@ -125,10 +125,6 @@ public final class PriorityAnswers {
     Instant last = state.facts().prioritiesAt();
     Partition own = state.partitions().get(job.partition()).orElse(null);
     return last != null && factors.priority(job, own, last) == job.priority() ? last : now;
-  }
-
-  private static int tier(ClusterState state, PartitionName name) {
-    return state.partitions().get(name).map(Partition::priorityTier).orElse(0);
   }
 
   private static boolean isAsked(PriorityFactorsRequest asked, Job job) {

@@ -13,13 +13,13 @@ import baton.controller.rules.job.HetGroups;
 import baton.controller.rules.job.JobArrays;
 import baton.controller.rules.limit.WallLimits;
 import baton.controller.rules.partition.JobsPartition;
+import baton.controller.rules.partition.TierOrder;
 import baton.controller.rules.priority.Multifactor;
 import baton.controller.rules.reservation.MagneticReservations;
 import baton.protocol.type.JobId;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collection;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
@@ -168,7 +168,7 @@ final class JobQueue {
         partitions.add(partition);
       }
     }
-    partitions.sort(Comparator.comparingInt(Partition::priorityTier).reversed());
+    partitions.sort(TierOrder.PARTITIONS);
     return partitions;
   }
 

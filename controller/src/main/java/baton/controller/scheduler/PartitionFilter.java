@@ -11,11 +11,11 @@ import baton.controller.rules.limit.StartLimits;
 import baton.controller.rules.node.NodeLifecycle;
 import baton.controller.rules.partition.JobsPartition;
 import baton.controller.rules.partition.PartitionAdmission;
+import baton.controller.rules.partition.TierOrder;
 import baton.controller.rules.reservation.Reservations;
 import baton.controller.scheduler.select.NodePool;
 import java.time.Instant;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.EnumSet;
 import java.util.HashMap;
 import java.util.List;
@@ -206,7 +206,7 @@ final class PartitionFilter {
     for (PartitionName name : job.request().partitions()) {
       partitions.add(JobQueue.partition(snapshot, job, name));
     }
-    partitions.sort(Comparator.comparingInt(one -> one == null ? 0 : -one.priorityTier()));
+    partitions.sort(TierOrder.PARTITIONS);
     for (Partition partition : partitions) {
       PartitionAdmission.Candidate candidate = candidate(job, partition);
       PartitionAdmission.Denial denial = admission.denial(candidate, partition);
