@@ -147,13 +147,13 @@ final class NewPartitions {
 
   /** A moved job that names no memory gets the default of its new partition, if that admits it. */
   static void takeDefaultMemory(Change change, Job before, Job.Builder next) {
-    Job job = next.build();
-    Partition partition = change.partition(job.partition());
+    Partition partition = change.partition(next.partition());
     if (!change.follows(JobRule.MOVED_JOBS_TAKE_DEFAULT_MEMORY)
         || partition == null
-        || job.partition().equals(before.partition())) {
+        || next.partition().equals(before.partition())) {
       return;
     }
+    Job job = next.build();
     PartitionAdmission.Candidate candidate = PartitionAdmission.Candidate.of(change.state(), job);
     Partition effective = JobsPartition.of(change.state(), job, partition);
     if (new PartitionAdmission(change.state()).denial(candidate, effective) == null) {
