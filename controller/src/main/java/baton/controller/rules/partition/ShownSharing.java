@@ -41,7 +41,7 @@ public record ShownSharing(JobRequest request, Partition partition) {
                 && !Behaviour.WAITING_JOBS_KEEP_THEIR_SHARING.in(
                     EmulatedRelease.of(state.config())));
     if (tried && partition != null && state.facts().format().atLeast(Format.V5)) {
-      if (request.shareMode() == NoVal.NO_VAL16 && isForced(partition)) {
+      if (isForced(partition)) {
         request = request.toBuilder().shareMode(SHARED).build();
       } else if (partition.maxShare() == 0 && request.shareMode() != FOR_TOPOLOGY) {
         request = request.toBuilder().shareMode(ALONE).build();

@@ -57,6 +57,20 @@ final class SharingUpdateTest {
     assertEquals("NODE", shown.exclusiveWord());
   }
 
+  @ParameterizedTest
+  @ValueSource(ints = {ShareMode.ALONE, ShareMode.FOR_USER})
+  void forceOverridesTheWishNotToShare(int wish) {
+    cluster.configure(
+        config ->
+            config.partitions(
+                config.build().partitions().stream()
+                    .map(one -> one.toBuilder().maxShare(0x8002).build())
+                    .toList()));
+    JobId job = cluster.accepted(Fixture.batch().shareMode(wish));
+    cluster.schedule();
+    assertEquals("YES", ShownSharing.of(cluster.state(), cluster.job(job)).sharedWord());
+  }
+
   @Test
   void from2411ForceCountsAsAJobsOwnWishOnlyOnceItStarts() {
     cluster.configure(
