@@ -67,6 +67,12 @@ final class JudgeTest {
   }
 
   @Test
+  void aValueThatAnotherRowAcceptsStillEndsTheSession() throws IOException {
+    Player player = player(side -> "Stuck=often", side -> "Stuck=never");
+    assertEquals(List.of(), player.play(SESSION, Player.Pace.FAST).findings());
+  }
+
+  @Test
   void aListedFieldHidesNoOtherField() throws IOException {
     Player player = player(side -> "Listed=1 CPUs=1", side -> "Listed=2 CPUs=2");
     assertEquals(
@@ -117,6 +123,7 @@ final class JudgeTest {
         | all | `*` | `CPUs=` | only in written sessions |
         ## Differences in random sessions
         | all | `*--hold*` | `Listed=` | applies |
+        | all | `*--hold*` | `Stuck=often` | applies to one value |
         | all | `*--hold*` | `Stuck=` | ends the session: the job is lost |
         | all | `*--nodes=2*` | `CPUs=` | applies to another job |
         """);

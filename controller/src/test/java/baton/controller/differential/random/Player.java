@@ -175,14 +175,18 @@ final class Player {
     if (theirs.equals(ours)) {
       return Optional.empty();
     }
+    Difference whole =
+        Difference.between(new Played("", command, theirs), new Played("", command, ours));
     theirs = unlisted(played, theirs);
     ours = unlisted(played, ours);
     Difference difference =
         Difference.between(new Played("", command, theirs), new Played("", command, ours));
+    // another row may accept slurmctld's value of the field, and leave only Baton's
     endedByRow =
-        difference.expected().stream()
-            .anyMatch(
-                field -> accepted.endsSession(played.linesAbout(jobsOf(field, played)), field));
+        !difference.isNone()
+            && whole.expected().stream()
+                .anyMatch(
+                    field -> accepted.endsSession(played.linesAbout(jobsOf(field, played)), field));
     if (difference.isNone() || endedByRow) {
       return Optional.empty();
     }
