@@ -254,7 +254,7 @@ public final class ImmediateStart {
 
   /**
    * False if a waiting job goes first, in this partition or in one that has nodes in common. Before
-   * 24.11, only priorities decide that, and PriorityTier does not.
+   * 24.11, only priorities decide that, whatever the partitions.
    */
   private static boolean isFirst(
       ClusterState snapshot, PartitionFilter partitionFilter, Job job, Partition own, Instant now) {
@@ -266,8 +266,8 @@ public final class ImmediateStart {
     Set<PartitionName> equal = new HashSet<>(Set.of(lowest.name()));
     Set<NodeName> nodes = new HashSet<>();
     for (Partition other : snapshot.partitions().values()) {
-      int tiersAbove = strict ? other.priorityTier() - lowest.priorityTier() : 0;
-      if (tiersAbove < 0 || other.name().equals(lowest.name())) {
+      int tiersAbove = other.priorityTier() - lowest.priorityTier();
+      if (!strict || tiersAbove < 0 || other.name().equals(lowest.name())) {
         continue;
       }
       if (nodes.isEmpty()) {
@@ -285,9 +285,8 @@ public final class ImmediateStart {
       if ((!first && higher.isEmpty()) || !Eligibility.isWaiting(other)) {
         continue;
       }
-      boolean competes = false;
-      for (PartitionName name :
-          strict ? other.request().partitions() : List.of(other.partition())) {
+      boolean competes = !strict;
+      for (PartitionName name : other.request().partitions()) {
         competes |= higher.contains(name) || (first && equal.contains(name));
       }
       if (!competes
@@ -299,7 +298,7 @@ public final class ImmediateStart {
         return false;
       }
       // no plan has looked at it yet, so its reason does not show whether a limit holds it
-      if (!partitionFilter.isHeldByLimit(other, other.partition())) {
+      if (!isKeptBack(snapshot, partitionFilter.limit(other, other.partition()))) {
         return false;
       }
     }
@@ -316,15 +315,20 @@ public final class ImmediateStart {
         && snapshot.partitions().get(other.partition()).isPresent()
         && Objects.equals(other.request().reservation(), job.request().reservation())
         && Eligibility.reason(other, now) == null
-        && !isKeptBack(other.reason())
+        && !isKeptBack(snapshot, other.reason())
         && (other.request().partitions().size() > 1
             || !isKeptBack(
+                snapshot,
                 partitionFilter.of(other, JobQueue.partition(snapshot, other, other.partition()))));
   }
 
-  /** True if free nodes would not help a job that waits for this. */
-  private static boolean isKeptBack(JobReason reason) {
-    return reason != null && (reason.limit() != null || KEPT_BACK.contains(reason));
+  /** True if slurmctld knows that free nodes would not help a job that waits for this. */
+  private static boolean isKeptBack(ClusterState snapshot, JobReason reason) {
+    if (reason == null || reason.limit() == null) {
+      return reason != null && KEPT_BACK.contains(reason);
+    }
+    return reason.value() <= JobReason.ASSOC_MAX_SUB_JOB.value()
+        || Behaviour.ALLOCATIONS_OVERTAKE_AT_ANY_LIMIT.in(EmulatedRelease.of(snapshot.config()));
   }
 
   private static Decision hindered(SlurmError error) {

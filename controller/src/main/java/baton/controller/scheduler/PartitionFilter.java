@@ -128,16 +128,16 @@ final class PartitionFilter {
 
   /** Whether the idle partition has nodes for the job, and its limits allow it to take them. */
   boolean fitsWhenIdle(Job job, Partition partition) {
-    return !isHeldByLimit(job, partition.name())
+    return limit(job, partition.name()) == null
         && idle()
             .of(job, partition)
             .filter(nodes -> limits().of(job, partition, nodes) == null)
             .isPresent();
   }
 
-  /** Whether a limit holds the job back in the snapshot, before anything is planned. */
-  boolean isHeldByLimit(Job job, PartitionName partition) {
-    return limits().of(job, partition) != null;
+  /** The limit that holds the job in the snapshot, before anything is planned; null for none. */
+  JobReason limit(Job job, PartitionName partition) {
+    return limits().of(job, partition);
   }
 
   private StartLimits limits() {

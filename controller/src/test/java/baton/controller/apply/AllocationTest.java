@@ -164,6 +164,24 @@ class AllocationTest {
   }
 
   @ParameterizedTest
+  @CsvSource({"22.05, ESLURM_NOT_TOP_PRIORITY", "24.11,"})
+  void aJobForOtherNodesGoesFirstInEarlierReleases(String release, SlurmError expected) {
+    Partition own = cluster.state().config().partitions().get(0);
+    Partition other =
+        own.toBuilder().name(PartitionName.of("other")).nodes("").members(List.of()).build();
+    cluster.configure(config -> config.release(release).partitions(List.of(own, other)));
+    Job waiting = cluster.job(cluster.accepted(Fixture.batch()));
+    Job later =
+        waiting.toBuilder()
+            .id(JobId.of(99))
+            .priority(waiting.priority() - 1)
+            .partition(other.name())
+            .request(waiting.request().toBuilder().partitions(List.of(other.name())).build())
+            .build();
+    assertEquals(expected, ImmediateStart.whyNotNext(cluster.state(), later, cluster.now()));
+  }
+
+  @ParameterizedTest
   @CsvSource({"22.05, ESLURM_REQUESTED_NODE_CONFIG_UNAVAILABLE", "24.11, ESLURM_PARTITION_DOWN"})
   void aPartitionThatIsDownQueuesAnySizeInLaterReleases(String release, SlurmError expected) {
     Partition down = cluster.state().config().partitions().get(0).toBuilder().stateUp(1).build();

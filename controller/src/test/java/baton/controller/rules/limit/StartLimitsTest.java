@@ -428,6 +428,18 @@ class StartLimitsTest {
   }
 
   @ParameterizedTest
+  @CsvSource({"23.11, ESLURM_NOT_TOP_PRIORITY", "24.05,"})
+  void aJobAtANewerLimitGoesFirstInEarlierReleases(String release, SlurmError expected) {
+    cluster.configure(config -> config.release(release));
+    limited.alice(one -> one.maxTresPerJob(TresAmounts.of("2=100")));
+    JobId big = cluster.accepted(Fixture.batch().memoryMiB(200));
+    cluster.schedule();
+    assertEquals(JobReason.ASSOC_MAX_MEM_PER_JOB, cluster.job(big).reason());
+    Job next = cluster.job(cluster.accepted(Fixture.batch().memoryMiB(50)));
+    assertEquals(expected, ImmediateStart.of(cluster.state(), next, cluster.now()).hindrance());
+  }
+
+  @ParameterizedTest
   @CsvSource({
     "22.05, ESLURM_REQUESTED_PART_CONFIG_UNAVAILABLE",
     "24.11, ESLURM_ACCOUNTING_POLICY",

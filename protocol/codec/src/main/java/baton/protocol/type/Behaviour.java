@@ -457,10 +457,15 @@ public enum Behaviour {
    */
   LICENSES_ARE_NO_DEPENDENCY(V23_02),
   /**
-   * A new allocation also waits behind jobs of equal priority, and all partitions of both jobs
-   * count (job_mgr.c).
+   * A new allocation waits only behind jobs whose partitions share nodes with its own, and also at
+   * equal priority. All partitions of both jobs count (job_mgr.c).
    */
   ALLOCATIONS_KEEP_QUEUE_ORDER(V24_11),
+  /**
+   * A new allocation overtakes a job that waits for any accounting limit. Before, only the limits
+   * with the oldest reason numbers counted (acct_policy.c).
+   */
+  ALLOCATIONS_OVERTAKE_AT_ANY_LIMIT(V24_05),
   /** A licence's count may follow {@code =} as well as a colon (licenses.c). */
   LICENSES_MAY_HAVE_EQUALS(V23_11),
   /** A requeue turns a job's licenses {@code a,b,a} into {@code a:2;b:1} (job_mgr.c of 25.11.7). */
