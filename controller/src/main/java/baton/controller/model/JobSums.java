@@ -71,6 +71,7 @@ public record JobSums(
 
   private static boolean isLimited(Association one) {
     return isSet(one.groupSubmitJobs())
+        || isSet(one.groupJobs())
         || isSet(one.groupJobsAccrue())
         || isSet(one.maxJobsAccrue());
   }

@@ -34,6 +34,7 @@ import java.util.function.ToIntFunction;
  *     DependencyExpression#waitsFor}
  * @param unfinished how many jobs have not ended; each task of an array is one
  * @param ageing how many of them wait and become more urgent with age
+ * @param running how many of them run or are suspended
  * @param licenses how many of each licence jobs hold
  * @param timed nodes that time alone may change, each with itself: silent ones, those that are to
  *     be resumed, and those that reboot
@@ -49,6 +50,7 @@ public record StateIndex(
     Table<JobId, Table<JobId, JobId>> dependents,
     JobSums unfinished,
     JobSums ageing,
+    JobSums running,
     Table<String, Long> licenses,
     Table<NodeName, NodeName> timed,
     ReservedJobs reserved,
@@ -66,6 +68,7 @@ public record StateIndex(
           Table.empty(),
           JobSums.NONE,
           JobSums.NONE,
+          JobSums.NONE,
           Table.empty(),
           Table.empty(),
           ReservedJobs.NONE,
@@ -79,6 +82,7 @@ public record StateIndex(
     Map<JobId, Map<JobId, JobId>> waiting = new TreeMap<>();
     Map<CountedFor, Integer> unfinished = new TreeMap<>();
     Map<CountedFor, Integer> ageing = new TreeMap<>();
+    Map<CountedFor, Integer> running = new TreeMap<>();
     Map<String, Long> licenses = new TreeMap<>();
     Map<JobsByName.Key, JobId> named = new TreeMap<>();
     for (Job job : jobs) {
@@ -89,6 +93,9 @@ public record StateIndex(
       }
       if (ageing(job) > 0) {
         ageing.merge(CountedFor.of(job), ageing(job), Integer::sum);
+      }
+      if (running(job) > 0) {
+        running.merge(CountedFor.of(job), 1, Integer::sum);
       }
       for (Holding holding : Holding.heldBy(job)) {
         held.computeIfAbsent(holding.node(), name -> new ArrayList<>()).add(holding);
@@ -116,6 +123,7 @@ public record StateIndex(
         SortedTable.copyOf(dependents),
         JobSums.of(accounting, unfinished),
         JobSums.of(accounting, ageing),
+        JobSums.of(accounting, running),
         SortedTable.copyOf(licenses),
         timed(nodes),
         ReservedJobs.of(jobs),
@@ -137,6 +145,7 @@ public record StateIndex(
         dependents(old, next),
         counted(accounting, unfinished, old, next, StateIndex::unfinished),
         counted(accounting, ageing, old, next, StateIndex::ageing),
+        counted(accounting, running, old, next, StateIndex::running),
         licenses(old, next),
         timed,
         reserved.with(old, next),
@@ -154,6 +163,7 @@ public record StateIndex(
         dependents,
         unfinished.in(accounting),
         ageing.in(accounting),
+        running.in(accounting),
         licenses,
         timed,
         reserved,
@@ -194,6 +204,7 @@ public record StateIndex(
         dependents,
         unfinished,
         ageing,
+        running,
         licenses,
         nodes,
         reserved,
@@ -262,6 +273,11 @@ public record StateIndex(
     return ages ? unfinished(job) : 0;
   }
 
+  /** 1 for a job that has started and not ended; else 0. */
+  private static int running(Job job) {
+    return unfinished(job) > 0 && job.state() != JobState.PENDING ? 1 : 0;
+  }
+
   /** Null for no job, and for one that has ended. */
   private static JobsByName.Key place(Job job) {
     return job == null || !isUnfinished(job.state())
@@ -298,6 +314,7 @@ public record StateIndex(
         dependents,
         unfinished,
         ageing,
+        running,
         licenses,
         timed,
         reserved,

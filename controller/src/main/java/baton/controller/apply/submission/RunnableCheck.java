@@ -167,7 +167,8 @@ final class RunnableCheck {
   static boolean awaitsALimit(Change change, Job job) {
     return change.follows(JobRule.CHECKS_KEEP_SLURMS_ORDER)
         && job.request().partitions().stream()
-            .anyMatch(name -> SubmitLimits.holdWhenIdle(change.state(), job, name, change.now()));
+            .anyMatch(
+                name -> SubmitLimits.holdBeforeSelection(change.state(), job, name, change.now()));
   }
 
   /**

@@ -7,6 +7,7 @@ import baton.controller.model.JobReason;
 import baton.controller.model.Qos;
 import baton.controller.rules.limit.LimitPrecedence.Kind;
 import java.util.function.LongSupplier;
+import java.util.function.ToLongFunction;
 
 /** One job against limits on how many may run, and for how long; whatever it asks for. */
 final class CountLimits {
@@ -25,22 +26,41 @@ final class CountLimits {
   /** The limit on running jobs that is met; null for none. */
   JobReason jobs() {
     LimitUse use = books.use();
+    return jobs(
+        one -> use.of(one).jobs(),
+        one -> use.of(one, limited.account()).jobs(),
+        one -> use.of(one, limited.job().request().userId()).jobs(),
+        one -> use.of(one).jobs());
+  }
+
+  /** The same outside a plan, without reading the running jobs. */
+  JobReason jobs(CountedJobs running) {
+    return jobs(
+        running::of,
+        one -> running.of(one, limited.account()),
+        one -> running.of(one, limited.job().request().userId()),
+        one -> limited.isOwn(one) ? running.of(one.id()) : running.below(one.id()));
+  }
+
+  private JobReason jobs(
+      ToLongFunction<Qos> ofAll,
+      ToLongFunction<Qos> ofAccount,
+      ToLongFunction<Qos> ofUser,
+      ToLongFunction<Association> ofAssociation) {
     for (Qos one : limited.qos()) {
-      if (isFull(Kind.GROUP_JOBS, one.groupJobs(), use.of(one).jobs())) {
+      if (isFull(Kind.GROUP_JOBS, one.groupJobs(), ofAll.applyAsLong(one))) {
         return JobReason.QOS_GRP_JOB;
       }
-      long ofAccount = use.of(one, limited.account()).jobs();
-      if (isFull(Kind.ACCOUNT_JOBS, one.maxJobsPerAccount(), ofAccount)) {
+      if (isFull(Kind.ACCOUNT_JOBS, one.maxJobsPerAccount(), ofAccount.applyAsLong(one))) {
         return JobReason.QOS_MAX_JOB_PER_ACCT;
       }
-      long ofUser = use.of(one, limited.job().request().userId()).jobs();
-      if (isFull(Kind.USER_JOBS, one.maxJobsPerUser(), ofUser)) {
+      if (isFull(Kind.USER_JOBS, one.maxJobsPerUser(), ofUser.applyAsLong(one))) {
         return JobReason.QOS_MAX_JOB_PER_USER;
       }
     }
     boolean ofQos = before.has(Kind.USER_JOBS) || before.has(Kind.ACCOUNT_JOBS);
     for (Association one = limited.association(); one != null; one = accounting.above(one)) {
-      long jobs = use.of(one).jobs();
+      long jobs = ofAssociation.applyAsLong(one);
       if (!before.has(Kind.GROUP_JOBS) && reaches(jobs, one.groupJobs())) {
         return JobReason.ASSOC_GRP_JOB;
       }

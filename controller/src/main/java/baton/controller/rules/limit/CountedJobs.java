@@ -20,13 +20,22 @@ record CountedJobs(Accounting accounting, JobSums sums, Map<PartitionName, QosId
 
   /** All that have not ended. */
   static CountedJobs submitted(ClusterState state) {
+    return in(state, state.index().unfinished());
+  }
+
+  /** Those of them that have started. */
+  static CountedJobs running(ClusterState state) {
+    return in(state, state.index().running());
+  }
+
+  private static CountedJobs in(ClusterState state, JobSums sums) {
     Map<PartitionName, QosId> limited = new HashMap<>();
     if (state.facts().format().atLeast(Format.V5)) {
       for (Partition one : state.partitions().values()) {
         state.accounting().qos(one.qos()).ifPresent(qos -> limited.put(one.name(), qos.id()));
       }
     }
-    return new CountedJobs(state.accounting(), state.index().unfinished(), limited);
+    return new CountedJobs(state.accounting(), sums, limited);
   }
 
   long of(Qos qos) {

@@ -85,17 +85,17 @@ public final class SubmitLimits {
   }
 
   /**
-   * True if a limit on jobs or wall time holds the job even without any usage. Counting the running
-   * jobs would cost too much for a submission.
+   * True if a limit on jobs or wall time holds the job. Past usage is left out, because adding it
+   * up would cost too much for a submission.
    */
-  public static boolean holdWhenIdle(
+  public static boolean holdBeforeSelection(
       ClusterState state, Job job, PartitionName partition, Instant now) {
     if (!AccountingSettings.enforcesLimits(state.config())) {
       return false;
     }
     LimitLedger books = LimitLedger.unused(state, now);
     CountLimits counts = new CountLimits(books, LimitedJob.of(books, job, partition));
-    return counts.jobs() != null || counts.walls() != null;
+    return counts.jobs(CountedJobs.running(state)) != null || counts.walls() != null;
   }
 
   /** What it is too large or too long for, whatever else runs, if that is not let in; or null. */

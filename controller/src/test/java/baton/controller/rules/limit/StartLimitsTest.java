@@ -414,6 +414,24 @@ class StartLimitsTest {
     assertNotNull(cluster.job(third).accrueTime());
   }
 
+  @ParameterizedTest
+  @ValueSource(strings = {"user", "account", "qos", "partition"})
+  void nodesAreNotCheckedWhileRunningJobsFillALimit(String whose) {
+    switch (whose) {
+      case "user" -> limited.alice(one -> one.maxJobs(1));
+      case "account" -> limited.account(one -> one.groupJobs(1));
+      case "qos" -> limited.qos(one -> one.maxJobsPerUser(1));
+      default -> limited.partitionQos(one -> one.maxJobsPerAccount(1));
+    }
+    JobRequest unfit = Fixture.batch().memoryMiB(999_999).build();
+    JobId first = cluster.accepted(Fixture.batch());
+    assertInstanceOf(Reply.JobFailed.class, cluster.submit(unfit));
+    cluster.schedule();
+    assertInstanceOf(Reply.JobAccepted.class, cluster.submit(unfit));
+    cluster.end(first, 0);
+    assertInstanceOf(Reply.JobFailed.class, cluster.submit(unfit));
+  }
+
   /** srun --immediate failed on idle nodes. */
   @Test
   void aJobThatWaitsForALimitDoesNotGoFirst() {
