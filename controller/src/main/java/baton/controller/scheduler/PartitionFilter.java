@@ -164,19 +164,30 @@ final class PartitionFilter {
    * True if no nodes of the partition, idle as they may be, could run the job: their features
    * changed, or the partition, or the job. Such a job is held; not one that has another partition,
    * of which it is said where not one node is right.
+   *
+   * @param found why the selection found no nodes
    */
-  boolean isImpossible(JobQueue.Entry entry) {
+  boolean isImpossible(JobQueue.Entry entry, JobReason found) {
     boolean early = !Reservations.haveBegun(snapshot.reservations(), entry.job().request(), now);
     if (entry.prefers() || early) {
       return false;
     }
     Feasibility.Infeasible verdict = verdict(entry.job(), entry.partition()).orElse(null);
     boolean alone = entry.job().request().partitions().size() == 1;
-    return verdict != null && (alone || verdict.nowhere());
+    return verdict != null
+        && (alone || verdict.nowhere())
+        && !(found == JobReason.NODE_NOT_AVAILABLE
+            && feasibility.awaitsNamedNode(entry.job(), entry.partition(), now));
   }
 
-  /** True if the job fits the partition, but not without its down and drained nodes. */
+  /**
+   * True if the job fits the partition, but not without its down and drained nodes. One that does
+   * not fit counts too while a named node is unavailable.
+   */
   boolean needsUnavailableNodes(Job job, Partition partition) {
+    if (job.request().requiredNodes() != null && verdict(job, partition).isPresent()) {
+      return feasibility.awaitsNamedNode(job, partition, now);
+    }
     List<NodeName> up = available.computeIfAbsent(partition.name(), name -> available(partition));
     return up.size() < partition.members().size()
         && lacking.computeIfAbsent(

@@ -437,7 +437,7 @@ final class SchedulingCycle implements Plan.Sequel {
         return startsWith(entry, answer.allocation());
       }
       known = waitingFor(job);
-      boolean never = partitionFilter.isImpossible(entry);
+      boolean never = partitionFilter.isImpossible(entry, answer.reason());
       known.refused(
           entry, never ? JobReason.BAD_CONSTRAINTS : answer.reason(), never ? null : answer.text());
       if (answer.reserved()) {

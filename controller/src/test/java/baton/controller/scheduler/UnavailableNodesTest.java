@@ -44,6 +44,13 @@ final class UnavailableNodesTest {
   }
 
   @Test
+  void soDoesAnUnfitJobThatNamesOne() {
+    drain();
+    JobId id = scheduled(Fixture.batch().requiredNodes("n2").maxNodes(1).taskCount(6).minCpus(6));
+    assertEquals(JobReason.NODE_NOT_AVAILABLE, cluster.job(id).reason());
+  }
+
+  @Test
   void anOlderJobKeepsItsReason() {
     JobId wide = scheduled(Fixture.batch().minNodes(2).minCpus(2));
     drain();

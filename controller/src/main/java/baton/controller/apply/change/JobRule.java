@@ -91,7 +91,8 @@ public enum JobRule implements FormatRule {
 
   /**
    * A job with several faults gets slurmctld's error or reason. AllowGroups follows a partition's
-   * limits. Accounting limits precede dependencies, reservations and the check of nodes.
+   * limits. Accounting limits precede dependencies, reservations and the check of nodes. A named
+   * node that is unavailable also precedes that check.
    */
   CHECKS_KEEP_SLURMS_ORDER(Format.V5),
 

@@ -85,7 +85,7 @@ final class JobCreation {
         && RunnableCheck.awaitsItsPartitions(change, request, whose)) {
       verdict = null;
     }
-    if (verdict != null && !RunnableCheck.awaitsALimit(change, job.build())) {
+    if (verdict != null && !RunnableCheck.isExcused(change, job.build(), verdict)) {
       boolean free = dependency.remaining() == null && request.beginTime() == null;
       change.put(
           job.state(JobState.FAILED)

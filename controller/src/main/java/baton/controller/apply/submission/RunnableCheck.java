@@ -163,12 +163,24 @@ final class RunnableCheck {
         .allMatch(denial -> denial != null && denial.reason() == JobReason.PARTITION_DOWN);
   }
 
-  /** The same because of an accounting limit, which slurmctld checks before it looks at nodes. */
-  static boolean awaitsALimit(Change change, Job job) {
+  /** The same because of something that slurmctld checks before it selects nodes. */
+  static boolean isExcused(Change change, Job job, Feasibility.Infeasible verdict) {
     return change.follows(JobRule.CHECKS_KEEP_SLURMS_ORDER)
-        && job.request().partitions().stream()
-            .anyMatch(
-                name -> SubmitLimits.holdBeforeSelection(change.state(), job, name, change.now()));
+        && (awaitsALimit(change, job)
+            || (!Reservations.PROBLEM.equals(verdict.text()) && awaitsANamedNode(change, job)));
+  }
+
+  private static boolean awaitsALimit(Change change, Job job) {
+    return job.request().partitions().stream()
+        .anyMatch(
+            name -> SubmitLimits.holdBeforeSelection(change.state(), job, name, change.now()));
+  }
+
+  private static boolean awaitsANamedNode(Change change, Job job) {
+    Job judged = job.toBuilder().request(judgedFor(job.request())).build();
+    return job.request().partitions().stream()
+        .map(change::partition)
+        .anyMatch(one -> change.feasibility().awaitsNamedNode(judged, one, change.now()));
   }
 
   /**

@@ -3,6 +3,8 @@ package baton.controller.rules.fit;
 import baton.controller.model.ClusterConfig;
 import baton.controller.model.ClusterState;
 import baton.controller.model.Format;
+import baton.controller.model.Job;
+import baton.controller.model.JobReason;
 import baton.controller.model.JobRequest;
 import baton.controller.model.Node;
 import baton.controller.model.NodeDefinition;
@@ -19,11 +21,14 @@ import baton.controller.rules.job.TaskCount;
 import baton.controller.rules.node.NodeCapacity;
 import baton.controller.rules.node.NodeLifecycle;
 import baton.controller.rules.node.SystemCores;
+import baton.controller.rules.reservation.ReservedNodes;
 import baton.protocol.error.SlurmError;
 import baton.protocol.type.Behaviour;
 import baton.protocol.type.HostList;
 import baton.protocol.type.HostListException;
 import baton.protocol.type.NoVal;
+import java.time.Duration;
+import java.time.Instant;
 import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
@@ -147,6 +152,38 @@ public record Feasibility(ClusterState state) {
         SlurmError.ESLURM_REQUESTED_NODE_CONFIG_UNAVAILABLE,
         blamesSize ? text : null,
         fit.isEmpty());
+  }
+
+  /**
+   * True if the job names a node that is down, drained or reserved, and no named node is wrong for
+   * it. slurmctld then lets the job wait without asking whether it could ever run.
+   */
+  public boolean awaitsNamedNode(Job job, Partition partition, Instant now) {
+    if (job.request().requiredNodes() == null) {
+      return false;
+    }
+    JobRequest request =
+        PartitionMemory.in(state, partition, RequiredNodes.covered(state, job.request()));
+    long minutes =
+        job.timeLimitMinutes() == NoVal.NO_VAL
+            ? partition.maxTimeMinutes()
+            : job.timeLimitMinutes();
+    ReservedNodes reserved =
+        ReservedNodes.of(state, job, partition, now, now, now.plus(Duration.ofMinutes(minutes)));
+    Constraints wanted = Constraints.of(request.features());
+    boolean awaits = reserved.hindrance() == JobReason.NODE_NOT_AVAILABLE;
+    List<String> named = RequiredNodes.of(request).all().hosts();
+    for (String host : named) {
+      Node node = state.nodes().get(NodeName.of(host)).orElse(null);
+      if (node == null
+          || !state.has(partition.name(), node.name())
+          || !wanted.accepts(NodeLifecycle.activeFeatures(node))
+          || blamedFor(request, node.definition()) != null) {
+        return false;
+      }
+      awaits |= !NodeLifecycle.isAvailable(node) || !reserved.isOpen(node.name());
+    }
+    return awaits && !named.isEmpty();
   }
 
   /** The least that would do for it (JobRule.CPUS_OF_GPUS_MAY_BE_THREADS). */

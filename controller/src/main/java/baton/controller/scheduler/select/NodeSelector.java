@@ -129,7 +129,8 @@ public final class NodeSelector {
     }
     // who shares nodes is told that others hold the rest of them
     ReservedNodes kept = selector.exclusive ? reserved : reserved.withoutParts();
-    if (kept.keepsSome() && !isEverOpen(pool, job, partition, kept)) {
+    if (kept.keepsSome()
+        && (selector.namesClosedNode() || !isEverOpen(pool, job, partition, kept))) {
       return selector.findsBusyNodes(kept)
           ? new Selected(null, JobReason.RESOURCES, null)
           : selector.notAvailable(true);
@@ -137,6 +138,10 @@ public final class NodeSelector {
     boolean allAvailable = selector.candidates().allMatch(pool.nodes()::isAvailable);
     boolean idle = allAvailable || of(pool.idle(), job, partition).allocate() != null;
     return idle ? new Selected(null, JobReason.RESOURCES, null) : selector.notAvailable(false);
+  }
+
+  private boolean namesClosedNode() {
+    return required.hosts().stream().anyMatch(host -> !reserved.isOpen(NodeName.of(host)));
   }
 
   /**

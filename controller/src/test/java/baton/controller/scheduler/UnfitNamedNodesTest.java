@@ -1,0 +1,72 @@
+package baton.controller.scheduler;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+
+import baton.controller.apply.Fixture;
+import baton.controller.apply.change.Reply;
+import baton.controller.command.ReservationChanges;
+import baton.controller.command.UpdateReservation;
+import baton.controller.model.JobReason;
+import baton.controller.model.JobRequest;
+import baton.controller.model.NodeName;
+import baton.controller.model.flag.NodeFlag;
+import baton.protocol.type.JobId;
+import org.junit.jupiter.api.Test;
+
+/** Jobs that could never run, and name a node that is unavailable. */
+final class UnfitNamedNodesTest {
+  private final Fixture cluster = Fixture.withNodes(2);
+
+  private JobId scheduled(JobRequest.Builder request) {
+    JobId id = cluster.accepted(request);
+    cluster.schedule();
+    return id;
+  }
+
+  private void drain() {
+    cluster.setNode(NodeName.of("n2"), NodeFlag.DRAIN.bit());
+  }
+
+  @Test
+  void anUnfitJobIsJudgedOnlyOnceItsNamedNodeIsBack() {
+    JobRequest.Builder unfit =
+        Fixture.batch().requiredNodes("n2").maxNodes(1).taskCount(6).minCpus(6);
+    assertInstanceOf(Reply.JobFailed.class, cluster.submit(unfit.build()));
+    drain();
+    JobId id = scheduled(unfit);
+    assertEquals(JobReason.NODE_NOT_AVAILABLE, cluster.job(id).reason());
+    cluster.setNode(NodeName.of("n2"), NodeFlag.UNDRAIN.bit());
+    cluster.register(NodeName.of("n2"), told -> told);
+    cluster.schedule();
+    assertEquals(JobReason.BAD_CONSTRAINTS, cluster.job(id).reason());
+  }
+
+  @Test
+  void anUnfitJobAlsoWaitsForAReservedNode() {
+    ReservationChanges kept =
+        ReservationChanges.builder()
+            .name("kept")
+            .users("alice")
+            .nodes("n2")
+            .start(cluster.now())
+            .durationMinutes(60)
+            .build();
+    cluster.apply(
+        UpdateReservation.builder()
+            .time(cluster.now())
+            .caller(Fixture.ROOT)
+            .create(true)
+            .changes(kept)
+            .build());
+    JobId id = scheduled(Fixture.batch().requiredNodes("n2").maxNodes(1).taskCount(6).minCpus(6));
+    assertEquals(JobReason.NODE_NOT_AVAILABLE, cluster.job(id).reason());
+  }
+
+  @Test
+  void aNamedNodeThatIsTooSmallRefusesTheJobEvenIfDrained() {
+    drain();
+    JobRequest unfit = Fixture.batch().requiredNodes("n2").memoryMiB(999_999).build();
+    assertInstanceOf(Reply.JobFailed.class, cluster.submit(unfit));
+  }
+}
