@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.stream.IntStream;
 
 /**
  * Chooses nodes among offers as select/cons_tres does: required nodes first; then sets of
@@ -308,6 +309,7 @@ final class NodeChoice {
       if (cpus > left) {
         cpus = (int) Math.max(left, Math.max(1, request.minCpusPerNode()));
         cpus = Math.max(cpus, (int) Math.min(offered, gres.cpusOfNode()));
+        cpus = Math.max(cpus, Math.min(offered, hasSecondThread(offer) ? 2 : 1));
         if (offer.bringsCores(request) && gres.needsAllOf(offer, minMissingNodes - 1)) {
           cpus = Math.max(cpus, Math.min(offered, offer.leastCpus()));
         }
@@ -322,6 +324,19 @@ final class NodeChoice {
     missingNodes--;
     minMissingNodes--;
     nodesLeft--;
+  }
+
+  /**
+   * With --overcommit a node runs one task. slurmctld puts a second one on the same core if the job
+   * asks for several sockets, cores or threads.
+   */
+  private boolean hasSecondThread(NodeOffer offer) {
+    return request.overcommit()
+        && NodeCapacity.cpusPerTask(request) == 1
+        && NodeCapacity.cpusOfCore(offer.node().definition()) > 1
+        && IntStream.of(
+                request.socketsPerNode(), request.coresPerSocket(), request.threadsPerCore())
+            .anyMatch(count -> count > 1 && count != NoVal.NO_VAL16);
   }
 
   /**
