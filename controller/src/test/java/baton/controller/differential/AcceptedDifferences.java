@@ -10,6 +10,7 @@ import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.regex.PatternSyntaxException;
+import java.util.stream.Stream;
 
 /**
  * The differences that docs/reference/differences.md lists, each with its reason.
@@ -32,9 +33,11 @@ public final class AcceptedDifferences {
   private final List<Row> rows = new ArrayList<>();
   private final Set<Row> used = new LinkedHashSet<>();
 
-  private record Row(String text, Pattern command, Pattern line, boolean always, boolean ends) {
+  private record Row(
+      String text, List<Pattern> commands, Pattern line, boolean always, boolean ends) {
     boolean applies(List<String> session, String printed) {
-      return line.matcher(printed).find() && session.stream().anyMatch(command.asMatchPredicate());
+      return line.matcher(printed).find()
+          && commands.stream().allMatch(one -> session.stream().anyMatch(one.asMatchPredicate()));
     }
   }
 
@@ -75,7 +78,9 @@ public final class AcceptedDifferences {
         accepted.rows.add(
             new Row(
                 text,
-                glob(row.group("command")),
+                Stream.of(row.group("command").split(" && "))
+                    .map(AcceptedDifferences::glob)
+                    .toList(),
                 Pattern.compile(unescape(row.group("line"))),
                 !row.group("reason").startsWith("now and then:"),
                 row.group("reason").startsWith("ends the session:")));
@@ -116,7 +121,7 @@ public final class AcceptedDifferences {
   private boolean covers(String command, String line) {
     boolean found = false;
     for (Row row : rows) {
-      if (row.command().matcher(command).matches() && row.line().matcher(line).find()) {
+      if (row.applies(List.of(command), line)) {
         used.add(row);
         found = true;
       }

@@ -80,6 +80,13 @@ final class JudgeTest {
   }
 
   @Test
+  void aRowNeedsAllOfItsCommands() throws IOException {
+    Player player = player(side -> "Both=1 Half=1", side -> "Both=2 Half=2");
+    assertEquals(
+        List.of("{b}: Half=2"), player.play(SESSION, Player.Pace.FAST).findings().get(0).actual());
+  }
+
+  @Test
   void aListedFaultOfSlurmctldEndsTheSessionAndExcusesNoFaultOfBaton() throws IOException {
     Session longer =
         SESSION.withSteps(
@@ -126,6 +133,8 @@ final class JudgeTest {
         | all | `*--hold*` | `Stuck=often` | applies to one value |
         | all | `*--hold*` | `Stuck=` | ends the session: the job is lost |
         | all | `*--nodes=2*` | `CPUs=` | applies to another job |
+        | all | `*--hold* && *sbatch*` | `Both=` | applies |
+        | all | `*--hold* && *--absent*` | `Half=` | lacks one of its commands |
         """);
     return new Player(
         new ScriptedSide(theirs),
