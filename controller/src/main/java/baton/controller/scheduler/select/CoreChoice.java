@@ -22,10 +22,12 @@ final class CoreChoice {
   private final int perCore;
   private final BitSet chosen = new BitSet();
   private final int size;
+  private final int wantedCpus;
   private int missing;
 
   private CoreChoice(JobRequest request, NodeCapacity capacity, int cpus) {
     this.request = request;
+    this.wantedCpus = cpus;
     this.defined = capacity.defined();
     this.size = capacity.free().cores().size();
     this.free = capacity.free().cores().toBitSet();
@@ -113,7 +115,8 @@ final class CoreChoice {
     IntUnaryOperator offered = socket -> Math.min(freeOf(socket) * perCore, cpus);
     int total = IntStream.range(0, defined.sockets()).map(offered).sum();
     for (int socket = 0; socket < defined.sockets(); socket++) {
-      if (total - offered.applyAsInt(socket) >= missing) {
+      int coresLeft = free.cardinality() - freeOf(socket);
+      if (total - offered.applyAsInt(socket) >= wantedCpus && coresLeft * perCore >= missing) {
         total -= offered.applyAsInt(socket);
         free.clear(first(socket), first(socket + 1));
       }

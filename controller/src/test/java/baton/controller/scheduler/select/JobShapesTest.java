@@ -162,6 +162,16 @@ class JobShapesTest {
     assertEquals("2/2", given(request.tresPerSocket("gres/gpu:1")));
   }
 
+  /** Later releases offer two such tasks only the first core. */
+  @Test
+  void tasksPerSocketSpareTheFirstSocketEvenForHalfACore() {
+    cluster.configure(config -> config.release("22.05"));
+    JobId id = cluster.accepted(nodes(1, 1).taskCount(1).tasksPerSocket(1));
+    cluster.schedule();
+    Resources held = NodeResources.heldBy(cluster.job(id).allocation().get(0).nodes().get(0));
+    assertEquals("8", held.cores().ranges());
+  }
+
   @Test
   void tasksPerSocketCostAJobWithOneGpuNoCpus() {
     assertEquals(
