@@ -14,6 +14,7 @@ import baton.controller.model.NodeAllocation;
 import baton.controller.model.NodeDefinition;
 import baton.controller.model.NodeName;
 import baton.controller.model.NodeResources;
+import baton.controller.model.NodeState;
 import baton.controller.model.Parameter;
 import baton.controller.model.Partition;
 import baton.controller.model.Reservation;
@@ -145,6 +146,29 @@ class ReservationPartsTest {
     }
     NodeAllocation share = job.allocation().get(0).nodes().get(0);
     return text(share.node(), NodeResources.heldBy(share));
+  }
+
+  @Test
+  void coresOfANodeThatIsDownMoveToFreeOnes() {
+    configure("22.05");
+    make(wish("a").coreCount(2), null, 2, 0);
+    make(wish("b").nodes("n1").coreCount(1), null, 1, 0);
+    make(wish("c").nodes("n2").coreCount(1), null, 1, 0);
+    cluster.accepted(Fixture.batch().requiredNodes("n2"));
+    cluster.schedule();
+    cluster.setNode(NodeName.of("n1"), NodeState.DOWN.value());
+    cluster.schedule();
+    assertEquals("n2:2-3 n1:2 n2:0", given(cluster.state().reservations().values()));
+  }
+
+  @Test
+  void coresStayIfNoOtherNodeHasEnough() {
+    configure("22.05");
+    make(wish("a").coreCount(5), null, 5, 0);
+    make(wish("b").nodes("n2").coreCount(4), null, 4, 0);
+    cluster.setNode(NodeName.of("n1"), NodeState.DOWN.value());
+    cluster.schedule();
+    assertEquals("n1:0-4 n2:0-3", given(cluster.state().reservations().values()));
   }
 
   @Test

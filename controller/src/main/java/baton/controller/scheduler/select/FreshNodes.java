@@ -5,20 +5,25 @@ import baton.controller.model.ClusterState;
 import baton.controller.model.Format;
 import baton.controller.model.Node;
 import baton.controller.model.NodeName;
+import baton.controller.model.NodeResources;
 import baton.controller.model.Partition;
 import baton.controller.model.Reservation;
+import baton.controller.model.ReservedCores;
 import baton.controller.model.flag.ReservationFlag;
+import baton.controller.model.resource.Resources;
 import baton.controller.rules.EmulatedRelease;
 import baton.controller.rules.fit.Constraints;
 import baton.controller.rules.reservation.Reservations;
 import baton.controller.rules.reservation.ReservedNodes;
 import baton.protocol.type.Behaviour;
+import baton.protocol.type.BitString;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.stream.Stream;
 
 /**
  * Finds other nodes for reservations that have some which they cannot offer: those that are down,
@@ -48,6 +53,9 @@ final class FreshNodes {
       return null;
     }
     Instant start = Reservations.span(one, nodes.now()).start();
+    if (!Reservations.hasWholeNodes(one)) {
+      return moveCores(one, start);
+    }
     // before that it does not matter who uses them
     boolean idle = Reservations.has(one, ReservationFlag.REPLACE) && !start.isAfter(nodes.now());
     List<NodeName> lost = new ArrayList<>();
@@ -73,6 +81,43 @@ final class FreshNodes {
         .build();
   }
 
+  /** The first free cores of the first node that has as many as the lost one gave. */
+  private NodeReplacement moveCores(Reservation one, Instant start) {
+    ReservedCores lost = one.cores().get(0);
+    if (isInOrder(nodes.placeOf(lost.node()))) {
+      return null;
+    }
+    int count = lost.cores().cardinality();
+    ReservedNodes others = ReservedNodes.besides(nodes.snapshot(), one, nodes.now());
+    for (NodeName name : candidates(one, others).toList()) {
+      BitString free = freeCores(one, name, start).andNot(others.closedPart(name).cores());
+      if (free.cardinality() >= count) {
+        BitString first = BitString.ofIndices(free.size(), free.indices().limit(count).toArray());
+        List<ReservedCores> cores = List.of(NodeResources.reserved(name, Resources.ofCores(first)));
+        nodes.replace(one.toBuilder().nodes(List.of(name)).cores(cores).build());
+        return NodeReplacement.builder()
+            .reservationId(one.id())
+            .leaving(one.nodes())
+            .coming(List.of(name))
+            .cores(cores)
+            .build();
+      }
+    }
+    return null;
+  }
+
+  private BitString freeCores(Reservation one, NodeName name, Instant start) {
+    int place = nodes.placeOf(name);
+    BitString free = NodeResources.offeredBy(nodes.at(place)).cores();
+    if (Reservations.has(one, ReservationFlag.IGNORE_JOBS)) {
+      return free;
+    }
+    for (Occupation occupation : nodes.occupationsOf(place)) {
+      free = lasts(occupation, start) ? free.andNot(occupation.taken().cores()) : free;
+    }
+    return nodes.isFenced(place) ? BitString.EMPTY : free;
+  }
+
   /** Whether its nodes are replaced at all. */
   private boolean isReplaced(Reservation one) {
     ClusterState state = nodes.snapshot();
@@ -82,42 +127,43 @@ final class FreshNodes {
     return state.facts().format().atLeast(Format.V5)
         && !maintained
         && !Reservations.hasAny(one, FIXED)
-        && Reservations.hasWholeNodes(one)
+        && (Reservations.hasWholeNodes(one) || hasCoresOfOneNode(one))
         && Reservations.span(one, nodes.now()).end().isAfter(nodes.now());
   }
 
+  private static boolean hasCoresOfOneNode(Reservation one) {
+    return one.cores().size() == 1 && one.cores().get(0).gres().isEmpty();
+  }
+
   private List<NodeName> free(Reservation one, int count, Instant start, boolean idle) {
+    boolean ignores = Reservations.has(one, ReservationFlag.IGNORE_JOBS) && !idle;
+    return candidates(one, ReservedNodes.withShared(nodes.snapshot(), one, nodes.now()))
+        .filter(name -> ignores || !isUsedAt(nodes.placeOf(name), start))
+        .limit(count)
+        .toList();
+  }
+
+  /** Other nodes that a reservation could have, whoever uses them; the best first. */
+  private Stream<NodeName> candidates(Reservation one, ReservedNodes others) {
     Partition partition = partition(one);
     if (partition == null) {
-      return List.of();
+      return Stream.empty();
     }
     ReservedNodes unreserved = ReservedNodes.besides(nodes.snapshot(), one, nodes.now());
-    ReservedNodes others = ReservedNodes.withShared(nodes.snapshot(), one, nodes.now());
     Constraints features = Constraints.of(one.features());
     Set<NodeName> own = new HashSet<>(one.nodes());
-    boolean ignores = Reservations.has(one, ReservationFlag.IGNORE_JOBS) && !idle;
-    List<NodeName> found = new ArrayList<>();
     List<NodeName> members = new ArrayList<>(partition.members());
     if (ReservedNodes.goByWeight(nodes.snapshot().config(), one)) {
       members.sort(Comparator.comparingLong(this::weightOf));
     }
     members.sort(Comparator.comparing(name -> !unreserved.isOpen(name)));
-    for (NodeName name : members) {
-      int place = nodes.placeOf(name);
-      boolean free =
-          !own.contains(name)
-              && isInOrder(place)
-              && others.isOpen(name)
-              && (ignores || !isUsedAt(place, start))
-              && (features.isNone() || features.accepts(nodes.featuresOf(nodes.at(place))));
-      if (free) {
-        found.add(name);
-      }
-      if (found.size() == count) {
-        break;
-      }
-    }
-    return found;
+    return members.stream()
+        .filter(name -> !own.contains(name) && isInOrder(nodes.placeOf(name)))
+        .filter(others::isOpen)
+        .filter(
+            name ->
+                features.isNone()
+                    || features.accepts(nodes.featuresOf(nodes.at(nodes.placeOf(name)))));
   }
 
   private long weightOf(NodeName name) {
@@ -137,7 +183,10 @@ final class FreshNodes {
   /** True if somebody who runs now, or is about to start, is still there then. */
   private boolean isUsedAt(int place, Instant moment) {
     return nodes.isFenced(place)
-        || nodes.occupationsOf(place).stream()
-            .anyMatch(one -> !one.from().isAfter(nodes.now()) && one.until().isAfter(moment));
+        || nodes.occupationsOf(place).stream().anyMatch(one -> lasts(one, moment));
+  }
+
+  private boolean lasts(Occupation one, Instant moment) {
+    return !one.from().isAfter(nodes.now()) && one.until().isAfter(moment);
   }
 }

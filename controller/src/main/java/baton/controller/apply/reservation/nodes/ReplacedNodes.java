@@ -8,10 +8,12 @@ import baton.controller.command.ReservationChanges;
 import baton.controller.model.Node;
 import baton.controller.model.NodeName;
 import baton.controller.model.Reservation;
+import baton.controller.model.ReservedCores;
 import baton.controller.model.flag.ReservationFlag;
 import baton.controller.rules.EmulatedRelease;
 import baton.controller.rules.node.NodeLifecycle;
 import baton.controller.rules.reservation.Reservations;
+import baton.controller.rules.reservation.ReservedNodes;
 import baton.protocol.error.SlurmError;
 import baton.protocol.type.Behaviour;
 import java.util.ArrayList;
@@ -120,21 +122,42 @@ public final class ReplacedNodes {
         boolean current =
             nodes.size() + leaving.size() == one.nodes().size()
                 && Collections.disjoint(coming, one.nodes())
-                && coming.stream().allMatch(name -> isFree(change, one, name));
+                && coming.stream().allMatch(name -> isAvailable(change, name))
+                && count(one.cores()) == count(replacement.cores())
+                && isFree(change, one, replacement);
         if (current) {
           nodes.addAll(coming);
           nodes.sort(Comparator.comparingInt(change.order()::indexOf));
-          StoredReservations.put(change, one.toBuilder().nodes(nodes).build());
+          StoredReservations.put(
+              change, one.toBuilder().nodes(nodes).cores(replacement.cores()).build());
         }
         return;
       }
     }
   }
 
-  private static boolean isFree(Change change, Reservation one, NodeName name) {
+  private static boolean isAvailable(Change change, NodeName name) {
     Node node = change.node(name);
-    return node != null
-        && NodeLifecycle.isAvailable(node)
-        && ReservationNodes.isFreeFor(change, one, name);
+    return node != null && NodeLifecycle.isAvailable(node);
+  }
+
+  private static boolean isFree(Change change, Reservation one, NodeReplacement replacement) {
+    if (replacement.cores().isEmpty()) {
+      return replacement.coming().stream()
+          .allMatch(name -> ReservationNodes.isFreeFor(change, one, name));
+    }
+    return ReservedNodes.besides(change.state(), one, change.now()).leaves(replacement.cores())
+        && (Reservations.has(one, ReservationFlag.IGNORE_JOBS)
+            || replacement.cores().stream().noneMatch(part -> isUsed(change, one, part)));
+  }
+
+  private static int count(List<ReservedCores> parts) {
+    return parts.stream().mapToInt(part -> part.cores().cardinality()).sum();
+  }
+
+  private static boolean isUsed(Change change, Reservation one, ReservedCores part) {
+    return change.holdingsOn(part.node()).stream()
+        .filter(holding -> holding.taken().cores().intersects(part.cores()))
+        .anyMatch(holding -> ReservationNodes.isInTheWay(change, one, holding));
   }
 }

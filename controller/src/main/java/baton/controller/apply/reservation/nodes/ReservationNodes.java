@@ -296,16 +296,20 @@ public final class ReservationNodes {
   private static boolean isUsed(Change change, Reservation wanted, List<NodeName> nodes) {
     for (NodeName name : nodes) {
       for (Holding holding : change.holdingsOn(name)) {
-        Job job = change.job(holding.jobId());
-        boolean beyond =
-            JobLifecycle.isRunning(job)
-                && job.endTime().isAfter(Reservations.span(wanted, change.now()).start());
-        if (beyond && !Reservations.isNamedBy(wanted, job.request())) {
+        if (isInTheWay(change, wanted, holding)) {
           return true;
         }
       }
     }
     return false;
+  }
+
+  /** True if a job from outside the reservation still runs when it begins. */
+  static boolean isInTheWay(Change change, Reservation wanted, Holding holding) {
+    Job job = change.job(holding.jobId());
+    return JobLifecycle.isRunning(job)
+        && job.endTime().isAfter(Reservations.span(wanted, change.now()).start())
+        && !Reservations.isNamedBy(wanted, job.request());
   }
 
   /**
