@@ -75,6 +75,11 @@ final class BackfillLimits {
     return found;
   }
 
+  /** Whether a job may still be given a place that begins later. */
+  boolean keepsLater(Job job, Partition partition) {
+    return allows(job, partition) && placed < SchedulerParameters.BF_MAX_JOB_TEST.in(config);
+  }
+
   private void count(Job job, Partition partition) {
     placed++;
     ofUser.merge(job.request().userId(), 1, Integer::sum);

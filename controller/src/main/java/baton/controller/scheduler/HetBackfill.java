@@ -10,6 +10,8 @@ import baton.controller.rules.limit.StartLimits;
 import baton.controller.scheduler.select.NodeSelector;
 import baton.protocol.type.JobId;
 import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -140,8 +142,11 @@ final class HetBackfill {
 
   /** The limit that the components would together exceed on idle nodes; null for none. */
   private JobReason likelyLimit(HetPlacement.Attempt answer) {
-    HetPlacement.Chooser onIdleNodes = (job, where) -> limits.prospect(job, where).orElse(null);
-    return limits.refusalTogether(asStarts(run.places(answer.components(), onIdleNodes)));
+    return limits.refusalTogether(asStarts(onIdleNodes(answer.components())));
+  }
+
+  private List<HetPlacement.ComponentStart> onIdleNodes(List<Job> components) {
+    return run.places(components, (job, where) -> limits.prospect(job, where).orElse(null));
   }
 
   private List<Demand> demands(HetPlacement.Attempt answer) {
@@ -166,6 +171,9 @@ final class HetBackfill {
         places.together(run, answer.components(), limits.mayReserve(component));
     if (found == null) {
       tell(answer);
+      if (limits.mayReserve(component)) {
+        keepPlacesInSight(answer.components());
+      }
     } else if (found.start().isAfter(now)) {
       keep(found, answer.reason());
     } else if (start(found.places())) {
@@ -184,6 +192,47 @@ final class HetBackfill {
         tell(place.job(), reason, found.start(), PendingReport.nodes(place.allocation()));
       }
     }
+  }
+
+  /**
+   * If the job cannot start within the backfill window, components keep their own earliest places,
+   * by rank, up to the first that has none. Unlike with slurmctld, a job that idle nodes would not
+   * start keeps nothing.
+   */
+  private void keepPlacesInSight(List<Job> components) {
+    List<Job> ranked = new ArrayList<>(components);
+    ranked.sort(Comparator.comparingInt(this::tier).thenComparingLong(Job::priority).reversed());
+    if (placeInSight(ranked.get(0)) == null) {
+      return;
+    }
+    List<HetPlacement.ComponentStart> idle = onIdleNodes(components);
+    if (idle.isEmpty() || limits.refusalTogether(asStarts(idle)) != null) {
+      return;
+    }
+    for (Job job : ranked) {
+      BackfillSchedule.PlannedStart place = placeInSight(job);
+      if (place == null) {
+        return;
+      }
+      schedule.keep(job, place.partition(), place.allocation(), place.start());
+    }
+  }
+
+  private int tier(Job component) {
+    return run.partitionsOf(component).stream().mapToInt(Partition::priorityTier).max().orElse(0);
+  }
+
+  private BackfillSchedule.PlannedStart placeInSight(Job component) {
+    for (Partition partition : run.partitionsOf(component)) {
+      if (places.keepsLater(component, partition)) {
+        RequestShape shape = RequestShape.of(component, partition);
+        BackfillSchedule.PlannedStart place = schedule.place(component, partition, shape, true);
+        if (place != null) {
+          return place;
+        }
+      }
+    }
+    return null;
   }
 
   private static List<StartLimits.Start> asStarts(List<HetPlacement.ComponentStart> places) {

@@ -16,6 +16,7 @@ import baton.controller.model.JobReason;
 import baton.controller.model.JobRequest;
 import baton.controller.model.JobState;
 import baton.controller.model.NodeName;
+import baton.controller.model.NodeState;
 import baton.controller.model.Parameter;
 import baton.controller.model.Partition;
 import baton.controller.model.PartitionName;
@@ -68,6 +69,33 @@ class HetBackfillTest {
     assertEquals(
         List.of(cluster.now().plusSeconds(600)),
         each(het).map(Job::expectedStart).distinct().toList());
+  }
+
+  @Test
+  void aComponentKeepsItsNodesWhileAnotherWaitsBeyondTheWindow() {
+    started(wholeNodes("side", 2, 3 * 24 * 60));
+    submitted(wholeNodes("main", 4, 10), wholeNodes("side", 1, 10));
+    JobId later = cluster.accepted(wholeNodes("main", 1, 5 * 24 * 60));
+    cluster.schedule();
+    assertEquals(JobState.PENDING, cluster.job(later).state());
+  }
+
+  @Test
+  void aComponentKeepsNoNodesBehindOneThatWaitsBeyondTheWindow() {
+    started(wholeNodes("side", 2, 3 * 24 * 60));
+    submitted(wholeNodes("side", 1, 10), wholeNodes("main", 4, 10));
+    JobId later = cluster.accepted(wholeNodes("main", 1, 5 * 24 * 60));
+    cluster.schedule();
+    assertEquals(JobState.RUNNING, cluster.job(later).state());
+  }
+
+  @Test
+  void itKeepsNoNodesWhileAComponentLacksItsOwnForGood() {
+    submitted(wholeNodes("main", 4, 10), wholeNodes("side", 2, 10));
+    cluster.setNode(NodeName.of("n6"), NodeState.DOWN.value());
+    JobId later = cluster.accepted(wholeNodes("main", 1, 5 * 24 * 60));
+    cluster.schedule();
+    assertEquals(JobState.RUNNING, cluster.job(later).state());
   }
 
   @Test
