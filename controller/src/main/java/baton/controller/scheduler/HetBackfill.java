@@ -85,7 +85,8 @@ final class HetBackfill {
    *
    * @return true if the job is due a turn in backfill
    */
-  boolean first(Job component, BlockedPartitions blocked, boolean backfill) {
+  boolean first(
+      Job component, BlockedPartitions blocked, PendingReasons reasons, boolean backfill) {
     if (!hadTurn.add(component.hetJobId())) {
       return false;
     }
@@ -112,6 +113,7 @@ final class HetBackfill {
     JobReason limit = blocked.covers(answer) ? null : likelyLimit(answer);
     if (limit == null) {
       blocked.block(answer);
+      reasons.waits(answer);
     } else {
       heldTogether.put(demands(answer), limit);
       answer = new HetPlacement.Attempt(List.of(), answer.components(), limit, answer.open());

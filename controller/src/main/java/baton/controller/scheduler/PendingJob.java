@@ -49,31 +49,21 @@ final class PendingJob {
     text = detail;
   }
 
-  /** A partition that takes the job, and whose nodes it could not have. */
+  /**
+   * A partition that takes the job, and whose nodes it could not have. {@code Priority} says less
+   * than any other reason but {@code Resources}.
+   */
   void refused(JobQueue.Entry entry, JobReason why, String detail) {
     tried = entry.name();
-    reason = why;
-    text = detail;
-    if (why == JobReason.RESOURCES || why == JobReason.PRIORITY) {
-      open.add(entry);
-    }
-  }
-
-  /** It can be told when its reservation begins, or another's ends. */
-  void reserved(JobQueue.Entry entry) {
-    open.add(entry);
-  }
-
-  /** Another job waits in front for the partition: that says less than any other reason. */
-  void behindOthers(JobQueue.Entry entry) {
-    boolean general = reason == null || reason == JobReason.RESOURCES;
-    JobReason known = reason;
-    String detail = text;
-    refused(entry, JobReason.PRIORITY, null);
-    if (!general) {
-      reason = known;
+    if (why != JobReason.PRIORITY || reason == null || reason == JobReason.RESOURCES) {
+      reason = why;
       text = detail;
     }
+  }
+
+  /** Backfill is to look for a place for it in this turn. */
+  void reserved(JobQueue.Entry entry) {
+    open.add(entry);
   }
 
   /** Whether it waits for room in this very turn. */

@@ -9,7 +9,6 @@ import baton.controller.model.ClusterState;
 import baton.controller.model.Job;
 import baton.controller.model.JobReason;
 import baton.controller.model.Partition;
-import baton.controller.model.PartitionName;
 import baton.controller.model.Reservation;
 import baton.controller.model.ReservationName;
 import baton.controller.model.accounting.AssociationId;
@@ -57,10 +56,6 @@ final class SchedulingCycle implements Plan.Sequel {
   /** Jobs of which one part of a plan tells why they wait: every client waits for that command. */
   private static final int MOST_TOLD = 2_000;
 
-  /** What slurmctld says where a partition has too few nodes in order that are not for others. */
-  private static final String NODES_NOT_LEFT =
-      "Nodes required for job are DOWN, DRAINED or reserved for jobs in higher priority partitions";
-
   private final Instant now;
   private final NodePool pool;
   private final OrderedTable<ReservationName, Reservation> reservations;
@@ -75,7 +70,6 @@ final class SchedulingCycle implements Plan.Sequel {
   private final BlockedPartitions blocked;
   private final LimitsAndLicenses limits;
   private final Map<RequestShape, NodeSelector.Selected> failed = new HashMap<>();
-  private final Map<PartitionName, String> missingNodes = new HashMap<>();
   private final Map<Held, JobReason> heldBack = new HashMap<>();
 
   /** The same for the places that backfill has found. */
@@ -84,6 +78,11 @@ final class SchedulingCycle implements Plan.Sequel {
   private final ArrayRun arrays;
   private final PlannedStarts starts;
   private final PendingReport pendingReport = new PendingReport();
+  private final PendingReasons reasons;
+
+  /** Jobs that show their limit only if backfill has a place for them. */
+  private final List<Limited> unconfirmed = new ArrayList<>();
+
   private final HetBackfill hetTurns;
   private final Map<JobId, PendingJob> waiting = new LinkedHashMap<>();
   private final boolean preferringHoldsNobodyUp;
@@ -96,6 +95,7 @@ final class SchedulingCycle implements Plan.Sequel {
   private final Failures failures = new Failures();
   private int settled;
   private boolean isQuick;
+  private boolean tellsReasons = true;
   private boolean isBackfillOver;
   private boolean isTold;
   private int tried;
@@ -119,6 +119,8 @@ final class SchedulingCycle implements Plan.Sequel {
     }
   }
 
+  private record Limited(JobQueue.Entry entry, JobReason limit, PendingReasons.Shown otherwise) {}
+
   SchedulingCycle(ClusterState snapshot, Instant now) {
     this(snapshot, now, new NodePool(snapshot, now));
   }
@@ -137,6 +139,7 @@ final class SchedulingCycle implements Plan.Sequel {
     this.limits = new LimitsAndLicenses(snapshot, pool, now);
     this.arrays = new ArrayRun(snapshot);
     this.starts = new PlannedStarts(snapshot, arrays, pool);
+    this.reasons = new PendingReasons(snapshot, now, pool, partitionFilter, schedule);
     this.hetTurns =
         new HetBackfill(
             now,
@@ -158,6 +161,7 @@ final class SchedulingCycle implements Plan.Sequel {
    * it ends when none of those is left.
    */
   List<JobStart> starts(Budget budget) {
+    tellsReasons = false;
     while (queue.hasNext() && budget.allowsAnother()) {
       attempt(queue.next(), Turn.FIRST);
     }
@@ -175,6 +179,7 @@ final class SchedulingCycle implements Plan.Sequel {
   /** The next part of a plan that has only the first turns. */
   Plan inOrder(Budget budget) {
     isQuick = true;
+    tellsReasons = false;
     int examined = 0;
     while (queue.hasNext() && budget.allowsAnother()) {
       JobQueue.Entry entry = queue.next();
@@ -240,6 +245,7 @@ final class SchedulingCycle implements Plan.Sequel {
       }
     }
     if (inTime && !isTold) {
+      unconfirmed.forEach(this::confirm);
       waiting.values().forEach(this::tell);
       hetTurns.tellRest();
       isTold = true;
@@ -332,7 +338,7 @@ final class SchedulingCycle implements Plan.Sequel {
   private void consider(JobQueue.Entry entry) {
     Job job = entry.job();
     if (HetGroups.isComponent(job)) {
-      if (hetTurns.first(job, blocked, backfill)) {
+      if (hetTurns.first(job, blocked, reasons, backfill)) {
         inFront.add(job.id());
         open.add(entry);
       }
@@ -384,7 +390,7 @@ final class SchedulingCycle implements Plan.Sequel {
       }
       JobReason limit = limits.refusal(entry);
       if (limit != null && !partitionFilter.hides(job, limit)) {
-        pendingReport.put(job, limit, null);
+        waitForLimit(entry, limit);
         return;
       }
       more = startsNow(entry) && arrays.hasNext(job);
@@ -401,32 +407,30 @@ final class SchedulingCycle implements Plan.Sequel {
     }
     JobReason held = heldBack.isEmpty() ? null : heldBack.get(Held.of(entry));
     if (held != null) {
-      pendingReport.put(job, held, null);
+      waitForLimit(entry, held);
       return false;
     }
-    PendingJob known = null;
     boolean apart = job.request().reservation() != null;
     if (apart && partitionFilter.isReservationTooSmall(job, partition)) {
       return false; // slurmctld passes it over, and says nothing
     }
     if (apart ? blocked.hasReservationOf(job.request()) : blocked.has(partition)) {
-      waitBehindOthers(entry);
+      waitForNodes(entry);
       return false;
     }
     boolean down = NodeSelector.misses(pool, entry.asked(), partition);
     boolean tooFewNodes =
         !apart && !down && job.request().minNodes() > blocked.nodesLeft(partition);
+    boolean holdsUp = true;
     if (tooFewNodes) {
-      known = waitingFor(job);
-      known.refused(entry, JobReason.RESOURCES, NODES_NOT_LEFT);
+      waitForNodes(entry);
     } else if (!apart && blocked.overlaps(partition)) {
       // where backfill follows, it chooses better: it knows when the job in front will start
       Allocation aside = isQuick || !backfill ? besideBlocked(entry) : null;
       if (aside != null) {
         return startsWith(entry, aside);
       }
-      known = waitingFor(job);
-      known.refused(entry, JobReason.RESOURCES, null);
+      waitForNodes(entry);
     } else {
       NodeLimit reached = limits.nodeLimit(entry);
       if (reached != null) {
@@ -436,16 +440,19 @@ final class SchedulingCycle implements Plan.Sequel {
       if (answer.allocation() != null) {
         return startsWith(entry, answer.allocation());
       }
-      known = waitingFor(job);
       boolean never = partitionFilter.isImpossible(entry, answer.reason());
-      known.refused(
-          entry, never ? JobReason.BAD_CONSTRAINTS : answer.reason(), never ? null : answer.text());
-      if (answer.reserved()) {
-        known.reserved(entry);
+      holdsUp = !never && answer.reason() == JobReason.RESOURCES;
+      if (never) {
+        waitingFor(job).refused(entry, JobReason.BAD_CONSTRAINTS, null);
+      } else {
+        show(entry, answer);
+      }
+      if (holdsUp || answer.reserved()) {
+        waitingFor(job).reserved(entry);
       }
     }
     boolean looksAgain = entry.prefers() && preferringHoldsNobodyUp;
-    if (known.reason() == JobReason.RESOURCES && !looksAgain) {
+    if (holdsUp && !looksAgain) {
       blocked.block(job.request(), partition);
       if (tooFewNodes) {
         blocked.block(partition); // slurmctld makes no exception for --nodelist here
@@ -455,78 +462,49 @@ final class SchedulingCycle implements Plan.Sequel {
     return false;
   }
 
-  /**
-   * The turn of a job in a partition that denies it. slurmctld reads the access lists last, so what
-   * ends the turn sooner gives the reason. No place is kept for such a job.
-   */
+  /** The turn of a job in a partition that denies it. It keeps no place and holds up nobody. */
   private void waitDenied(JobQueue.Entry entry) {
-    Job job = entry.job();
-    Partition partition = entry.partition();
-    PendingJob known = waitingFor(job);
-    PartitionFilter.Exclusion exclusion = partitionFilter.exclusion(job, partition);
-    if (exclusion == null) {
-      return;
-    }
-    boolean apart = job.request().reservation() != null;
-    boolean restated = backfill && exclusion.isKnownToBackfill();
-    if (apart ? blocked.hasReservationOf(job.request()) : blocked.has(partition)) {
-      boolean general =
-          known.reason() == exclusion.reason() || known.reason() == JobReason.RESOURCES;
-      if (general && !restated && !isToldBehindOthers(entry, exclusion)) {
-        known.denied(JobReason.PRIORITY, null);
-      }
-    } else if (!apart && job.request().minNodes() > blocked.nodesLeft(partition)) {
-      if (!restated) {
-        known.denied(JobReason.RESOURCES, NODES_NOT_LEFT);
-      }
-      // without backfill, the jobs behind would wait for one that can never start
-      if (backfill) {
-        blocked.block(partition);
-        inFront.add(job.id());
-      }
-    } else if (exclusion.text() != null) {
-      known.denied(exclusion.reason(), exclusion.text());
+    PendingJob known = waitingFor(entry.job());
+    PendingReasons.Shown shown =
+        tellsReasons ? reasons.ofDenied(entry, known.reason(), backfill) : null;
+    if (shown != null) {
+      known.denied(shown.reason(), shown.text());
     }
   }
 
-  /** True if the job was told earlier or at its submission, or if backfill tries to start it. */
-  private boolean isToldBehindOthers(JobQueue.Entry entry, PartitionFilter.Exclusion exclusion) {
-    Job job = entry.job();
-    boolean isNew = job.version() == 1 && job.reason() == JobReason.NONE;
-    boolean stays =
-        job.request().reservation() == null && (isNew || job.reason() == exclusion.reason());
-    return stays
-        || (backfill
-            && exclusion.text() != null
-            && schedule.mayHaveRoomNow(entry.asked(), entry.partition()));
+  /** The job is due a turn in backfill, whatever reason it shows. */
+  private void waitForNodes(JobQueue.Entry entry) {
+    show(entry, null);
+    waitingFor(entry.job()).reserved(entry);
   }
 
-  /**
-   * slurmctld tries each job at its submission. If that finds nodes missing, {@code Priority} never
-   * replaces the reason. Other jobs behind the front are not tried.
-   */
-  private void waitBehindOthers(JobQueue.Entry entry) {
-    Job job = entry.job();
-    PendingJob known = waitingFor(job);
-    boolean isNew =
-        job.reason() == JobReason.NONE
-            && job.restartCount() == 0
-            && job.submitTime().equals(job.eligibleTime());
-    if ((isNew || job.reason() == JobReason.NODE_NOT_AVAILABLE)
-        && job.request().reservation() == null
-        && job.request().partitions().size() == 1
-        && partitionFilter.needsUnavailableNodes(job, entry.partition())) {
-      known.denied(JobReason.NODE_NOT_AVAILABLE, missingNodes(job, entry.partition()));
+  private void show(JobQueue.Entry entry, NodeSelector.Selected found) {
+    PendingReasons.Shown shown = tellsReasons ? reasons.of(entry, found) : PendingReasons.RESOURCES;
+    waitingFor(entry.job()).refused(entry, shown.reason(), shown.text());
+  }
+
+  private void waitForLimit(JobQueue.Entry entry, JobReason limit) {
+    pendingReport.put(entry.job(), limit, null);
+    PendingReasons.Shown otherwise = tellsReasons ? reasons.insteadOf(entry, limit) : null;
+    if (otherwise != null) {
+      unconfirmed.add(new Limited(entry, limit, otherwise));
     }
-    known.behindOthers(entry);
   }
 
-  /** Without a node list the text is the same for all jobs, and takes a look at every node. */
-  private String missingNodes(Job job, Partition partition) {
-    return job.request().requiredNodes() != null
-        ? NodeSelector.missing(pool, job, partition)
-        : missingNodes.computeIfAbsent(
-            partition.name(), name -> NodeSelector.missing(pool, job, partition));
+  /** Without backfill, a job shows the limit that it has shown before. */
+  private void confirm(Limited held) {
+    Job job = held.entry().job();
+    try {
+      boolean shows =
+          backfill && !isBackfillOver
+              ? reasons.backfillFinds(held.entry(), held.limit())
+              : job.reason() == held.limit();
+      if (!shows && !starts.has(job)) {
+        pendingReport.put(job, held.otherwise().reason(), held.otherwise().text());
+      }
+    } catch (RuntimeException | StackOverflowError cause) {
+      failures.add(TASK, job.id(), job, cause);
+    }
   }
 
   /** What a job can have now of the nodes that no job in front waits for; null for nothing. */

@@ -1,6 +1,7 @@
 package baton.controller.apply;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -15,12 +16,18 @@ import baton.controller.model.NodeName;
 import baton.controller.model.Partition;
 import baton.controller.model.PartitionName;
 import baton.controller.model.PriorityConfig;
+import baton.controller.model.flag.NodeFlag;
+import baton.controller.scheduler.Budget;
+import baton.controller.scheduler.Plan;
+import baton.controller.scheduler.Scheduler;
 import baton.protocol.type.JobId;
 import baton.protocol.type.Longs;
 import java.util.Arrays;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Jobs for several partitions: what 22.05's slurmctld does with them in the same cluster. */
 final class PartitionQueueTest {
@@ -90,6 +97,70 @@ final class PartitionQueueTest {
     JobId waits = cluster.accepted(asking(20, "lazy", "urgent"));
     cluster.schedule();
     assertWaits(JobReason.RESOURCES, NODES_NOT_LEFT, waits);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"22.05, UnavailableNodes:n1", "26.05, May be reserved for other job"})
+  void jobsThatNeedNodesOfAJobInFrontSaySoAndKeepTheirTurn(String release, String text) {
+    cluster.configure(config -> config.release(release));
+    fill();
+    cluster.accepted(asking(20, "urgent"));
+    JobId first = cluster.accepted(asking(20, "main").excludedNodes("n[2-3]"));
+    JobId named = cluster.accepted(asking(20, "main").requiredNodes("n1"));
+    JobId anywhere = cluster.accepted(asking(20, "main"));
+    cluster.schedule();
+    assertWaits(JobReason.NODE_NOT_AVAILABLE, "ReqNodeNotAvail, " + text, first);
+    assertWaits(JobReason.NODE_NOT_AVAILABLE, "ReqNodeNotAvail, " + text, named);
+    assertWaits(JobReason.RESOURCES, null, anywhere);
+    assertNotNull(cluster.job(first).expectedStart());
+
+    end(JobId.of(2));
+    Plan inOrder = Scheduler.quickPlan(cluster.state(), cluster.now(), Budget.unlimited());
+    assertEquals(List.of(), inOrder.starts());
+  }
+
+  @Test
+  void anOlderJobThatNamesADrainedNodeIsToldThatNoneIsLeft() {
+    fill();
+    JobId older = cluster.accepted(asking(20, "urgent").requiredNodes("n1"));
+    cluster.schedule();
+    cluster.setNode(NodeName.of("n1"), NodeFlag.DRAIN.bit());
+    cluster.schedule();
+    assertWaits(JobReason.RESOURCES, NODES_NOT_LEFT, older);
+  }
+
+  @Test
+  void aBusyNodeHidesThatAnotherIsDrained() {
+    cluster.accepted(asking(20, "lazy").shareMode(0).requiredNodes("n2"));
+    cluster.schedule();
+    cluster.setNode(NodeName.of("n3"), NodeFlag.DRAIN.bit());
+    JobId wide = cluster.accepted(asking(20, "main").minNodes(2).excludedNodes("n1"));
+    cluster.schedule();
+    assertWaits(JobReason.RESOURCES, null, wide);
+  }
+
+  @Test
+  void aNewJobBehindOthersSaysThatItNeedsReservedNodes() {
+    cluster.apply(
+        UpdateReservation.builder()
+            .time(cluster.now())
+            .caller(Fixture.ROOT)
+            .create(true)
+            .changes(
+                ReservationChanges.builder()
+                    .name("his")
+                    .users("bob")
+                    .nodes("n3")
+                    .start(cluster.now())
+                    .durationMinutes(60)
+                    .build())
+            .build());
+    fill();
+    JobId wide = cluster.accepted(asking(20, "main").minNodes(3));
+    cluster.schedule();
+    cluster.schedule();
+    assertWaits(
+        JobReason.NODE_NOT_AVAILABLE, "ReqNodeNotAvail, May be reserved for other job", wide);
   }
 
   @Test

@@ -6,11 +6,25 @@ import baton.controller.model.Format;
 import baton.controller.model.JobReason;
 import baton.controller.model.Qos;
 import baton.controller.rules.limit.LimitPrecedence.Kind;
+import java.util.Set;
 import java.util.function.LongSupplier;
 import java.util.function.ToLongFunction;
 
 /** One job against limits on how many may run, and for how long; whatever it asks for. */
 final class CountLimits {
+  /** All that this class answers. */
+  static final Set<JobReason> REASONS =
+      Set.of(
+          JobReason.QOS_GRP_JOB,
+          JobReason.QOS_MAX_JOB_PER_ACCT,
+          JobReason.QOS_MAX_JOB_PER_USER,
+          JobReason.ASSOC_GRP_JOB,
+          JobReason.ASSOC_MAX_JOBS,
+          JobReason.QOS_GRP_WALL,
+          JobReason.QOS_MAX_WALL_PER_JOB,
+          JobReason.ASSOC_GRP_WALL,
+          JobReason.ASSOC_MAX_WALL_PER_JOB);
+
   private final LimitLedger books;
   private final Accounting accounting;
   private final LimitedJob limited;

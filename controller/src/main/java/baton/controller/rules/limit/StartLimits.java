@@ -139,6 +139,11 @@ public final class StartLimits {
     return counts.jobs() != null || counts.walls() != null;
   }
 
+  /** True for a limit that depends on what a job gets, unlike those on jobs and wall time. */
+  public static boolean isOnTres(JobReason reason) {
+    return reason.limit() != null && !CountLimits.REASONS.contains(reason);
+  }
+
   /** The limits that let a job have no further node; null for none. */
   public NodeLimit onNodes(Job job, Partition partition) {
     return on ? NodeLimit.reached(books, LimitedJob.of(books, job, partition.name())) : null;

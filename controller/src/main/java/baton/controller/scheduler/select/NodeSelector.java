@@ -145,6 +145,35 @@ public final class NodeSelector {
   }
 
   /**
+   * The reason that slurmctld gives a job that does not start. Unlike {@link #choose}, it counts
+   * closed nodes as unavailable, and any busy node as a cause to wait for {@code Resources}.
+   */
+  public static Selected explain(NodePool pool, Job job, Partition partition) {
+    Selected answer = choose(pool, job, partition);
+    Selected resources = new Selected(null, JobReason.RESOURCES, null);
+    if (answer.allocation() != null) {
+      return resources;
+    }
+    NodeSelector selector = of(pool, job, partition);
+    if (selector.reserved.hindrance() != null
+        || answer.reason() == JobReason.PARTITION_NODE_LIMIT) {
+      return answer;
+    }
+    ReservedNodes kept = selector.exclusive ? selector.reserved : selector.reserved.withoutParts();
+    if (selector.findsBusyNodes(kept)) {
+      return resources;
+    }
+    NodePool open = pool.idle().without(pool.closed());
+    boolean needsClosedNodes =
+        answer.reason() == JobReason.RESOURCES
+            && !pool.closed().isEmpty()
+            && new NodeSelector(open, asked(open, job, partition), partition, kept).allocate()
+                == null
+            && find(pool.idle(), job, partition) != null;
+    return needsClosedNodes ? selector.notAvailable(false) : answer;
+  }
+
+  /**
    * True if another job has one of the open nodes, and either of the two does not share nodes.
    * slurmctld then says {@code Resources}, even if the open nodes can never be enough.
    */

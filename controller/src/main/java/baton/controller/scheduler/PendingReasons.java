@@ -1,0 +1,256 @@
+package baton.controller.scheduler;
+
+import baton.controller.model.ClusterState;
+import baton.controller.model.Job;
+import baton.controller.model.JobReason;
+import baton.controller.model.Partition;
+import baton.controller.model.PartitionName;
+import baton.controller.rules.EmulatedRelease;
+import baton.controller.rules.limit.StartLimits;
+import baton.controller.scheduler.select.NodePool;
+import baton.controller.scheduler.select.NodeSelector;
+import baton.controller.scheduler.select.NodeSelector.Selected;
+import baton.protocol.type.Behaviour;
+import java.time.Instant;
+import java.util.BitSet;
+import java.util.HashMap;
+import java.util.Map;
+
+/**
+ * The reason that slurmctld's two schedulers leave on a job that does not start. It decides
+ * nothing: a job that holds up nobody here may still keep its turn in the plan. Lives within one
+ * planning.
+ *
+ * <p>Source of the behaviour: 22.05-26.05 src/slurmctld/job_scheduler.c and node_scheduler.c.
+ */
+final class PendingReasons {
+  /** Searches for nodes that one plan makes only to find a reason. Later jobs get a plain one. */
+  private static final int MOST_SEARCHES = 100;
+
+  /** A reason and its text, which may be null. */
+  record Shown(JobReason reason, String text) {}
+
+  static final Shown RESOURCES = new Shown(JobReason.RESOURCES, null);
+  private static final Shown PRIORITY = new Shown(JobReason.PRIORITY, null);
+  private static final Shown NODES_NOT_LEFT =
+      new Shown(
+          JobReason.RESOURCES,
+          "Nodes required for job are DOWN, DRAINED or reserved for jobs in higher priority"
+              + " partitions");
+
+  private final Instant now;
+  private final NodePool pool;
+  private final PartitionFilter partitionFilter;
+  private final BackfillSchedule schedule;
+  private final boolean hasReservations;
+  private final boolean preferringHoldsNobodyUp;
+
+  /** What the jobs that show {@code Resources} wait for. */
+  private final BlockedPartitions awaited;
+
+  private final Map<PartitionName, String> missingNodes = new HashMap<>();
+
+  /** Awaited nodes only become more, so a job that lacks nodes once lacks them for the plan. */
+  private final Map<RequestShape, Shown> lackingInFront = new HashMap<>();
+
+  private final Map<RequestShape, Shown> alone = new HashMap<>();
+  private final Map<RequestShape, Boolean> placeable = new HashMap<>();
+  private int searches;
+
+  PendingReasons(
+      ClusterState snapshot,
+      Instant now,
+      NodePool pool,
+      PartitionFilter partitionFilter,
+      BackfillSchedule schedule) {
+    this.now = now;
+    this.pool = pool;
+    this.partitionFilter = partitionFilter;
+    this.schedule = schedule;
+    this.hasReservations = !snapshot.reservations().isEmpty();
+    this.preferringHoldsNobodyUp =
+        Behaviour.PREFERENCES_HOLD_NOBODY_UP.in(EmulatedRelease.of(snapshot.config()));
+    this.awaited = new BlockedPartitions(snapshot);
+  }
+
+  /** A heterogeneous job waits in front of those that follow. */
+  void waits(HetPlacement.Attempt job) {
+    awaited.block(job);
+  }
+
+  /**
+   * What a job shows that no limit holds. Jobs must come in the queue's order.
+   *
+   * @param found what the plan's own search has answered; null if there was none
+   */
+  Shown of(JobQueue.Entry entry, Selected found) {
+    Shown early = beforeSelection(entry);
+    if (early != null) {
+      return early;
+    }
+    RequestShape shape = RequestShape.of(entry.asked(), entry.partition());
+    Shown shown = lackingInFront.get(shape);
+    shown = shown == null ? select(entry, shape, found) : shown;
+    if (shown.reason() != JobReason.RESOURCES) {
+      lackingInFront.put(shape, shown);
+    } else if (!entry.prefers() || !preferringHoldsNobodyUp) {
+      awaited.block(entry.job().request(), entry.partition());
+    }
+    return shown;
+  }
+
+  /**
+   * What a job shows after its turn in a partition that denies it. slurmctld reads the access lists
+   * last, so whatever ends the turn sooner gives the reason.
+   *
+   * @param soFar the reason from the job's earlier turns
+   * @return null if that reason stays
+   */
+  Shown ofDenied(JobQueue.Entry entry, JobReason soFar, boolean backfill) {
+    Job job = entry.job();
+    Partition partition = entry.partition();
+    PartitionFilter.Exclusion exclusion = partitionFilter.exclusion(job, partition);
+    if (exclusion == null) {
+      return null;
+    }
+    boolean apart = job.request().reservation() != null;
+    boolean restated = backfill && exclusion.isKnownToBackfill();
+    if (apart ? awaited.hasReservationOf(job.request()) : awaited.has(partition)) {
+      boolean general = soFar == exclusion.reason() || soFar == JobReason.RESOURCES;
+      return general && !restated && !isToldBehindOthers(entry, exclusion, backfill)
+          ? PRIORITY
+          : null;
+    }
+    if (!apart && job.request().minNodes() > awaited.nodesLeft(partition)) {
+      awaited.block(partition);
+      return restated ? null : NODES_NOT_LEFT;
+    }
+    return exclusion.text() == null ? null : new Shown(exclusion.reason(), exclusion.text());
+  }
+
+  /** True if the job was told earlier or at its submission, or if backfill tries to start it. */
+  private boolean isToldBehindOthers(
+      JobQueue.Entry entry, PartitionFilter.Exclusion exclusion, boolean backfill) {
+    Job job = entry.job();
+    boolean stays =
+        job.request().reservation() == null && (isNew(job) || job.reason() == exclusion.reason());
+    return stays
+        || (backfill
+            && exclusion.text() != null
+            && schedule.mayHaveRoomNow(entry.asked(), entry.partition()));
+  }
+
+  /**
+   * What a job shows instead of a limit on TRES or licenses, unless {@link #backfillFinds} it.
+   * slurmctld checks these only when it selects nodes. Null if the limit shows in any case.
+   */
+  Shown insteadOf(JobQueue.Entry entry, JobReason limit) {
+    boolean comesLate = limit == JobReason.LICENSES || StartLimits.isOnTres(limit);
+    boolean hasOthers = entry.job().request().partitions().size() > 1;
+    if (!comesLate || hasOthers || partitionFilter.of(entry.job(), entry.partition()) != null) {
+      return null;
+    }
+    Shown early = beforeSelection(entry);
+    boolean stays =
+        limit == JobReason.LICENSES && entry.job().reason() == limit && PRIORITY.equals(early);
+    return stays ? null : early;
+  }
+
+  /** Backfill checks the limits on TRES of a job for which it has a place. */
+  boolean backfillFinds(JobQueue.Entry entry, JobReason limit) {
+    return limit != JobReason.LICENSES
+        && placeable.computeIfAbsent(
+            RequestShape.of(entry.asked(), entry.partition()),
+            shape ->
+                !maySearch()
+                    || schedule.place(entry.asked(), entry.partition(), shape, true) != null);
+  }
+
+  /** Null if slurmctld goes on to select nodes for the job. */
+  private Shown beforeSelection(JobQueue.Entry entry) {
+    Job job = entry.job();
+    Partition partition = entry.partition();
+    if (job.request().reservation() != null) {
+      if (awaited.hasReservationOf(job.request())) {
+        return PRIORITY;
+      }
+    } else if (awaited.has(partition)) {
+      return behindOthers(entry);
+    }
+    if (job.request().minNodes() <= awaited.nodesLeft(partition) || awaitsNamedNodes(entry)) {
+      return null;
+    }
+    awaited.block(partition);
+    return NODES_NOT_LEFT;
+  }
+
+  /** A job that is known to miss a node of its --nodelist keeps that reason. */
+  private boolean awaitsNamedNodes(JobQueue.Entry entry) {
+    Job job = entry.job();
+    if (job.reason() == JobReason.NODE_NOT_AVAILABLE) {
+      return NodeSelector.misses(pool.without(awaited.awaited()), entry.asked(), entry.partition());
+    }
+    return isNew(job) && NodeSelector.misses(pool, entry.asked(), entry.partition());
+  }
+
+  private Shown select(JobQueue.Entry entry, RequestShape shape, Selected found) {
+    BitSet closed = awaited.awaited();
+    boolean isPlain = found != null && found.reason() == JobReason.RESOURCES && closed.isEmpty();
+    if (isPlain || !maySearch()) {
+      return found == null ? RESOURCES : new Shown(found.reason(), found.text());
+    }
+    return search(entry, shape, closed);
+  }
+
+  private Shown search(JobQueue.Entry entry, RequestShape shape, BitSet closed) {
+    NodePool open = pool.during(now, now.plus(shape.time())).without(closed);
+    Selected answer = NodeSelector.explain(open, entry.asked(), entry.partition());
+    return new Shown(answer.reason(), answer.text());
+  }
+
+  /**
+   * slurmctld tries each job at its submission. If that finds nodes missing, {@code Priority} never
+   * replaces the reason. Here it does, once the job no longer lacks those nodes.
+   */
+  private Shown behindOthers(JobQueue.Entry entry) {
+    Job job = entry.job();
+    boolean wasMissing = job.reason() == JobReason.NODE_NOT_AVAILABLE;
+    if (!(wasMissing || isNew(job)) || job.request().partitions().size() > 1) {
+      return PRIORITY;
+    }
+    if (partitionFilter.needsUnavailableNodes(job, entry.partition())) {
+      return new Shown(JobReason.NODE_NOT_AVAILABLE, missingNodes(job, entry.partition()));
+    }
+    if (!hasReservations) {
+      return PRIORITY;
+    }
+    Shown before = wasMissing ? new Shown(job.reason(), job.stateDescription()) : null;
+    Shown tried =
+        alone.computeIfAbsent(
+            RequestShape.of(entry.asked(), entry.partition()),
+            shape -> maySearch() ? search(entry, shape, new BitSet()) : null);
+    if (tried != null && tried.reason() != JobReason.NODE_NOT_AVAILABLE) {
+      return PRIORITY;
+    }
+    return before != null ? before : tried != null ? tried : PRIORITY;
+  }
+
+  /** True for a job that no plan has seen since its submission. */
+  private static boolean isNew(Job job) {
+    return job.reason() == JobReason.NONE
+        && job.restartCount() == 0
+        && job.submitTime().equals(job.eligibleTime());
+  }
+
+  /** Without a node list the text is the same for all jobs, and takes a look at every node. */
+  private String missingNodes(Job job, Partition partition) {
+    return job.request().requiredNodes() != null
+        ? NodeSelector.missing(pool, job, partition)
+        : missingNodes.computeIfAbsent(
+            partition.name(), name -> NodeSelector.missing(pool, job, partition));
+  }
+
+  private boolean maySearch() {
+    return searches++ < MOST_SEARCHES;
+  }
+}
