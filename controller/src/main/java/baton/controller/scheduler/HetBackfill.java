@@ -42,7 +42,10 @@ final class HetBackfill {
   /**
    * Components that exceed a limit together. Later jobs like them are spared the search for nodes.
    */
-  private final Map<List<Demand>, JobReason> heldTogether = new HashMap<>();
+  private final Map<List<Demand>, Exceeded> heldTogether = new HashMap<>();
+
+  /** A limit, and the offset of the component that exceeds it. */
+  private record Exceeded(JobReason limit, long offset) {}
 
   private record Demand(
       RequestShape shape,
@@ -95,9 +98,9 @@ final class HetBackfill {
       tellObstacles(examined);
       return false;
     }
-    JobReason known = heldTogether.isEmpty() ? null : heldTogether.get(demands(examined));
+    Exceeded known = heldTogether.isEmpty() ? null : heldTogether.get(demands(examined));
     if (known != null) {
-      examined.components().forEach(job -> pendingReport.put(job, known, null));
+      tell(examined.components(), known);
       return false;
     }
     HetPlacement.Attempt answer =
@@ -110,13 +113,14 @@ final class HetBackfill {
       return false;
     }
     // the check is costly, and pointless if the job would block nothing new
-    JobReason limit = blocked.covers(answer) ? null : likelyLimit(answer);
+    Exceeded limit = blocked.covers(answer) ? null : likelyLimit(answer);
     if (limit == null) {
       blocked.block(answer);
       reasons.waits(answer);
     } else {
       heldTogether.put(demands(answer), limit);
-      answer = new HetPlacement.Attempt(List.of(), answer.components(), limit, answer.open());
+      answer =
+          new HetPlacement.Attempt(List.of(), answer.components(), limit.limit(), answer.open());
     }
     if (backfill) {
       open.put(component.hetJobId(), answer);
@@ -143,8 +147,33 @@ final class HetBackfill {
   }
 
   /** The limit that the components would together exceed on idle nodes; null for none. */
-  private JobReason likelyLimit(HetPlacement.Attempt answer) {
-    return limits.refusalTogether(asStarts(onIdleNodes(answer.components())));
+  private Exceeded likelyLimit(HetPlacement.Attempt answer) {
+    List<HetPlacement.ComponentStart> likely = onIdleNodes(answer.components());
+    JobReason limit = limits.refusalTogether(asStarts(likely));
+    return limit == null ? null : exceeded(likely, limit);
+  }
+
+  /** slurmctld counts components by priority, and blames the first that exceeds a limit. */
+  private Exceeded exceeded(List<HetPlacement.ComponentStart> found, JobReason limit) {
+    List<StartLimits.Start> order = new ArrayList<>(asStarts(found));
+    order.sort(Comparator.comparingLong(one -> -one.job().priority()));
+    int count = 1;
+    while (count < order.size() && limits.refusalTogether(order.subList(0, count)) != limit) {
+      count++;
+    }
+    return new Exceeded(limit, order.get(count - 1).job().hetOffset());
+  }
+
+  private void tell(List<Job> components, Exceeded exceeded) {
+    for (Job job : components) {
+      boolean isCause =
+          job.hetOffset() == exceeded.offset() || exceeded.limit() == JobReason.LICENSES;
+      pendingReport.put(job, isCause ? exceeded.limit() : JobReason.RESOURCES, null);
+    }
+  }
+
+  private void tellLimit(List<HetPlacement.ComponentStart> found, JobReason limit) {
+    tell(found.stream().map(HetPlacement.ComponentStart::job).toList(), exceeded(found, limit));
   }
 
   private List<HetPlacement.ComponentStart> onIdleNodes(List<Job> components) {
@@ -186,13 +215,13 @@ final class HetBackfill {
   /** Keeps later places, unless a limit forbids them. */
   private void keep(BackfillSchedule.Together found, JobReason reason) {
     JobReason limit = limits.refusalTogether(asStarts(found.places()));
+    if (limit != null) {
+      tellLimit(found.places(), limit);
+      return;
+    }
     for (HetPlacement.ComponentStart place : found.places()) {
-      if (limit != null) {
-        pendingReport.put(place.job(), limit, null);
-      } else {
-        schedule.keep(place.job(), place.partition(), place.allocation(), found.start());
-        tell(place.job(), reason, found.start(), PendingReport.nodes(place.allocation()));
-      }
+      schedule.keep(place.job(), place.partition(), place.allocation(), found.start());
+      tell(place.job(), reason, found.start(), PendingReport.nodes(place.allocation()));
     }
   }
 
@@ -246,19 +275,24 @@ final class HetBackfill {
   /** False if limits do not let them start together. */
   private boolean start(List<HetPlacement.ComponentStart> found) {
     JobReason limit = limits.startedTogether(asStarts(found));
-    for (HetPlacement.ComponentStart place : found) {
-      if (limit == null) {
-        schedule.started(place.job(), place.partition(), place.allocation());
-        starts.add(place.job(), place.partition(), place.allocation(), false);
-      } else {
-        pendingReport.put(place.job(), limit, null);
-      }
+    if (limit != null) {
+      tellLimit(found, limit);
+      return false;
     }
-    return limit == null;
+    for (HetPlacement.ComponentStart place : found) {
+      schedule.started(place.job(), place.partition(), place.allocation());
+      starts.add(place.job(), place.partition(), place.allocation(), false);
+    }
+    return true;
   }
 
   private void tell(HetPlacement.Attempt answer) {
-    answer.components().forEach(job -> tell(job, answer.reason(), null, null));
+    Exceeded known = answer.reason().limit() == null ? null : heldTogether.get(demands(answer));
+    if (known != null) {
+      tell(answer.components(), known);
+    } else {
+      answer.components().forEach(job -> tell(job, answer.reason(), null, null));
+    }
   }
 
   /** Only a job at the front of its partitions is examined for nodes that are down or reserved. */

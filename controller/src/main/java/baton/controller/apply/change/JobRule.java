@@ -224,6 +224,9 @@ public enum JobRule implements FormatRule {
   /** A heterogeneous job that is requeued and held has all its components held alike. */
   COMPONENTS_ARE_HELD_WITH_THEIR_LEADER(Format.V5),
 
+  /** A pending component that is cancelled with its leader keeps the reason why it waited. */
+  CANCELLED_COMPONENTS_KEEP_THEIR_REASON(Format.V5),
+
   /** scontrol top takes a task that has no record of its own for its array; it was refused. */
   WAITING_TASKS_GO_TO_THE_TOP(Format.V5),
 

@@ -13,6 +13,7 @@ import baton.controller.command.SubmitJob;
 import baton.controller.model.EffectKind;
 import baton.controller.model.Job;
 import baton.controller.model.JobReason;
+import baton.controller.model.JobState;
 import baton.controller.rules.job.HetGroups;
 import baton.controller.rules.job.JobLifecycle;
 import baton.controller.rules.limit.SubmitLimits;
@@ -154,10 +155,14 @@ public final class HetJobs {
     }
     // the reason of a hold tells who may release it
     boolean staysHeld = inAnyState && component.priority() == 0 && JobLifecycle.isPending(leader);
+    boolean neverRan =
+        change.follows(JobRule.CANCELLED_COMPONENTS_KEEP_THEIR_REASON)
+            && JobLifecycle.isPending(component)
+            && leader.state() == JobState.CANCELLED;
     Job.Builder next =
         component.toBuilder()
             .exitCode(leader.exitCode())
-            .reason(staysHeld ? component.reason() : leader.reason())
+            .reason(staysHeld || neverRan ? component.reason() : leader.reason())
             .requesterUid(leader.requesterUid());
     if (JobLifecycle.isPending(component)) {
       if (JobLifecycle.isFinished(leader)) {

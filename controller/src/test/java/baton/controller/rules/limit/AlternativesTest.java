@@ -4,9 +4,11 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import baton.controller.apply.Fixture;
 import baton.controller.command.JobStart;
+import baton.controller.command.SignalJob;
 import baton.controller.command.SubmitHetJob;
 import baton.controller.command.SubmitJob;
 import baton.controller.model.Job;
+import baton.controller.model.JobReason;
 import baton.controller.model.JobRequest;
 import baton.controller.model.JobState;
 import baton.controller.model.Partition;
@@ -87,6 +89,34 @@ final class AlternativesTest {
     cluster.schedule();
 
     assertEquals(JobState.RUNNING, cluster.job(later).state());
+  }
+
+  @Test
+  void onlyTheComponentThatExceedsALimitShowsIt() {
+    limited.alice(alice -> alice.maxJobs(2));
+    JobRequest.Builder small = Fixture.batch().timeLimitMinutes(10);
+    cluster.accepted(small);
+    cluster.schedule();
+    SubmitJob one =
+        SubmitJob.builder()
+            .time(cluster.now())
+            .caller(Fixture.ALICE)
+            .request(small.build())
+            .build();
+    cluster.apply(SubmitHetJob.builder().time(cluster.now()).components(List.of(one, one)).build());
+    cluster.schedule();
+    assertEquals(JobReason.RESOURCES, cluster.job(JobId.of(2)).reason());
+    assertEquals(JobReason.ASSOC_MAX_JOBS, cluster.job(JobId.of(3)).reason());
+
+    cluster.apply(
+        SignalJob.builder()
+            .time(cluster.now())
+            .caller(Fixture.ALICE)
+            .jobId(JobId.of(2))
+            .signal(9)
+            .build());
+    assertEquals(JobState.CANCELLED, cluster.job(JobId.of(3)).state());
+    assertEquals(JobReason.ASSOC_MAX_JOBS, cluster.job(JobId.of(3)).reason());
   }
 
   @Test
