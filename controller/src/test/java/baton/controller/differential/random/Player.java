@@ -36,9 +36,10 @@ final class Player {
   /** Both of slurmctld's schedulers run within this time. */
   private static final int SCHEDULER_MILLIS = 2200;
 
-  /** Whether to wait for the schedulers even if both sides agree. */
   enum Pace {
+    /** Continues once both sides agree, and does not ask after a step that starts nothing. */
     FAST,
+    /** Waits for the schedulers after every change, even if both sides agree. */
     CAREFUL
   }
 
@@ -124,7 +125,10 @@ final class Player {
       return false;
     }
     boolean wasRefused = step.label().filter(label -> !expected.jobs().contains(label)).isPresent();
-    if (wasRefused || expected.jobs().isEmpty()) {
+    boolean succeeded = outputs.expected().contains(SUCCESS);
+    if (wasRefused
+        || expected.jobs().isEmpty()
+        || (pace == Pace.FAST && step.startsNothing(succeeded))) {
       return true;
     }
     List<Step> withQuery = new ArrayList<>(played.steps());

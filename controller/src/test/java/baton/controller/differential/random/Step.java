@@ -14,6 +14,10 @@ record Step(String text) {
       Pattern.compile(
           "^(squeue|sinfo|sacct|sreport|sshare|sprio|sstat|cat|scrontab -l|strigger --get"
               + "|(scontrol|sacctmgr)( -\\w+)* (show|write))\\b| --test-only ");
+  private static final Pattern DEFERRED_SUBMISSION =
+      Pattern.compile("^sbatch .*--(hold|begin=now\\+1hour) ");
+  private static final Pattern SINGLE_UPDATE =
+      Pattern.compile("^scontrol (update JobId=|\\w+ )\\{[a-z]+}( |$)");
 
   /** The name that later steps use for the job that this step submits. */
   Optional<String> label() {
@@ -56,6 +60,14 @@ record Step(String text) {
 
   boolean isEvent() {
     return user().equals("event");
+  }
+
+  /**
+   * Whether no job is expected to start or end because of this step. If one does, the comparison
+   * after the next change shows it.
+   */
+  boolean startsNothing(boolean succeeded) {
+    return (succeeded ? DEFERRED_SUBMISSION : SINGLE_UPDATE).matcher(command()).find();
   }
 
   /** A query changes nothing, so it may be repeated or left out. */
