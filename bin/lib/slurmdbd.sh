@@ -26,7 +26,8 @@ ensure_slurmdbd() {
 # No test cuts the database's power, and its syncs and its 96 MiB log took most of a cluster's start.
 database_options=(--debug-no-sync --innodb-flush-log-at-trx-commit=2 --innodb-doublewrite=0 --innodb-log-file-size=8M)
 
-# All of these end with the cluster, being in its network namespace.
+# All of these end with the cluster, being in its network namespace. Each has its own session, like the other daemons: Linux shares
+# processor time among sessions, and on a busy machine those in the test's session would starve.
 start_database() {
   local dir
   dir=$("$cluster" dir "$name")
@@ -45,9 +46,10 @@ run_database() {
   local dir
   dir=$("$cluster" dir "$name")
   : >"$dir/log/mariadbd.out"
-  TMPDIR=$dir/mysql.tmp "$cluster" exec "$name" mariadbd --no-defaults --datadir="$dir/mysql" --user=mysql --bind-address=10.77.0.99 \
-    --socket="$dir/mysql/socket" --init-file="$dir/mysql.sql" --skip-name-resolve "${database_options[@]}" \
-    >>"$dir/log/mariadbd.out" 2>&1 </dev/null &
+  # `cluster exec` does not pass TMPDIR on.
+  "$cluster" exec "$name" setsid mariadbd --no-defaults --datadir="$dir/mysql" --tmpdir="$dir/mysql.tmp" --user=mysql \
+    --bind-address=10.77.0.99 --socket="$dir/mysql/socket" --init-file="$dir/mysql.sql" --skip-name-resolve \
+    "${database_options[@]}" >>"$dir/log/mariadbd.out" 2>&1 </dev/null &
   database=$!
   await_start MariaDB 'ready for connections' "$dir/log/mariadbd.out"
 }
@@ -85,7 +87,7 @@ CONF
   # what it said before it was started again
   [ ! -e "$dir/log/slurmdbd.log" ] || cat "$dir/log/slurmdbd.log" >>"$dir/log/slurmdbd.log.before"
   rm -f "$dir/log/slurmdbd.log"
-  "$cluster" client "$name" "$release" root slurmdbd -D >"$dir/log/slurmdbd.out" 2>&1 </dev/null &
+  "$cluster" client "$name" "$release" root setsid slurmdbd -D >"$dir/log/slurmdbd.out" 2>&1 </dev/null &
   slurmdbd=$!
   await_start slurmdbd 'slurmdbd version .* started' "$dir/log/slurmdbd.log"
 }
