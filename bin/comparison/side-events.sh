@@ -85,9 +85,20 @@ event_slurmdbd() {
 
 has_sent_records() { [[ $(as_root sdiag) = *'DBD Agent queue size: 0'* ]]; }
 
+# event_database read-only|writable|away SECONDS. One that is away returns by itself: until then slurmdbd lets its clients hang.
 event_database() {
-  mariadb --no-defaults --socket="$dir/mysql/socket" -e "SET GLOBAL read_only = ('$1' = 'read-only')"
+  within 60 sql 'DO 0' 2>/dev/null || die "the database does not answer"
+  if [ "$1" != away ]; then
+    sql "SET GLOBAL read_only = ('$1' = 'read-only')"
+    return
+  fi
+  sql SHUTDOWN
+  : >"$dir/mysql.sql"
+  # The wait is inside the cluster, so that it ends with it.
+  (cluster exec "$name" sleep "$2" && cluster=$bin/lib/cluster run_database) >/dev/null 2>&1 &
 }
+
+sql() { mariadb --no-defaults --socket="$dir/mysql/socket" -e "$1"; }
 
 # event_user NAME missing|back. The files are mounted, so they must keep their inodes.
 event_user() {

@@ -31,7 +31,7 @@ cancel_all() { as_root sh -c 'jobs=$(squeue -a -h -o %F); [ -z "$jobs" ] || { sc
 
 # The value -1 clears a limit.
 reset_accounting() {
-  local limit='sacctmgr -i (modify .* set (Max|Min|Grp|Fair|Priority|Flags|UsageFactor)\S*)=\S+$' commands
+  local limit='sacctmgr -i (modify .* set (Max|Min|Grp|Fair|Priority|Flags|UsageFactor|LimitFactor)\S*)=\S+$' commands
   commands=$(sed -nE "s/^\\S+ $limit/\\1=-1/p" <<<"$played")
   quietly 'sacctmgr -i' <<<"$commands"$'\nexit'
   if grep -vE "$limit" <<<"$played" | grep sacctmgr >/dev/null; then
