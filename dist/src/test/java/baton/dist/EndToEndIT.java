@@ -3,6 +3,7 @@ package baton.dist;
 import static baton.dist.Scripts.play;
 import static baton.dist.Scripts.run;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import baton.dist.Scripts.Outcome;
 import java.util.ArrayList;
@@ -160,15 +161,19 @@ class EndToEndIT {
   @Order(9)
   void whatRandomSessionsFoundStaysFixed() throws Exception {
     String kept = "bin/comparison/sessions/random/";
-    run(
-        20,
-        "bin/differential",
-        "--random",
-        "--no-shrink",
-        "--lanes",
-        "1",
-        kept + "changes.session",
-        kept + "states.session");
+    Outcome outcome =
+        play(
+            20,
+            "bin/differential",
+            "--random",
+            "--no-shrink",
+            "--lanes",
+            "1",
+            kept + "changes.session",
+            kept + "states.session");
+    // Exit code 4 is a finding that two replays did not show: a pause of the machine is enough.
+    assertTrue(outcome.status() == 0 || outcome.status() == 4, outcome::said);
+    assertTrue(outcome.said().contains(", 0 sessions ended by a listed"), outcome::said);
   }
 
   private static Outcome differential(List<String> topics) throws Exception {

@@ -17,10 +17,10 @@ import java.util.stream.Stream;
  *
  * <p>A row of its table is {@code | releases | `command` | `line` | reason |}: the releases in
  * which it occurs, or {@code all}; the command as in the session, user first, with {@code *} for
- * any text; a regular expression found in the differing line. {@code \|} stands for a bar. A reason
- * that begins with {@code now and then:} is about a race inside slurmctld: its row need not be
- * used. One that begins with {@code ends the session:} is about a fault of slurmctld after which
- * the two clusters cannot be compared.
+ * any text and {@code ?} for any text within a word; a regular expression found in the differing
+ * line. {@code \|} stands for a bar. A reason that begins with {@code now and then:} is about a
+ * race inside slurmctld: its row need not be used. One that begins with {@code ends the session:}
+ * is about a fault of slurmctld after which the two clusters cannot be compared.
  */
 public final class AcceptedDifferences {
   private static final Pattern ROW =
@@ -132,7 +132,9 @@ public final class AcceptedDifferences {
   private static Pattern glob(String text) {
     StringBuilder pattern = new StringBuilder();
     for (String part : unescape(text).split("\\*", -1)) {
-      pattern.append(pattern.isEmpty() ? "" : ".*").append(Pattern.quote(part));
+      pattern
+          .append(pattern.isEmpty() ? "" : ".*")
+          .append(Pattern.quote(part).replace("?", "\\E\\S*\\Q"));
     }
     return Pattern.compile(pattern.toString());
   }

@@ -62,6 +62,8 @@ final class ClusterSide implements Side, AutoCloseable {
       STARTS.acquireUninterruptibly();
       try {
         script(session.site(), "start", name, options.release(), controller, owner);
+      } catch (IOException e) {
+        throw controller.equals("slurmctld") ? new SiteRefusedException(e) : e;
       } finally {
         STARTS.release();
       }

@@ -17,6 +17,9 @@ final class Fields {
   /** A row in differences.md for 2 against 2-2 would also accept 2 against 3. */
   private static final Pattern SINGLE_NODE_COUNT = Pattern.compile("^(NumNodes=(\\d+))-\\2$");
 
+  /** A row for the predictions of a pending job must not accept the times of a running one. */
+  private static final Pattern PREDICTED = Pattern.compile("(Start|End)Time=");
+
   private Fields() {}
 
   /** Understands tables with bars and a header, and scontrol's records. Other lines stay. */
@@ -44,6 +47,7 @@ final class Fields {
   private static List<String> ofRecords(List<String> lines) {
     List<String> fields = new ArrayList<>();
     String record = "";
+    boolean isPending = false;
     for (String line : lines) {
       if (!PAIRS.matcher(line).matches()) {
         fields.add(line);
@@ -52,9 +56,12 @@ final class Fields {
       String[] pairs = BETWEEN_PAIRS.split(line.strip(), -1);
       if (!Character.isWhitespace(line.charAt(0))) {
         record = pairs[0].split("=", 2)[1];
+        isPending = false;
       }
       for (String pair : pairs) {
-        fields.add(record + ": " + SINGLE_NODE_COUNT.matcher(pair).replaceFirst("$1"));
+        isPending |= pair.equals("JobState=PENDING");
+        String prefix = isPending && PREDICTED.matcher(pair).lookingAt() ? "Expected" : "";
+        fields.add(record + ": " + prefix + SINGLE_NODE_COUNT.matcher(pair).replaceFirst("$1"));
       }
     }
     return fields;

@@ -8,14 +8,18 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * An unlisted difference in the last step of a session.
  *
  * @param expected the fields that only slurmctld's side printed
  * @param actual the fields that only the other side printed
+ * @param output all fields that slurmctld's side printed
  */
-record Finding(Session session, List<String> expected, List<String> actual) {
+record Finding(Session session, List<String> expected, List<String> actual, List<String> output) {
+  private static final String FIRST = "first ";
   private static final Pattern FIELD = Pattern.compile("(?!stderr)\\S*: ([^= ]+)=(.*)");
   private static final Pattern STATE_KEY = Pattern.compile("(?i).*(state|reason)");
   private static final int MAX_SHOWN_FIELDS = 12;
@@ -24,7 +28,10 @@ record Finding(Session session, List<String> expected, List<String> actual) {
   static Finding ofOrder(Session session, List<String> expected, List<String> actual) {
     int first = Arrays.mismatch(expected.toArray(), actual.toArray());
     return new Finding(
-        session, List.of("first " + expected.get(first)), List.of("first " + actual.get(first)));
+        session,
+        List.of(FIRST + expected.get(first)),
+        List.of(FIRST + actual.get(first)),
+        expected);
   }
 
   /**
@@ -41,6 +48,18 @@ record Finding(Session session, List<String> expected, List<String> actual) {
         && (kind().equals(other.kind())
             || !Collections.disjoint(expected, other.expected)
             || !Collections.disjoint(actual, other.actual));
+  }
+
+  /** Whether slurmctld printed the disputed fields as often and in the same order as before. */
+  boolean isRepeatedBySlurmctld(List<String> secondOutput) {
+    Set<String> disputed =
+        Stream.concat(expected.stream(), actual.stream())
+            .map(field -> field.replaceFirst("^" + FIRST, ""))
+            .collect(Collectors.toSet());
+    return output.stream()
+        .filter(disputed::contains)
+        .toList()
+        .equals(secondOutput.stream().filter(disputed::contains).toList());
   }
 
   /** The labels of the jobs that the differing fields name. */

@@ -1,26 +1,33 @@
 package baton.controller.differential.random;
 
 import java.io.UncheckedIOException;
-import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.BiFunction;
 import java.util.function.BooleanSupplier;
+import java.util.function.UnaryOperator;
 
 /** Replays a finding to tell a difference from chance, and shrinks it. */
 final class Judge {
-  record Judgement(Verdict verdict, Finding finding) {}
+  /**
+   * @param isShortest false if shrinking was off, or ran out of time
+   */
+  record Judgement(Verdict verdict, Finding finding, boolean isShortest) {}
 
   private final BiFunction<Session, Player.Pace, Player.Result> player;
   private final BooleanSupplier mayShrink;
 
+  /**
+   * @param player reports a failed cluster itself before it throws
+   */
   Judge(BiFunction<Session, Player.Pace, Player.Result> player, BooleanSupplier mayShrink) {
     this.player = player;
     this.mayShrink = mayShrink;
   }
 
   Judgement judge(Finding finding) {
-    List<String> secondOutput = List.of();
+    Optional<List<String>> secondOutput = Optional.empty();
+    List<Finding> others = List.of();
     for (Session guess : Shrinker.guesses(finding)) {
       Player.Result result = player.apply(guess, Player.Pace.CAREFUL);
       if (result.findings().stream().anyMatch(finding::recursIn)) {
@@ -29,39 +36,50 @@ final class Judge {
       }
       Optional<Finding> again = result.findings().stream().filter(finding::recursIn).findFirst();
       if (again.isPresent()) {
-        return new Judgement(Verdict.DIFFERENCE, shrink(again.get()));
+        Finding shrunk = shrink(again.get());
+        return new Judgement(Verdict.DIFFERENCE, shrunk, mayShrink.getAsBoolean());
       }
-      secondOutput = result.lastExpected();
+      secondOutput = result.finalOutput();
+      others = result.endedByRow() || result.stepsLeft() == 0 ? List.of() : result.findings();
     }
-    boolean slurmctldRepeats =
-        secondOutput.containsAll(finding.expected())
-            && Collections.disjoint(secondOutput, finding.actual());
-    return new Judgement(slurmctldRepeats ? Verdict.INTERMITTENT : Verdict.CHANCE, finding);
+    if (!others.isEmpty()) {
+      // The careful pace has seen the states diverge sooner than the fast one.
+      Finding cause = others.get(others.size() - 1);
+      if (changes(cause) < changes(finding) || !finding.session().last().equals(JobStates.QUERY)) {
+        return judge(cause);
+      }
+    }
+    boolean slurmctldRepeats = secondOutput.filter(finding::isRepeatedBySlurmctld).isPresent();
+    return new Judgement(slurmctldRepeats ? Verdict.INTERMITTENT : Verdict.CHANCE, finding, false);
   }
 
-  /** Attempts are fast, so the result must differ once more at the careful pace. */
+  private static long changes(Finding finding) {
+    return finding.session().steps().stream().filter(step -> !step.isQuery()).count();
+  }
+
+  /** Attempts are fast, so the result of each stage must differ once more at the careful pace. */
   private Finding shrink(Finding finding) {
     Shrinker shrinker =
         new Shrinker(
             session ->
                 mayShrink.getAsBoolean() && replay(finding, session, Player.Pace.FAST).isPresent());
-    Session shrunk = shrinker.shrink(finding.session());
-    return shrunk.equals(finding.session())
-        ? finding
-        : replay(finding, shrunk, Player.Pace.CAREFUL).orElse(finding);
+    Finding shortest = finding;
+    for (UnaryOperator<Session> stage : shrinker.stages()) {
+      Session shorter = stage.apply(shortest.session());
+      if (!shorter.equals(shortest.session())) {
+        shortest = replay(finding, shorter, Player.Pace.CAREFUL).orElse(shortest);
+      }
+    }
+    return shortest;
   }
 
   private Optional<Finding> replay(Finding finding, Session session, Player.Pace pace) {
     try {
-      return sameKind(finding, player.apply(session, pace));
-    } catch (UncheckedIOException remainingSettingsAreInvalid) {
+      return player.apply(session, pace).findings().stream()
+          .filter(other -> other.kind().equals(finding.kind()))
+          .findFirst();
+    } catch (UncheckedIOException reported) {
       return Optional.empty();
     }
-  }
-
-  private static Optional<Finding> sameKind(Finding finding, Player.Result result) {
-    return result.findings().stream()
-        .filter(other -> other.kind().equals(finding.kind()))
-        .findFirst();
   }
 }

@@ -1,15 +1,21 @@
 package baton.controller.differential.random;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import baton.controller.differential.AcceptedDifferences;
 import java.io.IOException;
+import java.io.OutputStream;
+import java.io.PrintStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.function.Function;
 import java.util.function.Predicate;
@@ -58,6 +64,108 @@ final class JudgeTest {
 
     assertEquals(Verdict.CHANCE, judge(player(wrongOnce, steady)).verdict());
     assertEquals(Verdict.INTERMITTENT, judge(player(steady, wrongOnce)).verdict());
+  }
+
+  @Test
+  void aRaceInAChangeIsNoChanceEither() throws IOException {
+    ScriptedSide ours = new ScriptedSide(side -> "CPUs=1");
+    ours.answer("hold {a}", side -> side.sessions == 1 ? "stderr: busy" : Player.SUCCESS);
+    ScriptedSide theirs = new ScriptedSide(side -> "CPUs=1");
+
+    assertEquals(Verdict.INTERMITTENT, judge(player(theirs, ours)).verdict());
+  }
+
+  @Test
+  void aDivergenceThatTheReplaySeesSoonerIsJudged() throws IOException {
+    ScriptedSide theirs = new ScriptedSide(side -> "CPUs=1");
+    theirs.answer("squeue", side -> side.sessions == 1 ? "{a}|PENDING||x" : "{a}|RUNNING|n1|x");
+    ScriptedSide ours = new ScriptedSide(side -> "CPUs=2");
+    ours.answer("squeue", side -> "{a}|PENDING||x");
+
+    Judge.Judgement judgement = judge(player(theirs, ours));
+
+    assertEquals(Verdict.DIFFERENCE, judgement.verdict());
+    assertEquals(JobStates.QUERY, judgement.finding().session().last());
+  }
+
+  @Test
+  void aWrongReasonDoesNotShortenTheWaitForSlurmctld() throws IOException {
+    ScriptedSide theirs = new ScriptedSide(side -> "CPUs=1");
+    theirs.answer("squeue", side -> side.queries++ == 0 ? "{a}|PENDING||None" : "{a}|RUNNING|n1|");
+    ScriptedSide ours = new ScriptedSide(side -> "CPUs=1");
+    ours.answer("squeue", side -> "{a}|PENDING||BeginTime");
+
+    Session one = SESSION.withSteps(SESSION.steps().subList(0, 1));
+    assertEquals(1, player(theirs, ours).play(one, Player.Pace.CAREFUL).findings().size());
+  }
+
+  @Test
+  void aCommandWithoutEffectMakesNoRowApply() throws IOException {
+    ScriptedSide theirs = new ScriptedSide(side -> "Down=1 Listing=1 Tried=1");
+    ScriptedSide ours = new ScriptedSide(side -> "Down=2 Listing=2 Tried=2");
+    List<String> lines = new ArrayList<>(SESSION.lines());
+    lines.addAll(
+        lines.size() - 1,
+        List.of(
+            "bob scontrol update NodeName=n1 State=DOWN",
+            "bob sbatch --test-only --tmp=1 programs/stay",
+            "bob srun --tmp=1 programs/brief",
+            "root scontrol update JobId={b} Partition=main Comment=a,b"));
+    Stream.of(theirs, ours).forEach(each -> each.answer("State=DOWN", side -> "exit code 1"));
+
+    assertEquals(
+        List.of("{b}: Down=2", "{b}: Listing=2", "{b}: Tried=2"),
+        player(theirs, ours)
+            .play(Session.parse(lines), Player.Pace.FAST)
+            .findings()
+            .get(0)
+            .actual());
+  }
+
+  @Test
+  void shrinkingRemovesWholeFeaturesAndJobsThatOnlyAnOptionNeeded() throws IOException {
+    Session session =
+        Session.parse(
+            List.of(
+                "conf AccountingStorageType=accounting_storage/slurmdbd",
+                "conf AccountingStorageHost=login",
+                "conf GresTypes=gpu",
+                "gres NodeName=n1 Name=gpu",
+                "conf NodeName=n1 Weight=1 Gres=gpu:2",
+                "conf PartitionName=long Nodes=n1",
+                "a = alice sbatch programs/stay",
+                "b = alice sbatch --dependency=after:{a} programs/stay",
+                SESSION.last().text()));
+    Player player = player(side -> "CPUs=1", side -> "CPUs=2");
+    Finding finding = player.play(session, Player.Pace.FAST).findings().get(0);
+
+    assertEquals(
+        List.of(
+            "conf NodeName=n1 Weight=1",
+            "b = alice sbatch programs/stay",
+            "settle",
+            SESSION.last().text()),
+        new Judge(player::play, () -> true).judge(finding).finding().session().lines());
+  }
+
+  @Test
+  void aFindingIsARepeatOnlyOnceItsKindIsConfirmed() throws IOException {
+    Player.Result result =
+        player(side -> "CPUs=1", side -> "CPUs=2").play(SESSION, Player.Pace.FAST);
+    Finding finding = result.findings().get(0);
+    Report report =
+        new Report(folder, new PrintStream(OutputStream.nullOutputStream(), true, UTF_8));
+    report.played("one", result, false);
+    report.played("two", result, false);
+    assertFalse(report.countIfRepeat(finding));
+
+    report.judged("one", finding, new Judge.Judgement(Verdict.INTERMITTENT, finding, false));
+    assertFalse(report.countIfRepeat(finding));
+    assertEquals(4, report.exitCode());
+
+    report.judged("two", finding, new Judge.Judgement(Verdict.DIFFERENCE, finding, false));
+    assertTrue(report.countIfRepeat(finding));
+    assertEquals(3, report.exitCode());
   }
 
   @Test
@@ -123,6 +231,10 @@ final class JudgeTest {
 
   private Player player(Function<ScriptedSide, String> theirs, Function<ScriptedSide, String> ours)
       throws IOException {
+    return player(new ScriptedSide(theirs), new ScriptedSide(ours));
+  }
+
+  private Player player(ScriptedSide theirs, ScriptedSide ours) throws IOException {
     Path list =
         Files.writeString(
             folder.resolve("differences.md"),
@@ -135,10 +247,13 @@ final class JudgeTest {
         | all | `*--nodes=2*` | `CPUs=` | applies to another job |
         | all | `*--hold* && *sbatch*` | `Both=` | applies |
         | all | `*--hold* && *--absent*` | `Half=` | lacks one of its commands |
+        | all | `*State=DOWN` | `Down=` | needs a command that succeeds |
+        | all | `*--tmp=1*` | `Tried=` | needs an option of this job |
+        | all | `*Partition=?,*` | `Listing=` | needs a list in this word |
         """);
     return new Player(
-        new ScriptedSide(theirs),
-        new ScriptedSide(ours),
+        theirs,
+        ours,
         AcceptedDifferences.readForRandomSessions(list, "22.05"),
         Runnable::run,
         millis -> {});
@@ -147,12 +262,18 @@ final class JudgeTest {
   private static final class ScriptedSide implements Side {
     private final Function<ScriptedSide, String> jobFields;
     private final Set<String> jobs = new HashSet<>();
+    private final Map<String, Function<ScriptedSide, String>> answers = new HashMap<>();
     private String played = "";
     private int sessions;
     private int queries;
 
     ScriptedSide(Function<ScriptedSide, String> jobFields) {
       this.jobFields = jobFields;
+    }
+
+    /** Steps that contain the text print this one line. */
+    void answer(String text, Function<ScriptedSide, String> line) {
+      answers.put(text, line);
     }
 
     @Override
@@ -166,6 +287,11 @@ final class JudgeTest {
     public List<String> run(Step step) {
       played += step.text();
       step.label().ifPresent(jobs::add);
+      for (Map.Entry<String, Function<ScriptedSide, String>> answer : answers.entrySet()) {
+        if (step.text().contains(answer.getKey())) {
+          return List.of(answer.getValue().apply(this));
+        }
+      }
       if (!step.equals(SESSION.last())) {
         return List.of(Player.SUCCESS);
       }

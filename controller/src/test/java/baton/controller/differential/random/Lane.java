@@ -4,10 +4,9 @@ import baton.controller.differential.AcceptedDifferences;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
-import java.util.ArrayDeque;
-import java.util.Queue;
 import java.util.concurrent.Executor;
 import java.util.function.BooleanSupplier;
+import java.util.function.Predicate;
 
 /** A pair of clusters that plays one session after another. Lanes overlap each other's waits. */
 final class Lane implements AutoCloseable {
@@ -27,31 +26,55 @@ final class Lane implements AutoCloseable {
   }
 
   /** Plays a session and judges what it finds. Returns false if a cluster failed. */
-  boolean play(String name, Session session, Player.Pace pace, BooleanSupplier mayShrink)
-      throws IOException {
-    Judge judge = new Judge(this::replay, mayShrink);
-    Queue<Finding> unjudged = new ArrayDeque<>();
+  boolean play(String name, Session session, Player.Pace pace, BooleanSupplier mayShrink) {
+    Judge judge = new Judge((attempt, how) -> replay(name, session, attempt, how), mayShrink);
     try {
-      unjudged.addAll(report.played(player.play(session, pace)));
-      for (; !unjudged.isEmpty(); unjudged.remove()) {
-        Finding finding = unjudged.element();
-        report.judged(name + "-" + finding.session().steps().size(), finding, judge.judge(finding));
+      Player.Result result = playOrReport(name, session, pace, cause -> true);
+      report.played(name, result, pace == Player.Pace.CAREFUL);
+      for (Finding finding : result.findings()) {
+        if (!report.countIfRepeat(finding)) {
+          report.judged(
+              name + "-" + finding.session().steps().size(), finding, judge.judge(finding));
+        }
       }
       return true;
-    } catch (UncheckedIOException e) {
-      unjudged.forEach(report::forget);
-      Path logs = report.failed(name, session, e.getCause());
-      expected.copyLogs(logs);
-      actual.copyLogs(logs);
-      close();
+    } catch (UncheckedIOException reported) {
       return false;
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
     }
   }
 
-  private Player.Result replay(Session session, Player.Pace pace) {
-    Player.Result result = player.play(session, pace);
+  /** Shrinking may leave settings that slurmctld refuses. Any other failure counts. */
+  private Player.Result replay(String name, Session original, Session attempt, Player.Pace pace) {
+    boolean isSameSite = attempt.site().equals(original.site());
+    Player.Result result =
+        playOrReport(
+            name + "-replay",
+            attempt,
+            pace,
+            cause -> isSameSite || !(cause instanceof Side.SiteRefusedException));
     report.replayed(result);
     return result;
+  }
+
+  private Player.Result playOrReport(
+      String name, Session session, Player.Pace pace, Predicate<IOException> counts) {
+    try {
+      return player.play(session, pace);
+    } catch (UncheckedIOException failure) {
+      try {
+        if (counts.test(failure.getCause())) {
+          Path logs = report.failed(name, session, failure.getCause());
+          expected.copyLogs(logs);
+          actual.copyLogs(logs);
+        }
+        close();
+      } catch (IOException e) {
+        throw new IllegalStateException("cannot clean up after " + failure.getMessage(), e);
+      }
+      throw failure;
+    }
   }
 
   private static void sleep(int millis) {

@@ -1,21 +1,16 @@
 package baton.controller.differential.random;
 
 import baton.controller.differential.AcceptedDifferences;
-import baton.controller.differential.Difference;
-import baton.controller.differential.Played;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.Executor;
 import java.util.function.IntConsumer;
-import java.util.function.Predicate;
+import java.util.stream.Stream;
 
 /**
  * Plays sessions to two sides in lockstep.
@@ -45,11 +40,17 @@ final class Player {
 
   /**
    * @param commands how many of the session's commands were compared
-   * @param lastExpected the fields that slurmctld's side printed last
+   * @param finalOutput the fields that slurmctld's side printed for the session's last step; empty
+   *     if that step was not played
    * @param endedByRow whether a listed difference has ended the session
+   * @param stepsLeft how many steps came after the one that ended it
    */
   record Result(
-      int commands, List<Finding> findings, List<String> lastExpected, boolean endedByRow) {}
+      int commands,
+      List<Finding> findings,
+      Optional<List<String>> finalOutput,
+      boolean endedByRow,
+      int stepsLeft) {}
 
   private record Outputs(List<String> expected, List<String> actual) {}
 
@@ -62,9 +63,6 @@ final class Player {
   private final AcceptedDifferences accepted;
   private final Executor executor;
   private final IntConsumer sleepMillis;
-
-  private List<String> lastExpected = List.of();
-  private boolean endedByRow;
 
   Player(
       Side expected,
@@ -91,136 +89,140 @@ final class Player {
               side.prepare(session);
               return List.of();
             });
-    endedByRow = false;
-    List<Step> played = new ArrayList<>();
-    List<Finding> findings = new ArrayList<>();
-    for (Step step : session.steps()) {
-      if (!expected.jobs().containsAll(step.jobs())) {
-        continue;
-      }
-      played.add(step);
-      if (!playLastStep(session.withSteps(played), pace, findings) || endedByRow) {
-        break;
-      }
-    }
-    int commands = (int) played.stream().filter(step -> !step.isEvent()).count();
-    return new Result(commands, findings, lastExpected, endedByRow);
+    return new Run(session, pace).play();
   }
 
-  /** Returns whether the session can continue. */
-  private boolean playLastStep(Session played, Pace pace, List<Finding> findings) {
-    Step step = played.last();
-    if (step.equals(JobStates.QUERY)) {
-      return awaitAgreement(played, Pace.CAREFUL, findings);
-    }
-    if (step.isQuery()) {
-      query(played).ifPresent(findings::add);
-      return true;
-    }
-    Outputs outputs = run(step);
-    compare(played, outputs).ifPresent(findings::add);
-    if (endedByRow
-        || outputs.expected().contains(SUCCESS) != outputs.actual().contains(SUCCESS)
-        || !expected.jobs().equals(actual.jobs())) {
-      return false;
-    }
-    boolean wasRefused = step.label().filter(label -> !expected.jobs().contains(label)).isPresent();
-    boolean succeeded = outputs.expected().contains(SUCCESS);
-    if (wasRefused
-        || expected.jobs().isEmpty()
-        || (pace == Pace.FAST && step.startsNothing(succeeded))) {
-      return true;
-    }
-    List<Step> withQuery = new ArrayList<>(played.steps());
-    withQuery.add(JobStates.QUERY);
-    return awaitAgreement(played.withSteps(withQuery), pace, findings);
-  }
+  /** One playing of a session. */
+  private final class Run {
+    private final Session session;
+    private final Pace pace;
+    private final List<Step> played = new ArrayList<>();
 
-  private Optional<Finding> query(Session played) {
-    Step step = played.last();
-    Optional<Finding> finding = compare(played, run(step));
-    for (int millis :
-        step.program().matches("sacct.*|sreport") ? ACCOUNTING_POLL_MILLIS : QUERY_POLL_MILLIS) {
-      if (finding.isPresent()) {
-        sleepMillis.accept(millis);
-        finding = compare(played, run(step));
+    /** The steps that have left a trace. A refused command about a job may have changed it. */
+    private final List<Step> effective = new ArrayList<>();
+
+    private final List<Finding> findings = new ArrayList<>();
+    private List<String> lastOutput = List.of();
+    private boolean endedByRow;
+
+    Run(Session session, Pace pace) {
+      this.session = session;
+      this.pace = pace;
+    }
+
+    Result play() {
+      int position = 0;
+      boolean continues = true;
+      Optional<List<String>> finalOutput = Optional.empty();
+      for (; continues && position < session.steps().size(); position++) {
+        Step step = session.steps().get(position);
+        if (expected.jobs().containsAll(step.jobs())) {
+          played.add(step);
+          continues = play(step) && !endedByRow;
+          if (position == session.steps().size() - 1) {
+            finalOutput = Optional.of(Fields.of(lastOutput));
+          }
+        }
       }
+      int commands = (int) played.stream().filter(step -> !step.isEvent()).count();
+      return new Result(
+          commands, findings, finalOutput, endedByRow, session.steps().size() - position);
     }
-    return finding;
-  }
 
-  private boolean awaitAgreement(Session played, Pace pace, List<Finding> findings) {
-    boolean agreedBefore = false;
-    for (int poll = 0; ; poll++) {
-      Outputs outputs = run(JobStates.QUERY);
-      JobStates theirs = new JobStates(outputs.expected());
-      JobStates ours = new JobStates(outputs.actual());
-      boolean isLast = poll == POLL_MILLIS.size();
-      boolean agree =
-          theirs.agreesWith(ours) && (isLast || !(theirs.isInProgress() || ours.isInProgress()));
-      if (agree && (isLast || agreedBefore || !ours.hasJobThatMayStart())) {
+    /** Returns whether the session can continue. */
+    private boolean play(Step step) {
+      if (step.equals(JobStates.QUERY)) {
+        return awaitAgreement(played, Pace.CAREFUL);
+      }
+      if (step.isQuery()) {
+        query(step);
         return true;
       }
-      if (isLast) {
-        compare(played, new Outputs(theirs.disputedBy(ours), ours.disputedBy(theirs)))
-            .ifPresent(findings::add);
-        return false;
+      Outputs outputs = run(step);
+      compare(played, outputs).ifPresent(findings::add);
+      boolean succeeded = outputs.expected().contains(SUCCESS);
+      if (succeeded || !step.isAboutNoJob()) {
+        effective.add(step);
       }
-      int confirmMillis = pace == Pace.CAREFUL ? SCHEDULER_MILLIS : POLL_MILLIS.get(0);
-      sleepMillis.accept(agree ? confirmMillis : POLL_MILLIS.get(poll));
-      agreedBefore = agree;
+      if (endedByRow
+          || succeeded != outputs.actual().contains(SUCCESS)
+          || !expected.jobs().equals(actual.jobs())) {
+        return diverged();
+      }
+      boolean wasRefused =
+          step.label().filter(label -> !expected.jobs().contains(label)).isPresent();
+      if (wasRefused
+          || expected.jobs().isEmpty()
+          || (pace == Pace.FAST && step.startsNothing(succeeded))) {
+        return true;
+      }
+      boolean agree = awaitAgreement(append(played, JobStates.QUERY), pace);
+      lastOutput = outputs.expected();
+      return agree;
+    }
+
+    /** If no finding tells why the states have diverged, rows have accepted it. */
+    private boolean diverged() {
+      endedByRow |=
+          findings.isEmpty()
+              || findings.get(findings.size() - 1).session().steps().size() < played.size();
+      return false;
+    }
+
+    private void query(Step step) {
+      Optional<Finding> finding = compare(played, run(step));
+      for (int millis :
+          step.program().matches("sacct.*|sreport") ? ACCOUNTING_POLL_MILLIS : QUERY_POLL_MILLIS) {
+        if (finding.isPresent()) {
+          sleepMillis.accept(millis);
+          finding = compare(played, run(step));
+        }
+      }
+      finding.ifPresent(findings::add);
+    }
+
+    private boolean awaitAgreement(List<Step> steps, Pace wait) {
+      boolean agreedBefore = false;
+      for (int poll = 0; ; poll++) {
+        Outputs outputs = run(JobStates.QUERY);
+        JobStates theirs = new JobStates(outputs.expected());
+        JobStates ours = new JobStates(outputs.actual());
+        boolean isLast = poll == POLL_MILLIS.size();
+        boolean agree =
+            theirs.agreesWith(ours) && (isLast || !(theirs.isInProgress() || ours.isInProgress()));
+        boolean mayChange = ours.hasJobThatMayStart() || theirs.hasJobThatMayStart();
+        if (agree && (isLast || agreedBefore || !mayChange)) {
+          return true;
+        }
+        if (isLast) {
+          compare(steps, new Outputs(theirs.disputedBy(ours), ours.disputedBy(theirs)))
+              .ifPresent(findings::add);
+          return diverged();
+        }
+        int confirmMillis = wait == Pace.CAREFUL ? SCHEDULER_MILLIS : POLL_MILLIS.get(0);
+        sleepMillis.accept(agree ? confirmMillis : POLL_MILLIS.get(poll));
+        agreedBefore = agree;
+      }
+    }
+
+    private Optional<Finding> compare(List<Step> steps, Outputs outputs) {
+      Session sofar = session.withSteps(steps);
+      Comparison.Outcome outcome =
+          new Comparison(accepted, sofar, session.withSteps(append(effective, sofar.last())))
+              .of(outputs.expected(), outputs.actual());
+      endedByRow = outcome.endsSession();
+      return outcome.finding();
+    }
+
+    private Outputs run(Step step) {
+      Outputs outputs = onBoth(side -> side.run(step));
+      lastOutput = outputs.expected();
+      return outputs;
     }
   }
 
-  private Optional<Finding> compare(Session played, Outputs outputs) {
-    String command = played.last().unlabelled();
-    List<String> theirs = Fields.of(outputs.expected());
-    List<String> ours = Fields.of(outputs.actual());
-    if (theirs.equals(ours)) {
-      return Optional.empty();
-    }
-    Difference whole =
-        Difference.between(new Played("", command, theirs), new Played("", command, ours));
-    theirs = unlisted(played, theirs);
-    ours = unlisted(played, ours);
-    Difference difference =
-        Difference.between(new Played("", command, theirs), new Played("", command, ours));
-    // another row may accept slurmctld's value of the field, and leave only Baton's
-    endedByRow =
-        !difference.isNone()
-            && whole.expected().stream()
-                .anyMatch(
-                    field -> accepted.endsSession(played.linesAbout(jobsOf(field, played)), field));
-    if (difference.isNone() || endedByRow) {
-      return Optional.empty();
-    }
-    return Optional.of(
-        difference.isInOrderOnly()
-            ? Finding.ofOrder(played, theirs, ours)
-            : new Finding(played, difference.expected(), difference.actual()));
-  }
-
-  private List<String> unlisted(Session played, List<String> fields) {
-    Map<Set<String>, List<String>> contexts = new HashMap<>();
-    Predicate<String> isListed =
-        field ->
-            accepted.acceptsAfter(
-                contexts.computeIfAbsent(jobsOf(field, played), played::linesAbout), field);
-    return fields.stream().filter(isListed.negate()).toList();
-  }
-
-  /** A message, or the record of an array task, belongs to the job of its command. */
-  private static Set<String> jobsOf(String field, Session played) {
-    Set<String> named = Step.jobsIn(field);
-    return named.isEmpty()
-        ? played.last().label().map(Set::of).orElse(played.last().jobs())
-        : named;
-  }
-
-  private Outputs run(Step step) {
-    Outputs outputs = onBoth(side -> side.run(step));
-    lastExpected = Fields.of(outputs.expected());
-    return outputs;
+  private static List<Step> append(List<Step> steps, Step last) {
+    return Stream.concat(steps.stream(), Stream.of(last)).toList();
   }
 
   private Outputs onBoth(Action action) {

@@ -98,7 +98,7 @@ public final class RandomSessions {
     }
   }
 
-  private void explore(Lane lane, long seed) throws IOException {
+  private void explore(Lane lane, long seed) {
     Generator generator = new Generator(grammar, seed, options.release(), options.area());
     for (int number = 1; number <= SESSIONS_PER_SITE && hasTime(); number++) {
       Session session = generator.next(STEPS_PER_SESSION);

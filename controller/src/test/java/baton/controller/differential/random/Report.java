@@ -8,19 +8,23 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Set;
 import java.util.stream.Stream;
 
 /** Counts what all lanes compare, and writes the sessions that differ. */
 final class Report {
   private static final int EXIT_FAILED = 1;
   private static final int EXIT_DIFFERENCES = 3;
+  private static final int EXIT_INTERMITTENT = 4;
 
   private final Path results;
   private final PrintStream out;
   private final Map<String, Long> commandsUntilKind = new HashMap<>();
+  private final Set<String> confirmedKinds = new HashSet<>();
   private final List<Verdict> verdicts = new ArrayList<>();
   private long commands;
   private long replayedCommands;
@@ -33,19 +37,23 @@ final class Report {
     this.out = out;
   }
 
-  /** Returns the findings of a kind that no lane has yet. The caller must judge them. */
-  synchronized List<Finding> played(Player.Result result) {
+  /**
+   * @param isFile whether to say so if the session ended early: a kept one should not
+   */
+  synchronized void played(String name, Player.Result result, boolean isFile) {
     commands += result.commands();
     endedByRows += result.endedByRow() ? 1 : 0;
-    List<Finding> fresh = new ArrayList<>();
-    for (Finding finding : result.findings()) {
-      if (commandsUntilKind.putIfAbsent(finding.kind(), commands) == null) {
-        fresh.add(finding);
-      } else {
-        repeats++;
-      }
+    result.findings().forEach(finding -> commandsUntilKind.putIfAbsent(finding.kind(), commands));
+    if (isFile && result.stepsLeft() > 0) {
+      out.println(name + ": ended early, with " + result.stepsLeft() + " steps left");
     }
-    return fresh;
+  }
+
+  /** Only a confirmed difference has repeats. The caller must judge any other finding. */
+  synchronized boolean countIfRepeat(Finding finding) {
+    boolean isRepeat = confirmedKinds.contains(finding.kind());
+    repeats += isRepeat ? 1 : 0;
+    return isRepeat;
   }
 
   synchronized void replayed(Player.Result result) {
@@ -55,6 +63,13 @@ final class Report {
   synchronized void judged(String name, Finding first, Judge.Judgement judgement)
       throws IOException {
     Finding finding = judgement.finding();
+    boolean isDifference = judgement.verdict() == Verdict.DIFFERENCE;
+    if (isDifference) {
+      if (countIfRepeat(finding)) {
+        return;
+      }
+      confirmedKinds.add(finding.kind());
+    }
     verdicts.add(judgement.verdict());
     String verdict = judgement.verdict().name().toLowerCase(Locale.ROOT);
     List<String> comments = new ArrayList<>();
@@ -65,17 +80,13 @@ final class Report {
             + " commands: "
             + finding.session().last().unlabelled());
     comments.addAll(finding.describe());
-    Path file = write(verdict, name, comments, finding.session());
-    if (judgement.verdict() == Verdict.DIFFERENCE) {
-      out.println(file + "\n  " + String.join("\n  ", comments));
-    } else {
-      forget(first);
+    if (isDifference && !judgement.isShortest()) {
+      comments.add("This session is not fully shrunk. To shrink it, replay this file.");
     }
-  }
-
-  /** Lets a later finding of the same kind be judged. */
-  synchronized void forget(Finding unconfirmed) {
-    commandsUntilKind.remove(unconfirmed.kind());
+    Path file = write(verdict, name, comments, finding.session());
+    if (judgement.verdict() != Verdict.CHANCE) {
+      out.println(file + "\n  " + String.join("\n  ", comments));
+    }
   }
 
   /** Returns the directory where the caller should keep the clusters' logs. */
@@ -110,7 +121,10 @@ final class Report {
     if (count(Verdict.DIFFERENCE) > 0) {
       return EXIT_DIFFERENCES;
     }
-    return failures > 0 || commands == 0 ? EXIT_FAILED : 0;
+    if (failures > 0 || commands == 0) {
+      return EXIT_FAILED;
+    }
+    return count(Verdict.INTERMITTENT) > 0 ? EXIT_INTERMITTENT : 0;
   }
 
   private int count(Verdict verdict) {

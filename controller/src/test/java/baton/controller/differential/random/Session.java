@@ -3,6 +3,7 @@ package baton.controller.differential.random;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
+import java.util.function.Predicate;
 
 /**
  * A session in the syntax of docs/engineer/differential.md.
@@ -44,11 +45,13 @@ record Session(List<String> site, List<Step> steps) {
     return steps.get(steps.size() - 1);
   }
 
-  /** The lines without those about other jobs; all lines if no job is given. */
+  /** The lines without those about other jobs, named or not; all lines if no job is given. */
   List<String> linesAbout(Set<String> jobs) {
+    Predicate<Step> concernsAll =
+        step -> step.isAboutNoJob() && (step.equals(last()) || !step.submitsUnnamedJob());
     return withSteps(
             steps.stream()
-                .filter(step -> jobs.isEmpty() || step.isAboutNoJob() || step.isAbout(jobs))
+                .filter(step -> jobs.isEmpty() || concernsAll.test(step) || step.isAbout(jobs))
                 .toList())
         .lines();
   }

@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.function.Function;
 import java.util.function.Predicate;
+import java.util.function.UnaryOperator;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
@@ -13,7 +14,19 @@ import java.util.stream.Stream;
 
 /** Removes from a session whatever its difference does not need. */
 final class Shrinker {
-  /** Without these lines, the cluster does not start or reacts too slowly. */
+  private static final Pattern SETTING = Pattern.compile("^conf .*");
+
+  /** Parts of a site that can go only as a whole. */
+  private static final List<Pattern> FEATURES =
+      Stream.of(
+              "^conf Accounting.*",
+              "^gres .*|^conf GresTypes=.*|(?<=Weight=\\d) Gres=\\S+",
+              "^conf PartitionName=short .*",
+              "^conf PartitionName=long .*")
+          .map(Pattern::compile)
+          .toList();
+
+  /** Without one of these lines, the cluster does not start or reacts too slowly. */
   private static final Pattern REQUIRED_SETTING =
       Pattern.compile(
           "^gres |^conf (NodeName|PartitionName|GresTypes|FirstJobId|SchedulerParameters"
@@ -23,7 +36,7 @@ final class Shrinker {
   private static final Pattern OPTION =
       Pattern.compile(
           " (?!--(immediate|no-shell|jobid)|(JobId|Nodes|Default|[A-Za-z]+Name|name|format)=)"
-              + "(--[a-z]|[A-Za-z]+[-+]?=)[^ ']*('[^']*')?(?= |$)");
+              + "(--[a-z]|[A-Za-z]+[-+]?=)[^ '\"]*('[^']*')?(?=[ \"]|$)");
 
   private final Predicate<Session> stillDiffers;
 
@@ -57,12 +70,34 @@ final class Shrinker {
         .toList();
   }
 
-  /** Settings come last, because each attempt with them needs new clusters. */
-  Session shrink(Session session) {
-    Session result = withoutSteps(session);
-    result = without(result, OPTION, line -> !line.matches("(conf|gres|event) .*"));
-    result = without(result, Pattern.compile("^conf .*"), REQUIRED_SETTING.asPredicate().negate());
-    return without(result, OPTION, line -> line.startsWith("conf PartitionName="));
+  /**
+   * Steps come twice, because an option may be all that needs another job. Settings come last,
+   * because each attempt with them needs new clusters.
+   */
+  List<UnaryOperator<Session>> stages() {
+    return List.of(
+        this::withoutSteps,
+        session -> without(session, OPTION, line -> !line.matches("(conf|gres|event) .*")),
+        this::withoutSteps,
+        this::withoutFeatures,
+        session -> without(session, SETTING, REQUIRED_SETTING.asPredicate().negate()),
+        session -> without(session, OPTION, line -> line.startsWith("conf PartitionName=")));
+  }
+
+  private Session withoutFeatures(Session session) {
+    List<Pattern> used =
+        FEATURES.stream()
+            .filter(feature -> session.site().stream().anyMatch(feature.asPredicate()))
+            .toList();
+    return minimize(
+        used,
+        kept -> {
+          List<String> lines = new ArrayList<>(session.lines());
+          used.stream()
+              .filter(feature -> !kept.contains(feature))
+              .forEach(feature -> lines.replaceAll(line -> feature.matcher(line).replaceAll("")));
+          return Session.parse(lines);
+        });
   }
 
   private Session withoutSteps(Session session) {

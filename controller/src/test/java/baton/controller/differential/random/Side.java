@@ -6,6 +6,15 @@ import java.util.Set;
 
 /** One of the two clusters that a session is played to. */
 interface Side {
+  /** slurmctld does not start with a session's configuration. */
+  final class SiteRefusedException extends IOException {
+    private static final long serialVersionUID = 1;
+
+    SiteRefusedException(IOException cause) {
+      super(cause.getMessage(), cause);
+    }
+  }
+
   /** Provides an idle cluster with the session's configuration. */
   void prepare(Session session) throws IOException;
 

@@ -13,7 +13,7 @@ record Step(String text) {
   private static final Pattern QUERY =
       Pattern.compile(
           "^(squeue|sinfo|sacct|sreport|sshare|sprio|sstat|cat|scrontab -l|strigger --get"
-              + "|(scontrol|sacctmgr)( -\\w+)* (show|write))\\b| --test-only ");
+              + "|programs/show-\\w+|(scontrol|sacctmgr)( -\\w+)* (show|write))\\b| --test-only ");
   private static final Pattern DEFERRED_SUBMISSION =
       Pattern.compile("^sbatch .*--(hold|begin=now\\+1hour) ");
   private static final Pattern SINGLE_UPDATE =
@@ -36,6 +36,11 @@ record Step(String text) {
 
   boolean isAboutNoJob() {
     return label().isEmpty() && jobs().isEmpty();
+  }
+
+  /** srun and scrontab print no job id. */
+  boolean submitsUnnamedJob() {
+    return isAboutNoJob() && (program().equals("srun") || command().endsWith("| scrontab -"));
   }
 
   static Set<String> jobsIn(String text) {
