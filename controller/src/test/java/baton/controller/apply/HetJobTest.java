@@ -61,6 +61,19 @@ class HetJobTest {
   }
 
   @Test
+  void allComponentsOfACancelledJobGetTheScriptsSignal() {
+    JobId leader = submitted(1, 1);
+    cluster.schedule();
+    cluster.sendLaunch(leader);
+    cluster.apply(kill(leader));
+    cluster.end(leader, 15);
+    for (Job job : cluster.state().jobs().values()) {
+      assertEquals(JobState.CANCELLED, job.state());
+      assertEquals(15, job.exitCode());
+    }
+  }
+
+  @Test
   void oneThatIsRefusedRefusesAll() {
     memoryMiB = 5_000;
     Reply.Rejected refused = assertInstanceOf(Reply.Rejected.class, submit(1, 1));

@@ -293,6 +293,11 @@ public enum JobRule implements FormatRule {
    */
   ENDED_JOBS_ARE_NOT_HELD(Format.V5),
 
+  /**
+   * All components of a cancelled heterogeneous job get its script's status, not only the first.
+   */
+  COMPONENTS_SHARE_A_LATE_STATUS(Format.V5),
+
   /** kill_invalid_depend counts only in DependencyParameters, not in SchedulerParameters. */
   ONLY_DEPENDENCY_PARAMETERS_KILL(Format.V5),
 

@@ -18,6 +18,7 @@ import baton.controller.model.JobState;
 import baton.controller.model.LaunchState;
 import baton.controller.model.NodeName;
 import baton.controller.rules.access.Permission;
+import baton.controller.rules.job.HetGroups;
 import baton.controller.rules.job.JobLifecycle;
 import baton.controller.rules.job.LaunchLifecycle;
 import baton.controller.rules.job.OverTimeLimit;
@@ -120,6 +121,7 @@ public final class Completion {
       // A job that was cancelled or timed out learns its script's status only now.
       if (job.exitCode() == 0 && waitStatus != 0 && waitStatus != NoVal.NO_VAL) {
         change.put(job.toBuilder().exitCode(waitStatus).launchState(LaunchState.ENDED));
+        shareWithComponents(change, job, waitStatus);
       }
       return new Reply.Accepted(SlurmError.ESLURM_ALREADY_DONE);
     }
@@ -150,6 +152,17 @@ public final class Completion {
     JobState state = verdict(change, job, uid, waitStatus, next);
     JobEnd.end(change, next.build(), state, EffectKind.TERMINATE_JOB);
     return Reply.ACCEPTED;
+  }
+
+  private static void shareWithComponents(Change change, Job leader, long waitStatus) {
+    if (!change.follows(JobRule.COMPONENTS_SHARE_A_LATE_STATUS)) {
+      return;
+    }
+    for (Job component : HetGroups.components(change.state(), leader)) {
+      if (JobLifecycle.isFinished(component) && component.exitCode() == 0) {
+        change.put(component.toBuilder().exitCode(waitStatus));
+      }
+    }
   }
 
   private static JobState verdict(
