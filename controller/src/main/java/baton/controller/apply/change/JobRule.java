@@ -260,6 +260,9 @@ public enum JobRule implements FormatRule {
   /** MaxMemPerCPU of the first of a job's partitions adds no CPUs to it in the others. */
   MEMORY_IS_SHAPED_WHERE_IT_RUNS(Format.V5),
 
+  /** MaxMemPerCPU adds no CPUs to a new job while its partition is down. */
+  DOWN_PARTITIONS_ADD_NO_CPUS(Format.V5),
+
   /** MaxMemPerCPU also holds for the new memory of a job that it has already given CPUs. */
   NEW_MEMORY_IS_SHAPED_AGAIN(Format.V5),
 

@@ -243,7 +243,10 @@ final class RunnableCheck {
         return request;
       }
     }
-    return withinMemory(change, request, first).orElse(request);
+    boolean down =
+        change.follows(JobRule.DOWN_PARTITIONS_ADD_NO_CPUS)
+            && PartitionLimits.downReason(change.partition(first)) != null;
+    return down ? request : withinMemory(change, request, first).orElse(request);
   }
 
   /** What keeps the job out of all its partitions; null if one of them takes it. */

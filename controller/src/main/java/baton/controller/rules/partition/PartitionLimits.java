@@ -76,7 +76,7 @@ public final class PartitionLimits {
   }
 
   /** Why nothing starts in the partition; null if jobs do. */
-  static JobReason downReason(Partition partition) {
+  public static JobReason downReason(Partition partition) {
     if (partition.stateUp() == PartitionStateFlag.SUBMIT.bit()) {
       return JobReason.PARTITION_DOWN;
     }
