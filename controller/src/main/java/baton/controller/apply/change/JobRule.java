@@ -304,6 +304,9 @@ public enum JobRule implements FormatRule {
   /** kill_invalid_depend counts only in DependencyParameters, not in SchedulerParameters. */
   ONLY_DEPENDENCY_PARAMETERS_KILL(Format.V5),
 
+  /** From 24.05, a new job's partitions are ordered by tier alone, whichever could run it. */
+  ONLY_TIERS_ORDER_PARTITIONS(Format.V5),
+
   /** A start is dropped if its partition no longer admits the job, or has lost one of its nodes. */
   STARTS_ARE_ADMITTED_AGAIN(Format.V5),
 

@@ -1,8 +1,11 @@
 package baton.controller.apply.job;
 
 import baton.controller.apply.change.Change;
+import baton.controller.apply.change.JobRule;
 import baton.controller.model.JobRequest;
 import baton.controller.model.PartitionName;
+import baton.controller.rules.EmulatedRelease;
+import baton.protocol.type.Behaviour;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -11,12 +14,16 @@ import java.util.List;
 public final class PartitionOrder {
   private PartitionOrder() {}
 
-  /** By PriorityTier, but first the one whose nodes could run the job. */
+  /** By PriorityTier, but before 24.05 first the one whose nodes could run the job. */
   public static List<PartitionName> of(Change change, JobRequest request) {
     if (request.partitions().size() < 2) {
       return request.partitions();
     }
     List<PartitionName> ordered = byTier(change, request.partitions());
+    if (change.follows(JobRule.ONLY_TIERS_ORDER_PARTITIONS)
+        && Behaviour.CHANGED_PARTITIONS_ARE_ORDERED.in(EmulatedRelease.of(change.config()))) {
+      return ordered;
+    }
     for (PartitionName name : ordered) {
       if (change.feasibility().check(request, change.partition(name)) == null) {
         ordered.remove(name);

@@ -81,7 +81,7 @@ final class JobUpdates {
     Job updated = next.request(request.build()).build();
     if (change.follows(JobRule.UPDATES_ARE_JUDGED_AS_A_WHOLE)) {
       refusal = NewAssociation.last(change, caller, job, wanted, next);
-      note = note == null ? NewPartitions.warning(change, next.build()) : note;
+      note = note == null ? NewPartitions.warning(change, job, next.build()) : note;
     } else if (AccountingSettings.isOn(change.config())) {
       updated = NewAssociation.named(job, wanted, next);
       refusal = NewAssociation.anew(change, caller, job, next);

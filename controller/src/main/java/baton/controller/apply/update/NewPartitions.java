@@ -109,8 +109,8 @@ final class NewPartitions {
    * The error for an updated job that its partition would not start; null for none. As with
    * slurmctld the update stands, so that a user can repair a job in several steps.
    */
-  static SlurmError warning(Change change, Job job) {
-    Partition partition = change.partition(job.partition());
+  static SlurmError warning(Change change, Job before, Job job) {
+    Partition partition = change.partition(judging(change, before, job));
     if (partition == null) {
       return null;
     }
@@ -124,11 +124,20 @@ final class NewPartitions {
     boolean barred =
         denial != null
             && switch (denial.reason()) {
-              case PARTITION_CONFIG -> isBarred(change, job, job.partition());
+              case PARTITION_CONFIG -> isBarred(change, job, partition.name());
               case PARTITION_INACTIVE, MAX_MEMORY_PER_LIMIT -> true;
               default -> false;
             };
     return barred ? SlurmError.ESLURM_REQUESTED_PART_CONFIG_UNAVAILABLE : null;
+  }
+
+  /** Once slurmctld has put a job's new partitions in order, it asks only the last of them. */
+  private static PartitionName judging(Change change, Job before, Job job) {
+    List<PartitionName> names = job.request().partitions();
+    boolean reordered =
+        !names.equals(before.request().partitions())
+            && Behaviour.CHANGED_PARTITIONS_ARE_ORDERED.in(EmulatedRelease.of(change.config()));
+    return reordered ? names.get(names.size() - 1) : job.partition();
   }
 
   /** True if a partition does not take a job that is moved there; too long a job may wait. */

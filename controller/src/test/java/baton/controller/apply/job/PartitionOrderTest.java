@@ -1,0 +1,64 @@
+package baton.controller.apply.job;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import baton.controller.apply.Fixture;
+import baton.controller.apply.change.Reply;
+import baton.controller.command.JobChanges;
+import baton.controller.model.NodeName;
+import baton.controller.model.Partition;
+import baton.controller.model.PartitionName;
+import baton.protocol.error.SlurmError;
+import baton.protocol.type.JobId;
+import java.util.List;
+import java.util.stream.Stream;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** The order of a job's partitions, and which of them judges an update. */
+final class PartitionOrderTest {
+  private static final PartitionName MAIN = PartitionName.of("main");
+  private static final PartitionName OPEN = PartitionName.of("open");
+  private static final PartitionName TIGHT = PartitionName.of("tight");
+
+  private final Fixture cluster = Fixture.withNodes(2);
+
+  private void emulate(String release) {
+    List<Partition> partitions =
+        List.of(
+            partition(MAIN, "n1").flags(1).build(),
+            partition(OPEN, "n1", "n2").build(),
+            partition(TIGHT, "n2").maxMemoryMiB(50).build());
+    cluster.configure(config -> config.release(release).partitions(partitions));
+  }
+
+  private static Partition.Builder partition(PartitionName name, String... nodes) {
+    return Partition.builder().name(name).members(Stream.of(nodes).map(NodeName::of).toList());
+  }
+
+  @ParameterizedTest
+  @CsvSource({"22.05, open", "26.05, main"})
+  void onlyOldReleasesNameFirstThePartitionThatFits(String release, String first) {
+    emulate(release);
+    JobId id =
+        cluster.accepted(Fixture.batch().excludedNodes("n1").partitions(List.of(MAIN, OPEN)));
+    assertEquals(first, cluster.job(id).request().partitions().get(0).value());
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "22.05, 'tight,open', true",
+    "22.05, 'open,tight', false",
+    "26.05, 'tight,open', false",
+    "26.05, 'open,tight', true"
+  })
+  void oneOfTheNewPartitionsJudgesAnUpdate(String release, String names, boolean warns) {
+    emulate(release);
+    JobId id = cluster.accepted(Fixture.batch());
+    assertEquals(
+        warns
+            ? new Reply.Accepted(SlurmError.ESLURM_REQUESTED_PART_CONFIG_UNAVAILABLE)
+            : Reply.ACCEPTED,
+        cluster.update(id, JobChanges.builder().partitions(names)));
+  }
+}
