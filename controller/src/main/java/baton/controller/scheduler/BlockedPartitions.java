@@ -15,6 +15,7 @@ import baton.controller.rules.reservation.Reservations;
 import java.util.BitSet;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
@@ -69,15 +70,15 @@ final class BlockedPartitions {
   /** Who has named all the nodes that it needs, or has nodes of its own, waits for those alone. */
   void block(JobRequest request, Partition partition) {
     BitSet own = new BitSet();
-    for (String host : RequiredNodes.of(RequiredNodes.covered(snapshot, request)).all().hosts()) {
+    List<String> hosts = RequiredNodes.of(RequiredNodes.covered(snapshot, request)).all().hosts();
+    for (String host : hosts) {
       int place = snapshot.order().indexOf(NodeName.of(host));
       if (place >= 0) {
         own.set(place);
       }
     }
     if (!own.isEmpty() && own.cardinality() >= request.minNodes()) {
-      named.or(own);
-      left.clear();
+      hosts.forEach(host -> block(NodeName.of(host)));
     } else if (request.reservation() == null) {
       block(partition);
     } else {
@@ -87,6 +88,18 @@ final class BlockedPartitions {
         block(partition);
       }
     }
+  }
+
+  /** Corrects the counts: counting again would read all nodes for each job that names some. */
+  private void block(NodeName name) {
+    int place = snapshot.order().indexOf(name);
+    if (place < 0) {
+      return;
+    }
+    if (isLeft(name)) {
+      left.replaceAll((partition, count) -> snapshot.has(partition, name) ? count - 1 : count);
+    }
+    named.set(place);
   }
 
   /** True if its jobs may run on nodes that are not reserved. */
@@ -119,15 +132,14 @@ final class BlockedPartitions {
   }
 
   private int count(Partition partition) {
-    int count = 0;
-    for (NodeName name : partition.members()) {
-      Node node = snapshot.nodes().get(name).orElse(null);
-      int place = snapshot.order().indexOf(name);
-      boolean promised = place >= 0 && (blockedNodes.get(place) || named.get(place));
-      boolean free = node != null && !promised;
-      count += free && NodeLifecycle.isAvailable(node) ? 1 : 0;
-    }
-    return count;
+    return (int) partition.members().stream().filter(this::isLeft).count();
+  }
+
+  private boolean isLeft(NodeName name) {
+    Node node = snapshot.nodes().get(name).orElse(null);
+    int place = snapshot.order().indexOf(name);
+    boolean promised = place >= 0 && (blockedNodes.get(place) || named.get(place));
+    return node != null && !promised && NodeLifecycle.isAvailable(node);
   }
 
   void block(Partition partition) {

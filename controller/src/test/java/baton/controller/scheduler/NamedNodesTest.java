@@ -7,6 +7,9 @@ import baton.controller.command.JobChanges;
 import baton.controller.model.Job;
 import baton.controller.model.JobReason;
 import baton.controller.model.JobState;
+import baton.controller.model.NodeName;
+import baton.controller.model.Partition;
+import baton.controller.model.flag.NodeFlag;
 import baton.protocol.type.JobId;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -50,5 +53,17 @@ final class NamedNodesTest {
     JobId wide = cluster.accepted(Fixture.batch().requiredNodes("n[1-2]").minNodes(3).minCpus(3));
     cluster.schedule();
     assertEquals(JobState.RUNNING, cluster.job(wide).state());
+  }
+
+  @Test
+  void anAwaitedNodeIsTakenFromThoseLeftOnlyOnce() {
+    cluster.setNode(NodeName.of("n3"), NodeFlag.DRAIN.bit());
+    Partition main = cluster.state().config().partitions().get(0);
+    BlockedPartitions blocked = new BlockedPartitions(cluster.state());
+    assertEquals(2, blocked.nodesLeft(main));
+    blocked.block(Fixture.batch().requiredNodes("n1").build(), main);
+    assertEquals(1, blocked.nodesLeft(main));
+    blocked.block(Fixture.batch().requiredNodes("n1,n3").minNodes(2).build(), main);
+    assertEquals(1, blocked.nodesLeft(main));
   }
 }
