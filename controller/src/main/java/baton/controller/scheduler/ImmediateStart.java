@@ -190,7 +190,7 @@ public final class ImmediateStart {
                 reached == null ? open : open.without(reached.others()), asked, partition);
         boolean limited =
             answer.allocation() == null
-                ? reached != null
+                ? reached != null || (!isTrial && limits.holdsWithoutNodes(job, partition))
                 : !isTrial && limits.of(job, partition, answer.allocation()) != null;
         if (limited) {
           hindrance = hindrance == null ? SlurmError.ESLURM_ACCOUNTING_POLICY : hindrance;

@@ -16,6 +16,7 @@ import baton.controller.model.accounting.AssociationId;
 import baton.controller.model.accounting.QosId;
 import baton.controller.model.flag.LiftedLimit;
 import baton.controller.model.flag.QosFlag;
+import baton.controller.model.flag.SelectTypeParameter;
 import baton.controller.rules.AccountingSettings;
 import baton.controller.rules.fit.PartitionMemory;
 import baton.controller.rules.partition.JobsPartition;
@@ -107,7 +108,7 @@ public final class StartLimits {
   /**
    * slurmctld judges what a job gets. Its request may say too little for that: {@code -n8} counts
    * as one node, {@code --exclusive} as one CPU, and {@code --mem=0} as the memory of the first
-   * node.
+   * node. It may also name memory that is not allocated.
    */
   private JobReason ofAmounts(LimitedJob limited, Partition partition) {
     Job job = limited.job();
@@ -117,13 +118,32 @@ public final class StartLimits {
     if (reason == null || partition == null) {
       return reason;
     }
-    if (request.memoryMiB() != 0 && !TresLimits.dependsOnNodes(reason)) {
+    if (request.memoryMiB() != 0
+        && !TresLimits.dependsOnNodes(reason)
+        && !countsUnallocatedMemory(reason)) {
       return reason;
     }
     Optional<Allocation> likely = prospect.of(job, partition);
     return likely.isEmpty()
         ? reason
         : met(limited, JobTres.judged(state, job, partition, likely.get()));
+  }
+
+  /** True for a limit that counts a request's memory, on a cluster that allocates none. */
+  private boolean countsUnallocatedMemory(JobReason limit) {
+    return !SelectTypeParameter.CR_MEMORY.isIn(state.config().selectTypeParameters())
+        && (limit.name().contains("_MEM") || limit.name().contains("_BILLING"));
+  }
+
+  /** True if slurmctld blames a limit while it finds no nodes: it counts the request's memory. */
+  public boolean holdsWithoutNodes(Job job, Partition partition) {
+    if (!on) {
+      return false;
+    }
+    JobRequest request = PartitionMemory.in(state, partition, job.request());
+    JobReason reason =
+        met(asStarted(job, partition.name()), JobTres.asked(state, request, partition));
+    return reason != null && countsUnallocatedMemory(reason);
   }
 
   private JobReason met(LimitedJob limited, JobTres amounts) {

@@ -32,6 +32,7 @@ import baton.controller.model.accounting.QosId;
 import baton.controller.model.accounting.TresAmounts;
 import baton.controller.model.flag.NodeFlag;
 import baton.controller.model.flag.QosFlag;
+import baton.controller.model.flag.SelectTypeParameter;
 import baton.controller.rules.gres.GresFlag;
 import baton.controller.rules.job.JobArrays;
 import baton.controller.rules.partition.PartitionAdmission;
@@ -486,6 +487,29 @@ class StartLimitsTest {
         SlurmError.ESLURM_NODE_NOT_AVAIL,
         ImmediateStart.of(cluster.state(), job, cluster.now()).hindrance());
     limited.alice(one -> one.maxJobs(0));
+    assertEquals(
+        SlurmError.ESLURM_ACCOUNTING_POLICY,
+        ImmediateStart.of(cluster.state(), job, cluster.now()).hindrance());
+  }
+
+  private void limitMemoryThatIsNotAllocated() {
+    limited.configure(config -> config.selectTypeParameters(SelectTypeParameter.CR_CPU.bit()));
+    limited.alice(one -> one.maxTresPerJob(TresAmounts.of("2=100")));
+  }
+
+  @Test
+  void memoryThatIsNotAllocatedHoldsNoJob() {
+    limitMemoryThatIsNotAllocated();
+    JobId job = cluster.accepted(Fixture.batch().memoryMiB(200));
+    cluster.schedule();
+    assertEquals(JobState.RUNNING, cluster.job(job).state());
+  }
+
+  @Test
+  void suchMemoryGivesTheErrorOfAnAllocationThatFindsNoNodes() {
+    limitMemoryThatIsNotAllocated();
+    cluster.setNode(NodeName.of("n2"), NodeFlag.DRAIN.bit());
+    Job job = cluster.job(cluster.accepted(Fixture.batch().memoryMiB(0).requiredNodes("n2")));
     assertEquals(
         SlurmError.ESLURM_ACCOUNTING_POLICY,
         ImmediateStart.of(cluster.state(), job, cluster.now()).hindrance());
