@@ -27,8 +27,8 @@ final class RunLimit {
     long minutes = limitMinutes(asked, own);
     Instant deadline = job.request().deadline();
     if (deadline == null) {
-      return minutes == NoVal.INFINITE && change.follows(AccountingRule.OPEN_JOBS_FOLLOW_LIMITS)
-          ? MinuteLimits.ofEndless(change.state(), job, partition.name(), change.now())
+      return change.follows(AccountingRule.OPEN_JOBS_FOLLOW_LIMITS)
+          ? MinuteLimits.atStart(change.state(), job, partition.name(), minutes, change.now())
           : minutes;
     }
     long left = Duration.between(change.now(), deadline).toMinutes();

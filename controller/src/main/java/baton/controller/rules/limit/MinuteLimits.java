@@ -4,7 +4,9 @@ import baton.controller.model.Accounting;
 import baton.controller.model.Association;
 import baton.controller.model.ClusterState;
 import baton.controller.model.CountedFor;
+import baton.controller.model.Format;
 import baton.controller.model.Job;
+import baton.controller.model.JobReason;
 import baton.controller.model.JobRequest;
 import baton.controller.model.Partition;
 import baton.controller.model.PartitionName;
@@ -64,27 +66,33 @@ public final class MinuteLimits {
   }
 
   /**
-   * For how long a job starts that could run for ever in a partition: until its deadline, or, where
-   * a limit would keep it from starting at all, for its --time-min, as backfill starts it. INFINITE
-   * where neither holds.
+   * For how long a job starts that could run for so many minutes in a partition. Where a limit on
+   * minutes would keep it from starting at all, that is its --time-min, as backfill starts it. One
+   * that could run for ever starts until its deadline.
    */
-  public static long ofEndless(ClusterState state, Job job, PartitionName partition, Instant now) {
+  public static long atStart(
+      ClusterState state, Job job, PartitionName partition, long minutes, Instant now) {
     JobRequest request = job.request();
+    boolean endless = minutes == NoVal.INFINITE;
     if (request.deadline() != null) {
-      return Math.max(1, Duration.between(now, request.deadline()).toMinutes());
+      return endless ? Math.max(1, Duration.between(now, request.deadline()).toMinutes()) : minutes;
     }
-    if (request.timeMinMinutes() == 0
-        || !QosOrder.isSet(request.timeMinMinutes())
+    long least = request.timeMinMinutes();
+    if (least == 0
+        || least >= minutes
+        || !(endless || state.facts().format().atLeast(Format.V5))
         || !AccountingSettings.enforcesLimits(state.config())
         || !state.config().schedulerType().endsWith("backfill")) {
-      return NoVal.INFINITE;
+      return minutes;
     }
     LimitLedger books = LimitLedger.ofNothing(state, now);
-    LimitedJob endless = LimitedJob.of(books, job, partition, NoVal.INFINITE);
-    Amounts asked = Amounts.of(JobTres.asked(state, job));
-    return new TresLimits(books, endless, asked, null).met() == null
-        ? NoVal.INFINITE
-        : request.timeMinMinutes();
+    JobReason inFull = met(books, job, partition, minutes);
+    return inFull == null || inFull == met(books, job, partition, least) ? minutes : least;
+  }
+
+  private static JobReason met(LimitLedger books, Job job, PartitionName partition, long minutes) {
+    Amounts asked = Amounts.of(JobTres.asked(books.state(), job));
+    return new TresLimits(books, LimitedJob.of(books, job, partition, minutes), asked, null).met();
   }
 
   private long of(LimitLedger books, CountedFor whose, PartitionName partition) {

@@ -221,9 +221,7 @@ public final class StartLimits {
         && state.facts().format().atLeast(Format.V5)) {
       minutes = JobsPartition.timeLimitMinutes(job, JobsPartition.of(state, job, there));
     }
-    return minutes == NoVal.INFINITE
-        ? MinuteLimits.ofEndless(state, job, partition, books.now())
-        : minutes;
+    return MinuteLimits.atStart(state, job, partition, minutes, books.now());
   }
 
   /** What a job would get. */

@@ -653,6 +653,19 @@ class StartLimitsTest {
   }
 
   @Test
+  void aJobThatIsTooLongForTresMinutesRunsForItsTimeMin() {
+    limited.alice(one -> one.maxTresMinutesPerJob(TresAmounts.of("1=25")));
+    JobId cut = cluster.accepted(Fixture.batch().timeLimitMinutes(90).timeMinMinutes(10));
+    JobId whole = cluster.accepted(Fixture.batch().timeLimitMinutes(20).timeMinMinutes(10));
+    JobId held = cluster.accepted(Fixture.batch().timeLimitMinutes(90).timeMinMinutes(40));
+    cluster.schedule();
+    assertEquals(JobState.RUNNING, cluster.job(cut).state());
+    assertEquals(10, cluster.job(cut).timeLimitMinutes());
+    assertEquals(20, cluster.job(whole).timeLimitMinutes());
+    assertEquals(JobReason.ASSOC_MAX_CPU_MINS_PER_JOB, cluster.job(held).reason());
+  }
+
+  @Test
   void partitionTimeLimitAllowsAnyTimeMin() {
     limited.qos(one -> one.flags(QosFlag.PARTITION_TIME_LIMIT.bit()));
     limited.partition(main -> main.maxTimeMinutes(15));
