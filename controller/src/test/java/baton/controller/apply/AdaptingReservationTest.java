@@ -13,6 +13,7 @@ import baton.controller.command.SubmitJob;
 import baton.controller.command.UpdateReservation;
 import baton.controller.model.Format;
 import baton.controller.model.Job;
+import baton.controller.model.JobReason;
 import baton.controller.model.JobRequest;
 import baton.controller.model.JobState;
 import baton.controller.model.NodeName;
@@ -253,6 +254,11 @@ class AdaptingReservationTest {
     assertEquals(SlurmError.ESLURM_NODES_BUSY, immediateError(whole(null).minNodes(4)));
     assertEquals(
         SlurmError.ESLURM_NODE_NOT_AVAIL, immediateError(whole(null).minNodes(4).shareMode(0)));
+
+    cluster.configure(config -> config.release("24.11"));
+    JobId waiting = cluster.accepted(whole(null).minNodes(4));
+    cluster.schedule();
+    assertEquals(JobReason.RESOURCES, cluster.job(waiting).reason());
   }
 
   @Test

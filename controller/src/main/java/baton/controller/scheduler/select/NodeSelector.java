@@ -37,6 +37,7 @@ import baton.protocol.type.BitString;
 import baton.protocol.type.HostList;
 import baton.protocol.type.HostListException;
 import baton.protocol.type.NoVal;
+import baton.protocol.type.Release;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.HashMap;
@@ -159,7 +160,15 @@ public final class NodeSelector {
         || answer.reason() == JobReason.PARTITION_NODE_LIMIT) {
       return answer;
     }
-    ReservedNodes kept = selector.exclusive ? selector.reserved : selector.reserved.withoutParts();
+    Release release = EmulatedRelease.of(pool.nodes().snapshot().config());
+    // until it starts, the job does not count as one that takes whole nodes
+    boolean lacksCores =
+        answer.reserved()
+            && Behaviour.WAITING_JOBS_KEEP_THEIR_SHARING.in(release)
+            && lacksOnlyReservedCores(pool, job, partition);
+    answer = lacksCores ? resources : answer;
+    ReservedNodes kept =
+        selector.exclusive && !lacksCores ? selector.reserved : selector.reserved.withoutParts();
     if (selector.findsBusyNodes(kept)) {
       return resources;
     }
