@@ -11,10 +11,13 @@ import baton.controller.scheduler.select.NodePool;
 import baton.controller.scheduler.select.NodeSelector;
 import baton.controller.scheduler.select.NodeSelector.Selected;
 import baton.protocol.type.Behaviour;
+import baton.protocol.type.JobId;
 import java.time.Instant;
 import java.util.BitSet;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.Map;
+import java.util.Set;
 
 /**
  * The reason that slurmctld's two schedulers leave on a job that does not start. It decides
@@ -47,6 +50,9 @@ final class PendingReasons {
 
   /** What the jobs that show {@code Resources} wait for. */
   private final BlockedPartitions awaited;
+
+  /** Jobs for which an earlier turn has found too few nodes, and so replaced their reason. */
+  private final Set<JobId> withTooFewNodes = new HashSet<>();
 
   private final Map<PartitionName, String> missingNodes = new HashMap<>();
 
@@ -181,6 +187,7 @@ final class PendingReasons {
       return null;
     }
     awaited.block(partition);
+    withTooFewNodes.add(job.id());
     return NODES_NOT_LEFT;
   }
 
@@ -215,7 +222,9 @@ final class PendingReasons {
   private Shown behindOthers(JobQueue.Entry entry) {
     Job job = entry.job();
     boolean wasMissing = job.reason() == JobReason.NODE_NOT_AVAILABLE;
-    if (!(wasMissing || isNew(job)) || job.request().partitions().size() > 1) {
+    if (!(wasMissing || isNew(job))
+        || job.request().partitions().size() > 1
+        || withTooFewNodes.contains(job.id())) {
       return PRIORITY;
     }
     if (partitionFilter.needsUnavailableNodes(job, entry.partition())) {

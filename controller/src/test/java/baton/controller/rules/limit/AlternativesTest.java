@@ -11,10 +11,12 @@ import baton.controller.model.Job;
 import baton.controller.model.JobReason;
 import baton.controller.model.JobRequest;
 import baton.controller.model.JobState;
+import baton.controller.model.NodeName;
 import baton.controller.model.Partition;
 import baton.controller.model.PartitionName;
 import baton.controller.model.accounting.QosId;
 import baton.controller.model.accounting.TresAmounts;
+import baton.controller.model.flag.NodeFlag;
 import baton.controller.rpc.job.StartNow;
 import baton.controller.scheduler.Budget;
 import baton.controller.scheduler.Plan;
@@ -53,6 +55,16 @@ final class AlternativesTest {
     SubmitJob salloc = withADeniedFirstQos(Fixture.batch().batch(false).script(null));
     cluster.apply(StartNow.with(cluster.state(), salloc));
     assertRunsWithSecondQos();
+  }
+
+  @Test
+  void aJobWithTooFewNodesWaitsBehindItsFirstQos() {
+    SubmitJob wide = withADeniedFirstQos(Fixture.batch().minNodes(2).minCpus(2));
+    limited.partition(partition -> partition.allowQos(null));
+    cluster.setNode(NodeName.of("n2"), NodeFlag.DRAIN.bit());
+    cluster.apply(wide);
+    cluster.schedule();
+    assertEquals(JobReason.PRIORITY, cluster.job(JobId.of(1)).reason());
   }
 
   @Test
