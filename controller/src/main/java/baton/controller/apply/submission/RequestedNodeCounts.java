@@ -29,7 +29,7 @@ final class RequestedNodeCounts {
         && change.follows(JobRule.NODE_COUNTS_ARE_LISTED);
   }
 
-  /** True if the job is refused because MinNodes would give it more nodes than tasks. */
+  /** True if the job is refused for more nodes than tasks, by its request or by MinNodes. */
   static boolean exceedTasks(Change change, JobRequest asked, QosId qos) {
     if (!change.follows(JobRule.REQUESTS_RISE_TO_MIN_NODES)
         || !Behaviour.TASKS_MUST_COVER_MIN_NODES.in(EmulatedRelease.of(change.config()))) {
@@ -37,7 +37,7 @@ final class RequestedNodeCounts {
     }
     JobRequest anyTasks = asked.toBuilder().taskCount(NoVal.NO_VAL).build();
     long nodes = raised(change, anyTasks, qos).minNodes();
-    return nodes > asked.minNodes() && asked.taskCount() != 0 && nodes > asked.taskCount();
+    return asked.taskCount() != 0 && nodes > asked.taskCount();
   }
 
   /** Raises a request to MinNodes, so that limits, priority and ReqTRES count those nodes. */

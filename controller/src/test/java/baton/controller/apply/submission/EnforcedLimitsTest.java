@@ -213,4 +213,14 @@ final class EnforcedLimitsTest {
     assertEquals(never, refusal(Fixture.batch().tasksPerNode(3).minCpus(3), "main"));
     assertNull(refusal(Fixture.batch().cpusPerTask(2).minCpusPerNode(2).minCpus(2), "main"));
   }
+
+  /** sbatch lowers the node count itself, but scrontab does not. */
+  @Test
+  void fewerTasksThanNodesAreRefusedByNewerReleases() {
+    JobRequest.Builder wide = Fixture.batch().minNodes(2).maxNodes(2).taskCount(1);
+    cluster.configure(config -> config.release("24.11"));
+    assertNull(refusal(wide, "main"));
+    cluster.configure(config -> config.release("26.05"));
+    assertEquals(SlurmError.ESLURM_BAD_TASK_COUNT, refusal(wide, "main"));
+  }
 }

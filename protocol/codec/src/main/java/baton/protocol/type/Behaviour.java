@@ -200,8 +200,8 @@ public enum Behaviour {
   /** Where the number of nodes is left open, tasks limit it (node_scheduler.c). */
   TASKS_LIMIT_NODES(V26_05),
   /**
-   * A job with fewer tasks than its partition's MinNodes is refused, and so is an update to fewer
-   * tasks than the job has nodes (job_mgr.c).
+   * A job with fewer tasks than its nodes or its partition's MinNodes is refused, and so is an
+   * update to fewer tasks than the job has nodes (job_mgr.c).
    */
   TASKS_MUST_COVER_MIN_NODES(V26_05),
   /** EnforcePartLimits takes a job without --nodes for one of a single node (job_mgr.c). */
