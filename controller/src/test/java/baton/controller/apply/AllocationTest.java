@@ -114,6 +114,22 @@ class AllocationTest {
   }
 
   @Test
+  void theQueueIsCheckedBeforeTheDefaultMemory() {
+    started(1);
+    accepted(2);
+    Partition main = cluster.state().config().partitions().get(0);
+    Partition small =
+        main.toBuilder().name(PartitionName.of("small")).flags(0).maxMemoryMiB(1).build();
+    cluster.configure(config -> config.partitions(List.of(main, small)).enforcePartLimits(2));
+    SubmitJob asked = command(1, true);
+    JobRequest request = asked.request().toBuilder().partitions(List.of(small.name())).build();
+    SubmitJob command = StartNow.with(cluster.state(), asked.toBuilder().request(request).build());
+    assertEquals(
+        SlurmError.ESLURM_NOT_TOP_PRIORITY,
+        assertInstanceOf(Reply.JobFailed.class, cluster.apply(command).reply()).error());
+  }
+
+  @Test
   void aWaitingJobOfHigherPriorityGoesFirst() {
     Job running = started(1);
     accepted(2);

@@ -108,4 +108,19 @@ final class WillRunTest {
     assertEquals(
         main.name().value(), assertInstanceOf(JobWillRunResponse.class, answer.body()).partition());
   }
+
+  @Test
+  void enforcePartLimitsDoesNotRefuseTheDefaultMemory() {
+    Partition small = RpcFixture.config().partitions().get(0).toBuilder().maxMemoryMiB(1).build();
+    controller.apply(
+        Configure.builder()
+            .time(Instant.ofEpochSecond(1_700_000_100))
+            .config(
+                RpcFixture.config().toBuilder()
+                    .partitions(List.of(small))
+                    .enforcePartLimits(2)
+                    .build())
+            .build());
+    starts(ask(job()));
+  }
 }

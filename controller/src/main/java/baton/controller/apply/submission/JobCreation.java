@@ -39,11 +39,14 @@ final class JobCreation {
 
   /**
    * @param follows whether limits gave it its time limit
+   * @param defaultsFit false if EnforcePartLimits refuses its default time or memory, which
+   *     slurmctld finds only when it tries to start the job
    */
   static Reply accept(
       Change change,
       JobRequest request,
       boolean follows,
+      boolean defaultsFit,
       Dependencies.Parsed dependency,
       JobAssociation standing) {
     Optional<JobId> given = JobIds.next(change);
@@ -63,6 +66,9 @@ final class JobCreation {
     ClusterFacts facts = change.facts();
     int count = Math.max(1, tasks.cardinality());
     change.put(facts.toBuilder().submitted(facts.submitted() + count));
+    if (!defaultsFit) {
+      return failed(change, job, SlurmError.ESLURM_REQUESTED_PART_CONFIG_UNAVAILABLE, null);
+    }
     CountedFor whose = new CountedFor(standing.association(), standing.qos());
     PartitionAdmission.Denial denial = RunnableCheck.denial(change, request, whose);
     boolean isForOthers = denial != null && denial.isForOthers();
@@ -86,16 +92,7 @@ final class JobCreation {
       verdict = null;
     }
     if (verdict != null && !RunnableCheck.isExcused(change, job.build(), verdict)) {
-      boolean free = dependency.remaining() == null && request.beginTime() == null;
-      change.put(
-          job.state(JobState.FAILED)
-              .exitCode(NEVER_RAN_WAIT_STATUS)
-              .reason(JobReason.BAD_CONSTRAINTS)
-              .preferred(request.prefer() != null)
-              .eligibleTime(free ? change.now() : request.beginTime())
-              .startTime(change.now())
-              .endTime(change.now()));
-      return new Reply.JobFailed(id, verdict.error(), verdict.text());
+      return failed(change, job, verdict.error(), verdict.text());
     }
     waiting(change, job.stateDescription(held ? null : groupText), held, limit, dependency);
     JobReason told = groupText == null ? limit : JobReason.PARTITION_CONFIG;
@@ -105,6 +102,22 @@ final class JobCreation {
         held
             ? SlurmError.ESLURM_JOB_HELD
             : note ? SlurmError.ESLURM_REQUESTED_PART_CONFIG_UNAVAILABLE : null);
+  }
+
+  /** Records a job that could never run. */
+  private static Reply failed(Change change, Job.Builder job, SlurmError error, String text) {
+    Job draft = job.build();
+    JobRequest request = draft.request();
+    boolean free = draft.dependencySatisfied() && request.beginTime() == null;
+    change.put(
+        job.state(JobState.FAILED)
+            .exitCode(NEVER_RAN_WAIT_STATUS)
+            .reason(JobReason.BAD_CONSTRAINTS)
+            .preferred(request.prefer() != null)
+            .eligibleTime(free ? change.now() : request.beginTime())
+            .startTime(change.now())
+            .endTime(change.now()));
+    return new Reply.JobFailed(draft.id(), error, text);
   }
 
   /**

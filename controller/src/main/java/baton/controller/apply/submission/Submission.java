@@ -135,11 +135,10 @@ public final class Submission {
         full.timeLimitMinutes() != open.timeLimitMinutes() || request.timeLimitMinutes() != minutes;
     boolean isDerived =
         asked.timeLimitMinutes() == NoVal.NO_VAL && full.timeLimitMinutes() != NoVal.NO_VAL;
-    if ((isDerived && !RunnableCheck.mayHaveTime(change, request, whose))
-        || !RunnableCheck.mayHaveDefaultMemory(change, full)) {
-      return refuse.apply(SlurmError.ESLURM_REQUESTED_PART_CONFIG_UNAVAILABLE);
-    }
-    Reply reply = JobCreation.accept(change, request, follows, dependency, standing);
+    boolean defaultsFit =
+        (!isDerived || RunnableCheck.mayHaveTime(change, request, whose))
+            && RunnableCheck.mayHaveDefaultMemory(change, full);
+    Reply reply = JobCreation.accept(change, request, follows, defaultsFit, dependency, standing);
     if (reply instanceof Reply.JobFailed failed) {
       return withFirstError(change, command, failed);
     }

@@ -1,6 +1,7 @@
 package baton.controller.rules.limit;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertNull;
 
 import baton.controller.apply.Fixture;
@@ -142,8 +143,8 @@ class UnlimitedJobsTest {
     limited.partition(one -> one.maxTimeMinutes(60));
     limited.configure(config -> config.enforcePartLimits(2));
     assertEquals(
-        Reply.rejected(SlurmError.ESLURM_REQUESTED_PART_CONFIG_UNAVAILABLE),
-        cluster.submit(Fixture.batch().build()));
+        SlurmError.ESLURM_REQUESTED_PART_CONFIG_UNAVAILABLE,
+        assertInstanceOf(Reply.JobFailed.class, cluster.submit(Fixture.batch().build())).error());
   }
 
   @Test
