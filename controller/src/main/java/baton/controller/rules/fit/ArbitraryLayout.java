@@ -51,7 +51,9 @@ public final class ArbitraryLayout {
     }
     Release release = EmulatedRelease.of(state.config());
     for (Map.Entry<NodeName, Integer> node : tasksByNode(asked, release).entrySet()) {
-      if (cpus(asked, node.getValue()) > state.nodes().require(node.getKey()).definition().cpus()) {
+      long has = state.nodes().require(node.getKey()).definition().cpus();
+      // Feasibility refuses a node that is too small in any layout, and says what it lacks
+      if (asked.minCpusPerNode() <= has && cpus(asked, node.getValue()) > has) {
         return SlurmError.ESLURM_REQUESTED_NODE_CONFIG_UNAVAILABLE;
       }
     }

@@ -1,6 +1,7 @@
 package baton.controller.apply.submission;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 
 import baton.controller.apply.Fixture;
 import baton.controller.apply.change.Reply;
@@ -76,5 +77,14 @@ final class ArbitraryLayoutTest {
     assertEquals(refused, cluster.update(id, JobChanges.builder().requiredNodes("n1")));
     assertEquals(refused, cluster.update(id, JobChanges.builder().minNodes(3)));
     assertEquals("n1,n2", cluster.job(id).request().requiredNodes());
+  }
+
+  @Test
+  void nodesThatAreTooSmallInAnyLayoutAreBlamed() {
+    standInFor("26.05");
+    Reply reply = cluster.submit(job("n2,n1,n2", 2, 3).tasksPerNode(5).build());
+    assertEquals(
+        "CPU count per node can not be satisfied",
+        assertInstanceOf(Reply.JobFailed.class, reply).text());
   }
 }
