@@ -167,6 +167,7 @@ final class RunnableCheck {
   static boolean isExcused(Change change, Job job, Feasibility.Infeasible verdict) {
     return change.follows(JobRule.CHECKS_KEEP_SLURMS_ORDER)
         && (awaitsALimit(change, job)
+            || (!verdict.nowhere() && exceedsANodeLimit(change, job))
             || (!Reservations.PROBLEM.equals(verdict.text()) && awaitsANamedNode(change, job)));
   }
 
@@ -174,6 +175,12 @@ final class RunnableCheck {
     return job.request().partitions().stream()
         .anyMatch(
             name -> SubmitLimits.holdBeforeSelection(change.state(), job, name, change.now()));
+  }
+
+  /** slurmctld checks this after it has found nodes of the right kind, and before their number. */
+  private static boolean exceedsANodeLimit(Change change, Job job) {
+    return job.request().partitions().stream()
+        .anyMatch(name -> SubmitLimits.allowFewerNodes(change.state(), job, name, change.now()));
   }
 
   private static boolean awaitsANamedNode(Change change, Job job) {

@@ -7,6 +7,7 @@ import baton.controller.model.accounting.TresAmounts;
 import baton.controller.rules.limit.LimitPrecedence.Kind;
 import baton.controller.rules.tres.TresId;
 import java.util.BitSet;
+import java.util.function.BiPredicate;
 
 /**
  * Limits on the number of nodes that are reached. A job can still start on the nodes that count
@@ -51,6 +52,38 @@ public final class NodeLimit {
       found.check(Kind.GROUP, limits, use.of(one), JobReason.ASSOC_GRP_NODE);
     }
     return found.reason == null ? null : found;
+  }
+
+  /** True if the job asks for more nodes than a limit allows, whatever else runs. */
+  static boolean isExceeded(LimitLedger books, LimitedJob limited) {
+    LimitPrecedence before = LimitPrecedence.of(limited.job());
+    long nodes = limited.job().request().minNodes();
+    BiPredicate<Kind, TresAmounts> exceeds =
+        (kind, limits) ->
+            before.met(kind, limits, (id, limit) -> id == TresId.NODE && nodes > limit).isPresent();
+    for (Qos one : limited.qos()) {
+      if (exceeds.test(Kind.GROUP, one.groupTres())
+          || exceeds.test(Kind.JOB, one.maxTresPerJob())
+          || exceeds.test(Kind.ACCOUNT, one.maxTresPerAccount())
+          || exceeds.test(Kind.USER, one.maxTresPerUser())) {
+        return true;
+      }
+      before.add(Kind.GROUP, one.groupTres());
+      before.add(Kind.JOB, one.maxTresPerJob());
+      before.add(Kind.ACCOUNT, one.maxTresPerAccount());
+      before.add(Kind.USER, one.maxTresPerUser());
+    }
+    double factor = limited.limitFactor();
+    for (Association one = limited.association();
+        one != null;
+        one = books.state().accounting().above(one)) {
+      if (exceeds.test(Kind.GROUP, TresLimits.scaled(one.groupTres(), factor))
+          || (limited.isOwn(one)
+              && exceeds.test(Kind.JOB, TresLimits.scaled(one.maxTresPerJob(), factor)))) {
+        return true;
+      }
+    }
+    return false;
   }
 
   /** A limit of a QOS hides that of others. */

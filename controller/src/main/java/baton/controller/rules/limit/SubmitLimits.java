@@ -98,6 +98,16 @@ public final class SubmitLimits {
     return counts.jobs(CountedJobs.running(state)) != null || counts.walls() != null;
   }
 
+  /** True if a limit allows fewer nodes than the job asks for, whatever else runs. */
+  public static boolean allowFewerNodes(
+      ClusterState state, Job job, PartitionName partition, Instant now) {
+    if (!AccountingSettings.enforcesLimits(state.config())) {
+      return false;
+    }
+    LimitLedger books = LimitLedger.unused(state, now);
+    return NodeLimit.isExceeded(books, LimitedJob.of(books, job, partition));
+  }
+
   /** What it is too large or too long for, whatever else runs, if that is not let in; or null. */
   private JobReason tooLarge(Amounts asked) {
     if (!areStrict(state, partition, job.qosId())) {

@@ -433,6 +433,27 @@ class StartLimitsTest {
     assertInstanceOf(Reply.JobFailed.class, cluster.submit(unfit));
   }
 
+  @ParameterizedTest
+  @ValueSource(strings = {"user", "account", "qos", "partition"})
+  void nodesAreNotCountedForAJobBeyondALimitOnNodes(String whose) {
+    JobRequest wide =
+        Fixture.batch()
+            .minNodes(2)
+            .excludedNodes("n[2-" + cluster.state().nodes().size() + "]")
+            .build();
+    assertInstanceOf(Reply.JobFailed.class, cluster.submit(wide));
+    TresAmounts node = TresAmounts.of("4=1");
+    switch (whose) {
+      case "user" -> limited.alice(one -> one.maxTresPerJob(node));
+      case "account" -> limited.account(one -> one.groupTres(node));
+      case "qos" -> limited.qos(one -> one.maxTresPerAccount(node));
+      default -> limited.partitionQos(one -> one.maxTresPerUser(node));
+    }
+    assertInstanceOf(Reply.JobAccepted.class, cluster.submit(wide));
+    JobRequest fitsNoNode = wide.toBuilder().memoryMiB(999_999).build();
+    assertInstanceOf(Reply.JobFailed.class, cluster.submit(fitsNoNode));
+  }
+
   /** srun --immediate failed on idle nodes. */
   @Test
   void aJobThatWaitsForALimitDoesNotGoFirst() {
