@@ -6,6 +6,8 @@ import baton.controller.model.NodeResources;
 import baton.controller.model.Reservation;
 import baton.controller.model.ReservedCores;
 import baton.controller.model.flag.PrivateDataFlag;
+import baton.controller.model.resource.Licenses;
+import baton.controller.rules.EmulatedRelease;
 import baton.controller.rules.node.NodeLists;
 import baton.controller.rules.reservation.ReservationAccess;
 import baton.controller.rules.reservation.Reservations;
@@ -14,6 +16,7 @@ import baton.controller.rules.tres.ReservedTres;
 import baton.protocol.message.ReservationCoreSpec;
 import baton.protocol.message.ReservationInfo;
 import baton.protocol.message.ReservationInfoResponse;
+import baton.protocol.type.Behaviour;
 import baton.protocol.type.NoVal;
 import java.util.ArrayList;
 import java.util.List;
@@ -85,7 +88,7 @@ public final class ReservationAnswers {
             .groups(reservation.groups())
             .accounts(reservation.accounts())
             .features(reservation.features())
-            .licenses(reservation.licenses())
+            .licenses(licenses(state, reservation.licenses()))
             .burstBuffer(reservation.burstBuffer())
             .comment(reservation.comment())
             .qos("".equals(reservation.qos()) ? null : reservation.qos())
@@ -95,6 +98,13 @@ public final class ReservationAnswers {
             .watts(NoVal.NO_VAL);
     resources(state, reservation, info);
     return info.build();
+  }
+
+  private static String licenses(ClusterState state, String asked) {
+    return asked != null
+            && Behaviour.RESERVATIONS_REWRITE_LICENSES.in(EmulatedRelease.of(state.config()))
+        ? Licenses.parse(asked).map(Licenses::text).orElse(asked)
+        : asked;
   }
 
   private static void resources(

@@ -470,6 +470,8 @@ public enum Behaviour {
   LICENSES_MAY_HAVE_EQUALS(V23_11),
   /** A requeue turns a job's licenses {@code a,b,a} into {@code a:2;b:1} (job_mgr.c of 25.11.7). */
   REQUEUES_REWRITE_LICENSES(V25_11),
+  /** The same for those of a reservation (reservation.c; 25.05 and 25.11 were not checked). */
+  RESERVATIONS_REWRITE_LICENSES(V26_05),
   /** One of several licences may do: {@code -L a|b} (licenses.c). */
   LICENSES_MAY_BE_ALTERNATIVES(V25_05),
   /** A partition has more than 16 flags. */
