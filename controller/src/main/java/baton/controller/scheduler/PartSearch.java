@@ -13,6 +13,7 @@ import baton.controller.model.PartitionName;
 import baton.controller.model.Reservation;
 import baton.controller.model.ReservedCores;
 import baton.controller.model.collection.SortedTable;
+import baton.controller.model.flag.OverSubscribeFlag;
 import baton.controller.model.flag.RequestFlag;
 import baton.controller.model.flag.ReservationFlag;
 import baton.controller.model.resource.Resources;
@@ -148,13 +149,12 @@ public final class PartSearch {
       List<NodeName> among = named.isEmpty() ? partition.members() : named;
       return cores.find(among, nodes, coreCounts, has(ReservationFlag.FIRST_CORES));
     }
-    NodePool pool = new NodePool(seen, now).during(draft.start(), draft.end());
     JobRequest request = request(partition, named, nodes);
     Allocation found =
         isCounted()
-            ? NodeSelector.find(pool, request, partition, reserved)
+            ? counted(seen, request, partition, reserved)
             : NodeSelector.find(
-                pool,
+                pool(seen),
                 request.toBuilder().excludedNodes(used(cores)).build(),
                 partition,
                 reserved.withoutCores());
@@ -168,6 +168,38 @@ public final class PartSearch {
               isCounted() ? held : held.withCores(BitString.full(held.cores().size()))));
     }
     return parts;
+  }
+
+  private NodePool pool(ClusterState seen) {
+    return new NodePool(seen, now).during(draft.start(), draft.end());
+  }
+
+  /**
+   * Unlike a job, a reservation may get free cores beside another partition's oversubscribing jobs.
+   * One that begins now gets those last.
+   */
+  private Allocation counted(
+      ClusterState seen, JobRequest request, Partition partition, ReservedNodes reserved) {
+    boolean mayMix =
+        Behaviour.ONLY_SHARING_SEPARATES_PARTITIONS.in(EmulatedRelease.of(state.config()));
+    Allocation apart =
+        mayMix && draft.start().isAfter(now)
+            ? null
+            : NodeSelector.find(pool(seen), request, partition, reserved);
+    return apart != null || !mayMix
+        ? apart
+        : NodeSelector.find(pool(sharingOnlyIn(seen, partition)), request, partition, reserved);
+  }
+
+  private static ClusterState sharingOnlyIn(ClusterState seen, Partition own) {
+    ClusterState plain = seen;
+    for (Partition other : seen.partitions().values()) {
+      int forced = other.maxShare() & OverSubscribeFlag.FORCE.bit();
+      if (other.maxShare() - forced > 1 && !other.name().equals(own.name())) {
+        plain = plain.with(other.toBuilder().maxShare(forced | 1).build());
+      }
+    }
+    return plain;
   }
 
   private boolean isCounted() {

@@ -17,8 +17,10 @@ import baton.controller.model.NodeResources;
 import baton.controller.model.NodeState;
 import baton.controller.model.Parameter;
 import baton.controller.model.Partition;
+import baton.controller.model.PartitionName;
 import baton.controller.model.Reservation;
 import baton.controller.model.ReservedCores;
+import baton.controller.model.flag.OverSubscribeFlag;
 import baton.controller.model.flag.ReservationFlag;
 import baton.controller.model.resource.Resources;
 import baton.controller.rules.gres.GresFlag;
@@ -71,6 +73,23 @@ class ReservationPartsTest {
     Partition small = main.toBuilder().nodes("n1").members(List.of(NodeName.of("n1"))).build();
     cluster.configure(config -> config.partitions(List.of(small)));
     assertTrue(make(wish("r").nodes("n2").coreCount(1), null).startsWith("n2"));
+  }
+
+  @Test
+  void freeCoresBesideOversubscribingJobsAreReserved() {
+    configure("26.05");
+    Partition main = cluster.state().config().partitions().get(0);
+    Partition shared =
+        main.toBuilder()
+            .name(PartitionName.of("shared"))
+            .flags(0)
+            .maxShare(OverSubscribeFlag.FORCE.bit() | 2)
+            .build();
+    cluster.configure(config -> config.partitions(List.of(main, shared)));
+    cluster.accepted(batch().partitions(List.of(shared.name())).requiredNodes("n1").memoryMiB(1));
+    cluster.schedule();
+    assertEquals("n2:0", make(wish("apart").coreCount(1), null));
+    assertEquals("n2:0 n1:1", make(wish("beside").nodes("n1").coreCount(1), null));
   }
 
   private ReservationChanges.Builder wish(String name) {
