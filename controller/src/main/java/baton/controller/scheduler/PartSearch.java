@@ -18,6 +18,7 @@ import baton.controller.model.flag.RequestFlag;
 import baton.controller.model.flag.ReservationFlag;
 import baton.controller.model.resource.Resources;
 import baton.controller.rules.EmulatedRelease;
+import baton.controller.rules.fit.PartitionMemory;
 import baton.controller.rules.node.NodeLists;
 import baton.controller.rules.partition.DefaultPartition;
 import baton.controller.rules.reservation.ReservationAccess;
@@ -152,7 +153,7 @@ public final class PartSearch {
     JobRequest request = request(partition, named, nodes);
     Allocation found =
         isCounted()
-            ? counted(seen, request, partition, reserved)
+            ? counted(seen, withMemory(request, partition), partition, reserved)
             : NodeSelector.find(
                 pool(seen),
                 request.toBuilder().excludedNodes(used(cores)).build(),
@@ -168,6 +169,11 @@ public final class PartSearch {
               isCounted() ? held : held.withCores(BitString.full(held.cores().size()))));
     }
     return parts;
+  }
+
+  /** It reserves no memory, but slurmctld wants the default amount to be free beside its cores. */
+  private JobRequest withMemory(JobRequest request, Partition partition) {
+    return wanted.gres() == null ? PartitionMemory.defaultOf(state, partition, request) : request;
   }
 
   private NodePool pool(ClusterState seen) {

@@ -85,11 +85,21 @@ class ReservationPartsTest {
             .flags(0)
             .maxShare(OverSubscribeFlag.FORCE.bit() | 2)
             .build();
-    cluster.configure(config -> config.partitions(List.of(main, shared)));
+    cluster.configure(config -> config.partitions(List.of(main, shared)).defaultMemoryMiB(10));
     cluster.accepted(batch().partitions(List.of(shared.name())).requiredNodes("n1").memoryMiB(1));
     cluster.schedule();
     assertEquals("n2:0", make(wish("apart").coreCount(1), null));
     assertEquals("n2:0 n1:1", make(wish("beside").nodes("n1").coreCount(1), null));
+  }
+
+  @ParameterizedTest
+  @CsvSource({"100, n1:1", "101, ESLURM_NODES_BUSY"})
+  void theDefaultMemoryMustBeFreeBesideItsCores(long used, String given) {
+    configure("26.05");
+    cluster.configure(config -> config.defaultMemoryMiB(900));
+    cluster.accepted(batch().requiredNodes("n1").memoryMiB(used));
+    cluster.schedule();
+    assertEquals(given, make(wish("r").nodes("n1").coreCount(1), null));
   }
 
   private ReservationChanges.Builder wish(String name) {
