@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import baton.controller.apply.change.Reply;
+import baton.controller.command.Caller;
 import baton.controller.command.CronStart;
 import baton.controller.command.CronStarts;
 import baton.controller.command.RestoreCluster;
@@ -26,6 +27,7 @@ import baton.controller.model.flag.RequestFlag;
 import baton.protocol.error.SlurmError;
 import baton.protocol.type.JobId;
 import baton.protocol.type.StepId;
+import baton.protocol.type.Uid;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -142,6 +144,18 @@ class CrontabTest {
     Reply reply =
         fixture
             .apply(UpdateJob.builder().time(fixture.now()).caller(ALICE).jobId(job.id()).build())
+            .reply();
+    assertEquals(Reply.rejected(SlurmError.ESLURM_CANNOT_MODIFY_CRON_JOB), reply);
+  }
+
+  @Test
+  void aStrangersUpdateIsRefusedForTheSameReason() {
+    fixture.configure(config -> config.release("24.11"));
+    Job job = accepted("one", line(0, Fixture.batch()));
+    Caller bob = ALICE.toBuilder().uid(Uid.of(2002)).build();
+    Reply reply =
+        fixture
+            .apply(UpdateJob.builder().time(fixture.now()).caller(bob).jobId(job.id()).build())
             .reply();
     assertEquals(Reply.rejected(SlurmError.ESLURM_CANNOT_MODIFY_CRON_JOB), reply);
   }

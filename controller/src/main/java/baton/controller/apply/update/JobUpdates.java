@@ -99,6 +99,9 @@ final class JobUpdates {
   }
 
   private static SlurmError mayChange(Change change, Access caller, Job job, JobChanges wanted) {
+    if (Cron.isOf(job)) {
+      return SlurmError.ESLURM_CANNOT_MODIFY_CRON_JOB;
+    }
     boolean stranger =
         !caller.may(Permission.MANAGE_JOB, job) || !mayMove(change, caller, job, wanted.account());
     if (stranger && Behaviour.STRANGERS_CHANGE_NOTHING.in(EmulatedRelease.of(change.config()))) {
@@ -106,9 +109,6 @@ final class JobUpdates {
     }
     if (wanted.burstBuffer() != null) {
       return SlurmError.ESLURM_NOT_SUPPORTED;
-    }
-    if (Cron.isOf(job)) {
-      return SlurmError.ESLURM_CANNOT_MODIFY_CRON_JOB;
     }
     if (JobLifecycle.isFinished(job)) {
       return SlurmError.ESLURM_JOB_FINISHED;
