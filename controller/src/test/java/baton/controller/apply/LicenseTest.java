@@ -108,6 +108,17 @@ class LicenseTest {
   }
 
   @Test
+  void aRunningJobGetsMoreThanAreFreeButNotMoreThanExist() {
+    Job job = accepted("a");
+    accepted("a");
+    cluster.schedule();
+    update(Fixture.ROOT, job.id(), "a:3");
+    assertEquals(2, held("a"));
+    update(Fixture.ROOT, job.id(), "a:2");
+    assertEquals(3, held("a"));
+  }
+
+  @Test
   void whoMustStartAtOnceIsToldWhatHinders() {
     accepted("a:2");
     cluster.schedule();

@@ -41,6 +41,9 @@ public enum JobRule implements FormatRule {
   /** Jobs and reservations may ask for licences, which were always refused. */
   LICENSES_ARE_COUNTED(Format.V2),
 
+  /** An update cannot give a running job more licenses than the cluster has. */
+  RUNNING_JOBS_GET_ONLY_EXISTING_LICENSES(Format.V5),
+
   /** A requeued job names each license once, with its count, where slurmctld does. */
   REQUEUES_REWRITE_LICENSES(Format.V5),
 

@@ -188,14 +188,15 @@ final class JobSettings {
     return wanted == null ? before : wanted.isEmpty() ? null : wanted;
   }
 
-  /** An operator may give a running job more than there are; its owner may only do without. */
+  /** An operator may give a running job more than are free; its owner may only do without. */
   private static SlurmError licenses(
       Change change, Access caller, Job job, String wanted, JobRequest.Builder request) {
     boolean pending = JobLifecycle.isPending(job);
     boolean none = wanted.isEmpty();
+    boolean mustExist = pending || change.follows(JobRule.RUNNING_JOBS_GET_ONLY_EXISTING_LICENSES);
     if (!none
         && (!change.follows(JobRule.LICENSES_ARE_COUNTED)
-            || ClusterLicenses.asked(change.state(), wanted, pending).isEmpty())) {
+            || ClusterLicenses.asked(change.state(), wanted, mustExist).isEmpty())) {
       return SlurmError.ESLURM_INVALID_LICENSES;
     }
     if (!pending && !JobLifecycle.isRunning(job)) {
