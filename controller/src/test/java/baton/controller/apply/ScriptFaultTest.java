@@ -11,6 +11,7 @@ import baton.controller.model.JobReason;
 import baton.controller.model.JobState;
 import baton.controller.model.Node;
 import baton.controller.model.NodeName;
+import baton.controller.model.RunningStep;
 import baton.controller.model.flag.JobFlag;
 import baton.controller.model.flag.NodeFlag;
 import baton.controller.rules.job.JobLifecycle;
@@ -19,9 +20,12 @@ import baton.protocol.error.SlurmError;
 import baton.protocol.type.JobId;
 import baton.protocol.type.Longs;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Scripts and epilogs that fail: what becomes of the job, and of its node. */
 final class ScriptFaultTest {
+  private static final long BATCH_STEP = 0xfffffffbL;
   private static final NodeName N1 = NodeName.of("n1");
   private final Fixture cluster = Fixture.withNodes(1);
 
@@ -76,6 +80,20 @@ final class ScriptFaultTest {
     end(id, SlurmError.ESLURMD_FORK_FAILED);
     assertEquals(JobReason.MAX_REQUEUE, cluster.job(id).reason());
     assertEquals(0, cluster.job(id).priority());
+  }
+
+  @ParameterizedTest
+  @CsvSource({"22.05, 1", "24.11, 0"})
+  void aLostScriptsExitCodeIsClearedAtItsRequeueInNewerReleases(String release, long exitCode) {
+    cluster.configure(config -> config.release(release));
+    JobId id = started();
+    cluster.register(N1, RunningStep.builder().jobId(id).stepId(BATCH_STEP).build());
+    for (int i = 0; i < 2; i++) {
+      cluster.pass(60);
+      cluster.register(N1);
+    }
+    assertEquals(JobState.PENDING, cluster.job(id).state());
+    assertEquals(exitCode, cluster.job(id).exitCode());
   }
 
   @Test

@@ -236,6 +236,9 @@ public enum JobRule implements FormatRule {
   /** A run begins without the last one's exit code; RequeueExit could requeue a job for ever. */
   RUNS_BEGIN_WITHOUT_A_RESULT(Format.V5),
 
+  /** From 24.11, a job that a node's fault has requeued waits without an exit code. */
+  NODE_FAULTS_LEAVE_NO_EXIT_CODE(Format.V5),
+
   /** A suspended job misses no result of a prolog, and ends by no inactivity or reservation. */
   SUSPENDED_JOBS_LOSE_NOTHING(Format.V5),
 

@@ -13,11 +13,13 @@ import baton.controller.model.JobReason;
 import baton.controller.model.JobState;
 import baton.controller.model.LaunchState;
 import baton.controller.model.flag.JobFlag;
+import baton.controller.rules.EmulatedRelease;
 import baton.controller.rules.access.Access;
 import baton.controller.rules.access.Permission;
 import baton.controller.rules.job.HetGroups;
 import baton.controller.rules.job.JobLifecycle;
 import baton.protocol.error.SlurmError;
+import baton.protocol.type.Behaviour;
 
 /** Putting a batch job back into the queue. */
 public final class Requeueing {
@@ -100,7 +102,13 @@ public final class Requeueing {
 
   /** A job whose node failed under it goes back into the queue once its nodes have cleaned up. */
   public static void afterNodeFault(Change change, Job job) {
-    JobEnd.requeue(change, NextRun.counted(change, job).build(), JobState.NODE_FAIL);
+    Job.Builder next = NextRun.counted(change, job);
+    if (change.follows(JobRule.NODE_FAULTS_LEAVE_NO_EXIT_CODE)
+        && Behaviour.FAILED_NODES_ARE_EXIT_CODES.in(EmulatedRelease.of(change.config()))) {
+      // only the record of the lost run has one
+      next.exitCode(0);
+    }
+    JobEnd.requeue(change, next.build(), JobState.NODE_FAIL);
   }
 
   /** One whose controller's prolog failed goes back too; that is no failure of its run. */
