@@ -11,6 +11,7 @@ import baton.controller.model.flag.MemoryFlag;
 import baton.controller.model.flag.RequestFlag;
 import baton.controller.rules.SelectPlugin;
 import baton.controller.rules.accounting.JobQos;
+import baton.controller.rules.job.JobArrays;
 import baton.controller.rules.node.NodeAliases;
 import baton.controller.rules.node.NodeLifecycle;
 import baton.controller.rules.node.NodeLists;
@@ -64,7 +65,19 @@ public final class AllocationAnswers {
     if (older && Release.of(lowest).filter(release::knows).isPresent()) {
       answer.startProtocolVersion(lowest);
     }
+    if (JobArrays.isTask(job)) {
+      answer.environment(arrayVariables(job.request()));
+    }
     return answer.build();
+  }
+
+  /** For an srun outside the batch script. An imported task brings them along. */
+  private static List<String> arrayVariables(JobRequest request) {
+    return request.arrayIndexes() != null
+        ? JobArrays.environment(request.arrayIndexes())
+        : request.addedEnvironment().stream()
+            .filter(variable -> variable.startsWith("SLURM_ARRAY_TASK_"))
+            .toList();
   }
 
   /** The lowest protocol version among the job's nodes and this one. */

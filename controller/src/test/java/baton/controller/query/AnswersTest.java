@@ -251,6 +251,25 @@ class AnswersTest {
   }
 
   @Test
+  void aStepInAnArrayTaskLearnsOfTheArray() {
+    Job plain = running();
+    Job.Builder task = plain.toBuilder().arrayJobId(plain.id()).arrayTaskId(4);
+    List<String> variables =
+        List.of(
+            "SLURM_ARRAY_TASK_COUNT=2",
+            "SLURM_ARRAY_TASK_MIN=4",
+            "SLURM_ARRAY_TASK_MAX=5",
+            "SLURM_ARRAY_TASK_STEP=1");
+    Job submitted = task.request(plain.request().toBuilder().arrayIndexes("4-5").build()).build();
+    Job imported =
+        task.request(plain.request().toBuilder().addedEnvironment(variables).build()).build();
+    for (Job job : List.of(submitted, imported)) {
+      assertEquals(
+          variables, AllocationAnswers.described(state(), job, Release.V24_11).environment());
+    }
+  }
+
+  @Test
   void aJobThatRunsUnderForceShowsOverSubscribeYes() {
     Job job = running();
     Partition forced = partition("main", 1, "n1", "n2").toBuilder().maxShare(0x8002).build();
