@@ -10,7 +10,6 @@ import baton.controller.model.Partition;
 import baton.controller.model.PartitionName;
 import baton.controller.model.accounting.QosId;
 import baton.controller.model.flag.RequestFlag;
-import baton.controller.rules.EmulatedRelease;
 import baton.controller.rules.accounting.JobQos;
 import baton.controller.rules.fit.Constraints;
 import baton.controller.rules.fit.ImplicitNodes;
@@ -21,11 +20,9 @@ import baton.controller.rules.job.JobArrays;
 import baton.controller.rules.job.JobLifecycle;
 import baton.controller.rules.job.MailAddress;
 import baton.controller.rules.node.NodeLists;
-import baton.controller.rules.partition.JobsPartition;
 import baton.controller.rules.partition.PartitionAdmission;
 import baton.controller.rules.partition.ShownSharing;
 import baton.controller.rules.priority.Multifactor;
-import baton.protocol.error.SlurmError;
 import baton.protocol.message.JobInfo;
 import baton.protocol.message.MultiCoreData;
 import baton.protocol.type.Behaviour;
@@ -57,16 +54,16 @@ public final class JobView {
     this.state = state;
     this.job = job;
     this.partition = state.partitions().get(job.partition()).orElse(null);
-    this.request = GpuDefaults.in(state.config(), partition, withAddedCpus(state, job));
+    this.request = GpuDefaults.in(state.config(), partition, fitted(state, job));
     this.requester = requester;
   }
 
   /**
    * The CPUs that MaxMemPerCPU adds are stored only at the start if a job has several partitions,
-   * or if its memory or the limit has changed. slurmctld shows those of the partition that it tried
-   * last.
+   * or if its memory or the limit has changed. The same holds for a new default memory. slurmctld
+   * shows those of the partition that it tried last.
    */
-  private static JobRequest withAddedCpus(ClusterState state, Job job) {
+  private static JobRequest fitted(ClusterState state, Job job) {
     JobRequest asked = job.request();
     List<PartitionName> names = asked.partitions();
     if (!JobLifecycle.isPending(job) || names.isEmpty()) {
@@ -74,19 +71,22 @@ public final class JobView {
     }
     Partition last = state.partitions().get(names.get(names.size() - 1)).orElse(null);
     JobRequest raised = last == null ? asked : PartitionMemory.in(state, last, asked);
-    if (raised.cpusPerTask() == asked.cpusPerTask()
-        && raised.minCpusPerNode() == asked.minCpusPerNode()) {
-      return asked;
-    }
-    PartitionAdmission.Denial denial =
-        new PartitionAdmission(state)
-            .denial(
-                PartitionAdmission.Candidate.of(state, job), JobsPartition.of(state, job, last));
-    boolean waitsForGroup =
-        Behaviour.JOBS_OUTSIDE_ALLOW_GROUPS_MAY_QUEUE.in(EmulatedRelease.of(state.config()))
-            && denial != null
-            && denial.error() == SlurmError.ESLURM_JOB_MISSING_REQUIRED_PARTITION_GROUP;
-    return denial == null || denial.isForOthers() || waitsForGroup ? raised : asked;
+    boolean moreCpus =
+        raised.cpusPerTask() != asked.cpusPerTask()
+            || raised.minCpusPerNode() != asked.minCpusPerNode();
+    boolean otherMemory =
+        raised.memoryMiB() != asked.memoryMiB() || raised.memoryPerCpu() != asked.memoryPerCpu();
+    return (moreCpus || (otherMemory && isTried(job)))
+            && new PartitionAdmission(state).fitsMemory(job, last)
+        ? raised
+        : asked;
+  }
+
+  /** False while slurmctld's schedulers skip a pending job before they look at its partitions. */
+  private static boolean isTried(Job job) {
+    return job.priority() != 0
+        && job.request().dependency() == null
+        && job.reason() != JobReason.BEGIN_TIME;
   }
 
   /** How a job looks to an asker. */

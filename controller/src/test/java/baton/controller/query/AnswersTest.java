@@ -403,6 +403,18 @@ class AnswersTest {
     assertEquals("cpu=1,mem=1000M,node=1,billing=1", info.tresRequested());
   }
 
+  @Test
+  void aPendingJobShowsANewDefaultMemoryUnlessItIsHeld() {
+    Fixture cluster = Fixture.withNodes(1);
+    cluster.configure(config -> config.defaultMemoryMiB(100).defaultMemoryPerCpu(false));
+    JobId waits = cluster.accepted(Fixture.batch().memoryMiB(NoVal.NO_VAL64));
+    JobId held = cluster.accepted(Fixture.batch().memoryMiB(NoVal.NO_VAL64).priorityAsked(0));
+    cluster.configure(config -> config.defaultMemoryMiB(50));
+    Requester asker = asker(Release.V24_11, 0);
+    assertEquals(50, JobView.of(cluster.state(), cluster.job(waits), asker).minMemory());
+    assertEquals(100, JobView.of(cluster.state(), cluster.job(held), asker).minMemory());
+  }
+
   private JobInfo pending(JobRequest.Builder request, long priority) {
     Job job =
         add(

@@ -212,8 +212,8 @@ public enum JobRule implements FormatRule {
   /** DefMemPerCPU=0 gives a job no memory; it gave all of a node's, or the cluster's default. */
   DEFAULT_MEMORY_MAY_BE_NONE(Format.V5),
 
-  /** A moved job has the default memory of its new partition at once; before, from its start. */
-  MOVED_JOBS_TAKE_DEFAULT_MEMORY(Format.V5),
+  /** An updated job has its partition's current default memory at once; before, from its start. */
+  UPDATED_JOBS_TAKE_DEFAULT_MEMORY(Format.V5),
 
   /** Imported tasks whose likes (aftercorr) have ended are judged one by one, not as an array. */
   IMPORTED_TASKS_FOLLOW_THEIR_LIKES(Format.V5),

@@ -93,7 +93,7 @@ final class JobUpdates {
       LiftedLimits.change(change, caller, job, wanted, sized, next);
     }
     NewAssociation.limitTime(change, job, next);
-    NewPartitions.takeDefaultMemory(change, job, next);
+    NewPartitions.takeDefaultMemory(change, next);
     change.put(next.priority(Priorities.now(change, updated)));
     return note == null ? Reply.ACCEPTED : new Reply.Accepted(note);
   }

@@ -154,18 +154,14 @@ final class NewPartitions {
     return denial != null && denial.reason() == JobReason.PARTITION_CONFIG && !strangerWaits;
   }
 
-  /** A moved job that names no memory gets the default of its new partition, if that admits it. */
-  static void takeDefaultMemory(Change change, Job before, Job.Builder next) {
-    Partition partition = change.partition(next.partition());
-    if (!change.follows(JobRule.MOVED_JOBS_TAKE_DEFAULT_MEMORY)
-        || partition == null
-        || next.partition().equals(before.partition())) {
-      return;
-    }
+  /** A pending job that names no memory gets its partition's current default with any update. */
+  static void takeDefaultMemory(Change change, Job.Builder next) {
     Job job = next.build();
-    PartitionAdmission.Candidate candidate = PartitionAdmission.Candidate.of(change.state(), job);
-    Partition effective = JobsPartition.of(change.state(), job, partition);
-    if (new PartitionAdmission(change.state()).denial(candidate, effective) == null) {
+    Partition partition = change.partition(job.partition());
+    if (change.follows(JobRule.UPDATED_JOBS_TAKE_DEFAULT_MEMORY)
+        && partition != null
+        && JobLifecycle.isPending(job)
+        && new PartitionAdmission(change.state()).fitsMemory(job, partition)) {
       next.request(PartitionMemory.withDefault(change.state(), partition, job.request()));
     }
   }

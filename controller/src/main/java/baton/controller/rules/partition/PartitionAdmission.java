@@ -117,6 +117,18 @@ public final class PartitionAdmission {
   }
 
   /**
+   * True if slurmctld gets as far as fitting a waiting job's memory to the partition. It checks the
+   * account, the QOS and in newer releases the groups only afterwards.
+   */
+  public boolean fitsMemory(Job job, Partition partition) {
+    Denial denial = denial(Candidate.of(state, job), JobsPartition.of(state, job, partition));
+    return denial == null
+        || denial.isForOthers()
+        || (explainsAllowGroups
+            && denial.error() == SlurmError.ESLURM_JOB_MISSING_REQUIRED_PARTITION_GROUP);
+  }
+
+  /**
    * The first thing that keeps a job out; null if it may use the partition.
    *
    * @param partition as it is for this job ({@link JobsPartition}); null for one that is gone

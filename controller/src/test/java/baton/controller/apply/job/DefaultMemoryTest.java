@@ -69,6 +69,18 @@ final class DefaultMemoryTest {
     assertStartsInBigWith(200, id);
   }
 
+  @Test
+  void anUpdateGivesANewDefaultOnlyToAPendingJob() {
+    JobId running = cluster.accepted(job(BIG));
+    cluster.schedule();
+    JobId held = cluster.accepted(job(BIG).priorityAsked(0));
+    cluster.configure(config -> config.partitions(List.of(partition(BIG, "n2", 70))));
+    cluster.update(running, JobChanges.builder().comment("new"));
+    cluster.update(held, JobChanges.builder().comment("new"));
+    assertEquals(200, cluster.job(running).request().memoryMiB());
+    assertEquals(70, cluster.job(held).request().memoryMiB());
+  }
+
   /** Unlike {@code --mem=0}, which asks for all memory of the node. */
   @ParameterizedTest
   @ValueSource(booleans = {true, false})
