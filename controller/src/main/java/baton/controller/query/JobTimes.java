@@ -62,13 +62,12 @@ public final class JobTimes {
     }
   }
 
-  /** Its own limit, or what its partition gives it. */
+  /** Its own limit, or MaxTime. A DefaultTime that came after the submission shows at the start. */
   private long limit() {
     if (job.timeLimitMinutes() != NoVal.NO_VAL || partition == null) {
       return job.timeLimitMinutes();
     }
-    boolean hasDefault = partition.defaultTimeMinutes() != NoVal.NO_VAL;
-    return hasDefault ? partition.defaultTimeMinutes() : partition.maxTimeMinutes();
+    return partition.maxTimeMinutes();
   }
 
   /** As the scheduler planned it, or now if that has passed; null if nothing is known. */

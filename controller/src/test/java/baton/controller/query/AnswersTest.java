@@ -415,6 +415,20 @@ class AnswersTest {
     assertEquals(100, JobView.of(cluster.state(), cluster.job(held), asker).minMemory());
   }
 
+  @Test
+  void aPendingJobWithoutALimitShowsMaxTimeDespiteANewDefaultTime() {
+    Fixture cluster = Fixture.withNodes(1);
+    JobId id = cluster.accepted(Fixture.batch().timeLimitMinutes(NoVal.NO_VAL));
+    cluster.configure(
+        config ->
+            config.partitions(
+                config.build().partitions().stream()
+                    .map(one -> one.toBuilder().maxTimeMinutes(60).defaultTimeMinutes(5).build())
+                    .toList()));
+    JobInfo info = JobView.of(cluster.state(), cluster.job(id), asker(Release.V24_11, 0));
+    assertEquals(60, info.timeLimit());
+  }
+
   private JobInfo pending(JobRequest.Builder request, long priority) {
     Job job =
         add(
@@ -558,18 +572,6 @@ class AnswersTest {
     add(job.arrayJobId(JobId.of(1)).arrayTaskId(3));
     assertEquals(0, batchSteps(JobId.of(0)));
     assertEquals(1, batchSteps(JobId.of(NoVal.NO_VAL)));
-  }
-
-  @Test
-  void thePartitionsDefaultIsShownAsTheLimit() {
-    Job job =
-        add(
-            Job.builder()
-                .id(JobId.of(3))
-                .request(request().partitions(List.of(PartitionName.of("short"))).build())
-                .state(JobState.PENDING)
-                .partition(PartitionName.of("short")));
-    assertEquals(5, view(job, Release.V22_05, 0).timeLimit());
   }
 
   @Test
