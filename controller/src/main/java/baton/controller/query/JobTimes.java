@@ -1,6 +1,7 @@
 package baton.controller.query;
 
 import baton.controller.model.Job;
+import baton.controller.model.JobReason;
 import baton.controller.model.Partition;
 import baton.controller.rules.job.JobLifecycle;
 import baton.protocol.message.JobInfo;
@@ -31,6 +32,12 @@ public final class JobTimes {
 
   /** What keeps a job from starting does not hide the time before which it asked not to start. */
   private static Instant eligible(Job job, Instant now) {
+    // a begin time that passes does not make a dependent job eligible
+    if (job.reason() == JobReason.DEPENDENCY
+        && JobLifecycle.isPending(job)
+        && !isLater(job.request().beginTime(), now)) {
+      return null;
+    }
     Instant begin = job.request().beginTime();
     boolean asked = job.priority() == 0 || isLater(begin, now);
     return job.eligibleTime() == null && JobLifecycle.isPending(job) && asked

@@ -501,6 +501,22 @@ class AnswersTest {
   }
 
   @Test
+  void aDependentJobIsNotEligibleOnceItsBeginTimeHasPassed() {
+    Instant begin = Instant.ofEpochSecond(1);
+    Job dependent =
+        add(
+            Job.builder()
+                .id(JobId.of(9))
+                .request(request().beginTime(begin).build())
+                .state(JobState.PENDING)
+                .priority(1)
+                .reason(JobReason.DEPENDENCY)
+                .eligibleTime(begin)
+                .partition(PartitionName.of("main")));
+    assertEquals(0, view(dependent, Release.V24_11, 0).eligibleTime());
+  }
+
+  @Test
   void aHeldJobShowsTheTimeThatItAskedFor() {
     Instant begin = Instant.ofEpochSecond(4_000_000_000L);
     Job held =
