@@ -16,7 +16,7 @@ exec_random_sessions() {
   "$here/lib/packages" build cluster accounting
   [ "$release" = 22.05 ] || "$here/lib/roots" "$release"
   [[ $# -gt 0 || $against != "$here/baton" ]] || "$here/lib/class-archive" >/dev/null
-  mkdir -p "${results:=${here%/*}/target/differential/$release}"
+  mkdir -p "${results:=${here%/*}/target/differential/$release}" && [ -w "$results" ] || die "cannot write to $results (--keep)"
   read -ra java_options <<<"$brief_java"
   java_options+=("-Dtop=${here%/*}" "-Dclusters=$BATON_CLUSTERS" "-Dresults=$results" "-Drelease=$release" "-Dagainst=$against"
     "-Dseed=$seed" "-Dminutes=$minutes" "-Dlanes=$lanes" "-Donly=$only" "-Dshrink=${shrink:-true}")

@@ -12,6 +12,7 @@ event() {
 event_wait() { sleep "$1"; }
 
 event_restart() {
+  require_controller
   cluster stop "$name" "$1"
   if [ "$1" = controller ]; then
     start_controller -R # Baton always keeps changed partitions (differences.md).

@@ -27,7 +27,7 @@ reset_cluster() {
 # quietly SCRIPT: for commands that fail when there is nothing to undo.
 quietly() { as_root sh -c "$1" >/dev/null 2>&1 || true; }
 
-cancel_all() { as_root sh -c 'jobs=$(squeue -a -h -o %F); [ -z "$jobs" ] || { scancel -f $jobs 2>/dev/null; false; }'; }
+cancel_all() { as_root sh -c 'jobs=$(squeue -a -h -o %F) || exit; [ -z "$jobs" ] || { scancel -f $jobs 2>/dev/null; false; }'; }
 
 # The value -1 clears a limit.
 reset_accounting() {

@@ -55,13 +55,17 @@ final class ClusterSide implements Side, AutoCloseable {
   public void prepare(Session session) throws IOException {
     jobIds.clear();
     if (runningSite.equals(Optional.of(session.site()))) {
-      script(changes, "reset", name);
+      try {
+        script(changes, "reset", name);
+      } catch (IOException e) {
+        throw new ResetException(e);
+      }
     } else {
       close();
       String owner = Long.toString(ProcessHandle.current().pid());
       STARTS.acquireUninterruptibly();
       try {
-        script(session.site(), "start", name, options.release(), controller, owner);
+        script(withLongJobIds(session.site()), "start", name, options.release(), controller, owner);
       } catch (IOException e) {
         throw controller.equals("slurmctld") ? new SiteRefusedException(e) : e;
       } finally {
@@ -76,6 +80,22 @@ final class ClusterSide implements Side, AutoCloseable {
       runningSite = Optional.of(session.site());
     }
     changes.clear();
+  }
+
+  /** Masks know only these ids, and bin/comparison/side takes them as a sign to add programs. */
+  private static List<String> withLongJobIds(List<String> site) {
+    return site.stream().anyMatch(line -> line.startsWith("conf FirstJobId="))
+        ? site
+        : Stream.concat(Stream.of("conf FirstJobId=700001"), site.stream()).toList();
+  }
+
+  @Override
+  public void checkHealth(boolean thoroughly) throws IOException {
+    String pid = Files.readString(directory.resolve("run/controller.pid")).strip();
+    // A zombie has no program.
+    if (thoroughly || !Files.exists(Path.of("/proc", pid, "exe"))) {
+      script(List.of(), "check", name);
+    }
   }
 
   @Override

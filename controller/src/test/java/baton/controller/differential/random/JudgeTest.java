@@ -3,12 +3,14 @@ package baton.controller.differential.random;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import baton.controller.differential.AcceptedDifferences;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.io.PrintStream;
+import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -169,6 +171,15 @@ final class JudgeTest {
   }
 
   @Test
+  void theErrorsOfAFrozenControllerAreAFailureAndNoDifference() throws IOException {
+    ScriptedSide frozen = new ScriptedSide(side -> "Error=timeout");
+    frozen.isFrozen = true;
+    Player player = player(frozen, new ScriptedSide(side -> "CPUs=1"));
+
+    assertThrows(UncheckedIOException.class, () -> player.play(SESSION, Player.Pace.FAST));
+  }
+
+  @Test
   void aSideMayLag() throws IOException {
     Player player = player(side -> side.queries < 3 ? "CPUs=2" : "CPUs=1", side -> "CPUs=1");
     assertEquals(List.of(), player.play(SESSION, Player.Pace.FAST).findings());
@@ -266,6 +277,7 @@ final class JudgeTest {
     private String played = "";
     private int sessions;
     private int queries;
+    private boolean isFrozen;
 
     ScriptedSide(Function<ScriptedSide, String> jobFields) {
       this.jobFields = jobFields;
@@ -297,6 +309,13 @@ final class JudgeTest {
       }
       queries++;
       return List.of("JobId={b} " + jobFields.apply(this), Player.SUCCESS);
+    }
+
+    @Override
+    public void checkHealth(boolean thoroughly) throws IOException {
+      if (isFrozen && thoroughly) {
+        throw new IOException("does not answer");
+      }
     }
 
     @Override

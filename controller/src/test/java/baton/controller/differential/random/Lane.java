@@ -4,6 +4,7 @@ import baton.controller.differential.AcceptedDifferences;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
+import java.util.Optional;
 import java.util.concurrent.Executor;
 import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
@@ -14,6 +15,7 @@ final class Lane implements AutoCloseable {
   private final ClusterSide actual;
   private final Player player;
   private final Report report;
+  private Optional<Session> previous = Optional.empty();
 
   Lane(
       int number, Options options, AcceptedDifferences accepted, Report report, Executor executor) {
@@ -60,12 +62,15 @@ final class Lane implements AutoCloseable {
 
   private Player.Result playOrReport(
       String name, Session session, Player.Pace pace, Predicate<IOException> counts) {
+    Session before = previous.orElse(session);
+    previous = Optional.of(session);
     try {
       return player.play(session, pace);
     } catch (UncheckedIOException failure) {
       try {
         if (counts.test(failure.getCause())) {
-          Path logs = report.failed(name, session, failure.getCause());
+          Session cause = failure.getCause() instanceof Side.ResetException ? before : session;
+          Path logs = report.failed(name, cause, failure.getCause());
           expected.copyLogs(logs);
           actual.copyLogs(logs);
         }

@@ -58,6 +58,10 @@ final class Player {
     List<String> on(Side side) throws IOException;
   }
 
+  private interface Chore {
+    void on(Side side) throws IOException;
+  }
+
   private final Side expected;
   private final Side actual;
   private final AcceptedDifferences accepted;
@@ -83,13 +87,11 @@ final class Player {
    * @throws UncheckedIOException if a cluster fails
    */
   Result play(Session session, Pace pace) {
-    Outputs unused =
-        onBoth(
-            side -> {
-              side.prepare(session);
-              return List.of();
-            });
-    return new Run(session, pace).play();
+    forBoth(side -> side.prepare(session));
+    Result result = new Run(session, pace).play();
+    // The errors of a broken cluster would repeat like a difference.
+    forBoth(side -> side.checkHealth(!result.findings().isEmpty()));
+    return result;
   }
 
   /** One playing of a session. */
@@ -223,6 +225,15 @@ final class Player {
 
   private static List<Step> append(List<Step> steps, Step last) {
     return Stream.concat(steps.stream(), Stream.of(last)).toList();
+  }
+
+  private void forBoth(Chore chore) {
+    Outputs unused =
+        onBoth(
+            side -> {
+              chore.on(side);
+              return List.of();
+            });
   }
 
   private Outputs onBoth(Action action) {

@@ -118,11 +118,11 @@ final class Report {
   }
 
   synchronized int exitCode() {
-    if (count(Verdict.DIFFERENCE) > 0) {
-      return EXIT_DIFFERENCES;
-    }
     if (failures > 0 || commands == 0) {
       return EXIT_FAILED;
+    }
+    if (count(Verdict.DIFFERENCE) > 0) {
+      return EXIT_DIFFERENCES;
     }
     return count(Verdict.INTERMITTENT) > 0 ? EXIT_INTERMITTENT : 0;
   }

@@ -15,11 +15,27 @@ interface Side {
     }
   }
 
+  /** What the previous session did to the cluster cannot be undone. */
+  final class ResetException extends IOException {
+    private static final long serialVersionUID = 1;
+
+    ResetException(IOException cause) {
+      super(cause.getMessage(), cause);
+    }
+  }
+
   /** Provides an idle cluster with the session's configuration. */
   void prepare(Session session) throws IOException;
 
   /** Returns the masked output: standard output, standard error, then the exit code. */
   List<String> run(Step step) throws IOException;
+
+  /**
+   * Throws if the controller has ended.
+   *
+   * @param thoroughly whether it and slurmdbd must also answer, which costs more
+   */
+  void checkHealth(boolean thoroughly) throws IOException;
 
   /** The labels of the jobs that were accepted since {@link #prepare}. */
   Set<String> jobs();
