@@ -193,7 +193,7 @@ public final class ImmediateStart {
                 ? reached != null || (!isTrial && limits.holdsWithoutNodes(job, partition))
                 : !isTrial && limits.of(job, partition, answer.allocation()) != null;
         if (limited) {
-          hindrance = hindrance == null ? SlurmError.ESLURM_ACCOUNTING_POLICY : hindrance;
+          hindrance = told(hindrance, SlurmError.ESLURM_ACCOUNTING_POLICY);
           continue;
         }
         if (answer.allocation() != null && !isTrial) {
@@ -213,16 +213,33 @@ public final class ImmediateStart {
         }
         if (ReservedNodes.MAINTENANCE.equals(answer.text())
             && job.request().reservation() == null) {
-          hindrance = hindrance == null ? SlurmError.ESLURM_RESERVATION_BUSY : hindrance;
+          hindrance = told(hindrance, SlurmError.ESLURM_RESERVATION_BUSY);
+          continue;
+        }
+        if (partitions.size() > 1 && partitionFilter.neverFits(asked, partition)) {
           continue;
         }
         boolean busy =
             answer.reserved() && NodeSelector.lacksOnlyReservedCores(open, asked, partition);
         denied = busy ? JobReason.RESOURCES : answer.reason();
       }
-      hindrance = hindrance == null ? error(denied) : hindrance;
+      hindrance = told(hindrance, error(denied));
     }
     return hindered(hindrance == null ? SlurmError.ESLURM_NODES_BUSY : hindrance);
+  }
+
+  /**
+   * Which of two partitions' errors the client gets. slurmctld looks further after busy nodes, and
+   * stops at unavailable ones or at a limit. Source: 22.05-26.05 job_mgr.c, _select_nodes_parts.
+   *
+   * @param earlier null for none
+   */
+  private static SlurmError told(SlurmError earlier, SlurmError later) {
+    boolean wasBusy =
+        earlier == SlurmError.ESLURM_NODES_BUSY || earlier == SlurmError.ESLURM_RESERVATION_BUSY;
+    boolean stops =
+        later == SlurmError.ESLURM_NODE_NOT_AVAIL || later == SlurmError.ESLURM_ACCOUNTING_POLICY;
+    return earlier == null || (wasBusy && stops) ? later : earlier;
   }
 
   /** slurmctld leaves deadlines and MAGNETIC reservations to its scheduler. */

@@ -160,6 +160,11 @@ final class PartitionFilter {
         shape -> Optional.ofNullable(feasibility.check(job.request(), partition)));
   }
 
+  /** True if slurmctld finds that the job would not fit the partition even if it were idle. */
+  boolean neverFits(Job job, Partition partition) {
+    return verdict(job, partition).isPresent() && !feasibility.awaitsNamedNode(job, partition, now);
+  }
+
   /**
    * True if no nodes of the partition, idle as they may be, could run the job: their features
    * changed, or the partition, or the job. Such a job is held; not one that has another partition,

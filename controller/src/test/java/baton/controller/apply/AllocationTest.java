@@ -25,6 +25,7 @@ import baton.controller.model.JobState;
 import baton.controller.model.NodeName;
 import baton.controller.model.Partition;
 import baton.controller.model.PartitionName;
+import baton.controller.model.flag.NodeFlag;
 import baton.controller.rpc.job.StartNow;
 import baton.controller.scheduler.ImmediateStart;
 import baton.protocol.error.SlurmError;
@@ -136,6 +137,50 @@ class AllocationTest {
     Reply.JobFailed failed = assertInstanceOf(Reply.JobFailed.class, submit(1, true));
     assertEquals(SlurmError.ESLURM_NOT_TOP_PRIORITY, failed.error());
     assertEquals(JobState.RUNNING, cluster.job(running.id()).state());
+  }
+
+  @Test
+  void aPartitionThatNeverFitsDoesNotHideUnavailableNodes() {
+    Partition own = cluster.state().config().partitions().get(0);
+    Partition other =
+        own.toBuilder()
+            .name(PartitionName.of("other"))
+            .nodes("n2")
+            .members(List.of(NodeName.of("n2")))
+            .priorityTier(9)
+            .build();
+    cluster.configure(config -> config.partitions(List.of(own, other)));
+    cluster.setNode(NodeName.of("n1"), NodeFlag.DRAIN.bit());
+    Job job =
+        cluster.job(
+            cluster.accepted(
+                Fixture.batch().partitions(List.of(other.name(), own.name())).requiredNodes("n1")));
+    assertEquals(
+        SlurmError.ESLURM_NODE_NOT_AVAIL,
+        ImmediateStart.of(cluster.state(), job, cluster.now()).hindrance());
+  }
+
+  @Test
+  void unavailableNodesAreToldRatherThanBusyOnes() {
+    Partition own = cluster.state().config().partitions().get(0);
+    Partition busy =
+        own.toBuilder()
+            .name(PartitionName.of("busy"))
+            .nodes("n2")
+            .members(List.of(NodeName.of("n2")))
+            .priorityTier(9)
+            .build();
+    Partition drained = own.toBuilder().nodes("n1").members(List.of(NodeName.of("n1"))).build();
+    cluster.configure(config -> config.partitions(List.of(drained, busy)));
+    cluster.setNode(NodeName.of("n1"), NodeFlag.DRAIN.bit());
+    JobRequest.Builder whole =
+        Fixture.batch().partitions(List.of(busy.name(), own.name())).minCpus(4);
+    cluster.accepted(whole);
+    cluster.schedule();
+    Job job = cluster.job(cluster.accepted(whole));
+    assertEquals(
+        SlurmError.ESLURM_NODE_NOT_AVAIL,
+        ImmediateStart.of(cluster.state(), job, cluster.now()).hindrance());
   }
 
   @Test
