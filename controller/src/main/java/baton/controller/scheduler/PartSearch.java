@@ -153,7 +153,7 @@ public final class PartSearch {
     JobRequest request = request(partition, named, nodes);
     Allocation found =
         isCounted()
-            ? counted(seen, withMemory(request, partition), partition, reserved)
+            ? withMemory(seen, request, partition, reserved)
             : NodeSelector.find(
                 pool(seen),
                 request.toBuilder().excludedNodes(used(cores)).build(),
@@ -171,9 +171,22 @@ public final class PartSearch {
     return parts;
   }
 
-  /** It reserves no memory, but slurmctld wants the default amount to be free beside its cores. */
-  private JobRequest withMemory(JobRequest request, Partition partition) {
-    return wanted.gres() == null ? PartitionMemory.defaultOf(state, partition, request) : request;
+  /**
+   * It reserves no memory, but slurmctld looks for the default amount beside its cores. Older
+   * releases are content if jobs will free that memory some day.
+   */
+  private Allocation withMemory(
+      ClusterState seen, JobRequest request, Partition partition, ReservedNodes reserved) {
+    JobRequest usual =
+        wanted.gres() == null ? PartitionMemory.defaultOf(state, partition, request) : request;
+    Allocation found = counted(seen, usual, partition, reserved);
+    if (found != null
+        || Behaviour.RESERVED_CORES_NEED_FREE_MEMORY.in(EmulatedRelease.of(state.config()))
+        || NodeSelector.find(pool(seen).idle(), usual, partition, reserved) == null) {
+      return found;
+    }
+    JobRequest noMemory = request.toBuilder().memoryMiB(0).memoryPerCpu(true).build();
+    return counted(seen, noMemory, partition, reserved);
   }
 
   private NodePool pool(ClusterState seen) {

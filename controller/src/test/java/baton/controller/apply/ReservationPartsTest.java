@@ -93,9 +93,9 @@ class ReservationPartsTest {
   }
 
   @ParameterizedTest
-  @CsvSource({"100, n1:1", "101, ESLURM_NODES_BUSY"})
-  void theDefaultMemoryMustBeFreeBesideItsCores(long used, String given) {
-    configure("26.05");
+  @CsvSource({"26.05, 100, n1:1", "26.05, 101, ESLURM_NODES_BUSY", "24.11, 1000, n1:1"})
+  void theDefaultMemoryMustBeFreeBesideItsCores(String release, long used, String given) {
+    configure(release);
     cluster.configure(config -> config.defaultMemoryMiB(900));
     cluster.accepted(batch().requiredNodes("n1").memoryMiB(used));
     cluster.schedule();

@@ -59,6 +59,11 @@ public enum Behaviour {
   /** With IGNORE_JOBS, NodeCnt takes the first nodes regardless of Weight (reservation.c). */
   IGNORE_JOBS_IGNORES_WEIGHTS(V25_11),
   /**
+   * The default memory beside reserved cores must be free at the reservation's start. Before, any
+   * later time will do (reservation.c).
+   */
+  RESERVED_CORES_NEED_FREE_MEMORY(V25_11),
+  /**
    * Each user of a reservation must be in each of its accounts, enforced or not (reservation.c).
    */
   RESERVED_USERS_NEED_THE_ACCOUNTS(V22_05, V23_02),
