@@ -17,13 +17,16 @@ import java.util.TreeMap;
  * @param all what those of the configuration have together
  * @param partitions the nodes of each partition
  * @param features how often nodes have each feature, active or available
+ * @param knownFeatures the same with the features that nodes are defined with, but have lost
  */
 public record NodeGroups(
     NodeTotals all,
     SortedTable<PartitionName, Members> partitions,
-    SortedTable<String, Integer> features) {
+    SortedTable<String, Integer> features,
+    SortedTable<String, Integer> knownFeatures) {
   public static final NodeGroups NONE =
-      new NodeGroups(NodeTotals.NONE, SortedTable.empty(), SortedTable.empty());
+      new NodeGroups(
+          NodeTotals.NONE, SortedTable.empty(), SortedTable.empty(), SortedTable.empty());
 
   /**
    * The nodes of a partition.
@@ -58,16 +61,21 @@ public record NodeGroups(
       members.put(partition.name(), Members.of(order, nodes, partition));
     }
     Map<String, Integer> features = new TreeMap<>();
+    Map<String, Integer> known = new TreeMap<>();
     for (Node node : nodes.values()) {
+      knownFeaturesOf(node).forEach(name -> known.merge(name, 1, Integer::sum));
       featuresOf(node).forEach(name -> features.merge(name, 1, Integer::sum));
     }
     return new NodeGroups(
-        NodeTotals.of(config.nodes()), SortedTable.copyOf(members), SortedTable.copyOf(features));
+        NodeTotals.of(config.nodes()),
+        SortedTable.copyOf(members),
+        SortedTable.copyOf(features),
+        SortedTable.copyOf(known));
   }
 
   /** The groups with another configuration of the same nodes. */
   NodeGroups with(ClusterConfig config) {
-    return new NodeGroups(NodeTotals.of(config.nodes()), partitions, features);
+    return new NodeGroups(NodeTotals.of(config.nodes()), partitions, features, knownFeatures);
   }
 
   /**
@@ -81,11 +89,14 @@ public record NodeGroups(
     return same
         ? this
         : new NodeGroups(
-            all, partitions.with(next.name(), Members.of(order, nodes, next)), features);
+            all,
+            partitions.with(next.name(), Members.of(order, nodes, next)),
+            features,
+            knownFeatures);
   }
 
   NodeGroups without(PartitionName name) {
-    return new NodeGroups(all, partitions.without(name), features);
+    return new NodeGroups(all, partitions.without(name), features, knownFeatures);
   }
 
   /** The groups once {@code next} has replaced {@code old}; null stands for no such node. */
@@ -96,6 +107,7 @@ public record NodeGroups(
     boolean sameFeatures =
         old != null
             && next != null
+            && Objects.equals(before.features(), after.features())
             && Objects.equals(old.featuresActive(), next.featuresActive())
             && Objects.equals(old.featuresAvailable(), next.featuresAvailable());
     if (same && sameFeatures) {
@@ -105,7 +117,10 @@ public record NodeGroups(
     return new NodeGroups(
         all,
         same || place < 0 ? partitions : replaced(place, before, after),
-        sameFeatures ? features : counted(counted(features, old, -1), next, 1));
+        sameFeatures ? features : recounted(features, featuresOf(old), featuresOf(next)),
+        sameFeatures
+            ? knownFeatures
+            : recounted(knownFeatures, knownFeaturesOf(old), knownFeaturesOf(next)));
   }
 
   private SortedTable<PartitionName, Members> replaced(
@@ -122,14 +137,27 @@ public record NodeGroups(
     return changed;
   }
 
+  private static SortedTable<String, Integer> recounted(
+      SortedTable<String, Integer> features, List<String> before, List<String> after) {
+    return counted(counted(features, before, -1), after, 1);
+  }
+
   private static SortedTable<String, Integer> counted(
-      SortedTable<String, Integer> features, Node node, int by) {
+      SortedTable<String, Integer> features, List<String> names, int by) {
     SortedTable<String, Integer> counts = features;
-    for (String name : featuresOf(node)) {
+    for (String name : names) {
       int count = counts.get(name).orElse(0) + by;
       counts = count == 0 ? counts.without(name) : counts.with(name, count);
     }
     return counts;
+  }
+
+  private static List<String> knownFeaturesOf(Node node) {
+    List<String> names = featuresOf(node);
+    if (node != null && node.definition().features() != null) {
+      names.addAll(Arrays.asList(node.definition().features().split(",", -1)));
+    }
+    return names;
   }
 
   private static List<String> featuresOf(Node node) {

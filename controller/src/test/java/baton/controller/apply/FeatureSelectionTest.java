@@ -80,13 +80,22 @@ final class FeatureSelectionTest {
   /** As scontrol changes them. */
   @Test
   void whatTheLastNodeLosesNobodyCanAskFor() {
-    String known = "ssd";
+    String known = "nvme";
+    features("n1", "fast,nvme");
     cluster.accepted(sized(1, 1).features(known));
     features("n1", "fast");
     JobRequest asked = sized(1, 1).features(known).build();
     assertEquals(Reply.rejected(SlurmError.ESLURM_INVALID_FEATURE), cluster.submit(asked));
-    features("n3", "fast,ssd");
+    features("n3", "fast,nvme");
     cluster.accepted(sized(1, 1).features(known));
+  }
+
+  @Test
+  void aDefinedFeatureThatNoNodeHasIsStillAnAlternative() {
+    features("n1", "fast");
+    JobId id = cluster.accepted(sized(1, 1).features("ssd|rack2"));
+    cluster.schedule();
+    assertEquals("n3", nodes(id));
   }
 
   private void features(String node, String features) {

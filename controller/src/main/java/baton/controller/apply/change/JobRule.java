@@ -307,6 +307,9 @@ public enum JobRule implements FormatRule {
    */
   COMPONENTS_SHARE_A_LATE_STATUS(Format.V5),
 
+  /** A feature in a node's definition is a valid name even after an update has removed it. */
+  DEFINED_FEATURES_STAY_KNOWN(Format.V5),
+
   /** kill_invalid_depend counts only in DependencyParameters, not in SchedulerParameters. */
   ONLY_DEPENDENCY_PARAMETERS_KILL(Format.V5),
 

@@ -6,6 +6,7 @@ import baton.controller.apply.change.JobRule;
 import baton.controller.apply.change.NamedNodes;
 import baton.controller.model.CountedFor;
 import baton.controller.model.JobRequest;
+import baton.controller.model.NodeGroups;
 import baton.controller.model.Partition;
 import baton.controller.model.PartitionName;
 import baton.controller.model.accounting.QosId;
@@ -333,8 +334,11 @@ public final class SubmissionCheck {
     return SchedulerParameters.IGNORE_PREFER_VALIDATION.in(change.config());
   }
 
-  /** The features that some node has, in force or not. */
+  /** The features that some node has, in force or not, or is defined with. */
   public static Set<String> features(Change change) {
-    return change.state().groups().features().keys();
+    NodeGroups groups = change.state().groups();
+    return change.follows(JobRule.DEFINED_FEATURES_STAY_KNOWN)
+        ? groups.knownFeatures().keys()
+        : groups.features().keys();
   }
 }
