@@ -78,6 +78,16 @@ class GresTest {
         .build();
   }
 
+  @Test
+  void onlyWholeNodesMayHaveMoreDevicesThanTheirTasksUse() {
+    JobRequest.Builder asked =
+        Fixture.batch().taskCount(1).tresPerTask("gres:gpu:1").tresPerNode("gres:gpu:2");
+    assertEquals(
+        Reply.rejected(SlurmError.ESLURM_REQUESTED_NODE_CONFIG_UNAVAILABLE),
+        cluster.submit(asked.build()));
+    started(asked.shareMode(0));
+  }
+
   private Job started(JobRequest.Builder request) {
     Job job = cluster.job(cluster.accepted(request));
     cluster.schedule();

@@ -313,6 +313,9 @@ public enum JobRule implements FormatRule {
   /** kill_invalid_depend counts only in DependencyParameters, not in SchedulerParameters. */
   ONLY_DEPENDENCY_PARAMETERS_KILL(Format.V5),
 
+  /** A job that gets whole nodes may ask for more devices per node than its tasks use. */
+  WHOLE_NODES_MAY_HAVE_SPARE_DEVICES(Format.V5),
+
   /** From 24.05, a new job's partitions are ordered by tier alone, whichever could run it. */
   ONLY_TIERS_ORDER_PARTITIONS(Format.V5),
 

@@ -44,7 +44,7 @@ public final class Submission {
     }
     JobRequest counted =
         change.follows(JobRule.GRES_ARE_COUNTED)
-            ? GresCheck.of(change.config(), command.request(), change.facts().format()).request()
+            ? GresCheck.of(change.state(), command.request()).request()
             : command.request();
     JobRequest asked = SubmissionCheck.sized(change, counted);
     refusal = SubmissionCheck.requiredNodes(change, asked);

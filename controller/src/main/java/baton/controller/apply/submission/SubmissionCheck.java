@@ -268,7 +268,7 @@ public final class SubmissionCheck {
 
   private static SlurmError gres(Change change, JobRequest request) {
     if (change.follows(JobRule.GRES_ARE_COUNTED)) {
-      return GresCheck.of(change.config(), request, change.facts().format()).refusal();
+      return GresCheck.of(change.state(), request).refusal();
     }
     boolean asked =
         GenericResources.areAsked(request.tresPerNode())

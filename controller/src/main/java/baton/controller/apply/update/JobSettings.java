@@ -156,7 +156,7 @@ final class JobSettings {
    * the tasks that its nodes imply.
    */
   private static GresCheck.Checked checked(Change change, JobRequest asked) {
-    GresCheck.Checked checked = GresCheck.of(change.config(), asked, change.facts().format());
+    GresCheck.Checked checked = GresCheck.of(change.state(), asked);
     if (checked.refusal() == null
         || asked.tresPerTask() == null
         || asked.taskCount() != NoVal.NO_VAL
@@ -164,8 +164,7 @@ final class JobSettings {
       return checked;
     }
     long tasks = Counts.kept(asked.minNodes() * Math.max(1, asked.tasksPerNode()));
-    return GresCheck.of(
-        change.config(), asked.toBuilder().taskCount(tasks).build(), change.facts().format());
+    return GresCheck.of(change.state(), asked.toBuilder().taskCount(tasks).build());
   }
 
   /** At submission the client counts these CPUs. Without a new count, a job could not shrink. */

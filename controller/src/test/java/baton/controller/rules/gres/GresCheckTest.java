@@ -26,7 +26,7 @@ class GresCheckTest {
   private static GresCheck.Checked check(
       Release release, UnaryOperator<JobRequest.Builder> request) {
     return GresCheck.of(
-        config(release), request.apply(JobRequest.builder()).build(), Format.newest());
+        config(release), request.apply(JobRequest.builder()).build(), Format.newest(), false);
   }
 
   @ParameterizedTest
