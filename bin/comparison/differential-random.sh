@@ -2,6 +2,8 @@
 # Sourced by bin/differential: checks the options of --random and starts its program.
 # shellcheck disable=SC2154  # the caller's options
 
+random_sessions=baton.controller.differential.random.RandomSessions
+
 # exec_random_sessions FILE...
 exec_random_sessions() {
   local file
@@ -12,13 +14,31 @@ exec_random_sessions() {
   [[ $lanes =~ ^[1-9][0-9]?$ ]] || die -2 "--lanes 1 to 99"
   [ "$slurmctld" != record ] || die -2 "to record a random session, copy it to $sessions and omit --random"
   for file in "$@"; do [ -f "$file" ] || die -2 "no session file $file"; done
-  need_root
-  "$here/lib/packages" build cluster accounting
-  [ "$release" = 22.05 ] || "$here/lib/roots" "$release"
-  [[ $# -gt 0 || $against != "$here/baton" ]] || "$here/lib/class-archive" >/dev/null
-  mkdir -p "${results:=${here%/*}/target/differential/$release}" && [ -w "$results" ] || die "cannot write to $results (--keep)"
   read -ra java_options <<<"$brief_java"
-  java_options+=("-Dtop=${here%/*}" "-Dclusters=$BATON_CLUSTERS" "-Dresults=$results" "-Drelease=$release" "-Dagainst=$against"
-    "-Dseed=$seed" "-Dminutes=$minutes" "-Dlanes=$lanes" "-Donly=$only" "-Dshrink=${shrink:-true}")
-  run_test_class controller baton.controller.differential.random.RandomSessions "$@"
+  java_options+=("-Dtop=${here%/*}" "-Dclusters=$BATON_CLUSTERS" "-Dresults=${results:=${here%/*}/target/differential/$release}"
+    "-Drelease=$release" "-Dagainst=$against" "-Dseed=$seed" "-Dminutes=$minutes" "-Dlanes=$lanes" "-Donly=$only" "-Dshrink=${shrink:-true}")
+  "$here/lib/packages" build
+  [ -z "$print" ] || print_sessions "$@"
+  # Finds mistakes in the grammar and the files before the set-up, which may take minutes.
+  (print_sessions "$@" >/dev/null)
+  need_root
+  mkdir -p "$results" && [ -w "$results" ] || die "cannot write to $results (--keep)"
+  "$here/lib/packages" cluster accounting
+  [ "$release" = 22.05 ] || "$here/lib/roots" "$release"
+  [[ $# -gt 0 || $against != "$here/baton" ]] || make_class_archive
+  run_test_class controller "$random_sessions" "$@"
+}
+
+print_sessions() {
+  java_options+=(-Dprint=true)
+  run_test_class controller "$random_sessions" "$@"
+}
+
+# In the background, so that a signal to this script also ends its cluster.
+make_class_archive() {
+  say "checking the class archive; after a build, a test cluster makes a new one"
+  "$here/lib/class-archive" >/dev/null &
+  trap 'kill $!; exit 130' INT TERM
+  wait $!
+  trap - INT TERM
 }

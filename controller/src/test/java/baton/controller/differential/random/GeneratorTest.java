@@ -1,18 +1,24 @@
 package baton.controller.differential.random;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 final class GeneratorTest {
   private static final Path RULES = Path.of("../bin/comparison/grammar");
@@ -59,12 +65,46 @@ final class GeneratorTest {
     assertTrue(linesWithArrays(grammar, "arrays") > 3 * linesWithArrays(grammar, "memory"));
   }
 
-  @Test
-  void aMistakeInTheGrammarNamesItsLine(@TempDir Path folder) throws IOException {
-    Files.writeString(folder.resolve("a.grammar"), "site:\r\n  1 <nodse>\r\n");
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = ';',
+      quoteCharacter = '"',
+      textBlock =
+          """
+          <nodse>; no rule named nodse
+          [!gpu] --hold; no line sets the fact gpu
+          --comment=<text; a '<' begins no symbol
+          @memory [jobs] --hold; expected '  WEIGHT [FACTS] @AREAS TEXT'
+          <site*3-1>; the range is reversed in <site*3-1>
+          """)
+  void aMistakeInTheGrammarNamesItsLine(String line, String message, @TempDir Path folder)
+      throws IOException {
+    Files.writeString(folder.resolve("a.grammar"), "site:\r\n  1 " + line + "\r\n");
     assertEquals(
-        "a.grammar:2: no rule named nodse",
+        "a.grammar:2: " + message,
         assertThrows(IllegalArgumentException.class, () -> Grammar.read(folder)).getMessage());
+  }
+
+  @Test
+  void aFileIsReadAsEditorsSaveItAndNamesOnlyItsOwnJobs(@TempDir Path folder) throws IOException {
+    Path file = folder.resolve("a.session");
+    Files.writeString(file, "\uFEFFa = alice sbatch\r\nalice scancel {a}\r\n");
+    Files.write(file, "# é".getBytes(StandardCharsets.ISO_8859_1), StandardOpenOption.APPEND);
+    assertEquals(2, Session.read(file).steps().size());
+
+    Files.writeString(file, "a = alice sbatch\nalice scancel {b}\n");
+    assertEquals(
+        file + ": no earlier line submits the job in: alice scancel {b}",
+        assertThrows(IllegalArgumentException.class, () -> Session.read(file)).getMessage());
+  }
+
+  @Test
+  void everyKeptSessionCanBeRead() throws IOException {
+    try (Stream<Path> files = Files.list(RULES.resolveSibling("sessions/random"))) {
+      for (Path file : files.toList()) {
+        assertFalse(Session.read(file).steps().isEmpty());
+      }
+    }
   }
 
   private static long linesWithArrays(Grammar grammar, String area) {

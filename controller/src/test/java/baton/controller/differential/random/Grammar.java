@@ -5,6 +5,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -23,6 +24,7 @@ final class Grammar {
               + "|(?<sticky>=)?(?<rule>[a-z-]+)(?:\\*(?<min>\\d+)-(?<max>\\d+))?)>");
 
   private static final Set<String> BUILT_IN = Set.of("new", "job", "same", "owner", "choose");
+  private static final Pattern GIVEN_FACT = Pattern.compile("jobs|\\d\\d\\.\\d\\d");
   private static final Pattern RULE = Pattern.compile("[a-z-]+:");
   private static final Pattern ALTERNATIVE =
       Pattern.compile(
@@ -42,6 +44,8 @@ final class Grammar {
 
   private final Map<String, List<Alternative>> rules = new HashMap<>();
   private final Map<String, String> firstUses = new TreeMap<>();
+  private final Set<String> facts = new HashSet<>();
+  private final Map<String, String> firstNeeds = new TreeMap<>();
 
   private Grammar() {}
 
@@ -59,6 +63,12 @@ final class Grammar {
         (rule, place) -> {
           if (!grammar.rules.containsKey(rule) && !BUILT_IN.contains(rule)) {
             throw new IllegalArgumentException(place + ": no rule named " + rule);
+          }
+        });
+    grammar.firstNeeds.forEach(
+        (fact, place) -> {
+          if (!grammar.facts.contains(fact) && !GIVEN_FACT.matcher(fact).matches()) {
+            throw new IllegalArgumentException(place + ": no line sets the fact " + fact);
           }
         });
     return grammar;
@@ -99,10 +109,24 @@ final class Grammar {
     rules
         .computeIfAbsent(rule, name -> new ArrayList<>())
         .add(new Alternative(weight, words(line, "needs"), words(line, "areas"), text));
+    if (text.matches("\\[.*|@.*")) {
+      throw new IllegalArgumentException(place + ": expected '  WEIGHT [FACTS] @AREAS TEXT'");
+    }
+    if (SYMBOL.matcher(text).replaceAll("").contains("<")) {
+      throw new IllegalArgumentException(place + ": a '<' begins no symbol");
+    }
+    words(line, "needs").forEach(need -> firstNeeds.putIfAbsent(need.replace("!", ""), place));
     Matcher symbol = SYMBOL.matcher(text);
     while (symbol.find()) {
       if (symbol.group("rule") != null) {
         firstUses.putIfAbsent(symbol.group("rule"), place);
+      }
+      if (symbol.group("fact") != null) {
+        facts.add(symbol.group("fact"));
+      }
+      if (symbol.group("min") != null
+          && Integer.parseInt(symbol.group("min")) > Integer.parseInt(symbol.group("max"))) {
+        throw new IllegalArgumentException(place + ": the range is reversed in " + symbol.group());
       }
     }
   }

@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.BiFunction;
 import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
 
 /** Replays a finding to tell a difference from chance, and shrinks it. */
@@ -16,16 +17,25 @@ final class Judge {
 
   private final BiFunction<Session, Player.Pace, Player.Result> player;
   private final BooleanSupplier mayShrink;
+  private final Consumer<Finding> beforeShrinking;
 
   /**
    * @param player reports a failed cluster itself before it throws
    */
-  Judge(BiFunction<Session, Player.Pace, Player.Result> player, BooleanSupplier mayShrink) {
+  Judge(
+      BiFunction<Session, Player.Pace, Player.Result> player,
+      BooleanSupplier mayShrink,
+      Consumer<Finding> beforeShrinking) {
+    this.beforeShrinking = beforeShrinking;
     this.player = player;
     this.mayShrink = mayShrink;
   }
 
   Judgement judge(Finding finding) {
+    return judge(finding, true);
+  }
+
+  private Judgement judge(Finding finding, boolean mayRetry) {
     Optional<List<String>> secondOutput = Optional.empty();
     List<Finding> others = List.of();
     for (Session guess : Shrinker.guesses(finding)) {
@@ -36,6 +46,9 @@ final class Judge {
       }
       Optional<Finding> again = result.findings().stream().filter(finding::recursIn).findFirst();
       if (again.isPresent()) {
+        if (mayShrink.getAsBoolean()) {
+          beforeShrinking.accept(again.get());
+        }
         Finding shrunk = shrink(again.get());
         return new Judgement(Verdict.DIFFERENCE, shrunk, mayShrink.getAsBoolean());
       }
@@ -46,7 +59,11 @@ final class Judge {
       // The careful pace has seen the states diverge sooner than the fast one.
       Finding cause = others.get(others.size() - 1);
       if (changes(cause) < changes(finding) || !finding.session().last().equals(JobStates.QUERY)) {
-        return judge(cause);
+        Judgement earlier = judge(cause, false);
+        // A race on the way says nothing about the finding itself.
+        return earlier.verdict() != Verdict.DIFFERENCE && mayRetry
+            ? judge(finding, false)
+            : earlier;
       }
     }
     boolean slurmctldRepeats = secondOutput.filter(finding::isRepeatedBySlurmctld).isPresent();

@@ -91,6 +91,21 @@ final class JudgeTest {
   }
 
   @Test
+  void aRaceEarlierInTheReplayDoesNotHideTheDifference() throws IOException {
+    ScriptedSide theirs = new ScriptedSide(side -> "CPUs=1");
+    theirs.answer("squeue", side -> "{b}|RUNNING|n1|x");
+    ScriptedSide ours = new ScriptedSide(side -> "CPUs=2");
+    ours.answer(
+        "squeue",
+        side -> side.sessions == 2 || side.sessions == 3 ? "{b}|RUNNING|n2|x" : "{b}|RUNNING|n1|x");
+
+    Judge.Judgement judgement = judge(player(theirs, ours));
+
+    assertEquals(Verdict.DIFFERENCE, judgement.verdict());
+    assertEquals(List.of("{b}: CPUs=2"), judgement.finding().actual());
+  }
+
+  @Test
   void aWrongReasonDoesNotShortenTheWaitForSlurmctld() throws IOException {
     ScriptedSide theirs = new ScriptedSide(side -> "CPUs=1");
     theirs.answer("squeue", side -> side.queries++ == 0 ? "{a}|PENDING||None" : "{a}|RUNNING|n1|");
@@ -147,7 +162,11 @@ final class JudgeTest {
             "b = alice sbatch programs/stay",
             "settle",
             SESSION.last().text()),
-        new Judge(player::play, () -> true).judge(finding).finding().session().lines());
+        new Judge(player::play, () -> true, shrinking -> {})
+            .judge(finding)
+            .finding()
+            .session()
+            .lines());
   }
 
   @Test
@@ -236,7 +255,7 @@ final class JudgeTest {
   }
 
   private static Judge.Judgement judge(Player player) {
-    return new Judge(player::play, () -> true)
+    return new Judge(player::play, () -> true, shrinking -> {})
         .judge(player.play(SESSION, Player.Pace.FAST).findings().get(0));
   }
 

@@ -29,7 +29,11 @@ final class Lane implements AutoCloseable {
 
   /** Plays a session and judges what it finds. Returns false if a cluster failed. */
   boolean play(String name, Session session, Player.Pace pace, BooleanSupplier mayShrink) {
-    Judge judge = new Judge((attempt, how) -> replay(name, session, attempt, how), mayShrink);
+    Judge judge =
+        new Judge(
+            (attempt, how) -> replay(name, session, attempt, how),
+            mayShrink,
+            finding -> report.shrinking(name, finding));
     try {
       Player.Result result = playOrReport(name, session, pace, cause -> true);
       report.played(name, result, pace == Player.Pace.CAREFUL);

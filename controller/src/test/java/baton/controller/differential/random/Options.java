@@ -23,7 +23,8 @@ record Options(
     Duration duration,
     int lanes,
     Optional<String> area,
-    boolean shrink) {
+    boolean shrink,
+    boolean printOnly) {
 
   static Options from(Properties properties) {
     return new Options(
@@ -36,6 +37,7 @@ record Options(
         Duration.ofMinutes(Long.parseLong(properties.getProperty("minutes"))),
         Integer.parseInt(properties.getProperty("lanes")),
         Optional.of(properties.getProperty("only")).filter(area -> !area.isEmpty()),
-        Boolean.parseBoolean(properties.getProperty("shrink")));
+        Boolean.parseBoolean(properties.getProperty("shrink")),
+        Boolean.parseBoolean(properties.getProperty("print")));
   }
 }

@@ -44,13 +44,15 @@ final class Player {
    *     if that step was not played
    * @param endedByRow whether a listed difference has ended the session
    * @param stepsLeft how many steps came after the one that ended it
+   * @param stepsSkipped how many steps named a job that was refused
    */
   record Result(
       int commands,
       List<Finding> findings,
       Optional<List<String>> finalOutput,
       boolean endedByRow,
-      int stepsLeft) {}
+      int stepsLeft,
+      int stepsSkipped) {}
 
   private record Outputs(List<String> expected, List<String> actual) {}
 
@@ -128,7 +130,12 @@ final class Player {
       }
       int commands = (int) played.stream().filter(step -> !step.isEvent()).count();
       return new Result(
-          commands, findings, finalOutput, endedByRow, session.steps().size() - position);
+          commands,
+          findings,
+          finalOutput,
+          endedByRow,
+          session.steps().size() - position,
+          position - played.size());
     }
 
     /** Returns whether the session can continue. */

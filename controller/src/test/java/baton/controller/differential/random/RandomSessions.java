@@ -3,7 +3,6 @@ package baton.controller.differential.random;
 import baton.controller.differential.AcceptedDifferences;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -50,7 +49,7 @@ public final class RandomSessions {
     }
     for (Path file : files.stream().map(Path::of).toList()) {
       String name = file.getFileName().toString().replace(".session", "");
-      replays.add(Map.entry(name, Session.parse(Files.readAllLines(file))));
+      replays.add(Map.entry(name, Session.read(file)));
     }
   }
 
@@ -66,6 +65,10 @@ public final class RandomSessions {
   }
 
   private int run() throws InterruptedException, ExecutionException {
+    if (options.printOnly()) {
+      printSessions();
+      return 0;
+    }
     boolean isReplay = !replays.isEmpty();
     System.out.println(
         "Slurm "
@@ -83,6 +86,14 @@ public final class RandomSessions {
     }
     report.printTotals(elapsed());
     return report.exitCode();
+  }
+
+  private void printSessions() {
+    Generator generator = new Generator(grammar, options.seed(), options.release(), options.area());
+    for (int number = 1; number <= SESSIONS_PER_SITE; number++) {
+      System.out.println("# " + options.seed() + "-" + number);
+      generator.next(STEPS_PER_SESSION).lines().forEach(System.out::println);
+    }
   }
 
   private void work(Lane lane, boolean isReplay) {

@@ -38,7 +38,7 @@ final class Report {
   }
 
   /**
-   * @param isFile whether to say so if the session ended early: a kept one should not
+   * @param isFile whether to say so if steps were not played
    */
   synchronized void played(String name, Player.Result result, boolean isFile) {
     commands += result.commands();
@@ -47,6 +47,9 @@ final class Report {
     if (isFile && result.stepsLeft() > 0) {
       out.println(name + ": ended early, with " + result.stepsLeft() + " steps left");
     }
+    if (isFile && result.stepsSkipped() > 0) {
+      out.println(name + ": skipped " + result.stepsSkipped() + " steps about refused jobs");
+    }
   }
 
   /** Only a confirmed difference has repeats. The caller must judge any other finding. */
@@ -54,6 +57,10 @@ final class Report {
     boolean isRepeat = confirmedKinds.contains(finding.kind());
     repeats += isRepeat ? 1 : 0;
     return isRepeat;
+  }
+
+  synchronized void shrinking(String name, Finding finding) {
+    out.println(name + ": shrinking a difference in " + finding.session().last().unlabelled());
   }
 
   synchronized void replayed(Player.Result result) {

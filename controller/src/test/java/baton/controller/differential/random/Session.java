@@ -1,6 +1,11 @@
 package baton.controller.differential.random;
 
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.function.Predicate;
@@ -13,6 +18,35 @@ import java.util.function.Predicate;
 record Session(List<String> site, List<Step> steps) {
   /** Shared clusters run this once, so it is in a session's file but is not one of its steps. */
   static final Step CREATE_ACCOUNTS = new Step("root programs/accounts");
+
+  /**
+   * @throws IllegalArgumentException naming the file and what is wrong with it
+   */
+  static Session read(Path file) throws IOException {
+    // Not readAllLines: a comment may be in another encoding.
+    String text = new String(Files.readAllBytes(file), StandardCharsets.UTF_8);
+    try {
+      Session session = parse(text.replaceFirst("^\uFEFF", "").lines().toList());
+      session.checkSteps();
+      return session;
+    } catch (IllegalArgumentException e) {
+      throw new IllegalArgumentException(file + ": " + e.getMessage(), e);
+    }
+  }
+
+  /** The player would skip a step with an unknown label, as if its job had been refused. */
+  private void checkSteps() {
+    if (steps.isEmpty()) {
+      throw new IllegalArgumentException("no commands");
+    }
+    Set<String> labels = new HashSet<>();
+    for (Step step : steps) {
+      if (!labels.containsAll(step.jobs())) {
+        throw new IllegalArgumentException("no earlier line submits the job in: " + step.text());
+      }
+      step.label().ifPresent(labels::add);
+    }
+  }
 
   /** Skips {@code settle}: {@link Player} waits after every change. */
   static Session parse(List<String> lines) {
