@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import baton.controller.apply.Fixture;
 import baton.controller.apply.change.Reply;
+import baton.controller.command.JobChanges;
 import baton.controller.command.SubmitJob;
 import baton.controller.model.JobReason;
 import baton.controller.model.JobRequest;
@@ -123,5 +124,17 @@ final class ExcludedJobsTest {
     assertEquals(JobReason.LICENSES, reason(id));
     limited.partition(main -> main.denyQos("normal"));
     assertEquals(JobReason.QOS_NOT_ALLOWED, reason(id));
+  }
+
+  @Test
+  void behindOthersAnUpdateHidesAllowGroups() {
+    cluster.configure(config -> config.release("24.11").accountingStorageEnforce(0));
+    scheduled(everything());
+    scheduledForRoot(everything());
+    limited.partition(main -> main.allowGroups("staff"));
+    JobId id = scheduled(everything());
+    assertEquals(JobReason.PARTITION_CONFIG, reason(id));
+    cluster.update(id, JobChanges.builder().comment("new"));
+    assertEquals(JobReason.PRIORITY, reason(id));
   }
 }

@@ -3,6 +3,7 @@ package baton.controller.scheduler;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import baton.controller.apply.Fixture;
+import baton.controller.command.JobChanges;
 import baton.controller.model.JobReason;
 import baton.controller.model.JobRequest;
 import baton.controller.model.NodeName;
@@ -54,6 +55,15 @@ final class UnavailableNodesTest {
   void anOlderJobKeepsItsReason() {
     JobId wide = scheduled(Fixture.batch().minNodes(2).minCpus(2));
     drain();
+    cluster.schedule();
+    assertEquals(JobReason.PRIORITY, cluster.job(wide).reason());
+  }
+
+  @Test
+  void anUpdatedJobIsOnlyBehindOthers() {
+    drain();
+    JobId wide = scheduled(Fixture.batch().minNodes(2).minCpus(2));
+    cluster.update(wide, JobChanges.builder().comment("new"));
     cluster.schedule();
     assertEquals(JobReason.PRIORITY, cluster.job(wide).reason());
   }

@@ -319,6 +319,9 @@ public enum JobRule implements FormatRule {
   /** From 24.05, a new job's partitions are ordered by tier alone, whichever could run it. */
   ONLY_TIERS_ORDER_PARTITIONS(Format.V5),
 
+  /** An update ends a reason that a waiting job would otherwise keep behind other jobs. */
+  UPDATES_END_KEPT_REASONS(Format.V5),
+
   /** A start is dropped if its partition no longer admits the job, or has lost one of its nodes. */
   STARTS_ARE_ADMITTED_AGAIN(Format.V5),
 

@@ -94,8 +94,30 @@ final class JobUpdates {
     }
     NewAssociation.limitTime(change, job, next);
     NewPartitions.takeDefaultMemory(change, next);
+    endKeptReason(change, next);
     change.put(next.priority(Priorities.now(change, updated)));
     return note == null ? Reply.ACCEPTED : new Reply.Accepted(note);
+  }
+
+  /**
+   * slurmctld clears the reason, so a job behind others then shows {@code Priority}. Any other gets
+   * its reason from the next plan. {@code None} would make that plan take the job for a new one.
+   */
+  private static void endKeptReason(Change change, Job.Builder next) {
+    Job job = next.build();
+    boolean isKept =
+        switch (job.reason()) {
+          case NODE_NOT_AVAILABLE,
+              LICENSES,
+              PARTITION_CONFIG,
+              ACCOUNT_NOT_ALLOWED,
+              QOS_NOT_ALLOWED ->
+              true;
+          default -> false;
+        };
+    if (isKept && JobLifecycle.isPending(job) && change.follows(JobRule.UPDATES_END_KEPT_REASONS)) {
+      next.reason(JobReason.PRIORITY).stateDescription(null);
+    }
   }
 
   private static SlurmError mayChange(Change change, Access caller, Job job, JobChanges wanted) {
