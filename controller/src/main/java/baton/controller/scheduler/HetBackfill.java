@@ -95,6 +95,7 @@ final class HetBackfill {
     }
     HetPlacement.Attempt examined = run.examine(component);
     if (examined.open().isEmpty() || hasHeldComponent(examined)) {
+      reasons.mayBeExcluded(examined);
       tellObstacles(examined);
       return false;
     }

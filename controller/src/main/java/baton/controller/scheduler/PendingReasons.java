@@ -13,9 +13,11 @@ import baton.controller.scheduler.select.NodeSelector.Selected;
 import baton.protocol.type.Behaviour;
 import baton.protocol.type.JobId;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 
@@ -41,6 +43,7 @@ final class PendingReasons {
           "Nodes required for job are DOWN, DRAINED or reserved for jobs in higher priority"
               + " partitions");
 
+  private final ClusterState snapshot;
   private final Instant now;
   private final NodePool pool;
   private final PartitionFilter partitionFilter;
@@ -69,6 +72,7 @@ final class PendingReasons {
       NodePool pool,
       PartitionFilter partitionFilter,
       BackfillSchedule schedule) {
+    this.snapshot = snapshot;
     this.now = now;
     this.pool = pool;
     this.partitionFilter = partitionFilter;
@@ -82,6 +86,29 @@ final class PendingReasons {
   /** A heterogeneous job waits in front of those that follow. */
   void waits(HetPlacement.Attempt job) {
     awaited.block(job);
+  }
+
+  /**
+   * So does one that access lists exclude: slurmctld's main scheduler does not read them for it.
+   */
+  void mayBeExcluded(HetPlacement.Attempt attempt) {
+    List<Partition> queued = new ArrayList<>();
+    boolean isExcluded = false;
+    for (Job job : attempt.components()) {
+      if (!Eligibility.isWaiting(job) || Eligibility.reason(job, now) != null) {
+        return;
+      }
+      for (Partition partition : JobQueue.byTier(snapshot, job)) {
+        boolean excludes = partitionFilter.exclusion(job, partition) != null;
+        isExcluded |= excludes;
+        if (excludes || partitionFilter.of(job, partition) == null) {
+          queued.add(partition);
+        }
+      }
+    }
+    if (isExcluded) {
+      queued.forEach(awaited::block);
+    }
   }
 
   /**
