@@ -190,7 +190,9 @@ public final class ImmediateStart {
                 reached == null ? open : open.without(reached.others()), asked, partition);
         boolean limited =
             answer.allocation() == null
-                ? reached != null || (!isTrial && limits.holdsWithoutNodes(job, partition))
+                ? (reached != null
+                        && !NodeSelector.awaitsCountedNodes(open, asked, partition, reached))
+                    || (!isTrial && limits.holdsWithoutNodes(job, partition))
                 : !isTrial && limits.of(job, partition, answer.allocation()) != null;
         if (limited) {
           hindrance = told(hindrance, SlurmError.ESLURM_ACCOUNTING_POLICY);

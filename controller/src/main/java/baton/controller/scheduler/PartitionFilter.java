@@ -185,6 +185,11 @@ final class PartitionFilter {
             && feasibility.awaitsNamedNode(entry.job(), entry.partition(), now));
   }
 
+  /** True if not even one node of the partition is right for a part of the job. */
+  boolean suitsNoNode(Job job, Partition partition) {
+    return verdict(job, partition).filter(Feasibility.Infeasible::nowhere).isPresent();
+  }
+
   /**
    * True if the job fits the partition, but not without its down and drained nodes. One that does
    * not fit counts too while a named node is unavailable.

@@ -433,7 +433,8 @@ final class SchedulingCycle implements Plan.Sequel {
       waitForNodes(entry);
     } else {
       NodeLimit reached = limits.nodeLimit(entry);
-      if (reached != null) {
+      if (reached != null
+          && !NodeSelector.awaitsCountedNodes(fromNow(entry), entry.asked(), partition, reached)) {
         return startsWithin(entry, reached);
       }
       NodeSelector.Selected answer = choose(entry.asked(), partition);
@@ -443,7 +444,7 @@ final class SchedulingCycle implements Plan.Sequel {
       boolean never = partitionFilter.isImpossible(entry, answer.reason());
       holdsUp = !never && answer.reason() == JobReason.RESOURCES;
       if (never) {
-        waitingFor(job).refused(entry, JobReason.BAD_CONSTRAINTS, null);
+        waitingFor(job).refused(entry, whyNever(entry), null);
       } else {
         show(entry, answer);
       }
@@ -460,6 +461,18 @@ final class SchedulingCycle implements Plan.Sequel {
       inFront.add(job.id());
     }
     return false;
+  }
+
+  private NodePool fromNow(JobQueue.Entry entry) {
+    return pool.during(now, now.plus(RequestShape.time(entry.asked(), entry.partition())));
+  }
+
+  /** While a reservation is in its way, slurmctld does not hold a job that some node suits. */
+  private JobReason whyNever(JobQueue.Entry entry) {
+    boolean isSpared =
+        !partitionFilter.suitsNoNode(entry.job(), entry.partition())
+            && NodeSelector.meetsReservation(fromNow(entry), entry.job(), entry.partition());
+    return isSpared ? JobReason.RESERVATION : JobReason.BAD_CONSTRAINTS;
   }
 
   /** The turn of a job in a partition that denies it. It keeps no place and holds up nobody. */
@@ -485,6 +498,10 @@ final class SchedulingCycle implements Plan.Sequel {
 
   private void waitForLimit(JobQueue.Entry entry, JobReason limit) {
     pendingReport.put(entry.job(), limit, null);
+    PendingJob known = waiting.get(entry.job().id());
+    if (known != null && known.reason() == JobReason.RESERVATION) {
+      known.denied(null, null); // from its turn in a MAGNETIC reservation that has not begun
+    }
     PendingReasons.Shown otherwise = tellsReasons ? reasons.insteadOf(entry, limit) : null;
     if (otherwise != null) {
       unconfirmed.add(new Limited(entry, limit, otherwise));

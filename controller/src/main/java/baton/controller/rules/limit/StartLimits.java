@@ -118,15 +118,19 @@ public final class StartLimits {
     if (reason == null || partition == null) {
       return reason;
     }
-    if (request.memoryMiB() != 0
-        && !TresLimits.dependsOnNodes(reason)
-        && !countsUnallocatedMemory(reason)) {
+    boolean mayPass =
+        request.memoryMiB() == 0
+            || TresLimits.dependsOnNodes(reason)
+            || countsUnallocatedMemory(reason);
+    // whole nodes may exceed a limit that is checked before this one
+    boolean takesWholeNodes = partition.maxShare() == 0 || request.shareMode() == 0;
+    Optional<Allocation> likely =
+        mayPass || takesWholeNodes ? prospect.of(job, partition) : Optional.empty();
+    if (likely.isEmpty()) {
       return reason;
     }
-    Optional<Allocation> likely = prospect.of(job, partition);
-    return likely.isEmpty()
-        ? reason
-        : met(limited, JobTres.judged(state, job, partition, likely.get()));
+    JobReason judged = met(limited, JobTres.judged(state, job, partition, likely.get()));
+    return judged != null || mayPass ? judged : reason;
   }
 
   /** True for a limit that counts a request's memory, on a cluster that allocates none. */

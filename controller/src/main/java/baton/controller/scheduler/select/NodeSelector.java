@@ -27,6 +27,7 @@ import baton.controller.rules.gres.GpuDefaults;
 import baton.controller.rules.gres.GresRequest;
 import baton.controller.rules.gres.fit.GresOffer;
 import baton.controller.rules.job.TaskCount;
+import baton.controller.rules.limit.NodeLimit;
 import baton.controller.rules.limit.NodeRanges;
 import baton.controller.rules.node.NodeCapacity;
 import baton.controller.rules.node.NodeLifecycle;
@@ -212,6 +213,26 @@ public final class NodeSelector {
         && job.request().shareMode() != 0
         && reserved.hindrance() == null
         && isEverOpen(pool, job, partition, reserved.withoutParts());
+  }
+
+  /**
+   * Whether a job that finds no free nodes waits for resources although it is at a limit on nodes:
+   * those that count already would do.
+   */
+  public static boolean awaitsCountedNodes(
+      NodePool pool, Job job, Partition partition, NodeLimit reached) {
+    return Behaviour.BUSY_NODES_COUNT_ONCE.in(EmulatedRelease.of(pool.nodes().snapshot().config()))
+        && find(pool.idle().without(reached.others()), job, partition) != null
+        && find(pool, job, partition) == null;
+  }
+
+  /** True if a reservation keeps some of the partition from a job that has none. */
+  public static boolean meetsReservation(NodePool pool, Job job, Partition partition) {
+    ReservedNodes reserved = pool.reserved(job, partition);
+    return job.request().reservation() == null
+        && reserved.keepsSome()
+        && partition.members().stream()
+            .anyMatch(node -> !reserved.isOpen(node) || !reserved.closedPart(node).isNothing());
   }
 
   /** True if a job names a node that is down or drained. */

@@ -8,16 +8,21 @@ import baton.controller.apply.StateAudit;
 import baton.controller.apply.change.Reply;
 import baton.controller.command.Configure;
 import baton.controller.command.JobChanges;
+import baton.controller.command.ReservationChanges;
 import baton.controller.command.RestoreCluster;
 import baton.controller.command.UpdateNodes;
+import baton.controller.command.UpdateReservation;
 import baton.controller.model.JobReason;
 import baton.controller.model.JobState;
 import baton.controller.model.NodeName;
 import baton.controller.model.NodeState;
+import baton.controller.model.flag.ReservationFlag;
 import baton.protocol.type.JobId;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Waiting jobs that no nodes could run any more. */
 class BadConstraintsHoldTest {
@@ -62,6 +67,31 @@ class BadConstraintsHoldTest {
     assertEquals(Reply.ACCEPTED, cluster.update(waiting, JobChanges.builder().features("slow")));
     cluster.schedule();
     assertEquals(JobReason.RESOURCES, cluster.job(waiting).reason());
+  }
+
+  @ParameterizedTest
+  @CsvSource({"[fast|slow], RESERVATION", "fast&slow, BAD_CONSTRAINTS"})
+  void isNotHeldBesideAReservationIfSomeNodeSuitsIt(String features, JobReason expected) {
+    cluster.update(waiting, JobChanges.builder().priority(0));
+    JobId wide = cluster.accepted(Fixture.batch().minNodes(2).minCpus(2));
+    ReservationChanges.Builder reservation =
+        ReservationChanges.builder()
+            .name("roots")
+            .users("root")
+            .nodes("n2")
+            .flags(ReservationFlag.IGNORE_JOBS.bit())
+            .start(cluster.now())
+            .durationMinutes(60);
+    cluster.apply(
+        UpdateReservation.builder()
+            .time(cluster.now())
+            .caller(Fixture.ROOT)
+            .create(true)
+            .changes(reservation.build())
+            .build());
+    assertEquals(Reply.ACCEPTED, cluster.update(wide, JobChanges.builder().features(features)));
+    cluster.schedule();
+    assertEquals(expected, cluster.job(wide).reason());
   }
 
   @Test

@@ -13,8 +13,10 @@ import baton.controller.command.AccountingChanged;
 import baton.controller.command.Caller;
 import baton.controller.command.JobChanges;
 import baton.controller.command.RequeueJob;
+import baton.controller.command.ReservationChanges;
 import baton.controller.command.TimePassed;
 import baton.controller.command.UpdateJob;
+import baton.controller.command.UpdateReservation;
 import baton.controller.model.Association;
 import baton.controller.model.CountedFor;
 import baton.controller.model.GresLine;
@@ -32,6 +34,7 @@ import baton.controller.model.accounting.QosId;
 import baton.controller.model.accounting.TresAmounts;
 import baton.controller.model.flag.NodeFlag;
 import baton.controller.model.flag.QosFlag;
+import baton.controller.model.flag.ReservationFlag;
 import baton.controller.model.flag.SelectTypeParameter;
 import baton.controller.rules.gres.GresFlag;
 import baton.controller.rules.job.JobArrays;
@@ -235,6 +238,24 @@ class StartLimitsTest {
     assertEquals(JobReason.NONE, cluster.job(first).reason());
   }
 
+  @Test
+  void aLaterMagneticReservationHidesNoLimit() {
+    ReservationChanges.Builder later =
+        ReservationChanges.builder()
+            .name("later")
+            .users("alice")
+            .nodes("n[1-2]")
+            .flags(ReservationFlag.MAGNETIC.bit())
+            .start(cluster.now().plusSeconds(600))
+            .durationMinutes(600);
+    UpdateReservation.Builder create = UpdateReservation.builder().create(true);
+    cluster.apply(create.time(cluster.now()).caller(Fixture.ROOT).changes(later.build()).build());
+    JobId id = cluster.accepted(Fixture.batch().minNodes(2).minCpus(2).timeLimitMinutes(60));
+    limited.account(one -> one.groupTres(TresAmounts.of("4=1")));
+    cluster.schedule();
+    assertEquals(JobReason.ASSOC_GRP_NODE, cluster.job(id).reason());
+  }
+
   /** Two jobs on one node are one node of the account. */
   @Test
   void aNodeCountsOnce() {
@@ -247,6 +268,32 @@ class StartLimitsTest {
     JobId elsewhere = cluster.accepted(Fixture.batch().minCpus(4));
     cluster.schedule();
     assertEquals(JobReason.ASSOC_GRP_NODE, cluster.job(elsewhere).reason());
+  }
+
+  @Test
+  void wholeNodesDecideWhichLimitComesFirst() {
+    JobId id = cluster.accepted(Fixture.batch().shareMode(0).timeLimitMinutes(60));
+    limited.partitionQos(one -> one.maxTresRunMinutesPerUser(TresAmounts.of("1=100")));
+    limited.qos(one -> one.groupTresRunMinutes(TresAmounts.of("1=25")));
+    cluster.schedule();
+    assertEquals(JobReason.QOS_MAX_CPU_RUN_MINS_PER_USER, cluster.job(id).reason());
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "22.05, ASSOC_GRP_NODE, ESLURM_ACCOUNTING_POLICY",
+    "24.11, RESOURCES, ESLURM_NODES_BUSY"
+  })
+  void aJobAtALimitOnNodesAwaitsThoseThatCount(String release, JobReason reason, SlurmError error) {
+    cluster.configure(config -> config.release(release));
+    cluster.accepted(Fixture.batch().minNodes(2).minCpus(8).taskCount(8));
+    cluster.schedule();
+    limited.account(one -> one.groupTres(TresAmounts.of("4=2")));
+    JobId id = cluster.accepted(Fixture.batch());
+    assertEquals(
+        error, ImmediateStart.of(cluster.state(), cluster.job(id), cluster.now()).hindrance());
+    cluster.schedule();
+    assertEquals(reason, cluster.job(id).reason());
   }
 
   @Test

@@ -516,6 +516,8 @@ public enum Behaviour {
   STEPS_ASK_FOR_GRES_OF_THEIR_JOB(V22_05, V22_05),
   /** A step that counts its devices as a whole gets nodes that have enough of them. */
   STEPS_LOOK_FOR_GRES(V23_02),
+  /** A job that finds no free nodes is held against limits with those that it would get later. */
+  BUSY_NODES_COUNT_ONCE(V24_11),
   /** A program that powers nodes is killed after the longest ResumeTimeout or SuspendTimeout. */
   POWER_PROGRAMS_TIME_OUT(V23_02),
   /** In SuspendExcNodes=list:count, nodes that run jobs count among those that stay up. */
