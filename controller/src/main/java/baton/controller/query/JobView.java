@@ -65,11 +65,7 @@ public final class JobView {
    */
   private static JobRequest fitted(ClusterState state, Job job) {
     JobRequest asked = job.request();
-    List<PartitionName> names = asked.partitions();
-    if (!JobLifecycle.isPending(job) || names.isEmpty()) {
-      return asked;
-    }
-    Partition last = state.partitions().get(names.get(names.size() - 1)).orElse(null);
+    Partition last = lastPartition(state, job);
     JobRequest raised = last == null ? asked : PartitionMemory.in(state, last, asked);
     boolean moreCpus =
         raised.cpusPerTask() != asked.cpusPerTask()
@@ -80,6 +76,14 @@ public final class JobView {
             && new PartitionAdmission(state).fitsMemory(job, last)
         ? raised
         : asked;
+  }
+
+  /** The partition to which a pending job's request is fitted for showing; null for none. */
+  public static Partition lastPartition(ClusterState state, Job job) {
+    List<PartitionName> names = job.request().partitions();
+    return JobLifecycle.isPending(job) && !names.isEmpty()
+        ? state.partitions().get(names.get(names.size() - 1)).orElse(null)
+        : null;
   }
 
   /** False while slurmctld's schedulers skip a pending job before they look at its partitions. */

@@ -118,11 +118,13 @@ final class JobInfoCache {
   /**
    * Good for as long as all that the record was made from is the same.
    *
+   * @param last the last partition that the job names, which gives a pending one its memory
    * @param steps the job's steps, where what they use is told
    */
   private record KeptJob(
       Job job,
       Partition partition,
+      Partition last,
       ClusterConfig config,
       SortedTable<QosId, Qos> qos,
       List<Step> steps,
@@ -290,11 +292,13 @@ final class JobInfoCache {
         return encode(JobView.of(state, job, requester, largestNodes), requester);
       }
       Partition partition = state.partitions().get(job.partition()).orElse(null);
+      Partition last = JobView.lastPartition(state, job);
       List<Step> steps = requester.detail() ? List.copyOf(state.stepsOf(job.id())) : List.of();
       KeptJob known = shelf.jobs.get(job.id());
       if (known != null
           && known.job() == job
           && known.partition() == partition
+          && known.last() == last
           && known.config() == state.config()
           && known.qos() == state.accounting().qos()
           && known.steps().equals(steps)) {
@@ -304,7 +308,7 @@ final class JobInfoCache {
       keep(
           shelf,
           job.id(),
-          new KeptJob(job, partition, state.config(), state.accounting().qos(), steps, made));
+          new KeptJob(job, partition, last, state.config(), state.accounting().qos(), steps, made));
       return made;
     } catch (RuntimeException | StackOverflowError cause) {
       quarantine.failed(TASK, job.id(), job, cause);

@@ -133,6 +133,17 @@ final class JobInfoCacheTest {
   }
 
   @Test
+  void aJobIsShownAnewWhenTheLastOfItsPartitionsChanges() {
+    Partition.Builder other = Partition.builder().name(PartitionName.of("other"));
+    List<PartitionName> both = List.of(PartitionName.of("main"), PartitionName.of("other"));
+    Job job = job().request(JobRequest.builder().userId(ALICE).partitions(both).build()).build();
+    ClusterState state = with(job).with(other.build());
+    Bytes first = bytes(answers, state, NOW);
+    assertSame(first, bytes(answers, state, NOW));
+    assertNotSame(first, bytes(answers, state.with(other.defaultMemoryMiB(50).build()), NOW));
+  }
+
+  @Test
   void anotherStateIsAnswered() {
     assertNotSame(ask(open(), ALICE), ask(open(), ALICE));
   }
