@@ -496,12 +496,16 @@ final class SchedulingCycle implements Plan.Sequel {
     waitingFor(entry.job()).refused(entry, shown.reason(), shown.text());
   }
 
-  private void waitForLimit(JobQueue.Entry entry, JobReason limit) {
-    pendingReport.put(entry.job(), limit, null);
-    PendingJob known = waiting.get(entry.job().id());
+  private void showLimit(Job job, JobReason limit) {
+    pendingReport.put(job, limit, null);
+    PendingJob known = waiting.get(job.id());
     if (known != null && known.reason() == JobReason.RESERVATION) {
       known.denied(null, null); // from its turn in a MAGNETIC reservation that has not begun
     }
+  }
+
+  private void waitForLimit(JobQueue.Entry entry, JobReason limit) {
+    showLimit(entry.job(), limit);
     PendingReasons.Shown otherwise = tellsReasons ? reasons.insteadOf(entry, limit) : null;
     if (otherwise != null) {
       unconfirmed.add(new Limited(entry, limit, otherwise));
@@ -541,7 +545,7 @@ final class SchedulingCycle implements Plan.Sequel {
     Allocation allocation = schedule.findNow(entry.asked(), entry.partition(), closed);
     if (allocation == null) {
       heldBack.put(Held.of(entry), reached.reason());
-      pendingReport.put(entry.job(), reached.reason(), null);
+      showLimit(entry.job(), reached.reason());
       return false;
     }
     return startsWith(entry, allocation);
@@ -595,7 +599,7 @@ final class SchedulingCycle implements Plan.Sequel {
     JobReason limit = limits.refusal(job, partition, allocation);
     if (limit != null) {
       heldBack.put(Held.of(entry), limit);
-      pendingReport.put(job, limit, null);
+      showLimit(job, limit);
       return false;
     }
     schedule.started(job, partition, allocation);

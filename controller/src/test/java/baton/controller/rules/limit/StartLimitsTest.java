@@ -238,8 +238,7 @@ class StartLimitsTest {
     assertEquals(JobReason.NONE, cluster.job(first).reason());
   }
 
-  @Test
-  void aLaterMagneticReservationHidesNoLimit() {
+  private void reserveMagneticLater() {
     ReservationChanges.Builder later =
         ReservationChanges.builder()
             .name("later")
@@ -250,6 +249,24 @@ class StartLimitsTest {
             .durationMinutes(600);
     UpdateReservation.Builder create = UpdateReservation.builder().create(true);
     cluster.apply(create.time(cluster.now()).caller(Fixture.ROOT).changes(later.build()).build());
+  }
+
+  @Test
+  void aLaterMagneticReservationHidesNoLimitThatIsReached() {
+    limited.account(one -> one.groupTres(TresAmounts.of("4=1")));
+    cluster.accepted(Fixture.batch().minCpus(4).taskCount(4).timeLimitMinutes(5));
+    cluster.schedule();
+    reserveMagneticLater();
+    JobId first = cluster.accepted(Fixture.batch().timeLimitMinutes(5));
+    JobId second = cluster.accepted(Fixture.batch().timeLimitMinutes(5));
+    cluster.schedule();
+    assertEquals(JobReason.ASSOC_GRP_NODE, cluster.job(second).reason());
+    assertEquals(JobReason.ASSOC_GRP_NODE, cluster.job(first).reason());
+  }
+
+  @Test
+  void aLaterMagneticReservationHidesNoLimit() {
+    reserveMagneticLater();
     JobId id = cluster.accepted(Fixture.batch().minNodes(2).minCpus(2).timeLimitMinutes(60));
     limited.account(one -> one.groupTres(TresAmounts.of("4=1")));
     cluster.schedule();
