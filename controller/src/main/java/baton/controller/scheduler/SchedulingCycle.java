@@ -75,6 +75,11 @@ final class SchedulingCycle implements Plan.Sequel {
   /** The same for the places that backfill has found. */
   private final Map<Held, JobReason> forbidden = new HashMap<>();
 
+  /** Jobs at a limit on nodes that wait for nodes which count already. */
+  private final Set<Held> awaitingCounted = new HashSet<>();
+
+  private final Map<RequestShape, JobReason> impossible = new HashMap<>();
+
   private final ArrayRun arrays;
   private final PlannedStarts starts;
   private final PendingReport pendingReport = new PendingReport();
@@ -433,8 +438,7 @@ final class SchedulingCycle implements Plan.Sequel {
       waitForNodes(entry);
     } else {
       NodeLimit reached = limits.nodeLimit(entry);
-      if (reached != null
-          && !NodeSelector.awaitsCountedNodes(fromNow(entry), entry.asked(), partition, reached)) {
+      if (reached != null && !awaitsCountedNodes(entry, reached)) {
         return startsWithin(entry, reached);
       }
       NodeSelector.Selected answer = choose(entry.asked(), partition);
@@ -444,7 +448,9 @@ final class SchedulingCycle implements Plan.Sequel {
       boolean never = partitionFilter.isImpossible(entry, answer.reason());
       holdsUp = !never && answer.reason() == JobReason.RESOURCES;
       if (never) {
-        waitingFor(job).refused(entry, whyNever(entry), null);
+        RequestShape shape = RequestShape.of(entry.asked(), partition);
+        JobReason why = impossible.computeIfAbsent(shape, unused -> whyNever(entry));
+        waitingFor(job).refused(entry, why, null);
       } else {
         show(entry, answer);
       }
@@ -461,6 +467,19 @@ final class SchedulingCycle implements Plan.Sequel {
       inFront.add(job.id());
     }
     return false;
+  }
+
+  /** It takes two searches, and stays true within a plan, in which no node becomes free. */
+  private boolean awaitsCountedNodes(JobQueue.Entry entry, NodeLimit reached) {
+    Held alike = Held.of(entry);
+    boolean awaits =
+        awaitingCounted.contains(alike)
+            || NodeSelector.awaitsCountedNodes(
+                fromNow(entry), entry.asked(), entry.partition(), reached);
+    if (awaits) {
+      awaitingCounted.add(alike);
+    }
+    return awaits;
   }
 
   private NodePool fromNow(JobQueue.Entry entry) {
