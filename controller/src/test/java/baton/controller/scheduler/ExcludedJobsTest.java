@@ -127,6 +127,24 @@ final class ExcludedJobsTest {
   }
 
   @Test
+  void afterAnUpdateThePlanTellsADenialOrAHoldAgain() {
+    JobId id = cluster.accepted(everything());
+    limited.partition(main -> main.allowAccounts("others"));
+    JobReason denial = reason(id);
+    cluster.update(id, JobChanges.builder().comment("first"));
+    assertEquals(denial, reason(id));
+    limited.partition(main -> main.denyQos("normal"));
+    assertEquals(JobReason.QOS_NOT_ALLOWED, reason(id));
+    cluster.update(id, JobChanges.builder().comment("second"));
+    assertEquals(JobReason.QOS_NOT_ALLOWED, reason(id));
+    cluster.update(id, JobChanges.builder().priority(0));
+    JobReason hold = cluster.job(id).reason();
+    assertTrue(hold == JobReason.HELD_BY_ADMIN || hold == JobReason.HELD_BY_USER);
+    cluster.update(id, JobChanges.builder().comment("third"));
+    assertEquals(hold, reason(id));
+  }
+
+  @Test
   void behindOthersAnUpdateHidesAllowGroups() {
     cluster.configure(config -> config.release("24.11").accountingStorageEnforce(0));
     scheduled(everything());
