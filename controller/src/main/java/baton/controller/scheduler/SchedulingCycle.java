@@ -536,7 +536,7 @@ final class SchedulingCycle implements Plan.Sequel {
     Job job = held.entry().job();
     try {
       boolean shows =
-          backfill && !isBackfillOver
+          (backfill && !isBackfillOver)
               ? reasons.backfillFinds(held.entry(), held.limit())
               : job.reason() == held.limit();
       if (!shows && !starts.has(job)) {
