@@ -1,6 +1,5 @@
 package baton.shadow.preflight;
 
-
 /**
  * What a check saw.
  *

@@ -87,7 +87,7 @@ final class FreshNodes {
     if (isInOrder(nodes.placeOf(lost.node()))) {
       return null;
     }
-    int count = lost.cores().cardinality();
+    int count = NodeResources.heldBy(lost).cores().cardinality();
     ReservedNodes others = ReservedNodes.besides(nodes.snapshot(), one, nodes.now());
     for (NodeName name : candidates(one, others).toList()) {
       BitString free = freeCores(one, name, start).andNot(others.closedPart(name).cores());

@@ -7,6 +7,7 @@ import baton.controller.command.NodeReplacement;
 import baton.controller.command.ReservationChanges;
 import baton.controller.model.Node;
 import baton.controller.model.NodeName;
+import baton.controller.model.NodeResources;
 import baton.controller.model.Reservation;
 import baton.controller.model.ReservedCores;
 import baton.controller.model.flag.ReservationFlag;
@@ -152,12 +153,12 @@ public final class ReplacedNodes {
   }
 
   private static int count(List<ReservedCores> parts) {
-    return parts.stream().mapToInt(part -> part.cores().cardinality()).sum();
+    return parts.stream().mapToInt(part -> NodeResources.heldBy(part).cores().cardinality()).sum();
   }
 
   private static boolean isUsed(Change change, Reservation one, ReservedCores part) {
     return change.holdingsOn(part.node()).stream()
-        .filter(holding -> holding.taken().cores().intersects(part.cores()))
+        .filter(holding -> holding.taken().cores().intersects(NodeResources.heldBy(part).cores()))
         .anyMatch(holding -> ReservationNodes.isInTheWay(change, one, holding));
   }
 }
