@@ -88,10 +88,10 @@ final class JobCreation {
     }
     if (verdict != null
         && verdict.error() == SlurmError.ESLURM_REQUESTED_NODE_CONFIG_UNAVAILABLE
-        && RunnableCheck.awaitsItsPartitions(change, request, whose)) {
+        && UnfitJobs.awaitsItsPartitions(change, request, whose)) {
       verdict = null;
     }
-    if (verdict != null && !RunnableCheck.isExcused(change, job.build(), verdict)) {
+    if (verdict != null && !UnfitJobs.isExcused(change, job.build(), verdict)) {
       return failed(change, job, verdict.error(), verdict.text());
     }
     waiting(change, job.stateDescription(held ? null : groupText), held, limit, dependency);

@@ -21,7 +21,6 @@ import baton.controller.rules.accounting.JobQos;
 import baton.controller.rules.fit.Feasibility;
 import baton.controller.rules.fit.MemoryLimits;
 import baton.controller.rules.fit.RequiredNodes;
-import baton.controller.rules.limit.SubmitLimits;
 import baton.controller.rules.partition.JobsPartition;
 import baton.controller.rules.partition.PartitionAdmission;
 import baton.controller.rules.partition.PartitionLimits;
@@ -145,49 +144,6 @@ final class RunnableCheck {
             && !(asksForMore
                 && Behaviour.TOO_LARGE_JOBS_ARE_NOT_JUDGED.in(
                     EmulatedRelease.of(change.config()))));
-  }
-
-  /**
-   * True if a job that fits no nodes is queued all the same, because its partitions are down.
-   * Before 24.11, that needs several partitions.
-   */
-  static boolean awaitsItsPartitions(Change change, JobRequest request, CountedFor whose) {
-    boolean mayWait =
-        request.partitions().size() > 1
-            || Behaviour.HELD_BACK_JOBS_ARE_JUDGED.in(EmulatedRelease.of(change.config()));
-    if (!mayWait || !change.follows(JobRule.PARTITIONS_ADMIT_ALIKE)) {
-      return false;
-    }
-    return request.partitions().stream()
-        .map(name -> denial(change, request.toBuilder().partitions(List.of(name)).build(), whose))
-        .allMatch(denial -> denial != null && denial.reason() == JobReason.PARTITION_DOWN);
-  }
-
-  /** The same because of something that slurmctld checks before it selects nodes. */
-  static boolean isExcused(Change change, Job job, Feasibility.Infeasible verdict) {
-    return change.follows(JobRule.CHECKS_KEEP_SLURMS_ORDER)
-        && (awaitsALimit(change, job)
-            || (!verdict.nowhere() && exceedsANodeLimit(change, job))
-            || (!Reservations.PROBLEM.equals(verdict.text()) && awaitsANamedNode(change, job)));
-  }
-
-  private static boolean awaitsALimit(Change change, Job job) {
-    return job.request().partitions().stream()
-        .anyMatch(
-            name -> SubmitLimits.holdBeforeSelection(change.state(), job, name, change.now()));
-  }
-
-  /** slurmctld checks this after it has found nodes of the right kind, and before their number. */
-  private static boolean exceedsANodeLimit(Change change, Job job) {
-    return job.request().partitions().stream()
-        .anyMatch(name -> SubmitLimits.allowFewerNodes(change.state(), job, name, change.now()));
-  }
-
-  private static boolean awaitsANamedNode(Change change, Job job) {
-    Job judged = job.toBuilder().request(judgedFor(job.request())).build();
-    return job.request().partitions().stream()
-        .map(change::partition)
-        .anyMatch(one -> change.feasibility().awaitsNamedNode(judged, one, change.now()));
   }
 
   /**

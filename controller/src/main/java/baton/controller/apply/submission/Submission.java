@@ -16,7 +16,6 @@ import baton.controller.model.JobState;
 import baton.controller.model.job.Nice;
 import baton.controller.rules.access.Access;
 import baton.controller.rules.access.Permission;
-import baton.controller.rules.gres.GresCheck;
 import baton.controller.rules.job.Dependencies;
 import baton.controller.rules.job.Expansion;
 import baton.controller.rules.job.JobLifecycle;
@@ -44,7 +43,7 @@ public final class Submission {
     }
     JobRequest counted =
         change.follows(JobRule.GRES_ARE_COUNTED)
-            ? GresCheck.of(change.state(), command.request()).request()
+            ? RequestedGres.check(change, command.request()).request()
             : command.request();
     JobRequest asked = SubmissionCheck.sized(change, counted);
     refusal = SubmissionCheck.requiredNodes(change, asked);

@@ -21,7 +21,6 @@ import baton.controller.rules.fit.ArbitraryLayout;
 import baton.controller.rules.fit.BatchFeatures;
 import baton.controller.rules.fit.Constraints;
 import baton.controller.rules.fit.RequiredNodes;
-import baton.controller.rules.gres.GresCheck;
 import baton.controller.rules.job.GenericResources;
 import baton.controller.rules.job.JobArrays;
 import baton.controller.rules.license.ClusterLicenses;
@@ -268,7 +267,7 @@ public final class SubmissionCheck {
 
   private static SlurmError gres(Change change, JobRequest request) {
     if (change.follows(JobRule.GRES_ARE_COUNTED)) {
-      return GresCheck.of(change.state(), request).refusal();
+      return RequestedGres.check(change, request).refusal();
     }
     boolean asked =
         GenericResources.areAsked(request.tresPerNode())

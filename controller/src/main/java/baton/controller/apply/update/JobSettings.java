@@ -2,6 +2,7 @@ package baton.controller.apply.update;
 
 import baton.controller.apply.change.Change;
 import baton.controller.apply.change.JobRule;
+import baton.controller.apply.submission.RequestedGres;
 import baton.controller.command.JobChanges;
 import baton.controller.model.Job;
 import baton.controller.model.JobRequest;
@@ -156,7 +157,7 @@ final class JobSettings {
    * the tasks that its nodes imply.
    */
   private static GresCheck.Checked checked(Change change, JobRequest asked) {
-    GresCheck.Checked checked = GresCheck.of(change.state(), asked);
+    GresCheck.Checked checked = RequestedGres.check(change, asked);
     if (checked.refusal() == null
         || asked.tresPerTask() == null
         || asked.taskCount() != NoVal.NO_VAL
@@ -164,7 +165,7 @@ final class JobSettings {
       return checked;
     }
     long tasks = Counts.kept(asked.minNodes() * Math.max(1, asked.tasksPerNode()));
-    return GresCheck.of(change.state(), asked.toBuilder().taskCount(tasks).build());
+    return RequestedGres.check(change, asked.toBuilder().taskCount(tasks).build());
   }
 
   /** At submission the client counts these CPUs. Without a new count, a job could not shrink. */

@@ -1,19 +1,15 @@
 package baton.controller.rules.gres;
 
 import baton.controller.model.ClusterConfig;
-import baton.controller.model.ClusterState;
 import baton.controller.model.Format;
 import baton.controller.model.JobRequest;
-import baton.controller.model.Partition;
 import baton.controller.model.resource.Counts;
 import baton.controller.model.resource.GresKind;
 import baton.controller.rules.EmulatedRelease;
-import baton.controller.rules.partition.DefaultPartition;
 import baton.protocol.error.SlurmError;
 import baton.protocol.type.Behaviour;
 import baton.protocol.type.NoVal;
 import java.util.List;
-import java.util.stream.Stream;
 
 /**
  * Whether what a job asks for of generic resources fits together; and the counts of tasks, nodes
@@ -38,27 +34,10 @@ public final class GresCheck {
     this.request = request;
   }
 
-  /** Checks a job by the cluster's format and partitions. */
-  public static Checked of(ClusterState state, JobRequest asked) {
-    Format format = state.facts().format();
-    // JobRule.WHOLE_NODES_MAY_HAVE_SPARE_DEVICES
-    boolean whole =
-        format.atLeast(Format.V5) && asked.tresPerTask() != null && mayGetWholeNodes(state, asked);
-    return of(state.config(), asked, format, whole);
-  }
-
-  private static boolean mayGetWholeNodes(ClusterState state, JobRequest asked) {
-    Stream<Partition> partitions =
-        asked.partitions().isEmpty()
-            ? Stream.ofNullable(DefaultPartition.among(state.partitions()))
-            : asked.partitions().stream().flatMap(name -> state.partitions().get(name).stream());
-    return asked.shareMode() == 0 || partitions.anyMatch(one -> one.maxShare() == 0);
-  }
-
   /**
    * @param whole whether its nodes may have more devices than its tasks use
    */
-  static Checked of(ClusterConfig config, JobRequest asked, Format format, boolean whole) {
+  public static Checked of(ClusterConfig config, JobRequest asked, Format format, boolean whole) {
     if (GresRequest.asksForNothing(asked)) {
       return new Checked(asked, null);
     }
