@@ -35,6 +35,8 @@ public final class GresCheck {
   }
 
   /**
+   * Checks a job's request, and completes its counts.
+   *
    * @param whole whether its nodes may have more devices than its tasks use
    */
   public static Checked of(ClusterConfig config, JobRequest asked, Format format, boolean whole) {
