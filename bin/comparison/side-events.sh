@@ -96,7 +96,15 @@ event_database() {
   sql SHUTDOWN
   : >"$dir/mysql.sql"
   # The wait is inside the cluster, so that it ends with it.
-  (cluster exec "$name" sleep "$2" && cluster=$bin/lib/cluster run_database) >/dev/null 2>&1 &
+  (cluster exec "$name" sleep "$2" && end_database_outage) >/dev/null 2>&1 &
+}
+
+# slurmdbd 22.05 exits if a job starts while its database is away. A site would start it again.
+end_database_outage() {
+  cluster=$bin/lib/cluster run_database
+  [ -e "$dir/run/slurmdbd.pid" ] && ! running "$(<"$dir/run/slurmdbd.pid")" || return 0
+  rm "$dir/run/slurmdbd.pid"
+  event_slurmdbd start
 }
 
 sql() { mariadb --no-defaults --socket="$dir/mysql/socket" -e "$1"; }
