@@ -5,9 +5,9 @@ import baton.controller.apply.change.JobRule;
 import baton.controller.model.JobRequest;
 import baton.controller.model.PartitionName;
 import baton.controller.rules.EmulatedRelease;
+import baton.controller.rules.partition.TierOrder;
 import baton.protocol.type.Behaviour;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.List;
 
 /** In which order a job's partitions are named and tried where it does not matter otherwise. */
@@ -36,7 +36,7 @@ public final class PartitionOrder {
 
   public static List<PartitionName> byTier(Change change, List<PartitionName> names) {
     List<PartitionName> ordered = new ArrayList<>(names);
-    ordered.sort(Comparator.comparing(name -> -change.partition(name).priorityTier()));
+    ordered.sort(TierOrder.names(change.state()));
     return ordered;
   }
 }

@@ -18,6 +18,7 @@ import baton.controller.rules.tres.JobTres;
 import baton.protocol.type.NoVal;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.function.LongFunction;
 
 /**
  * The time limit that follows from limits on minutes of resources, for a job that has none: the
@@ -86,13 +87,12 @@ public final class MinuteLimits {
       return minutes;
     }
     LimitLedger books = LimitLedger.ofNothing(state, now);
-    JobReason inFull = met(books, job, partition, minutes);
-    return inFull == null || inFull == met(books, job, partition, least) ? minutes : least;
-  }
-
-  private static JobReason met(LimitLedger books, Job job, PartitionName partition, long minutes) {
-    Amounts asked = Amounts.of(JobTres.asked(books.state(), job));
-    return new TresLimits(books, LimitedJob.of(books, job, partition, minutes), asked, null).met();
+    Amounts asked = Amounts.of(JobTres.asked(state, job));
+    LongFunction<JobReason> met =
+        time ->
+            new TresLimits(books, LimitedJob.of(books, job, partition, time), asked, null).met();
+    JobReason inFull = met.apply(minutes);
+    return inFull == null || inFull == met.apply(least) ? minutes : least;
   }
 
   private long of(LimitLedger books, CountedFor whose, PartitionName partition) {
