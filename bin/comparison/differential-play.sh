@@ -57,13 +57,9 @@ play_topic() {
   mkdir -p "$out"
   : >"$out/jobs"
   uname -srv >"$out/kernel"
-  "$here/comparison/side" start "$name" "$release" "$controller" $$ <"$2"
+  lines_for_release "$2" | "$here/comparison/side" start "$name" "$release" "$controller" $$
   settle
   while read -r text; do
-    if [[ $text =~ ^not\ ([0-9. ]+):\ (.*)$ ]]; then
-      [[ " ${BASH_REMATCH[1]} " != *" $release "* ]] || continue
-      text=${BASH_REMATCH[2]}
-    fi
     if [[ $text = 'end '* ]]; then
       [[ " ${text#end } " != *" $release "* ]] || break
       continue
@@ -71,14 +67,16 @@ play_topic() {
     line=${text//'{JOBS}'/$accepted_jobs}
     for job in "${!jobs[@]}"; do line=${line//"{$job}"/${jobs[$job]}}; done
     case $line in
-      '' | '#'* | 'conf '* | 'gres '*) ;;
+      '' | '#'* | 'conf '* | 'gres '* | 'file '* | 'nodes '*) ;;
       settle) settle ;;
       'event '*) "$here/comparison/side" event "$name" "${line#event }" </dev/null ;;
       'until '*) until_seen "${line#until }" ;;
       *) number=$((number + 1)); run_line "$number" "$text" "$line" ;;
     esac
-  done <"$2"
+  done < <(lines_for_release "$2")
 }
+
+lines_for_release() { sed -E "/^not [0-9. ]*${release}[0-9. ]*: /d; s/^not [0-9. ]+: //" "$1"; }
 
 # uses_slurmdbd SESSION...: whether the cluster of one of them has accounting.
 uses_slurmdbd() {

@@ -48,7 +48,7 @@ reset_nodes() {
     [[ ! $rest =~ Weight=([0-9]+) ]] || weight=${BASH_REMATCH[1]}
     quietly "scontrol update '$nodes' AvailableFeatures=$features ActiveFeatures=$features Weight=$weight Comment= Extra=" </dev/null
   done <"$dir/conf/slurm.conf"
-  quietly 'for node in n1 n2 n3; do scontrol update NodeName=$node State=RESUME; done'
+  quietly 'for node in $(sinfo -a -h -o %n); do scontrol update NodeName=$node State=RESUME; done'
   within 30 all_nodes_idle || die "nodes do not become idle with ${controller##*/}: $(as_root sinfo -a -N)"
 }
 

@@ -13,7 +13,7 @@ import java.util.function.Predicate;
 /**
  * A session in the syntax of docs/engineer/differential.md.
  *
- * @param site its {@code conf} and {@code gres} lines
+ * @param site its {@code conf}, {@code gres}, {@code file} and {@code nodes} lines
  */
 record Session(List<String> site, List<Step> steps) {
   /** Shared clusters run this once, so it is in a session's file but is not one of its steps. */
@@ -56,7 +56,7 @@ record Session(List<String> site, List<Step> steps) {
       if (line.matches("|#.*|settle") || line.equals(CREATE_ACCOUNTS.text())) {
         continue;
       }
-      if (line.matches("(conf|gres) .+")) {
+      if (line.matches("(conf|gres|file [a-z_.]+) .+|nodes [1-9][0-9]?")) {
         site.add(line);
       } else if (line.matches("([a-z]+ = )?(root|slurm|alice|bob|coordinator|operator|event) .+")) {
         steps.add(new Step(line));

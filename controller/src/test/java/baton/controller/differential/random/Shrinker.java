@@ -77,7 +77,7 @@ final class Shrinker {
   List<UnaryOperator<Session>> stages() {
     return List.of(
         this::withoutSteps,
-        session -> without(session, OPTION, line -> !line.matches("(conf|gres|event) .*")),
+        session -> without(session, OPTION, line -> !line.matches("(conf|gres|file|event) .*")),
         this::withoutSteps,
         this::withoutFeatures,
         session -> without(session, SETTING, REQUIRED_SETTING.asPredicate().negate()),
