@@ -307,6 +307,9 @@ public enum JobRule implements FormatRule {
    */
   COMPONENTS_SHARE_A_LATE_STATUS(Format.V5),
 
+  /** The CPUs that MaxMemPerCPU has added satisfy that limit for a job with whole nodes too. */
+  ADDED_CPUS_COUNT_ON_WHOLE_NODES(Format.V5),
+
   /** A feature in a node's definition is a valid name even after an update has removed it. */
   DEFINED_FEATURES_STAY_KNOWN(Format.V5),
 

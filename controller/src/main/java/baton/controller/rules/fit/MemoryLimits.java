@@ -74,6 +74,10 @@ public final class MemoryLimits {
     MemoryLimits limits =
         new MemoryLimits(request, partition, first, limitMiB, tasksGrow, nodesAreTasks);
     if (perCpu) {
+      // JobRule.ADDED_CPUS_COUNT_ON_WHOLE_NODES
+      if (current && limits.hasAddedCpus()) {
+        return Optional.of(request);
+      }
       Optional<JobRequest> shaped =
           request.memoryPerCpu() ? Optional.of(limits.fewerForEach()) : limits.moreCpus();
       return shaped
@@ -131,6 +135,18 @@ public final class MemoryLimits {
     long cpus = Counts.kept(tasks() * perTask);
     boolean limited = request.maxCpus() != NoVal.NO_VAL && request.maxCpus() < cpus;
     return next.minCpus(cpus).maxCpus(limited ? cpus : request.maxCpus()).build();
+  }
+
+  /**
+   * True if the request already has the CPUs that the limit adds for its memory per node. A stored
+   * request is checked again and again, and must pass even if the first node has fewer CPUs.
+   */
+  private boolean hasAddedCpus() {
+    if (request.memoryPerCpu()) {
+      return false;
+    }
+    long spare = request.minCpusPerNode() - ceiling(ofNode(), limitMiB);
+    return spare == 0 || (spare > 0 && request.addedCpus() > 0);
   }
 
   /** Memory of the node, limit by the CPU: so many CPUs of each node as carry it. */
