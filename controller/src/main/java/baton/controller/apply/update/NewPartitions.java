@@ -24,6 +24,7 @@ import baton.controller.rules.partition.PartitionLimits;
 import baton.protocol.error.SlurmError;
 import baton.protocol.type.Behaviour;
 import baton.protocol.type.NoVal;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -131,13 +132,37 @@ final class NewPartitions {
     return barred ? SlurmError.ESLURM_REQUESTED_PART_CONFIG_UNAVAILABLE : null;
   }
 
-  /** Once slurmctld has put a job's new partitions in order, it asks only the last of them. */
+  /**
+   * slurmctld checks an update only against the partition that it last visited for the job. It
+   * visits all when it orders them, at a submission or a move, and when it schedules the job.
+   */
   private static PartitionName judging(Change change, Job before, Job job) {
     List<PartitionName> names = job.request().partitions();
-    boolean reordered =
-        !names.equals(before.request().partitions())
-            && Behaviour.CHANGED_PARTITIONS_ARE_ORDERED.in(EmulatedRelease.of(change.config()));
-    return reordered ? names.get(names.size() - 1) : job.partition();
+    if (names.size() < 2 || !JobLifecycle.isPending(job)) {
+      return job.partition();
+    }
+    boolean moved = !names.equals(before.request().partitions());
+    if (!moved && before.priority() == 0) {
+      return job.partition();
+    }
+    PartitionName last = names.get(names.size() - 1);
+    Instant begin = before.request().beginTime();
+    boolean eligible =
+        before.dependencySatisfied() && (begin == null || !begin.isAfter(change.now()));
+    if (!moved && eligible) {
+      return names.stream()
+          .filter(name -> isQueuedIn(change, before, name))
+          .reduce((earlier, later) -> later)
+          .orElse(last);
+    }
+    return Behaviour.CHANGED_PARTITIONS_ARE_ORDERED.in(EmulatedRelease.of(change.config()))
+        ? last
+        : job.partition();
+  }
+
+  private static boolean isQueuedIn(Change change, Job job, PartitionName name) {
+    Partition partition = change.partition(name);
+    return partition != null && new PartitionAdmission(change.state()).fitsMemory(job, partition);
   }
 
   /** True if a partition does not take a job that is moved there; too long a job may wait. */

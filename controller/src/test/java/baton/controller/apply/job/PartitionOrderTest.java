@@ -61,4 +61,29 @@ final class PartitionOrderTest {
             : Reply.ACCEPTED,
         cluster.update(id, JobChanges.builder().partitions(names)));
   }
+
+  @ParameterizedTest
+  @CsvSource({
+    "22.05, tight, open, 3600, true",
+    "22.05, open, tight, 3600, false",
+    "26.05, tight, open, 3600, false",
+    "26.05, open, tight, 3600, true",
+    "22.05, tight, open, 0, false",
+    "26.05, tight, open, 0, false",
+    "26.05, open, tight, 0, false"
+  })
+  void theLastVisitedPartitionJudgesOtherUpdates(
+      String release, String first, String second, long delay, boolean warns) {
+    emulate(release);
+    JobId id =
+        cluster.accepted(
+            Fixture.batch()
+                .beginTime(cluster.now().plusSeconds(delay))
+                .partitions(List.of(PartitionName.of(first), PartitionName.of(second))));
+    assertEquals(
+        warns
+            ? new Reply.Accepted(SlurmError.ESLURM_REQUESTED_PART_CONFIG_UNAVAILABLE)
+            : Reply.ACCEPTED,
+        cluster.update(id, JobChanges.builder().comment("x")));
+  }
 }
