@@ -181,8 +181,8 @@ public final class ImmediateStart {
     Job asked = prefers ? JobQueue.preferring(job) : job;
     for (Partition partition : partitions) {
       JobReason denied = partitionFilter.of(job, partition);
+      Instant end = now.plus(RequestShape.time(job, partition));
       if (denied == null) {
-        Instant end = now.plus(RequestShape.time(job, partition));
         NodeLimit reached = isTrial ? null : limits.onNodes(job, partition);
         NodePool open = pool.during(now, end);
         NodeSelector.Selected answer =
@@ -224,10 +224,27 @@ public final class ImmediateStart {
         boolean busy =
             answer.reserved() && NodeSelector.lacksOnlyReservedCores(open, asked, partition);
         denied = busy ? JobReason.RESOURCES : answer.reason();
+      } else if (triesNodesDespite(snapshot, job, denied)
+          && NodeSelector.choose(pool.during(now, end), asked, partition).reason()
+              == JobReason.NODE_NOT_AVAILABLE) {
+        denied = JobReason.NODE_NOT_AVAILABLE;
       }
       hindrance = told(hindrance, error(denied));
     }
     return hindered(hindrance == null ? SlurmError.ESLURM_NODES_BUSY : hindrance);
+  }
+
+  /** True if slurmctld reports unavailable nodes rather than this denial by the only partition. */
+  private static boolean triesNodesDespite(ClusterState snapshot, Job job, JobReason denied) {
+    if (snapshot.config().enforcePartLimits() != 0 || job.request().partitions().size() > 1) {
+      return false;
+    }
+    return switch (denied) {
+      case PARTITION_DOWN -> true;
+      case PARTITION_TIME_LIMIT, MAX_MEMORY_PER_LIMIT ->
+          Behaviour.HELD_BACK_JOBS_ARE_JUDGED.in(EmulatedRelease.of(snapshot.config()));
+      default -> false;
+    };
   }
 
   /**
