@@ -22,6 +22,7 @@ import baton.protocol.type.NoVal;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
@@ -79,6 +80,20 @@ class RebootTest {
             .build());
     cluster.apply(TimePassed.builder().time(cluster.now()).build());
     assertEquals(1, cluster.state().reservations().size());
+  }
+
+  @ParameterizedTest
+  @CsvSource({"23.11, true", "24.05, false"})
+  void aRebootAsapImpliesResumeInOlderReleases(String release, boolean resumes) {
+    Fixture cluster = cluster(release);
+    cluster.apply(
+        RebootNodes.builder()
+            .time(cluster.now())
+            .caller(Fixture.ROOT)
+            .nodes(List.of(N1))
+            .soon(true)
+            .build());
+    assertEquals(resumes, NodeFlag.RESUME.isIn(node(cluster).nextState()));
   }
 
   @Test

@@ -109,6 +109,9 @@ public enum NodeRule implements FormatRule {
   /** A node that is brought back into service is not sent a reboot that had not reached it. */
   RESUMED_NODES_OWE_NO_REBOOT(Format.V5),
 
+  /** The default NextState of scontrol reboot ASAP depends on the emulated release. */
+  NEXT_STATE_FOLLOWS_RELEASE(Format.V5),
+
   /** Nodes that answer in one command change their job once; each counted its version up. */
   ANSWERS_COUNT_TOGETHER(Format.V5),
 

@@ -78,7 +78,7 @@ public final class Reboots {
     }
     Node node = change.node(name);
     long flags = (node.flags() & ~PASSED_OVER) | NodeFlag.REBOOT_REQUESTED.bit();
-    long nextState = command.nextState();
+    long nextState = nextState(change, command);
     String given = reasonFor(change, command, node);
     String reason = given == null ? node.reason() : given;
     boolean drains = command.soon() || command.force();
@@ -100,6 +100,15 @@ public final class Reboots {
           .reasonUid(command.caller().uid());
     }
     change.put(next.build());
+  }
+
+  private static long nextState(Change change, RebootNodes command) {
+    boolean resumes =
+        command.soon()
+            && command.nextState() == NoVal.NO_VAL
+            && change.follows(NodeRule.NEXT_STATE_FOLLOWS_RELEASE)
+            && Behaviour.ASAP_REBOOTS_RESUME.in(EmulatedRelease.of(change.config()));
+    return resumes ? NodeFlag.RESUME.bit() : command.nextState();
   }
 
   /** The node's new reason, or null. Only a forced reboot replaces one that protects a job. */

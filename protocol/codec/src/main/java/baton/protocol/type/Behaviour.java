@@ -213,6 +213,8 @@ public enum Behaviour {
   MIN_NODES_MUST_BE_ASKED_FOR(V24_11),
   /** scontrol reboot says which nodes it passes over (proc_req.c). */
   SKIPPED_REBOOTS_ARE_TOLD(V24_05),
+  /** scontrol reboot ASAP implies NextState=RESUME, even for a node that was drained before. */
+  ASAP_REBOOTS_RESUME(V22_05, V23_11),
   /** A job that has started has --ntasks-per-node on each node, if fewer too (node_scheduler.c). */
   TASKS_FILL_NODES(V22_05, V22_05),
   /** SLURM_JOB_QOS_HET_GROUP_n has the QOS's description (job_scheduler.c). */
