@@ -13,7 +13,7 @@ exec_random_sessions() {
   [ -n "$lanes" ] || lanes=$(awk '/^MemAvailable/ { gib = int($2 / 2^20); print (gib < 1 ? 1 : gib > 16 ? 16 : gib) }' /proc/meminfo)
   [[ $lanes =~ ^[1-9][0-9]?$ ]] || die -2 "--lanes 1 to 99"
   [ "$slurmctld" != record ] || die -2 "to record a random session, copy it to $sessions and omit --random"
-  for file in "$@"; do [ -f "$file" ] || die -2 "no session file $file"; done
+  for file in "$@"; do [ -f "$file" ] || die -2 "no session file $file; options must come before files"; done
   read -ra java_options <<<"$brief_java"
   java_options+=("-Dtop=${here%/*}" "-Dclusters=$BATON_CLUSTERS" "-Dresults=${results:=${here%/*}/target/differential/$release}"
     "-Drelease=$release" "-Dagainst=$against" "-Dseed=$seed" "-Dminutes=$minutes" "-Dlanes=$lanes" "-Donly=$only" "-Dshrink=${shrink:-true}")

@@ -4,11 +4,11 @@
 # shellcheck disable=SC2154,SC2016  # the caller's variables; those of inner shells
 
 reset_cluster() {
-  local played
+  local played user
   played=$(cat)
   require_controller
   if [[ $played = *'event '* ]]; then
-    event_user alice back
+    for user in alice bob coordinator operator; do [[ $played != *"user $user"* ]] || event_user $user back; done
     ! has_accounting || { event_database writable; event_slurmdbd start; }
   fi
   [[ $played != *fail-* ]] || rm -f "$dir"/out/fail-*
@@ -21,7 +21,7 @@ reset_cluster() {
     cp "$dir/conf/slurm.conf.original" "$dir/conf/slurm.conf"
     event_reconfigure
   fi
-  [[ ! $played =~ NodeName|fail-|event ]] || reset_nodes
+  [[ ! $played =~ NodeName|reboot|fail-|event ]] || reset_nodes
 }
 
 # quietly SCRIPT: for commands that fail when there is nothing to undo.

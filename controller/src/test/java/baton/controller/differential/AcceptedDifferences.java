@@ -6,6 +6,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -33,8 +34,20 @@ public final class AcceptedDifferences {
   private final List<Row> rows = new ArrayList<>();
   private final Set<Row> used = new LinkedHashSet<>();
 
+  /**
+   * @param ours if present, {@code line} is slurmctld's alone, and Baton must print this instead
+   */
   private record Row(
-      String text, List<Pattern> commands, Pattern line, boolean always, boolean ends) {
+      String text,
+      List<Pattern> commands,
+      Pattern line,
+      Optional<Pattern> ours,
+      boolean always,
+      boolean ends) {
+    boolean expects(String printedByBaton) {
+      return ours.filter(pattern -> pattern.matcher(printedByBaton).find()).isPresent();
+    }
+
     boolean applies(List<String> session, String printed) {
       return line.matcher(printed).find()
           && commands.stream().allMatch(one -> session.stream().anyMatch(one.asMatchPredicate()));
@@ -74,6 +87,7 @@ public final class AcceptedDifferences {
       if (!releases.contains("all") && !releases.contains(release)) {
         continue;
       }
+      String[] sides = unescape(row.group("line")).split(" => ", 2);
       try {
         accepted.rows.add(
             new Row(
@@ -81,7 +95,8 @@ public final class AcceptedDifferences {
                 Stream.of(row.group("command").split(" && "))
                     .map(AcceptedDifferences::glob)
                     .toList(),
-                Pattern.compile(unescape(row.group("line"))),
+                Pattern.compile(sides[0]),
+                Stream.of(sides).skip(1).findFirst().map(Pattern::compile),
                 !row.group("reason").startsWith("now and then:"),
                 row.group("reason").startsWith("ends the session:")));
       } catch (PatternSyntaxException e) {
@@ -105,12 +120,21 @@ public final class AcceptedDifferences {
 
   /** Whether a row accepts the line after any of these lines of a session. Thread-safe. */
   public boolean acceptsAfter(List<String> session, String line) {
-    return rows.stream().anyMatch(row -> !row.ends() && row.applies(session, line));
+    return rows.stream()
+        .anyMatch(row -> !row.ends() && row.ours().isEmpty() && row.applies(session, line));
+  }
+
+  /** Whether a row accepts Baton's line in place of slurmctld's. Thread-safe. */
+  public boolean acceptsInstead(List<String> session, String theirs, String ours) {
+    return rows.stream()
+        .anyMatch(row -> !row.ends() && row.expects(ours) && row.applies(session, theirs));
   }
 
   /** Whether this line, which only slurmctld's side printed, ends the session. Thread-safe. */
-  public boolean endsSession(List<String> session, String line) {
-    return rows.stream().anyMatch(row -> row.ends() && row.applies(session, line));
+  public boolean endsSession(List<String> session, String line, List<String> ours) {
+    return rows.stream()
+        .filter(row -> row.ends() && row.applies(session, line))
+        .anyMatch(row -> row.ours().isEmpty() || ours.stream().anyMatch(row::expects));
   }
 
   /** Rows that no difference needed, though each run should. */

@@ -24,7 +24,8 @@ import java.util.stream.Stream;
 /** A test cluster of real daemons, run by bin/comparison/side. Sessions of one site share it. */
 final class ClusterSide implements Side, AutoCloseable {
   private static final Pattern ACCEPTED =
-      Pattern.compile("(?:batch job|Granted job allocation) (\\d+)");
+      Pattern.compile("(?:batch job |Granted job allocation |^(?=\\d+[;\n]))(\\d+)");
+  private static final Pattern NO_SUCH_PROGRAM = Pattern.compile("^sh: .*: not found");
   private static final String SCRIPT_TIMEOUT_SECONDS = "400";
   private static final int RETRIES = 10;
 
@@ -90,12 +91,8 @@ final class ClusterSide implements Side, AutoCloseable {
   }
 
   @Override
-  public void checkHealth(boolean thoroughly) throws IOException {
-    String pid = Files.readString(directory.resolve("run/controller.pid")).strip();
-    // A zombie has no program.
-    if (thoroughly || !Files.exists(Path.of("/proc", pid, "exe"))) {
-      script(List.of(), "check", name);
-    }
+  public void checkHealth() throws IOException {
+    script(List.of(), "check", name);
   }
 
   @Override
@@ -108,7 +105,10 @@ final class ClusterSide implements Side, AutoCloseable {
       return List.of(Player.SUCCESS);
     }
     UserShell.Output output = runClient(step);
-    Matcher accepted = ACCEPTED.matcher(output.out());
+    if (NO_SUCH_PROGRAM.matcher(output.err()).find()) {
+      throw new IOException(step.text() + ": " + output.err().strip());
+    }
+    Matcher accepted = ACCEPTED.matcher(output.out() + output.err());
     if (output.status() == 0 && accepted.find()) {
       step.label().ifPresent(label -> jobIds.put(label, accepted.group(1)));
     }

@@ -3,6 +3,7 @@ package baton.controller.differential.random;
 import baton.controller.differential.AcceptedDifferences;
 import baton.controller.differential.Difference;
 import baton.controller.differential.Played;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -36,15 +37,19 @@ final class Comparison {
     if (allTheirs.equals(allOurs)) {
       return new Outcome(Optional.empty(), false);
     }
-    List<String> theirs = unlisted(allTheirs);
-    List<String> ours = unlisted(allOurs);
+    List<String> theirs = new ArrayList<>(unlisted(allTheirs));
+    List<String> ours = new ArrayList<>(unlisted(allOurs));
+    removeListedPairs(theirs, ours);
     Difference difference = between(theirs, ours);
     if (difference.isNone()) {
       return new Outcome(Optional.empty(), false);
     }
     // Another row may accept slurmctld's value of the field, and leave only Baton's.
-    if (between(allTheirs, allOurs).expected().stream()
-        .anyMatch(field -> accepted.endsSession(linesFor(field), field))) {
+    List<String> ending =
+        between(allTheirs, allOurs).expected().stream()
+            .filter(field -> accepted.endsSession(linesFor(field), field, allOurs))
+            .toList();
+    if (!ending.isEmpty() && !losesOtherJob(difference, ending)) {
       return new Outcome(Optional.empty(), true);
     }
     return new Outcome(
@@ -53,6 +58,31 @@ final class Comparison {
                 ? Finding.ofOrder(played, theirs, ours)
                 : new Finding(played, difference.expected(), difference.actual(), allTheirs)),
         false);
+  }
+
+  private void removeListedPairs(List<String> theirs, List<String> ours) {
+    Difference difference = between(theirs, ours);
+    for (String field : difference.expected()) {
+      for (String other : difference.actual()) {
+        if (Fields.recordOf(field).equals(Fields.recordOf(other))
+            && accepted.acceptsInstead(linesFor(field), field, other)
+            && ours.remove(other)) {
+          theirs.remove(field);
+          break;
+        }
+      }
+    }
+  }
+
+  /** A fault of slurmctld may change when other jobs start. It does not explain a killed job. */
+  private static boolean losesOtherJob(Difference difference, List<String> ending) {
+    List<String> excused = ending.stream().map(Fields::recordOf).toList();
+    return difference.expected().stream()
+        .filter(field -> field.endsWith(": STATE=RUNNING"))
+        .map(Fields::recordOf)
+        .anyMatch(
+            job ->
+                !excused.contains(job) && !difference.actual().contains(job + ": STATE=PENDING"));
   }
 
   private Difference between(List<String> theirs, List<String> ours) {

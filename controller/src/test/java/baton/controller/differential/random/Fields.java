@@ -28,6 +28,10 @@ final class Fields {
     return isTable ? ofTable(lines) : ofRecords(lines);
   }
 
+  static String recordOf(String field) {
+    return field.split(": ", 2)[0];
+  }
+
   private static List<String> ofTable(List<String> lines) {
     String[] keys = lines.get(0).split("\\|", -1);
     List<String> fields = new ArrayList<>();

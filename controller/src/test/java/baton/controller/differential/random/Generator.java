@@ -66,7 +66,7 @@ final class Generator {
   }
 
   private List<Step> steps(String rule) {
-    List<Step> steps = lines(rule).stream().map(Step::new).toList();
+    List<Step> steps = Session.parse(lines(rule)).steps();
     steps.stream().filter(step -> step.label().isPresent()).forEach(submissions::add);
     if (!submissions.isEmpty()) {
       facts.add("jobs");
@@ -126,7 +126,7 @@ final class Generator {
         currentJob = nextJob++;
         yield label(currentJob) + " =";
       }
-      case "job" -> "{" + label(random.nextInt(submissions.size())) + "}";
+      case "job" -> "{" + label(anyJob()) + "}";
       case "owner" -> chooseJob().user();
       case "choose" -> {
         chooseJob();
@@ -140,9 +140,16 @@ final class Generator {
   /** Often the same job again: faults hide in sequences such as hold, update, release. */
   private Step chooseJob() {
     if (currentJob >= submissions.size() || random.nextBoolean()) {
-      currentJob = random.nextInt(submissions.size());
+      currentJob = anyJob();
     }
     return submissions.get(currentJob);
+  }
+
+  private int anyJob() {
+    if (submissions.isEmpty()) {
+      throw new IllegalArgumentException("a line with <job>, <choose> or <owner> lacks [jobs]");
+    }
+    return random.nextInt(submissions.size());
   }
 
   private String chooseText(String rule) {

@@ -75,6 +75,9 @@ final class GeneratorTest {
           [!gpu] --hold; no line sets the fact gpu
           --comment=<text; a '<' begins no symbol
           @memory [jobs] --hold; expected '  WEIGHT [FACTS] @AREAS TEXT'
+          [22.50] --hold; no line sets the fact 22.50
+          " [gpu]  --hold"; no line sets the fact gpu
+          --hold # new; a comment needs its own line
           <site*3-1>; the range is reversed in <site*3-1>
           """)
   void aMistakeInTheGrammarNamesItsLine(String line, String message, @TempDir Path folder)
@@ -96,6 +99,17 @@ final class GeneratorTest {
     assertEquals(
         file + ": no earlier line submits the job in: alice scancel {b}",
         assertThrows(IllegalArgumentException.class, () -> Session.read(file)).getMessage());
+  }
+
+  @Test
+  void aMisspeltRuleOrLabelIsRefused(@TempDir Path folder) throws IOException {
+    Files.writeString(folder.resolve("a.grammar"), "\uFEFFsites:\n  1\n");
+    assertEquals(
+        "a.grammar:1: no line uses the rule sites",
+        assertThrows(IllegalArgumentException.class, () -> Grammar.read(folder)).getMessage());
+
+    Path file = Files.writeString(folder.resolve("a.session"), "a = bob sbatch\nbob scancel {A}");
+    assertThrows(IllegalArgumentException.class, () -> Session.read(file));
   }
 
   @Test

@@ -24,11 +24,12 @@ final class Grammar {
               + "|(?<sticky>=)?(?<rule>[a-z-]+)(?:\\*(?<min>\\d+)-(?<max>\\d+))?)>");
 
   private static final Set<String> BUILT_IN = Set.of("new", "job", "same", "owner", "choose");
-  private static final Pattern GIVEN_FACT = Pattern.compile("jobs|\\d\\d\\.\\d\\d");
+  private static final Set<String> START_RULES = Set.of("site", "opening", "step", "closing");
+  private static final Set<String> GIVEN_FACTS = Set.of("jobs", "22.05", "24.11", "26.05");
   private static final Pattern RULE = Pattern.compile("[a-z-]+:");
   private static final Pattern ALTERNATIVE =
       Pattern.compile(
-          " +(?<weight>[1-9]\\d{0,3})(?: \\[(?<needs>[^]]+)])?(?: @(?<areas>\\S+))?(?: (?<text>.*))?");
+          " +(?<weight>[1-9]\\d{0,3})(?: +\\[(?<needs>[^]]+)])?(?: +@(?<areas>\\S+))?(?: +(?<text>.*))?");
 
   /**
    * @param needs facts that must hold, or with {@code !} must not
@@ -43,6 +44,7 @@ final class Grammar {
   }
 
   private final Map<String, List<Alternative>> rules = new HashMap<>();
+  private final Map<String, String> definitions = new TreeMap<>();
   private final Map<String, String> firstUses = new TreeMap<>();
   private final Set<String> facts = new HashSet<>();
   private final Map<String, String> firstNeeds = new TreeMap<>();
@@ -55,7 +57,11 @@ final class Grammar {
   static Grammar read(Path folder) throws IOException {
     Grammar grammar = new Grammar();
     try (Stream<Path> files = Files.list(folder)) {
-      for (Path file : files.filter(f -> f.toString().endsWith(".grammar")).sorted().toList()) {
+      for (Path file :
+          files
+              .filter(f -> f.getFileName().toString().matches("[^.].*\\.grammar"))
+              .sorted()
+              .toList()) {
         grammar.add(file);
       }
     }
@@ -67,8 +73,14 @@ final class Grammar {
         });
     grammar.firstNeeds.forEach(
         (fact, place) -> {
-          if (!grammar.facts.contains(fact) && !GIVEN_FACT.matcher(fact).matches()) {
+          if (!grammar.facts.contains(fact) && !GIVEN_FACTS.contains(fact)) {
             throw new IllegalArgumentException(place + ": no line sets the fact " + fact);
+          }
+        });
+    grammar.definitions.forEach(
+        (rule, place) -> {
+          if (!grammar.firstUses.containsKey(rule) && !START_RULES.contains(rule)) {
+            throw new IllegalArgumentException(place + ": no line uses the rule " + rule);
           }
         });
     return grammar;
@@ -90,11 +102,12 @@ final class Grammar {
   private void add(Path file) throws IOException {
     String rule = "";
     int number = 0;
-    for (String line : Files.readAllLines(file).stream().map(String::stripTrailing).toList()) {
+    for (String line : Session.readLines(file).stream().map(String::stripTrailing).toList()) {
       String place = file.getFileName() + ":" + ++number;
       Matcher alternative = ALTERNATIVE.matcher(line);
       if (RULE.matcher(line).matches()) {
         rule = line.replace(":", "");
+        definitions.putIfAbsent(rule, place);
       } else if (alternative.matches() && !rule.isEmpty()) {
         add(rule, alternative, place);
       } else if (!line.matches(" *(#.*)?")) {
@@ -111,6 +124,9 @@ final class Grammar {
         .add(new Alternative(weight, words(line, "needs"), words(line, "areas"), text));
     if (text.matches("\\[.*|@.*")) {
       throw new IllegalArgumentException(place + ": expected '  WEIGHT [FACTS] @AREAS TEXT'");
+    }
+    if (text.replaceAll("'[^']*'", "").contains(" #")) {
+      throw new IllegalArgumentException(place + ": a comment needs its own line");
     }
     if (SYMBOL.matcher(text).replaceAll("").contains("<")) {
       throw new IllegalArgumentException(place + ": a '<' begins no symbol");

@@ -13,7 +13,9 @@ record JobStates(List<String> output) {
 
   private static final Pattern MAY_START = Pattern.compile("\\|PENDING\\|\\|(?!JobHeld|BeginTime)");
 
-  /** Ignores reasons: slurmctld takes seconds to set them, and they affect no later command. */
+  /**
+   * Ignores pending reasons: slurmctld takes seconds to set them, and they affect no later command.
+   */
   boolean agreesWith(JobStates other) {
     return statesAndNodes().equals(other.statesAndNodes());
   }
@@ -39,6 +41,6 @@ record JobStates(List<String> output) {
   }
 
   private static String stateAndNodes(String line) {
-    return line.replaceFirst("^((?:[^|]*\\|){3}).*", "$1");
+    return line.replaceFirst("^((?:[^|]*\\|){3}(?:Prolog\\|)?).*", "$1");
   }
 }

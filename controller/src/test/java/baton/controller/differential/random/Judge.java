@@ -66,7 +66,8 @@ final class Judge {
             : earlier;
       }
     }
-    boolean slurmctldRepeats = secondOutput.filter(finding::isRepeatedBySlurmctld).isPresent();
+    // A replay that stopped early is no evidence that slurmctld varies.
+    boolean slurmctldRepeats = secondOutput.map(finding::isRepeatedBySlurmctld).orElse(true);
     return new Judgement(slurmctldRepeats ? Verdict.INTERMITTENT : Verdict.CHANCE, finding, false);
   }
 

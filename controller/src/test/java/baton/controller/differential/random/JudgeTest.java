@@ -196,6 +196,9 @@ final class JudgeTest {
     Player player = player(frozen, new ScriptedSide(side -> "CPUs=1"));
 
     assertThrows(UncheckedIOException.class, () -> player.play(SESSION, Player.Pace.FAST));
+
+    Player agreeing = player(frozen, new ScriptedSide(side -> "Error=timeout"));
+    assertThrows(UncheckedIOException.class, () -> agreeing.play(SESSION, Player.Pace.FAST));
   }
 
   @Test
@@ -240,6 +243,38 @@ final class JudgeTest {
   }
 
   @Test
+  void aRowWithBothSidesAcceptsOnlyThatPair() throws IOException {
+    assertFalse(differs("End=REQUEUED", "End=DONE"));
+    assertTrue(differs("End=FAILED", "End=DONE"));
+    assertTrue(differs("End=DONE", "End=REQUEUED"));
+    assertFalse(differs("Took=yes", "Error=busy"));
+    assertTrue(differs("Took=yes", "Error=internal"));
+  }
+
+  @Test
+  void aFaultOfSlurmctldExcusesADelayButNotTheEndOfAnotherJob() throws IOException {
+    String theirs = "Stuck=1\nJobId={a} STATE=RUNNING";
+    assertFalse(differs(theirs, "Stuck=0\nJobId={a} STATE=PENDING"));
+    assertTrue(differs(theirs, "Stuck=0\nJobId={a} STATE=CANCELLED"));
+    assertTrue(differs(theirs, "Stuck=0"));
+  }
+
+  @Test
+  void aReplayThatStopsEarlyIsNoChance() throws IOException {
+    ScriptedSide theirs = new ScriptedSide(side -> "CPUs=1");
+    theirs.answer("release", side -> side.sessions == 1 ? Player.SUCCESS : "Stuck=1");
+
+    assertEquals(
+        Verdict.INTERMITTENT, judge(player(theirs, new ScriptedSide(side -> "CPUs=2"))).verdict());
+  }
+
+  @Test
+  void aJobThatStaysInItsPrologDiffers() {
+    JobStates running = new JobStates(List.of("{a}|RUNNING|n1|None|stay"));
+    assertFalse(running.agreesWith(new JobStates(List.of("{a}|RUNNING|n1|Prolog|stay"))));
+  }
+
+  @Test
   void anotherOrderIsShownWhereItBegins() throws IOException {
     Player player = player(side -> "CPUs=1 Nodes=2", side -> "Nodes=2 CPUs=1");
     assertEquals(
@@ -252,6 +287,13 @@ final class JudgeTest {
     JobStates pending = new JobStates(List.of("{a}|PENDING||None|stay"));
     assertTrue(pending.agreesWith(new JobStates(List.of("{a}|PENDING||Resources|stay"))));
     assertFalse(pending.agreesWith(new JobStates(List.of("{a}|RUNNING|n1|None|stay"))));
+  }
+
+  private boolean differs(String theirs, String ours) throws IOException {
+    return !player(side -> theirs, side -> ours)
+        .play(SESSION, Player.Pace.FAST)
+        .findings()
+        .isEmpty();
   }
 
   private static Judge.Judgement judge(Player player) {
@@ -274,6 +316,8 @@ final class JudgeTest {
         | all | `*--hold*` | `Listed=` | applies |
         | all | `*--hold*` | `Stuck=often` | applies to one value |
         | all | `*--hold*` | `Stuck=` | ends the session: the job is lost |
+        | all | `*` | `End=REQUEUED => End=(DONE\\|FAILED)` | applies to pairs |
+        | all | `*` | `Took=yes => Error=busy` | ends the session: only beside this error |
         | all | `*--nodes=2*` | `CPUs=` | applies to another job |
         | all | `*--hold* && *sbatch*` | `Both=` | applies |
         | all | `*--hold* && *--absent*` | `Half=` | lacks one of its commands |
@@ -327,12 +371,12 @@ final class JudgeTest {
         return List.of(Player.SUCCESS);
       }
       queries++;
-      return List.of("JobId={b} " + jobFields.apply(this), Player.SUCCESS);
+      return ("JobId={b} " + jobFields.apply(this) + "\n" + Player.SUCCESS).lines().toList();
     }
 
     @Override
-    public void checkHealth(boolean thoroughly) throws IOException {
-      if (isFrozen && thoroughly) {
+    public void checkHealth() throws IOException {
+      if (isFrozen) {
         throw new IOException("does not answer");
       }
     }

@@ -46,8 +46,6 @@ final class Lane implements AutoCloseable {
       return true;
     } catch (UncheckedIOException reported) {
       return false;
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
     }
   }
 

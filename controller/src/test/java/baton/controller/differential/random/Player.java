@@ -91,8 +91,8 @@ final class Player {
   Result play(Session session, Pace pace) {
     forBoth(side -> side.prepare(session));
     Result result = new Run(session, pace).play();
-    // The errors of a broken cluster would repeat like a difference.
-    forBoth(side -> side.checkHealth(!result.findings().isEmpty()));
+    // The errors of a broken cluster would repeat like a difference, and those of two would agree.
+    forBoth(Side::checkHealth);
     return result;
   }
 

@@ -89,6 +89,10 @@ public final class RandomSessions {
   }
 
   private void printSessions() {
+    if (!replays.isEmpty()) {
+      replays.forEach(file -> file.getValue().lines().forEach(System.out::println));
+      return;
+    }
     Generator generator = new Generator(grammar, options.seed(), options.release(), options.area());
     for (int number = 1; number <= SESSIONS_PER_SITE; number++) {
       System.out.println("# " + options.seed() + "-" + number);

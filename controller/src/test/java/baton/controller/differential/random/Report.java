@@ -67,8 +67,7 @@ final class Report {
     replayedCommands += result.commands();
   }
 
-  synchronized void judged(String name, Finding first, Judge.Judgement judgement)
-      throws IOException {
+  synchronized void judged(String name, Finding first, Judge.Judgement judgement) {
     Finding finding = judgement.finding();
     boolean isDifference = judgement.verdict() == Verdict.DIFFERENCE;
     if (isDifference) {
@@ -97,7 +96,7 @@ final class Report {
   }
 
   /** Returns the directory where the caller should keep the clusters' logs. */
-  synchronized Path failed(String name, Session session, IOException cause) throws IOException {
+  synchronized Path failed(String name, Session session, IOException cause) {
     failures++;
     Path logs = results.resolve("failed").resolve(name + "-logs");
     List<String> comments = new ArrayList<>(String.valueOf(cause.getMessage()).lines().toList());
@@ -138,12 +137,18 @@ final class Report {
     return Collections.frequency(verdicts, verdict);
   }
 
-  private Path write(String folder, String name, List<String> comments, Session session)
-      throws IOException {
-    Path file = Files.createDirectories(results.resolve(folder)).resolve(name + ".session");
-    return Files.write(
-        file,
+  private Path write(String folder, String name, List<String> comments, Session session) {
+    Path file = results.resolve(folder).resolve(name + ".session");
+    List<String> lines =
         Stream.concat(comments.stream().map(line -> "# " + line), session.lines().stream())
-            .toList());
+            .toList();
+    try {
+      Files.createDirectories(file.getParent());
+      Files.write(file, lines);
+    } catch (IOException e) {
+      failures++;
+      out.println("cannot write " + file + " (" + e + "):\n" + String.join("\n", lines));
+    }
+    return file;
   }
 }

@@ -9,6 +9,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.function.Predicate;
+import java.util.regex.Pattern;
 
 /**
  * A session in the syntax of docs/engineer/differential.md.
@@ -19,19 +20,26 @@ record Session(List<String> site, List<Step> steps) {
   /** Shared clusters run this once, so it is in a session's file but is not one of its steps. */
   static final Step CREATE_ACCOUNTS = new Step("root programs/accounts");
 
+  private static final Pattern MISSPELT_LABEL =
+      Pattern.compile("(?<!\\$)\\{(?!JOBS}|[a-z]+})[A-Za-z]\\w*}");
+
   /**
    * @throws IllegalArgumentException naming the file and what is wrong with it
    */
   static Session read(Path file) throws IOException {
-    // Not readAllLines: a comment may be in another encoding.
-    String text = new String(Files.readAllBytes(file), StandardCharsets.UTF_8);
     try {
-      Session session = parse(text.replaceFirst("^\uFEFF", "").lines().toList());
+      Session session = parse(readLines(file));
       session.checkSteps();
       return session;
     } catch (IllegalArgumentException e) {
       throw new IllegalArgumentException(file + ": " + e.getMessage(), e);
     }
+  }
+
+  /** Allows a byte order mark, and comments in another encoding. */
+  static List<String> readLines(Path file) throws IOException {
+    String text = new String(Files.readAllBytes(file), StandardCharsets.UTF_8);
+    return text.replaceFirst("^\uFEFF", "").lines().toList();
   }
 
   /** The player would skip a step with an unknown label, as if its job had been refused. */
@@ -41,7 +49,7 @@ record Session(List<String> site, List<Step> steps) {
     }
     Set<String> labels = new HashSet<>();
     for (Step step : steps) {
-      if (!labels.containsAll(step.jobs())) {
+      if (!labels.containsAll(step.jobs()) || MISSPELT_LABEL.matcher(step.text()).find()) {
         throw new IllegalArgumentException("no earlier line submits the job in: " + step.text());
       }
       step.label().ifPresent(labels::add);

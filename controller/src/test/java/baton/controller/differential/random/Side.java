@@ -30,12 +30,8 @@ interface Side {
   /** Returns the masked output: standard output, standard error, then the exit code. */
   List<String> run(Step step) throws IOException;
 
-  /**
-   * Throws if the controller has ended.
-   *
-   * @param thoroughly whether it and slurmdbd must also answer, which costs more
-   */
-  void checkHealth(boolean thoroughly) throws IOException;
+  /** Throws if the controller has ended. */
+  void checkHealth() throws IOException;
 
   /** The labels of the jobs that were accepted since {@link #prepare}. */
   Set<String> jobs();

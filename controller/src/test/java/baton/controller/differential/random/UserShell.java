@@ -15,6 +15,7 @@ import java.util.concurrent.TimeUnit;
  */
 final class UserShell implements AutoCloseable {
   private static final int TIMEOUT_SECONDS = 45;
+  private static final long MAX_OUTPUT_BYTES = 1 << 20;
 
   private static final String KILLED = "137";
 
@@ -56,6 +57,10 @@ final class UserShell implements AutoCloseable {
 
   /** Not {@code readString}: clients cut columns in the middle of a character. */
   private static String read(Path file) throws IOException {
+    // On a full disk, both sides would print nothing and agree.
+    if (Files.size(file) > MAX_OUTPUT_BYTES || file.toFile().getUsableSpace() < MAX_OUTPUT_BYTES) {
+      throw new IOException(file + " is larger than 1 MiB, or its disk is full");
+    }
     return new String(Files.readAllBytes(file), StandardCharsets.UTF_8);
   }
 
