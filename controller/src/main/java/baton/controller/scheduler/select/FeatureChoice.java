@@ -19,7 +19,7 @@ final class FeatureChoice {
   private final Function<Node, Set<String>> features;
   private final Constraints wanted;
   private final boolean exclusive;
-  private final boolean firstFit;
+  private final SelectionStrategy strategy;
   private final List<NodeOffer> offers;
 
   /**
@@ -30,9 +30,9 @@ final class FeatureChoice {
       Function<Node, Set<String>> features,
       Constraints wanted,
       boolean exclusive,
-      boolean firstFit,
+      SelectionStrategy strategy,
       List<NodeOffer> offers) {
-    this.firstFit = firstFit;
+    this.strategy = strategy;
     this.features = features;
     this.wanted = wanted;
     this.exclusive = exclusive;
@@ -86,7 +86,8 @@ final class FeatureChoice {
       int wish,
       boolean mixed) {
     if (wanted.alternatives() == 0 || mixed) {
-      return new NodeChoice(request, exclusive, required, least, most, wish, firstFit).choose(some);
+      return new NodeChoice(strategy, new Tally(request, exclusive, required, least, most, wish))
+          .choose(some);
     }
     Set<Integer> seen = new HashSet<>();
     for (int i = 0; i < wanted.alternatives(); i++) {
@@ -104,7 +105,8 @@ final class FeatureChoice {
       }
       found.addAll(required);
       List<NodeOffer> fit = some.stream().filter(one -> found.contains(one.index())).toList();
-      NodeChoice choice = new NodeChoice(request, exclusive, required, least, most, wish, firstFit);
+      NodeChoice choice =
+          new NodeChoice(strategy, new Tally(request, exclusive, required, least, most, wish));
       Map<Integer, Integer> taken = choice.choose(fit);
       if (taken != null) {
         return taken;

@@ -422,18 +422,11 @@ public final class NodeSelector {
   /** True if it does not matter which nodes a job gets, of those that it may have. */
   private boolean isAboutNumbers() {
     Constraints wanted = Constraints.of(request.features());
-    return required.isEmpty()
-        && !request.contiguous()
-        && !RequestFlag.SPREAD.isIn(request.bitFlags())
-        && wanted.counts().isEmpty()
-        && wanted.alternatives() == 0;
+    return required.isEmpty() && wanted.counts().isEmpty() && wanted.alternatives() == 0;
   }
 
-  /** From 26.05, select/cons_tres looks for no best fit if a job may have only one node. */
-  private boolean isFirstFit() {
-    PlannedNodes.Rules rules = pool.nodes().rules;
-    boolean oneTask = request.maxNodes() == 0 && request.taskCount() == 1 && leastNodes() == 1;
-    return rules.firstFit() && !rules.wholeNodes() && (mostNodes() == 1 || oneTask);
+  private SelectionStrategy strategy() {
+    return SelectionStrategies.of(pool, request, partition);
   }
 
   /** By the first choice of nodes; null if that does not do. */
@@ -441,13 +434,14 @@ public final class NodeSelector {
     Numbers numbers = numbers(leastNodes());
     Map<Integer, Integer> taken =
         new NodeChoice(
-                request,
-                exclusive,
-                Set.of(),
-                numbers.least(),
-                numbers.most(),
-                numbers.wanted(),
-                isFirstFit())
+                strategy(),
+                new Tally(
+                    request,
+                    exclusive,
+                    Set.of(),
+                    numbers.least(),
+                    numbers.most(),
+                    numbers.wanted()))
             .choose(runs);
     return taken == null
         ? null
@@ -489,7 +483,7 @@ public final class NodeSelector {
     }
     Constraints constraints = Constraints.of(request.features());
     FeatureChoice features =
-        new FeatureChoice(pool.nodes()::featuresOf, constraints, exclusive, isFirstFit(), offers);
+        new FeatureChoice(pool.nodes()::featuresOf, constraints, exclusive, strategy(), offers);
     Set<Integer> counted = features.counted(request, most);
     if (counted == null) {
       return null;
@@ -675,7 +669,7 @@ public final class NodeSelector {
     return leastNodes(request, partition);
   }
 
-  private static int leastNodes(JobRequest request, Partition partition) {
+  static int leastNodes(JobRequest request, Partition partition) {
     return (int)
         Math.min(MOST_NODES, Math.max(1, Math.max(request.minNodes(), partition.minNodes())));
   }
@@ -684,7 +678,7 @@ public final class NodeSelector {
     return mostNodes(request, partition);
   }
 
-  private static int mostNodes(JobRequest request, Partition partition) {
+  static int mostNodes(JobRequest request, Partition partition) {
     long asked = request.maxNodes() == 0 ? MOST_NODES : request.maxNodes();
     return (int) Math.min(MOST_NODES, Math.min(partition.maxNodes(), asked));
   }

@@ -33,7 +33,8 @@ class ConsecutiveNodeCacheTest {
   }
 
   private static NodeChoice choice(JobRequest request, int nodes, int most, boolean firstFit) {
-    return new NodeChoice(request, false, Set.of(), nodes, most, nodes, firstFit);
+    return new NodeChoice(
+        new ConsecutiveStrategy(firstFit), new Tally(request, false, Set.of(), nodes, most, nodes));
   }
 
   @Property(tries = 300)

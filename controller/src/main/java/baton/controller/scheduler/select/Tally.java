@@ -1,0 +1,209 @@
+package baton.controller.scheduler.select;
+
+import baton.controller.model.JobRequest;
+import baton.controller.rules.node.NodeCapacity;
+import baton.protocol.type.NoVal;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.stream.IntStream;
+
+/** The nodes that a job has taken during one selection, and what it still lacks. */
+final class Tally {
+  private final JobRequest request;
+  private final boolean exclusive;
+  private final Set<Integer> required;
+  private final int minNodes;
+  private final int maxNodes;
+  private final int wantedNodes;
+  private final GresQuota gres;
+
+  /** CPUs taken, by the node's place in the cluster. */
+  private final Map<Integer, Integer> taken = new TreeMap<>();
+
+  private long missingCpus;
+  private long mostCpus;
+  private int missingNodes;
+  private int minMissingNodes;
+  private int nodesLeft;
+
+  /**
+   * @param required the places of the nodes that the job must have
+   * @param wantedNodes how many nodes the job takes if they are free
+   */
+  Tally(
+      JobRequest request,
+      boolean exclusive,
+      Set<Integer> required,
+      int minNodes,
+      int maxNodes,
+      int wantedNodes) {
+    this.request = request;
+    this.exclusive = exclusive;
+    this.required = required;
+    this.minNodes = minNodes;
+    this.maxNodes = maxNodes;
+    this.wantedNodes = wantedNodes;
+    this.gres = new GresQuota(request);
+  }
+
+  JobRequest request() {
+    return request;
+  }
+
+  Set<Integer> required() {
+    return required;
+  }
+
+  boolean isRequired(NodeOffer offer) {
+    return !required.isEmpty() && required.contains(offer.index());
+  }
+
+  int minNodes() {
+    return minNodes;
+  }
+
+  int maxNodes() {
+    return maxNodes;
+  }
+
+  int wantedNodes() {
+    return wantedNodes;
+  }
+
+  /** CPUs by the node's place in the cluster. */
+  Map<Integer, Integer> taken() {
+    return taken;
+  }
+
+  long missingCpus() {
+    return missingCpus;
+  }
+
+  /** Nodes that the job lacks of the wanted number. */
+  int missingNodes() {
+    return missingNodes;
+  }
+
+  /** How many more nodes the job may take. */
+  int nodesLeft() {
+    return nodesLeft;
+  }
+
+  /** Returns all nodes, for a new attempt. */
+  void begin() {
+    taken.clear();
+    missingCpus = request.minCpus();
+    mostCpus = request.maxCpus() != NoVal.NO_VAL ? request.maxCpus() : missingCpus;
+    missingNodes =
+        gres.isNone() ? Math.max(minNodes, wantedNodes) : Math.min(minNodes, wantedNodes);
+    mostCpus = Math.max(mostCpus, gres.cpus(missingNodes));
+    gres.begin();
+    minMissingNodes = minNodes;
+    nodesLeft = maxNodes;
+  }
+
+  /** True if the job has all that it wants. */
+  boolean isMet() {
+    return missingNodes <= 0 && missingCpus <= 0 && gres.isMet();
+  }
+
+  /** True if the job can start, perhaps on fewer nodes than it wants. */
+  boolean hasMinimum() {
+    return missingCpus <= 0 && minMissingNodes <= 0 && gres.isMet();
+  }
+
+  /** True if the job wants no further node, or may have none. */
+  boolean isDone() {
+    return nodesLeft <= 0 || isMet();
+  }
+
+  /** True if so many more nodes bring the job to its minimum. */
+  boolean enoughNodes(int available) {
+    int needed = wantedNodes > minNodes ? missingNodes + minNodes - wantedNodes : missingNodes;
+    return available >= needed;
+  }
+
+  /** True if these nodes, which offer {@code cpus} together, bring the job to its minimum. */
+  boolean suffice(List<NodeOffer> offers, long cpus) {
+    return cpus >= missingCpus && enoughNodes(offers.size()) && gresSuffice(offers);
+  }
+
+  /** True if these nodes have the generic resources that the job lacks. */
+  boolean gresSuffice(List<NodeOffer> offers) {
+    return gres.suffice(offers);
+  }
+
+  /** Takes the required nodes among the offers. */
+  void takeRequired(List<NodeOffer> offers) {
+    if (!required.isEmpty()) {
+      offers.stream().filter(this::isRequired).forEach(this::take);
+    }
+  }
+
+  /** Takes nodes in this order until it {@link #isDone}. Skips those that the job has. */
+  void takeInOrder(Iterable<NodeOffer> offers) {
+    for (NodeOffer offer : offers) {
+      if (isDone()) {
+        return;
+      }
+      if (!taken.containsKey(offer.index())) {
+        take(offer);
+      }
+    }
+  }
+
+  /** Takes a node, with as many of its CPUs as the job can use. */
+  void take(NodeOffer offer) {
+    int offered = offer.cpus();
+    int cpus = offered;
+    if (!exclusive) {
+      // Each later node is to have something, too.
+      long reserved =
+          (long) Math.max(minMissingNodes - 1, 0)
+              * NodeCapacity.usedOfCore(request, offer.node().definition());
+      long left = mostCpus - reserved;
+      if (cpus > left) {
+        cpus = (int) Math.max(left, Math.max(1, request.minCpusPerNode()));
+        cpus = Math.max(cpus, (int) Math.min(offered, gres.cpusOfNode()));
+        cpus = Math.max(cpus, Math.min(offered, hasSecondThread(offer) ? 2 : 1));
+        if (offer.bringsCores(request) && gres.needsAllOf(offer, minMissingNodes - 1)) {
+          cpus = Math.max(cpus, Math.min(offered, offer.leastCpus()));
+        }
+      }
+    }
+    int ofDevices = gres.isNone() ? cpus : gres.take(offer, cpus);
+    cpus = Math.max(ofDevices, (int) Math.min(cpus, forTasks()));
+    taken.put(offer.index(), cpus);
+    missingCpus -= Math.min(cpus, offer.cpusOfServedTasks(request));
+    // what tasks need beyond that must not be missed by the devices of later nodes
+    mostCpus -= Math.min(ofDevices, offer.cpusOfServedTasks(request));
+    missingNodes--;
+    minMissingNodes--;
+    nodesLeft--;
+  }
+
+  /**
+   * With --overcommit a node runs one task. slurmctld puts a second one on the same core if the job
+   * asks for several sockets, cores or threads.
+   */
+  private boolean hasSecondThread(NodeOffer offer) {
+    return request.overcommit()
+        && NodeCapacity.cpusPerTask(request) == 1
+        && NodeCapacity.cpusOfCore(offer.node().definition()) > 1
+        && IntStream.of(
+                request.socketsPerNode(), request.coresPerSocket(), request.threadsPerCore())
+            .anyMatch(count -> count > 1 && count != NoVal.NO_VAL16);
+  }
+
+  /**
+   * CPUs that a node keeps though its devices bring fewer: those of its own tasks, and once the job
+   * has all its devices, all that it lacks.
+   */
+  private long forTasks() {
+    long tasks = request.overcommit() ? 1 : NodeCapacity.tasksHere(request);
+    long own = Math.max(tasks * NodeCapacity.cpusPerTask(request), request.minCpusPerNode());
+    return gres.isMet() && missingNodes <= 1 ? Math.max(own, missingCpus) : own;
+  }
+}
