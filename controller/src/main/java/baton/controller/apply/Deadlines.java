@@ -9,6 +9,7 @@ import baton.controller.apply.change.Transitions;
 import baton.controller.apply.health.Draining;
 import baton.controller.apply.job.Dependents;
 import baton.controller.apply.job.JobEnd;
+import baton.controller.apply.job.Preempting;
 import baton.controller.apply.job.Priorities;
 import baton.controller.apply.job.Requeueing;
 import baton.controller.apply.node.NodePower;
@@ -45,6 +46,7 @@ import baton.controller.rules.job.StartDeadline;
 import baton.controller.rules.job.UnseenScript;
 import baton.controller.rules.limit.SpentLimits;
 import baton.controller.rules.node.NodeLifecycle;
+import baton.controller.rules.preemption.PreemptionPolicy;
 import baton.protocol.type.NoVal;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -160,6 +162,9 @@ public final class Deadlines {
 
   /** True if something about this job is due at {@code now}; the leader asks before it speaks. */
   public static boolean isDue(ClusterState state, Job job, Instant now) {
+    if (PreemptionPolicy.isInGraceTime(job)) {
+      return Preempting.isGraceOver(state, job, now);
+    }
     ClusterConfig config = state.config();
     Partition partition = state.partitions().get(job.partition()).orElse(null);
     return ((isTimedOut(config, partition, job, now) || isWarningDue(job, now))
@@ -236,6 +241,10 @@ public final class Deadlines {
   }
 
   private static void fallDue(Change change, Job due) {
+    if (PreemptionPolicy.isInGraceTime(due)) {
+      Preempting.endGrace(change, change.job(due.id()));
+      return;
+    }
     Mail.timePassed(change, due);
     Job job = change.job(due.id());
     Partition partition = change.partition(job.partition());

@@ -148,6 +148,10 @@ public final class Completion {
       Requeueing.afterScriptFault(change, job);
       return Reply.ACCEPTED;
     }
+    if (Preempting.coversExit(change, job)) {
+      Preempting.exited(change, job);
+      return Reply.ACCEPTED;
+    }
     Job.Builder next = job.toBuilder();
     JobState state = verdict(change, job, uid, waitStatus, next);
     JobEnd.end(change, next.build(), state, EffectKind.TERMINATE_JOB);

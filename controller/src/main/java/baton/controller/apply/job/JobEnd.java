@@ -46,8 +46,8 @@ public final class JobEnd {
     end(change, job, JobState.PENDING, outcome, EffectKind.TERMINATE_JOB);
   }
 
-  private static void end(
-      Change change, Job job, JobState state, JobState outcome, EffectKind kind) {
+  /** Ends a run that is recorded as {@code outcome}, whatever state the job comes to. */
+  static void end(Change change, Job job, JobState state, JobState outcome, EffectKind kind) {
     List<NodeName> nodes = new ArrayList<>();
     List<NodeName> down = new ArrayList<>();
     for (NodeAllocation share : job.allocation().get(0).nodes()) {

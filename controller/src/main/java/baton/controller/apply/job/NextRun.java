@@ -81,6 +81,7 @@ public final class NextRun {
         .endTime(null)
         .suspendTime(null)
         .resizeTime(null)
+        .preemptTime(null)
         .beforeSuspendSeconds(0)
         .eligibleTime(request.beginTime())
         .accrueTime(change.follows(JobRule.REQUEUED_JOBS_ACCRUE) ? request.beginTime() : null)

@@ -118,6 +118,11 @@ public final class Requeueing {
 
   /** The same for a script that was lost or could not end; held when that happens too often. */
   static void afterScriptFault(Change change, Job job) {
+    afterNodeFault(change, withFailure(change, job).build());
+  }
+
+  /** Counts a run against MaxBatchRequeue, and holds the job at that limit. */
+  static Job.Builder withFailure(Change change, Job job) {
     int failures = job.batchFailures() + 1;
     boolean tooOften = failures >= change.config().maxBatchRequeue();
     Job.Builder next = job.toBuilder().batchFailures(tooOften ? 0 : failures);
@@ -127,7 +132,7 @@ public final class Requeueing {
           .reason(JobReason.MAX_REQUEUE)
           .stateDescription(null);
     }
-    afterNodeFault(change, next.build());
+    return next;
   }
 
   /**

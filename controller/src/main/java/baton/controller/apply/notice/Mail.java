@@ -101,7 +101,12 @@ public final class Mail {
     // what ended before may look new already
     Job run =
         (hadEnded ? from : transition.to()).toBuilder().restartCount(from.restartCount()).build();
-    if (transition.outcome() != JobState.PENDING) {
+    if (transition.outcome() == JobState.PREEMPTED) {
+      // a job that will run again has not failed
+      if (Behaviour.FAILURES_ARE_MAILED_AS_ENDS.in(EmulatedRelease.of(change.config()))) {
+        send(change, run.toBuilder().state(JobState.PREEMPTED).build(), MailMessage.Type.END);
+      }
+    } else if (transition.outcome() != JobState.PENDING) {
       ended(change, run.toBuilder().state(transition.outcome()).build());
     }
     send(change, run.toBuilder().state(JobState.PENDING).build(), MailMessage.Type.REQUEUE);

@@ -164,6 +164,10 @@ public enum Behaviour {
   FAILED_NODES_ARE_EXIT_CODES(V24_11),
   /** A job that makes way for reservations (--signal=R:) wants a PreemptMode (job_mgr.c). */
   YIELDING_JOBS_WANT_PREEMPTION(V24_11),
+  /** A reservation's job preempts one with --signal=R: even under preempt/none. */
+  RESERVATIONS_PREEMPT_WITHOUT_PLUGIN(V22_05, V23_02),
+  /** A job that exits in its grace time is PREEMPTED, and requeued if its mode says so. */
+  EXITS_IN_GRACE_TIME_ARE_PREEMPTIONS(V24_05),
   /** AllowAccounts and DenyAccounts mean accounts below those that they name (partition_mgr.c). */
   ACCOUNT_LISTS_MEAN_ALL_BELOW(V23_02),
   /** AllowAccounts and DenyAccounts bind only where associations are enforced (partition_mgr.c). */

@@ -1,0 +1,174 @@
+package baton.controller.apply.job;
+
+import baton.controller.apply.change.Change;
+import baton.controller.model.ClusterConfig;
+import baton.controller.model.ClusterState;
+import baton.controller.model.Effect;
+import baton.controller.model.EffectKind;
+import baton.controller.model.Holding;
+import baton.controller.model.Job;
+import baton.controller.model.JobState;
+import baton.controller.model.LaunchState;
+import baton.controller.model.NodeName;
+import baton.controller.rules.EmulatedRelease;
+import baton.controller.rules.job.HetGroups;
+import baton.controller.rules.job.JobLifecycle;
+import baton.controller.rules.preemption.PreemptMode;
+import baton.controller.rules.preemption.PreemptionPolicy;
+import baton.controller.rules.setting.PreemptSettings;
+import baton.protocol.type.Behaviour;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Objects;
+
+/**
+ * Cancels or requeues a victim of preemption, at once or after its grace time. The caller has
+ * checked that the job is running or suspended, and may be preempted.
+ *
+ * <p>Source of the behaviour: 22.05-26.05 preempt.c, src/slurmctld/job_mgr.c.
+ */
+public final class Preempting {
+  private static final int SIGTERM = 15;
+  private static final int SIGCONT = 18;
+
+  /** slurm.h KILL_JOB_BATCH, as --signal=B: sets it. */
+  private static final int BATCH_ONLY = 1;
+
+  private Preempting() {}
+
+  /** Starts the victim's grace time, or stops it if it has none. A grace time never restarts. */
+  public static void withGrace(Change change, Job victim, Job preemptor) {
+    PreemptionPolicy policy = PreemptionPolicy.of(change.state());
+    for (Job component : activeComponents(change.state(), victim)) {
+      if (component.preemptTime() == null) {
+        startGrace(change, component, policy.graceTime(component, preemptor));
+      }
+    }
+    if (isGraceOver(change.state(), change.job(victim.id()), change.now())) {
+      stop(change, change.job(victim.id()));
+    }
+  }
+
+  private static void startGrace(Change change, Job job, Duration grace) {
+    Instant end = change.now().plus(grace);
+    change.put(
+        job.toBuilder()
+            .preemptTime(change.now())
+            .endTime(job.endTime() == null || end.isBefore(job.endTime()) ? end : job.endTime()));
+    if (grace.isZero() || !JobLifecycle.isRunning(job)) {
+      return;
+    }
+    if (wantsOwnSignal(change.config(), job)) {
+      change.put(change.job(job.id()).toBuilder().warnSent(true));
+      sendOwnSignal(change, job);
+    } else {
+      signal(change, job, SIGTERM, 0);
+    }
+  }
+
+  /** True if a preempted job has used up its grace time, and so have its other components. */
+  public static boolean isGraceOver(ClusterState state, Job job, Instant now) {
+    return PreemptionPolicy.isInGraceTime(job)
+        && activeComponents(state, job).stream().noneMatch(one -> one.endTime().isAfter(now));
+  }
+
+  /** Stops a job after its grace time. It is spared if its PreemptMode no longer ends jobs. */
+  public static void endGrace(Change change, Job job) {
+    boolean isSpared = !PreemptionPolicy.of(change.state()).modeOf(job).endsRun();
+    for (Job component : activeComponents(change.state(), job)) {
+      change.put(isSpared ? spared(component) : component.toBuilder().preemptTime(change.now()));
+    }
+    if (!isSpared) {
+      stop(change, change.job(job.id()));
+    }
+  }
+
+  private static Job.Builder spared(Job job) {
+    Instant since = Objects.requireNonNullElse(job.suspendTime(), job.startTime());
+    return job.toBuilder()
+        .preemptTime(null)
+        .endTime(
+            RunLimit.endAfter(
+                since.minusSeconds(job.beforeSuspendSeconds()), job.timeLimitMinutes()));
+  }
+
+  /**
+   * Stops a victim without grace, and without setting its PreemptTime. It is requeued if its mode
+   * and its request allow that, and ends as PREEMPTED otherwise.
+   */
+  public static void stop(Change change, Job victim) {
+    boolean requeue = isRequeued(change, victim);
+    for (Job job : activeComponents(change.state(), victim)) {
+      Job next = requeue ? NextRun.again(change, job).build() : job;
+      JobState state = requeue ? JobState.PENDING : JobState.PREEMPTED;
+      JobEnd.end(change, next, state, JobState.PREEMPTED, EffectKind.KILL_PREEMPTED);
+    }
+  }
+
+  /** True if a job that ends by itself now counts as preempted. */
+  static boolean coversExit(Change change, Job job) {
+    return job.preemptTime() != null
+        && Behaviour.EXITS_IN_GRACE_TIME_ARE_PREEMPTIONS.in(EmulatedRelease.of(change.config()))
+        && PreemptionPolicy.of(change.state()).modeOf(job).endsRun();
+  }
+
+  /** Ends a job whose script or client has exited in the grace time. */
+  static void exited(Change change, Job ended) {
+    boolean requeue = isRequeued(change, ended);
+    List<Job> jobs =
+        HetGroups.isLeader(ended) ? activeComponents(change.state(), ended) : List.of(ended);
+    for (Job job : jobs) {
+      Job.Builder next =
+          requeue
+              ? Requeueing.withFailure(change, NextRun.again(change, job).build())
+              : job.toBuilder();
+      if (job.id().equals(ended.id())) {
+        next.launchState(LaunchState.ENDED);
+      }
+      JobState state = requeue ? JobState.PENDING : JobState.PREEMPTED;
+      JobEnd.end(change, next.build(), state, JobState.PREEMPTED, EffectKind.TERMINATE_JOB);
+    }
+  }
+
+  private static boolean isRequeued(Change change, Job victim) {
+    return PreemptionPolicy.of(change.state()).modeOf(victim) == PreemptMode.REQUEUE
+        && HetGroups.withOthers(change.state(), victim).stream()
+            .allMatch(job -> job.request().batch() && job.request().requeue());
+  }
+
+  private static List<Job> activeComponents(ClusterState state, Job job) {
+    return HetGroups.withOthers(state, job).stream()
+        .filter(one -> JobLifecycle.isRunning(one) || JobLifecycle.isSuspended(one))
+        .toList();
+  }
+
+  private static boolean wantsOwnSignal(ClusterConfig config, Job job) {
+    return job.request().warnSignal() != 0
+        && !job.warnSent()
+        && (PreemptSettings.SEND_USER_SIGNAL.in(config)
+            || PreemptSettings.OLD_SEND_USER_SIGNAL.in(config));
+  }
+
+  private static void sendOwnSignal(Change change, Job job) {
+    signal(change, job, job.request().warnSignal(), job.request().warnFlags() & BATCH_ONLY);
+  }
+
+  /** SIGCONT comes first, because a stopped process could not handle the signal. */
+  private static void signal(Change change, Job job, int signal, int flags) {
+    List<NodeName> nodes =
+        flags == BATCH_ONLY && job.batchHost() != null
+            ? List.of(job.batchHost())
+            : Holding.heldBy(job).stream().map(Holding::node).toList();
+    for (int number : List.of(SIGCONT, signal)) {
+      change.owe(
+          Effect.builder()
+              .kind(EffectKind.SIGNAL_JOB)
+              .jobId(job.id())
+              .restartCount(job.restartCount())
+              .signal(number)
+              .flags(flags)
+              .nodes(nodes));
+    }
+  }
+}

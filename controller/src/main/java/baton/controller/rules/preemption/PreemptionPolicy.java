@@ -1,0 +1,237 @@
+package baton.controller.rules.preemption;
+
+import baton.controller.model.Accounting;
+import baton.controller.model.ClusterConfig;
+import baton.controller.model.ClusterState;
+import baton.controller.model.Format;
+import baton.controller.model.Holding;
+import baton.controller.model.Job;
+import baton.controller.model.NodeName;
+import baton.controller.model.Partition;
+import baton.controller.model.Qos;
+import baton.controller.model.Reservation;
+import baton.controller.model.accounting.QosId;
+import baton.controller.model.flag.KillFlag;
+import baton.controller.model.flag.PreemptFlag;
+import baton.controller.rules.EmulatedRelease;
+import baton.controller.rules.job.HetGroups;
+import baton.controller.rules.job.JobLifecycle;
+import baton.controller.rules.limit.QosOrder;
+import baton.controller.rules.reservation.Reservations;
+import baton.controller.rules.setting.PreemptSettings;
+import baton.protocol.type.Behaviour;
+import baton.protocol.type.NoVal;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/**
+ * The preemption rules of one state. Immutable, and cheap to create.
+ *
+ * <p>A heterogeneous job is preempted as a whole, so any component stands for all of them.
+ *
+ * <p>Source of the behaviour: 22.05-26.05 src/plugins/preempt, preempt.c, acct_policy.c.
+ */
+public final class PreemptionPolicy {
+  /** slurmctld ranks victims by 16 bits of their QOS's priority. */
+  private static final long MAX_RANK = 0xffff;
+
+  private final ClusterState state;
+  private final PreemptType type;
+
+  private PreemptionPolicy(ClusterState state) {
+    this.state = state;
+    this.type = PreemptType.of(state);
+  }
+
+  public static PreemptionPolicy of(ClusterState state) {
+    return new PreemptionPolicy(state);
+  }
+
+  public PreemptType type() {
+    return type;
+  }
+
+  public boolean isEnabled() {
+    return type != PreemptType.NONE;
+  }
+
+  /** True for a job that has been preempted, and keeps its allocation until its end time. */
+  public static boolean isInGraceTime(Job job) {
+    return job.preemptTime() != null && isActive(job);
+  }
+
+  private static boolean isActive(Job job) {
+    return JobLifecycle.isRunning(job) || JobLifecycle.isSuspended(job);
+  }
+
+  /** What preemption does to a job. A heterogeneous job has the mildest mode of its components. */
+  public PreemptMode modeOf(Job job) {
+    if (!HetGroups.isComponent(job)) {
+      return ownMode(job);
+    }
+    List<PreemptMode> modes = HetGroups.withOthers(state, job).stream().map(this::ownMode).toList();
+    return Stream.of(PreemptMode.SUSPEND, PreemptMode.REQUEUE)
+        .filter(modes::contains)
+        .findFirst()
+        .orElse(modes.get(0));
+  }
+
+  private PreemptMode ownMode(Job job) {
+    int bits = ownBits(partitionOf(job), job.qosId());
+    PreemptMode mode =
+        isEnabled()
+            ? PreemptMode.of(bits == NoVal.NO_VAL16 ? state.config().preemptMode() : bits)
+            : PreemptMode.OFF;
+    return mode != PreemptMode.REQUEUE && yieldsToReservations(job) ? PreemptMode.CANCEL : mode;
+  }
+
+  /** The PreemptMode of a partition or QOS; NO_VAL16 if it has none. A QOS cannot say OFF. */
+  private int ownBits(Partition partition, QosId qos) {
+    if (type == PreemptType.QOS) {
+      return qos(qos).map(Qos::preemptMode).filter(bits -> bits != 0).orElse(NoVal.NO_VAL16);
+    }
+    return partition == null ? NoVal.NO_VAL16 : partition.preemptMode();
+  }
+
+  /** True if the cluster has the flag, or else the preemptor's partition or QOS. */
+  public boolean has(PreemptFlag flag, Partition partition, QosId qos) {
+    int own = ownBits(partition, qos);
+    return flag.isIn(state.config().preemptMode()) || (own != NoVal.NO_VAL16 && flag.isIn(own));
+  }
+
+  /**
+   * True if a job may preempt a running or suspended one now. The victim's mode may be SUSPEND.
+   *
+   * @param partition where the preemptor is to run
+   */
+  public boolean mayPreempt(Job preemptor, Partition partition, Job victim, Instant now) {
+    for (Job component : HetGroups.withOthers(state, victim)) {
+      if (!isActive(component)
+          || !(outranks(preemptor, partition, component) || borrowsFrom(component, preemptor))
+          || component.id().equals(preemptor.expands())
+          || isExempt(component, now)) {
+        return false;
+      }
+    }
+    return modeOf(victim) != PreemptMode.OFF;
+  }
+
+  /** True if PreemptType ranks a job above another, regardless of exemptions. */
+  public boolean outranks(Job preemptor, Partition partition, Job victim) {
+    boolean byPriority = has(PreemptFlag.PRIORITY, partition, preemptor.qosId());
+    return switch (type) {
+      case NONE -> false;
+      case PARTITION_PRIO -> {
+        Partition lower = partitionOf(victim);
+        yield lower != null
+            && lower.priorityTier() < partition.priorityTier()
+            && lower.preemptMode() != PreemptMode.OFF.bit()
+            && (!byPriority || preemptor.priority() >= victim.priority());
+      }
+      case QOS -> {
+        Qos own = qos(preemptor.qosId()).orElse(null);
+        boolean isHigher = preemptor.priority() > victim.priority();
+        if (own != null && own.id().equals(victim.qosId())) {
+          yield isHigher && has(PreemptFlag.WITHIN, partition, own.id());
+        }
+        yield own != null && own.preempts().contains(victim.qosId()) && (isHigher || !byPriority);
+      }
+    };
+  }
+
+  /** True while no job may preempt this one. */
+  public boolean isExempt(Job job, Instant now) {
+    // A run that no node has confirmed may have ended already. A requeue would repeat it.
+    return job.unseen()
+        || job.restored()
+        || job.priority() > PreemptSettings.MIN_EXEMPT_PRIORITY.in(state.config())
+        || now.isBefore(eligibleTime(job));
+  }
+
+  /** When the PreemptExemptTime of a started job ends. */
+  public Instant eligibleTime(Job job) {
+    for (Qos qos : QosOrder.of(state, job.partition(), job.qosId())) {
+      if (qos.preemptExemptSeconds() < NoVal.NO_VAL) {
+        return job.startTime().plusSeconds(qos.preemptExemptSeconds());
+      }
+    }
+    return job.startTime().plus(duration(PreemptSettings.EXEMPT_SECONDS.in(state.config())));
+  }
+
+  /** How long a victim may still run. */
+  public Duration graceTime(Job victim, Job preemptor) {
+    if (borrowsFrom(victim, preemptor)) {
+      return Duration.ofSeconds(victim.request().warnTimeSeconds());
+    }
+    Optional<Long> seconds =
+        type == PreemptType.QOS
+            ? qos(victim.qosId()).map(Qos::graceSeconds)
+            : state.partitions().get(victim.partition()).map(Partition::graceTimeSeconds);
+    return duration(seconds.orElse(0L));
+  }
+
+  private static Duration duration(long seconds) {
+    return seconds < NoVal.NO_VAL ? Duration.ofSeconds(seconds) : Duration.ZERO;
+  }
+
+  /** The order in which victims are tried: the lowest rank and fewest nodes, or the youngest. */
+  public Comparator<Job> victimOrder() {
+    ClusterConfig config = state.config();
+    Comparator<Job> order =
+        PreemptSettings.YOUNGEST_FIRST.in(config) || PreemptSettings.OLD_YOUNGEST_FIRST.in(config)
+            ? Comparator.comparingLong(job -> -job.startTime().getEpochSecond())
+            : Comparator.comparingLong(this::rank)
+                .thenComparingInt(job -> job.allocation().get(0).nodes().size());
+    return order
+        .thenComparing(job -> Objects.requireNonNullElse(job.listedAs(), job.id()))
+        .thenComparing(Job::id);
+  }
+
+  private long rank(Job job) {
+    if (type == PreemptType.QOS) {
+      return Math.min(
+          MAX_RANK, Accounting.priority(qos(job.qosId()).map(Qos::priority).orElse(0L)));
+    }
+    Partition partition = partitionOf(job);
+    return partition == null ? 0 : partition.priorityTier();
+  }
+
+  /** True for a job with {@code --signal=R:} in a cluster that can preempt it. */
+  public boolean yieldsToReservations(Job job) {
+    return KillFlag.RESERVATION.isIn(job.request().warnFlags())
+        && state.facts().format().atLeast(Format.V5)
+        && (isEnabled()
+            || Behaviour.RESERVATIONS_PREEMPT_WITHOUT_PLUGIN.in(
+                EmulatedRelease.of(state.config())));
+  }
+
+  /** The job's reservations that lend their nodes, through MaxStartDelay. */
+  public Stream<Reservation> lendingReservations(Job job) {
+    return Reservations.namedBy(state.reservations(), job.request())
+        .filter(reservation -> reservation.maxStartDelaySeconds() != 0);
+  }
+
+  private boolean borrowsFrom(Job victim, Job preemptor) {
+    if (!yieldsToReservations(victim)) {
+      return false;
+    }
+    List<NodeName> nodes = Holding.heldBy(victim).stream().map(Holding::node).toList();
+    // Jobs of the same reservation would preempt each other in turns.
+    return lendingReservations(preemptor)
+        .filter(reservation -> !Reservations.isNamedBy(reservation, victim.request()))
+        .anyMatch(reservation -> Reservations.hasAny(reservation, nodes));
+  }
+
+  private Partition partitionOf(Job job) {
+    return state.partitions().get(job.partition()).orElse(null);
+  }
+
+  private Optional<Qos> qos(QosId id) {
+    return state.accounting().qos().get(id);
+  }
+}
