@@ -8,6 +8,7 @@ import baton.controller.model.PartitionName;
 import baton.controller.model.flag.JobFlag;
 import baton.controller.model.flag.PartitionFlag;
 import baton.controller.model.flag.PrivateDataFlag;
+import baton.controller.rules.job.JobLifecycle;
 import baton.controller.rules.partition.PartitionLimits;
 import java.util.HashSet;
 import java.util.Set;
@@ -104,6 +105,12 @@ final class Visibility {
   }
 
   private boolean inShownPartition(Job job) {
+    // only an ended job can outlive its partition
+    if (JobLifecycle.isFinished(job)
+        && job.request().partitions().size() == 1
+        && state.partitions().get(job.partition()).isEmpty()) {
+      return requester.all();
+    }
     if (hidden.isEmpty()) {
       return true;
     }

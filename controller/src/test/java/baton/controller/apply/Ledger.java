@@ -89,7 +89,8 @@ public final class Ledger {
       record.started |= start.startTime() != 0;
     } else if (message.body() instanceof DbdJobComplete end) {
       Entry record = known(end.jobId(), end.submitTime());
-      assertFalse(record.ended, () -> "ends twice: " + end);
+      boolean onlyMarks = JobFlag.REQUEUE.isIn(end.jobState()) && end.allocatedTres() == null;
+      assertFalse(record.ended && !onlyMarks, () -> "ends twice: " + end);
       assertFalse(record.stopped, () -> "ends while it is stopped: " + end);
       record.ended = true;
     } else if (message.body() instanceof DbdJobSuspend change) {

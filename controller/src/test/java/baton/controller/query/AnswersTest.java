@@ -673,6 +673,21 @@ class AnswersTest {
   }
 
   @Test
+  void jobsOfDeletedPartitionsAreListedOnlyWithAll() {
+    PartitionName deleted = PartitionName.of("deleted");
+    add(
+        Job.builder()
+            .id(JobId.of(5))
+            .request(request().partitions(List.of(deleted)).build())
+            .state(JobState.CANCELLED)
+            .partition(deleted));
+    Failures failures = new Failures();
+    assertEquals(0, JobAnswers.all(state(), asker(Release.V22_05, 0), failures).size());
+    assertEquals(1, JobAnswers.all(state(), asker(Release.V22_05, 1), failures).size());
+    assertEquals(List.of(), failures.all());
+  }
+
+  @Test
   void theBatchScriptIsAStepOfARunningJob() {
     running();
     assertEquals(

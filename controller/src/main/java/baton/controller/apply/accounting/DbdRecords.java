@@ -167,6 +167,10 @@ public final class DbdRecords {
   private void became(JobTransition transition) {
     Job from = transition.from();
     Job to = latest(transition.to());
+    if (transition.requeues() && JobLifecycle.isFinished(from)) {
+      requeuedAfterEnd(from);
+      return;
+    }
     if ((from != null && isOver(from)) || BackedUpRuns.isKnownBetter(change.facts(), to)) {
       return;
     }
@@ -182,6 +186,17 @@ public final class DbdRecords {
     } else if (from != null && isStopped(from) != isStopped(to)) {
       DbdQueue.tell(change, MessageType.DBD_JOB_SUSPEND, JobRecords.suspend(change.state(), to));
       told.add(to.id());
+    }
+  }
+
+  /** A final state in sacct would tell workflow managers that the job will not run again. */
+  private void requeuedAfterEnd(Job ended) {
+    if (change.follows(AccountingRule.ENDED_RUNS_ARE_RECORDED_AS_REQUEUED)
+        && !BackedUpRuns.isKnownBetter(change.facts(), ended)) {
+      DbdQueue.tell(
+          change,
+          MessageType.DBD_JOB_COMPLETE,
+          JobRecords.requeuedAfterEnd(change.state(), LastSize.of(change, ended)));
     }
   }
 

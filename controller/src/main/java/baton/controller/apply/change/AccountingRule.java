@@ -122,6 +122,9 @@ public enum AccountingRule implements FormatRule {
   /** A time limit that came from limits follows a move, a requeue and a partition's new QOS. */
   DERIVED_LIMITS_STAY_CURRENT(Format.V5),
 
+  /** A run that is requeued after its end is recorded as REQUEUED; it kept its final state. */
+  ENDED_RUNS_ARE_RECORDED_AS_REQUEUED(Format.V5),
+
   /** A job that loses all its nodes at once is booked with all of them; it was with the last. */
   JOBS_END_WITH_THE_SIZE_THEY_HAD(Format.V5),
 

@@ -259,6 +259,11 @@ public final class JobRecords {
         .build();
   }
 
+  /** Marks a closed record as requeued. Its end and resources stay, so its usage does too. */
+  public static DbdJobComplete requeuedAfterEnd(ClusterState state, Job ended) {
+    return complete(state, ended, JobState.PENDING).toBuilder().allocatedTres(null).build();
+  }
+
   /** A job gives nodes back, or is given some: its record ends, and another one begins. */
   public static DbdJobComplete resized(ClusterState state, Job before, Instant now) {
     return complete(state, before, JobState.RUNNING).toBuilder()

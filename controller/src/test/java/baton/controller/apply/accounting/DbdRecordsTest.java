@@ -58,6 +58,7 @@ import baton.protocol.net.frame.Message;
 import baton.protocol.net.frame.PersistentMessage;
 import baton.protocol.type.BitString;
 import baton.protocol.type.JobId;
+import baton.protocol.type.Longs;
 import baton.protocol.type.Release;
 import java.time.Duration;
 import java.time.Instant;
@@ -120,6 +121,24 @@ class DbdRecordsTest {
     assertEquals("0", started.nodeIndexes());
     DbdJobComplete ended = assertInstanceOf(DbdJobComplete.class, all.get(4).body());
     assertEquals(3 << 8, ended.exitCode());
+  }
+
+  @ParameterizedTest
+  @CsvSource({"true", "false"})
+  void aRequeueMarksTheEndedRunAndKeepsItsEnd(boolean byExitCode) {
+    cluster.configure(config -> config.requeueExit(byExitCode ? Longs.of(3) : Longs.of()));
+    JobId id = running();
+    cluster.end(id, 3 << 8);
+    if (!byExitCode) {
+      Instant later = cluster.now().plusSeconds(60);
+      cluster.apply(RequeueJob.builder().time(later).caller(Fixture.ROOT).jobId(id).build());
+    }
+    ledger.check(cluster.state());
+    List<DbdJobComplete> ends = queued(DbdJobComplete.class);
+    assertEquals(2, ends.size());
+    assertEquals(
+        ends.get(0).toBuilder().jobState(JobFlag.REQUEUE.bit()).allocatedTres(null).build(),
+        ends.get(1));
   }
 
   /** Before 24.11 slurmctld tells of new jobs every five seconds, and may have ended before. */
