@@ -2,6 +2,7 @@ package baton.controller.query;
 
 import baton.controller.model.Allocation;
 import baton.controller.model.ClusterState;
+import baton.controller.model.CountedFor;
 import baton.controller.model.Job;
 import baton.controller.model.JobRequest;
 import baton.controller.model.Node;
@@ -25,6 +26,7 @@ import baton.controller.rules.job.TaskCount;
 import baton.controller.rules.limit.NodeRanges;
 import baton.controller.rules.node.NodeLists;
 import baton.controller.rules.partition.JobsPartition;
+import baton.controller.rules.partition.PartitionAdmission;
 import baton.controller.rules.partition.PartitionLimits;
 import baton.controller.rules.tres.JobTres;
 import baton.protocol.message.JobInfo;
@@ -182,7 +184,19 @@ final class JobShape {
         && ((held && job.eligibleTime() == null)
             || deferred
             || isStoppedByLimit()
+            || isDeniedByAccountOrQos()
             || PartitionLimits.isOutsideAllowGroups(request, partition()));
+  }
+
+  private boolean isDeniedByAccountOrQos() {
+    return switch (job.reason()) {
+      case ACCOUNT_NOT_ALLOWED, QOS_NOT_ALLOWED -> true;
+      case PARTITION_CONFIG ->
+          partition() != null
+              && new PartitionAdmission(state).accountAndQos(CountedFor.of(job), partition())
+                  != null;
+      default -> false;
+    };
   }
 
   /** True if the job exceeds a limit that slurmctld checks before it selects nodes. */

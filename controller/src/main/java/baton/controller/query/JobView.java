@@ -54,8 +54,18 @@ public final class JobView {
     this.state = state;
     this.job = job;
     this.partition = state.partitions().get(job.partition()).orElse(null);
-    this.request = GpuDefaults.in(state.config(), partition, fitted(state, job));
+    JobRequest fitted = fitted(state, job);
+    this.request =
+        isHeldSinceSubmission(job) ? fitted : GpuDefaults.in(state.config(), partition, fitted);
     this.requester = requester;
+  }
+
+  /** slurmctld applies the GPU defaults when it first selects nodes, which a hold prevents. */
+  private static boolean isHeldSinceSubmission(Job job) {
+    return job.priority() == 0
+        && job.request().priorityAsked() == 0
+        && job.restartCount() == 0
+        && job.allocation().isEmpty();
   }
 
   /**

@@ -37,12 +37,14 @@ public final class TresText {
     return text.isEmpty() ? null : text.toString();
   }
 
-  /** What a step has, sorted by name as slurmctld does for steps. */
+  /** What a step has, sorted by name. Unlike a job, it shows its memory even if that is 0. */
   public static String ofStep(Tres tres, OtherTres others) {
     String text = of(tres, others, 0);
-    return text == null || others.amounts().isEmpty()
-        ? text
-        : Arrays.stream(text.split(",", -1)).sorted().collect(Collectors.joining(","));
+    if (text == null) {
+      return null;
+    }
+    String all = tres.memoryMiB() == 0 ? text + ",mem=0" : text;
+    return Arrays.stream(all.split(",", -1)).sorted().collect(Collectors.joining(","));
   }
 
   private static void add(StringBuilder text, String name, String amount, long count) {

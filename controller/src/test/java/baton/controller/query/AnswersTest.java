@@ -96,6 +96,7 @@ class AnswersTest {
         partition("short", 0, "n1", "n2", "n3").toBuilder()
             .billingWeights("CPU=1.0,Mem=0.25G")
             .defaultTimeMinutes(5)
+            .jobDefaults("DefCpuPerGPU=2")
             .build();
     Partition secret = partition("secret", 2, "n3");
     ClusterConfig config =
@@ -670,6 +671,32 @@ class AnswersTest {
         1, JobAnswers.single(state(), asker(Release.V22_05, 0), JobId.of(5), failures).size());
     assertEquals(List.of(), failures.all());
     assertEquals(0, batchSteps(JobId.of(5)));
+  }
+
+  @Test
+  void gpuDefaultsShowOnceAJobIsReleased() {
+    Job.Builder job =
+        Job.builder()
+            .id(JobId.of(5))
+            .request(request().priorityAsked(0).tresPerNode("gres:gpu:1").build())
+            .state(JobState.PENDING)
+            .partition(PartitionName.of("short"));
+    assertNull(view(add(job.priority(0)), Release.V22_05, 0).cpusPerTres());
+    assertEquals("gpu:2", view(add(job.priority(1)), Release.V22_05, 0).cpusPerTres());
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"ACCOUNT_NOT_ALLOWED", "QOS_NOT_ALLOWED"})
+  void aJobThatItsPartitionDeniesShowsItsNodeRange(JobReason reason) {
+    Job.Builder job =
+        Job.builder()
+            .id(JobId.of(5))
+            .request(request().minNodes(1).maxNodes(2).build())
+            .state(JobState.PENDING)
+            .priority(1)
+            .partition(PartitionName.of("main"));
+    assertEquals(2, view(add(job), Release.V22_05, 0).numNodes());
+    assertEquals(1, view(add(job.reason(reason)), Release.V22_05, 0).numNodes());
   }
 
   @Test
