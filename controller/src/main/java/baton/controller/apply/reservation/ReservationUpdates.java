@@ -328,6 +328,10 @@ public final class ReservationUpdates {
       return ReservationNodes.shortage(change, next.build(), count);
     }
     next.nodes(new ArrayList<>(chosen));
+    if (change.follows(ReservationRule.GROWTH_MAY_LEAVE_NO_PARTITION)
+        && !Behaviour.GROWN_RESERVATIONS_NAME_A_PARTITION.in(EmulatedRelease.of(change.config()))) {
+      next.partition(draft.partition());
+    }
     return null;
   }
 

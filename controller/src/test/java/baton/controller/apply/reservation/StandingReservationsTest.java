@@ -217,6 +217,18 @@ final class StandingReservationsTest {
   }
 
   @Test
+  void growthNamesTheDefaultPartitionOnlyInNewerReleases() {
+    cluster.configure(config -> config.release("23.11"));
+    assertNull(site.make(wish("r")));
+    assertNull(site.update(Reserving.changeOf("r").nodeCount(2)));
+    assertEquals(2, site.get("r").nodes().size());
+    assertNull(site.get("r").partition());
+    cluster.configure(config -> config.release("24.05"));
+    assertNull(site.update(Reserving.changeOf("r").nodeCount(3)));
+    assertEquals("main", site.get("r").partition().value());
+  }
+
+  @Test
   void featuresLimitTheCountUntilTheyAreCleared() {
     UpdateNodes.Builder rare = UpdateNodes.builder().features("rare").featuresActive("rare");
     cluster.apply(rare.time(cluster.now()).caller(Fixture.ROOT).nodes(List.of(N2)).build());

@@ -293,6 +293,8 @@ public enum Behaviour {
    * out.
    */
   RESERVED_NAMES_CHANGE_ALIKE(V24_11),
+  /** A reservation that grows from the default partition keeps its name (reservation.c). */
+  GROWN_RESERVATIONS_NAME_A_PARTITION(V24_05),
   /** A reservation's partition cannot be taken away. */
   RESERVATIONS_KEEP_THEIR_PARTITION(V26_05),
   /** CoreCnt is refused in so many words under select/linear. */
