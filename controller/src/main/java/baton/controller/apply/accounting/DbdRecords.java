@@ -168,7 +168,7 @@ public final class DbdRecords {
     Job from = transition.from();
     Job to = latest(transition.to());
     if (transition.requeues() && JobLifecycle.isFinished(from)) {
-      requeuedAfterEnd(from);
+      requeuedAfterEnd(from, transition.to());
       return;
     }
     if ((from != null && isOver(from)) || BackedUpRuns.isKnownBetter(change.facts(), to)) {
@@ -190,8 +190,14 @@ public final class DbdRecords {
   }
 
   /** A final state in sacct would tell workflow managers that the job will not run again. */
-  private void requeuedAfterEnd(Job ended) {
-    if (change.follows(AccountingRule.ENDED_RUNS_ARE_RECORDED_AS_REQUEUED)
+  private void requeuedAfterEnd(Job ended, Job next) {
+    // only RequeueExit and scrontab requeue a job at the moment that its cleanup ends
+    boolean automatic = JobLifecycle.isCompleting(ended) && !JobLifecycle.isCompleting(next);
+    boolean kept =
+        !automatic
+            && Behaviour.MANUAL_REQUEUES_KEEP_ENDED_RECORDS.in(EmulatedRelease.of(change.config()));
+    if (!kept
+        && change.follows(AccountingRule.ENDED_RUNS_ARE_RECORDED_AS_REQUEUED)
         && !BackedUpRuns.isKnownBetter(change.facts(), ended)) {
       DbdQueue.tell(
           change,

@@ -124,8 +124,14 @@ class DbdRecordsTest {
   }
 
   @ParameterizedTest
-  @CsvSource({"true", "false"})
-  void aRequeueMarksTheEndedRunAndKeepsItsEnd(boolean byExitCode) {
+  @CsvSource({
+    "25.05, true, true",
+    "25.05, false, true",
+    "25.11, true, true",
+    "25.11, false, false"
+  })
+  void aRequeueMayMarkTheEndedRunButKeepsItsEnd(String release, boolean byExitCode, boolean marks) {
+    cluster.configure(config -> config.release(release));
     cluster.configure(config -> config.requeueExit(byExitCode ? Longs.of(3) : Longs.of()));
     JobId id = running();
     cluster.end(id, 3 << 8);
@@ -133,12 +139,15 @@ class DbdRecordsTest {
       Instant later = cluster.now().plusSeconds(60);
       cluster.apply(RequeueJob.builder().time(later).caller(Fixture.ROOT).jobId(id).build());
     }
-    ledger.check(cluster.state());
-    List<DbdJobComplete> ends = queued(DbdJobComplete.class);
-    assertEquals(2, ends.size());
-    assertEquals(
-        ends.get(0).toBuilder().jobState(JobFlag.REQUEUE.bit()).allocatedTres(null).build(),
-        ends.get(1));
+    List<DbdJobComplete> ends =
+        told().stream()
+            .map(Message::body)
+            .filter(DbdJobComplete.class::isInstance)
+            .map(DbdJobComplete.class::cast)
+            .toList();
+    DbdJobComplete mark =
+        ends.get(0).toBuilder().jobState(JobFlag.REQUEUE.bit()).allocatedTres(null).build();
+    assertEquals(marks ? List.of(mark) : List.of(), ends.subList(1, ends.size()));
   }
 
   /** Before 24.11 slurmctld tells of new jobs every five seconds, and may have ended before. */

@@ -408,6 +408,8 @@ public enum Behaviour {
   UNTRIED_JOBS_HAVE_A_MOST(V23_11),
   /** With --cpus-per-task, such a job shows only the nodes that its tasks fill (job_mgr.c). */
   UNTRIED_JOBS_ROUND_NODES_DOWN(V24_11),
+  /** {@code scontrol requeue} of an ended job leaves that run's accounting record (job_mgr.c). */
+  MANUAL_REQUEUES_KEEP_ENDED_RECORDS(V25_11),
   /** How a job holds whole nodes is told in bits; before, as a number. */
   WHOLE_NODES_ARE_BITS(V24_05),
   /** Where nodes are hidden, the table has blanks. */
