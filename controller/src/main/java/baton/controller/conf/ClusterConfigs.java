@@ -98,6 +98,7 @@ public final class ClusterConfigs {
             .release(release.label())
             .slurmUserUid(conf.slurmUser().uid())
             .nodes(nodes())
+            .topologies(conf.topologies())
             .partitions(conf.partitions().stream().map(this::partition).toList())
             .nodeSets(conf.lines().nodeSets().stream().map(ClusterConfigs::nodeSet).toList())
             .parameters(parameters());
@@ -262,6 +263,7 @@ public final class ClusterConfigs {
         .realMemoryMiB(line.realMemory().value())
         .tmpDiskMiB(line.tmpDiskMiB())
         .weight(line.weight())
+        .topology(line.topology())
         .features(line.features())
         .gres(conf.values().isSet("GresTypes") ? line.gres() : null) // else slurmctld has none
         .reason(down == null ? line.reason() : down.reason())
@@ -357,6 +359,7 @@ public final class ClusterConfigs {
         .denyQos(line.denyQos())
         .qos(line.qos())
         .alternate(line.alternate())
+        .topology(line.topology())
         .billingWeights(line.tresBillingWeights())
         .jobDefaults(line.jobDefaults())
         .flags(line.flags())

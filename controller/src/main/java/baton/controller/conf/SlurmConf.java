@@ -11,10 +11,12 @@ import baton.controller.conf.text.ConfReader;
 import baton.controller.conf.text.ConfTable;
 import baton.controller.conf.text.ConfValues;
 import baton.controller.conf.text.PlacedSetting;
+import baton.controller.conf.topology.TopologyFiles;
 import baton.controller.conf.value.EnforcePartLimits;
 import baton.controller.conf.value.HealthCheck;
 import baton.controller.conf.value.MemoryLimit;
 import baton.controller.model.NodeOrder;
+import baton.controller.model.TopologyDefinition;
 import baton.controller.model.flag.PrologFlag;
 import baton.controller.model.flag.SelectTypeParameter;
 import baton.protocol.type.Release;
@@ -50,6 +52,7 @@ public final class SlurmConf {
   private final Set<PrologFlag> prologFlags;
   private final EnforcePartLimits enforcePartLimits;
   private final int preemptMode;
+  private final List<TopologyDefinition> topologies;
   private final NodesAndPartitions lines;
   private final GresConf gres;
 
@@ -83,6 +86,8 @@ public final class SlurmConf {
     this.enforcePartLimits = checks.enforcePartLimits();
     this.preemptMode = checks.preemptMode();
     checks.licenses();
+    TopologyFiles topology = TopologyFiles.beside(file, release, values, problems);
+    this.topologies = topology.definitions();
     this.lines =
         NodesAndPartitions.read(
             table,
@@ -91,6 +96,7 @@ public final class SlurmConf {
             slurmdPort,
             values.flag("DisableRootJobs", release),
             NodeOrder.ofTable(release, values.set("TopologyPlugin")));
+    topology.check(lines);
     this.gres =
         nodes().stream().anyMatch(one -> mayBeOff(one.line()))
             ? GresConf.beside(file, release, problems)
@@ -334,6 +340,11 @@ public final class SlurmConf {
   /** All partitions, in the order in which they are defined. */
   public List<PartitionLine> partitions() {
     return lines.partitions();
+  }
+
+  /** The topologies, the default first; empty if none is configured. */
+  public List<TopologyDefinition> topologies() {
+    return topologies;
   }
 
   /** All lines about nodes and partitions. */

@@ -1,6 +1,7 @@
 package baton.controller.model;
 
 import baton.controller.model.collection.SortedTable;
+import baton.controller.model.topology.TopologyIndex;
 import baton.protocol.type.BitString;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -18,15 +19,21 @@ import java.util.TreeMap;
  * @param partitions the nodes of each partition
  * @param features how often nodes have each feature, active or available
  * @param knownFeatures the same with the features that nodes are defined with, but have lost
+ * @param topologies the nodes of each switch and block
  */
 public record NodeGroups(
     NodeTotals all,
     SortedTable<PartitionName, Members> partitions,
     SortedTable<String, Integer> features,
-    SortedTable<String, Integer> knownFeatures) {
+    SortedTable<String, Integer> knownFeatures,
+    TopologyIndex topologies) {
   public static final NodeGroups NONE =
       new NodeGroups(
-          NodeTotals.NONE, SortedTable.empty(), SortedTable.empty(), SortedTable.empty());
+          NodeTotals.NONE,
+          SortedTable.empty(),
+          SortedTable.empty(),
+          SortedTable.empty(),
+          TopologyIndex.NONE);
 
   /**
    * The nodes of a partition.
@@ -62,7 +69,9 @@ public record NodeGroups(
     }
     Map<String, Integer> features = new TreeMap<>();
     Map<String, Integer> known = new TreeMap<>();
+    TopologyIndex topologies = TopologyIndex.NONE.with(config);
     for (Node node : nodes.values()) {
+      topologies = topologies.with(node);
       knownFeaturesOf(node).forEach(name -> known.merge(name, 1, Integer::sum));
       featuresOf(node).forEach(name -> features.merge(name, 1, Integer::sum));
     }
@@ -70,12 +79,18 @@ public record NodeGroups(
         NodeTotals.of(config.nodes()),
         SortedTable.copyOf(members),
         SortedTable.copyOf(features),
-        SortedTable.copyOf(known));
+        SortedTable.copyOf(known),
+        topologies);
   }
 
   /** The groups with another configuration of the same nodes. */
   NodeGroups with(ClusterConfig config) {
-    return new NodeGroups(NodeTotals.of(config.nodes()), partitions, features, knownFeatures);
+    return new NodeGroups(
+        NodeTotals.of(config.nodes()),
+        partitions,
+        features,
+        knownFeatures,
+        topologies.with(config));
   }
 
   /**
@@ -92,11 +107,12 @@ public record NodeGroups(
             all,
             partitions.with(next.name(), Members.of(order, nodes, next)),
             features,
-            knownFeatures);
+            knownFeatures,
+            topologies);
   }
 
   NodeGroups without(PartitionName name) {
-    return new NodeGroups(all, partitions.without(name), features, knownFeatures);
+    return new NodeGroups(all, partitions.without(name), features, knownFeatures, topologies);
   }
 
   /** The groups once {@code next} has replaced {@code old}; null stands for no such node. */
@@ -110,7 +126,9 @@ public record NodeGroups(
             && Objects.equals(before.features(), after.features())
             && Objects.equals(old.featuresActive(), next.featuresActive())
             && Objects.equals(old.featuresAvailable(), next.featuresAvailable());
-    if (same && sameFeatures) {
+    if (same
+        && sameFeatures
+        && Objects.equals(TopologyIndex.locationOf(old), TopologyIndex.locationOf(next))) {
       return this;
     }
     int place = order.indexOf((next == null ? old : next).name());
@@ -120,7 +138,8 @@ public record NodeGroups(
         sameFeatures ? features : recounted(features, featuresOf(old), featuresOf(next)),
         sameFeatures
             ? knownFeatures
-            : recounted(knownFeatures, knownFeaturesOf(old), knownFeaturesOf(next)));
+            : recounted(knownFeatures, knownFeaturesOf(old), knownFeaturesOf(next)),
+        next == null ? topologies.with(old.name(), null) : topologies.with(next));
   }
 
   private SortedTable<PartitionName, Members> replaced(

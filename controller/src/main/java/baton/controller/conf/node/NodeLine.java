@@ -22,6 +22,7 @@ import baton.protocol.type.MemoryMiB;
  * @param coreSpecCount CoreSpecCount
  * @param cpuSpecList CPUSpecList as ranges of CPU numbers; may be null
  * @param memSpecLimit MemSpecLimit
+ * @param topology Topology; may be null
  * @param cpuBind CpuBind as written; may be null
  * @param tresWeights TRESWeights; may be null
  * @param restrictedCoresPerGpu RestrictedCoresPerGPU
@@ -43,6 +44,7 @@ public record NodeLine(
     int coreSpecCount,
     String cpuSpecList,
     MemoryMiB memSpecLimit,
+    String topology,
     String cpuBind,
     String tresWeights,
     int restrictedCoresPerGpu) {}

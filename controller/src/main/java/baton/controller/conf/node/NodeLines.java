@@ -88,6 +88,7 @@ final class NodeLines {
         coreSpecCount(entry, sockets * cores, cpuSpecList),
         cpuSpecList,
         memSpecLimit(entry, memory),
+        entry.text("Topology"),
         entry.text("CpuBind"),
         entry.text("TRESWeights"),
         (int) entry.number("RestrictedCoresPerGPU", 0));

@@ -53,6 +53,7 @@ import java.util.List;
  * @param tresBillingWeights TRESBillingWeights; may be null
  * @param defCpuPerGpu DefCPUPerGPU, 0 if not set
  * @param defMemPerGpu DefMemPerGPU, 0 if not set
+ * @param topology Topology; may be null
  * @param cpuBind CpuBind as written; may be null
  */
 public record PartitionLine(
@@ -98,6 +99,7 @@ public record PartitionLine(
     String tresBillingWeights,
     long defCpuPerGpu,
     long defMemPerGpu,
+    String topology,
     String cpuBind) {
 
   /** What is yes or no, as bits of the wire. */

@@ -117,6 +117,7 @@ final class PartitionLines {
         entry.text("TRESBillingWeights"),
         entry.number("DefCPUPerGPU", 0),
         entry.number("DefMemPerGPU", 0),
+        entry.text("Topology"),
         entry.text("CpuBind"));
   }
 

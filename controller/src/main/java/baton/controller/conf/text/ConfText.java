@@ -75,7 +75,7 @@ public final class ConfText {
   /**
    * A character that looks like a blank or a quote and is none to Slurm; empty if there is none.
    */
-  static Optional<String> lookalike(String text) {
+  public static Optional<String> lookalike(String text) {
     for (int i = 0; i < text.length(); i++) {
       char c = text.charAt(i);
       if ((Character.isSpaceChar(c) && c != ' ') || c == '\u200b' || c == '\ufeff') {

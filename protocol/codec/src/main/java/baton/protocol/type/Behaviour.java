@@ -119,6 +119,15 @@ public enum Behaviour {
   FLAT_TOPOLOGY_HAS_ONE_NAME(V23_11),
   /** That name is topology/flat; before, topology/default. */
   FLAT_TOPOLOGY_IS_CALLED_FLAT(V25_05),
+
+  /** topology.conf has BlockSizes instead of BlockLevels. */
+  BLOCKS_HAVE_SIZES(V24_05),
+
+  /** A switch or block may be empty, and a block may be smaller than the base size. */
+  TOPOLOGY_UNITS_MAY_BE_EMPTY(V25_05),
+
+  /** A tree without switches, or a block topology without blocks, is an error. */
+  TOPOLOGIES_NEED_UNITS(V25_11),
   /** RoutePlugin is gone; what it said stands in TopologyParam. */
   ROUTES_ARE_PART_OF_TOPOLOGY(V23_11),
   /** JobContainerType is called NamespaceType. */

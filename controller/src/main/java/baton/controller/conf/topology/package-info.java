@@ -1,0 +1,2 @@
+/** Reads and checks topology.conf and topology.yaml. */
+package baton.controller.conf.topology;

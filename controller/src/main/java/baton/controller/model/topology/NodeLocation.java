@@ -1,0 +1,29 @@
+package baton.controller.model.topology;
+
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+
+/**
+ * One item of a node's {@code Topology=}, such as {@code racks:b1} or {@code fabric:spine:leaf7}.
+ *
+ * @param topology the topology's name
+ * @param path a block, or switches from an existing one down to a leaf
+ */
+record NodeLocation(String topology, List<String> path) {
+  static List<NodeLocation> parse(String text) {
+    List<NodeLocation> locations = new ArrayList<>();
+    for (String item : parts(text, ",")) {
+      List<String> names = parts(item, ":");
+      locations.add(
+          names.isEmpty()
+              ? new NodeLocation(item, names)
+              : new NodeLocation(names.get(0), names.subList(1, names.size())));
+    }
+    return locations;
+  }
+
+  private static List<String> parts(String text, String separator) {
+    return Arrays.stream(text.split(separator, -1)).filter(part -> !part.isEmpty()).toList();
+  }
+}

@@ -1,0 +1,153 @@
+package baton.controller.model.topology;
+
+import baton.controller.model.ClusterConfig;
+import baton.controller.model.Node;
+import baton.controller.model.NodeDefinition;
+import baton.controller.model.NodeName;
+import baton.controller.model.TopologyDefinition;
+import baton.controller.model.collection.SortedTable;
+import java.util.BitSet;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+
+/**
+ * The cluster's topologies, derived from the configuration and each node's {@code Topology=}.
+ * Immutable. They are resolved at first use, so a command that moves many nodes pays once.
+ */
+public final class TopologyIndex {
+  private static final List<TopologyDefinition> UNCONFIGURED =
+      List.of(TopologyDefinition.builder().plugin(Topology.FLAT).build());
+
+  public static final TopologyIndex NONE =
+      new TopologyIndex(List.of(), List.of(), SortedTable.empty());
+
+  private final List<TopologyDefinition> definitions;
+  private final List<NodeDefinition> nodes;
+  private final SortedTable<NodeName, String> locations;
+
+  /** Threads may race to set this: they compute equal values. */
+  private volatile Resolved resolved;
+
+  private record Resolved(List<Topology> topologies, List<NodeName> misplaced) {}
+
+  private TopologyIndex(
+      List<TopologyDefinition> definitions,
+      List<NodeDefinition> nodes,
+      SortedTable<NodeName, String> locations) {
+    this.definitions = definitions.isEmpty() ? UNCONFIGURED : definitions;
+    this.nodes = nodes;
+    this.locations = locations;
+  }
+
+  /** The same node locations under another configuration. */
+  public TopologyIndex with(ClusterConfig config) {
+    return new TopologyIndex(config.topologies(), config.nodes(), locations);
+  }
+
+  /** With the location that a node has now. */
+  public TopologyIndex with(Node node) {
+    return with(node.name(), locationOf(node));
+  }
+
+  /** With a node's {@code Topology=}; null leaves the node where the file puts it. */
+  public TopologyIndex with(NodeName node, String location) {
+    if (Objects.equals(locations.get(node).orElse(null), location)) {
+      return this;
+    }
+    return new TopologyIndex(
+        definitions,
+        nodes,
+        location == null ? locations.without(node) : locations.with(node, location));
+  }
+
+  /** The {@code Topology=} in force: null if the file places the node, empty for no unit. */
+  public static String locationOf(Node node) {
+    return node.topology() == null ? node.definition().topology() : node.topology();
+  }
+
+  /** Every topology, the cluster's default first; never empty. */
+  public List<Topology> all() {
+    return resolved().topologies();
+  }
+
+  /** The topology with that name, or the cluster's default for null. */
+  public Optional<Topology> named(String name) {
+    return all().stream()
+        .filter(one -> name == null || name.equals(one.definition().name()))
+        .findFirst();
+  }
+
+  /** The nodes whose {@code Topology=} names something that is no block or leaf switch. */
+  public List<NodeName> misplaced() {
+    return resolved().misplaced();
+  }
+
+  private Resolved resolved() {
+    Resolved known = resolved;
+    if (known == null) {
+      known = resolve();
+      resolved = known;
+    }
+    return known;
+  }
+
+  private Resolved resolve() {
+    if (definitions.equals(UNCONFIGURED) && locations.size() == 0) {
+      return new Resolved(List.of(new Topology.Flat(definitions.get(0))), List.of());
+    }
+    NodeLookup lookup = NodeLookup.of(nodes);
+    List<TopologyDraft> drafts =
+        definitions.stream().map(one -> new TopologyDraft(one, lookup)).toList();
+    Map<String, TopologyDraft> byName = new HashMap<>();
+    drafts.forEach(draft -> byName.putIfAbsent(draft.name(), draft));
+    BitSet moved = new BitSet();
+    for (int i = 0; i < nodes.size(); i++) {
+      moved.set(i, locations.get(nodes.get(i).name()).isPresent());
+    }
+    drafts.forEach(draft -> draft.remove(moved));
+    // All switches come first: a node may name one that a later node's path creates.
+    moved.stream()
+        .boxed()
+        .flatMap(node -> locationsOf(node).stream())
+        .filter(location -> byName.containsKey(location.topology()))
+        .forEach(location -> byName.get(location.topology()).extend(location.path()));
+    Set<NodeName> misplaced = new LinkedHashSet<>();
+    for (int node : moved.stream().toArray()) {
+      for (NodeLocation location : locationsOf(node)) {
+        TopologyDraft draft = byName.get(location.topology());
+        if (draft == null || !draft.add(node, location.path())) {
+          misplaced.add(nodes.get(node).name());
+        }
+      }
+    }
+    return new Resolved(drafts.stream().map(TopologyDraft::build).toList(), List.copyOf(misplaced));
+  }
+
+  /** If a node names a topology twice, the last item counts. */
+  private Collection<NodeLocation> locationsOf(int node) {
+    Map<String, NodeLocation> last = new LinkedHashMap<>();
+    NodeLocation.parse(locations.require(nodes.get(node).name()))
+        .forEach(one -> last.put(one.topology(), one));
+    return last.values();
+  }
+
+  @Override
+  public boolean equals(Object other) {
+    return other instanceof TopologyIndex index
+        && definitions.equals(index.definitions)
+        && nodes.equals(index.nodes)
+        && locations.equals(index.locations);
+  }
+
+  @Override
+  public int hashCode() {
+    return Objects.hash(definitions, nodes, locations);
+  }
+}

@@ -1,0 +1,2 @@
+/** Read-only rules about network topologies. */
+package baton.controller.rules.topology;
