@@ -48,7 +48,7 @@ public final class ImmediateStart {
           JobReason.PARTITION_TIME_LIMIT,
           JobReason.NODE_NOT_AVAILABLE);
 
-  private static final Set<JobReason> NODE_LIMITS =
+  static final Set<JobReason> NODE_LIMITS =
       Set.of(
           JobReason.QOS_GRP_NODE,
           JobReason.QOS_MAX_NODE_PER_ACCT,

@@ -7,6 +7,7 @@ import baton.controller.model.Partition;
 import baton.controller.model.PartitionName;
 import baton.controller.rules.EmulatedRelease;
 import baton.controller.rules.limit.StartLimits;
+import baton.controller.rules.limit.SubmitLimits;
 import baton.controller.scheduler.select.NodePool;
 import baton.controller.scheduler.select.NodeSelector;
 import baton.controller.scheduler.select.NodeSelector.Selected;
@@ -124,7 +125,8 @@ final class PendingReasons {
     RequestShape shape = RequestShape.of(entry.asked(), entry.partition());
     Shown shown = lackingInFront.get(shape);
     shown = shown == null ? select(entry, shape, found) : shown;
-    if (shown.reason() != JobReason.RESOURCES) {
+    if (shown.reason() != JobReason.RESOURCES
+        || partitionFilter.neverFits(entry.asked(), entry.partition())) {
       lackingInFront.put(shape, shown);
     } else if (!entry.prefers() || !preferringHoldsNobodyUp) {
       awaited.block(entry.job().request(), entry.partition());
@@ -184,9 +186,26 @@ final class PendingReasons {
       return null;
     }
     Shown early = beforeSelection(entry);
-    boolean stays =
-        limit == JobReason.LICENSES && entry.job().reason() == limit && PRIORITY.equals(early);
-    return stays ? null : early;
+    Job job = entry.job();
+    boolean stays = limit == JobReason.LICENSES ? job.reason() == limit : isTooWide(entry, limit);
+    if (stays) {
+      return PRIORITY.equals(early) ? null : early;
+    }
+    // the scheduler skips such a job before it checks the limit
+    boolean isSkipped =
+        early == null
+            && limit != JobReason.LICENSES
+            && NodeSelector.misses(pool, entry.asked(), entry.partition())
+            && awaitsNamedNodes(entry);
+    return isSkipped
+        ? new Shown(JobReason.NODE_NOT_AVAILABLE, missingNodes(job, entry.partition()))
+        : early;
+  }
+
+  /** Submission and backfill check a job's own node count before they look for nodes. */
+  private boolean isTooWide(JobQueue.Entry entry, JobReason limit) {
+    return ImmediateStart.NODE_LIMITS.contains(limit)
+        && SubmitLimits.allowFewerNodes(snapshot, entry.job(), entry.name(), now);
   }
 
   /** Backfill checks the limits on TRES of a job for which it has a place. */

@@ -430,12 +430,16 @@ final class SchedulingCycle implements Plan.Sequel {
     if (tooFewNodes) {
       waitForNodes(entry);
     } else if (!apart && blocked.overlaps(partition)) {
-      // where backfill follows, it chooses better: it knows when the job in front will start
-      Allocation aside = isQuick || !backfill ? besideBlocked(entry) : null;
+      Allocation aside = besideBlocked(entry);
       if (aside != null) {
         return startsWith(entry, aside);
       }
-      waitForNodes(entry);
+      holdsUp = !partitionFilter.neverFits(entry.asked(), partition);
+      if (!holdsUp && isImpossible(entry, JobReason.RESOURCES)) {
+        showImpossible(entry);
+      } else {
+        waitForNodes(entry);
+      }
     } else {
       NodeLimit reached = limits.nodeLimit(entry);
       if (reached != null && !awaitsCountedNodes(entry, reached)) {
@@ -445,18 +449,7 @@ final class SchedulingCycle implements Plan.Sequel {
       if (answer.allocation() != null) {
         return startsWith(entry, answer.allocation());
       }
-      boolean never = partitionFilter.isImpossible(entry, answer.reason());
-      holdsUp = !never && answer.reason() == JobReason.RESOURCES;
-      if (never) {
-        RequestShape shape = RequestShape.of(entry.asked(), partition);
-        JobReason why = impossible.computeIfAbsent(shape, unused -> whyNever(entry));
-        waitingFor(job).refused(entry, why, null);
-      } else {
-        show(entry, answer);
-      }
-      if (holdsUp || answer.reserved()) {
-        waitingFor(job).reserved(entry);
-      }
+      holdsUp = awaitsBusyNodes(entry, answer);
     }
     boolean looksAgain = entry.prefers() && preferringHoldsNobodyUp;
     if (holdsUp && !looksAgain) {
@@ -467,6 +460,39 @@ final class SchedulingCycle implements Plan.Sequel {
       inFront.add(job.id());
     }
     return false;
+  }
+
+  /** Records why the selection failed. True if the job can start once other jobs have ended. */
+  private boolean awaitsBusyNodes(JobQueue.Entry entry, NodeSelector.Selected answer) {
+    boolean never = isImpossible(entry, answer.reason());
+    if (never) {
+      showImpossible(entry);
+    } else {
+      show(entry, answer);
+    }
+    boolean lacksResources = !never && answer.reason() == JobReason.RESOURCES;
+    if (lacksResources || answer.reserved()) {
+      waitingFor(entry.job()).reserved(entry);
+    }
+    // a job with several partitions also shows Resources in one that it never fits
+    return lacksResources && !partitionFilter.neverFits(entry.asked(), entry.partition());
+  }
+
+  /** Includes a job with several partitions if a reservation gets the blame in this one. */
+  private boolean isImpossible(JobQueue.Entry entry, JobReason found) {
+    return partitionFilter.isImpossible(entry, found)
+        || (!entry.prefers()
+            && partitionFilter.neverFits(entry.job(), entry.partition())
+            && reasonOfImpossible(entry) == JobReason.RESERVATION);
+  }
+
+  private void showImpossible(JobQueue.Entry entry) {
+    waitingFor(entry.job()).refused(entry, reasonOfImpossible(entry), null);
+  }
+
+  private JobReason reasonOfImpossible(JobQueue.Entry entry) {
+    RequestShape shape = RequestShape.of(entry.asked(), entry.partition());
+    return impossible.computeIfAbsent(shape, unused -> whyNever(entry));
   }
 
   /** It takes two searches, and stays true within a plan, in which no node becomes free. */

@@ -42,7 +42,8 @@ public record Feasibility(ClusterState state) {
    * Why no partition could ever run the job.
    *
    * @param text what slurmctld tells the client besides; null for nothing
-   * @param nowhere true if there is not even one node that is right for a part of it
+   * @param nowhere true if no node has the features and the size that it asks of each; tasks and
+   *     GRES do not count
    */
   public record Infeasible(SlurmError error, String text, boolean nowhere) {}
 
@@ -147,11 +148,9 @@ public record Feasibility(ClusterState state) {
       return null;
     }
     // JobRule.SIZE_IS_BLAMED_ONLY_IF_NO_NODE_HAS_IT
-    boolean blamesSize = sinceV5 ? !hasLargeNode : fit.isEmpty();
+    boolean nowhere = sinceV5 ? !hasLargeNode : fit.isEmpty();
     return new Infeasible(
-        SlurmError.ESLURM_REQUESTED_NODE_CONFIG_UNAVAILABLE,
-        blamesSize ? text : null,
-        fit.isEmpty());
+        SlurmError.ESLURM_REQUESTED_NODE_CONFIG_UNAVAILABLE, nowhere ? text : null, nowhere);
   }
 
   /**
@@ -164,6 +163,7 @@ public record Feasibility(ClusterState state) {
     }
     JobRequest request =
         PartitionMemory.in(state, partition, RequiredNodes.covered(state, job.request()));
+    // DefaultTime is copied at submission; slurmctld ignores a later one against reservations
     long minutes =
         job.timeLimitMinutes() == NoVal.NO_VAL
             ? partition.maxTimeMinutes()

@@ -68,20 +68,21 @@ public final class MinuteLimits {
 
   /**
    * For how long a job starts that could run for so many minutes in a partition. Where a limit on
-   * minutes would keep it from starting at all, that is its --time-min, as backfill starts it. One
-   * that could run for ever starts until its deadline.
+   * minutes would keep it from starting at all, that is its --time-min, as backfill starts it. A
+   * deadline shortens the time.
    */
   public static long atStart(
       ClusterState state, Job job, PartitionName partition, long minutes, Instant now) {
     JobRequest request = job.request();
-    boolean endless = minutes == NoVal.INFINITE;
+    boolean mayShrink = minutes == NoVal.INFINITE || state.facts().format().atLeast(Format.V5);
     if (request.deadline() != null) {
-      return endless ? Math.max(1, Duration.between(now, request.deadline()).toMinutes()) : minutes;
+      long left = Math.max(1, Duration.between(now, request.deadline()).toMinutes());
+      return mayShrink ? Math.min(minutes, left) : minutes;
     }
     long least = request.timeMinMinutes();
     if (least == 0
         || least >= minutes
-        || !(endless || state.facts().format().atLeast(Format.V5))
+        || !mayShrink
         || !AccountingSettings.enforcesLimits(state.config())
         || !state.config().schedulerType().endsWith("backfill")) {
       return minutes;

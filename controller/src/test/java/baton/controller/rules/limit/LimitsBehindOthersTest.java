@@ -5,6 +5,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import baton.controller.apply.Fixture;
 import baton.controller.model.JobReason;
 import baton.controller.model.JobRequest;
+import baton.controller.model.NodeName;
+import baton.controller.model.NodeState;
 import baton.controller.model.accounting.TresAmounts;
 import baton.protocol.type.JobId;
 import org.junit.jupiter.api.Test;
@@ -32,6 +34,24 @@ final class LimitsBehindOthersTest {
     JobReason reason = cluster.job(behind).reason();
     assertEquals(limit, reason.limit());
     assertEquals(limit == null, reason == JobReason.PRIORITY);
+  }
+
+  @Test
+  void aLimitBelowTheNodeCountShowsWithoutAPlace() {
+    scheduled(Fixture.batch().minNodes(2).minCpus(8));
+    scheduled(Fixture.batch());
+    limited.alice(alice -> alice.maxTresPerJob(TresAmounts.of("4=1")));
+    JobId wide = scheduled(Fixture.batch().minNodes(2).minCpus(2));
+    assertEquals(JobReason.ASSOC_MAX_NODE_PER_JOB, cluster.job(wide).reason());
+  }
+
+  @Test
+  void aNamedNodeThatIsDownHidesALimitOnTres() {
+    limited.alice(alice -> alice.maxTresPerJob(TresAmounts.of("1=1")));
+    cluster.setNode(NodeName.of("n2"), NodeState.DOWN.value());
+    JobId named = scheduled(Fixture.batch().requiredNodes("n2").minCpus(2));
+    cluster.schedule();
+    assertEquals("ReqNodeNotAvail, UnavailableNodes:n2", cluster.job(named).stateDescription());
   }
 
   @Test

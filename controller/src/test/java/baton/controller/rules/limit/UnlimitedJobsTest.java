@@ -82,6 +82,26 @@ class UnlimitedJobsTest {
   }
 
   @Test
+  void aDeadlineAlsoShortensMaxTime() {
+    limited.partition(one -> one.maxTimeMinutes(90));
+    limited.qos(one -> one.maxTresMinutesPerJob(TWENTY));
+    JobId job = cluster.accepted(Fixture.batch().deadline(cluster.now().plusSeconds(15 * 60)));
+    cluster.schedule();
+    assertEquals(JobState.RUNNING, cluster.job(job).state());
+    assertEquals(15, cluster.job(job).timeLimitMinutes());
+  }
+
+  @Test
+  void theyCountWithMaxTime() {
+    limited.partition(one -> one.maxTimeMinutes(20));
+    limited.qos(one -> one.maxTresMinutesPerJob(TWENTY));
+    assertNull(limited.reason(cluster.accepted(Fixture.batch())));
+    assertEquals(
+        JobReason.QOS_MAX_CPU_MINS_PER_JOB,
+        limited.reason(cluster.accepted(Fixture.batch().minCpus(2))));
+  }
+
+  @Test
   void withALeastTimeTheyRunForThat() {
     JobId free = cluster.accepted(Fixture.batch().timeMinMinutes(5));
     cluster.schedule();
