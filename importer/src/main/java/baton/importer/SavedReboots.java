@@ -28,7 +28,8 @@ final class SavedReboots {
       return List.of();
     }
     return state.jobs().values().stream()
-        .filter(job -> JobLifecycle.isRunning(job) && JobLifecycle.isConfiguring(job))
+        .filter(
+            job -> JobLifecycle.isRunningOrGangSuspended(job) && JobLifecycle.isConfiguring(job))
         .filter(job -> job.request().reboot() && boots(state, job))
         .map(
             job ->

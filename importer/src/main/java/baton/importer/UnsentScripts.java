@@ -69,7 +69,7 @@ final class UnsentScripts {
 
   private static boolean countsAsSent(Job job) {
     return job.launchState() == LaunchState.ACCEPTED
-        && JobLifecycle.isRunning(job)
+        && JobLifecycle.isRunningOrGangSuspended(job)
         && job.launchAnswerTime() != null;
   }
 
@@ -85,7 +85,7 @@ final class UnsentScripts {
     ClusterState next = state;
     for (Job job : state.jobs().values()) {
       boolean isLeft =
-          JobLifecycle.isRunning(job)
+          JobLifecycle.isRunningOrGangSuspended(job)
               && JobLifecycle.isConfiguring(job)
               && job.request().batch()
               && job.batchHost() != null

@@ -6,6 +6,8 @@ import baton.controller.apply.change.JobRule;
 import baton.controller.apply.change.NodeRule;
 import baton.controller.apply.change.Reply;
 import baton.controller.apply.change.Transitions;
+import baton.controller.apply.gang.GangScheduling;
+import baton.controller.apply.gang.Turns;
 import baton.controller.apply.health.Draining;
 import baton.controller.apply.job.Dependents;
 import baton.controller.apply.job.JobEnd;
@@ -76,6 +78,7 @@ public final class Deadlines {
       part(change, "steps", Deadlines::steps);
     }
     part(change, "reservations", ReservationTimes::timePassed);
+    part(change, "gang scheduling", GangScheduling::timePassed);
     part(change, "triggers", Triggers::timePassed);
     part(change, "power saving", NodePower::timePassed);
     part(change, "nodes to reboot", Reboots::timePassed);
@@ -171,6 +174,7 @@ public final class Deadlines {
             && !LaunchLifecycle.awaitsNodes(state, job))
         || isInactive(config, partition, job, now)
         || ClientNotices.isWarningDue(job, now)
+        || Turns.isRepeatDue(job, now)
         || Mail.isDue(job, now)
         || missesDeadline(state, job, now)
         || OldRecords.isForgettable(config, state.arrays(), job, now);
@@ -192,6 +196,7 @@ public final class Deadlines {
   public static boolean isDue(ClusterState state, Instant now) {
     return !state.facts().unfinished().isEmpty()
         || Priorities.areDue(state.config(), state.facts(), now)
+        || GangScheduling.isSliceOver(state, now)
         || Triggers.areDue(state, now)
         || Reboots.isDue(state, now);
   }
@@ -246,6 +251,7 @@ public final class Deadlines {
       return;
     }
     Mail.timePassed(change, due);
+    Turns.repeatIfDue(change, change.job(due.id()));
     Job job = change.job(due.id());
     Partition partition = change.partition(job.partition());
     Instant now = change.now();

@@ -261,16 +261,18 @@ final class Importing {
     if (change.follows(ClusterRule.IMPORTED_JOBS_ARE_ASKED_FOR)
         && JobLaunch.mayAwaitPrologs(change, job)) {
       JobLaunch.lookForScript(change, job);
-    } else if (JobLifecycle.isRunning(job) && job.launchState() == LaunchState.OWED) {
+    } else if (JobLifecycle.isRunningOrGangSuspended(job)
+        && job.launchState() == LaunchState.OWED) {
       JobLaunch.launchHeld(change, job);
-    } else if (JobLifecycle.isRunning(job) && job.launchState() == LaunchState.SENDING) {
+    } else if (JobLifecycle.isRunningOrGangSuspended(job)
+        && job.launchState() == LaunchState.SENDING) {
       JobLaunch.lookForScript(change, job);
     }
     if (change.follows(ClusterRule.IMPORTED_JOBS_ARE_ASKED_FOR)) {
       JobLaunch.repeatPrologs(change, job);
       JobLaunch.repeatGrant(change, job);
     }
-    if (JobLifecycle.isRunning(job) && JobLifecycle.isConfiguring(job)) {
+    if (JobLifecycle.isRunningOrGangSuspended(job) && JobLifecycle.isConfiguring(job)) {
       if (change.follows(ClusterRule.IMPORTED_JOBS_ARE_ASKED_FOR)) {
         // slurmctld wakes nodes seconds after the start of a job, and may have ended before
         NodePowerUp.wake(
@@ -280,7 +282,7 @@ final class Importing {
       }
       if (ControllerScripts.hasProlog(change)) {
         ControllerScripts.oweProlog(change, job);
-      } else {
+      } else if (JobLifecycle.isRunning(job)) {
         JobLaunch.configured(change, job);
       }
     }

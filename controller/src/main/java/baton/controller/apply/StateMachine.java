@@ -9,6 +9,7 @@ import baton.controller.apply.change.ClusterRule;
 import baton.controller.apply.change.JobRule;
 import baton.controller.apply.change.Outcome;
 import baton.controller.apply.change.Reply;
+import baton.controller.apply.gang.GangScheduling;
 import baton.controller.apply.job.AgeAccrual;
 import baton.controller.apply.job.Completion;
 import baton.controller.apply.job.Dependents;
@@ -226,6 +227,7 @@ public final class StateMachine {
       // who they wait for may come with the next part
       return change.outcome(reply);
     }
+    GangScheduling.update(change);
     Dependents.update(change);
     Set<JobId> followed = new HashSet<>();
     while (HetJobs.update(change, followed)

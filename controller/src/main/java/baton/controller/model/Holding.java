@@ -2,6 +2,7 @@ package baton.controller.model;
 
 import baton.controller.model.flag.JobFlag;
 import baton.controller.model.resource.Resources;
+import baton.protocol.type.BitString;
 import baton.protocol.type.JobId;
 import baton.protocol.type.Uid;
 import java.util.ArrayList;
@@ -23,7 +24,7 @@ import java.util.function.Predicate;
  * @param mcsLabel its MCS label; null for none
  * @param held what it holds there
  * @param wholeNode as in {@link Allocation}
- * @param suspended true while the job is suspended
+ * @param suspended true while others may have its cores: an operator has suspended it
  */
 public record Holding(
     JobId jobId,
@@ -55,6 +56,17 @@ public record Holding(
         : on(job, node -> true);
   }
 
+  /** The same for a job that may overlap all but these cores. */
+  public Holding keepingCores(BitString cores) {
+    BitString kept = held.cores().and(cores);
+    Resources rest = kept.isEmpty() ? held : held.withCores(kept);
+    return new Holding(jobId, node, partition, userId, mcsLabel, rest, wholeNode, kept.isEmpty());
+  }
+
+  private static boolean lendsCores(Job job) {
+    return job.state() == JobState.SUSPENDED && !GangRole.isWaiting(job);
+  }
+
   private static boolean holds(Job job) {
     return job != null
         && !job.allocation().isEmpty()
@@ -82,7 +94,7 @@ public record Holding(
                 job.request().mcsLabel(),
                 NodeResources.heldBy(share),
                 allocation.wholeNode(),
-                job.state() == JobState.SUSPENDED));
+                lendsCores(job)));
       }
     }
     return held;
@@ -120,7 +132,7 @@ public record Holding(
       return holds(old)
           && holds(next)
           && old.allocation().equals(next.allocation())
-          && (old.state() == JobState.SUSPENDED) == (next.state() == JobState.SUSPENDED)
+          && lendsCores(old) == lendsCores(next)
           && Objects.equals(old.partition(), next.partition())
           && Objects.equals(old.request().userId(), next.request().userId())
           && Objects.equals(old.request().mcsLabel(), next.request().mcsLabel());

@@ -20,6 +20,7 @@ import java.util.function.Predicate;
  * @param unfit those that wait for nodes of a kind that the cluster lacks
  * @param cron those of crontabs
  * @param delayed those that wait until another has run for some time
+ * @param gangSuspended those that gang scheduling has suspended
  * @param afterTasks those that wait for single tasks of arrays
  */
 public record JobSubsets(
@@ -29,6 +30,7 @@ public record JobSubsets(
     SortedTable<JobId, Job> unfit,
     SortedTable<JobId, Job> cron,
     SortedTable<JobId, Job> delayed,
+    SortedTable<JobId, Job> gangSuspended,
     TaskDependents afterTasks) {
   static final JobSubsets NONE = of(List.of());
 
@@ -44,6 +46,7 @@ public record JobSubsets(
         those(jobs, JobSubsets::isUnfit),
         those(jobs, JobSubsets::isOfCron),
         those(jobs, JobSubsets::isDelayed),
+        those(jobs, GangRole::isWaiting),
         afterTasks);
   }
 
@@ -56,6 +59,7 @@ public record JobSubsets(
         replace(unfit, old, next, JobSubsets::isUnfit),
         replace(cron, old, next, JobSubsets::isOfCron),
         replace(delayed, old, next, JobSubsets::isDelayed),
+        replace(gangSuspended, old, next, GangRole::isWaiting),
         afterTasks.with(dependent(old), dependent(next)));
   }
 

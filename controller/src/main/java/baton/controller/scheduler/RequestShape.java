@@ -54,7 +54,7 @@ final class RequestShape {
           request.taskDistribution(),
           request.bitFlags(),
           request.tasksPerGpu(),
-          request.reservation() == null ? 0 : job.qosId().value(),
+          job.qosId().value(),
           partition.minNodes(),
           partition.maxNodes(),
           (request.contiguous() ? 1 : 0)

@@ -396,7 +396,8 @@ final class JobExport {
 
   /** slurmctld ends an allocation whose prolog seems to run since 1970, and runs its own anew. */
   private void prologs(Job now, SavedJob was, SavedJob.Builder saved, boolean own) {
-    if (!JobLifecycle.isRunning(now) || (!own && AllocationExport.isSameRun(now, was))) {
+    if (!JobLifecycle.isRunningOrGangSuspended(now)
+        || (!own && AllocationExport.isSameRun(now, was))) {
       return;
     }
     saved.prologLaunchTime(
@@ -433,7 +434,7 @@ final class JobExport {
    */
   static Job settled(ClusterState state, Job job) {
     Job leader = HetGroups.isComponent(job) ? state.jobs().get(job.hetJobId()).orElse(job) : job;
-    return job.state() == JobState.RUNNING && isUnsent(leader)
+    return JobLifecycle.isRunningOrGangSuspended(job) && isUnsent(leader)
         ? job.toBuilder()
             .state(JobState.PENDING)
             .stateFlags(0)
@@ -441,6 +442,8 @@ final class JobExport {
             .batchHost(null)
             .prologNodes(List.of())
             .startTime(null)
+            .suspendTime(null)
+            .beforeSuspendSeconds(0)
             .endTime(null)
             .build()
         : job;
@@ -456,7 +459,7 @@ final class JobExport {
 
   private static boolean isUnsent(Job job) {
     boolean isHeld = HetGroups.isLeader(job) && job.launchState() == LaunchState.NONE;
-    return job.state() == JobState.RUNNING
+    return JobLifecycle.isRunningOrGangSuspended(job)
         && (job.launchState() == LaunchState.OWED
             || (job.request().batch() && (isHeld || JobLifecycle.isConfiguring(job))));
   }

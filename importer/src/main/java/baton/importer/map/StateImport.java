@@ -22,6 +22,7 @@ import baton.controller.model.flag.JobFlag;
 import baton.controller.model.flag.NodeFlag;
 import baton.controller.model.flag.RequestFlag;
 import baton.controller.rules.SelectPlugin;
+import baton.controller.rules.gang.Gang;
 import baton.controller.rules.job.JobLifecycle;
 import baton.controller.rules.node.DynamicNodes;
 import baton.controller.rules.node.HostListFunctions;
@@ -214,6 +215,7 @@ public final class StateImport {
         job = job.toBuilder().stateFlags(job.stateFlags() & ~UNDER_WAY).build();
         job = StepImport.withEnds(StepImport.withHost(job, nodes), saved.steps(), config);
         job = withBilling(withStepManager(withReservation(job)), saved.billableTres());
+        job = Gang.imported(config, job);
         check(job);
         arrays.note(job, saved.arrayTasks());
         if (jobs.putIfAbsent(job.id(), job) != null) {

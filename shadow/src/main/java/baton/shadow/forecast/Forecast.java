@@ -191,7 +191,7 @@ public final class Forecast {
   /** An array starts with the first of its tasks. */
   private void noteStarts() {
     for (Job job : world.jobs().values()) {
-      if (JobLifecycle.isRunning(job) && now.equals(job.startTime())) {
+      if (JobLifecycle.isRunningOrGangSuspended(job) && now.equals(job.startTime())) {
         starts.putIfAbsent(JobArrays.isPart(job) ? job.arrayJobId() : job.id(), now);
         lastProgress = now;
       }

@@ -58,7 +58,7 @@ final class MissingScripts {
     this.move = move;
     this.state = last;
     for (Job job : last.jobs().values()) {
-      if (JobLifecycle.isRunning(job)
+      if (JobLifecycle.isRunningOrGangSuspended(job)
           && (isInDoubt(job) || UnseenScript.isMissed(last.config(), job))
           && job.batchHost() != null
           && !UnseenScript.mayHaveEnded(last.facts(), job)) {

@@ -2,6 +2,7 @@ package baton.shadow.takeover;
 
 import baton.controller.conf.ControllerHost;
 import baton.controller.conf.text.ConfReader;
+import baton.controller.model.GangRole;
 import baton.controller.model.Job;
 import baton.controller.report.Samples;
 import baton.controller.rules.job.JobLifecycle;
@@ -214,7 +215,7 @@ public final class Rehearsal {
                 say("  would not start (" + reason + "): " + Samples.withCommas(jobs, MOST_NAMED)));
     List<JobId> suspended =
         cluster.state().jobs().values().stream()
-            .filter(JobLifecycle::isSuspended)
+            .filter(job -> JobLifecycle.isSuspended(job) && !GangRole.isWaiting(job))
             .map(Job::id)
             .toList();
     if (!suspended.isEmpty()) {

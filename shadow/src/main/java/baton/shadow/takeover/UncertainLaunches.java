@@ -108,7 +108,8 @@ final class UncertainLaunches {
   private static Set<Run> of(ClusterState state) {
     Set<Run> found = new LinkedHashSet<>();
     for (Job job : state.jobs().values()) {
-      if (JobLifecycle.isRunning(job) && (isInDoubt(state, job) || awaitsProlog(state, job))) {
+      if (JobLifecycle.isRunningOrGangSuspended(job)
+          && (isInDoubt(state, job) || awaitsProlog(state, job))) {
         found.add(new Run(job.id(), job.restartCount()));
       }
     }

@@ -39,7 +39,7 @@ final class StepStarts {
    * slurmctld tells of these steps only when it launches them.
    */
   static boolean areOwed(Job job) {
-    return JobLifecycle.isRunning(job)
+    return JobLifecycle.isRunningOrGangSuspended(job)
         && (JobLifecycle.isConfiguring(job)
             || (HetGroups.hasScript(job) && job.launchState() == LaunchState.NONE));
   }
@@ -59,7 +59,10 @@ final class StepStarts {
    * @param before null for a new job
    */
   static boolean areLaunched(Job before, Job job) {
-    return before != null && areOwed(before) && JobLifecycle.isRunning(job) && !areOwed(job);
+    return before != null
+        && areOwed(before)
+        && JobLifecycle.isRunningOrGangSuspended(job)
+        && !areOwed(job);
   }
 
   /** A step of srun may have begun, or have another limit. */

@@ -3,6 +3,7 @@ package baton.controller.apply.change;
 import baton.controller.model.ClusterFacts;
 import baton.controller.model.ClusterState;
 import baton.controller.model.EffectId;
+import baton.controller.model.GangRole;
 import baton.controller.model.Holding;
 import baton.controller.model.Job;
 import baton.controller.model.NodeName;
@@ -78,6 +79,10 @@ final class ChangedKeys {
           || needsSplitting(old, next)) {
         stirred.add(next);
       }
+    }
+    if (GangRole.isWaiting(old) != GangRole.isWaiting(next)) {
+      // it holds the same, but its nodes may turn from ALLOCATED to IDLE or back
+      Holding.heldBy(job).forEach(held -> nodes.add(held.node()));
     }
     if (from.index().holdings() != to.index().holdings()) {
       Holding.Difference change = Holding.Difference.between(old, next);

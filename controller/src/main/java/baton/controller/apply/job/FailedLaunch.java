@@ -79,7 +79,7 @@ public final class FailedLaunch {
    * start, and this one must not die of it. What the node has of the job will tell.
    */
   static Reply noted(Change change, Job job) {
-    if (JobLifecycle.isRunning(job)) {
+    if (JobLifecycle.isRunningOrGangSuspended(job)) {
       change.put(job.toBuilder().launchGivenUpTime(change.now()));
     }
     return Reply.ACCEPTED;
@@ -88,7 +88,7 @@ public final class FailedLaunch {
   /** True if the node that said so registers without the job. */
   public static boolean isConfirmed(Job job, NodeName node, NodeRegistration said, Instant seen) {
     return job.launchGivenUpTime() != null
-        && JobLifecycle.isRunning(job)
+        && JobLifecycle.isRunningOrGangSuspended(job)
         && node.equals(job.batchHost())
         && (isTold(said) || !seen.isBefore(job.launchGivenUpTime()));
   }
@@ -117,7 +117,7 @@ public final class FailedLaunch {
   static void prologFailed(Change change, Job job, NodeName node) {
     Job leader = HetGroups.withOthers(change.state(), job).get(0);
     if (change.follows(JobRule.ALL_PROLOGS_COUNT_IN_LATER_RUNS)
-        && JobLifecycle.isRunning(leader)
+        && JobLifecycle.isRunningOrGangSuspended(leader)
         && leader.request().batch()
         && leader.restartCount() > 0
         && !node.equals(leader.batchHost())) {

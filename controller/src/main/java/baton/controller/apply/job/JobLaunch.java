@@ -74,7 +74,7 @@ public final class JobLaunch {
    * no second one.
    */
   public static void repeatPrologs(Change change, Job job) {
-    if (!JobLifecycle.isRunning(job)
+    if (!JobLifecycle.isRunningOrGangSuspended(job)
         || job.reason() != JobReason.PROLOG
         || job.prologNodes().isEmpty()) {
       return;
@@ -106,7 +106,7 @@ public final class JobLaunch {
    */
   public static void repeatGrant(Change change, Job job) {
     boolean isAlone = !HetGroups.isComponent(job) || HetGroups.isLeader(job);
-    if (JobLifecycle.isRunning(job)
+    if (JobLifecycle.isRunningOrGangSuspended(job)
         && !job.request().batch()
         && isAlone
         && job.startTime() != null
@@ -122,7 +122,7 @@ public final class JobLaunch {
    */
   public static boolean mayLackStepManager(Change change, Job job) {
     return job.hasStepManager()
-        && JobLifecycle.isRunning(job)
+        && JobLifecycle.isRunningOrGangSuspended(job)
         && job.launchState() == LaunchState.OWED
         && mayBeDropped(change, job);
   }

@@ -191,7 +191,7 @@ public final class JobStarts {
       if (node == null || !NodeLifecycle.isAvailable(node)) {
         return false;
       }
-      if (!OversubscriptionGuard.allows(change, start, share)) {
+      if (!OversubscriptionGuard.allows(change, job, start, share)) {
         return false;
       }
     }

@@ -78,7 +78,9 @@ public final class LaunchResults {
   /** The running job whose launch this is, sent or not, and not answered; null if there is none. */
   private static Job inDoubt(Change change, Effect effect) {
     Job job = effect == null ? null : change.job(effect.jobId());
-    return job != null && job.launchState() == LaunchState.SENDING && JobLifecycle.isRunning(job)
+    return job != null
+            && job.launchState() == LaunchState.SENDING
+            && JobLifecycle.isRunningOrGangSuspended(job)
         ? job
         : null;
   }
@@ -106,7 +108,7 @@ public final class LaunchResults {
         && effect.kind() == EffectKind.LAUNCH_BATCH
         && job.launchState() == LaunchState.OWED
         && job.restartCount() > 0
-        && JobLifecycle.isRunning(job);
+        && JobLifecycle.isRunningOrGangSuspended(job);
   }
 
   public static Reply launchAnswered(Change change, BatchLaunchAnswered command) {
@@ -171,7 +173,7 @@ public final class LaunchResults {
         Effects.answeredBy(change, effect, nodes);
       }
     }
-    if (command.returnCode() != 0 && JobLifecycle.isRunning(job)) {
+    if (command.returnCode() != 0 && JobLifecycle.isRunningOrGangSuspended(job)) {
       Draining.drain(change, command.node(), "Prolog error");
       if (change.follows(JobRule.FAILED_LAUNCHES_HOLD_JOBS)) {
         // its slurmd asks for the requeue next, or for the end of a job that is not to be requeued

@@ -8,6 +8,7 @@ import baton.controller.apply.change.ReservationRule;
 import baton.controller.apply.change.Transitions;
 import baton.controller.model.ClusterConfig;
 import baton.controller.model.EffectKind;
+import baton.controller.model.GangRole;
 import baton.controller.model.Job;
 import baton.controller.model.JobReason;
 import baton.controller.model.JobRequest;
@@ -80,6 +81,9 @@ public final class NextRun {
         .startTime(null)
         .endTime(null)
         .suspendTime(null)
+        .gangRole(GangRole.NONE)
+        .gangPlace(0)
+        .gangRepeatTime(null)
         .resizeTime(null)
         .preemptTime(null)
         .beforeSuspendSeconds(0)

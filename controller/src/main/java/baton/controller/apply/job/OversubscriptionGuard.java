@@ -11,6 +11,7 @@ import baton.controller.model.flag.OverSubscribeFlag;
 import baton.controller.model.flag.SelectTypeParameter;
 import baton.controller.model.resource.Resources;
 import baton.controller.model.resource.SharedCores;
+import baton.controller.rules.gang.CoreOverlap;
 import baton.protocol.type.BitString;
 import java.util.ArrayList;
 import java.util.List;
@@ -18,18 +19,25 @@ import java.util.List;
 /**
  * Guards invariant I3: no core, no memory and no device is given out beyond what the sharing mode
  * allows, whatever a plan says. The scheduler decides with the same facts; this is the last word.
+ *
+ * <p>Under gang scheduling a job may also get the cores that {@link CoreOverlap} allows. The same
+ * command then suspends or ends all but one of the jobs on each such core.
  */
 final class OversubscriptionGuard {
 
   private OversubscriptionGuard() {}
 
   /** True if one more job may hold {@code share} in the mode that {@code start} asks for. */
-  static boolean allows(Change change, JobStart start, NodeAllocation share) {
+  static boolean allows(Change change, Job job, JobStart start, NodeAllocation share) {
     if (change.isFenced(share.node())) {
       return false;
     }
     Node node = change.node(share.node());
-    List<Holding> held = change.holdingsOn(share.node());
+    List<Holding> all = change.holdingsOn(share.node());
+    List<Holding> held =
+        CoreOverlap.of(change.state(), job, change.partition(start.partition()), change.now())
+            .map(overlap -> overlap.obstacles(all, overlap.widest()))
+            .orElse(all);
     boolean alone = held.stream().allMatch(Holding::suspended);
     if (start.allocation().wholeNode() == 1 && !alone) {
       return false;

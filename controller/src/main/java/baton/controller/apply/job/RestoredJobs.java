@@ -88,10 +88,10 @@ public final class RestoredJobs {
   private static void requeueUnlaunched(Change change) {
     List<Job> unlaunched =
         change.jobs().values().stream()
-            .filter(job -> JobLifecycle.isRunning(job) && !HetGroups.isFollower(job))
+            .filter(job -> JobLifecycle.isRunningOrGangSuspended(job) && !HetGroups.isFollower(job))
             .filter(job -> JobLaunch.isHeldBack(job) || LaunchLifecycle.isUnanswered(job))
             .flatMap(job -> HetGroups.withOthers(change.state(), job).stream())
-            .filter(JobLifecycle::isRunning)
+            .filter(JobLifecycle::isRunningOrGangSuspended)
             .toList();
     for (Job job : unlaunched) {
       JobEnd.requeue(change, NextRun.again(change, job).build(), JobState.NODE_FAIL);

@@ -7,6 +7,7 @@ import baton.controller.apply.change.Transitions;
 import baton.controller.command.SuspendJob;
 import baton.controller.model.Effect;
 import baton.controller.model.EffectKind;
+import baton.controller.model.GangRole;
 import baton.controller.model.Job;
 import baton.controller.model.JobState;
 import baton.controller.model.Node;
@@ -48,17 +49,22 @@ public final class Suspension {
   }
 
   private static Reply suspend(Change change, Job job) {
-    if (JobLifecycle.isSuspended(job)) {
-      return Reply.ACCEPTED;
+    if (GangRole.isWaiting(job)) {
+      change.put(job.toBuilder().priority(0)); // it keeps its cores, and gets no more turns
+    } else if (!JobLifecycle.isSuspended(job)) {
+      stopProcesses(change, job, job.toBuilder().priority(0).gangRole(GangRole.NONE).gangPlace(0));
     }
+    return Reply.ACCEPTED;
+  }
+
+  /** Suspends a running job. {@code next} is the job with the caller's own changes. */
+  public static void stopProcesses(Change change, Job job, Job.Builder next) {
     Instant since = job.suspendTime() != null ? job.suspendTime() : job.startTime();
     long ranSeconds = Math.max(0, Duration.between(since, change.now()).toSeconds());
     change.put(
-        Transitions.bring(change, job.toBuilder(), JobState.SUSPENDED)
-            .priority(0)
+        Transitions.bring(change, next, JobState.SUSPENDED)
             .beforeSuspendSeconds(job.beforeSuspendSeconds() + ranSeconds));
     tell(change, job, EffectKind.SUSPEND_JOB, EffectKind.RESUME_JOB);
-    return Reply.ACCEPTED;
   }
 
   private static Reply resume(Change change, Job job) {
@@ -71,10 +77,18 @@ public final class Suspension {
         return Reply.rejected(SlurmError.SLURM_ERROR);
       }
     }
-    Job.Builder next =
-        Transitions.bring(change, job.toBuilder(), JobState.RUNNING)
-            .priority(Priorities.fresh(change, job));
-    if (job.timeLimitMinutes() != NoVal.INFINITE) {
+    if (!GangRole.isWaiting(job)) {
+      resumeProcesses(change, job, job.toBuilder().priority(Priorities.fresh(change, job)));
+    } else if (job.priority() == 0) {
+      change.put(job.toBuilder().priority(Priorities.fresh(change, job))); // it awaits its turn
+    }
+    return Reply.ACCEPTED;
+  }
+
+  /** Resumes a suspended job. {@code next} is the job with the caller's own changes. */
+  public static void resumeProcesses(Change change, Job job, Job.Builder next) {
+    Transitions.bring(change, next, JobState.RUNNING);
+    if (job.timeLimitMinutes() != NoVal.INFINITE && job.preemptTime() == null) {
       long leftSeconds = job.timeLimitMinutes() * 60 - job.beforeSuspendSeconds();
       next.endTime(change.now().plusSeconds(leftSeconds));
     }
@@ -84,6 +98,9 @@ public final class Suspension {
     }
     change.put(next);
     long stoodSeconds = Duration.between(job.suspendTime(), change.now()).toSeconds();
+    if (GangRole.isWaiting(job)) {
+      stoodSeconds = Math.max(0, stoodSeconds); // a plan's time may precede the last slice
+    }
     for (Step step : change.stepsOf(job.id())) {
       if (step.state() == JobState.RUNNING) {
         long seconds = step.suspendedSeconds() + stoodSeconds;
@@ -94,7 +111,13 @@ public final class Suspension {
     if (catchesUp && JobLifecycle.isConfiguring(job)) {
       JobLaunch.configured(change, change.job(job.id()));
     }
-    return Reply.ACCEPTED;
+  }
+
+  /** Tells a job's nodes its state again. This replaces an order that some have not answered. */
+  public static void repeatOrder(Change change, Job job) {
+    EffectKind kind =
+        JobLifecycle.isSuspended(job) ? EffectKind.SUSPEND_JOB : EffectKind.RESUME_JOB;
+    tell(change, job, kind, kind);
   }
 
   /** The last word is owed; an earlier one that was not heard yet is void. */

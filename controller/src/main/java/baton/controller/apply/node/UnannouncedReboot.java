@@ -66,7 +66,7 @@ final class UnannouncedReboot {
       NodeFailure.take(change, job.id(), said.node());
       return;
     }
-    if (JobLifecycle.isRunning(job)) {
+    if (JobLifecycle.isRunningOrGangSuspended(job)) {
       Steps.rebooted(change, job.id(), said.node(), said.bootTime());
     }
     if (lostProlog && !lostScript && job.launchState() != LaunchState.SENDING) {

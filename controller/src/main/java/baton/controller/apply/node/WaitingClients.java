@@ -77,7 +77,7 @@ public final class WaitingClients {
     if (job != null
         && effect.kind() == EffectKind.GRANT_ALLOCATION
         && job.restartCount() == effect.restartCount()
-        && JobLifecycle.isRunning(job)) {
+        && JobLifecycle.isRunningOrGangSuspended(job)) {
       Completion.complete(
           change, job, change.config().slurmUserUid(), false, ABANDONED_WAIT_STATUS);
     }

@@ -49,7 +49,7 @@ public final class ClientNotices {
     } else if (HetGroups.isComponent(after) && !HetGroups.isLeader(after)) {
       // what is said of a heterogeneous job's leader is said of all components
       return;
-    } else if (JobLifecycle.isPending(before) && JobLifecycle.isRunning(after)) {
+    } else if (JobLifecycle.isPending(before) && JobLifecycle.isRunningOrGangSuspended(after)) {
       if (!request.batch()) {
         owe(change, after, EffectKind.GRANT_ALLOCATION, request.responsePort(), null);
       }

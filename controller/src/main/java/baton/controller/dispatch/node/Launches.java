@@ -9,6 +9,7 @@ import baton.controller.journal.WorkerContext;
 import baton.controller.model.ClusterState;
 import baton.controller.model.Effect;
 import baton.controller.model.EffectId;
+import baton.controller.model.GangRole;
 import baton.controller.model.Job;
 import baton.controller.model.LaunchState;
 import baton.controller.model.NodeName;
@@ -218,7 +219,7 @@ public final class Launches {
       return;
     }
     Job job = state.jobs().require(launch.jobId);
-    if (JobLifecycle.isSuspended(job)) {
+    if (JobLifecycle.isSuspended(job) && !GangRole.isWaiting(job)) {
       at(launch, now + AGAIN_NANOS);
     } else if (launch.stage == Launch.Stage.READY) {
       if (underWay >= MAX_UNDER_WAY) {

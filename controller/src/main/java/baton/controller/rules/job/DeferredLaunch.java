@@ -27,7 +27,7 @@ public final class DeferredLaunch {
   /** Whether slurmctld has not sent a job's script, as it last knew of prologs that run. */
   public static boolean isHeld(ClusterConfig config, Job job) {
     return isOn(config)
-        && JobLifecycle.isRunning(job)
+        && JobLifecycle.isRunningOrGangSuspended(job)
         && job.reason() == JobReason.PROLOG
         && job.batchHost() != null;
   }

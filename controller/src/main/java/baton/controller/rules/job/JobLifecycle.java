@@ -1,5 +1,6 @@
 package baton.controller.rules.job;
 
+import baton.controller.model.GangRole;
 import baton.controller.model.Job;
 import baton.controller.model.JobState;
 import baton.controller.model.flag.JobFlag;
@@ -86,6 +87,11 @@ public final class JobLifecycle {
 
   public static boolean isRunning(Job job) {
     return job.state() == JobState.RUNNING;
+  }
+
+  /** A launch goes on while gang scheduling suspends its job, as the credential would expire. */
+  public static boolean isRunningOrGangSuspended(Job job) {
+    return isRunning(job) || GangRole.isWaiting(job);
   }
 
   public static boolean isSuspended(Job job) {

@@ -31,7 +31,7 @@ public final class UnseenScript {
 
   /** Whether its node has still to show it. */
   public static boolean is(Job job) {
-    return job.unseen() && job.batchHost() != null && JobLifecycle.isRunning(job);
+    return job.unseen() && job.batchHost() != null && JobLifecycle.isRunningOrGangSuspended(job);
   }
 
   /** As {@link #is}, where no prolog can hide it: if its node does not show it soon, it is lost. */
@@ -70,7 +70,8 @@ public final class UnseenScript {
    * short job has time. A node that cannot be asked defers nothing.
    */
   public static boolean defersTimeLimit(ClusterState state, Job job) {
-    boolean isInDoubt = JobLifecycle.isRunning(job) && job.launchState() == LaunchState.SENDING;
+    boolean isInDoubt =
+        JobLifecycle.isRunningOrGangSuspended(job) && job.launchState() == LaunchState.SENDING;
     return (isInDoubt || (is(job) && job.launchState() == LaunchState.ACCEPTED))
         && state.nodes().get(job.batchHost()).stream()
             .anyMatch(node -> !NodeLifecycle.isDown(node) && !NodeLifecycle.hasAny(node, SILENT));

@@ -16,6 +16,7 @@ import baton.controller.model.collection.OrderedTable;
 import baton.controller.model.flag.ReservationFlag;
 import baton.controller.model.resource.Resources;
 import baton.controller.rules.EmulatedRelease;
+import baton.controller.rules.gang.Gang;
 import baton.controller.rules.reservation.Reservations.Span;
 import baton.protocol.type.Behaviour;
 import baton.protocol.type.BitString;
@@ -60,10 +61,11 @@ public final class ReservedNodes {
    *
    * @param now what floating reservations are seen from
    * @param from when the job would start
-   * @param until when it would end by its limit
+   * @param end when it would end by its limit
    */
   public static ReservedNodes of(
-      ClusterState state, Job job, Partition partition, Instant now, Instant from, Instant until) {
+      ClusterState state, Job job, Partition partition, Instant now, Instant from, Instant end) {
+    Instant until = Gang.latestEnd(state, partition, from, end);
     JobRequest request = job.request();
     OrderedTable<ReservationName, Reservation> reservations = state.reservations();
     if (request.reservation() == null) {

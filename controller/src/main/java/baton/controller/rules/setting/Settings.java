@@ -24,6 +24,11 @@ public final class Settings {
       Setting.number("DefCPUPerGPU", 0, Long.MAX_VALUE);
   public static final Setting<Long> DEF_MEM_PER_GPU_MIB =
       Setting.number("DefMemPerGPU", 0, Long.MAX_VALUE);
+  public static final Setting<Duration> SCHEDULER_TIME_SLICE =
+      Setting.number("SchedulerTimeSlice", 30, 65_535)
+          .map(seconds -> Duration.ofSeconds(seconds < 5 ? 30 : seconds));
+  public static final Setting<Boolean> HAS_TASK_PLUGIN =
+      Setting.text("TaskPlugin").map(name -> !name.isEmpty() && !name.equals("task/none"));
   public static final Setting<List<String>> GRES_TYPES =
       Setting.items("GresTypes").map(Settings::distinct);
   public static final Setting<Licenses> LICENSES =

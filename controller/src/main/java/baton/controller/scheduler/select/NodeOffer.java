@@ -99,7 +99,7 @@ record NodeOffer(
     long byPartition = 0;
     boolean untouched = true;
     int rows = share ? Math.max(1, partition.maxShare() & ~OverSubscribeFlag.FORCE.bit()) : 1;
-    for (Occupation occupation : pool.nodes().occupationsOf(place)) {
+    for (Occupation occupation : pool.obstaclesOn(place)) {
       if (!pool.concerns(occupation)) {
         continue;
       }

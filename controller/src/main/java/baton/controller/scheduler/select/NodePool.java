@@ -11,6 +11,7 @@ import baton.controller.model.NodeResources;
 import baton.controller.model.Partition;
 import baton.controller.model.Reservation;
 import baton.controller.model.flag.ReservationFlag;
+import baton.controller.rules.gang.Gang;
 import baton.controller.rules.reservation.Reservations;
 import baton.controller.rules.reservation.ReservedNodes;
 import baton.controller.scheduler.profile.AvailabilitySearch;
@@ -25,6 +26,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.NavigableSet;
 import java.util.TreeSet;
+import java.util.function.UnaryOperator;
 
 /**
  * What is held on each node during a span of time, while one plan is made: what running jobs hold
@@ -42,6 +44,9 @@ public final class NodePool {
   /** Nodes that are for others whatever is free there, by their places. */
   private final BitSet closed;
 
+  /** Reduces a node's occupations to what a job may not overlap; null if it may overlap nothing. */
+  private final UnaryOperator<List<Occupation>> overlap;
+
   /** The pool as it is at {@code now}. */
   public NodePool(ClusterState snapshot, Instant now) {
     this(new PlannedNodes(snapshot, now, false), now, Instant.MAX, now, new BitSet());
@@ -58,6 +63,32 @@ public final class NodePool {
     this.until = until;
     this.heldAt = heldAt;
     this.closed = closed;
+    this.overlap = null;
+  }
+
+  private NodePool(NodePool pool, UnaryOperator<List<Occupation>> overlap) {
+    this.nodes = pool.nodes;
+    this.from = pool.from;
+    this.until = pool.until;
+    this.heldAt = pool.heldAt;
+    this.closed = pool.closed;
+    this.overlap = overlap;
+  }
+
+  /** The same pool for one job that may get allocated cores. */
+  NodePool overlapping(UnaryOperator<List<Occupation>> obstacles) {
+    return new NodePool(this, obstacles);
+  }
+
+  /** True if caches and the profile do not describe this pool. */
+  boolean isExhaustive() {
+    return nodes.exhaustive || overlap != null;
+  }
+
+  /** What may keep a job from a node's resources. */
+  List<Occupation> obstaclesOn(int place) {
+    List<Occupation> all = nodes.occupationsOf(place);
+    return overlap == null ? all : overlap.apply(all.stream().filter(this::concerns).toList());
   }
 
   /** The same pool, for a job that runs from {@code start} until {@code end}. */
@@ -122,7 +153,7 @@ public final class NodePool {
   BitSet open(JobRequest request, Partition partition, NodeDemand need) {
     ResourceProfile.Region region = nodes.region(request, partition);
     ResourceProfile ahead =
-        isIdle() || nodes.exhaustive ? null : nodes.knownProfile(request.reservation() != null);
+        isIdle() || isExhaustive() ? null : nodes.knownProfile(request.reservation() != null);
     BitSet open = region.nodes();
     if (ahead != null) {
       Slots slots = ahead.slots();
@@ -130,7 +161,7 @@ public final class NodePool {
     }
     BitSet rest = (BitSet) open.clone();
     rest.andNot(closed);
-    if (heldAt.equals(nodes.now()) && !nodes.exhaustive) {
+    if (heldAt.equals(nodes.now()) && !isExhaustive()) {
       rest.andNot(nodes.full());
     }
     return rest;
@@ -184,7 +215,8 @@ public final class NodePool {
       Instant last,
       Duration time,
       NavigableSet<Instant> changes) {
-    if (nodes.exhaustive) {
+    // the profile does not know which cores gang scheduling lets a job overlap now
+    if (nodes.exhaustive || (first.equals(nodes.now()) && Gang.isOn(nodes.snapshot()))) {
       return first.isAfter(last) ? null : first;
     }
     JobRequest request = NodeSelector.asked(this, job, partition);

@@ -23,6 +23,7 @@ import baton.controller.rules.fit.Constraints;
 import baton.controller.rules.fit.NodeCounts;
 import baton.controller.rules.fit.PartitionMemory;
 import baton.controller.rules.fit.RequiredNodes;
+import baton.controller.rules.gang.Gang;
 import baton.controller.rules.gres.GpuDefaults;
 import baton.controller.rules.gres.GresRequest;
 import baton.controller.rules.gres.fit.GresOffer;
@@ -125,7 +126,7 @@ public final class NodeSelector {
     if (missesNodes) {
       return selector.notAvailable(false);
     }
-    Allocation allocation = selector.allocate();
+    Allocation allocation = selector.allocateOrOverlap(job);
     if (allocation != null) {
       return new Selected(allocation, null, null);
     }
@@ -250,7 +251,7 @@ public final class NodeSelector {
     NodeSelector selector = of(pool, job, partition);
     boolean never =
         selector.mostNodes() < selector.leastNodes() || selector.reserved.hindrance() != null;
-    return never ? null : selector.allocate();
+    return never ? null : selector.allocateOrOverlap(job);
   }
 
   /**
@@ -282,6 +283,13 @@ public final class NodeSelector {
             ? FOR_OTHERS
             : "ReqNodeNotAvail, UnavailableNodes:" + HostList.of(names).ranged();
     return new Selected(null, JobReason.NODE_NOT_AVAILABLE, text, waitsForReservation);
+  }
+
+  private Allocation allocateOrOverlap(Job job) {
+    Allocation idle = allocate();
+    return idle != null
+        ? idle
+        : OverlapSearch.find(pool, job, partition, wider -> of(wider, job, partition).allocate());
   }
 
   private Allocation allocate() {
@@ -320,6 +328,9 @@ public final class NodeSelector {
   }
 
   private boolean mayShare() {
+    if (pool.isNow() && Gang.isOn(pool.nodes().snapshot())) {
+      return false; // OverlapSearch decides
+    }
     return !exclusive && NodeOffer.sharesCores(request, partition);
   }
 
@@ -393,7 +404,7 @@ public final class NodeSelector {
   /** What nodes offer to all who ask alike; null where each is to be looked at for this job. */
   private ConsecutiveNodeCache standing(boolean near) {
     Set<NodeName> others = reserved.closedAlone().orElse(null);
-    if (others == null || !pool.isNow() || pool.nodes().exhaustive) {
+    if (others == null || !pool.isNow() || pool.isExhaustive()) {
       return null;
     }
     return pool.nodes()

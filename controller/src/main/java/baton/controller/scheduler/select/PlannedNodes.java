@@ -19,6 +19,7 @@ import baton.controller.rules.EmulatedRelease;
 import baton.controller.rules.SelectPlugin;
 import baton.controller.rules.fit.Constraints;
 import baton.controller.rules.fit.RequiredNodes;
+import baton.controller.rules.gang.Gang;
 import baton.controller.rules.gres.GresInventory;
 import baton.controller.rules.node.NodeCapacity;
 import baton.controller.rules.node.NodeLifecycle;
@@ -217,9 +218,8 @@ final class PlannedNodes {
   /** When a running job is expected to have left its nodes; never before a moment from now. */
   private Instant endOf(Job job) {
     Instant soon = now.plusSeconds(1);
-    return job == null || job.endTime() == null || job.endTime().isBefore(soon)
-        ? soon
-        : job.endTime();
+    Instant end = job == null ? null : Gang.earliestEnd(job, now);
+    return end == null || end.isBefore(soon) ? soon : end;
   }
 
   ClusterState snapshot() {
@@ -374,9 +374,13 @@ final class PlannedNodes {
     return profile;
   }
 
-  private static void take(ResourceProfile profile, int place, Occupation by) {
+  private void take(ResourceProfile profile, int place, Occupation by) {
     // cores that are shared may be had by others
-    int cores = by.shares() ? 0 : by.taken().cores().cardinality();
+    BitString own =
+        Gang.isOn(snapshot)
+            ? OverlapSearch.unsharedCores(by, occupations.get(place))
+            : by.taken().cores();
+    int cores = by.shares() ? 0 : own.cardinality();
     profile.take(place, by.from(), by.until(), cores, by.taken().memoryMiB());
   }
 

@@ -355,6 +355,12 @@ public enum Behaviour {
   SINGLE_NODES_ARE_FIRST_FIT(V26_05),
   /** A job of an OverSubscribe=YES partition keeps other partitions off only beside sharing. */
   ONLY_SHARING_SEPARATES_PARTITIONS(V23_11),
+  /** Jobs of a partition with PreemptMode=OFF may share cores with each other (job_test.c). */
+  UNPREEMPTABLE_PARTITIONS_OVERSUBSCRIBE(V23_11),
+  /** Gang scheduling compares cores under CR_CPU, even without a task plugin (gang.c). */
+  GANG_NEVER_COUNTS_CPUS(V23_11),
+  /** PreemptExemptTime also protects a job from suspension (job_test.c). */
+  EXEMPT_JOBS_KEEP_THEIR_CORES(V26_05),
   /** With --ntasks-per-node a job may get more nodes than it has tasks (common_topo.c). */
   TASKS_PER_NODE_LIMIT_NO_NODES(V23_11),
   /** With --ntasks-per-gpu and no fixed number of nodes, each has as many as its GPUs serve. */

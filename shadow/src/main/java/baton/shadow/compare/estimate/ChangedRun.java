@@ -22,7 +22,7 @@ public final class ChangedRun {
           ? own
           : own.toBuilder().state(JobState.RUNNING).build();
     }
-    Job.Builder next = own.toBuilder().state(real.state());
+    Job.Builder next = own.toBuilder().state(real.state()).gangRole(real.gangRole());
     if (own.startTime() != null && real.startTime() != null && real.endTime() != null) {
       // the real end has moved by extensions, and by the time that the job was suspended
       Duration allowed = Duration.between(real.startTime(), real.endTime());

@@ -1,0 +1,64 @@
+package baton.controller.rules.gang;
+
+import baton.controller.model.ClusterConfig;
+import baton.controller.model.ClusterState;
+import baton.controller.model.Format;
+import baton.controller.model.GangRole;
+import baton.controller.model.Job;
+import baton.controller.model.Partition;
+import baton.controller.model.flag.OverSubscribeFlag;
+import baton.controller.model.flag.PreemptFlag;
+import baton.controller.rules.job.HetGroups;
+import baton.controller.rules.job.JobLifecycle;
+import java.time.Duration;
+import java.time.Instant;
+
+/** What PreemptMode=GANG means for a cluster, its partitions and its jobs. */
+public final class Gang {
+  private static final Duration UNLIMITED = Duration.ofDays(365);
+
+  private Gang() {}
+
+  /** Formats before 5 cannot store the rotation, so their clusters have no gang scheduling. */
+  public static boolean isOn(ClusterState state) {
+    return PreemptFlag.GANG.isIn(state.config().preemptMode())
+        && state.facts().format().atLeast(Format.V5);
+  }
+
+  /** True for a job that gang scheduling may suspend and resume. */
+  public static boolean manages(Job job) {
+    return JobLifecycle.isRunningOrGangSuspended(job) && !HetGroups.isComponent(job);
+  }
+
+  /** Marks a job from slurmctld, whose manual suspensions differ only by their priority of 0. */
+  public static Job imported(ClusterConfig config, Job job) {
+    boolean waits =
+        PreemptFlag.GANG.isIn(config.preemptMode())
+            && JobLifecycle.isSuspended(job)
+            && job.priority() != 0
+            && !HetGroups.isComponent(job);
+    return waits ? job.toBuilder().gangRole(GangRole.WAITING).build() : job;
+  }
+
+  /** How many of a partition's jobs may hold one core. */
+  public static int rows(Partition partition) {
+    return Math.max(1, partition.maxShare() & ~OverSubscribeFlag.FORCE.bit());
+  }
+
+  /** When a job ends if it gets only its share of the time slices. */
+  public static Instant latestEnd(
+      ClusterState state, Partition partition, Instant start, Instant end) {
+    if (!isOn(state)) {
+      return end;
+    }
+    Duration limit = Duration.ofSeconds(end.getEpochSecond() - start.getEpochSecond());
+    return limit.compareTo(UNLIMITED) < 0 ? end.plus(limit.multipliedBy(rows(partition) - 1)) : end;
+  }
+
+  /** When a job ends if it runs from now on; null if that is unknown. */
+  public static Instant earliestEnd(Job job, Instant now) {
+    return GangRole.isWaiting(job) && job.endTime() != null && job.suspendTime() != null
+        ? job.endTime().plusSeconds(Duration.between(job.suspendTime(), now).toSeconds())
+        : job.endTime();
+  }
+}

@@ -1,0 +1,71 @@
+package baton.controller.scheduler.select;
+
+import baton.controller.model.Allocation;
+import baton.controller.model.Holding;
+import baton.controller.model.Job;
+import baton.controller.model.Partition;
+import baton.controller.model.resource.Resources;
+import baton.controller.rules.gang.CoreOverlap;
+import baton.protocol.type.BitString;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.function.Function;
+
+/** Under gang scheduling, finds allocated cores for a job that has found no idle ones. */
+final class OverlapSearch {
+  private OverlapSearch() {}
+
+  /**
+   * The allocation that overlaps least; null for none.
+   *
+   * @param select selects the job's nodes from a pool, or returns null
+   */
+  static Allocation find(
+      NodePool pool, Job job, Partition partition, Function<NodePool, Allocation> select) {
+    PlannedNodes nodes = pool.nodes();
+    CoreOverlap overlap =
+        CoreOverlap.of(nodes.snapshot(), job, partition, nodes.now()).orElse(null);
+    if (overlap == null || !pool.isNow()) {
+      return null;
+    }
+    Function<CoreOverlap.Extent, Allocation> within =
+        extent -> select.apply(pool.overlapping(all -> obstacles(all, overlap, extent)));
+    // Most jobs that get here must wait, and one selection shows that.
+    CoreOverlap.Extent widest = overlap.widest();
+    Allocation any = within.apply(widest);
+    if (any == null) {
+      return null;
+    }
+    return overlap
+        .extents()
+        .takeWhile(extent -> !extent.equals(widest))
+        .map(within)
+        .filter(Objects::nonNull)
+        .findFirst()
+        .orElse(any);
+  }
+
+  private static List<Occupation> obstacles(
+      List<Occupation> all, CoreOverlap overlap, CoreOverlap.Extent extent) {
+    List<Holding> left = overlap.obstacles(all.stream().map(Occupation::holding).toList(), extent);
+    List<Occupation> obstacles = new ArrayList<>(all.size());
+    for (int i = 0; i < all.size(); i++) {
+      Occupation one = all.get(i);
+      Resources taken = left.get(i).taken().withMemory(one.taken().memoryMiB());
+      obstacles.add(new Occupation(left.get(i), taken, false, one.from(), one.until()));
+    }
+    return obstacles;
+  }
+
+  /** The cores of one occupation that no other of its node has at the same time. */
+  static BitString unsharedCores(Occupation one, List<Occupation> all) {
+    BitString cores = one.taken().cores();
+    for (Occupation other : all) {
+      if (!other.equals(one) && other.concerns(one.from(), one.from(), one.until())) {
+        cores = cores.andNot(other.taken().cores());
+      }
+    }
+    return cores;
+  }
+}

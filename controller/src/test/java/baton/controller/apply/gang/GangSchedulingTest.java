@@ -1,0 +1,332 @@
+package baton.controller.apply.gang;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import baton.controller.apply.Fixture;
+import baton.controller.command.ApplyPlan;
+import baton.controller.command.EpilogCompleted;
+import baton.controller.command.JobStart;
+import baton.controller.command.LaunchLost;
+import baton.controller.command.ScriptEnded;
+import baton.controller.command.SignalJob;
+import baton.controller.command.SuspendJob;
+import baton.controller.command.TimePassed;
+import baton.controller.model.Effect;
+import baton.controller.model.EffectId;
+import baton.controller.model.EffectKind;
+import baton.controller.model.Holding;
+import baton.controller.model.Job;
+import baton.controller.model.JobRequest;
+import baton.controller.model.NodeDefinition;
+import baton.controller.model.NodeName;
+import baton.controller.model.Parameter;
+import baton.controller.model.Partition;
+import baton.controller.model.PartitionName;
+import baton.controller.model.flag.OverSubscribeFlag;
+import baton.controller.model.flag.PreemptFlag;
+import baton.controller.model.resource.Resources;
+import baton.controller.rules.gang.Granularity;
+import baton.controller.rules.job.JobLifecycle;
+import baton.controller.rules.preemption.PreemptMode;
+import baton.protocol.type.BitString;
+import baton.protocol.type.JobId;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Random;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+
+class GangSchedulingTest {
+  private static final int SLICE = 30;
+
+  private Fixture cluster;
+  private final List<JobId> jobs = new ArrayList<>();
+
+  /** Partitions low and peer have tier 1, and high has tier 2. All are FORCE:rows. */
+  private void site(int nodes, int rows, PreemptMode mode, Parameter... more) {
+    cluster = Fixture.withNodes(nodes);
+    jobs.clear();
+    Partition.Builder base =
+        cluster.state().config().partitions().get(0).toBuilder()
+            .flags(0)
+            .maxShare(OverSubscribeFlag.FORCE.bit() | rows);
+    List<Partition> partitions =
+        List.of(
+            base.name(PartitionName.of("low")).priorityTier(1).build(),
+            base.name(PartitionName.of("peer")).build(),
+            base.name(PartitionName.of("high")).priorityTier(2).build());
+    List<Parameter> parameters = new ArrayList<>(List.of(more));
+    parameters.add(parameter("PreemptType", "preempt/partition_prio"));
+    int bits = PreemptFlag.GANG.bit() | mode.bit();
+    cluster.configure(c -> c.partitions(partitions).preemptMode(bits).parameters(parameters));
+  }
+
+  private static Parameter parameter(String name, String value) {
+    return Parameter.builder().name(name).value(value).build();
+  }
+
+  private static JobRequest.Builder request(String partition, int cpus) {
+    return Fixture.batch()
+        .partitions(List.of(PartitionName.of(partition)))
+        .minCpus(cpus)
+        .taskCount(cpus)
+        .timeLimitMinutes(600);
+  }
+
+  private JobId submit(JobRequest.Builder request) {
+    JobId id = cluster.accepted(request);
+    jobs.add(id);
+    cluster.schedule();
+    return id;
+  }
+
+  private JobId submit(String partition, int cpus) {
+    return submit(request(partition, cpus));
+  }
+
+  private void pass(int seconds) {
+    cluster.pass(seconds);
+    cluster.apply(TimePassed.builder().time(cluster.now()).build());
+  }
+
+  private void byHand(JobId id, boolean resume) {
+    cluster.apply(
+        SuspendJob.builder()
+            .time(cluster.now())
+            .caller(Fixture.ROOT)
+            .jobId(id)
+            .resume(resume)
+            .build());
+  }
+
+  private void cancel(JobId id) {
+    cluster.apply(
+        SignalJob.builder().time(cluster.now()).caller(Fixture.ROOT).jobId(id).signal(9).build());
+  }
+
+  private void cleanUp(JobId id) {
+    for (NodeName node : cluster.job(id).completingNodes()) {
+      cluster.apply(EpilogCompleted.builder().time(cluster.now()).jobId(id).node(node).build());
+    }
+  }
+
+  /** The first letter of each job's state. */
+  private String states() {
+    return jobs.stream()
+        .map(id -> cluster.job(id).state().name().substring(0, 1))
+        .collect(Collectors.joining());
+  }
+
+  private List<Effect> effects(JobId id, EffectKind kind) {
+    return cluster.state().effects().values().stream()
+        .filter(effect -> effect.jobId().equals(id) && effect.kind() == kind)
+        .toList();
+  }
+
+  @Test
+  void jobsTakeTurnsAndSuspendedTimeDoesNotCount() {
+    site(1, 3, PreemptMode.CANCEL);
+    IntStream.range(0, 4).forEach(i -> submit("low", 4));
+    Instant end = cluster.job(jobs.get(0)).endTime();
+    for (String expected : List.of("RSSP", "SRSP", "SSRP", "RSSP")) {
+      pass(SLICE);
+      cluster.schedule();
+      assertEquals(expected, states());
+    }
+    assertEquals(end.plusSeconds(2 * SLICE), cluster.job(jobs.get(0)).endTime());
+  }
+
+  @Test
+  void higherTierSuspendsOnlyTheJobsOnItsCores() {
+    site(1, 1, PreemptMode.SUSPEND);
+    submit("low", 2);
+    submit("low", 2);
+    JobId high = submit("high", 2);
+    pass(SLICE);
+    pass(SLICE);
+    assertEquals("SRR", states());
+    cancel(high);
+    assertEquals("SRC", states());
+    cleanUp(high);
+    assertEquals("RRC", states());
+  }
+
+  @Test
+  void hangingEpilogDelaysTheVictimByOneSlice() {
+    site(1, 1, PreemptMode.SUSPEND);
+    submit("low", 4);
+    cancel(submit("high", 4));
+    pass(SLICE);
+    assertEquals("RC", states());
+  }
+
+  @Test
+  void memoryNeverOverlaps() {
+    site(1, 2, PreemptMode.SUSPEND);
+    submit(request("low", 4).memoryMiB(950));
+    submit("high", 4);
+    assertEquals("RP", states());
+  }
+
+  @Test
+  void victimIsRequeuedWhileItsPreemptorStarts() {
+    site(1, 1, PreemptMode.REQUEUE);
+    JobId low = submit("low", 4);
+    submit("high", 4);
+    assertEquals("PR", states());
+    assertEquals(1, effects(low, EffectKind.KILL_PREEMPTED).size());
+  }
+
+  @Test
+  void guardRefusesFullRowsEqualTiersAndHigherTiers() {
+    for (String holder : List.of("low", "peer", "high")) {
+      site(1, 1, PreemptMode.SUSPEND);
+      Job first = cluster.job(submit(holder, 4));
+      Job second = cluster.job(submit("low", 4));
+      JobStart start =
+          JobStart.builder()
+              .jobId(second.id())
+              .version(second.version())
+              .partition(second.partition())
+              .allocation(first.allocation().get(0))
+              .build();
+      cluster.apply(ApplyPlan.builder().time(cluster.now()).starts(List.of(start)).build());
+      assertEquals("RP", states(), holder);
+    }
+  }
+
+  @Test
+  void switchingGangOffResumesAllButManualSuspensions() {
+    site(1, 2, PreemptMode.SUSPEND);
+    byHand(submit("low", 4), false);
+    submit("low", 4);
+    submit("low", 4);
+    assertEquals("SRS", states());
+    cluster.configure(config -> config.preemptMode(0));
+    assertEquals("SRR", states());
+    cluster.configure(config -> config.preemptMode(PreemptFlag.GANG.bit()));
+    assertEquals("SRS", states());
+  }
+
+  @Test
+  void waitingJobThatIsSuspendedByHandGetsNoTurn() {
+    site(1, 2, PreemptMode.SUSPEND);
+    JobId first = submit("low", 4);
+    JobId second = submit("low", 4);
+    byHand(second, false);
+    cluster.end(first, 0);
+    pass(SLICE);
+    assertEquals("CS", states());
+    byHand(second, true);
+    assertEquals("CR", states());
+  }
+
+  @Test
+  void lostLaunchOfASuspendedJobRequeuesIt() {
+    site(1, 2, PreemptMode.SUSPEND);
+    submit("low", 4);
+    JobId id = submit("low", 4);
+    cluster.sendLaunch(id);
+    EffectId launch = effects(id, EffectKind.LAUNCH_BATCH).get(0).id();
+    cluster.apply(LaunchLost.builder().time(cluster.now()).effectId(launch).build());
+    assertEquals("RP", states());
+  }
+
+  @Test
+  void configuringJobIsSuspendedWithItsLaunch() {
+    site(1, 2, PreemptMode.SUSPEND, parameter("PrologSlurmctld", "/bin/true"));
+    submit("low", 4);
+    JobId id = submit("low", 4);
+    assertEquals("RR", states());
+    EffectId prolog = effects(id, EffectKind.RUN_PROLOG).get(0).id();
+    cluster.apply(ScriptEnded.builder().time(cluster.now()).effectId(prolog).build());
+    assertEquals("RS", states());
+    assertEquals(1, effects(id, EffectKind.LAUNCH_BATCH).size());
+  }
+
+  @Test
+  void resumeIsRepeatedUntilNoOlderOrderCanArrive() {
+    site(1, 1, PreemptMode.SUSPEND);
+    JobId low = submit("low", 4);
+    cluster.end(submit("high", 4), 0);
+    Instant resumed = cluster.now();
+    Set<Long> seconds = new TreeSet<>();
+    for (int i = 0; i < 400; i++) {
+      pass(5);
+      List<Effect> orders = effects(low, EffectKind.RESUME_JOB);
+      assertEquals(1, orders.size());
+      seconds.add(Duration.between(resumed, orders.get(0).madeAt()).toSeconds());
+    }
+    assertEquals(Set.of(0L, 15L, 75L, 375L), seconds);
+  }
+
+  @Test
+  void granularityDecidesWhatConflicts() {
+    NodeDefinition node = NodeDefinition.builder().cpus(4).sockets(2).coresPerSocket(2).build();
+    assertFalse(Granularity.CORE.conflicts(node, cores(0), cores(1)));
+    assertTrue(Granularity.SOCKET.conflicts(node, cores(0), cores(1)));
+    assertFalse(Granularity.SOCKET.conflicts(node, cores(0), cores(2)));
+    assertTrue(Granularity.NODE.conflicts(node, cores(0), cores(2)));
+    assertFalse(Granularity.CPU.conflicts(node, cores(0, 1), cores(0, 1)));
+    assertTrue(Granularity.CPU.conflicts(node, cores(0, 1), cores(0, 1, 2)));
+  }
+
+  private static Resources cores(int... numbers) {
+    return new Resources(BitString.ofIndices(4, numbers), numbers.length, 0);
+  }
+
+  @Test
+  void randomHistoriesRunOneJobPerCoreAndStarveNone() {
+    for (int seed = 0; seed < 60; seed++) {
+      Random random = new Random(seed);
+      site(3, 1 + seed % 3, PreemptMode.SUSPEND);
+      cluster.configure(config -> config.minJobAgeSeconds(0));
+      submit("low", 5);
+      for (int step = 0; step < 50; step++) {
+        JobId id = jobs.get(random.nextInt(jobs.size()));
+        switch (random.nextInt(6)) {
+          case 0 -> cancel(id);
+          case 1 -> jobs.forEach(this::cleanUp);
+          case 2 -> pass(SLICE);
+          case 3 -> {
+            byHand(id, false);
+            cluster.schedule();
+            byHand(id, true);
+          }
+          default -> submit(random.nextInt(4) == 0 ? "high" : "low", 1 + random.nextInt(7));
+        }
+        assertOneJobPerCore(seed);
+      }
+      jobs.stream()
+          .filter(id -> cluster.job(id).partition().value().equals("high"))
+          .forEach(this::cancel);
+      Set<JobId> starved = new HashSet<>(jobs);
+      for (int slice = 0; slice <= jobs.size(); slice++) {
+        pass(SLICE);
+        assertOneJobPerCore(seed);
+        starved.removeIf(id -> !JobLifecycle.isSuspended(cluster.job(id)));
+      }
+      assertEquals(Set.of(), starved, "seed " + seed);
+    }
+  }
+
+  private void assertOneJobPerCore(int seed) {
+    for (NodeName node : cluster.state().nodes().keys()) {
+      Resources busy = Resources.NONE;
+      for (Holding held : cluster.state().holdingsOn(node)) {
+        if (JobLifecycle.isRunning(cluster.job(held.jobId()))) {
+          assertFalse(busy.overlaps(held.held()), "seed " + seed);
+          busy = busy.plus(held.held());
+        }
+      }
+    }
+  }
+}
