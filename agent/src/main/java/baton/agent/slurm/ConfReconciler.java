@@ -7,6 +7,7 @@ import baton.agent.host.Programs;
 import baton.agent.reconcile.Checks;
 import baton.agent.reconcile.Reconciler;
 import baton.controller.conf.SlurmConf;
+import baton.controller.conf.topology.TopologyFiles;
 import baton.controller.host.StartRefused;
 import baton.controller.model.machine.ConfSource;
 import baton.controller.model.machine.MachineCheck;
@@ -193,6 +194,11 @@ public final class ConfReconciler implements Reconciler {
     HostFile.directory(paths.run(), "rwx------", null);
     Files.createDirectories(trial);
     write(files, trial);
+    // The site installs these itself, and its lines may depend on them. A link may dangle.
+    for (String name : List.of(TopologyFiles.CONF, TopologyFiles.YAML)) {
+      Files.deleteIfExists(trial.resolve(name));
+      Files.createSymbolicLink(trial.resolve(name), HostPaths.SLURM_CONF.resolveSibling(name));
+    }
     try {
       SlurmConf conf = LoadedConfiguration.quietly(trial.resolve("slurm.conf"), Release.NEWEST);
       LoadedConfiguration.requireMunge(conf);

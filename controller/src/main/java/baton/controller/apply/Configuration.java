@@ -14,6 +14,7 @@ import baton.controller.apply.job.UnsavedWork;
 import baton.controller.apply.node.NodeDevices;
 import baton.controller.apply.node.NodeFailure;
 import baton.controller.apply.node.RestoredNodes;
+import baton.controller.apply.node.TopologyUpdates;
 import baton.controller.apply.node.WaitingClients;
 import baton.controller.apply.notice.Triggers;
 import baton.controller.apply.reservation.ReservationTimes;
@@ -66,6 +67,7 @@ final class Configuration {
     nodes(change, command);
     List<Partition> partitions = List.copyOf(change.partitions().values());
     ConfiguredPartitions.configure(change, command, before);
+    TopologyUpdates.reconfigured(change, keepsManualChanges(command));
     DerivedTimeLimits.partitionsChanged(change, partitions);
     if (command.start()) {
       WaitingClients.listenAnew(change);

@@ -220,6 +220,13 @@ final class Partitions {
     set(wanted.denyAccounts(), next::denyAccounts);
     set(wanted.denyQos(), next::denyQos);
     set(isUnknownQos ? null : wanted.qos(), next::qos);
+    if (wanted.topology() != null) {
+      String name = wanted.topology().isEmpty() ? null : wanted.topology();
+      if (change.before().groups().topologies().named(name).isEmpty()) {
+        return SlurmError.ESLURM_REQUESTED_TOPO_CONFIG_UNAVAILABLE;
+      }
+      next.topology(name);
+    }
     if (wanted.alternate() != null) {
       boolean none = wanted.alternate().equalsIgnoreCase("NONE") || wanted.alternate().isEmpty();
       next.alternate(none ? null : wanted.alternate());

@@ -15,7 +15,6 @@ import baton.controller.conf.topology.TopologyFiles;
 import baton.controller.conf.value.EnforcePartLimits;
 import baton.controller.conf.value.HealthCheck;
 import baton.controller.conf.value.MemoryLimit;
-import baton.controller.model.NodeOrder;
 import baton.controller.model.TopologyDefinition;
 import baton.controller.model.flag.PrologFlag;
 import baton.controller.model.flag.SelectTypeParameter;
@@ -24,6 +23,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Set;
+import java.util.stream.Stream;
 
 /**
  * slurm.conf with all that it includes, as typed values. Immutable; safe on any thread. {@link
@@ -53,6 +53,7 @@ public final class SlurmConf {
   private final EnforcePartLimits enforcePartLimits;
   private final int preemptMode;
   private final List<TopologyDefinition> topologies;
+  private final List<PlacedSetting> unsupportedTopologies;
   private final NodesAndPartitions lines;
   private final GresConf gres;
 
@@ -68,7 +69,6 @@ public final class SlurmConf {
     this.values = new ConfValues(table);
     this.includedNames = reader.includedNames();
     this.hash = reader.hash();
-    this.digest = reader.digest();
     ConfChecks checks = new ConfChecks(problems, file, table, values, release);
     this.clusterName = checks.clusterName();
     this.controllers = List.copyOf(checks.controllers(host.hostname()));
@@ -86,8 +86,10 @@ public final class SlurmConf {
     this.enforcePartLimits = checks.enforcePartLimits();
     this.preemptMode = checks.preemptMode();
     checks.licenses();
-    TopologyFiles topology = TopologyFiles.beside(file, release, values, problems);
+    TopologyFiles topology = new TopologyFiles(file, release, values, problems);
     this.topologies = topology.definitions();
+    this.unsupportedTopologies = topology.unsupportedSettings();
+    this.digest = topology.digest(reader.digest());
     this.lines =
         NodesAndPartitions.read(
             table,
@@ -95,7 +97,7 @@ public final class SlurmConf {
             file,
             slurmdPort,
             values.flag("DisableRootJobs", release),
-            NodeOrder.ofTable(release, values.set("TopologyPlugin")));
+            topology::nodeOrder);
     topology.check(lines);
     this.gres =
         nodes().stream().anyMatch(one -> mayBeOff(one.line()))
@@ -162,7 +164,7 @@ public final class SlurmConf {
     return hash;
   }
 
-  /** SHA-256 of the file and those that it includes, as they were read. */
+  /** SHA-256 of the file, those that it includes and the topologies, as they were read. */
   public String digest() {
     return digest;
   }
@@ -358,7 +360,9 @@ public final class SlurmConf {
 
   /** All keys that are set and known, with their places; reads the files again. Blocks. */
   public List<PlacedSetting> placedSettings() {
-    return PlacedSetting.of(file(), release());
+    return Stream.concat(
+            PlacedSetting.of(file(), release()).stream(), unsupportedTopologies.stream())
+        .toList();
   }
 
   /** All keys that no release knows, each where it stands first; reads the files again. Blocks. */

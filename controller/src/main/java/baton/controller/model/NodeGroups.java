@@ -69,9 +69,7 @@ public record NodeGroups(
     }
     Map<String, Integer> features = new TreeMap<>();
     Map<String, Integer> known = new TreeMap<>();
-    TopologyIndex topologies = TopologyIndex.NONE.with(config);
     for (Node node : nodes.values()) {
-      topologies = topologies.with(node);
       knownFeaturesOf(node).forEach(name -> known.merge(name, 1, Integer::sum));
       featuresOf(node).forEach(name -> features.merge(name, 1, Integer::sum));
     }
@@ -80,7 +78,7 @@ public record NodeGroups(
         SortedTable.copyOf(members),
         SortedTable.copyOf(features),
         SortedTable.copyOf(known),
-        topologies);
+        TopologyIndex.of(config, nodes.values()));
   }
 
   /** The groups with another configuration of the same nodes. */

@@ -16,6 +16,7 @@ import baton.controller.rules.job.JobLifecycle;
 import baton.controller.rules.node.NodeLists;
 import baton.controller.rules.node.ReportedCpus;
 import baton.controller.rules.step.StepResources;
+import baton.controller.rules.topology.TaskRanks;
 import baton.protocol.message.JobResources;
 import baton.protocol.type.Behaviour;
 import baton.protocol.type.BitString;
@@ -84,6 +85,7 @@ public final class JobHoldings {
         .coresPerSocket(sockets.ints(1))
         .socketCoreRepetitions(sockets.repetitions())
         .coreBitmap(all)
+        .nodeRanks(TaskRanks.of(shares))
         .coreBitmapUsed(BitString.of(all.size(), new BitSet()))
         .nodeBitmap(NodeLists.bits(state.order(), names))
         .build();

@@ -27,6 +27,7 @@ import baton.controller.rules.gres.GresInventory;
 import baton.controller.rules.gres.GresText;
 import baton.controller.rules.gres.RestrictedCores;
 import baton.controller.rules.node.SystemCores;
+import baton.controller.rules.topology.Topologies;
 import baton.controller.rules.tres.ConfiguredTres;
 import baton.controller.rules.tres.NodeBilling;
 import baton.controller.rules.tres.OtherTres;
@@ -336,6 +337,7 @@ public final class NodeAnswers {
         .extra(node.extra())
         .instanceId(node.instanceId())
         .instanceType(node.instanceType())
+        .topology(Topologies.shown(node))
         .reason(node.reason())
         .reasonTime(WireTimes.seconds(node.reasonTime()))
         .reasonUserId(reasonUser(node))

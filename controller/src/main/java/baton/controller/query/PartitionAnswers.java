@@ -169,6 +169,7 @@ public final class PartitionAnswers {
         .allowQos(partition.allowQos())
         .qos(partition.qos())
         .alternate(partition.alternate())
+        .topologyName(partition.topology())
         .denyAccounts(partition.denyAccounts())
         .denyQos(partition.denyQos());
   }

@@ -33,6 +33,9 @@ public final class ConfDifference {
         "partitions ",
         names(one.partitions(), other.partitions(), partition -> partition.name().value()));
     add(parts, "", names(one.parameters(), other.parameters(), Parameter::name));
+    if (!one.topologies().equals(other.topologies())) {
+      parts.add("topology.conf or topology.yaml");
+    }
     if (!Objects.equals(one.release(), other.release())) {
       parts.add(
           "the emulated Slurm release, "

@@ -8,6 +8,7 @@ import baton.controller.rpc.cluster.NodeUpdateHandlers;
 import baton.controller.rpc.cluster.PartitionHandlers;
 import baton.controller.rpc.cluster.ReservationHandlers;
 import baton.controller.rpc.cluster.RuntimeSettingHandlers;
+import baton.controller.rpc.cluster.TopologyHandlers;
 import baton.controller.rpc.cluster.TriggerHandlers;
 import baton.controller.rpc.cluster.UnconfiguredFeatureHandlers;
 import baton.controller.rpc.cluster.UnsupportedHandlers;
@@ -65,6 +66,7 @@ public final class ClientHandlers {
     new ClusterControlHandlers(context).register(table);
     new JobDetailHandlers(context).register(table);
     new WillRunHandlers(context, hosts).register(table);
+    new TopologyHandlers(context).register(table);
     new UnconfiguredFeatureHandlers(context).register(table);
     new KillJobsHandlers(context).register(table);
     new NodeUpdateHandlers(context).register(table);

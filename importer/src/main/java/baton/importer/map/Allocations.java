@@ -57,6 +57,7 @@ final class Allocations {
           NodeResources.share(names.get(i), share)
               .taskCount(Math.max(1, cpus / cpusOfTask(saved)))
               .gres(gres.ofJob(saved.gresAllocated(), i))
+              .rank(i < held.nodeRanks().size() ? held.nodeRanks().get(i) : NoVal.NO_VAL)
               .build());
       first += coreCounts[i];
     }

@@ -8,6 +8,7 @@ import baton.controller.model.NodeState;
 import baton.controller.model.flag.NodeFlag;
 import baton.controller.rules.gres.GresInventory;
 import baton.controller.rules.setting.Settings;
+import baton.controller.rules.topology.Topologies;
 import baton.protocol.state.SavedNode;
 import baton.protocol.type.NoVal;
 import baton.protocol.type.Release;
@@ -149,6 +150,8 @@ final class NodeFacts {
   static Node take(SavedNode saved, Node configured) {
     Node.Builder node = configured.toBuilder();
     TABLE.take(saved, node);
+    String location = Conversion.TEXT.read(saved.topology());
+    node.topology(Objects.equals(location, configured.definition().topology()) ? null : location);
     node.flags(flags(node.baseState(), node.flags()));
     NodeDefinition.Builder definition =
         configured.definition().toBuilder().cpuBind(saved.cpuBind());
@@ -205,6 +208,7 @@ final class NodeFacts {
             .realMemoryMiB(saved.realMemory())
             .tmpDiskMiB(saved.tmpDisk())
             .weight(saved.weight())
+            .topology(Conversion.TEXT.read(saved.topology()))
             .features(Conversion.TEXT.read(saved.featuresAvailable()))
             .gres(Conversion.TEXT.read(saved.gres()))
             .cpuBind(saved.cpuBind())
@@ -233,7 +237,7 @@ final class NodeFacts {
   static SavedNode update(Node now, SavedNode was, Use use) {
     SavedNode.Builder saved = was.toBuilder();
     TABLE.update(now, was, saved);
-    saved.cpuBind(now.definition().cpuBind());
+    saved.cpuBind(now.definition().cpuBind()).topology(Topologies.shown(now));
     if ((now.flags() & SAVES_ITS_ADDRESS) != 0) {
       saved.nodeAddress(now.definition().address()).nodeHostname(now.definition().hostName());
     }

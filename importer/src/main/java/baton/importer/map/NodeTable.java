@@ -9,9 +9,11 @@ import baton.controller.model.NodeDefinition;
 import baton.controller.model.NodeName;
 import baton.controller.model.NodeOrder;
 import baton.controller.model.collection.SortedTable;
+import baton.controller.model.topology.NodeLookup;
 import baton.controller.rules.job.JobLifecycle;
 import baton.controller.rules.node.DynamicNodes;
 import baton.controller.rules.setting.Settings;
+import baton.controller.rules.topology.NodeRanks;
 import baton.protocol.state.SavedNode;
 import baton.protocol.type.Behaviour;
 import baton.protocol.type.JobId;
@@ -103,9 +105,20 @@ public final class NodeTable {
     return state.jobs().values().stream()
         .filter(job -> JobLifecycle.isRunning(job) || JobLifecycle.isSuspended(job))
         .filter(job -> job.request().batch())
-        .filter(job -> isScriptFirst(job, state.order()) && !isScriptFirst(job, table))
+        .filter(
+            job ->
+                (startedOnFirstNode(job) || isScriptFirst(job, state.order()))
+                    && !isScriptFirst(job, table))
         .map(Job::id)
         .toList();
+  }
+
+  /** An allocation keeps its order when a reconfigure changes the node ranks. */
+  private static boolean startedOnFirstNode(Job job) {
+    return job.allocation().stream()
+        .flatMap(held -> held.nodes().stream())
+        .limit(1)
+        .anyMatch(share -> share.node().equals(job.batchHost()));
   }
 
   private static boolean isScriptFirst(Job job, NodeOrder order) {
@@ -121,13 +134,19 @@ public final class NodeTable {
     Comparator<NodeDefinition> sorted =
         Comparator.comparing(
             node -> node.name().value(),
-            NodeOrder.ofTable(release, Settings.TOPOLOGY_PLUGIN.in(config)));
+            NodeRanks.order(
+                    release,
+                    config.topologies(),
+                    Settings.TOPOLOGY_PARAM.in(config),
+                    () -> NodeLookup.of(config.nodes()))
+                .orElseGet(() -> NodeOrder.ofTable(release, Settings.TOPOLOGY_PLUGIN.in(config))));
     Map<String, Integer> places = new HashMap<>();
     saved.forEach(node -> places.putIfAbsent(node.nodeName(), places.size()));
     Comparator<NodeDefinition> asSaved =
         Comparator.comparingInt(node -> places.getOrDefault(node.name().value(), places.size()));
-    if (Settings.SWITCH_AS_NODE_RANK.in(config) || Settings.BLOCK_AS_NODE_RANK.in(config)) {
-      // the network decides, which Baton does not read: the table is as it was at the takeover
+    if (config.topologies().isEmpty()
+        && (Settings.SWITCH_AS_NODE_RANK.in(config) || Settings.BLOCK_AS_NODE_RANK.in(config))) {
+      // A configuration from before format 5 has no topology: assume the table of the takeover.
       return config.nodes().stream().sorted(asSaved.thenComparing(sorted)).toList();
     }
     if (Behaviour.STARTS_SORT_DYNAMIC_NODES.in(release)) {

@@ -149,6 +149,12 @@ public final class PartitionFacts {
                   Partition.Builder::alternate)
               .add(
                   Conversion.TEXT,
+                  SavedPartition::topologyName,
+                  SavedPartition.Builder::topologyName,
+                  Partition::topology,
+                  Partition.Builder::topology)
+              .add(
+                  Conversion.TEXT,
                   SavedPartition::denyAccounts,
                   SavedPartition.Builder::denyAccounts,
                   Partition::denyAccounts,
@@ -292,7 +298,9 @@ public final class PartitionFacts {
       if (HostListFunctions.areIn(typed)) {
         // it would pass for a node that is gone, and leave the partition's jobs without nodes
         throw new Unmappable(
-            "names its nodes by a function of the topology, " + typed + ": list them instead");
+            "names its nodes by a function that the topology cannot resolve, "
+                + typed
+                + ": list them instead");
       }
       return Conversion.nodes(typed).stream()
           .flatMap(name -> NodeSets.members(config, name.value()).orElse(List.of(name)).stream())

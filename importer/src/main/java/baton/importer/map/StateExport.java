@@ -235,9 +235,7 @@ public final class StateExport {
 
   private SavedPartition update(Partition now, SavedPartition saved) {
     SavedPartition was =
-        saved.toBuilder()
-            .nodes(HostListFunctions.resolved(saved.nodes(), state.nodes().values()))
-            .build();
+        saved.toBuilder().nodes(HostListFunctions.resolved(saved.nodes(), state)).build();
     Partition configured = PartitionFacts.configured(state.config(), now.name());
     PartitionFacts.Names among = new PartitionFacts.Names(state.config(), state.order());
     Partition began =

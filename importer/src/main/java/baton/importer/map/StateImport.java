@@ -21,6 +21,7 @@ import baton.controller.model.collection.SortedTable;
 import baton.controller.model.flag.JobFlag;
 import baton.controller.model.flag.NodeFlag;
 import baton.controller.model.flag.RequestFlag;
+import baton.controller.model.topology.TopologyIndex;
 import baton.controller.rules.SelectPlugin;
 import baton.controller.rules.gang.Gang;
 import baton.controller.rules.job.JobLifecycle;
@@ -65,6 +66,9 @@ public final class StateImport {
   private final List<NodeDefinition> dynamic = new ArrayList<>();
   private ClusterConfig config;
   private NodeOrder order;
+
+  private NodeOrder configuredOrder;
+  private TopologyIndex topologies;
   private PartitionFacts.Names partitionNodes;
   private final TreeMap<NodeName, Node> nodes = new TreeMap<>();
   private final Map<NodeName, Integer> places = new HashMap<>();
@@ -141,7 +145,9 @@ public final class StateImport {
     if (order == null) {
       config = DynamicNodes.with(config, dynamic);
       order = NodeTable.asSaved(config, places);
-      partitionNodes = new PartitionFacts.Names(config, NodeOrder.of(config));
+      configuredOrder = NodeOrder.of(config);
+      topologies = TopologyIndex.of(config, nodes.values());
+      partitionNodes = new PartitionFacts.Names(config, configuredOrder);
       config.partitions().forEach(one -> partitions.put(one.name(), one));
     }
     return order;
@@ -303,7 +309,7 @@ public final class StateImport {
   }
 
   private String withNodeNames(String list) {
-    return HostListFunctions.resolved(list, nodes.values());
+    return HostListFunctions.resolved(list, nodes.values(), topologies, configuredOrder);
   }
 
   /** What a job needs must be there, as at a start of slurmctld. */
@@ -318,7 +324,7 @@ public final class StateImport {
       if (JobLifecycle.isPending(job) && HostListFunctions.areIn(nodes)) {
         // it would pass for a node's name: the job would never start, or start where it must not
         throw new Unmappable(
-            "names nodes by a function of the topology, "
+            "names nodes by a function that the topology cannot resolve, "
                 + nodes
                 + ": list them with scontrol update job");
       }

@@ -71,7 +71,8 @@ final class SettingsCheckTest {
             "SelectType=select/cons_tres",
             "PreemptType=preempt/none",
             "AccountingStorageType=accounting_storage/none",
-            "TopologyPlugin=topology/flat",
+            "TopologyPlugin=topology/tree",
+            "TopologyParam=SwitchAsNodeRank,RouteTree",
             "LaunchParameters=use_interactive_step",
             "SchedulerParameters=bf_interval=2,bf_window=60",
             "PartitionName=main Nodes=ALL MaxTime=60 LLN=NO AllowAccounts=ALL");
@@ -88,7 +89,11 @@ final class SettingsCheckTest {
     one(Verdict.WARN, "slurm.conf:1 LLN=YES", of("PartitionName=a Nodes=ALL LLN=YES"));
     one(Verdict.NO_GO, "slurm.conf:1 AuthType=auth/slurm", of("AuthType=auth/slurm"));
     one(Verdict.NO_GO, "slurm.conf:1 FrontendName=f1", of("FrontendName=f1"));
-    String ranked = "TopologyParam=SwitchAsNodeRank";
+    String ranked = "TopologyPlugin=topology/hypercube";
+    one(
+        Verdict.WARN,
+        "slurm.conf:1 TopologyPlugin=topology/ring",
+        of("TopologyPlugin=topology/ring"));
     one(Verdict.NO_GO, "slurm.conf:1 " + ranked, of(ranked));
   }
 

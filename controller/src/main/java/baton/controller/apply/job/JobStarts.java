@@ -34,6 +34,7 @@ import baton.controller.rules.node.NodeLifecycle;
 import baton.controller.rules.partition.JobsPartition;
 import baton.controller.rules.partition.PartitionAdmission;
 import baton.controller.rules.reservation.ReservedNodes;
+import baton.controller.rules.topology.TaskRanks;
 import baton.controller.rules.tres.JobTres;
 import baton.protocol.type.JobId;
 import baton.protocol.type.NoVal;
@@ -240,7 +241,7 @@ public final class JobStarts {
             .lastScheduleTime(now)
             .timeLimitMinutes(limitMinutes)
             .heldLicenses(FreeLicenses.grant(change.state(), job, now, end).text())
-            .allocation(List.of(allocation))
+            .allocation(List.of(TaskRanks.assign(change.before(), partition, allocation)))
             .batchHost(batchHost(change, job, nodes))
             .clientSeen(job.request().batch() ? null : now)
             .endTold(null)

@@ -59,7 +59,10 @@ final class NodeAddresses {
   /** The node when its machine is gone, or never came. */
   static Node withoutInstance(Change change, Node node) {
     return change.follows(NodeRule.NODES_ARE_WHERE_THEY_REGISTER)
-        ? node.toBuilder().instanceId(null).instanceType(null).build()
+        ? TopologyUpdates.poweredDown(change, node).toBuilder()
+            .instanceId(null)
+            .instanceType(null)
+            .build()
         : node;
   }
 

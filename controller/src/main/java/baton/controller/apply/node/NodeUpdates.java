@@ -61,7 +61,7 @@ public final class NodeUpdates {
       NodeFailure.endJobsOn(change, losingTheirJobs(change, command));
     }
     boolean last = change.follows(NodeRule.REFUSED_NODES_KEEP_WEIGHT_AND_GRES);
-    SlurmError note = null;
+    SlurmError note = TopologyUpdates.move(change, command.nodes(), command.topology());
     Set<NodeName> keepFeatures = FeatureUpdates.refusingNodes(change, command);
     int index = 0;
     for (NodeName name : command.nodes()) {

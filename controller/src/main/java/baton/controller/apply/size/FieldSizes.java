@@ -72,7 +72,7 @@ final class FieldSizes {
     if (command instanceof UpdateNodes nodes) {
       long each =
           length(nodes.gres())
-              + length(nodes.features(), nodes.featuresActive()) / 8
+              + length(nodes.features(), nodes.featuresActive(), nodes.topology()) / 8
               + length(
                       nodes.reason(),
                       nodes.comment(),
@@ -81,7 +81,7 @@ final class FieldSizes {
                       nodes.instanceType())
                   / CHARACTERS;
       return fit(GRES, nodes.gres())
-          && fit(WORDS, nodes.features(), nodes.featuresActive())
+          && fit(WORDS, nodes.features(), nodes.featuresActive(), nodes.topology())
           && fit(
               TEXT,
               nodes.reason(),
@@ -130,7 +130,12 @@ final class FieldSizes {
 
   private static boolean fits(PartitionChanges wanted) {
     return fit(
-            WORDS, wanted.billingWeights(), wanted.jobDefaults(), wanted.qos(), wanted.alternate())
+            WORDS,
+            wanted.billingWeights(),
+            wanted.jobDefaults(),
+            wanted.qos(),
+            wanted.alternate(),
+            wanted.topology())
         && fit(
             TEXT,
             wanted.allocNodes(),

@@ -10,6 +10,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.function.Function;
 
 /** The lines of slurm.conf that define nodes and partitions, taken together. */
 public record NodesAndPartitions(
@@ -29,10 +30,10 @@ public record NodesAndPartitions(
       Path file,
       int slurmdPort,
       boolean noRootJobs,
-      Comparator<String> nodeOrder) {
+      Function<List<ConfiguredNode>, Comparator<String>> nodeOrder) {
     List<ConfiguredNode> nodes =
         new NodeLines(problems, slurmdPort).read(table.entries(ConfSection.NODE));
-    nodes.sort(Comparator.comparing(ConfiguredNode::name, nodeOrder));
+    nodes.sort(Comparator.comparing(ConfiguredNode::name, nodeOrder.apply(nodes)));
     if (nodes.isEmpty() && !problems.refused()) {
       problems.error(
           file,

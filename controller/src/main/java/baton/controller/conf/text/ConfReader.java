@@ -198,7 +198,8 @@ public final class ConfReader {
     return new String[] {text.substring(start, end), text.substring(end)};
   }
 
-  private static String reason(IOException e) {
+  /** Why a file cannot be read, in a few words. */
+  public static String reason(IOException e) {
     if (e instanceof NoSuchFileException) {
       return "no such file";
     }

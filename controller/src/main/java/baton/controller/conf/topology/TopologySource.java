@@ -25,8 +25,8 @@ import java.util.Map;
  * src/plugins/topology/block.
  */
 final class TopologySource {
-  /** The wire format counts blocks in 16 bits. */
-  private static final int MAX_UNITS = 0xfffe;
+  /** The wire format counts blocks and their aggregates in 16 bits. */
+  private static final int MAX_UNITS = 0x7fff;
 
   private final ConfProblems problems;
   private final Release release;
@@ -47,6 +47,10 @@ final class TopologySource {
 
   TopologyDefinition definition() {
     return definition.toBuilder().units(units).build();
+  }
+
+  ConfLine start() {
+    return start;
   }
 
   private String kind() {

@@ -46,6 +46,14 @@ public final class TopologyIndex {
     this.locations = locations;
   }
 
+  public static TopologyIndex of(ClusterConfig config, Iterable<Node> nodes) {
+    TopologyIndex index = NONE.with(config);
+    for (Node node : nodes) {
+      index = index.with(node);
+    }
+    return index;
+  }
+
   /** The same node locations under another configuration. */
   public TopologyIndex with(ClusterConfig config) {
     return new TopologyIndex(config.topologies(), config.nodes(), locations);

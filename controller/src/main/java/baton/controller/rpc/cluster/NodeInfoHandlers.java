@@ -3,6 +3,7 @@ package baton.controller.rpc.cluster;
 import baton.controller.fault.Failures;
 import baton.controller.model.ClusterFacts;
 import baton.controller.model.ClusterState;
+import baton.controller.model.NodeName;
 import baton.controller.query.NodeAnswers;
 import baton.controller.query.PartitionAnswers;
 import baton.controller.query.Requester;
@@ -12,6 +13,7 @@ import baton.controller.rpc.handler.RequestAuthorization;
 import baton.controller.rpc.handler.ResponseCache;
 import baton.controller.rpc.handler.RpcContext;
 import baton.controller.rules.node.HostListFunctions;
+import baton.controller.rules.node.NodeLists;
 import baton.protocol.error.SlurmError;
 import baton.protocol.message.HostlistExpansionText;
 import baton.protocol.message.MessageType;
@@ -23,6 +25,8 @@ import baton.protocol.net.server.Answer;
 import baton.protocol.net.server.Request;
 import baton.protocol.type.HostList;
 import baton.protocol.type.HostListException;
+import java.util.List;
+import java.util.Objects;
 
 /** Questions about nodes, partitions, and lists of nodes. */
 public final class NodeInfoHandlers {
@@ -40,8 +44,7 @@ public final class NodeInfoHandlers {
     table.on(MessageType.REQUEST_NODE_INFO, context.inBulk(reads, this::nodes));
     table.atOnce(MessageType.REQUEST_NODE_INFO_SINGLE, this::node);
     table.atOnce(MessageType.REQUEST_PARTITION_INFO, this::partitions);
-    table.atOnce(
-        MessageType.REQUEST_HOSTLIST_EXPANSION, HandlerTable.Support.UNCONFIGURED, this::expanded);
+    table.atOnce(MessageType.REQUEST_HOSTLIST_EXPANSION, this::expanded);
   }
 
   private Answer nodes(Request request, BulkReads.View view) {
@@ -102,19 +105,24 @@ public final class NodeInfoHandlers {
         failures -> PartitionAnswers.all(state, requester, failures));
   }
 
-  /** Lists without functions stand for themselves. */
+  /** Expands a host list's functions, and returns the nodes in the cluster's order. */
   private Answer expanded(Request request) {
     ClusterState state = context.snapshots().current();
     if (NodeAnswers.denied(state, context.requester(request, state, 0))) {
       return Answer.returnCode(SlurmError.ESLURM_ACCESS_DENIED);
     }
     String text =
-        HostListFunctions.resolved(
-            ((HostlistExpansionText) request.body()).text(), state.nodes().values());
+        HostListFunctions.resolved(((HostlistExpansionText) request.body()).text(), state);
     try {
+      List<NodeName> nodes = HostList.parse(text).hosts().stream().map(NodeName::of).toList();
+      if (nodes.stream().anyMatch(node -> state.order().indexOf(node) < 0)) {
+        return Answer.returnCode(SlurmError.ESLURM_INVALID_NODE_NAME);
+      }
       return Answer.of(
           MessageType.RESPONSE_HOSTLIST_EXPANSION,
-          HostlistExpansionText.builder().text(HostList.parse(text).ranged()).build());
+          HostlistExpansionText.builder()
+              .text(Objects.toString(NodeLists.counted(state.order(), nodes), ""))
+              .build());
     } catch (HostListException notAList) {
       return Answer.returnCode(SlurmError.ESLURM_INVALID_NODE_NAME);
     }

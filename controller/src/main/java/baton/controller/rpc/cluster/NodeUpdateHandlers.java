@@ -75,6 +75,7 @@ public final class NodeUpdateHandlers {
             .extra(asked.extra())
             .instanceId(asked.instanceId())
             .instanceType(asked.instanceType())
+            .topology(asked.topology())
             .gres(asked.gres())
             .nodeAddresses(asked.nodeAddress())
             .nodeHostNames(asked.nodeHostname())

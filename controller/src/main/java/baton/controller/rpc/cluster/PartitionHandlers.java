@@ -119,6 +119,7 @@ public final class PartitionHandlers {
             .denyQos(asked.denyQos())
             .qos(asked.qos())
             .alternate(asked.alternate())
+            .topology(asked.topologyName())
             .billingWeights(asked.billingWeights())
             .cpuBind(asked.cpuBind())
             .jobDefaults(asked.jobDefaults())

@@ -11,33 +11,14 @@ import baton.protocol.message.FederationRecord;
 import baton.protocol.message.FrontEndInfoRequest;
 import baton.protocol.message.FrontEndInfoResponse;
 import baton.protocol.message.MessageType;
-import baton.protocol.message.TopologyConfigResponse;
-import baton.protocol.message.TopologyInfoResponse;
 import baton.protocol.net.server.Answer;
 import baton.protocol.net.server.Request;
 
 /**
  * Questions about what a cluster may go without, answered as slurmctld does on a cluster without
- * it: federation, front ends, burst buffers, a topology.
+ * it: federation, front ends, burst buffers.
  */
 public final class UnconfiguredFeatureHandlers {
-  private static final long FLAT = 100;
-
-  /** A flat cluster, as slurmctld 26.05 describes it. */
-  private static final String FLAT_TOPOLOGY =
-      """
-      %YAML 1.1
-      ---
-      - topology: default
-        cluster_default: false
-        block: {}
-        flat: {}
-        ring: {}
-        torus3d: {}
-        tree: {}
-      ...
-      """;
-
   private final RpcContext context;
 
   public UnconfiguredFeatureHandlers(RpcContext context) {
@@ -47,16 +28,6 @@ public final class UnconfiguredFeatureHandlers {
   public void register(HandlerTable.Builder table) {
     table.atOnce(
         MessageType.REQUEST_FRONT_END_INFO, HandlerTable.Support.UNCONFIGURED, this::frontEnds);
-    always(
-        table,
-        MessageType.REQUEST_TOPO_INFO,
-        MessageType.RESPONSE_TOPO_INFO,
-        TopologyInfoResponse.builder().pluginId(FLAT).build());
-    always(
-        table,
-        MessageType.REQUEST_TOPO_CONFIG,
-        MessageType.RESPONSE_TOPO_CONFIG,
-        TopologyConfigResponse.builder().config(FLAT_TOPOLOGY).build());
     always(
         table,
         MessageType.REQUEST_FED_INFO,

@@ -48,8 +48,8 @@ final class JobDescriptions {
       return asked;
     }
     return asked.toBuilder()
-        .requiredNodes(HostListFunctions.resolved(asked.requiredNodes(), state.nodes().values()))
-        .excludedNodes(HostListFunctions.resolved(asked.excludedNodes(), state.nodes().values()))
+        .requiredNodes(HostListFunctions.resolved(asked.requiredNodes(), state))
+        .excludedNodes(HostListFunctions.resolved(asked.excludedNodes(), state))
         .build();
   }
 

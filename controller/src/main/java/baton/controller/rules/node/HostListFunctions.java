@@ -1,6 +1,10 @@
 package baton.controller.rules.node;
 
+import baton.controller.model.ClusterState;
 import baton.controller.model.Node;
+import baton.controller.model.NodeOrder;
+import baton.controller.model.topology.TopologyIndex;
+import baton.controller.rules.topology.TopologyFunctions;
 import baton.protocol.type.HostList;
 import baton.protocol.type.HostListException;
 import java.util.ArrayList;
@@ -12,7 +16,7 @@ import java.util.Set;
 
 /**
  * Functions among the names of a host list. {@code feature{gpu}} stands for the nodes that have
- * this feature. The others, such as {@code switch{s1}}, need a topology, which Baton does not have.
+ * this feature. {@link TopologyFunctions} has the others.
  *
  * <p>Source: 24.11-26.05 src/common/node_conf.c.
  */
@@ -27,26 +31,34 @@ public final class HostListFunctions {
   }
 
   /**
-   * The list with nodes in the place of each {@code feature{...}}. Other functions stay in it, and
-   * a text that has no function or is no list is returned as it is.
+   * The list with nodes in the place of each function. Unknown functions stay in it, and a text
+   * that has no function or is no list is returned as it is.
    */
-  public static String resolved(String list, Collection<Node> nodes) {
+  public static String resolved(String list, ClusterState state) {
+    return resolved(list, state.nodes().values(), state.groups().topologies(), state.order());
+  }
+
+  /** The same for a state that is still being put together. */
+  public static String resolved(
+      String list, Collection<Node> nodes, TopologyIndex topologies, NodeOrder order) {
     if (!areIn(list)) {
       return list;
     }
+    TopologyFunctions units = new TopologyFunctions(topologies.all().get(0), order);
     List<String> names = new ArrayList<>();
     Set<String> features = new HashSet<>();
     try {
       for (String term : HostList.parse(list)) {
         if (term.startsWith(FEATURE) && term.endsWith("}")) {
           features.add(term.substring(FEATURE.length(), term.length() - 1));
-        } else {
+        } else if (!units.add(term)) {
           names.add(term);
         }
       }
     } catch (HostListException notAList) {
       return list;
     }
+    names.addAll(units.nodes());
     nodes.stream()
         .filter(node -> hasAny(node, features))
         .forEach(node -> names.add(node.name().value()));

@@ -99,6 +99,7 @@ public final class Settings {
                       .findFirst()
                       .map(ports -> ports.replaceFirst("\\D*([0-9]+).*", "$1")));
   public static final Setting<String> TOPOLOGY_PLUGIN = Setting.text("TopologyPlugin");
+  public static final Setting<String> TOPOLOGY_PARAM = Setting.text("TopologyParam");
   public static final Setting<Boolean> SWITCH_AS_NODE_RANK =
       Setting.optionFlag("TopologyParam", "SwitchAsNodeRank");
   public static final Setting<Boolean> BLOCK_AS_NODE_RANK =

@@ -305,13 +305,13 @@ final class StepNodeChoice {
       return false;
     }
     long cpus = Math.max(0, request.cpuCount() - use.cpusOf(picked));
-    CpuCover more = CpuCover.of(from, nextNode, nodes, cpus, use.cpus);
+    RankOrder.Choice more = new RankOrder(room).cover(from, nextNode, nodes, cpus, use.cpus);
     if (more == null) {
       return false;
     }
     picked.or(more.nodes());
     available.andNot(more.nodes());
-    nextNode = (more.last() + 1) % room.size();
+    nextNode = more.next();
     return true;
   }
 

@@ -172,13 +172,14 @@ public final class StepPlacement {
       cpus[i] = (int) Math.min(beside, usableCpus(chosen[i]));
       each[i] = cpusOfTask(chosen[i]);
     }
-    return TaskMap.of(
-        request.taskDistribution(),
-        request.planeSize(),
-        tasks,
-        cpus,
-        each,
-        SelectTypeParameter.CR_PACK_NODES.isIn(room.config().selectTypeParameters()));
+    return new RankOrder(room)
+        .tasks(
+            request,
+            chosen,
+            tasks,
+            cpus,
+            each,
+            SelectTypeParameter.CR_PACK_NODES.isIn(room.config().selectTypeParameters()));
   }
 
   private Optional<List<Longs>> arbitrary(List<String> names, int tasks) {

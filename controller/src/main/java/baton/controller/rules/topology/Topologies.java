@@ -1,8 +1,10 @@
 package baton.controller.rules.topology;
 
 import baton.controller.model.ClusterState;
+import baton.controller.model.Node;
 import baton.controller.model.Partition;
 import baton.controller.model.topology.Topology;
+import baton.controller.model.topology.TopologyIndex;
 
 /**
  * Which topology applies. The state caches the result until the configuration or a node's unit
@@ -14,6 +16,12 @@ public final class Topologies {
   /** The cluster's default topology. */
   public static Topology of(ClusterState state) {
     return state.groups().topologies().all().get(0);
+  }
+
+  /** A node's {@code Topology=} as slurmctld shows and saves it; null for none. */
+  public static String shown(Node node) {
+    String location = TopologyIndex.locationOf(node);
+    return location == null || location.isEmpty() ? null : location;
   }
 
   /** The partition's topology, or the default if it names none that still exists. */

@@ -128,6 +128,30 @@ public enum Behaviour {
 
   /** A tree without switches, or a block topology without blocks, is an error. */
   TOPOLOGIES_NEED_UNITS(V25_11),
+
+  /** topology.yaml defines named topologies, and takes precedence over topology.conf. */
+  TOPOLOGIES_HAVE_NAMES(V25_05),
+
+  /** There are ring and torus3d topologies, and a flat one has options. */
+  TOPOLOGIES_INCLUDE_RINGS(V26_05),
+
+  /** TopologyParam=SwitchAsNodeRank orders the node table. */
+  SWITCHES_RANK_NODES(V23_02),
+
+  /** TopologyParam=BlockAsNodeRank orders the node table. */
+  BLOCKS_RANK_NODES(V25_11),
+
+  /** A step picks its nodes and numbers its tasks by leaf switch or block. */
+  TOPOLOGIES_RANK_TASKS(V26_05),
+
+  /** scontrol show topology lists a leaf's known nodes, sorted, instead of the file's text. */
+  LEAF_SWITCHES_SHOW_KNOWN_NODES(V25_05),
+
+  /** scontrol show topology also lists the blocks that consist of base blocks. */
+  AGGREGATED_BLOCKS_ARE_SHOWN(V24_11),
+
+  /** A cloud node's Topology from scontrol survives a reconfigure, and a power-down resets it. */
+  NODE_TOPOLOGY_LASTS_UNTIL_POWER_DOWN(V25_11),
   /** RoutePlugin is gone; what it said stands in TopologyParam. */
   ROUTES_ARE_PART_OF_TOPOLOGY(V23_11),
   /** JobContainerType is called NamespaceType. */

@@ -13,8 +13,8 @@ import java.util.Optional;
 
 /**
  * Jobs whose script slurmctld would take for lost. It notes a script as alive only when the job's
- * first node reports it, and judges that when the script's node registers. The two differ where
- * slurmctld counts nodes in another order than Baton, as with SwitchAsNodeRank.
+ * first node reports it, and judges that when the script's node registers. The two differ where the
+ * node order has changed since the job started, as it can with SwitchAsNodeRank.
  *
  * <p>Source of the behaviour: 22.05-26.05 src/slurmctld/job_mgr.c.
  */
