@@ -22,6 +22,7 @@ import baton.controller.replication.state.StateFollower;
 import baton.controller.rules.AccountingSettings;
 import baton.controller.rules.job.HetGroups;
 import baton.controller.rules.job.JobLifecycle;
+import baton.controller.rules.placement.SwitchWait;
 import baton.controller.scheduler.Budget;
 import baton.controller.scheduler.CompleteWait;
 import baton.controller.scheduler.Plan;
@@ -478,13 +479,16 @@ public final class SchedulerWorker implements Worker, StateFollower<ClusterState
   private static Instant nextBegin(ClusterState state, Instant now) {
     Instant next = null;
     for (Job job : state.pendingJobs()) {
-      Instant begin = job.request().beginTime();
-      boolean waits = begin != null && begin.isAfter(now);
-      if (waits && (next == null || begin.isBefore(next))) {
-        next = begin;
-      }
+      next = sooner(next, job.request().beginTime(), now);
+      next = sooner(next, SwitchWait.end(job), now);
     }
     return next;
+  }
+
+  private static Instant sooner(Instant known, Instant time, Instant now) {
+    return time != null && time.isAfter(now) && (known == null || time.isBefore(known))
+        ? time
+        : known;
   }
 
   /** What it did, for sdiag. Any thread. */

@@ -102,6 +102,7 @@ public final class AllocationAnswers {
             .jobId(job.id())
             .sluid(job.sluid().value())
             .account(request.account())
+            .segmentSize(request.segmentSize())
             .aliasList(NodeAliases.ofAllocation(state, job, release))
             .partition(job.partition().value())
             .qos(JobQos.name(state, job))

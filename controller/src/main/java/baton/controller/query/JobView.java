@@ -346,6 +346,7 @@ public final class JobView {
         .cpuFrequencyMin(request.cpuFrequencyMin())
         .cpuFrequencyMax(request.cpuFrequencyMax())
         .cpuFrequencyGovernor(request.cpuFrequencyGovernor())
+        .segmentSize(request.segmentSize())
         .requestedSwitches(request.nodeSwitches())
         .waitForSwitches(request.waitForSwitchesSeconds())
         .delayBoot(request.delayBootSeconds())

@@ -9,6 +9,7 @@ import baton.controller.model.flag.NodeFlag;
 import baton.controller.model.flag.ReservationFlag;
 import baton.controller.rules.node.NodeLists;
 import baton.controller.rules.node.PowerSaving;
+import baton.controller.rules.placement.ExclusiveBlocks;
 import baton.controller.rules.tres.NodeBilling;
 import baton.protocol.type.NoVal;
 import java.time.Duration;
@@ -29,6 +30,7 @@ record NodeMarks(
     BitSet planned,
     BitSet reserved,
     BitSet maintained,
+    BitSet blocked,
     Map<Integer, String> reservations,
     NodeBilling billing,
     Optional<PowerSaving> saving) {
@@ -55,6 +57,7 @@ record NodeMarks(
         NodeMarks.planned(state, failures),
         reserved,
         maintained,
+        ExclusiveBlocks.blocked(state),
         names,
         NodeBilling.in(state),
         PowerSaving.of(state));
@@ -75,6 +78,7 @@ record NodeMarks(
 
   long flags(int place) {
     return (reserved.get(place) ? NodeFlag.RESERVED.bit() : 0)
+        | (blocked.get(place) ? NodeFlag.BLOCKED.bit() : 0)
         | (maintained.get(place) ? NodeFlag.MAINTENANCE.bit() : 0);
   }
 

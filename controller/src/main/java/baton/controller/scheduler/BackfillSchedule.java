@@ -28,6 +28,9 @@ import java.util.stream.Stream;
  * now starts. Lives within one planning.
  */
 final class BackfillSchedule {
+  /** After so many moments without a place, it pays to ask whether any moment can have one. */
+  private static final int FAILURES_BEFORE_DOUBT = 16;
+
   private final NodePool pool;
   private final Instant now;
   private final Duration window;
@@ -133,6 +136,7 @@ final class BackfillSchedule {
     Duration time = shape.time();
     Instant moment = notBefore.getOrDefault(shape, now);
     Instant last = later ? now.plus(window) : now;
+    int failures = 0;
     while (moment != null && !moment.isAfter(last)) {
       moment = pool.next(job, partition, moment, last, time, changes);
       if (moment == null) {
@@ -145,6 +149,10 @@ final class BackfillSchedule {
         allocation = preferred(job, partition, allocation, moment, end);
         notBefore.put(shape, moment);
         return new PlannedStart(partition, allocation, moment);
+      }
+      if (++failures == FAILURES_BEFORE_DOUBT
+          && NodeSelector.needsMoreSwitches(pool, job, partition)) {
+        break;
       }
       moment = changes.higher(moment);
     }

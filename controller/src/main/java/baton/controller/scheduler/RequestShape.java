@@ -5,8 +5,10 @@ import baton.controller.model.JobRequest;
 import baton.controller.model.Partition;
 import baton.controller.rules.limit.NodeRanges;
 import baton.controller.rules.partition.JobsPartition;
+import baton.controller.rules.placement.SwitchWait;
 import baton.protocol.type.NoVal;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.Arrays;
 
 /**
@@ -30,6 +32,7 @@ final class RequestShape {
 
   static RequestShape of(Job job, Partition partition) {
     JobRequest request = job.request();
+    Instant switchWaitEnd = SwitchWait.end(job);
     return new RequestShape(
         time(job, partition),
         new long[] {
@@ -54,6 +57,9 @@ final class RequestShape {
           request.taskDistribution(),
           request.bitFlags(),
           request.tasksPerGpu(),
+          request.segmentSize(),
+          request.nodeSwitches(),
+          switchWaitEnd == null ? 0 : switchWaitEnd.getEpochSecond(),
           job.qosId().value(),
           partition.minNodes(),
           partition.maxNodes(),

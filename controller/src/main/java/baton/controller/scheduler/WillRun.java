@@ -8,6 +8,7 @@ import baton.controller.model.JobState;
 import baton.controller.model.Partition;
 import baton.controller.model.Reservation;
 import baton.controller.model.collection.SortedTable;
+import baton.controller.rules.placement.SwitchWait;
 import baton.controller.rules.reservation.MagneticReservations;
 import baton.controller.rules.reservation.Reservations;
 import baton.protocol.type.JobId;
@@ -126,7 +127,9 @@ public final class WillRun {
       ClusterState state, Map<JobId, Job> holding, Job wanted, Instant time) {
     Map<JobId, Job> jobs = new TreeMap<>(holding);
     jobs.values().removeIf(job -> !holdsAt(job, time));
-    jobs.put(wanted.id(), wanted);
+    // slurmctld does not foresee the end of a wait for --switches
+    boolean holdsOut = !SwitchWait.isOver(wanted, state.facts().now());
+    jobs.put(wanted.id(), holdsOut ? wanted.toBuilder().switchWaitStart(time).build() : wanted);
     // slurmctld does not look for it in reservations that it has not named
     ClusterState then =
         MagneticReservations.without(state).toBuilder()

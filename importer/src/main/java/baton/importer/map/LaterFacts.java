@@ -26,6 +26,11 @@ final class LaterFacts {
                   JobRequest::oomKillStep,
                   JobRequest.Builder::oomKillStep)
               .add(
+                  SavedJobDetails::segmentSize,
+                  SavedJobDetails.Builder::segmentSize,
+                  JobRequest::segmentSize,
+                  JobRequest.Builder::segmentSize)
+              .add(
                   SavedJobDetails::x11,
                   SavedJobDetails.Builder::x11,
                   JobRequest::x11,

@@ -170,6 +170,9 @@ public enum JobRule implements FormatRule {
   /** A job may list its numbers of nodes; any from the least to the most did. */
   NODE_COUNTS_ARE_LISTED(Format.V5),
 
+  /** Jobs must fit a switch or block, wait for --switches, and keep out of exclusive blocks. */
+  TOPOLOGIES_BIND_JOBS(Format.V5),
+
   /**
    * A new job's node count is raised to MinNodes, unless EnforcePartLimits refuses it; before, it
    * stayed as submitted.

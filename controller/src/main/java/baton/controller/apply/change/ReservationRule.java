@@ -63,6 +63,9 @@ public enum ReservationRule implements FormatRule {
   /** From 23.11, NodeCnt takes the tightest fit among nodes of one Weight; it took the first. */
   COUNTED_NODES_FIT_TIGHTLY(Format.V5),
 
+  /** NodeCnt takes nodes that share a switch or block. */
+  COUNTED_NODES_FOLLOW_THE_TOPOLOGY(Format.V5),
+
   /** Before 24.05, a larger NodeCnt does not give a reservation the default partition. */
   GROWTH_MAY_LEAVE_NO_PARTITION(Format.V5),
 

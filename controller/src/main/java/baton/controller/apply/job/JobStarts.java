@@ -33,6 +33,7 @@ import baton.controller.rules.license.FreeLicenses;
 import baton.controller.rules.node.NodeLifecycle;
 import baton.controller.rules.partition.JobsPartition;
 import baton.controller.rules.partition.PartitionAdmission;
+import baton.controller.rules.placement.ExclusiveBlocks;
 import baton.controller.rules.reservation.ReservedNodes;
 import baton.controller.rules.topology.TaskRanks;
 import baton.controller.rules.tres.JobTres;
@@ -185,6 +186,10 @@ public final class JobStarts {
       return false;
     }
     if (FreeLicenses.grant(change.state(), job, now, end) == null) {
+      return false;
+    }
+    if (change.follows(JobRule.TOPOLOGIES_BIND_JOBS)
+        && !ExclusiveBlocks.allow(change.state(), job.request(), partition, start.allocation())) {
       return false;
     }
     for (NodeAllocation share : start.allocation().nodes()) {

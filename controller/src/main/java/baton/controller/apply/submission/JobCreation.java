@@ -94,6 +94,9 @@ final class JobCreation {
     if (verdict != null && !UnfitJobs.isExcused(change, job.build(), verdict)) {
       return failed(change, job, verdict.error(), verdict.text());
     }
+    if (judged && request.nodeSwitches() > 0 && change.follows(JobRule.TOPOLOGIES_BIND_JOBS)) {
+      job.switchWaitStart(change.now());
+    }
     waiting(change, job.stateDescription(held ? null : groupText), held, limit, dependency);
     JobReason told = groupText == null ? limit : JobReason.PARTITION_CONFIG;
     boolean note = isForOthers || RunnableCheck.isWorthTelling(change, request, told);

@@ -10,6 +10,7 @@ import baton.controller.rules.EmulatedRelease;
 import baton.controller.rules.fit.NodeCounts;
 import baton.controller.rules.partition.JobsPartition;
 import baton.controller.rules.partition.PartitionAdmission;
+import baton.controller.rules.placement.UnrolledRanges;
 import baton.protocol.type.Behaviour;
 import baton.protocol.type.NoVal;
 import java.util.Optional;
@@ -64,7 +65,9 @@ final class RequestedNodeCounts {
    */
   static JobRequest kept(Change change, JobRequest asked) {
     if (asked.nodeCounts() == null) {
-      return asked;
+      return change.follows(JobRule.TOPOLOGIES_BIND_JOBS)
+          ? UnrolledRanges.of(change.state(), asked)
+          : asked;
     }
     if (asked.maxNodes() == 0 || !change.follows(JobRule.NODE_COUNTS_ARE_LISTED)) {
       return asked.toBuilder().nodeCounts(null).build();

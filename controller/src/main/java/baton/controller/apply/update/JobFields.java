@@ -35,6 +35,12 @@ final class JobFields {
       Job.Builder next,
       JobRequest.Builder request) {
     SlurmError refusal = JobSettings.change(change, caller, job, wanted, request);
+    if (job.request().nodeSwitches() == 0
+        && job.priority() != 0
+        && request.build().nodeSwitches() > 0
+        && change.follows(JobRule.TOPOLOGIES_BIND_JOBS)) {
+      next.switchWaitStart(change.now());
+    }
     String licenses = request.build().licenses();
     if (!JobLifecycle.isPending(job) && !Objects.equals(licenses, job.request().licenses())) {
       next.heldLicenses(licenses);
@@ -65,7 +71,8 @@ final class JobFields {
     }
     if (change.follows(JobRule.NODE_COUNTS_ARE_LISTED)) {
       NewNodeCounts.dropOutdated(job, request);
-      refusal = refusal == null ? NewNodeCounts.take(job, wanted, request) : refusal;
+      refusal =
+          refusal == null ? NewNodeCounts.take(change.state(), job, wanted, request) : refusal;
     }
     if (refusal == null) {
       refusal = NewPartitions.admitted(change, caller, job, wanted, next.build(), request.build());

@@ -1,10 +1,12 @@
 package baton.controller.apply.update;
 
 import baton.controller.command.JobChanges;
+import baton.controller.model.ClusterState;
 import baton.controller.model.Job;
 import baton.controller.model.JobRequest;
 import baton.controller.rules.fit.NodeCounts;
 import baton.controller.rules.job.JobLifecycle;
+import baton.controller.rules.placement.UnrolledRanges;
 import baton.protocol.error.SlurmError;
 import java.util.Optional;
 
@@ -28,10 +30,20 @@ final class NewNodeCounts {
     }
   }
 
+  private static SlurmError unroll(ClusterState state, JobRequest.Builder request) {
+    JobRequest unrolled = UnrolledRanges.of(state, request.build());
+    if (unrolled == null) {
+      return SlurmError.ESLURM_INVALID_NODE_COUNT;
+    }
+    request.nodeCounts(unrolled.nodeCounts());
+    return null;
+  }
+
   /** Null if no list is wanted, or it was taken. */
-  static SlurmError take(Job job, JobChanges wanted, JobRequest.Builder request) {
+  static SlurmError take(
+      ClusterState state, Job job, JobChanges wanted, JobRequest.Builder request) {
     if (wanted.nodeCounts() == null) {
-      return null;
+      return JobLifecycle.isPending(job) ? unroll(state, request) : null;
     }
     if (!JobLifecycle.isPending(job)) {
       return SlurmError.ESLURM_JOB_NOT_PENDING;

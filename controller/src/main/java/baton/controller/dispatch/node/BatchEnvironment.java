@@ -43,6 +43,9 @@ final class BatchEnvironment {
     set(variables, "SLURM_PROFILE", OptionWords.profile(request));
     set(variables, "SLURM_ACCTG_FREQ", request.samplingIntervals());
     set(variables, "SLURM_CPU_FREQ_REQ", OptionWords.cpuFrequency(request));
+    if (request.segmentSize() > 0 && Behaviour.SCRIPTS_KNOW_THEIR_SEGMENT_SIZE.in(release)) {
+      set(variables, "SLURM_JOB_SEGMENT_SIZE", String.valueOf(request.segmentSize()));
+    }
     if (Behaviour.EXCLUSIVE_IS_NOT_SHARING.in(release)) {
       ShownSharing sharing = ShownSharing.of(state, job);
       set(variables, "SLURM_JOB_OVERSUBSCRIBE", sharing.oversubscribeWord());

@@ -20,6 +20,7 @@ public enum NodeFlag implements LongWireFlag {
   DYNAMIC_FUTURE(1L << 19),
   REBOOT_ISSUED(1L << 20),
   PLANNED(1L << 21),
+  BLOCKED(1L << 27),
   INVALID_REGISTRATION(1L << 22),
   POWER_DOWN(1L << 23),
   POWER_UP(1L << 24),

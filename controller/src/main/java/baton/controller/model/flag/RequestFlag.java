@@ -55,6 +55,12 @@ public enum RequestFlag implements LongWireFlag {
    */
   STEPS_MADE_ON_NODE(1L << 41),
 
+  /** --spread-segments: no two segments share a base block. */
+  SPREAD_SEGMENTS(1L << 43),
+
+  /** --consolidate-segments: all segments lie in one larger block. */
+  CONSOLIDATE_SEGMENTS(1L << 44),
+
   /**
    * From 26.05 a job may have as many nodes as it has tasks, and gets as few as will do. Only a job
    * from slurmctld has this bit, with that number as its most nodes; of others it is shown.

@@ -11,9 +11,14 @@ import java.util.stream.IntStream;
  * @param blocks the base blocks, in file order; never empty
  * @param baseSize the planning size of a base block in nodes; a block may hold more or fewer
  */
-public record BlockLayout(TopologyDefinition definition, List<Block> blocks, int baseSize)
+public record BlockLayout(
+    TopologyDefinition definition, List<Block> blocks, int baseSize, UnitIndex index)
     implements Topology {
   public static final int MAX_LEVELS = 16;
+
+  BlockLayout(TopologyDefinition definition, List<Block> blocks, int baseSize) {
+    this(definition, blocks, baseSize, new UnitIndex(blocks.stream().map(Block::nodes).toList()));
+  }
 
   /** One base block. */
   public record Block(String name, BitString nodes) {}

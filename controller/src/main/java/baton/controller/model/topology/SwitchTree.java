@@ -19,8 +19,18 @@ import java.util.stream.IntStream;
  *
  * @param switches in file order; never empty
  */
-public record SwitchTree(TopologyDefinition definition, List<Switch> switches) implements Topology {
+public record SwitchTree(
+    TopologyDefinition definition, List<Switch> switches, UnitIndex index, SwitchLinks links)
+    implements Topology {
   public static final int NO_PARENT = -1;
+
+  SwitchTree(TopologyDefinition definition, List<Switch> switches) {
+    this(
+        definition,
+        switches,
+        new UnitIndex(switches.stream().map(Switch::nodes).toList()),
+        new SwitchLinks(switches));
+  }
 
   /**
    * One switch. Other switches are given by their index in {@link SwitchTree#switches}.

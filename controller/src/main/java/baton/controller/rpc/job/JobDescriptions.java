@@ -227,6 +227,7 @@ final class JobDescriptions {
         .cpuFrequencyMin(asked.cpuFrequencyMin())
         .cpuFrequencyMax(asked.cpuFrequencyMax())
         .cpuFrequencyGovernor(asked.cpuFrequencyGovernor())
+        .segmentSize(asked.segmentSize() == NoVal.NO_VAL16 ? 0 : asked.segmentSize())
         .nodeSwitches(orDefault(asked.requestedSwitches(), 0))
         .waitForSwitchesSeconds(switchWait(asked, config));
   }

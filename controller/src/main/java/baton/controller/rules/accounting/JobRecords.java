@@ -86,6 +86,7 @@ public final class JobRecords {
             .jobId(job.id())
             .databaseIndex(index(state, job))
             .databaseFlags(flags(job, known))
+            .segmentSize(request.segmentSize())
             .sluid(job.sluid().value())
             .associationId(job.associationId().value())
             .qosId(job.qosId().value())

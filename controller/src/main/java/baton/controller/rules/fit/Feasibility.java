@@ -108,6 +108,7 @@ public record Feasibility(ClusterState state) {
     long minCpus = request.overcommit() ? 0 : request.minCpus();
     boolean hasRoom =
         !sinceV5 || request.maxNodes() == 0 || nodesForTasks(request) <= request.maxNodes();
+    TopologyFit near = new TopologyFit(state, request, partition, among, least, counted);
     String text = null;
     boolean hasLargeNode = false;
     FeatureFit fit =
@@ -118,10 +119,8 @@ public record Feasibility(ClusterState state) {
             counted);
     for (NodeName name : among) {
       Node node = state.nodes().get(name).orElse(null);
-      if (!named.allows(name.value())) {
-        continue;
-      }
       if (node == null
+          || !named.allows(name.value())
           || excluded.contains(name.value())
           || !wanted.accepts(NodeLifecycle.activeFeatures(node))) {
         continue;
@@ -139,18 +138,21 @@ public record Feasibility(ClusterState state) {
       int usable = gres.cpus(node, partition, gres.idleCpus(node, partition, memory));
       if (usable > 0) {
         fit.add(node, usable, state.order().indexOf(name));
-        if (hasRoom && fit.sufficesAlready(least, minCpus) && gres.suffices()) {
+        near.add(state.order().indexOf(name), usable);
+        if (hasRoom
+            && fit.sufficesAlready(least, minCpus)
+            && gres.suffices()
+            && near.sufficesAlready()) {
           return null;
         }
       }
     }
-    if (hasRoom && fit.suffices(least, most, minCpus) && gres.suffices()) {
+    if (hasRoom && fit.suffices(least, most, minCpus) && gres.suffices() && near.suffices()) {
       return null;
     }
     // JobRule.SIZE_IS_BLAMED_ONLY_IF_NO_NODE_HAS_IT
     boolean nowhere = sinceV5 ? !hasLargeNode : fit.isEmpty();
-    return new Infeasible(
-        SlurmError.ESLURM_REQUESTED_NODE_CONFIG_UNAVAILABLE, nowhere ? text : null, nowhere);
+    return new Infeasible(near.error(), nowhere ? text : null, nowhere);
   }
 
   /**

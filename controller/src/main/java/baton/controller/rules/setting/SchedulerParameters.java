@@ -22,6 +22,12 @@ public final class SchedulerParameters {
   public static final Setting<Duration> BF_WINDOW =
       Setting.optionNumber(KEY, "bf_window", 24 * 60, 1, 30 * 24 * 60).map(Duration::ofMinutes);
 
+  // Node selection
+  public static final Setting<Boolean> BF_BUSY_NODES =
+      Setting.optionSubstring(KEY, "bf_busy_nodes");
+  public static final Setting<Boolean> PACK_SERIAL_AT_END =
+      Setting.optionSubstring(KEY, "pack_serial_at_end");
+
   // Submission
   public static final Setting<Boolean> DEFER = Setting.optionSubstring(KEY, "defer");
   public static final Setting<Boolean> DEFER_BATCH = Setting.optionSubstring(KEY, "defer_batch");

@@ -1,12 +1,21 @@
 package baton.controller.scheduler.select;
 
+import baton.controller.model.topology.UnitIndex;
+import baton.controller.rules.placement.Supply;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.BitSet;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.IdentityHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.function.IntFunction;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
 
 /**
  * What nodes offer to jobs that ask alike, with the runs that {@link NodeChoice} looks for. It is
@@ -24,6 +33,11 @@ final class ConsecutiveNodeCache {
 
   /** Places of the nodes that offer so many CPUs. */
   private final TreeMap<Long, BitSet> bySize = new TreeMap<>();
+
+  /** Other views of the offers, each kept current from its first use. */
+  private final Map<Comparator<NodeOffer>, TreeSet<NodeOffer>> orders = new HashMap<>();
+
+  private final IdentityHashMap<UnitIndex, Supply<NodeOffer>> supplies = new IdentityHashMap<>(1);
 
   /** A run without a gap. */
   private final class Stretch extends ConsecutiveNodes {
@@ -121,12 +135,16 @@ final class ConsecutiveNodeCache {
     }
     if (old != null) {
       places(old).clear(place);
+      orders.values().forEach(view -> view.remove(old));
+      supplies.values().forEach(view -> view.remove(old));
       if (!stays) {
         split(place, old);
       }
     }
     if (next != null) {
       places(next).set(place);
+      orders.values().forEach(view -> view.add(next));
+      supplies.values().forEach(view -> view.add(next));
       if (!stays) {
         join(place, next);
       }
@@ -176,6 +194,15 @@ final class ConsecutiveNodeCache {
   /** In the cluster's node order; the list is the caller's. */
   List<ConsecutiveNodes> runs() {
     return new ArrayList<>(runs.values());
+  }
+
+  Collection<NodeOffer> sorted(Comparator<NodeOffer> order) {
+    return orders.computeIfAbsent(
+        order, key -> all().stream().collect(Collectors.toCollection(() -> new TreeSet<>(order))));
+  }
+
+  Supply<NodeOffer> supply(UnitIndex units) {
+    return supplies.computeIfAbsent(units, key -> new Supply<>(units, all(), this::at));
   }
 
   NodeOffer at(int place) {

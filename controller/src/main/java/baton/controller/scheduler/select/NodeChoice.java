@@ -1,5 +1,6 @@
 package baton.controller.scheduler.select;
 
+import baton.controller.rules.placement.SmallNodes;
 import java.util.List;
 import java.util.Map;
 
@@ -23,28 +24,13 @@ final class NodeChoice {
     if (offers.size() < tally.minNodes() || !offersRequired(offers)) {
       return null;
     }
-    if (attempt(offers)) {
-      return tally.taken();
-    }
-    if (!strategy.retriesWithoutSmallNodes() || offers.stream().anyMatch(NodeOffer::isNear)) {
-      return null;
-    }
-    // Without its smallest nodes a set may still do: the rest fill up less quickly.
-    int most = offers.stream().mapToInt(NodeOffer::cpus).max().orElse(0);
     List<NodeOffer> rest = offers;
-    for (int size = 1; size < most && rest.size() > tally.minNodes(); size++) {
-      int least = size;
-      List<NodeOffer> larger =
-          rest.stream().filter(offer -> offer.cpus() > least || tally.isRequired(offer)).toList();
-      if (larger.size() < tally.minNodes()) {
-        return null;
-      }
-      if (larger.size() != rest.size() && attempt(larger)) {
-        return tally.taken();
-      }
-      rest = larger;
+    while (rest != null && !attempt(rest)) {
+      boolean retries =
+          strategy.retriesWithoutSmallNodes() && offers.stream().noneMatch(NodeOffer::isNear);
+      rest = retries ? SmallNodes.without(rest, tally.required(), tally.minNodes()) : null;
     }
-    return null;
+    return rest == null ? null : tally.taken();
   }
 
   /**

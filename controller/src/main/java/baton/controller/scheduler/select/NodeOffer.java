@@ -20,6 +20,7 @@ import baton.controller.rules.gres.fit.GresOffer;
 import baton.controller.rules.gres.fit.GresRules;
 import baton.controller.rules.node.NodeCapacity;
 import baton.controller.rules.node.NodeLifecycle;
+import baton.controller.rules.placement.Candidate;
 import baton.protocol.type.BitString;
 import baton.protocol.type.NoVal;
 import java.util.ArrayList;
@@ -45,7 +46,8 @@ record NodeOffer(
     int cpus,
     GresOffer gres,
     GresOffer.Share share,
-    BitString allCores) {
+    BitString allCores)
+    implements Candidate {
   private static final long POWER_UP_WEIGHT = 0xfffffffeL;
   private static final int EXCLUSIVE_USER = 2;
   private static final int EXCLUSIVE_LABEL = 3;
@@ -55,7 +57,8 @@ record NodeOffer(
    * Nodes that would have to be powered up first come last; of equal ones those with more GPUs
    * beside free cores come first.
    */
-  long weight() {
+  @Override
+  public long weight() {
     long own = NodeLifecycle.has(node, NodeFlag.POWERED_DOWN) ? POWER_UP_WEIGHT : node.weight();
     return own * (MOST_GPUS + 1) + MOST_GPUS - (gres == null ? 0 : gres.nearGpus());
   }

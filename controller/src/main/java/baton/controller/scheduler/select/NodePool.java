@@ -12,6 +12,7 @@ import baton.controller.model.Partition;
 import baton.controller.model.Reservation;
 import baton.controller.model.flag.ReservationFlag;
 import baton.controller.rules.gang.Gang;
+import baton.controller.rules.placement.ExclusiveBlocks;
 import baton.controller.rules.reservation.Reservations;
 import baton.controller.rules.reservation.ReservedNodes;
 import baton.controller.scheduler.profile.AvailabilitySearch;
@@ -111,7 +112,12 @@ public final class NodePool {
     return new NodePool(nodes, Instant.MAX, Instant.MAX, Instant.MAX, new BitSet());
   }
 
-  private boolean isIdle() {
+  /** True for a start after running jobs have ended. */
+  boolean isLater() {
+    return heldAt.isAfter(nodes.now()) && !isIdle();
+  }
+
+  boolean isIdle() {
     return from.equals(Instant.MAX);
   }
 
@@ -330,8 +336,10 @@ public final class NodePool {
               NodeResources.heldBy(share),
               allocation.wholeNode(),
               false);
-      nodes.occupy(
-          new Occupation(holding, holding.taken(), allocation.oversubscribed(), start, end));
+      Occupation occupation =
+          new Occupation(holding, holding.taken(), allocation.oversubscribed(), start, end);
+      nodes.occupy(occupation);
+      nodes.claims.add(ExclusiveBlocks.of(nodes.snapshot(), job.request(), partition), occupation);
     }
   }
 }

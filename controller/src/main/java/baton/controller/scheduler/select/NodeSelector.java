@@ -15,8 +15,10 @@ import baton.controller.model.NodeState;
 import baton.controller.model.Partition;
 import baton.controller.model.flag.RequestFlag;
 import baton.controller.model.flag.SelectTypeParameter;
+import baton.controller.model.flag.ShareMode;
 import baton.controller.model.resource.Gres;
 import baton.controller.model.resource.Resources;
+import baton.controller.model.topology.SwitchTree;
 import baton.controller.rules.EmulatedRelease;
 import baton.controller.rules.fit.ArbitraryLayout;
 import baton.controller.rules.fit.Constraints;
@@ -32,7 +34,11 @@ import baton.controller.rules.limit.NodeLimit;
 import baton.controller.rules.limit.NodeRanges;
 import baton.controller.rules.node.NodeCapacity;
 import baton.controller.rules.node.NodeLifecycle;
+import baton.controller.rules.placement.ExclusiveBlocks;
+import baton.controller.rules.placement.Misfit;
+import baton.controller.rules.placement.SwitchWait;
 import baton.controller.rules.reservation.ReservedNodes;
+import baton.controller.rules.topology.Topologies;
 import baton.controller.scheduler.profile.NodeDemand;
 import baton.protocol.type.Behaviour;
 import baton.protocol.type.BitString;
@@ -40,6 +46,7 @@ import baton.protocol.type.HostList;
 import baton.protocol.type.HostListException;
 import baton.protocol.type.NoVal;
 import baton.protocol.type.Release;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.HashMap;
@@ -69,6 +76,10 @@ public final class NodeSelector {
   private final GresRequest gresAsked;
   private final boolean wantsDevices;
   private final ReservedNodes reserved;
+  private final SelectionStrategy strategy;
+
+  /** The places of the nodes that are for others, whatever is free there. */
+  private final BitSet barred;
 
   private static NodeSelector of(NodePool pool, Job job, Partition partition) {
     return new NodeSelector(
@@ -80,6 +91,9 @@ public final class NodeSelector {
     ClusterState state = pool.nodes().snapshot();
     JobRequest sized = RequiredNodes.covered(state, NodeRanges.within(state, job, partition));
     JobRequest request = PartitionMemory.in(state, partition, sized);
+    if (SwitchWait.isOver(job, pool.isIdle() ? Instant.MAX : pool.nodes().now())) {
+      request = request.toBuilder().waitForSwitchesSeconds(0).build();
+    }
     return NodeRanges.takesFewest(job)
         ? request.toBuilder().bitFlags(request.bitFlags() | RequestFlag.USE_MIN_NODES.bit()).build()
         : request;
@@ -96,6 +110,8 @@ public final class NodeSelector {
     this.exclusive = NodeOffer.isExclusive(pool, request, partition);
     this.gresAsked = GresRequest.of(request);
     this.wantsDevices = !gresAsked.isNone();
+    this.strategy = SelectionStrategies.of(pool, request, partition);
+    this.barred = pool.nodes().claims.closed(pool, request, partition, reserved);
   }
 
   /**
@@ -140,7 +156,24 @@ public final class NodeSelector {
     }
     boolean allAvailable = selector.candidates().allMatch(pool.nodes()::isAvailable);
     boolean idle = allAvailable || of(pool.idle(), job, partition).allocate() != null;
-    return idle ? new Selected(null, JobReason.RESOURCES, null) : selector.notAvailable(false);
+    return idle ? selector.lacksResources() : selector.notAvailable(false);
+  }
+
+  private Selected lacksResources() {
+    Misfit misfit = strategy.misfit();
+    boolean explains =
+        misfit != null
+            && required.isEmpty()
+            && Behaviour.TOPOLOGIES_EXPLAIN_WAITS.in(pool.nodes().placement.release());
+    return new Selected(null, JobReason.RESOURCES, explains ? misfit.text() : null);
+  }
+
+  /** True if not even an idle partition meets the job's {@code --switches}, for which it waits. */
+  public static boolean needsMoreSwitches(NodePool pool, Job job, Partition partition) {
+    return job.request().nodeSwitches() > 0
+        && Topologies.of(pool.nodes().snapshot(), partition) instanceof SwitchTree
+        && !SwitchWait.isOver(job, pool.nodes().now())
+        && find(pool.idle(), asked(pool, job, partition), partition, ReservedNodes.NONE) == null;
   }
 
   private boolean namesClosedNode() {
@@ -416,7 +449,7 @@ public final class NodeSelector {
             near,
             pool.nodes().region(request, partition),
             others,
-            pool.closed(),
+            barred,
             () -> bound(offers(false), near),
             place -> anew(place, near));
   }
@@ -424,7 +457,7 @@ public final class NodeSelector {
   private NodeOffer anew(int place, boolean near) {
     boolean isMeant =
         pool.nodes().region(request, partition).nodes().get(place)
-            && !pool.closed().get(place)
+            && !barred.get(place)
             && reserved.isOpen(pool.nodes().at(place).name());
     NodeOffer offer = isMeant ? offer(place, false, Resources.NONE) : null;
     return offer == null || !wantsDevices ? offer : offer.bound(request, near);
@@ -436,16 +469,12 @@ public final class NodeSelector {
     return required.isEmpty() && wanted.counts().isEmpty() && wanted.alternatives() == 0;
   }
 
-  private SelectionStrategy strategy() {
-    return SelectionStrategies.of(pool, request, partition);
-  }
-
   /** By the first choice of nodes; null if that does not do. */
   private Allocation allocate(ConsecutiveNodeCache runs) {
     Numbers numbers = numbers(leastNodes());
     Map<Integer, Integer> taken =
         new NodeChoice(
-                strategy(),
+                strategy,
                 new Tally(
                     request,
                     exclusive,
@@ -494,7 +523,7 @@ public final class NodeSelector {
     }
     Constraints constraints = Constraints.of(request.features());
     FeatureChoice features =
-        new FeatureChoice(pool.nodes()::featuresOf, constraints, exclusive, strategy(), offers);
+        new FeatureChoice(pool.nodes()::featuresOf, constraints, exclusive, strategy, offers);
     Set<Integer> counted = features.counted(request, most);
     if (counted == null) {
       return null;
@@ -565,10 +594,18 @@ public final class NodeSelector {
     int mode = request.shareMode();
     return Allocation.builder()
         .nodes(shares)
-        .wholeNode(exclusive ? 1 : mode == 2 || mode == 3 ? mode : 0)
+        .wholeNode(exclusive ? 1 : wholeNode(mode))
         .memoryPerCpu(request.memoryPerCpu())
         .oversubscribed(NodeOffer.sharesCores(request, partition))
         .build();
+  }
+
+  private static int wholeNode(int shareMode) {
+    return switch (shareMode) {
+      case ShareMode.FOR_USER, ShareMode.FOR_LABEL -> shareMode;
+      case ShareMode.FOR_TOPOLOGY -> ExclusiveBlocks.WHOLE_TOPO;
+      default -> 0;
+    };
   }
 
   private BitString coresOf(NodeOffer offer, int cpus) {
@@ -602,6 +639,7 @@ public final class NodeSelector {
     PlannedNodes nodes = pool.nodes();
     // one that has too little for a job of one node still stands between others
     BitSet open = pool.open(request, partition, need(nodes, request, partition, share, false));
+    open.andNot(barred);
     List<NodeOffer> offers = new ArrayList<>();
     // by the kind of node: when a wide job ends, thousands offer the same
     Map<Integer, NodeOffer> ofVacant = new HashMap<>();

@@ -24,6 +24,7 @@ import baton.controller.rules.gres.GresInventory;
 import baton.controller.rules.node.NodeCapacity;
 import baton.controller.rules.node.NodeLifecycle;
 import baton.controller.rules.node.SystemCores;
+import baton.controller.rules.placement.PlacementPolicy;
 import baton.controller.rules.reservation.Reservations;
 import baton.controller.rules.setting.SchedulerParameters;
 import baton.controller.scheduler.profile.NodeDemand;
@@ -75,6 +76,8 @@ final class PlannedNodes {
   final boolean exhaustive;
 
   final Rules rules;
+  final PlacementPolicy placement;
+  final BlockClaims claims;
   final SharingSeparation separation;
 
   /**
@@ -125,12 +128,7 @@ final class PlannedNodes {
    * @param wholeTasks whether a node offers no cores beyond those that whole tasks fill
    * @param system which cores are kept for the system
    */
-  record Rules(
-      boolean memory,
-      boolean wholeNodes,
-      boolean wholeTasks,
-      boolean firstFit,
-      SystemCores system) {}
+  record Rules(boolean memory, boolean wholeNodes, boolean wholeTasks, SystemCores system) {}
 
   PlannedNodes(ClusterState snapshot, Instant now, boolean exhaustive) {
     this.exhaustive = exhaustive;
@@ -146,7 +144,6 @@ final class PlannedNodes {
             SelectTypeParameter.CR_MEMORY.isIn(snapshot.config().selectTypeParameters()),
             SelectPlugin.isLinear(snapshot.config()),
             Behaviour.NODES_OFFER_WHOLE_TASKS.in(EmulatedRelease.of(snapshot.config())),
-            Behaviour.SINGLE_NODES_ARE_FIRST_FIT.in(EmulatedRelease.of(snapshot.config())),
             SystemCores.of(snapshot.config()));
     this.separation = new SharingSeparation(snapshot);
     this.kinds = new int[nodes.length];
@@ -168,6 +165,8 @@ final class PlannedNodes {
         full.set(place, hasNoFreeCore(place));
       }
     }
+    this.placement = new PlacementPolicy(snapshot);
+    this.claims = new BlockClaims(this);
   }
 
   private boolean hasNoFreeCore(int place) {

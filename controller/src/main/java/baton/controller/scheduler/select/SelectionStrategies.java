@@ -3,27 +3,34 @@ package baton.controller.scheduler.select;
 import baton.controller.model.JobRequest;
 import baton.controller.model.Partition;
 import baton.controller.model.flag.RequestFlag;
+import baton.controller.rules.placement.Placement;
+import baton.controller.rules.placement.PlacementPolicy;
+import baton.controller.rules.placement.SwitchWait;
 
-/** Picks the strategy for a job, in slurmctld's order of precedence. */
+/** Picks the strategy for a job. */
 final class SelectionStrategies {
   private SelectionStrategies() {}
 
   static SelectionStrategy of(NodePool pool, JobRequest request, Partition partition) {
-    if (RequestFlag.SPREAD.isIn(request.bitFlags())) {
-      return new SpreadStrategy();
+    if (pool.nodes().rules.wholeNodes()) {
+      return RequestFlag.SPREAD.isIn(request.bitFlags())
+          ? OrderedStrategy.SPREAD
+          : new ConsecutiveStrategy(false);
     }
-    return new ConsecutiveStrategy(isFirstFit(pool.nodes().rules, request, partition));
-  }
-
-  /** From 26.05, select/cons_tres looks for no best fit if a job may have only one node. */
-  private static boolean isFirstFit(
-      PlannedNodes.Rules rules, JobRequest request, Partition partition) {
-    boolean oneTask =
-        request.maxNodes() == 0
-            && request.taskCount() == 1
-            && NodeSelector.leastNodes(request, partition) == 1;
-    return rules.firstFit()
-        && !rules.wholeNodes()
-        && (NodeSelector.mostNodes(request, partition) == 1 || oneTask);
+    PlacementPolicy policy = pool.nodes().placement;
+    SelectionStrategy strategy =
+        switch (policy.method(request, partition, pool.isLater())) {
+          case FIRST_FIT -> new ConsecutiveStrategy(true);
+          case SPREAD -> OrderedStrategy.SPREAD;
+          case BUSY_FIRST -> OrderedStrategy.busyFirst(pool.nodes().snapshot());
+          case LEAST_LOADED -> OrderedStrategy.LEAST_LOADED;
+          case SERIAL_AT_END -> OrderedStrategy.FROM_THE_END;
+          case TREE ->
+              new TopologyStrategy(
+                  policy.tree(partition, SwitchWait.limit(request)), null, policy.release());
+          case CONSECUTIVE -> new ConsecutiveStrategy(false);
+        };
+    Placement blocks = policy.blocks(request, partition);
+    return blocks == null ? strategy : new TopologyStrategy(blocks, strategy, policy.release());
   }
 }

@@ -1,5 +1,6 @@
 package baton.controller.scheduler.select;
 
+import baton.controller.rules.placement.Misfit;
 import java.util.List;
 
 /** Decides which of the offered nodes a job takes. {@link SelectionStrategies} picks one. */
@@ -20,6 +21,11 @@ interface SelectionStrategy {
    */
   default boolean selectCached(Tally tally, ConsecutiveNodeCache offers) {
     return false;
+  }
+
+  /** Why a topology rejected the offers; null if none did. */
+  default Misfit misfit() {
+    return null;
   }
 
   /** Whether a failed selection is repeated without the nodes that offer the fewest CPUs. */

@@ -2,15 +2,17 @@ package baton.controller.scheduler.select;
 
 import baton.controller.model.JobRequest;
 import baton.controller.rules.node.NodeCapacity;
+import baton.controller.rules.placement.Demand;
 import baton.protocol.type.NoVal;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.Supplier;
 import java.util.stream.IntStream;
 
 /** The nodes that a job has taken during one selection, and what it still lacks. */
-final class Tally {
+final class Tally implements Demand<NodeOffer> {
   private final JobRequest request;
   private final boolean exclusive;
   private final Set<Integer> required;
@@ -27,6 +29,12 @@ final class Tally {
   private int missingNodes;
   private int minMissingNodes;
   private int nodesLeft;
+
+  /** The wanted nodes of this attempt. */
+  private int target;
+
+  /** Generic resources of the whole job are due only with the last segment. */
+  private boolean moreSegments;
 
   /**
    * @param required the places of the nodes that the job must have
@@ -52,7 +60,8 @@ final class Tally {
     return request;
   }
 
-  Set<Integer> required() {
+  @Override
+  public Set<Integer> required() {
     return required;
   }
 
@@ -60,7 +69,8 @@ final class Tally {
     return !required.isEmpty() && required.contains(offer.index());
   }
 
-  int minNodes() {
+  @Override
+  public int minNodes() {
     return minNodes;
   }
 
@@ -72,56 +82,78 @@ final class Tally {
     return wantedNodes;
   }
 
-  /** CPUs by the node's place in the cluster. */
-  Map<Integer, Integer> taken() {
+  @Override
+  public Map<Integer, Integer> taken() {
     return taken;
   }
 
-  long missingCpus() {
+  @Override
+  public long missingCpus() {
     return missingCpus;
   }
 
-  /** Nodes that the job lacks of the wanted number. */
-  int missingNodes() {
+  @Override
+  public int missingNodes() {
     return missingNodes;
   }
 
-  /** How many more nodes the job may take. */
-  int nodesLeft() {
+  @Override
+  public int nodesLeft() {
     return nodesLeft;
   }
 
   /** Returns all nodes, for a new attempt. */
   void begin() {
+    restart(wantedNodes);
+  }
+
+  @Override
+  public void beginSegment(int number, int count) {
+    moreSegments = number < count - 1;
+    missingNodes = minNodes / count;
+    minMissingNodes = missingNodes;
+    nodesLeft = maxNodes / count;
+    missingCpus = request.minCpus() / count;
+    if (!moreSegments) {
+      long found = taken.values().stream().mapToLong(Integer::longValue).sum();
+      missingCpus = Math.max(missingCpus, request.minCpus() - found);
+    }
+    // TaskLayout then spreads the tasks evenly over all segments
+    mostCpus = Integer.MAX_VALUE;
+  }
+
+  @Override
+  public boolean findsGres(Supplier<List<NodeOffer>> nodes) {
+    return gres.isNone() || moreSegments || gres.suffice(nodes.get());
+  }
+
+  @Override
+  public void restart(int mostWanted) {
+    target = Math.min(wantedNodes, mostWanted);
+    moreSegments = false;
     taken.clear();
     missingCpus = request.minCpus();
     mostCpus = request.maxCpus() != NoVal.NO_VAL ? request.maxCpus() : missingCpus;
-    missingNodes =
-        gres.isNone() ? Math.max(minNodes, wantedNodes) : Math.min(minNodes, wantedNodes);
+    missingNodes = gres.isNone() ? Math.max(minNodes, target) : Math.min(minNodes, target);
     mostCpus = Math.max(mostCpus, gres.cpus(missingNodes));
     gres.begin();
     minMissingNodes = minNodes;
     nodesLeft = maxNodes;
   }
 
-  /** True if the job has all that it wants. */
-  boolean isMet() {
-    return missingNodes <= 0 && missingCpus <= 0 && gres.isMet();
+  @Override
+  public boolean isMet() {
+    return missingNodes <= 0 && missingCpus <= 0 && (moreSegments || gres.isMet());
   }
 
-  /** True if the job can start, perhaps on fewer nodes than it wants. */
-  boolean hasMinimum() {
-    return missingCpus <= 0 && minMissingNodes <= 0 && gres.isMet();
+  @Override
+  public boolean hasMinimum() {
+    return missingCpus <= 0 && minMissingNodes <= 0 && (moreSegments || gres.isMet());
   }
 
-  /** True if the job wants no further node, or may have none. */
-  boolean isDone() {
-    return nodesLeft <= 0 || isMet();
-  }
-
-  /** True if so many more nodes bring the job to its minimum. */
-  boolean enoughNodes(int available) {
-    int needed = wantedNodes > minNodes ? missingNodes + minNodes - wantedNodes : missingNodes;
+  @Override
+  public boolean enoughNodes(int available) {
+    int needed = target > minNodes ? missingNodes + minNodes - target : missingNodes;
     return available >= needed;
   }
 
@@ -154,8 +186,8 @@ final class Tally {
     }
   }
 
-  /** Takes a node, with as many of its CPUs as the job can use. */
-  void take(NodeOffer offer) {
+  @Override
+  public void take(NodeOffer offer) {
     int offered = offer.cpus();
     int cpus = offered;
     if (!exclusive) {

@@ -377,6 +377,26 @@ public enum Behaviour {
   NODES_OFFER_WHOLE_TASKS(V23_02),
   /** A job limited to one node gets the first of the lightest, not the tightest (job_test.c). */
   SINGLE_NODES_ARE_FIRST_FIT(V26_05),
+  /** In a tree, a node range grows into heavier nodes, and shrinks for --switches (job_test.c). */
+  TREES_FOLLOW_NODE_RANGES(V23_02),
+  /** A switch fits by its CPUs too, and without the nodes already taken (eval_nodes_tree.c). */
+  SWITCHES_FIT_BY_WHAT_IS_LEFT(V24_05),
+  /** A job may be refused with ESLURM_REQUESTED_TOPO_CONFIG_UNAVAILABLE (node_scheduler.c). */
+  TOPOLOGIES_HAVE_THEIR_OWN_ERROR(V24_11),
+  /** TopologyParam=TopoMaxSizeUnroll exists (job_mgr.c). */
+  BLOCKS_UNROLL_NODE_RANGES(V24_11),
+  /** Segments may exceed a base block, and may consist of named nodes (eval_nodes_block.c). */
+  SEGMENTS_ARE_FLEXIBLE(V25_11),
+  /** Batch jobs get SLURM_JOB_SEGMENT_SIZE (job_scheduler.c). */
+  SCRIPTS_KNOW_THEIR_SEGMENT_SIZE(V25_05),
+  /** A failed placement is repeated without the smallest node that it took (common_topo.c). */
+  PLACEMENTS_DROP_ONE_NODE_AT_A_TIME(V25_11),
+  /** --segment is ignored if it exceeds the job (eval_nodes_block.c). */
+  OVERSIZED_SEGMENTS_ARE_IGNORED(V26_05),
+  /** A pending reason says why no switch or block holds the job (node_scheduler.c). */
+  TOPOLOGIES_EXPLAIN_WAITS(V26_05),
+  /** With --distribution=arbitrary, a tree does not apply and blocks refuse (eval_nodes.c). */
+  TOPOLOGIES_PLACE_NO_ARBITRARY_JOBS(V26_05),
   /** A job of an OverSubscribe=YES partition keeps other partitions off only beside sharing. */
   ONLY_SHARING_SEPARATES_PARTITIONS(V23_11),
   /** Jobs of a partition with PreemptMode=OFF may share cores with each other (job_test.c). */

@@ -117,12 +117,35 @@ public final class ReservationNodes {
         return null;
       }
     }
-    if (taken.size() == missing && fitsTightly(change, reservation, taken)) {
+    List<NodeName> near =
+        taken.size() == missing ? near(change, reservation, candidates, taken) : null;
+    if (near != null && near.isEmpty()) {
+      return null;
+    }
+    if (near != null) {
+      nodes.addAll(near);
+    } else if (taken.size() == missing && fitsTightly(change, reservation, taken)) {
       nodes.addAll(tightest(change, candidates, taken));
     } else {
       taken.forEach(one -> nodes.add(one.name()));
     }
     return ordered(change, new HashSet<>(nodes));
+  }
+
+  /** See {@link NearNodes#take}. A topology chooses only among idle nodes of one tier. */
+  private static List<NodeName> near(
+      Change change, Reservation wanted, List<Candidate> candidates, List<Candidate> first) {
+    Predicate<Candidate> isAsGood = one -> !one.used() && one.tier() == first.get(0).tier();
+    if (first.isEmpty()
+        || !change.follows(ReservationRule.COUNTED_NODES_FOLLOW_THE_TOPOLOGY)
+        || !first.stream().allMatch(isAsGood)) {
+      return null;
+    }
+    return NearNodes.take(
+        change,
+        wanted,
+        candidates.stream().filter(isAsGood).map(Candidate::name).toList(),
+        first.size());
   }
 
   private static boolean fitsTightly(Change change, Reservation wanted, List<Candidate> first) {

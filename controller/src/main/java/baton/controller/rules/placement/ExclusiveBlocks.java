@@ -1,0 +1,108 @@
+package baton.controller.rules.placement;
+
+import baton.controller.model.Allocation;
+import baton.controller.model.ClusterState;
+import baton.controller.model.Holding;
+import baton.controller.model.Job;
+import baton.controller.model.JobRequest;
+import baton.controller.model.JobState;
+import baton.controller.model.Partition;
+import baton.controller.model.flag.PartitionFlag;
+import baton.controller.model.flag.ShareMode;
+import baton.controller.model.topology.BlockLayout;
+import baton.controller.model.topology.Topology;
+import baton.controller.model.topology.UnitIndex;
+import baton.controller.rules.topology.Topologies;
+import java.util.Arrays;
+import java.util.BitSet;
+import java.util.List;
+
+/** {@code --exclusive=topo} and ExclusiveTopo: a job shares its base blocks with no other job. */
+public final class ExclusiveBlocks {
+  /** {@code Allocation.wholeNode} of such a job, as slurmctld saves it. */
+  public static final int WHOLE_TOPO = 8;
+
+  private ExclusiveBlocks() {}
+
+  /** False if the cluster has no block topology. */
+  public static boolean arePossible(ClusterState state) {
+    return state.groups().topologies().all().stream().anyMatch(BlockLayout.class::isInstance);
+  }
+
+  /** The blocks that such a job does not share; null if it shares them. */
+  public static UnitIndex of(ClusterState state, JobRequest request, Partition partition) {
+    boolean isExclusive =
+        request.shareMode() == ShareMode.FOR_TOPOLOGY
+            || PartitionFlag.EXCLUSIVE_TOPOLOGY.isIn(partition.flags());
+    return isExclusive && Topologies.of(state, partition) instanceof BlockLayout layout
+        ? layout.index()
+        : null;
+  }
+
+  /** The same for the job of a holding, while it runs or is suspended. */
+  public static UnitIndex of(ClusterState state, Holding holding) {
+    Job job = holder(state, holding);
+    Partition partition = state.partitions().get(holding.partition()).orElse(null);
+    return job == null || partition == null ? null : of(state, job.request(), partition);
+  }
+
+  private static Job holder(ClusterState state, Holding holding) {
+    return state
+        .jobs()
+        .get(holding.jobId())
+        .filter(job -> job.state() == JobState.RUNNING || job.state() == JobState.SUSPENDED)
+        .orElse(null);
+  }
+
+  /** The places of the unused nodes in exclusive blocks, which sinfo shows as blocked. */
+  public static BitSet blocked(ClusterState state) {
+    BitSet blocked = new BitSet();
+    if (!arePossible(state)) {
+      return blocked;
+    }
+    BitSet used = new BitSet();
+    for (int place = 0; place < state.order().size(); place++) {
+      for (Holding holding : holdingsAt(state, place)) {
+        UnitIndex blocks = of(state, holding);
+        if (blocks != null) {
+          used.set(place);
+          Arrays.stream(blocks.unitsOf(place)).mapToObj(blocks::nodesOf).forEach(blocked::or);
+        }
+      }
+    }
+    blocked.andNot(used);
+    return blocked;
+  }
+
+  /** Rechecks a planned start: another job may have started in its blocks since. */
+  public static boolean allow(
+      ClusterState state, JobRequest request, Partition partition, Allocation allocation) {
+    for (Topology topology : state.groups().topologies().all()) {
+      if (topology instanceof BlockLayout layout) {
+        UnitIndex blocks = layout.index();
+        boolean isExclusive = blocks.equals(of(state, request, partition));
+        List<Integer> places =
+            allocation.nodes().stream().map(share -> state.order().indexOf(share.node())).toList();
+        boolean collides =
+            blocks.unitsOf(places).stream()
+                .flatMap(block -> blocks.nodesOf(block).stream())
+                .boxed()
+                .flatMap(place -> holdingsAt(state, place).stream())
+                .filter(other -> !other.suspended())
+                .anyMatch(
+                    other ->
+                        isExclusive
+                            ? holder(state, other) != null
+                            : blocks.equals(of(state, other)));
+        if (collides) {
+          return false;
+        }
+      }
+    }
+    return true;
+  }
+
+  private static List<Holding> holdingsAt(ClusterState state, int place) {
+    return state.holdingsOn(state.order().names().get(place));
+  }
+}

@@ -1,0 +1,129 @@
+package baton.controller.rules.placement;
+
+import baton.controller.model.ClusterState;
+import baton.controller.model.JobRequest;
+import baton.controller.model.NodeName;
+import baton.controller.model.Partition;
+import baton.controller.model.flag.PartitionFlag;
+import baton.controller.model.flag.RequestFlag;
+import baton.controller.model.flag.SelectTypeParameter;
+import baton.controller.model.topology.BlockLayout;
+import baton.controller.model.topology.SwitchTree;
+import baton.controller.rules.EmulatedRelease;
+import baton.controller.rules.fit.ArbitraryLayout;
+import baton.controller.rules.setting.SchedulerParameters;
+import baton.controller.rules.setting.Settings;
+import baton.controller.rules.topology.Topologies;
+import baton.protocol.type.Behaviour;
+import baton.protocol.type.Release;
+import java.util.List;
+
+/** Decides by which method select/cons_tres chooses a job's nodes. */
+public final class PlacementPolicy {
+  /** In slurmctld's order of precedence. {@link #blocks} beats all but the first. */
+  public enum Method {
+    FIRST_FIT,
+    SPREAD,
+    BUSY_FIRST,
+    LEAST_LOADED,
+    SERIAL_AT_END,
+    TREE,
+    CONSECUTIVE
+  }
+
+  private final ClusterState state;
+  private final Release release;
+  private final boolean busyFirst;
+  private final boolean serialAtEnd;
+  private final boolean treeIsOptional;
+  private final boolean dragonfly;
+
+  public PlacementPolicy(ClusterState state) {
+    this.state = state;
+    this.release = EmulatedRelease.of(state.config());
+    this.busyFirst = SchedulerParameters.BF_BUSY_NODES.in(state.config());
+    this.serialAtEnd = SchedulerParameters.PACK_SERIAL_AT_END.in(state.config());
+    this.treeIsOptional = Settings.TOPO_OPTIONAL.in(state.config());
+    this.dragonfly = Settings.DRAGONFLY.in(state.config());
+  }
+
+  public Release release() {
+    return release;
+  }
+
+  /**
+   * The method for nodes that are in no block.
+   *
+   * @param isLater whether the job is to start after running jobs have ended
+   */
+  public Method method(JobRequest request, Partition partition, boolean isLater) {
+    if (isFirstFit(request, partition)) {
+      return Method.FIRST_FIT;
+    }
+    if (RequestFlag.SPREAD.isIn(request.bitFlags())) {
+      return Method.SPREAD;
+    }
+    if (busyFirst && isLater && !request.contiguous()) {
+      return Method.BUSY_FIRST;
+    }
+    if (PartitionFlag.LEAST_LOADED.isIn(partition.flags())
+        || SelectTypeParameter.CR_LLN.isIn(state.config().selectTypeParameters())) {
+      return Method.LEAST_LOADED;
+    }
+    if (serialAtEnd
+        && request.minCpus() == 1
+        && request.maxNodes() <= 1
+        && partition.minNodes() <= 1) {
+      return Method.SERIAL_AT_END;
+    }
+    boolean usesTree =
+        Topologies.of(state, partition) instanceof SwitchTree
+            && !request.contiguous()
+            && (!treeIsOptional || request.nodeSwitches() > 0)
+            && !isArbitrary(request, release);
+    return usesTree ? Method.TREE : Method.CONSECUTIVE;
+  }
+
+  private boolean isFirstFit(JobRequest request, Partition partition) {
+    boolean oneTask =
+        request.maxNodes() == 0
+            && request.taskCount() == 1
+            && Math.max(request.minNodes(), partition.minNodes()) <= 1;
+    return Behaviour.SINGLE_NODES_ARE_FIRST_FIT.in(release)
+        && (oneTask || request.maxNodes() == 1 || partition.maxNodes() == 1);
+  }
+
+  static boolean isArbitrary(JobRequest request, Release release) {
+    return Behaviour.TOPOLOGIES_PLACE_NO_ARBITRARY_JOBS.in(release)
+        && !ArbitraryLayout.tasksByNode(request, release).isEmpty();
+  }
+
+  /** The placement that applies if any candidate is in a block; null for none. */
+  public Placement blocks(JobRequest request, Partition partition) {
+    return Topologies.of(state, partition) instanceof BlockLayout layout
+            && !isFirstFit(request, partition)
+        ? new BlockPlacement(layout, release, request)
+        : null;
+  }
+
+  /**
+   * The placement for {@link Method#TREE}.
+   *
+   * @param maxLeaves the limit of {@code --switches}; 0 for none
+   */
+  public Placement tree(Partition partition, long maxLeaves) {
+    SwitchTree tree = (SwitchTree) Topologies.of(state, partition);
+    return new TreePlacement(tree, release, dragonfly, dragonfly && maxLeaves > 1 ? 0 : maxLeaves);
+  }
+
+  /** The placement that binds a request among these nodes, however long it waits; null for none. */
+  public Placement binding(JobRequest request, Partition partition, List<NodeName> among) {
+    Placement blocks = blocks(request, partition);
+    if (blocks != null
+        && among.stream()
+            .anyMatch(name -> blocks.units().unitsOf(state.order().indexOf(name)).length > 0)) {
+      return blocks;
+    }
+    return method(request, partition, false) == Method.TREE ? tree(partition, 0) : null;
+  }
+}
