@@ -70,6 +70,10 @@ final class Partitions {
     times(wanted, next);
     long flags = next.build().flags();
     next.flags((flags & ~wanted.flagsClear()) | wanted.flagsSet());
+    if (change.follows(ClusterRule.EXCLUSIVE_MODES_REPLACE_EACH_OTHER)
+        && Behaviour.PARTITIONS_HAVE_ONE_EXCLUSIVE_MODE.in(EmulatedRelease.of(change.config()))) {
+      exclusiveMode(wanted, next);
+    }
     if (PartitionFlag.DEFAULT.isIn(wanted.flagsSet())) {
       noOtherDefault(change, wanted.name());
     }
@@ -279,6 +283,20 @@ final class Partitions {
     }
     if (wanted.maxMemoryMiB() != NoVal.NO_VAL64) {
       next.maxMemoryMiB(wanted.maxMemoryMiB()).maxMemoryPerCpu(wanted.maxMemoryPerCpu());
+    }
+  }
+
+  /** Exclusive=TOPO implies whole nodes. NO and USER end them, unless OverSubscribe is given. */
+  private static void exclusiveMode(PartitionChanges wanted, Partition.Builder next) {
+    boolean none =
+        PartitionFlag.EXCLUSIVE_USER.isIn(wanted.flagsClear())
+            && PartitionFlag.EXCLUSIVE_TOPOLOGY.isIn(wanted.flagsClear());
+    if (PartitionFlag.EXCLUSIVE_TOPOLOGY.isIn(wanted.flagsSet())) {
+      next.maxShare(0);
+    } else if ((none || PartitionFlag.EXCLUSIVE_USER.isIn(wanted.flagsSet()))
+        && wanted.maxShare() == NoVal.NO_VAL16
+        && next.maxShare() == 0) {
+      next.maxShare(1);
     }
   }
 

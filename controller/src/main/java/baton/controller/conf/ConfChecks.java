@@ -250,6 +250,13 @@ final class ConfChecks {
         values.isSet("SelectTypeParameters")
             ? words("SelectTypeParameters", SelectTypeParameter::parse, absent)
             : absent;
+    for (SelectTypeParameter word : given) {
+      if (!word.isKnownIn(release)) {
+        problems.error(
+            table.setting("SelectTypeParameters").line(),
+            "SelectTypeParameters=" + word + " needs a newer Slurm release; remove it");
+      }
+    }
     // Words that say nothing may be as good as none.
     if (given.isEmpty() && Behaviour.EMPTY_SELECT_PARAMETERS_ARE_NONE.in(release)) {
       given = absent;

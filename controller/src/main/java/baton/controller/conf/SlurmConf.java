@@ -97,6 +97,7 @@ public final class SlurmConf {
             file,
             slurmdPort,
             values.flag("DisableRootJobs", release),
+            release,
             topology::nodeOrder);
     topology.check(lines);
     this.gres =

@@ -16,10 +16,12 @@ import java.util.Set;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 
 /** Users as jobs carry them, for handlers of clients' messages. Thread-safe. */
 public final class IdentityCache implements Identities {
   private final LookUps<Key, Optional<Identity>> lookUps;
+  private final LookUps<Key, Set<String>> groupNames;
 
   private record Key(Uid user, Gid group) {}
 
@@ -30,6 +32,8 @@ public final class IdentityCache implements Identities {
   public IdentityCache(
       NameService names, TimeSource time, Supplier<Duration> patience, Executor executor) {
     this.lookUps = new LookUps<>((key, before) -> find(names, key), time, patience, executor);
+    this.groupNames =
+        new LookUps<>((key, before) -> findGroups(names, key), time, patience, executor);
   }
 
   @Override
@@ -40,6 +44,11 @@ public final class IdentityCache implements Identities {
   @Override
   public CompletionStage<List<Long>> members(List<String> groups) {
     return lookUps.ask(() -> new SystemGroups().members(groups));
+  }
+
+  @Override
+  public CompletionStage<Set<String>> groupNames(Uid uid, Gid gid) {
+    return groupNames.of(new Key(uid, gid));
   }
 
   @Override
@@ -54,6 +63,13 @@ public final class IdentityCache implements Identities {
           Set<String> known = new SystemUsers().uids(users).keySet();
           return users.stream().filter(name -> !known.contains(name)).toList();
         });
+  }
+
+  private static Set<String> findGroups(NameService names, Key key) {
+    return names.identity(key.user(), key.group()).groupIds().stream()
+        .mapToObj(id -> names.groupName(Gid.of(id)))
+        .flatMap(Optional::stream)
+        .collect(Collectors.toUnmodifiableSet());
   }
 
   private static Optional<Identity> find(NameService names, Key key) {

@@ -8,9 +8,11 @@ import baton.controller.model.NodeAllocation;
 import baton.controller.model.NodeDefinition;
 import baton.controller.model.NodeName;
 import baton.controller.model.NodeResources;
+import baton.controller.model.Partition;
 import baton.controller.model.Step;
 import baton.controller.model.flag.OverSubscribeFlag;
 import baton.controller.model.resource.Resources;
+import baton.controller.rules.SelectPlugin;
 import baton.controller.rules.gres.GresRequest;
 import baton.controller.rules.job.JobLifecycle;
 import baton.controller.rules.node.NodeLists;
@@ -42,6 +44,8 @@ public final class JobHoldings {
 
   private static final int WHOLE_FOR_LABEL = 3;
   private static final int LABEL_BIT = 4;
+  private static final int LINEAR_BIT = 0x20;
+  private static final int OLD_LINEAR_BIT = 0x8000;
 
   private JobHoldings() {}
 
@@ -67,27 +71,45 @@ public final class JobHoldings {
       cores.add(cores(node, held.get(i)));
     }
     BitString all = BitString.joined(cores);
-    return JobResources.builder()
-        .nodeCount(shares.size())
-        .cpuCount(cpuCount(job, allocation, held))
-        .nodeRequirement(requirement(state, job, allocation))
-        .nodeList(NodeLists.counted(state.order(), names))
-        .wholeNode(wholeNode(allocation, release))
-        .threadsPerCore(job.request().threadsPerCore())
-        .selectTypeParameters(selectType(state, job))
-        .cpuArrayRepetitions(cpus.repetitions())
-        .cpuArrayValues(cpus.ints(0))
-        .cpus(Ints.copyOf(held.stream().map(Resources::cpus).toList()))
-        .cpusUsed(Ints.owning(new int[shares.size()]))
-        .memoryAllocated(Longs.copyOf(held.stream().map(Resources::memoryMiB).toList()))
-        .memoryUsed(Longs.owning(new long[shares.size()]))
-        .socketsPerNode(sockets.ints(0))
-        .coresPerSocket(sockets.ints(1))
-        .socketCoreRepetitions(sockets.repetitions())
-        .coreBitmap(all)
-        .nodeRanks(TaskRanks.of(shares))
-        .coreBitmapUsed(BitString.of(all.size(), new BitSet()))
-        .nodeBitmap(NodeLists.bits(state.order(), names))
+
+    JobResources resources =
+        JobResources.builder()
+            .nodeCount(shares.size())
+            .cpuCount(cpuCount(job, allocation, held))
+            .nodeRequirement(requirement(state, job, allocation))
+            .nodeList(NodeLists.counted(state.order(), names))
+            .wholeNode(wholeNode(allocation, release))
+            .threadsPerCore(job.request().threadsPerCore())
+            .selectTypeParameters(selectType(state, job))
+            .cpuArrayRepetitions(cpus.repetitions())
+            .cpuArrayValues(cpus.ints(0))
+            .cpus(Ints.copyOf(held.stream().map(Resources::cpus).toList()))
+            .cpusUsed(Ints.owning(new int[shares.size()]))
+            .memoryAllocated(Longs.copyOf(held.stream().map(Resources::memoryMiB).toList()))
+            .memoryUsed(Longs.owning(new long[shares.size()]))
+            .socketsPerNode(sockets.ints(0))
+            .coresPerSocket(sockets.ints(1))
+            .socketCoreRepetitions(sockets.repetitions())
+            .coreBitmap(all)
+            .nodeRanks(TaskRanks.of(shares))
+            .coreBitmapUsed(BitString.of(all.size(), new BitSet()))
+            .nodeBitmap(NodeLists.bits(state.order(), names))
+            .build();
+    return SelectPlugin.isLinear(state.config())
+        ? underLinear(resources, held, release)
+        : resources;
+  }
+
+  /** select/linear counts all CPUs, and records sharing only in the job's details. */
+  private static JobResources underLinear(
+      JobResources resources, List<Resources> held, Release release) {
+    int bit = Behaviour.LINEAR_HAS_ITS_OWN_BIT.in(release) ? LINEAR_BIT : OLD_LINEAR_BIT;
+    int mark = Behaviour.LINEAR_LEAVES_THREADS_OUT.in(release) ? bit : 0;
+    return resources.toBuilder()
+        .cpuCount(held.stream().mapToLong(Resources::cpus).sum())
+        .nodeRequirement(SHARED)
+        .wholeNode(0)
+        .selectTypeParameters(resources.selectTypeParameters() | mark)
         .build();
   }
 
@@ -174,8 +196,7 @@ public final class JobHoldings {
   }
 
   private static int selectType(ClusterState state, Job job) {
-    int own =
-        state.partitions().get(job.partition()).map(partition -> partition.crType()).orElse(0);
-    return own != 0 && own != NoVal.NO_VAL16 ? own : state.config().selectTypeParameters();
+    return SelectPlugin.parameters(
+        state.config(), state.partitions().get(job.partition()).orElse(Partition.DEFAULT));
   }
 }

@@ -24,6 +24,7 @@ import baton.controller.rules.gres.GresText;
 import baton.controller.rules.job.JobLifecycle;
 import baton.controller.rules.job.TaskCount;
 import baton.controller.rules.limit.NodeRanges;
+import baton.controller.rules.node.NodeCapacity;
 import baton.controller.rules.node.NodeLists;
 import baton.controller.rules.partition.JobsPartition;
 import baton.controller.rules.partition.PartitionAdmission;
@@ -278,6 +279,16 @@ final class JobShape {
     JobRequest counted = untouched ? job.request() : request;
     info.tresRequested(TresText.of(asked))
         .minMemory(counted.memoryMiB() | (counted.memoryPerCpu() ? MemoryFlag.PER_CPU : 0));
+    if (!pending
+        && !job.allocation().isEmpty()
+        && NodeCapacity.wantsAllMemory(counted)
+        && SelectPlugin.isLinear(state.config())) {
+      // select/linear shows --mem=0 as the memory of the job's smallest node
+      job.allocation().get(0).nodes().stream()
+          .mapToLong(share -> NodeResources.heldBy(share).memoryMiB())
+          .min()
+          .ifPresent(info::minMemory);
+    }
   }
 
   private void allocated(JobInfo.Builder info) {

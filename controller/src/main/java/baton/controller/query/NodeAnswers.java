@@ -26,6 +26,7 @@ import baton.controller.rules.gres.GresCounts;
 import baton.controller.rules.gres.GresInventory;
 import baton.controller.rules.gres.GresText;
 import baton.controller.rules.gres.RestrictedCores;
+import baton.controller.rules.node.NodeExclusivity;
 import baton.controller.rules.node.SystemCores;
 import baton.controller.rules.topology.Topologies;
 import baton.controller.rules.tres.ConfiguredTres;
@@ -48,8 +49,6 @@ import java.util.List;
  * <p>Source of the behaviour: 22.05-26.05 src/slurmctld/node_mgr.c, src/plugins/select/cons_tres.
  */
 public final class NodeAnswers {
-  private static final int WHOLE_FOR_USER = 2;
-  private static final int WHOLE_FOR_LABEL = 3;
 
   /** Stands up to 24.05 in the place of a node that the asker does not see. */
   private static final NodeInfo BLANK =
@@ -243,8 +242,8 @@ public final class NodeAnswers {
     restricted(node, info);
     registered(node, info);
     standing(node, info);
-    used(state, node, info);
     info.tres(configured(state, node.definition(), marks.billing()));
+    used(state, node, marks.exclusivity(), info);
     gres(state, node, requester, info);
     info.suspendTime(marks.suspendTime(node.name()))
         .reservationName(marks.reservations().get(place));
@@ -356,7 +355,8 @@ public final class NodeAnswers {
    * What jobs use. A job that is being cleaned up uses nothing any more but keeps its node in
    * COMPLETING; one that is suspended keeps its memory alone.
    */
-  private static void used(ClusterState state, Node node, NodeInfo.Builder info) {
+  private static void used(
+      ClusterState state, Node node, NodeExclusivity exclusivity, NodeInfo.Builder info) {
     Resources used = Resources.NONE;
     boolean running = false;
     boolean completing = false;
@@ -369,8 +369,8 @@ public final class NodeAnswers {
       completing |= !holds;
       if (holds) {
         used = used.plus(holding.taken());
-        owner = holding.wholeNode() == WHOLE_FOR_USER ? holding.userId() : owner;
-        mcsLabel = holding.wholeNode() == WHOLE_FOR_LABEL ? holding.mcsLabel() : mcsLabel;
+        owner = exclusivity.ownsNode(holding) ? holding.userId() : owner;
+        mcsLabel = mcsLabel == null ? exclusivity.nodeLabel(holding) : mcsLabel;
       }
     }
     OtherTres others = OtherTres.of(state.accounting(), GresCounts.of(used.gres()));
@@ -382,6 +382,10 @@ public final class NodeAnswers {
         .owner(owner)
         .mcsLabel(mcsLabel)
         .nodeState(shownState(node, running, completing));
+    if ((running || completing) && SelectPlugin.isLinear(state.config())) {
+      // select/linear counts all of a node as allocated
+      info.allocatedCpus(node.definition().cpus()).allocatedTres(info.tres());
+    }
   }
 
   /** A core counts once and with all its threads, however many jobs use however few of them. */

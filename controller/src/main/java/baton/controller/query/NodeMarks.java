@@ -7,6 +7,7 @@ import baton.controller.model.NodeName;
 import baton.controller.model.Reservation;
 import baton.controller.model.flag.NodeFlag;
 import baton.controller.model.flag.ReservationFlag;
+import baton.controller.rules.node.NodeExclusivity;
 import baton.controller.rules.node.NodeLists;
 import baton.controller.rules.node.PowerSaving;
 import baton.controller.rules.placement.ExclusiveBlocks;
@@ -32,6 +33,7 @@ record NodeMarks(
     BitSet maintained,
     BitSet blocked,
     Map<Integer, String> reservations,
+    NodeExclusivity exclusivity,
     NodeBilling billing,
     Optional<PowerSaving> saving) {
 
@@ -59,6 +61,7 @@ record NodeMarks(
         maintained,
         ExclusiveBlocks.blocked(state),
         names,
+        new NodeExclusivity(state),
         NodeBilling.in(state),
         PowerSaving.of(state));
   }

@@ -5,6 +5,7 @@ import baton.protocol.type.Gid;
 import baton.protocol.type.Release;
 import baton.protocol.type.Uid;
 import java.time.Instant;
+import java.util.Set;
 
 /**
  * Who asks, and how.
@@ -15,9 +16,22 @@ import java.time.Instant;
  * @param release what the asker speaks
  * @param showFlags the SHOW_* bits of the question
  * @param now what time it is
+ * @param groups the names of the user's groups; empty unless MCS labels depend on them
  */
 public record Requester(
-    Uid uid, Gid gid, boolean operator, Release release, int showFlags, Instant now) {
+    Uid uid,
+    Gid gid,
+    boolean operator,
+    Release release,
+    int showFlags,
+    Instant now,
+    Set<String> groups) {
+
+  /** A requester whose groups do not matter. */
+  public Requester(
+      Uid uid, Gid gid, boolean operator, Release release, int showFlags, Instant now) {
+    this(uid, gid, operator, release, showFlags, now, Set.of());
+  }
 
   /**
    * Up to when an answer tells of changes; a client names that time when it asks what has changed

@@ -8,6 +8,7 @@ import baton.controller.model.PartitionName;
 import baton.controller.model.flag.JobFlag;
 import baton.controller.model.flag.PartitionFlag;
 import baton.controller.model.flag.PrivateDataFlag;
+import baton.controller.rules.access.McsPrivacy;
 import baton.controller.rules.job.JobLifecycle;
 import baton.controller.rules.partition.PartitionLimits;
 import java.util.HashSet;
@@ -94,6 +95,10 @@ final class Visibility {
       return true;
     }
     boolean revoked = JobFlag.REVOKED.isIn(job.stateFlags()) && !requester.all();
+    if (McsPrivacy.applies(state.config())) {
+      return !revoked
+          && McsPrivacy.shows(state, job.request(), requester.uid(), requester.groups());
+    }
     boolean another = !job.request().userId().equals(requester.uid());
     boolean isPrivate = another && PrivateDataFlag.JOBS.isIn(state.config().privateData());
     return !revoked && !(isPrivate && !leads(job));

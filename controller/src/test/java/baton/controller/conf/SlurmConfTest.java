@@ -9,6 +9,7 @@ import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import baton.controller.conf.node.ConfiguredNode;
+import baton.controller.conf.node.PartitionLine;
 import baton.controller.conf.value.ConfBits;
 import baton.controller.conf.value.EnforcePartLimits;
 import baton.controller.conf.value.HealthCheck;
@@ -92,6 +93,32 @@ class SlurmConfTest {
     assertInstanceOf(ConfOutcome.Refused.class, outcome);
     String refusal = outcome.problems().toString();
     assertTrue(refusal.contains("does not fit SelectType=" + type), refusal);
+  }
+
+  @Test
+  void aSelectParameterOfALaterReleaseIsRefused() {
+    assertInstanceOf(
+        ConfOutcome.Refused.class,
+        load(
+            directory,
+            SMALL + "SelectType=select/cons_tres\nSelectTypeParameters=CR_Core,LL_SHARED_GRES\n"));
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "Exclusive=NODE OverSubscribe=FORCE, 0, 0",
+    "Exclusive=USER, 0x40, 1",
+    "Exclusive=TOPO, 0x10000, 0",
+    "ExclusiveTopo=YES ExclusiveUser=YES, 0x10000, 0",
+    "Exclusive=NO ExclusiveUser=YES OverSubscribe=EXCLUSIVE, 0, 1"
+  })
+  void exclusiveOverridesTheOlderKeys(String keys, long flags, int jobs) {
+    Path file = SampleConf.write(directory, "slurm.conf", SMALL + "PartitionName=p " + keys + "\n");
+    ConfOutcome outcome = SlurmConf.load(file, Release.V26_05, SampleConf.HOST);
+    PartitionLine line =
+        assertInstanceOf(ConfOutcome.Loaded.class, outcome).conf().partitions().get(1);
+    assertEquals(flags, line.flags());
+    assertEquals(new PartitionLine.Share(jobs, false), line.share());
   }
 
   @Test

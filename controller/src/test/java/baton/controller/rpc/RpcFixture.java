@@ -63,6 +63,7 @@ import java.time.Instant;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutionException;
@@ -344,6 +345,11 @@ final class RpcFixture implements ClusterLog {
     @Override
     public CompletionStage<List<Long>> members(List<String> groups) {
       return CompletableFuture.completedStage(List.of());
+    }
+
+    @Override
+    public CompletionStage<Set<String>> groupNames(Uid uid, Gid gid) {
+      return CompletableFuture.completedStage(Set.of());
     }
 
     @Override

@@ -18,6 +18,7 @@ import baton.controller.model.flag.RequestFlag;
 import baton.controller.model.flag.TaskDistribution;
 import baton.controller.query.JobHoldings;
 import baton.controller.rules.AccountingSettings;
+import baton.controller.rules.SelectPlugin;
 import baton.controller.rules.accounting.JobQos;
 import baton.controller.rules.accounting.JobRecords;
 import baton.controller.rules.fit.ArbitraryLayout;
@@ -128,7 +129,13 @@ final class JobExport {
             inDetails(saved, details -> DetailFacts.update(now.request(), was.details(), details)));
     parts.put(
         "its node sharing mode",
-        (now, was, saved, own) -> saved.details(SharingFacts.in(release, saved.details())));
+        (now, was, saved, own) ->
+            saved.details(
+                SharingFacts.in(
+                    release,
+                    SelectPlugin.isLinear(state.config())
+                        ? SharingFacts.savedUnderLinear(now, saved.details())
+                        : saved.details())));
     parts.put(
         "some of its additional options",
         (now, was, saved, own) ->

@@ -1,7 +1,9 @@
 package baton.importer.map;
 
+import baton.controller.model.Allocation;
 import baton.controller.model.Job;
 import baton.controller.model.flag.ShareMode;
+import baton.controller.rules.fit.LinearFit;
 import baton.protocol.state.SavedJobDetails;
 import baton.protocol.type.Behaviour;
 import baton.protocol.type.NoVal;
@@ -51,13 +53,35 @@ final class SharingFacts {
     return isLabel ? WHOLE_FOR_LABEL : (number & WHOLE) != 0 ? WHOLE : number;
   }
 
-  /** With select/linear it marks all jobs as wanting whole nodes, also those that share them. */
+  /**
+   * With select/linear it marks all jobs as wanting whole nodes, also those that share them. Only
+   * the details say whether a job does.
+   */
   static Job underLinear(Job job, SavedJobDetails saved) {
-    return saved.shareResources() == ShareMode.SHARED
-        ? job.toBuilder()
-            .request(job.request().toBuilder().shareMode(ShareMode.SHARED).build())
-            .build()
-        : job;
+    boolean shares = saved.shareResources() == ShareMode.SHARED;
+    int asked = job.request().shareMode();
+    int mode = shares && asked == ShareMode.ALONE ? ShareMode.SHARED : asked;
+    return job.toBuilder()
+        .request(job.request().toBuilder().shareMode(mode).build())
+        .allocation(
+            job.allocation().stream()
+                .map(held -> LinearFit.withSharing(held.toBuilder(), mode, shares))
+                .toList())
+        .build();
+  }
+
+  /**
+   * The way back. Without this mark, slurmctld would start sharing jobs on an exclusive job's
+   * nodes.
+   */
+  static SavedJobDetails savedUnderLinear(Job job, SavedJobDetails saved) {
+    if (job.allocation().isEmpty()) {
+      return saved;
+    }
+    Allocation held = job.allocation().get(0);
+    return held.oversubscribed() && held.wholeNode() != WHOLE
+        ? saved.toBuilder().shareResources(ShareMode.SHARED).build()
+        : saved.toBuilder().shareResources(0).wholeNode(WHOLE).build();
   }
 
   static void write(SavedJobDetails.Builder saved, int mode) {

@@ -2,8 +2,11 @@ package baton.importer.map;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import baton.controller.model.Allocation;
+import baton.controller.model.Job;
 import baton.protocol.state.SavedJobDetails;
 import baton.protocol.type.Release;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -31,6 +34,24 @@ class SharingFactsTest {
     SavedJobDetails saved =
         SavedJobDetails.builder().shareResources(shareResources).wholeNode(wholeNode).build();
     assertEquals(mode, SharingFacts.mode(saved));
+  }
+
+  /** The saved resources of every select/linear job look like those of a sharing one. */
+  @ParameterizedTest
+  @CsvSource({"0, false, 1", "1, true, 0"})
+  void underLinearTheDetailsSayWhetherAJobShares(
+      int shareResources, boolean shares, int wholeNode) {
+    Job read =
+        Job.builder()
+            .allocation(List.of(Allocation.builder().oversubscribed(true).build()))
+            .build();
+    Job job =
+        SharingFacts.underLinear(
+            read, SavedJobDetails.builder().shareResources(shareResources).wholeNode(1).build());
+    assertEquals(shares, job.allocation().get(0).oversubscribed());
+    assertEquals(wholeNode, job.allocation().get(0).wholeNode());
+    SavedJobDetails unset = SavedJobDetails.builder().shareResources(254).build();
+    assertEquals(shareResources, SharingFacts.savedUnderLinear(job, unset).shareResources());
   }
 
   /** The number that 24.05 and later have means another thing to those before, and theirs to it. */

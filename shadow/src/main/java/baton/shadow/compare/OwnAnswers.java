@@ -185,6 +185,13 @@ public final class OwnAnswers {
     }
 
     @Override
+    public CompletionStage<Set<String>> groupNames(Uid uid, Gid gid) {
+      return uid.equals(PossibleRequesters.ANYBODY_ID)
+          ? CompletableFuture.completedStage(Set.of())
+          : host.groupNames(uid, gid);
+    }
+
+    @Override
     public CompletionStage<List<Long>> groupIds(List<String> groups) {
       return host.groupIds(groups);
     }

@@ -417,6 +417,11 @@ class AnswerVerifierTest {
     }
 
     @Override
+    public CompletionStage<Set<String>> groupNames(Uid uid, Gid gid) {
+      return CompletableFuture.completedStage(Set.of());
+    }
+
+    @Override
     public CompletionStage<List<Long>> groupIds(List<String> groups) {
       return CompletableFuture.completedStage(List.of());
     }

@@ -88,6 +88,9 @@ public enum ClusterRule implements FormatRule {
   /** scontrol gives a partition only a QOS that exists; an unknown one lifted all limits. */
   PARTITIONS_NEED_A_KNOWN_QOS(Format.V5),
 
+  /** From 26.05, an update of a partition's Exclusive also starts or ends whole-node allocation. */
+  EXCLUSIVE_MODES_REPLACE_EACH_OTHER(Format.V5),
+
   /** Nodes that come later join a partition that scontrol gave ALL or a set of nodes. */
   PARTITIONS_KEEP_TYPED_SETS(Format.V5),
 

@@ -162,6 +162,15 @@ public enum JobRule implements FormatRule {
   /** A job does not fit where it needs more of a socket than MaxCPUsPerSocket. */
   SOCKETS_KEEP_TO_THE_PARTITION(Format.V5),
 
+  /** A partition's SelectTypeParameters decide whether its jobs' memory must fit. */
+  PARTITIONS_CHOOSE_TO_ALLOCATE_MEMORY(Format.V5),
+
+  /**
+   * select/linear offers all CPUs of a node, takes GRES only per node, and shares nodes across
+   * partitions.
+   */
+  LINEAR_HAS_ITS_OWN_FIT(Format.V5),
+
   /**
    * RequeueExit and RequeueExitHold heed --no-requeue where slurmctld does; such a job ran again.
    */

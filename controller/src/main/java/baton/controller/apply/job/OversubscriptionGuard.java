@@ -1,6 +1,7 @@
 package baton.controller.apply.job;
 
 import baton.controller.apply.change.Change;
+import baton.controller.apply.change.JobRule;
 import baton.controller.command.JobStart;
 import baton.controller.model.Holding;
 import baton.controller.model.Job;
@@ -11,7 +12,9 @@ import baton.controller.model.flag.OverSubscribeFlag;
 import baton.controller.model.flag.SelectTypeParameter;
 import baton.controller.model.resource.Resources;
 import baton.controller.model.resource.SharedCores;
+import baton.controller.rules.SelectPlugin;
 import baton.controller.rules.gang.CoreOverlap;
+import baton.controller.rules.gang.Gang;
 import baton.protocol.type.BitString;
 import java.util.ArrayList;
 import java.util.List;
@@ -70,7 +73,12 @@ final class OversubscriptionGuard {
 
   /** True if both jobs let others of their partition use their cores. */
   private static boolean sharesCores(Change change, JobStart start, Holding other) {
-    if (!start.allocation().oversubscribed() || !other.partition().equals(start.partition())) {
+    boolean together =
+        other.partition().equals(start.partition())
+            || (SelectPlugin.isLinear(change.config())
+                && !Gang.isOn(change.state())
+                && change.follows(JobRule.LINEAR_HAS_ITS_OWN_FIT));
+    if (!start.allocation().oversubscribed() || !together) {
       return false;
     }
     Job job = change.job(other.jobId());

@@ -5,8 +5,12 @@ import baton.controller.apply.change.JobRule;
 import baton.controller.model.ClusterState;
 import baton.controller.model.JobRequest;
 import baton.controller.model.Partition;
+import baton.controller.rules.SelectPlugin;
+import baton.controller.rules.fit.LinearFit;
 import baton.controller.rules.gres.GresCheck;
+import baton.controller.rules.gres.GresRequest;
 import baton.controller.rules.partition.DefaultPartition;
+import baton.protocol.error.SlurmError;
 import java.util.stream.Stream;
 
 /** Checks the generic resources of a new or updated job, with what its partitions allow. */
@@ -14,6 +18,11 @@ public final class RequestedGres {
   private RequestedGres() {}
 
   public static GresCheck.Checked check(Change change, JobRequest asked) {
+    if (SelectPlugin.isLinear(change.config())
+        && change.follows(JobRule.LINEAR_HAS_ITS_OWN_FIT)
+        && !GresRequest.read(asked).map(LinearFit::supports).orElse(true)) {
+      return new GresCheck.Checked(asked, SlurmError.ESLURM_UNSUPPORTED_GRES);
+    }
     boolean whole =
         change.follows(JobRule.WHOLE_NODES_MAY_HAVE_SPARE_DEVICES)
             && asked.tresPerTask() != null

@@ -5,12 +5,10 @@ import baton.controller.command.JobChanges;
 import baton.controller.model.ClusterConfig;
 import baton.controller.model.Job;
 import baton.controller.model.JobRequest;
-import baton.controller.model.flag.ShareMode;
 import baton.controller.rules.EmulatedRelease;
 import baton.controller.rules.access.Access;
 import baton.controller.rules.access.Permission;
 import baton.controller.rules.job.JobLifecycle;
-import baton.controller.rules.setting.Settings;
 import baton.controller.rules.tres.TresSyntax;
 import baton.protocol.error.SlurmError;
 import baton.protocol.type.NoVal;
@@ -58,11 +56,6 @@ final class JobOptions {
       return;
     }
     request.mcsLabel(label.isEmpty() ? null : label);
-    if (!label.isEmpty()
-        && Settings.MCS_SELECT.in(config)
-        && request.shareMode() == ShareMode.UNSET) {
-      request.shareMode(ShareMode.FOR_LABEL);
-    }
   }
 
   /** These can also change while the job runs. */

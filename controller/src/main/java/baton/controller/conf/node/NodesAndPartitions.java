@@ -6,6 +6,7 @@ import baton.controller.conf.text.ConfSection;
 import baton.controller.conf.text.ConfTable;
 import baton.protocol.type.HostList;
 import baton.protocol.type.HostListException;
+import baton.protocol.type.Release;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -30,7 +31,9 @@ public record NodesAndPartitions(
       Path file,
       int slurmdPort,
       boolean noRootJobs,
+      Release release,
       Function<List<ConfiguredNode>, Comparator<String>> nodeOrder) {
+
     List<ConfiguredNode> nodes =
         new NodeLines(problems, slurmdPort).read(table.entries(ConfSection.NODE));
     nodes.sort(Comparator.comparing(ConfiguredNode::name, nodeOrder.apply(nodes)));
@@ -47,7 +50,8 @@ public record NodesAndPartitions(
     }
     NodeNames names = new NodeNames(problems, nodes, sets);
     List<PartitionLine> partitions =
-        new PartitionLines(problems, names, noRootJobs).read(table.entries(ConfSection.PARTITION));
+        new PartitionLines(problems, names, noRootJobs, release)
+            .read(table.entries(ConfSection.PARTITION));
     if (partitions.isEmpty()) {
       problems.error(file, "no partition is defined; add PartitionName lines");
     } else if (partitions.stream().noneMatch(PartitionLine::isDefault)) {

@@ -8,6 +8,7 @@ import baton.controller.conf.value.MemoryLimit;
 import baton.controller.conf.value.PreemptModes;
 import baton.controller.model.flag.SelectTypeParameter;
 import baton.protocol.type.NoVal;
+import baton.protocol.type.Release;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -25,8 +26,10 @@ final class PartitionLines {
   private final ConfProblems problems;
   private final NodeNames nodeNames;
   private final boolean noRootJobs;
+  private final Release release;
 
-  PartitionLines(ConfProblems problems, NodeNames nodeNames, boolean noRootJobs) {
+  PartitionLines(ConfProblems problems, NodeNames nodeNames, boolean noRootJobs, Release release) {
+    this.release = release;
     this.problems = problems;
     this.nodeNames = nodeNames;
     this.noRootJobs = noRootJobs;
@@ -73,6 +76,7 @@ final class PartitionLines {
     int priority = (int) entry.number("Priority", -1);
     String allowAccounts = lower(allUnlessSet(entry.text("AllowAccounts")));
     String allowQos = lower(allUnlessSet(entry.text("AllowQos")));
+    ExclusiveKeys exclusive = ExclusiveKeys.read(entry, share(entry), release, problems);
     return new PartitionLine(
         entry.name(),
         nodesListed,
@@ -84,9 +88,8 @@ final class PartitionLines {
         entry.ownNumber("DisableRootJobs", noRootJobs ? 1 : 0) != 0,
         entry.flag("ReqResv"),
         entry.flag("LLN"),
-        // Slurm takes these two from the line alone, not from DEFAULT.
-        entry.ownNumber("ExclusiveUser", 0) != 0,
-        entry.ownNumber("ExclusiveTopo", 0) != 0,
+        exclusive.user(),
+        exclusive.topology(),
         entry.flag("PowerDownOnIdle"),
         maxTime,
         defaultTime(entry, maxTime),
@@ -94,7 +97,7 @@ final class PartitionLines {
         entry.number("MaxNodes", NoVal.INFINITE),
         entry.number("MaxCPUsPerNode", NoVal.INFINITE),
         entry.number("MaxCPUsPerSocket", NoVal.INFINITE),
-        share(entry),
+        exclusive.share(),
         memory(entry, "DefMemPerNode", "DefMemPerCPU"),
         memory(entry, "MaxMemPerNode", "MaxMemPerCPU"),
         priority >= 0 ? priority : (int) entry.number("PriorityJobFactor", 1),

@@ -1,5 +1,7 @@
 package baton.controller.model.flag;
 
+import baton.protocol.type.Behaviour;
+import baton.protocol.type.Release;
 import java.util.EnumSet;
 import java.util.Locale;
 import java.util.Map;
@@ -46,6 +48,19 @@ public enum SelectTypeParameter implements WireFlag {
   @Override
   public int bit() {
     return bit;
+  }
+
+  /** False if that release's programs refuse the word. */
+  public boolean isKnownIn(Release release) {
+    return switch (this) {
+      case ENFORCE_BINDING_GRES,
+          ONE_TASK_PER_SHARING_GRES,
+          LL_SHARED_GRES,
+          MULTIPLE_SHARING_GRES_PJ ->
+          Behaviour.SELECT_PARAMETERS_COVER_GRES.in(release);
+      case CR_NO_DIST_TOPO_BLOCK -> Behaviour.SELECT_PARAMETERS_COVER_RANKS.in(release);
+      default -> true;
+    };
   }
 
   /** Whether jobs get whole cores or sockets, not single threads. */

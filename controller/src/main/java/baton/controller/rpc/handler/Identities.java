@@ -5,6 +5,7 @@ import baton.protocol.type.Gid;
 import baton.protocol.type.Uid;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletionStage;
 
 /** Users and groups as this host knows them. */
@@ -31,6 +32,11 @@ public interface Identities {
 
   /** The ids of the users in any of these groups. Never blocks; any thread. */
   CompletionStage<List<Long>> members(List<String> groups);
+
+  /**
+   * The names of a user's groups. A recent answer is complete at once. Never blocks; any thread.
+   */
+  CompletionStage<Set<String>> groupNames(Uid uid, Gid gid);
 
   /** The ids of these groups. Never blocks; any thread. */
   CompletionStage<List<Long>> groupIds(List<String> groups);

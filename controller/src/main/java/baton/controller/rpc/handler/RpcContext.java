@@ -7,6 +7,7 @@ import baton.controller.journal.ClusterLog;
 import baton.controller.model.ClusterState;
 import baton.controller.query.Requester;
 import baton.controller.rules.access.Access;
+import baton.controller.rules.access.McsPrivacy;
 import baton.controller.rules.access.Permission;
 import baton.protocol.error.SlurmError;
 import baton.protocol.message.MessageType;
@@ -15,6 +16,8 @@ import baton.protocol.net.server.MessageHandler;
 import baton.protocol.net.server.Request;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.BiFunction;
 import java.util.function.Function;
 
@@ -79,7 +82,34 @@ public record RpcContext(
         Access.of(view.state(), request.caller().uid()).may(Permission.SEE_ALL),
         request.release(),
         showFlags,
-        view.time().truncatedTo(ChronoUnit.SECONDS));
+        view.time().truncatedTo(ChronoUnit.SECONDS),
+        groups(request, view.state()).getNow(Set.of()));
+  }
+
+  /**
+   * A handler that shows jobs. It waits until {@link #requester} finds the caller's groups cached.
+   */
+  public MessageHandler withGroups(MessageHandler handler) {
+    return request ->
+        McsPrivacy.needsGroups(snapshots.current().config())
+            ? groups(request, snapshots.current()).thenCompose(cached -> handler.handle(request))
+            : handler.handle(request);
+  }
+
+  /** The same for a handler that waits for nothing else. */
+  public MessageHandler afterGroups(Function<Request, Answer> answer) {
+    return withGroups(request -> Replies.now(answer.apply(request)));
+  }
+
+  /** A caller whose groups cannot be looked up has none, and so sees fewer jobs. */
+  private CompletableFuture<Set<String>> groups(Request request, ClusterState state) {
+    if (!McsPrivacy.needsGroups(state.config())) {
+      return CompletableFuture.completedFuture(Set.of());
+    }
+    return identities
+        .groupNames(request.caller().uid(), request.caller().gid())
+        .toCompletableFuture()
+        .exceptionally(outage -> Set.of());
   }
 
   /**

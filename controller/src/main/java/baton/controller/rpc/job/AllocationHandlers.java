@@ -12,11 +12,13 @@ import baton.controller.model.JobState;
 import baton.controller.model.flag.JobFlag;
 import baton.controller.model.flag.PrivateDataFlag;
 import baton.controller.query.AllocationAnswers;
+import baton.controller.query.Requester;
 import baton.controller.rpc.handler.HandlerTable;
 import baton.controller.rpc.handler.Replies;
 import baton.controller.rpc.handler.RequestAuthorization;
 import baton.controller.rpc.handler.RpcContext;
 import baton.controller.rules.access.Access;
+import baton.controller.rules.access.McsPrivacy;
 import baton.controller.rules.access.Permission;
 import baton.controller.rules.job.HetGroups;
 import baton.controller.rules.job.JobLifecycle;
@@ -58,8 +60,12 @@ public final class AllocationHandlers {
   public void register(HandlerTable.Builder table) {
     table.on(MessageType.REQUEST_RESOURCE_ALLOCATION, this::allocate);
     table.atOnce(MessageType.REQUEST_JOB_READY, this::ready);
-    table.atOnce(MessageType.REQUEST_JOB_ALLOCATION_INFO, request -> described(request, false));
-    table.atOnce(MessageType.REQUEST_HET_JOB_ALLOC_INFO, request -> described(request, true));
+    table.on(
+        MessageType.REQUEST_JOB_ALLOCATION_INFO,
+        context.afterGroups(request -> described(request, false)));
+    table.on(
+        MessageType.REQUEST_HET_JOB_ALLOC_INFO,
+        context.afterGroups(request -> described(request, true)));
     table.on(MessageType.REQUEST_JOB_NOTIFY, this::notifyUser);
   }
 
@@ -147,7 +153,7 @@ public final class AllocationHandlers {
     JobId jobId = ((JobAllocationInfoRequest) request.body()).jobId();
     ClusterState state = context.snapshots().current();
     Job job = state.jobs().get(jobId).orElse(null);
-    SlurmError refusal = refusal(request, state, job);
+    SlurmError refusal = refusal(context.requester(request, state, 0), state, job);
     if (refusal != null) {
       return Answer.returnCode(refusal);
     }
@@ -169,12 +175,12 @@ public final class AllocationHandlers {
   }
 
   /** Why somebody is not told what a job holds; null if he is. */
-  static SlurmError refusal(Request request, ClusterState state, Job job) {
+  static SlurmError refusal(Requester requester, ClusterState state, Job job) {
     if (job == null) {
       return SlurmError.ESLURM_INVALID_JOB_ID;
     }
     boolean hidden = PrivateDataFlag.JOBS.isIn(state.config().privateData());
-    if (hidden && !Access.of(state, request.caller().uid()).may(Permission.SEE_ALLOCATION, job)) {
+    if (hidden && !seesPrivate(requester, state, job)) {
       return SlurmError.ESLURM_ACCESS_DENIED;
     }
     if (job.state() == JobState.PENDING) {
@@ -182,6 +188,13 @@ public final class AllocationHandlers {
     }
     boolean holds = job.state() == JobState.RUNNING || job.state() == JobState.SUSPENDED;
     return holds ? null : SlurmError.ESLURM_ALREADY_DONE;
+  }
+
+  private static boolean seesPrivate(Requester requester, ClusterState state, Job job) {
+    return McsPrivacy.applies(state.config())
+        ? requester.operator()
+            || McsPrivacy.shows(state, job.request(), requester.uid(), requester.groups())
+        : Access.of(state, requester.uid()).may(Permission.SEE_ALLOCATION, job);
   }
 
   private CompletionStage<Answer> notifyUser(Request request) {

@@ -11,6 +11,7 @@ import baton.controller.model.flag.SelectTypeParameter;
 import baton.controller.model.flag.ShareMode;
 import baton.controller.model.job.Nice;
 import baton.controller.rules.EmulatedRelease;
+import baton.controller.rules.SelectPlugin;
 import baton.controller.rules.node.HostListFunctions;
 import baton.controller.rules.node.SystemCores;
 import baton.controller.rules.setting.SchedulerParameters;
@@ -196,7 +197,10 @@ final class JobDescriptions {
         .memoryMiB(given ? memory & ~MemoryFlag.PER_CPU : NoVal.NO_VAL64)
         .memoryPerCpu(given && (memory & MemoryFlag.PER_CPU) != 0)
         .minTmpDiskMiB(orDefault(asked.minTemporaryDisk(), 0))
-        .coreSpecialization(hasReservedCores(asked, config) ? asked.coreSpec() : NoVal.NO_VAL16);
+        .coreSpecialization(
+            hasReservedCores(asked, config) && !SelectPlugin.isLinear(config)
+                ? asked.coreSpec()
+                : NoVal.NO_VAL16);
   }
 
   /** CR_ONE_TASK_PER_CORE stands for {@code --ntasks-per-core=1} where a job does not say. */

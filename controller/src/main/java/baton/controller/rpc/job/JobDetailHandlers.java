@@ -41,8 +41,8 @@ public final class JobDetailHandlers {
   }
 
   public void register(HandlerTable.Builder table) {
-    table.atOnce(MessageType.REQUEST_JOB_STATE, this::states);
-    table.atOnce(MessageType.REQUEST_JOB_STEP_INFO, this::steps);
+    table.on(MessageType.REQUEST_JOB_STATE, context.afterGroups(this::states));
+    table.on(MessageType.REQUEST_JOB_STEP_INFO, context.afterGroups(this::steps));
     table.atOnce(MessageType.REQUEST_JOB_END_TIME, this::end);
     table.on(MessageType.REQUEST_BATCH_SCRIPT, this::script);
   }

@@ -34,9 +34,10 @@ public final class JobInfoHandlers {
   }
 
   public void register(HandlerTable.Builder table, BulkReads reads) {
-    table.on(MessageType.REQUEST_JOB_INFO, context.inBulk(reads, this::all));
-    table.atOnce(MessageType.REQUEST_JOB_INFO_SINGLE, this::single);
-    table.on(MessageType.REQUEST_JOB_USER_INFO, context.inBulk(reads, this::ofUser));
+    table.on(MessageType.REQUEST_JOB_INFO, context.withGroups(context.inBulk(reads, this::all)));
+    table.on(MessageType.REQUEST_JOB_INFO_SINGLE, context.afterGroups(this::single));
+    table.on(
+        MessageType.REQUEST_JOB_USER_INFO, context.withGroups(context.inBulk(reads, this::ofUser)));
   }
 
   private Answer all(Request request, BulkReads.View view) {

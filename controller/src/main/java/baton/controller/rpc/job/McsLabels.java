@@ -8,7 +8,6 @@ import baton.controller.rpc.handler.Identities;
 import baton.controller.rpc.handler.RpcContext;
 import baton.controller.rules.setting.Settings;
 import baton.protocol.type.Gid;
-import baton.protocol.type.NoVal;
 import baton.protocol.type.Uid;
 import java.util.ArrayList;
 import java.util.List;
@@ -81,9 +80,9 @@ final class McsLabels {
     if (possible == null) {
       return job;
     }
-    JobRequest apart = job.toBuilder().shareMode(shareMode(job)).build();
+
     if (job.mcsLabel() != null) {
-      return possible.contains(job.mcsLabel()) ? apart : null;
+      return possible.contains(job.mcsLabel()) ? job : null;
     }
     if (!Settings.MCS_ENFORCED.in(config) && job.shareMode() != FOR_LABEL) {
       return job;
@@ -91,7 +90,7 @@ final class McsLabels {
     if (possible.isEmpty()) {
       return plugin.equals("mcs/group") ? null : job;
     }
-    return apart.toBuilder().mcsLabel(possible.get(0)).build();
+    return job.toBuilder().mcsLabel(possible.get(0)).build();
   }
 
   /**
@@ -111,17 +110,5 @@ final class McsLabels {
 
   private static List<String> known(String name) {
     return name == null ? List.of() : List.of(name);
-  }
-
-  /**
-   * With {@code select} jobs of other labels are kept off its nodes though it does not ask. With
-   * {@code noselect} they are not, though it asks.
-   */
-  private int shareMode(JobRequest job) {
-    if (Settings.MCS_NOSELECT.in(config)) {
-      return job.shareMode() == FOR_LABEL ? NoVal.NO_VAL16 : job.shareMode();
-    }
-    boolean always = Settings.MCS_SELECT.in(config);
-    return always && job.shareMode() == NoVal.NO_VAL16 ? FOR_LABEL : job.shareMode();
   }
 }

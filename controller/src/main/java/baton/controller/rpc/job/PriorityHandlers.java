@@ -24,7 +24,7 @@ public final class PriorityHandlers {
 
   public void register(HandlerTable.Builder table) {
     table
-        .atOnce(MessageType.REQUEST_PRIORITY_FACTORS, this::factors)
+        .on(MessageType.REQUEST_PRIORITY_FACTORS, context.afterGroups(this::factors))
         .atOnce(MessageType.REQUEST_SHARE_INFO, this::shares)
         .atOnce(MessageType.REQUEST_ASSOC_MGR_INFO, this::accounting);
   }

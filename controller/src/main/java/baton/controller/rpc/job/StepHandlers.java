@@ -60,7 +60,7 @@ public final class StepHandlers {
   public void register(HandlerTable.Builder table) {
     table.on(MessageType.REQUEST_JOB_STEP_CREATE, this::create);
     table.on(MessageType.REQUEST_UPDATE_JOB_STEP, this::update);
-    table.atOnce(MessageType.REQUEST_STEP_LAYOUT, this::layout);
+    table.on(MessageType.REQUEST_STEP_LAYOUT, context.afterGroups(this::layout));
     table.on(MessageType.REQUEST_JOB_SBCAST_CRED, this::broadcast);
   }
 
@@ -201,7 +201,8 @@ public final class StepHandlers {
     StepId asked = (StepId) request.body();
     ClusterState state = context.snapshots().current();
     Job job = state.jobs().get(asked.jobId()).orElse(null);
-    SlurmError refusal = AllocationHandlers.refusal(request, state, job);
+    SlurmError refusal =
+        AllocationHandlers.refusal(context.requester(request, state, 0), state, job);
     if (refusal != null) {
       return Answer.returnCode(refusal);
     }
@@ -276,7 +277,7 @@ public final class StepHandlers {
     for (Job job : jobs) {
       SlurmError refusal =
           context.access(request).may(Permission.READ_SCRIPT, job)
-              ? AllocationHandlers.refusal(request, state, job)
+              ? AllocationHandlers.refusal(context.requester(request, state, 0), state, job)
               : SlurmError.ESLURM_USER_ID_MISSING;
       if (refusal != null) {
         return refusal;

@@ -95,7 +95,7 @@ public record Feasibility(ClusterState state) {
     RequiredNodes named = RequiredNodes.of(request);
     HostList required = named.all();
     Constraints wanted = Constraints.of(request.features());
-    boolean memory = SelectTypeParameter.CR_MEMORY.isIn(config.selectTypeParameters());
+    boolean memory = allocatesMemory(partition);
     long least = leastNodes(request, partition);
     long most = mostNodes(request, required.hosts().size());
     boolean sinceV5 = state.facts().format().atLeast(Format.V5);
@@ -186,6 +186,13 @@ public record Feasibility(ClusterState state) {
       awaits |= !NodeLifecycle.isAvailable(node) || !reserved.isOpen(node.name());
     }
     return awaits && !named.isEmpty();
+  }
+
+  /** JobRule.PARTITIONS_CHOOSE_TO_ALLOCATE_MEMORY. */
+  private boolean allocatesMemory(Partition partition) {
+    return state.facts().format().atLeast(Format.V5)
+        ? SelectPlugin.allocatesMemory(state.config(), partition)
+        : SelectTypeParameter.CR_MEMORY.isIn(state.config().selectTypeParameters());
   }
 
   /** The least that would do for it (JobRule.CPUS_OF_GPUS_MAY_BE_THREADS). */

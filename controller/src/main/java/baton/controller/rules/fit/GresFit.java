@@ -54,6 +54,10 @@ final class GresFit {
     if (system == null) {
       return idle.cpus(request);
     }
+    // JobRule.LINEAR_HAS_ITS_OWN_FIT
+    if (LinearFit.applies(config, asked)) {
+      return LinearFit.cpus(request, node.definition());
+    }
     BitString kept = system.keptFrom(request, node.definition());
     NodeCapacity open = idle.withCores(idle.free().cores().andNot(kept));
     if (NodeCapacity.areWholeNodes(config, request, partition)) {
@@ -88,6 +92,9 @@ final class GresFit {
       return usable;
     }
     Resources idle = NodeResources.offeredBy(node);
+    if (system != null && LinearFit.applies(config, asked)) {
+      return LinearFit.gres(asked, idle.gres()) == null ? 0 : usable;
+    }
     BitSet cores = RestrictedCores.open(node, idle, asked).cores().toBitSet();
     if (system != null) {
       cores.andNot(system.keptFrom(request, node.definition()).toBitSet());

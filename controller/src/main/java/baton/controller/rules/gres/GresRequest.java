@@ -64,7 +64,7 @@ public record GresRequest(List<GresNeed> needs) {
   }
 
   /** All that a job names; empty if a text is malformed. */
-  static Optional<GresRequest> read(JobRequest request) {
+  public static Optional<GresRequest> read(JobRequest request) {
     Reader reader = new Reader();
     reader.add(request.cpusPerTres(), GresNeed::cpusEach);
     reader.add(request.tresPerJob(), GresNeed::perJob);

@@ -15,6 +15,8 @@ import baton.controller.model.Partition;
 import baton.controller.model.flag.OverSubscribeFlag;
 import baton.controller.model.flag.PartitionFlag;
 import baton.controller.rules.EmulatedRelease;
+import baton.controller.rules.SelectPlugin;
+import baton.controller.rules.fit.LinearFit;
 import baton.protocol.type.Behaviour;
 import baton.protocol.type.NoVal;
 import java.util.List;
@@ -41,7 +43,13 @@ public record ShownSharing(JobRequest request, Partition partition) {
                 && !Behaviour.WAITING_JOBS_KEEP_THEIR_SHARING.in(
                     EmulatedRelease.of(state.config())));
     if (tried && partition != null && state.facts().format().atLeast(Format.V5)) {
-      if (isForced(partition)) {
+      if (SelectPlugin.isLinear(state.config())) {
+        boolean shares =
+            job.allocation().isEmpty()
+                ? LinearFit.jobsPerNode(request, partition) > 1
+                : job.allocation().get(0).oversubscribed();
+        request = request.toBuilder().shareMode(shares ? SHARED : ALONE).build();
+      } else if (isForced(partition)) {
         request = request.toBuilder().shareMode(SHARED).build();
       } else if (partition.maxShare() == 0 && request.shareMode() != FOR_TOPOLOGY) {
         request = request.toBuilder().shareMode(ALONE).build();

@@ -64,6 +64,8 @@ public final class Settings {
           .map(text -> hasMcsOption(text, "select") && !hasMcsOption(text, "ondemandselect"));
   public static final Setting<Boolean> MCS_NOSELECT =
       Setting.text("MCSParameters").map(text -> hasMcsOption(text, "noselect"));
+  public static final Setting<Boolean> MCS_PRIVATE_DATA =
+      Setting.text("MCSParameters").map(text -> hasMcsOption(text, "privatedata"));
   public static final Setting<List<String>> MCS_GROUPS =
       Setting.text("MCSParameters").map(Settings::mcsGroups);
 

@@ -10,6 +10,7 @@ import baton.controller.model.NodeAllocation;
 import baton.controller.model.NodeResources;
 import baton.controller.model.Partition;
 import baton.controller.model.resource.Tres;
+import baton.controller.rules.SelectPlugin;
 import baton.controller.rules.gres.GpuDefaults;
 import baton.controller.rules.node.NodeCapacity;
 import baton.protocol.type.NoVal;
@@ -116,7 +117,8 @@ public record JobTres(Tres tres, OtherTres others, double billing) {
     Node node = state.nodes().get(share.node()).orElse(null);
     boolean whole =
         allocation.wholeNode() == 1 && node != null && state.facts().format().atLeast(Format.V5);
-    return whole
+    // JobRule.LINEAR_HAS_ITS_OWN_FIT
+    return whole && !SelectPlugin.isLinear(state.config())
         ? NodeResources.effectiveCpus(node.definition())
         : NodeResources.heldBy(share).cpus();
   }

@@ -96,7 +96,7 @@ record ConsecutiveStrategy(boolean firstFit) implements SelectionStrategy {
     }
   }
 
-  private static ConsecutiveNodes best(Tally tally, List<ConsecutiveNodes> runs) {
+  static ConsecutiveNodes best(Tally tally, List<ConsecutiveNodes> runs) {
     ConsecutiveNodes best = null;
     boolean bestSuffices = false;
     boolean together = tally.request().contiguous() && !tally.required().isEmpty();

@@ -7,7 +7,6 @@ import baton.controller.model.NodeDefinition;
 import baton.controller.model.Partition;
 import baton.controller.model.flag.NodeFlag;
 import baton.controller.model.flag.OverSubscribeFlag;
-import baton.controller.model.flag.PartitionFlag;
 import baton.controller.model.flag.SelectTypeParameter;
 import baton.controller.model.resource.Resources;
 import baton.controller.model.resource.SharedCores;
@@ -26,7 +25,6 @@ import baton.protocol.type.NoVal;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.List;
-import java.util.Objects;
 
 /**
  * What one node can give one job.
@@ -49,8 +47,7 @@ record NodeOffer(
     BitString allCores)
     implements Candidate {
   private static final long POWER_UP_WEIGHT = 0xfffffffeL;
-  private static final int EXCLUSIVE_USER = 2;
-  private static final int EXCLUSIVE_LABEL = 3;
+
   private static final int MOST_GPUS = 0xff;
 
   /**
@@ -59,8 +56,11 @@ record NodeOffer(
    */
   @Override
   public long weight() {
-    long own = NodeLifecycle.has(node, NodeFlag.POWERED_DOWN) ? POWER_UP_WEIGHT : node.weight();
-    return own * (MOST_GPUS + 1) + MOST_GPUS - (gres == null ? 0 : gres.nearGpus());
+    return weightOf(node) * (MOST_GPUS + 1) + MOST_GPUS - (gres == null ? 0 : gres.nearGpus());
+  }
+
+  static long weightOf(Node node) {
+    return NodeLifecycle.has(node, NodeFlag.POWERED_DOWN) ? POWER_UP_WEIGHT : node.weight();
   }
 
   /** A {@link #weight} without the part that counts GPUs. */
@@ -107,7 +107,7 @@ record NodeOffer(
         continue;
       }
       Holding other = occupation.holding();
-      if ((exclusive && !other.suspended()) || excludes(other, request, partition)) {
+      if ((exclusive && !other.suspended()) || excludes(pool, other, request, partition)) {
         return null;
       }
       Resources taken = occupation.taken();
@@ -138,7 +138,8 @@ record NodeOffer(
     long limit =
         partition.maxCpusPerNode() == NoVal.INFINITE ? Long.MAX_VALUE : partition.maxCpusPerNode();
     NodeCapacity capacity =
-        new NodeCapacity(defined, free, rules.memory(), untouched, byPartition, limit);
+        new NodeCapacity(
+            defined, free, pool.nodes().allocatesMemory(partition), untouched, byPartition, limit);
     if (!exclusive && partition.maxCpusPerSocket() != NoVal.INFINITE) {
       capacity =
           capacity.limitedPerSocket(partition.maxCpusPerSocket(), coresOf(pool, place, partition));
@@ -204,7 +205,7 @@ record NodeOffer(
                 || gres.limit(
                     request,
                     cpus,
-                    rules.memory() ? capacity.free().memoryMiB() : -1,
+                    capacity.memoryCounts() ? capacity.free().memoryMiB() : -1,
                     capacity.free().cores().toBitSet(),
                     exclusive));
     return enough ? new NodeOffer(node, place, capacity, cpus, gres, null, free.cores()) : null;
@@ -252,28 +253,11 @@ record NodeOffer(
     return new NodeOffer(twin, place, capacity, cpus, gres, share, allCores);
   }
 
-  static boolean excludes(Holding other, JobRequest request, Partition partition) {
+  static boolean excludes(NodePool pool, Holding other, JobRequest request, Partition partition) {
     if (other.wholeNode() == 1 && !other.suspended()) {
       return true;
     }
-    boolean byLabel =
-        request.shareMode() == EXCLUSIVE_LABEL || other.wholeNode() == EXCLUSIVE_LABEL;
-    if (byLabel && !Objects.equals(other.mcsLabel(), request.mcsLabel())) {
-      return true;
-    }
-    boolean alone = isForItsUser(other) || isForItsUser(request, partition);
-    return alone && !other.userId().equals(request.userId());
-  }
-
-  /** True if only jobs of its user may come beside a job that is there. */
-  static boolean isForItsUser(Holding there) {
-    return there.wholeNode() == EXCLUSIVE_USER;
-  }
-
-  /** True if the job comes only where nobody else's are. */
-  static boolean isForItsUser(JobRequest request, Partition partition) {
-    return request.shareMode() == EXCLUSIVE_USER
-        || PartitionFlag.EXCLUSIVE_USER.isIn(partition.flags());
+    return pool.nodes().exclusivity.separates(other, request, partition);
   }
 
   static BitString wholeSockets(BitString free, NodeDefinition defined) {

@@ -11,6 +11,7 @@ import baton.controller.model.NodeResources;
 import baton.controller.model.Partition;
 import baton.controller.model.Reservation;
 import baton.controller.model.flag.ReservationFlag;
+import baton.controller.rules.SelectPlugin;
 import baton.controller.rules.gang.Gang;
 import baton.controller.rules.placement.ExclusiveBlocks;
 import baton.controller.rules.reservation.Reservations;
@@ -137,9 +138,7 @@ public final class NodePool {
   }
 
   int selectParameters(Partition partition) {
-    int own = partition.crType();
-    int cluster = nodes.snapshot().config().selectTypeParameters();
-    return own == 0 ? cluster : (cluster & ~0xf) | (own & 0xf);
+    return SelectPlugin.parameters(nodes.snapshot().config(), partition);
   }
 
   /**

@@ -22,6 +22,7 @@ import baton.controller.model.topology.SwitchTree;
 import baton.controller.rules.EmulatedRelease;
 import baton.controller.rules.fit.ArbitraryLayout;
 import baton.controller.rules.fit.Constraints;
+import baton.controller.rules.fit.LinearFit;
 import baton.controller.rules.fit.NodeCounts;
 import baton.controller.rules.fit.PartitionMemory;
 import baton.controller.rules.fit.RequiredNodes;
@@ -33,6 +34,7 @@ import baton.controller.rules.job.TaskCount;
 import baton.controller.rules.limit.NodeLimit;
 import baton.controller.rules.limit.NodeRanges;
 import baton.controller.rules.node.NodeCapacity;
+import baton.controller.rules.node.NodeExclusivity;
 import baton.controller.rules.node.NodeLifecycle;
 import baton.controller.rules.placement.ExclusiveBlocks;
 import baton.controller.rules.placement.Misfit;
@@ -74,6 +76,7 @@ public final class NodeSelector {
   private final HostList required;
   private final boolean exclusive;
   private final GresRequest gresAsked;
+  private final boolean linear;
   private final boolean wantsDevices;
   private final ReservedNodes reserved;
   private final SelectionStrategy strategy;
@@ -109,9 +112,12 @@ public final class NodeSelector {
     this.required = named.all();
     this.exclusive = NodeOffer.isExclusive(pool, request, partition);
     this.gresAsked = GresRequest.of(request);
-    this.wantsDevices = !gresAsked.isNone();
+
     this.strategy = SelectionStrategies.of(pool, request, partition);
     this.barred = pool.nodes().claims.closed(pool, request, partition, reserved);
+
+    this.linear = LinearFit.applies(pool.nodes().snapshot().config(), gresAsked);
+    this.wantsDevices = !linear && !gresAsked.isNone();
   }
 
   /**
@@ -445,7 +451,7 @@ public final class NodeSelector {
         .of(
             request,
             pool.until(),
-            NodeOffer.isForItsUser(request, partition),
+            NodeExclusivity.ownsNode(request, partition),
             near,
             pool.nodes().region(request, partition),
             others,
@@ -573,6 +579,9 @@ public final class NodeSelector {
     TaskLayout layout =
         new TaskLayout(
             sized, chosen, available, TaskCount.isLaidOut(pool.nodes().snapshot(), request));
+    if (linear) {
+      return LinearOffers.allocation(request, partition, chosen, layout);
+    }
     GivenGres gres = new GivenGres(pool.nodes().snapshot().config(), request, exclusive);
     List<BitString> cores = new ArrayList<>();
     for (int n = 0; n < chosen.size(); n++) {
@@ -624,7 +633,7 @@ public final class NodeSelector {
     // cores that are kept for the system come without memory
     boolean system = request.coreSpecialization() != NoVal.NO_VAL16;
     long memory = 0;
-    if (pool.nodes().rules.memory()) {
+    if (pool.nodes().allocatesMemory(partition)) {
       memory =
           NodeCapacity.takesMemoryOfDevices(request)
               ? GivenGres.memoryMiB(request, gres)
@@ -669,7 +678,9 @@ public final class NodeSelector {
   }
 
   private NodeOffer offer(int place, boolean share, Resources closed) {
-    return NodeOffer.of(pool, place, request, gresAsked, partition, share, closed);
+    return linear
+        ? LinearOffers.of(pool, place, request, partition, closed)
+        : NodeOffer.of(pool, place, request, gresAsked, partition, share, closed);
   }
 
   /** The least that the job needs: where there is less need not be looked at. */
@@ -687,8 +698,11 @@ public final class NodeSelector {
       cpus = Math.max(cpus, request.minCpus());
     }
     long cores = share ? 0 : (cpus + nodes.cpusOfCore() - 1) / nodes.cpusOfCore();
+    if (nodes.rules.wholeNodes()) {
+      cores = LinearFit.jobsPerNode(request, partition) > 1 ? 0 : cores;
+    }
     long memoryMiB = 0;
-    if (nodes.rules.memory()) {
+    if (nodes.allocatesMemory(partition)) {
       // all memory is that of a node that nobody uses, whatever it has
       memoryMiB =
           NodeCapacity.wantsAllMemory(request)

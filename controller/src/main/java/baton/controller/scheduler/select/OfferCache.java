@@ -5,6 +5,7 @@ import baton.controller.model.NodeName;
 import baton.controller.model.flag.RequestFlag;
 import baton.controller.rules.gres.GresRequest;
 import baton.controller.rules.node.NodeCapacity;
+import baton.controller.rules.node.NodeExclusivity;
 import baton.controller.scheduler.profile.ResourceProfile.Region;
 import baton.protocol.type.Uid;
 import java.time.Instant;
@@ -30,6 +31,7 @@ final class OfferCache {
   private static final int MOST_OFFERS = 1_500_000;
 
   private final int nodes;
+  private final NodeExclusivity exclusivity;
   private final Map<Key, ConsecutiveNodeCache> known =
       new LinkedHashMap<>(16, 0.75f, true) {
         @Override
@@ -150,13 +152,14 @@ final class OfferCache {
   }
 
   /** {@code nodes} is how many the cluster has. */
-  OfferCache(int nodes) {
+  OfferCache(int nodes, NodeExclusivity exclusivity) {
+    this.exclusivity = exclusivity;
     this.nodes = nodes;
   }
 
   /** Somebody has something of a node. */
   void taken(int place, Occupation by, boolean isLater) {
-    haveUsers |= NodeOffer.isForItsUser(by.holding());
+    haveUsers |= exclusivity.ownsNode(by.holding());
     if (!isLater) {
       known.values().forEach(offers -> offers.taken(place));
       return;

@@ -13,7 +13,6 @@ import baton.controller.model.NodeResources;
 import baton.controller.model.Partition;
 import baton.controller.model.PartitionName;
 import baton.controller.model.Reservation;
-import baton.controller.model.flag.SelectTypeParameter;
 import baton.controller.model.resource.Resources;
 import baton.controller.rules.EmulatedRelease;
 import baton.controller.rules.SelectPlugin;
@@ -22,6 +21,7 @@ import baton.controller.rules.fit.RequiredNodes;
 import baton.controller.rules.gang.Gang;
 import baton.controller.rules.gres.GresInventory;
 import baton.controller.rules.node.NodeCapacity;
+import baton.controller.rules.node.NodeExclusivity;
 import baton.controller.rules.node.NodeLifecycle;
 import baton.controller.rules.node.SystemCores;
 import baton.controller.rules.placement.PlacementPolicy;
@@ -71,6 +71,8 @@ final class PlannedNodes {
   private ResourceProfile whole;
 
   final OfferCache offers;
+  final NodeExclusivity exclusivity;
+  final LinearNodeSets linearSets = new LinearNodeSets(this);
 
   /** Whether every node is examined for every job, without caches and the profile. */
   final boolean exhaustive;
@@ -123,12 +125,11 @@ final class PlannedNodes {
   /**
    * How the cluster's configuration, and the release that Baton stands in for, have nodes given.
    *
-   * @param memory whether memory is given out
    * @param wholeNodes whether all jobs get whole nodes
    * @param wholeTasks whether a node offers no cores beyond those that whole tasks fill
    * @param system which cores are kept for the system
    */
-  record Rules(boolean memory, boolean wholeNodes, boolean wholeTasks, SystemCores system) {}
+  record Rules(boolean wholeNodes, boolean wholeTasks, SystemCores system) {}
 
   PlannedNodes(ClusterState snapshot, Instant now, boolean exhaustive) {
     this.exhaustive = exhaustive;
@@ -138,10 +139,10 @@ final class PlannedNodes {
     this.nodes = new Node[order.size()];
     this.offered = new Resources[nodes.length];
     this.occupations = new ArrayList<>(nodes.length);
-    this.offers = new OfferCache(nodes.length);
+    this.exclusivity = new NodeExclusivity(snapshot);
+    this.offers = new OfferCache(nodes.length, exclusivity);
     this.rules =
         new Rules(
-            SelectTypeParameter.CR_MEMORY.isIn(snapshot.config().selectTypeParameters()),
             SelectPlugin.isLinear(snapshot.config()),
             Behaviour.NODES_OFFER_WHOLE_TASKS.in(EmulatedRelease.of(snapshot.config())),
             SystemCores.of(snapshot.config()));
@@ -204,7 +205,8 @@ final class PlannedNodes {
    */
   private Resources taken(Holding holding, Job job, NodeDefinition defined) {
     Resources taken = holding.taken();
-    if (!rules.memory()) {
+    if (!allocatesMemory(
+        snapshot.partitions().get(holding.partition()).orElse(Partition.DEFAULT))) {
       return taken.withMemory(0);
     }
     return taken.memoryMiB() > 0 || job == null || job.request().memoryMiB() == 0
@@ -219,6 +221,10 @@ final class PlannedNodes {
     Instant soon = now.plusSeconds(1);
     Instant end = job == null ? null : Gang.earliestEnd(job, now);
     return end == null || end.isBefore(soon) ? soon : end;
+  }
+
+  boolean allocatesMemory(Partition partition) {
+    return SelectPlugin.allocatesMemory(snapshot.config(), partition);
   }
 
   ClusterState snapshot() {

@@ -2,7 +2,8 @@ package baton.controller.scheduler.select;
 
 import baton.controller.model.JobRequest;
 import baton.controller.model.Partition;
-import baton.controller.model.flag.RequestFlag;
+import baton.controller.rules.fit.LinearFit;
+import baton.controller.rules.gres.GresRequest;
 import baton.controller.rules.placement.Placement;
 import baton.controller.rules.placement.PlacementPolicy;
 import baton.controller.rules.placement.SwitchWait;
@@ -13,8 +14,8 @@ final class SelectionStrategies {
 
   static SelectionStrategy of(NodePool pool, JobRequest request, Partition partition) {
     if (pool.nodes().rules.wholeNodes()) {
-      return RequestFlag.SPREAD.isIn(request.bitFlags())
-          ? OrderedStrategy.SPREAD
+      return LinearFit.supports(GresRequest.of(request))
+          ? LinearStrategy.of(pool, request, partition)
           : new ConsecutiveStrategy(false);
     }
     PlacementPolicy policy = pool.nodes().placement;

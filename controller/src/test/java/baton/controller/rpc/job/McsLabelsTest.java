@@ -72,16 +72,13 @@ final class McsLabelsTest {
   }
 
   @Test
-  void withSelectNodesAreForOneLabel() {
-    JobRequest job = labels("mcs/user", "enforced,select").labelled(job().build());
-    assertEquals(FOR_LABEL, job.shareMode());
-  }
-
-  @Test
-  void withNoselectAJobThatAsksGetsALabelButNoNodeForIt() {
+  void aLabelLeavesTheSharingModeAsRequested() {
+    assertEquals(
+        job().shareMode(),
+        labels("mcs/user", "enforced,select").labelled(job().build()).shareMode());
     JobRequest job =
         labels("mcs/user", "ondemand,noselect").labelled(job().shareMode(FOR_LABEL).build());
     assertEquals("alice", job.mcsLabel());
-    assertEquals(job().build().shareMode(), job.shareMode());
+    assertEquals(FOR_LABEL, job.shareMode());
   }
 }

@@ -51,6 +51,21 @@ public enum Behaviour {
   SCRIPT_KEYS_ADD_UP(V24_05),
   /** SelectTypeParameters of words that say nothing are as good as none. */
   EMPTY_SELECT_PARAMETERS_ARE_NONE(V22_05, V23_11),
+
+  /** SelectTypeParameters has words about GRES, such as LL_SHARED_GRES. */
+  SELECT_PARAMETERS_COVER_GRES(V23_11),
+
+  /** SelectTypeParameters knows CR_NO_DIST_TOPO_BLOCK. */
+  SELECT_PARAMETERS_COVER_RANKS(V26_05),
+
+  /** A partition has one of four Exclusive values, and TOPO implies NODE. */
+  PARTITIONS_HAVE_ONE_EXCLUSIVE_MODE(V26_05),
+
+  /** The mark of select/linear in a job's resources is bit 5, not bit 15. */
+  LINEAR_HAS_ITS_OWN_BIT(V25_11),
+
+  /** select/linear places jobs by topology/tree. */
+  LINEAR_FOLLOWS_SWITCHES(V22_05, V23_11),
   /**
    * Cores are reserved as a job would be given them, and generic resources with them
    * (reservation.c).

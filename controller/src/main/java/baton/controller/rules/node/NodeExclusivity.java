@@ -1,0 +1,67 @@
+package baton.controller.rules.node;
+
+import baton.controller.model.ClusterConfig;
+import baton.controller.model.ClusterState;
+import baton.controller.model.Holding;
+import baton.controller.model.JobRequest;
+import baton.controller.model.Partition;
+import baton.controller.model.PartitionName;
+import baton.controller.model.flag.PartitionFlag;
+import baton.controller.model.flag.ShareMode;
+import baton.controller.rules.setting.Settings;
+import java.util.HashSet;
+import java.util.Set;
+
+/**
+ * Which jobs keep their nodes for one user or one MCS label. Nothing is stored: the answer follows
+ * from the jobs on a node and the current configuration. Immutable.
+ *
+ * <p>Source of the behaviour: 22.05-26.05 src/slurmctld/{node_mgr,node_scheduler}.c.
+ */
+public final class NodeExclusivity {
+  private final Set<PartitionName> userPartitions = new HashSet<>();
+  private final ClusterConfig config;
+
+  public NodeExclusivity(ClusterState state) {
+    this.config = state.config();
+    for (Partition partition : state.partitions().values()) {
+      if (PartitionFlag.EXCLUSIVE_USER.isIn(partition.flags())) {
+        userPartitions.add(partition.name());
+      }
+    }
+  }
+
+  /** True if the job makes its user the node's owner. */
+  public boolean ownsNode(Holding job) {
+    return job.wholeNode() == ShareMode.FOR_USER || userPartitions.contains(job.partition());
+  }
+
+  /** The same for a job that has yet to start. */
+  public static boolean ownsNode(JobRequest request, Partition partition) {
+    return request.shareMode() == ShareMode.FOR_USER
+        || PartitionFlag.EXCLUSIVE_USER.isIn(partition.flags());
+  }
+
+  /** The label that the job gives its node; null for none. */
+  public String nodeLabel(Holding job) {
+    return nodeLabel(job.mcsLabel(), job.wholeNode());
+  }
+
+  private String nodeLabel(String label, int shareMode) {
+    if (label == null || Settings.MCS_NOSELECT.in(config)) {
+      return null;
+    }
+    return shareMode == ShareMode.FOR_LABEL || Settings.MCS_SELECT.in(config) ? label : null;
+  }
+
+  /** True if the request may not run on one node with the other job. */
+  public boolean separates(Holding other, JobRequest request, Partition partition) {
+    String there = nodeLabel(other);
+    String own = nodeLabel(request.mcsLabel(), request.shareMode());
+    if (there == null ? own != null && !other.suspended() : !there.equals(own)) {
+      return true;
+    }
+    return (ownsNode(other) || ownsNode(request, partition))
+        && !other.userId().equals(request.userId());
+  }
+}

@@ -1,0 +1,145 @@
+package baton.controller.scheduler.select;
+
+import baton.controller.model.ClusterConfig;
+import baton.controller.model.JobRequest;
+import baton.controller.model.Partition;
+import baton.controller.model.topology.SwitchTree;
+import baton.controller.rules.EmulatedRelease;
+import baton.controller.rules.fit.LinearFit;
+import baton.controller.rules.setting.Settings;
+import baton.controller.rules.topology.Topologies;
+import baton.protocol.type.Behaviour;
+import baton.protocol.type.JobId;
+import java.util.ArrayList;
+import java.util.BitSet;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+
+/**
+ * select/linear widens the candidates until a fit succeeds: set by set from the lowest weight, and
+ * within those sets from idle nodes to the most shared ones.
+ *
+ * <p>Source of the behaviour: 22.05-26.05 src/slurmctld/node_scheduler.c,
+ * src/plugins/select/linear.
+ *
+ * @param fit chooses among the candidates
+ */
+record LinearStrategy(NodePool pool, Partition partition, SelectionStrategy fit)
+    implements SelectionStrategy {
+  static LinearStrategy of(NodePool pool, JobRequest request, Partition partition) {
+    ClusterConfig config = pool.nodes().snapshot().config();
+    if (Behaviour.LINEAR_FOLLOWS_SWITCHES.in(EmulatedRelease.of(config))
+        && Topologies.of(pool.nodes().snapshot()) instanceof SwitchTree tree
+        && (request.nodeSwitches() > 0 || !Settings.TOPO_OPTIONAL.in(config))) {
+      return new LinearStrategy(
+          pool, partition, new LinearTreeFit(tree, Settings.DRAGONFLY.in(config)));
+    }
+    return new LinearStrategy(pool, partition, new LinearBestFit());
+  }
+
+  @Override
+  public boolean retriesWithoutSmallNodes() {
+    return false;
+  }
+
+  @Override
+  public boolean selectCached(Tally tally, ConsecutiveNodeCache offers) {
+    return !shares(tally)
+        && pool.nodes().linearSets.isUniform(pool.nodes().region(tally.request(), partition))
+        && fit.selectCached(tally, offers);
+  }
+
+  @Override
+  public boolean select(Tally tally, List<NodeOffer> offers) {
+    // sharing, switches and preemption need a wide choice, so sets of one weight come together
+    boolean wholeWeights =
+        shares(tally)
+            || Topologies.of(pool.nodes().snapshot()).leaves().size() > 1
+            || pool.nodes().snapshot().config().preemptMode() != 0;
+    Comparator<NodeOffer> byWeight = Comparator.comparingLong(NodeOffer::weight);
+    Comparator<NodeOffer> order =
+        wholeWeights
+            ? byWeight
+            : byWeight.thenComparingInt(offer -> pool.nodes().linearSets.of(offer.index()));
+    List<NodeOffer> sorted = offers.stream().sorted(order).toList();
+    BitSet open = new BitSet();
+    tally.required().forEach(open::set);
+    for (int i = 0; i < sorted.size(); i++) {
+      open.set(sorted.get(i).index());
+      boolean tries =
+          i == sorted.size() - 1
+              || (order.compare(sorted.get(i), sorted.get(i + 1)) != 0
+                  && open.cardinality() >= tally.wantedNodes());
+      if (tries
+          && byLoad(tally, offers.stream().filter(offer -> open.get(offer.index())).toList())) {
+        return true;
+      }
+    }
+    return false;
+  }
+
+  private boolean shares(Tally tally) {
+    return LinearFit.jobsPerNode(tally.request(), partition) > 1;
+  }
+
+  private boolean byLoad(Tally tally, List<NodeOffer> offers) {
+    if (!shares(tally)) {
+      return attempt(tally, offers);
+    }
+    for (int load :
+        offers.stream()
+            .mapToInt(offer -> jobsOn(offer.index()).size())
+            .distinct()
+            .sorted()
+            .toArray()) {
+      List<NodeOffer> light =
+          offers.stream().filter(offer -> jobsOn(offer.index()).size() <= load).toList();
+      if ((load > 0 && joinsJob(tally, light)) || attempt(tally, light)) {
+        return true;
+      }
+    }
+    return false;
+  }
+
+  /** Takes the nodes of the oldest job of the same size, so that only one job is slowed down. */
+  private boolean joinsJob(Tally tally, List<NodeOffer> offers) {
+    Map<JobId, List<NodeOffer>> byJob = new TreeMap<>();
+    for (NodeOffer offer : offers) {
+      jobsOn(offer.index())
+          .forEach(job -> byJob.computeIfAbsent(job, any -> new ArrayList<>()).add(offer));
+    }
+    Map<JobId, Integer> sizes = new HashMap<>();
+    for (int place = 0; place < pool.nodes().count(); place++) {
+      jobsOn(place).forEach(job -> sizes.merge(job, 1, Integer::sum));
+    }
+    for (Map.Entry<JobId, List<NodeOffer>> job : byJob.entrySet()) {
+      int size = sizes.get(job.getKey());
+      if (size == tally.wantedNodes()
+          && size == job.getValue().size()
+          && attempt(tally, job.getValue())) {
+        return true;
+      }
+    }
+    return false;
+  }
+
+  private List<JobId> jobsOn(int place) {
+    List<JobId> jobs = new ArrayList<>();
+    for (Occupation occupation : pool.nodes().occupationsOf(place)) {
+      if (pool.concerns(occupation)) {
+        jobs.add(occupation.holding().jobId());
+      }
+    }
+    return jobs;
+  }
+
+  private boolean attempt(Tally tally, List<NodeOffer> offers) {
+    tally.begin();
+    return offers.size() >= tally.minNodes()
+        && offers.stream().filter(tally::isRequired).count() == tally.required().size()
+        && fit.select(tally, offers);
+  }
+}

@@ -1,0 +1,106 @@
+package baton.controller.scheduler.select;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import baton.controller.apply.Fixture;
+import baton.controller.command.SubmitJob;
+import baton.controller.model.Holding;
+import baton.controller.model.JobRequest;
+import baton.controller.model.NodeName;
+import baton.controller.model.Parameter;
+import baton.controller.model.Partition;
+import baton.controller.model.PartitionName;
+import baton.controller.model.flag.PartitionFlag;
+import baton.controller.model.flag.SelectTypeParameter;
+import baton.protocol.type.JobId;
+import baton.protocol.type.Uid;
+import java.util.List;
+import java.util.stream.Collectors;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** Which settings keep a second job off the first one's node. */
+final class ExclusivityTest {
+  private final Fixture cluster = Fixture.withNodes(2);
+
+  /** Share mode 3 is --exclusive=mcs, and 1 is --oversubscribe. */
+  @ParameterizedTest
+  @CsvSource({
+    "select, a, 1, a, 1, n1",
+    "select, a, 1, b, 1, n2",
+    "select, a, 1, , 1, n2",
+    "select, , 1, a, 1, n2",
+    "noselect, a, 3, b, 3, n1",
+    "ondemandselect, a, 1, b, 1, n1",
+    "ondemandselect, a, 3, a, 3, n1",
+    "ondemandselect, a, 3, a, 1, n2"
+  })
+  void labels(
+      String option, String first, int firstMode, String second, int secondMode, String node) {
+    cluster.configure(
+        config ->
+            config
+                .mcsPlugin("mcs/label")
+                .parameters(
+                    List.of(Parameter.builder().name("MCSParameters").value(option).build())));
+    assertEquals("n1", nodesOf(in("main").mcsLabel(first).shareMode(firstMode)));
+    assertEquals(node, nodesOf(in("main").mcsLabel(second).shareMode(secondMode)));
+  }
+
+  @Test
+  void exclusiveUserKeepsOutUsersOfOtherPartitions() {
+    cluster.configure(
+        config ->
+            config.partitions(
+                List.of(
+                    partition("main").build(),
+                    partition("user").flags(PartitionFlag.EXCLUSIVE_USER.bit()).build())));
+    assertEquals("n1", nodesOf(in("user")));
+    assertEquals("n1", nodesOf(in("main")));
+    Uid bob = Uid.of(2002);
+    cluster.apply(
+        SubmitJob.builder()
+            .time(cluster.now())
+            .caller(Fixture.ROOT)
+            .request(in("main").userId(bob).build())
+            .build());
+    cluster.schedule();
+    assertEquals(
+        List.of(bob),
+        cluster.state().holdingsOn(NodeName.of("n2")).stream().map(Holding::userId).toList());
+  }
+
+  @Test
+  void aPartitionMayLeaveMemoryUncounted() {
+    cluster.configure(
+        config ->
+            config.partitions(
+                List.of(
+                    partition("main").build(),
+                    partition("cores").crType(SelectTypeParameter.CR_CORE.bit()).build())));
+    assertEquals("n1", nodesOf(in("cores").memoryMiB(900)));
+    assertEquals("n1", nodesOf(in("main").memoryMiB(900)));
+    assertEquals("n1", nodesOf(in("cores").memoryMiB(900)));
+    assertEquals("n2", nodesOf(in("main").memoryMiB(900)));
+  }
+
+  private String nodesOf(JobRequest.Builder request) {
+    JobId id = cluster.accepted(request);
+    cluster.schedule();
+    return cluster.job(id).allocation().stream()
+        .flatMap(held -> held.nodes().stream())
+        .map(share -> share.node().value())
+        .collect(Collectors.joining(","));
+  }
+
+  private static JobRequest.Builder in(String partition) {
+    return Fixture.batch().partitions(List.of(PartitionName.of(partition)));
+  }
+
+  private Partition.Builder partition(String name) {
+    return cluster.state().config().partitions().get(0).toBuilder()
+        .name(PartitionName.of(name))
+        .flags(0);
+  }
+}

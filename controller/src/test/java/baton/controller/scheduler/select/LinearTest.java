@@ -1,0 +1,100 @@
+package baton.controller.scheduler.select;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import baton.controller.apply.Fixture;
+import baton.controller.apply.change.Reply;
+import baton.controller.model.JobRequest;
+import baton.controller.model.Partition;
+import baton.controller.model.PartitionName;
+import baton.controller.model.flag.SelectTypeParameter;
+import baton.controller.model.flag.ShareMode;
+import baton.protocol.error.SlurmError;
+import baton.protocol.type.JobId;
+import java.util.List;
+import java.util.stream.Collectors;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+/** select/linear with CR_Memory, on four nodes of 4 CPUs and 1000 MiB. */
+final class LinearTest {
+  private final Fixture cluster = Fixture.withNodes(4);
+
+  @BeforeEach
+  void configure() {
+    cluster.configure(
+        config ->
+            config
+                .selectType("select/linear")
+                .selectTypeParameters(SelectTypeParameter.CR_MEMORY.bit())
+                .partitions(
+                    List.of(
+                        partition("main").maxCpusPerNode(2).build(),
+                        partition("yes").maxShare(3).build(),
+                        partition("force").maxShare(0x8002).build())));
+  }
+
+  @Test
+  void allCpusOfANodeCount() {
+    assertEquals("n1,n2", nodesOf(in("main").taskCount(8).minCpus(8)));
+  }
+
+  @Test
+  void theTightestRunComesFirst() {
+    assertEquals("n3", nodesOf(in("main").requiredNodes("n3")));
+    assertEquals("n4", nodesOf(in("main")));
+  }
+
+  @Test
+  void aJobSharesWithOneOfItsSizeOnceNoNodeIsIdle() {
+    assertEquals("n1", nodesOf(in("force")));
+    assertEquals("n2,n3", nodesOf(in("force").minNodes(2).minCpus(2)));
+    assertEquals("n4", nodesOf(in("force")));
+    assertEquals("n2,n3", nodesOf(in("force").minNodes(2).minCpus(2).shareMode(ShareMode.ALONE)));
+  }
+
+  @Test
+  void theNewJobsPartitionLimitsTheJobsOfAllPartitions() {
+    assertEquals("n1", nodesOf(in("force").requiredNodes("n1")));
+    assertEquals("n1", nodesOf(in("yes").requiredNodes("n1").shareMode(ShareMode.SHARED)));
+    assertEquals("", nodesOf(in("force").requiredNodes("n1")));
+  }
+
+  @Test
+  void aJobThatDidNotAskToShareKeepsItsNode() {
+    assertEquals("n1", nodesOf(in("yes")));
+    assertEquals("", nodesOf(in("force").requiredNodes("n1")));
+  }
+
+  @Test
+  void memoryIsNotShared() {
+    assertEquals("n1", nodesOf(in("force").memoryMiB(901)));
+    assertEquals("", nodesOf(in("force").requiredNodes("n1")));
+  }
+
+  @Test
+  void gresPerJobAreRefused() {
+    assertEquals(
+        Reply.rejected(SlurmError.ESLURM_UNSUPPORTED_GRES),
+        cluster.submit(in("main").tresPerJob("gres:gpu:1").build()));
+  }
+
+  private String nodesOf(JobRequest.Builder request) {
+    JobId id = cluster.accepted(request);
+    cluster.schedule();
+    return cluster.job(id).allocation().stream()
+        .flatMap(held -> held.nodes().stream())
+        .map(share -> share.node().value())
+        .collect(Collectors.joining(","));
+  }
+
+  private static JobRequest.Builder in(String partition) {
+    return Fixture.batch().partitions(List.of(PartitionName.of(partition)));
+  }
+
+  private Partition.Builder partition(String name) {
+    return cluster.state().config().partitions().get(0).toBuilder()
+        .name(PartitionName.of(name))
+        .flags(0);
+  }
+}
