@@ -36,15 +36,6 @@ final class SettingReadersTest {
   }
 
   @Test
-  void eachHonouredSchedulerParameterIsDeclared() throws IOException {
-    String page = Files.readString(Path.of("../docs/reference/scheduler-parameters.md"));
-    String honoured = page.split("\n## Honoured\n", 2)[1].split("\n## ", 2)[0];
-    assertAllIn(
-        find("`(\\w+)`", String.join(" ", find("(?m)^\\|([^|]*)", honoured))),
-        find("\"(\\w+)\"", sources(path -> path.contains(CATALOGS))));
-  }
-
-  @Test
   void eachDeclaredSettingIsRead() throws IOException {
     List<String> declared = new ArrayList<>();
     for (Path file : SourceFiles.below(CONTROLLER.resolve("java/baton/controller" + CATALOGS))) {

@@ -110,6 +110,8 @@ public enum JobReason {
   MAX_MEMORY_PER_LIMIT(182),
   /** Its reservation was deleted. */
   RESERVATION_DELETED(198),
+  /** Too few nodes match its --extra at present. */
+  CONSTRAINTS(200),
 
   // Limits of associations and QOS, by the names that Slurm has for them (WAIT_...).
   QOS_GRP_CPU(40, "QOSGrpCpuLimit"),

@@ -237,7 +237,7 @@ public record StateIndex(
   }
 
   /** What a job holds while it runs, is stopped, or its nodes clean up. */
-  private static Licenses heldLicenses(Job job) {
+  public static Licenses heldLicenses(Job job) {
     boolean holds =
         job != null
             && job.heldLicenses() != null

@@ -4,6 +4,7 @@ import baton.controller.model.ClusterConfig;
 import baton.controller.model.Job;
 import baton.controller.model.Partition;
 import baton.controller.model.PartitionName;
+import baton.controller.model.accounting.AssociationId;
 import baton.controller.rules.setting.SchedulerParameters;
 import baton.protocol.type.Uid;
 import java.util.BitSet;
@@ -20,8 +21,12 @@ final class BackfillLimits {
   private final BackfillSchedule schedule;
   private final Map<Uid, Integer> ofUser = new HashMap<>();
   private final Map<PartitionName, Integer> ofPartition = new HashMap<>();
+  private final Map<AssociationId, Integer> ofAssociation = new HashMap<>();
+  private final Map<UserInPartition, Integer> ofUserInPartition = new HashMap<>();
   private int placed;
   private int started;
+
+  private record UserInPartition(Uid user, PartitionName partition) {}
 
   BackfillLimits(ClusterConfig config, BackfillSchedule schedule) {
     this.config = config;
@@ -47,7 +52,7 @@ final class BackfillLimits {
     if (!allows(job, partition) || schedule.isHopeless(shape)) {
       return null;
     }
-    boolean keepsLater = placed < SchedulerParameters.BF_MAX_JOB_TEST.in(config);
+    boolean keepsLater = hasSlotLeft(partition);
     BackfillSchedule.PlannedStart place = schedule.place(job, partition, shape, keepsLater);
     if (keepsLater || place != null) {
       count(job, partition);
@@ -67,7 +72,7 @@ final class BackfillLimits {
     if (!allows(leader, partition)) {
       return null;
     }
-    boolean keepsLater = later && placed < SchedulerParameters.BF_MAX_JOB_TEST.in(config);
+    boolean keepsLater = later && hasSlotLeft(partition);
     BackfillSchedule.Together found = schedule.together(run, components, keepsLater);
     if (keepsLater || found != null) {
       count(leader, partition);
@@ -77,13 +82,24 @@ final class BackfillLimits {
 
   /** Whether a job may still be given a place that begins later. */
   boolean keepsLater(Job job, Partition partition) {
-    return allows(job, partition) && placed < SchedulerParameters.BF_MAX_JOB_TEST.in(config);
+    return allows(job, partition) && hasSlotLeft(partition);
+  }
+
+  private boolean hasSlotLeft(Partition partition) {
+    return placed < SchedulerParameters.BF_MAX_JOB_TEST.in(config)
+        && isWithin(
+            schedule.slotsIn(partition), SchedulerParameters.BF_JOB_PART_COUNT_RESERVE.in(config));
   }
 
   private void count(Job job, Partition partition) {
     placed++;
     ofUser.merge(job.request().userId(), 1, Integer::sum);
     ofPartition.merge(partition.name(), 1, Integer::sum);
+    ofUserInPartition.merge(
+        new UserInPartition(job.request().userId(), partition.name()), 1, Integer::sum);
+    if (!job.associationId().equals(AssociationId.NONE)) {
+      ofAssociation.merge(job.associationId(), 1, Integer::sum);
+    }
   }
 
   /** A place of a job that begins at once; null if there is none. */
@@ -101,7 +117,14 @@ final class BackfillLimits {
   private boolean allows(Job job, Partition partition) {
     int users = ofUser.getOrDefault(job.request().userId(), 0);
     int partitions = ofPartition.getOrDefault(partition.name(), 0);
-    return isWithin(users, SchedulerParameters.BF_MAX_JOB_USER.in(config))
+    long perAssociation = SchedulerParameters.BF_MAX_JOB_ASSOC.in(config);
+    long perUser = perAssociation == 0 ? SchedulerParameters.BF_MAX_JOB_USER.in(config) : 0;
+    UserInPartition both = new UserInPartition(job.request().userId(), partition.name());
+    return isWithin(users, perUser)
+        && isWithin(ofAssociation.getOrDefault(job.associationId(), 0), perAssociation)
+        && isWithin(
+            ofUserInPartition.getOrDefault(both, 0),
+            SchedulerParameters.BF_MAX_JOB_USER_PART.in(config))
         && isWithin(partitions, SchedulerParameters.BF_MAX_JOB_PART.in(config))
         && isWithin(started, SchedulerParameters.BF_MAX_JOB_START.in(config));
   }

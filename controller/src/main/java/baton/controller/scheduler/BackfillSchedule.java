@@ -3,7 +3,9 @@ package baton.controller.scheduler;
 import baton.controller.model.Allocation;
 import baton.controller.model.ClusterState;
 import baton.controller.model.Job;
+import baton.controller.model.JobReason;
 import baton.controller.model.Partition;
+import baton.controller.model.PartitionName;
 import baton.controller.model.Reservation;
 import baton.controller.rules.EmulatedRelease;
 import baton.controller.rules.reservation.Reservations;
@@ -14,6 +16,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.BitSet;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
@@ -31,7 +34,13 @@ final class BackfillSchedule {
   /** After so many moments without a place, it pays to ask whether any moment can have one. */
   private static final int FAILURES_BEFORE_DOUBT = 16;
 
+  /** Nobody knows when a limit will let a job start. This is slurmctld's guess. */
+  private static final Duration LIMIT_DELAY = Duration.ofSeconds(500);
+
   private final NodePool pool;
+  private final LicenseSchedule licenses;
+  private final QosStops qosStops;
+  private final Map<PartitionName, Integer> slots = new HashMap<>();
   private final Instant now;
   private final Duration window;
   private final boolean freeNodesFirst;
@@ -57,6 +66,8 @@ final class BackfillSchedule {
     this.pool = pool;
     this.now = now;
     this.window = window;
+    this.licenses = new LicenseSchedule(snapshot, now);
+    this.qosStops = new QosStops(snapshot);
     this.freeNodesFirst =
         Behaviour.BACKFILL_PREFERS_FREE_NODES.in(EmulatedRelease.of(snapshot.config()));
     this.changes = pool.ends();
@@ -79,6 +90,27 @@ final class BackfillSchedule {
     Instant end = start.plus(RequestShape.time(job, partition));
     pool.promise(job, partition, allocation, start, end);
     changes.add(end);
+    licenses.keep(job, start, Duration.between(start, end));
+    if (start.isAfter(now)) {
+      slots.merge(partition.name(), 1, Integer::sum);
+    }
+  }
+
+  /** True if bf_licenses keeps a job from starting at that moment. */
+  boolean lacksLicenses(Job job, Partition partition, Instant start) {
+    return licenses.concerns(job)
+        && !start.equals(licenses.firstFree(job, start, RequestShape.time(job, partition)));
+  }
+
+  /** How many later places are kept in a partition. */
+  int slotsIn(Partition partition) {
+    return slots.getOrDefault(partition.name(), 0);
+  }
+
+  /** A later place for a job that has room now, but is held by a limit; null for none. */
+  PlannedStart postpone(Job job, Partition partition, JobReason limit) {
+    qosStops.add(job, partition, limit);
+    return search(job, partition, now.plus(LIMIT_DELAY), now.plus(window));
   }
 
   /**
@@ -133,21 +165,39 @@ final class BackfillSchedule {
    * @param later whether a place will do that begins later than now
    */
   PlannedStart place(Job job, Partition partition, RequestShape shape, boolean later) {
-    Duration time = shape.time();
-    Instant moment = notBefore.getOrDefault(shape, now);
+    Instant from = notBefore.getOrDefault(shape, now);
     Instant last = later ? now.plus(window) : now;
+    // a shape has neither QOS nor licenses, so these results do not hold for other jobs
+    if (qosStops.stops(job, partition)) {
+      return search(job, partition, Collections.max(List.of(from, now.plus(LIMIT_DELAY))), last);
+    }
+    PlannedStart place = search(job, partition, from, last);
+    if (!licenses.concerns(job)) {
+      Instant beyond = later ? last.plus(window) : now.plusNanos(1);
+      notBefore.put(shape, place == null ? beyond : place.start());
+    }
+    return place;
+  }
+
+  private PlannedStart search(Job job, Partition partition, Instant from, Instant last) {
+    Duration time = RequestShape.time(job, partition);
+    Instant moment = from;
     int failures = 0;
     while (moment != null && !moment.isAfter(last)) {
       moment = pool.next(job, partition, moment, last, time, changes);
       if (moment == null) {
         break;
       }
+      Instant licensed = licenses.firstFree(job, moment, time);
+      if (!moment.equals(licensed)) {
+        moment = licensed;
+        continue;
+      }
       tried++;
       Instant end = moment.plus(time);
       Allocation allocation = NodeSelector.find(pool.during(moment, end), job, partition);
       if (allocation != null) {
         allocation = preferred(job, partition, allocation, moment, end);
-        notBefore.put(shape, moment);
         return new PlannedStart(partition, allocation, moment);
       }
       if (++failures == FAILURES_BEFORE_DOUBT
@@ -156,7 +206,6 @@ final class BackfillSchedule {
       }
       moment = changes.higher(moment);
     }
-    notBefore.put(shape, later ? now.plus(window).plus(window) : now.plusNanos(1));
     return null;
   }
 
@@ -177,6 +226,10 @@ final class BackfillSchedule {
   }
 
   private Allocation find(Job job, Partition partition, Instant start, BitSet closed) {
+    if (lacksLicenses(job, partition, start)
+        || (start.equals(now) && qosStops.stops(job, partition))) {
+      return null;
+    }
     tried++;
     Instant end = start.plus(RequestShape.time(job, partition));
     return NodeSelector.find(pool.during(start, end).without(closed), job, partition);

@@ -33,6 +33,7 @@ final class BlockedPartitions {
   private final Map<PartitionName, Integer> left = new HashMap<>();
   private final Set<String> reservations = new HashSet<>();
   private final BitSet named = new BitSet();
+  private boolean everything;
 
   BlockedPartitions(ClusterState snapshot) {
     this.snapshot = snapshot;
@@ -40,7 +41,12 @@ final class BlockedPartitions {
 
   /** A job in front waits for this partition. */
   boolean has(Partition partition) {
-    return blocked.contains(partition.name());
+    return everything || blocked.contains(partition.name());
+  }
+
+  /** Leaves all later jobs to backfill. */
+  void blockEverything() {
+    everything = true;
   }
 
   /** A job in front waits for this partition, or for one that has nodes in common. */
@@ -52,7 +58,7 @@ final class BlockedPartitions {
 
   /** A job in front waits for nodes of the same reservation. */
   boolean hasReservationOf(JobRequest request) {
-    return reservations.contains(request.reservation());
+    return everything || reservations.contains(request.reservation());
   }
 
   /** Nodes that are for jobs in front which have named them, by their places. */
@@ -67,8 +73,12 @@ final class BlockedPartitions {
     return all;
   }
 
-  /** Who has named all the nodes that it needs, or has nodes of its own, waits for those alone. */
-  void block(JobRequest request, Partition partition) {
+  /**
+   * A job that names all its nodes, or has a reservation, waits for those nodes alone.
+   *
+   * @param mayBlockPartition false if the job is too young, or its priority too low
+   */
+  void block(JobRequest request, Partition partition, boolean mayBlockPartition) {
     BitSet own = new BitSet();
     List<String> hosts = RequiredNodes.of(RequiredNodes.covered(snapshot, request)).all().hosts();
     for (String host : hosts) {
@@ -80,11 +90,14 @@ final class BlockedPartitions {
     if (!own.isEmpty() && own.cardinality() >= request.minNodes()) {
       hosts.forEach(host -> block(NodeName.of(host)));
     } else if (request.reservation() == null) {
-      block(partition);
+      if (mayBlockPartition) {
+        block(partition);
+      }
     } else {
       reservations.add(request.reservation());
-      if (Reservations.namedBy(snapshot.reservations(), request)
-          .anyMatch(BlockedPartitions::reachesBeyond)) {
+      if (mayBlockPartition
+          && Reservations.namedBy(snapshot.reservations(), request)
+              .anyMatch(BlockedPartitions::reachesBeyond)) {
         block(partition);
       }
     }

@@ -116,8 +116,10 @@ final class HetBackfill {
     // the check is costly, and pointless if the job would block nothing new
     Exceeded limit = blocked.covers(answer) ? null : likelyLimit(answer);
     if (limit == null) {
-      blocked.block(answer);
-      reasons.waits(answer);
+      if (limits.blocksPartition(component)) {
+        blocked.block(answer);
+        reasons.waits(answer);
+      }
     } else {
       heldTogether.put(demands(answer), limit);
       answer =

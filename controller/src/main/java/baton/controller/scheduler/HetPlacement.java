@@ -51,18 +51,23 @@ final class HetPlacement {
 
   private final ClusterState snapshot;
   private final Instant now;
+  private final ExtraFilter extra;
   private final PartitionFilter partitionFilter;
 
   HetPlacement(ClusterState snapshot, Instant now, PartitionFilter partitionFilter) {
     this.snapshot = snapshot;
     this.now = now;
+    this.extra = new ExtraFilter(snapshot);
     this.partitionFilter = partitionFilter;
   }
 
   /** Finds the components and the partitions that admit them, without looking at nodes. */
   Attempt examine(Job component) {
     List<Job> components =
-        HetGroups.withOthers(snapshot, component).stream().map(this::withUsableQos).toList();
+        HetGroups.withOthers(snapshot, component).stream()
+            .map(extra::narrowed)
+            .map(this::withUsableQos)
+            .toList();
     if (!HetGroups.isLeader(components.get(0))) {
       return new Attempt(List.of(), components, JobReason.NONE, List.of());
     }

@@ -9,6 +9,7 @@ import baton.controller.model.Partition;
 import baton.controller.model.PartitionName;
 import baton.controller.rules.EmulatedRelease;
 import baton.controller.rules.accounting.JobQos;
+import baton.controller.rules.fit.Constraints;
 import baton.controller.rules.license.FreeLicenses;
 import baton.controller.rules.limit.NodeLimit;
 import baton.controller.rules.limit.StartLimits;
@@ -178,7 +179,7 @@ public final class ImmediateStart {
     SlurmError hindrance = null;
     boolean prefers = job.request().prefer() != null;
     boolean isTrial = needsPlan(snapshot, job);
-    Job asked = prefers ? JobQueue.preferring(job) : job;
+    Job asked = new ExtraFilter(snapshot).narrowed(prefers ? JobQueue.preferring(job) : job);
     for (Partition partition : partitions) {
       JobReason denied = partitionFilter.of(job, partition);
       Instant end = now.plus(RequestShape.time(job, partition));
@@ -261,9 +262,12 @@ public final class ImmediateStart {
     return earlier == null || (wasBusy && stops) ? later : earlier;
   }
 
-  /** slurmctld leaves deadlines and MAGNETIC reservations to its scheduler. */
+  /**
+   * slurmctld leaves deadlines, unchecked constraints and MAGNETIC reservations to its scheduler.
+   */
   private static boolean needsPlan(ClusterState snapshot, Job job) {
     return job.request().deadline() != null
+        || (job.request().features() != null && Constraints.areUnchecked(snapshot.config()))
         || (job.request().reservation() == null && !MagneticReservations.of(snapshot).isEmpty());
   }
 
@@ -351,6 +355,7 @@ public final class ImmediateStart {
         && snapshot.partitions().get(other.partition()).isPresent()
         && Objects.equals(other.request().reservation(), job.request().reservation())
         && Eligibility.reason(other, now) == null
+        && SlotPolicy.isOldEnough(snapshot.config(), other, now)
         && !isKeptBack(snapshot, other.reason())
         && (other.request().partitions().size() > 1
             || !isKeptBack(

@@ -16,7 +16,10 @@ import baton.controller.rules.partition.JobsPartition;
 import baton.controller.rules.partition.TierOrder;
 import baton.controller.rules.priority.Multifactor;
 import baton.controller.rules.reservation.MagneticReservations;
+import baton.controller.rules.reservation.Reservations;
+import baton.controller.scheduler.select.ExpectedTimes;
 import baton.protocol.type.JobId;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -37,20 +40,47 @@ final class JobQueue {
    *
    * @param job the job as the state has it, or with another of its QOS, or as if it had named a
    *     reservation that draws it in
-   * @param asked the same, or with what it prefers (--prefer) for its constraint
-   * @param prefers whether that is so
+   * @param asked the job as nodes are selected for it, for example with its soft time limit
+   * @param prefers whether {@code asked} has what it prefers (--prefer) for its constraint
    * @param partition where it is looked at; null if there is no such partition any more
    */
   record Entry(
-      Job job, Job asked, boolean prefers, PartitionName name, Partition partition, long priority) {
+      Job job,
+      Job asked,
+      boolean prefers,
+      PartitionName name,
+      Partition partition,
+      long priority,
+      int tier) {
+
+    Entry(
+        Job job,
+        Job asked,
+        boolean prefers,
+        PartitionName name,
+        Partition partition,
+        long priority) {
+      this(
+          job,
+          asked,
+          prefers,
+          name,
+          partition,
+          priority,
+          partition == null ? 0 : partition.priorityTier());
+    }
 
     /** False for a turn in a reservation, which comes before all others. */
     private boolean isForAll() {
       return job.request().reservation() == null;
     }
 
-    private int tier() {
-      return partition == null ? 0 : partition.priorityTier();
+    private Entry narrowed(ExtraFilter extra) {
+      return new Entry(job, extra.narrowed(asked), prefers, name, partition, priority, tier);
+    }
+
+    private Entry ranked(HetRank rank) {
+      return new Entry(job, asked, prefers, name, partition, rank.priority(), rank.tier());
     }
   }
 
@@ -64,11 +94,15 @@ final class JobQueue {
     Multifactor factors =
         Multifactor.isConfigured(snapshot.config()) ? Multifactor.of(snapshot) : null;
     MagneticReservations magnetic = MagneticReservations.of(snapshot);
+    ExtraFilter extra = new ExtraFilter(snapshot);
     List<Entry> waiting = new ArrayList<>();
     for (Job job : jobs) {
       int before = waiting.size();
       try {
         addTurns(waiting, snapshot, factors, magnetic, job, now);
+        if (ExtraFilter.concerns(snapshot, job)) {
+          waiting.subList(before, waiting.size()).replaceAll(turn -> turn.narrowed(extra));
+        }
       } catch (RuntimeException | StackOverflowError cause) {
         waiting.subList(before, waiting.size()).clear();
         failures.add(SchedulingCycle.TASK, job.id(), job, cause);
@@ -117,10 +151,10 @@ final class JobQueue {
         }
         if (partition != null && !magnetic.isEmpty()) {
           for (Job drawn : magnetic.drawn(one, now.plus(RequestShape.time(one, partition)))) {
-            add(waiting, drawn, name, partition, priority);
+            add(waiting, drawn, drawn, name, partition, priority);
           }
         }
-        add(waiting, one, name, partition, priority);
+        add(waiting, one, withSoftLimit(snapshot, one, partition, now), name, partition, priority);
       }
     }
   }
@@ -150,13 +184,36 @@ final class JobQueue {
     return JobsPartition.of(snapshot, job, snapshot.partitions().get(name).orElse(null));
   }
 
+  /** A job may overrun its soft limit, so its full time counts if a reservation begins in it. */
+  private static Job withSoftLimit(
+      ClusterState snapshot, Job job, Partition partition, Instant now) {
+    if (partition == null || !ExpectedTimes.hasSoftLimit(snapshot.config(), job)) {
+      return job;
+    }
+    long minutes = job.request().timeMinMinutes();
+    Instant soft = now.plus(Duration.ofMinutes(minutes));
+    Instant hard = now.plus(RequestShape.time(job, partition));
+    boolean keepsFullTime =
+        !soft.isBefore(hard)
+            || job.request().reservation() != null
+            || snapshot.reservations().values().stream()
+                .map(one -> Reservations.span(one, now))
+                .anyMatch(span -> span.overlaps(now, hard) && !span.overlaps(now, soft));
+    return keepsFullTime ? job : job.toBuilder().timeLimitMinutes(minutes).build();
+  }
+
   /** What is preferred is tried right before what is required. */
   private static void add(
-      List<Entry> waiting, Job job, PartitionName name, Partition partition, long priority) {
+      List<Entry> waiting,
+      Job job,
+      Job asked,
+      PartitionName name,
+      Partition partition,
+      long priority) {
     if (job.request().prefer() != null) {
-      waiting.add(new Entry(job, preferring(job), true, name, partition, priority));
+      waiting.add(new Entry(job, preferring(asked), true, name, partition, priority));
     }
-    waiting.add(new Entry(job, job, false, name, partition, priority));
+    waiting.add(new Entry(job, asked, false, name, partition, priority));
   }
 
   /** Partitions in the order in which one job tries them; those that are gone are left out. */
@@ -185,7 +242,8 @@ final class JobQueue {
       Entry entry = new Entry(job, job, false, name, partition, job.priority());
       best = best == null || entry.tier() > best.tier() ? entry : best;
     }
-    return Optional.ofNullable(best);
+    return Optional.ofNullable(best)
+        .map(own -> HetRank.of(snapshot, job).map(own::ranked).orElse(own));
   }
 
   /** Tasks of an array stand together, those without a record of their own last. */

@@ -1,6 +1,7 @@
 package baton.controller.scheduler;
 
 import baton.controller.model.Allocation;
+import baton.controller.model.ClusterConfig;
 import baton.controller.model.ClusterState;
 import baton.controller.model.Job;
 import baton.controller.model.JobReason;
@@ -30,12 +31,14 @@ final class LimitsAndLicenses {
     JobReason of(LimitsAndLicenses usage, Job job, PartitionName name, Partition partition);
   }
 
+  private final ClusterConfig config;
   private final Instant now;
   private final StartLimits limits;
   private final FreeLicenses licenses;
   private final IdleClusterFit idle;
 
   LimitsAndLicenses(ClusterState snapshot, NodePool pool, Instant now) {
+    this.config = snapshot.config();
     this.now = now;
     this.idle = new IdleClusterFit(pool);
     this.limits = new StartLimits(snapshot, now, idle);
@@ -87,7 +90,12 @@ final class LimitsAndLicenses {
 
   /** True if nodes may be kept free for a job that must wait. */
   boolean mayReserve(Job job) {
-    return limits.mayReserve(job);
+    return limits.mayReserve(job) && SlotPolicy.isOldEnough(config, job, now);
+  }
+
+  /** True if the other jobs of its partition queue behind a job that must wait. */
+  boolean blocksPartition(Job job) {
+    return limits.reachesThreshold(job) && SlotPolicy.isOldEnough(config, job, now);
   }
 
   /** A job starts: the next one finds less left. */

@@ -185,6 +185,12 @@ final class PartitionFilter {
             && feasibility.awaitsNamedNode(entry.job(), entry.partition(), now));
   }
 
+  /** True if the nodes that match its --extra could not run the job, even if they were idle. */
+  boolean lacksMatchingExtra(JobQueue.Entry entry) {
+    return ExtraFilter.concerns(snapshot, entry.job())
+        && neverFits(entry.asked(), entry.partition());
+  }
+
   /** True if not even one node of the partition is right for a part of the job. */
   boolean suitsNoNode(Job job, Partition partition) {
     return verdict(job, partition).filter(Feasibility.Infeasible::nowhere).isPresent();

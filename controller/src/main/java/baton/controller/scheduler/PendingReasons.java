@@ -49,6 +49,7 @@ final class PendingReasons {
   private final NodePool pool;
   private final PartitionFilter partitionFilter;
   private final BackfillSchedule schedule;
+  private final LimitsAndLicenses limits;
   private final boolean hasReservations;
   private final boolean preferringHoldsNobodyUp;
 
@@ -72,16 +73,23 @@ final class PendingReasons {
       Instant now,
       NodePool pool,
       PartitionFilter partitionFilter,
-      BackfillSchedule schedule) {
+      BackfillSchedule schedule,
+      LimitsAndLicenses limits) {
     this.snapshot = snapshot;
     this.now = now;
     this.pool = pool;
     this.partitionFilter = partitionFilter;
     this.schedule = schedule;
+    this.limits = limits;
     this.hasReservations = !snapshot.reservations().isEmpty();
     this.preferringHoldsNobodyUp =
         Behaviour.PREFERENCES_HOLD_NOBODY_UP.in(EmulatedRelease.of(snapshot.config()));
     this.awaited = new BlockedPartitions(snapshot);
+  }
+
+  /** A job waits in front of those that follow. */
+  void waits(JobQueue.Entry entry) {
+    awaited.block(entry.job().request(), entry.partition(), limits.blocksPartition(entry.job()));
   }
 
   /** A heterogeneous job waits in front of those that follow. */
@@ -129,7 +137,7 @@ final class PendingReasons {
         || partitionFilter.neverFits(entry.asked(), entry.partition())) {
       lackingInFront.put(shape, shown);
     } else if (!entry.prefers() || !preferringHoldsNobodyUp) {
-      awaited.block(entry.job().request(), entry.partition());
+      waits(entry);
     }
     return shown;
   }

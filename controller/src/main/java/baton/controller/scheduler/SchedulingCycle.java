@@ -5,6 +5,7 @@ import baton.controller.command.JobWait;
 import baton.controller.command.NodeReplacement;
 import baton.controller.fault.Failures;
 import baton.controller.model.Allocation;
+import baton.controller.model.ClusterConfig;
 import baton.controller.model.ClusterState;
 import baton.controller.model.Job;
 import baton.controller.model.JobReason;
@@ -19,7 +20,7 @@ import baton.controller.rules.job.HetGroups;
 import baton.controller.rules.job.JobArrays;
 import baton.controller.rules.job.StartDeadline;
 import baton.controller.rules.limit.NodeLimit;
-import baton.controller.rules.reservation.MagneticReservations;
+import baton.controller.rules.limit.StartLimits;
 import baton.controller.rules.reservation.Reservations;
 import baton.controller.rules.setting.SchedulerParameters;
 import baton.controller.scheduler.select.NodePool;
@@ -47,7 +48,7 @@ final class SchedulingCycle implements Plan.Sequel {
   /** What is done for each job, as a failure names it. */
   static final String TASK = "planning job";
 
-  /** bf_max_job_array_resv's default: tasks of one array that get a place of their own. */
+  /** Tasks that start of an array that arrives during a plan. */
   private static final int MOST_OF_ARRAY = 20;
 
   /** Tasks of one array that start at a time: the others are the next round's. */
@@ -56,6 +57,7 @@ final class SchedulingCycle implements Plan.Sequel {
   /** Jobs of which one part of a plan tells why they wait: every client waits for that command. */
   private static final int MOST_TOLD = 2_000;
 
+  private final ClusterConfig config;
   private final Instant now;
   private final NodePool pool;
   private final OrderedTable<ReservationName, Reservation> reservations;
@@ -131,6 +133,7 @@ final class SchedulingCycle implements Plan.Sequel {
   }
 
   SchedulingCycle(ClusterState snapshot, Instant now, NodePool pool) {
+    this.config = snapshot.config();
     this.now = now;
     this.pool = pool;
     this.reservations = snapshot.reservations();
@@ -144,7 +147,7 @@ final class SchedulingCycle implements Plan.Sequel {
     this.limits = new LimitsAndLicenses(snapshot, pool, now);
     this.arrays = new ArrayRun(snapshot);
     this.starts = new PlannedStarts(snapshot, arrays, pool);
-    this.reasons = new PendingReasons(snapshot, now, pool, partitionFilter, schedule);
+    this.reasons = new PendingReasons(snapshot, now, pool, partitionFilter, schedule, limits);
     this.hetTurns =
         new HetBackfill(
             now,
@@ -154,7 +157,7 @@ final class SchedulingCycle implements Plan.Sequel {
             limits,
             starts,
             pendingReport);
-    this.backfill = snapshot.config().schedulerType().endsWith("backfill");
+    this.backfill = SlotPolicy.hasBackfill(config);
     // without what it prefers the job is looked at right after this
     this.preferringHoldsNobodyUp =
         Behaviour.PREFERENCES_HOLD_NOBODY_UP.in(EmulatedRelease.of(snapshot.config()));
@@ -290,8 +293,9 @@ final class SchedulingCycle implements Plan.Sequel {
   @Override
   public Plan add(ClusterState current, Collection<JobId> arrived) {
     List<Job> jobs = arrived.stream().flatMap(id -> current.jobs().get(id).stream()).toList();
-    for (JobQueue.Entry entry :
-        JobQueue.of(current, backfill && !isBackfillOver ? jobs : List.of(), now, failures)) {
+    // an earlier arrival that a limit or license holds has no place here, and would be overtaken
+    boolean mayStart = backfill && !isBackfillOver && !SlotPolicy.plansHeldJobs(config);
+    for (JobQueue.Entry entry : JobQueue.of(current, mayStart ? jobs : List.of(), now, failures)) {
       attempt(entry, Turn.LATE);
     }
     return new Plan(
@@ -423,6 +427,9 @@ final class SchedulingCycle implements Plan.Sequel {
       waitForNodes(entry);
       return false;
     }
+    if (awaitsMatchingExtra(entry)) {
+      return false;
+    }
     boolean down = NodeSelector.misses(pool, entry.asked(), partition);
     boolean tooFewNodes =
         !apart && !down && job.request().minNodes() > blocked.nodesLeft(partition);
@@ -453,7 +460,7 @@ final class SchedulingCycle implements Plan.Sequel {
     }
     boolean looksAgain = entry.prefers() && preferringHoldsNobodyUp;
     if (holdsUp && !looksAgain) {
-      blocked.block(job.request(), partition);
+      blocked.block(job.request(), partition, limits.blocksPartition(job));
       if (tooFewNodes) {
         blocked.block(partition); // slurmctld makes no exception for --nodelist here
       }
@@ -493,6 +500,15 @@ final class SchedulingCycle implements Plan.Sequel {
   private JobReason reasonOfImpossible(JobQueue.Entry entry) {
     RequestShape shape = RequestShape.of(entry.asked(), entry.partition());
     return impossible.computeIfAbsent(shape, unused -> whyNever(entry));
+  }
+
+  /** True if too few nodes match its --extra. It is not held: their Extra may change any time. */
+  private boolean awaitsMatchingExtra(JobQueue.Entry entry) {
+    boolean awaits = partitionFilter.lacksMatchingExtra(entry);
+    if (awaits) {
+      waitingFor(entry.job()).refused(entry, JobReason.CONSTRAINTS, null);
+    }
+    return awaits;
   }
 
   /** It takes two searches, and stays true within a plan, in which no node becomes free. */
@@ -555,6 +571,35 @@ final class SchedulingCycle implements Plan.Sequel {
     if (otherwise != null) {
       unconfirmed.add(new Limited(entry, limit, otherwise));
     }
+    stayInLine(entry, limit, otherwise);
+  }
+
+  /**
+   * With assoc_limit_stop or bf_licenses, a held job keeps its turn as if it waited for nodes.
+   *
+   * @param otherwise what it shows instead of the limit; null for nothing
+   */
+  private void stayInLine(JobQueue.Entry entry, JobReason limit, PendingReasons.Shown otherwise) {
+    Job job = entry.job();
+    if (!SlotPolicy.allowsSlotDespite(config, limit)
+        || partitionFilter.of(job, entry.partition()) != null) {
+      return;
+    }
+    PendingReasons.Shown shown =
+        otherwise == null ? new PendingReasons.Shown(limit, null) : otherwise;
+    waitingFor(job).refused(entry, shown.reason(), shown.text());
+    waitingFor(job).reserved(entry);
+    if (isBehindOthers(entry)) {
+      return;
+    }
+    if (limit == JobReason.LICENSES) {
+      blocked.blockEverything();
+      inFront.add(job.id());
+    } else if (StartLimits.isOnTres(limit)) {
+      blocked.block(job.request(), entry.partition(), limits.blocksPartition(job));
+      reasons.waits(entry);
+      inFront.add(job.id());
+    }
   }
 
   /** Without backfill, a job shows the limit that it has shown before. */
@@ -591,6 +636,7 @@ final class SchedulingCycle implements Plan.Sequel {
     if (allocation == null) {
       heldBack.put(Held.of(entry), reached.reason());
       showLimit(entry.job(), reached.reason());
+      stayInLine(entry, reached.reason(), null);
       return false;
     }
     return startsWith(entry, allocation);
@@ -645,6 +691,7 @@ final class SchedulingCycle implements Plan.Sequel {
     if (limit != null) {
       heldBack.put(Held.of(entry), limit);
       showLimit(job, limit);
+      stayInLine(entry, limit, null);
       return false;
     }
     schedule.started(job, partition, allocation);
@@ -669,12 +716,14 @@ final class SchedulingCycle implements Plan.Sequel {
     }
     PendingJob behind = waiting.get(job.id());
     boolean more = !starts.has(job);
-    // nothing is kept for it in a reservation that it has not asked for
-    boolean reserves = limits.mayReserve(job) && MagneticReservations.of(job.request()) == null;
+    if (more && schedule.lacksLicenses(entry.asked(), entry.partition(), now)) {
+      behind.denied(JobReason.LICENSES, null);
+    }
+    boolean reserves = limits.mayReserve(job) && SlotPolicy.allowsSlot(config, entry, behind);
     while (more && !arrays.isFull(job) && limits.refusal(entry) == null) {
       BackfillSchedule.PlannedStart place = place(entry, reserves);
       if (place == null) {
-        return;
+        break;
       }
       if (place.start().equals(now)) {
         places.countStart();
@@ -684,7 +733,39 @@ final class SchedulingCycle implements Plan.Sequel {
       } else {
         behind.reserve(place);
       }
-      more = more && JobArrays.isUnsplit(job) && behind.reserved() < mostReserved(job);
+      more =
+          more
+              && JobArrays.isUnsplit(job)
+              && behind.reserved() < SlotPolicy.arraySlots(config, job);
+    }
+    if (more && reserves && !arrays.isFull(job) && SlotPolicy.plansHeldJobs(config)) {
+      keepSlotIfHeld(entry, behind);
+    }
+  }
+
+  /** Gives a later place to a job that a limit or license holds. It never starts the job. */
+  private void keepSlotIfHeld(JobQueue.Entry entry, PendingJob behind) {
+    JobReason limit = limits.refusal(entry);
+    if (limit == null) {
+      Held alike = Held.of(entry);
+      limit = forbidden.getOrDefault(alike, heldBack.get(alike));
+    }
+    if (limit == null
+        || !SlotPolicy.allowsSlotDespite(config, limit)
+        || !places.keepsLater(entry.job(), entry.partition())) {
+      return;
+    }
+    BackfillSchedule.PlannedStart place = places.place(entry.asked(), entry.partition());
+    // nodes that are only cleaning up count as free: that is when smaller jobs would slip in
+    if (place != null
+        && !place.start().isAfter(now.plusSeconds(1))
+        && limit != JobReason.LICENSES) {
+      behind.denied(limit, null);
+      place = schedule.postpone(entry.asked(), entry.partition(), limit);
+    }
+    if (place != null && place.start().isAfter(now)) {
+      schedule.keep(entry.asked(), place.partition(), place.allocation(), place.start());
+      behind.reserve(place);
     }
   }
 
@@ -718,12 +799,6 @@ final class SchedulingCycle implements Plan.Sequel {
       String text = reason == behind.reason() ? behind.text() : null;
       pendingReport.put(job, reason, text, start, nodes, behind.tried());
     }
-  }
-
-  /** Places that are kept free for one array at most, and never more than its tasks need. */
-  private int mostReserved(Job job) {
-    int tasks = Math.min(MOST_OF_ARRAY, JobArrays.jobCount(job));
-    return job.arrayThrottle() == 0 ? tasks : (int) Math.min(tasks, job.arrayThrottle());
   }
 
   private NodeSelector.Selected choose(Job job, Partition partition) {

@@ -59,6 +59,7 @@ public final class WillRun {
     long nodes = Math.max(request.minNodes(), partition.minNodes());
     return request.toBuilder()
         .partitions(List.of(partition.name()))
+        .extra(null) // as with slurmctld, an estimate ignores extra_constraints
         .minNodes(nodes)
         .maxNodes(Math.min(request.maxNodes(), partition.maxNodes()))
         .minCpus(Math.max(request.minCpus(), nodes))

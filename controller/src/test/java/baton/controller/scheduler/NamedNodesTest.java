@@ -61,9 +61,9 @@ final class NamedNodesTest {
     Partition main = cluster.state().config().partitions().get(0);
     BlockedPartitions blocked = new BlockedPartitions(cluster.state());
     assertEquals(2, blocked.nodesLeft(main));
-    blocked.block(Fixture.batch().requiredNodes("n1").build(), main);
+    blocked.block(Fixture.batch().requiredNodes("n1").build(), main, true);
     assertEquals(1, blocked.nodesLeft(main));
-    blocked.block(Fixture.batch().requiredNodes("n1,n3").minNodes(2).build(), main);
+    blocked.block(Fixture.batch().requiredNodes("n1,n3").minNodes(2).build(), main, true);
     assertEquals(1, blocked.nodesLeft(main));
   }
 }

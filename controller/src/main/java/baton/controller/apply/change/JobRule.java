@@ -328,6 +328,18 @@ public enum JobRule implements FormatRule {
   /** kill_invalid_depend counts only in DependencyParameters, not in SchedulerParameters. */
   ONLY_DEPENDENCY_PARAMETERS_KILL(Format.V5),
 
+  /** allow_zero_lic and ignore_constraint_validation relax the checks of a job. */
+  VALIDATION_MAY_BE_RELAXED(Format.V5),
+
+  /** With extra_constraints, the Extra of a job must be an expression, and that of a node JSON. */
+  EXTRA_IS_VALIDATED(Format.V5),
+
+  /** SchedulerParameters=requeue_delay is honoured. */
+  REQUEUE_DELAY_IS_HONOURED(Format.V5),
+
+  /** SchedulerParameters=whole_hetjob is honoured. */
+  WHOLE_HETJOB_IS_HONOURED(Format.V5),
+
   /** A job that gets whole nodes may ask for more devices per node than its tasks use. */
   WHOLE_NODES_MAY_HAVE_SPARE_DEVICES(Format.V5),
 

@@ -24,12 +24,14 @@ import baton.controller.rules.job.Cron;
 import baton.controller.rules.job.JobLifecycle;
 import baton.controller.rules.job.LateLaunch;
 import baton.controller.rules.reservation.MagneticReservations;
+import baton.controller.rules.setting.SchedulerParameters;
 import baton.controller.rules.setting.Settings;
 import baton.protocol.type.Behaviour;
 import baton.protocol.type.Longs;
 import baton.protocol.type.NoVal;
 import java.time.Instant;
 import java.util.List;
+import java.util.Optional;
 
 /** What a job becomes that is to run again: as new, but for what counts its runs. */
 public final class NextRun {
@@ -147,7 +149,7 @@ public final class NextRun {
       long delaySeconds =
           neverSeen && !mayHaveHadProlog(change)
               ? afterFenceSeconds(change.config(), draft)
-              : lifetimeSeconds(change) + 1;
+              : requeueDelaySeconds(change, draft) + 1;
       request = request.toBuilder().beginTime(now.plusSeconds(delaySeconds)).build();
     }
     return request;
@@ -228,6 +230,26 @@ public final class NextRun {
   public static int nextCount(Change change, Job job) {
     int next = job.restartCount() + 1;
     return next > MOST_RESTARTS && change.follows(JobRule.RESTARTS_ARE_COUNTED_ANEW) ? 1 : next;
+  }
+
+  /**
+   * requeue_delay never shortens the wait below what is safe. A late kill of the last run would end
+   * the next one, and a node may still remember its launch or prolog.
+   */
+  private static long requeueDelaySeconds(Change change, Job job) {
+    ClusterConfig config = change.config();
+    Optional<Integer> wanted = SchedulerParameters.REQUEUE_DELAY_SECONDS.in(config);
+    if (wanted.isEmpty()
+        || !change.follows(JobRule.REQUEUE_DELAY_IS_HONOURED)
+        || !Behaviour.KNOWS_REQUEUE_DELAY.in(EmulatedRelease.of(config))) {
+      return lifetimeSeconds(change);
+    }
+    boolean inDoubt =
+        job.launchState() == LaunchState.SENDING
+            || isFencedBlindly(change, job)
+            || mayHaveHadProlog(change);
+    return Math.max(
+        wanted.get(), inDoubt ? lifetimeSeconds(change) : LateLaunch.latest(config).toSeconds());
   }
 
   private static long lifetimeSeconds(Change change) {

@@ -17,6 +17,8 @@ import baton.controller.model.flag.CpuBindFlag;
 import baton.controller.model.flag.NodeFlag;
 import baton.controller.rules.EmulatedRelease;
 import baton.controller.rules.access.Permission;
+import baton.controller.rules.fit.ExtraConstraint;
+import baton.controller.rules.fit.NodeExtra;
 import baton.controller.rules.gres.GresInventory;
 import baton.controller.rules.node.NodeLifecycle;
 import baton.controller.rules.node.PowerSaving;
@@ -53,6 +55,9 @@ public final class NodeUpdates {
             || (isGiven(command.nodeHostNames()) && hostNames == null);
     if (unreadable) {
       return Reply.rejected(SlurmError.ESLURM_INVALID_NODE_NAME);
+    }
+    if (hasInvalidExtra(change, command)) {
+      return Reply.rejected(SlurmError.ESLURM_INVALID_EXTRA);
     }
     if (command.state() == NodeFlag.RESUME.bit()) {
       Triggers.resumed(change, command.nodes());
@@ -102,6 +107,12 @@ public final class NodeUpdates {
       BadConstraintsHold.releaseAll(change);
     }
     return note == null ? Reply.ACCEPTED : new Reply.Accepted(note);
+  }
+
+  private static boolean hasInvalidExtra(Change change, UpdateNodes command) {
+    return ExtraConstraint.isEnabled(change.config())
+        && change.follows(JobRule.EXTRA_IS_VALIDATED)
+        && NodeExtra.parse(command.extra()).isEmpty();
   }
 
   /** Nodes that are drained before they have booted, or powered down by force. */

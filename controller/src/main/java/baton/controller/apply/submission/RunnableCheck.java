@@ -44,7 +44,11 @@ final class RunnableCheck {
         : request.toBuilder().features(request.prefer()).build();
   }
 
-  static Feasibility.Infeasible verdict(Change change, JobRequest request, Job job) {
+  static Feasibility.Infeasible verdict(Change change, JobRequest asked, Job job) {
+    JobRequest request =
+        SubmissionCheck.ignoresConstraint(change)
+            ? asked.toBuilder().features(null).build()
+            : asked;
     if (request.minNodes() != 0
         && ReservationAccess.denialEverywhere(change.state(), JobQos.each(change.state(), job))
             != null) {

@@ -20,6 +20,7 @@ import baton.controller.rules.accounting.JobQos;
 import baton.controller.rules.fit.ArbitraryLayout;
 import baton.controller.rules.fit.BatchFeatures;
 import baton.controller.rules.fit.Constraints;
+import baton.controller.rules.fit.ExtraConstraint;
 import baton.controller.rules.fit.RequiredNodes;
 import baton.controller.rules.job.GenericResources;
 import baton.controller.rules.job.JobArrays;
@@ -230,9 +231,12 @@ public final class SubmissionCheck {
       return SlurmError.ESLURM_JOB_SCRIPT_MISSING;
     }
     boolean licensed = request.licenses() != null && !request.licenses().isEmpty();
+    boolean mayExceed =
+        SchedulerParameters.ALLOW_ZERO_LIC.in(change.config())
+            && change.follows(JobRule.VALIDATION_MAY_BE_RELAXED);
     if (licensed
         && (!change.follows(JobRule.LICENSES_ARE_COUNTED)
-            || ClusterLicenses.asked(change.state(), request.licenses(), true).isEmpty())) {
+            || ClusterLicenses.asked(change.state(), request.licenses(), !mayExceed).isEmpty())) {
       return SlurmError.ESLURM_INVALID_LICENSES;
     }
     boolean yields = KillFlag.RESERVATION.isIn(request.warnFlags());
@@ -280,6 +284,7 @@ public final class SubmissionCheck {
   /** Checks that come after the dependency's. */
   static SlurmError last(Change change, JobRequest request) {
     SlurmError refusal = checksFeaturesFirst(change) ? null : constraints(change, request);
+    refusal = refusal == null ? extra(change, request.extra()) : refusal;
     if (refusal != null) {
       return refusal;
     }
@@ -291,6 +296,17 @@ public final class SubmissionCheck {
       return SlurmError.ESLURM_BATCH_CONSTRAINT;
     }
     return ReservationAccess.refusal(change.state(), request);
+  }
+
+  /** Why a job may not have this {@code --extra}; null if it may. */
+  public static SlurmError extra(Change change, String extra) {
+    boolean isChecked =
+        extra != null
+            && ExtraConstraint.isEnabled(change.config())
+            && change.follows(JobRule.EXTRA_IS_VALIDATED);
+    return isChecked && ExtraConstraint.parse(extra).isEmpty()
+        ? SlurmError.ESLURM_INVALID_EXTRA
+        : null;
   }
 
   private static boolean hasValidBatchFeatures(Change change, JobRequest request) {
@@ -320,12 +336,19 @@ public final class SubmissionCheck {
     }
     Set<String> known = features(change);
     Release release = EmulatedRelease.of(change.config());
-    SlurmError refusal = Constraints.refusal(request.features(), known, release);
+    SlurmError refusal =
+        Constraints.refusal(request.features(), ignoresConstraint(change) ? null : known, release);
     if (refusal != null) {
       return refusal;
     }
     Set<String> judged = ignoresPreference(change) ? null : known;
     return Constraints.refusalOfPreference(request.prefer(), judged, release);
+  }
+
+  /** True if only the syntax of {@code --constraint} is checked. */
+  public static boolean ignoresConstraint(Change change) {
+    return Constraints.areUnchecked(change.config())
+        && change.follows(JobRule.VALIDATION_MAY_BE_RELAXED);
   }
 
   /** SchedulerParameters=ignore_prefer_validation: what no node has can be preferred. */

@@ -40,7 +40,8 @@ public final class ArrayCommands {
 
   private ArrayCommands() {}
 
-  public static Reply signal(Change change, SignalJob command) {
+  public static Reply signal(Change change, SignalJob asked) {
+    SignalJob command = WholeHetJob.widened(change, asked);
     JobId id = command.jobId();
     if (command.arrayTasks() != null) {
       return signalTasks(change, command);
@@ -147,6 +148,7 @@ public final class ArrayCommands {
   }
 
   public static Reply update(Change change, UpdateJob command) {
+    boolean isForAll = !command.alone() && HetJobs.isWhole(change, command.jobId());
     Function<JobId, Reply> one =
         record -> {
           if (isMisplacedThrottle(change, command) && change.job(record) != null) {
@@ -156,11 +158,14 @@ public final class ArrayCommands {
           }
           UpdateJob alone = command.toBuilder().jobId(record).arrayTasks(null).build();
           Reply throttled = throttle(change, alone);
-          return throttled == null ? JobUpdates.update(change, alone) : throttled;
+          if (throttled != null) {
+            return throttled;
+          }
+          return isForAll ? JobUpdates.update(change, alone) : WholeHetJob.update(change, alone);
         };
     JobId id = command.jobId();
     if (command.arrayTasks() == null) {
-      if (!command.alone() && HetJobs.isWhole(change, id)) {
+      if (isForAll) {
         return HetJobs.all(change, id, one);
       }
       boolean whole = !command.alone() && ArrayRecords.isArray(change, id);

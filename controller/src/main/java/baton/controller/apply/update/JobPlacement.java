@@ -37,6 +37,9 @@ final class JobPlacement {
       JobRequest.Builder request) {
     SlurmError refusal = shape(job, wanted, request);
     if (refusal == null) {
+      refusal = SubmissionCheck.extra(change, wanted.extra());
+    }
+    if (refusal == null) {
       refusal = sharing(change, caller, job, wanted, request);
     }
     if (refusal == null) {
@@ -173,7 +176,9 @@ final class JobPlacement {
     }
     request.features(features);
     Release release = EmulatedRelease.of(change.config());
-    SlurmError refusal = Constraints.refusal(features, SubmissionCheck.features(change), release);
+    Set<String> known =
+        SubmissionCheck.ignoresConstraint(change) ? null : SubmissionCheck.features(change);
+    SlurmError refusal = Constraints.refusal(features, known, release);
     return refusal == null && SubmissionCheck.omitsBatchFeatures(change, job.request(), features)
         ? SlurmError.ESLURM_INVALID_FEATURE
         : refusal;

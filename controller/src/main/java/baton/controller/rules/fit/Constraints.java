@@ -1,6 +1,9 @@
 package baton.controller.rules.fit;
 
+import baton.controller.model.ClusterConfig;
 import baton.controller.model.Job;
+import baton.controller.rules.EmulatedRelease;
+import baton.controller.rules.setting.SchedulerParameters;
 import baton.protocol.error.SlurmError;
 import baton.protocol.type.Behaviour;
 import baton.protocol.type.Release;
@@ -116,6 +119,12 @@ public final class Constraints {
       throw new IllegalStateException("accepted a job with the constraint " + expression);
     }
     return new Constraints(terms);
+  }
+
+  /** SchedulerParameters=ignore_constraint_validation: a job may need what no node has yet. */
+  public static boolean areUnchecked(ClusterConfig config) {
+    return SchedulerParameters.IGNORE_CONSTRAINT_VALIDATION.in(config)
+        && Behaviour.KNOWS_IGNORE_CONSTRAINT_VALIDATION.in(EmulatedRelease.of(config));
   }
 
   /**

@@ -34,7 +34,7 @@ public final class QosOrder {
   }
 
   /** True for a limit that is one. */
-  static boolean isSet(long limit) {
+  public static boolean isSet(long limit) {
     return limit != NoVal.INFINITE && limit != NoVal.NO_VAL;
   }
 

@@ -20,6 +20,7 @@ import baton.controller.model.flag.SelectTypeParameter;
 import baton.controller.rules.AccountingSettings;
 import baton.controller.rules.fit.PartitionMemory;
 import baton.controller.rules.partition.JobsPartition;
+import baton.controller.rules.setting.SchedulerParameters;
 import baton.controller.rules.tres.JobTres;
 import baton.protocol.type.NoVal;
 import java.time.Instant;
@@ -297,21 +298,23 @@ public final class StartLimits {
   /** False for a job that may start at once, but for which no nodes are kept free. */
   public boolean mayReserve(Job job) {
     Qos own = accounting.qos().get(job.qosId()).orElse(null);
-    if (own != null && QosFlag.NO_RESERVE.isIn(own.flags())) {
-      return false;
-    }
-    if (!on) {
-      return true;
-    }
-    for (Qos one : QosOrder.of(state, job.partition(), job.qosId())) {
-      if (isThreshold(one.minPriorityThreshold())) {
-        return job.priority() >= one.minPriorityThreshold();
+    return (own == null || !QosFlag.NO_RESERVE.isIn(own.flags())) && reachesThreshold(job);
+  }
+
+  /** False if its priority is below MinPrioThreshold or, without one, bf_min_prio_reserve. */
+  public boolean reachesThreshold(Job job) {
+    if (on) {
+      for (Qos one : QosOrder.of(state, job.partition(), job.qosId())) {
+        if (isThreshold(one.minPriorityThreshold())) {
+          return job.priority() >= one.minPriorityThreshold();
+        }
+      }
+      Association association = accounting.associations().get(job.associationId()).orElse(null);
+      if (association != null && isThreshold(association.minPriorityThreshold())) {
+        return job.priority() >= association.minPriorityThreshold();
       }
     }
-    Association association = accounting.associations().get(job.associationId()).orElse(null);
-    return association == null
-        || !isThreshold(association.minPriorityThreshold())
-        || job.priority() >= association.minPriorityThreshold();
+    return job.priority() >= SchedulerParameters.BF_MIN_PRIO_RESERVE.in(state.config());
   }
 
   private static boolean isThreshold(long priority) {

@@ -17,6 +17,12 @@ public final class SchedulerParameters {
       Setting.optionNumber(KEY, "bf_max_job_user", 0, 0, 1_000_000);
   public static final Setting<Long> BF_MAX_JOB_PART =
       Setting.optionNumber(KEY, "bf_max_job_part", 0, 0, 1_000_000);
+  public static final Setting<Long> BF_MAX_JOB_ASSOC =
+      Setting.optionNumber(KEY, "bf_max_job_assoc", 0, 0, 1_000_000);
+  public static final Setting<Long> BF_MAX_JOB_USER_PART =
+      Setting.optionNumber(KEY, "bf_max_job_user_part", 0, 0, 1_000_000);
+  public static final Setting<Long> BF_JOB_PART_COUNT_RESERVE =
+      Setting.optionNumber(KEY, "bf_job_part_count_reserve", 0, 0, 100_000);
   public static final Setting<Long> BF_MAX_JOB_START =
       Setting.optionNumber(KEY, "bf_max_job_start", 0, 0, 1_000_000);
   public static final Setting<Duration> BF_WINDOW =
@@ -28,7 +34,39 @@ public final class SchedulerParameters {
   public static final Setting<Boolean> PACK_SERIAL_AT_END =
       Setting.optionSubstring(KEY, "pack_serial_at_end");
 
+  // Which pending jobs get a slot
+  public static final Setting<Boolean> ASSOC_LIMIT_STOP =
+      Setting.optionFlag(KEY, "assoc_limit_stop");
+  public static final Setting<Boolean> BF_ALLOW_MAGNETIC_SLOT =
+      Setting.optionFlag(KEY, "bf_allow_magnetic_slot");
+  public static final Setting<Boolean> BF_LICENSES = Setting.optionFlag(KEY, "bf_licenses");
+  public static final Setting<Boolean> BF_ONE_RESV_PER_JOB =
+      Setting.optionFlag(KEY, "bf_one_resv_per_job");
+  public static final Setting<Boolean> TIME_MIN_AS_SOFT_LIMIT =
+      Setting.optionFlag(KEY, "time_min_as_soft_limit");
+  public static final Setting<Long> BF_MAX_JOB_ARRAY_RESV =
+      Setting.optionNumber(KEY, "bf_max_job_array_resv", 20, 0, 1000);
+  public static final Setting<Long> BF_MIN_AGE_RESERVE_SECONDS =
+      Setting.optionNumber(KEY, "bf_min_age_reserve", 0, 0, 30 * 24 * 3600);
+  public static final Setting<Long> BF_MIN_PRIO_RESERVE =
+      Setting.optionNumber(KEY, "bf_min_prio_reserve", 0, 0, 0xffff_ffffL);
+  public static final Setting<Boolean> BACKFILL_DISABLED =
+      Setting.optionNumber(KEY, "bf_interval", 0).map(seconds -> seconds == -1);
+
+  // Heterogeneous jobs
+  public static final Setting<Optional<String>> BF_HETJOB_PRIO =
+      Setting.optionText(KEY, "bf_hetjob_prio");
+  public static final Setting<Boolean> BF_HETJOB_IMMEDIATE =
+      Setting.optionFlag(KEY, "bf_hetjob_immediate");
+  public static final Setting<Boolean> WHOLE_HETJOB = Setting.optionFlag(KEY, "whole_hetjob");
+  public static final Setting<Boolean> WHOLE_PACK = Setting.optionFlag(KEY, "whole_pack");
+
   // Submission
+  public static final Setting<Boolean> EXTRA_CONSTRAINTS =
+      Setting.optionFlag(KEY, "extra_constraints");
+  public static final Setting<Boolean> ALLOW_ZERO_LIC = Setting.optionFlag(KEY, "allow_zero_lic");
+  public static final Setting<Boolean> IGNORE_CONSTRAINT_VALIDATION =
+      Setting.optionFlag(KEY, "ignore_constraint_validation");
   public static final Setting<Boolean> DEFER = Setting.optionSubstring(KEY, "defer");
   public static final Setting<Boolean> DEFER_BATCH = Setting.optionSubstring(KEY, "defer_batch");
   public static final Setting<Boolean> IGNORE_PREFER_VALIDATION =
@@ -58,6 +96,8 @@ public final class SchedulerParameters {
       Setting.optionFlag(KEY, "permit_job_expansion");
   public static final Setting<Boolean> REDUCE_COMPLETING_FRAG =
       Setting.optionFlag(KEY, "reduce_completing_frag");
+  public static final Setting<Optional<Integer>> REQUEUE_DELAY_SECONDS =
+      Setting.optionDecimal(KEY, "requeue_delay").map(given -> given.map(Double::intValue));
   public static final Setting<Boolean> REQUEUE_ON_RESUME_FAILURE =
       Setting.optionFlag(KEY, "requeue_on_resume_failure");
   public static final Setting<Boolean> SPEC_CORES_FIRST =
@@ -70,10 +110,6 @@ public final class SchedulerParameters {
   // Only the shadow reads these, to predict slurmctld
   public static final Setting<Long> BF_INTERVAL_SECONDS =
       Setting.optionNumber(KEY, "bf_interval", 30, 0, Integer.MAX_VALUE);
-  public static final Setting<Long> BF_MAX_JOB_ASSOC =
-      Setting.optionNumber(KEY, "bf_max_job_assoc", 0);
-  public static final Setting<Long> BF_MAX_JOB_USER_PART =
-      Setting.optionNumber(KEY, "bf_max_job_user_part", 0);
   public static final Setting<Long> SCHED_INTERVAL_SECONDS =
       Setting.optionNumber(KEY, "sched_interval", 60, 0, Integer.MAX_VALUE);
 

@@ -33,6 +33,11 @@ public final class Setting<T> {
     this.parser = parser;
   }
 
+  /** The key of slurm.conf that it is, or belongs to. */
+  public String key() {
+    return key;
+  }
+
   /** The key or option, as slurm.conf spells it. */
   public String name() {
     return name;
@@ -116,6 +121,11 @@ public final class Setting<T> {
 
   /** The first {@code option=NUMBER} of a key; empty if there is none, or it is no number. */
   static Setting<Optional<Double>> optionDecimal(String key, String option) {
+    return optionText(key, option).map(given -> given.flatMap(Setting::parse));
+  }
+
+  /** The first {@code option=TEXT} of a key, in lower case. */
+  static Setting<Optional<String>> optionText(String key, String option) {
     String prefix = option + "=";
     return items(key)
         .named(option)
@@ -125,10 +135,10 @@ public final class Setting<T> {
                     .map(item -> item.toLowerCase(Locale.ROOT))
                     .filter(item -> item.startsWith(prefix))
                     .findFirst()
-                    .flatMap(item -> parse(item.substring(prefix.length()))));
+                    .map(item -> item.substring(prefix.length())));
   }
 
-  /** The same as a whole number. One outside the range gives the default. */
+  /** An option's whole number. One outside the range gives the default. */
   static Setting<Long> optionNumber(String key, String option, long otherwise, long min, long max) {
     return optionDecimal(key, option)
         .map(

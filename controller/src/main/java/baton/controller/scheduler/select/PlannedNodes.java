@@ -218,9 +218,7 @@ final class PlannedNodes {
 
   /** When a running job is expected to have left its nodes; never before a moment from now. */
   private Instant endOf(Job job) {
-    Instant soon = now.plusSeconds(1);
-    Instant end = job == null ? null : Gang.earliestEnd(job, now);
-    return end == null || end.isBefore(soon) ? soon : end;
+    return ExpectedTimes.end(snapshot.config(), job, now);
   }
 
   boolean allocatesMemory(Partition partition) {

@@ -273,6 +273,16 @@ public enum Behaviour {
   HET_JOBS_HAVE_DESCRIBED_QOS(V22_05, V23_11),
   /** SchedulerParameters=defer_batch, which lets srun and salloc start at once. */
   KNOWS_DEFER_BATCH(V23_02),
+  /** SchedulerParameters=extra_constraints. */
+  KNOWS_EXTRA_CONSTRAINTS(V23_11),
+  /** SchedulerParameters=time_min_as_soft_limit. */
+  KNOWS_TIME_MIN_AS_SOFT_LIMIT(V23_11),
+  /** SchedulerParameters=bf_allow_magnetic_slot. */
+  KNOWS_BF_ALLOW_MAGNETIC_SLOT(V24_11),
+  /** SchedulerParameters=ignore_constraint_validation. */
+  KNOWS_IGNORE_CONSTRAINT_VALIDATION(V24_11),
+  /** SchedulerParameters=requeue_delay. */
+  KNOWS_REQUEUE_DELAY(V25_11),
   /** A waiting job that is given another number of tasks has as many CPUs. */
   NEW_TASKS_GET_CPUS(V23_02),
   /** MaxMemPerCPU gives the tasks the CPUs that their memory costs. */

@@ -17,7 +17,8 @@ public final class SchedulerLatency {
 
   public static Duration of(ClusterConfig config) {
     long seconds = 0;
-    if (config.schedulerType().endsWith("backfill")) {
+    if (config.schedulerType().endsWith("backfill")
+        && !SchedulerParameters.BACKFILL_DISABLED.in(config)) {
       seconds = SchedulerParameters.BF_INTERVAL_SECONDS.in(config);
     }
     if (seconds == 0 || SchedulerParameters.DEFER.in(config)) {

@@ -1,0 +1,71 @@
+package baton.controller.scheduler;
+
+import baton.controller.model.ClusterConfig;
+import baton.controller.model.Job;
+import baton.controller.model.JobReason;
+import baton.controller.rules.EmulatedRelease;
+import baton.controller.rules.job.JobArrays;
+import baton.controller.rules.reservation.MagneticReservations;
+import baton.controller.rules.setting.SchedulerParameters;
+import baton.protocol.type.Behaviour;
+import java.time.Instant;
+
+/**
+ * The options of SchedulerParameters that decide which pending jobs get a backfill slot.
+ *
+ * <p>Source of the behaviour: 22.05-26.05 src/plugins/sched/backfill/backfill.c.
+ */
+final class SlotPolicy {
+  private SlotPolicy() {}
+
+  static boolean hasBackfill(ClusterConfig config) {
+    return config.schedulerType().endsWith("backfill")
+        && !SchedulerParameters.BACKFILL_DISABLED.in(config);
+  }
+
+  static boolean plansLicenses(ClusterConfig config) {
+    return SchedulerParameters.BF_LICENSES.in(config) && hasBackfill(config);
+  }
+
+  /** False while a job has been eligible for less than bf_min_age_reserve. */
+  static boolean isOldEnough(ClusterConfig config, Job job, Instant now) {
+    long seconds = SchedulerParameters.BF_MIN_AGE_RESERVE_SECONDS.in(config);
+    return seconds == 0
+        || (job.eligibleTime() != null && !job.eligibleTime().plusSeconds(seconds).isAfter(now));
+  }
+
+  /**
+   * Whether one of a job's turns may end with a slot.
+   *
+   * @param earlier what its turns so far have found
+   */
+  static boolean allowsSlot(ClusterConfig config, JobQueue.Entry turn, PendingJob earlier) {
+    if (earlier.later() != null && SchedulerParameters.BF_ONE_RESV_PER_JOB.in(config)) {
+      return false;
+    }
+    return MagneticReservations.of(turn.job().request()) == null
+        || (SchedulerParameters.BF_ALLOW_MAGNETIC_SLOT.in(config)
+            && Behaviour.KNOWS_BF_ALLOW_MAGNETIC_SLOT.in(EmulatedRelease.of(config)));
+  }
+
+  /** False if {@link #allowsSlotDespite} is false for every reason. */
+  static boolean plansHeldJobs(ClusterConfig config) {
+    return plansLicenses(config) || SchedulerParameters.ASSOC_LIMIT_STOP.in(config);
+  }
+
+  /** Whether a job that waits for this limit, or for licenses, still gets a slot. */
+  static boolean allowsSlotDespite(ClusterConfig config, JobReason limit) {
+    return limit == JobReason.LICENSES
+        ? plansLicenses(config)
+        : limit.limit() != null && SchedulerParameters.ASSOC_LIMIT_STOP.in(config);
+  }
+
+  /** The maximum slots of an array. As with slurmctld, the first task always gets one. */
+  static long arraySlots(ClusterConfig config, Job job) {
+    long tasks =
+        Math.min(
+            Math.max(1, SchedulerParameters.BF_MAX_JOB_ARRAY_RESV.in(config)),
+            JobArrays.jobCount(job));
+    return job.arrayThrottle() == 0 ? tasks : Math.min(tasks, job.arrayThrottle());
+  }
+}
