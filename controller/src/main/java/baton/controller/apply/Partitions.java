@@ -137,7 +137,9 @@ final class Partitions {
     }
     List<NodeName> members = new ArrayList<>(named);
     members.sort((a, b) -> Integer.compare(change.order().indexOf(a), change.order().indexOf(b)));
-    String ranged = HostList.of(members.stream().map(NodeName::value).toList()).ranged();
+    HostList hosts = HostList.of(members.stream().map(NodeName::value).toList());
+    String ranged =
+        (change.follows(ClusterRule.PARTITION_NODES_ARE_SORTED) ? hosts.sorted() : hosts).ranged();
     next.members(members)
         .nodes(ranged.isEmpty() ? null : ranged)
         .nodeSets(!relative && namesSet(change, typed) ? typed : null);

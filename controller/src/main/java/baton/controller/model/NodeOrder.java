@@ -1,6 +1,7 @@
 package baton.controller.model;
 
 import baton.protocol.type.Behaviour;
+import baton.protocol.type.HostList;
 import baton.protocol.type.NaturalOrder;
 import baton.protocol.type.Release;
 import java.util.Comparator;
@@ -15,6 +16,9 @@ public final class NodeOrder {
   private final List<NodeName> names;
   private final Map<NodeName, Integer> indexByName;
 
+  /** Threads may race to set this: they compute equal values. */
+  private volatile NodeOrder asHostList;
+
   private NodeOrder(List<NodeName> names) {
     this.names = List.copyOf(names);
     Map<NodeName, Integer> index = new HashMap<>(names.size() * 2);
@@ -28,8 +32,8 @@ public final class NodeOrder {
   }
 
   /**
-   * How slurmctld sorts its node table: by name, wherever the nodes stand in slurm.conf; but not at
-   * all under topology/block from 23.11 to 24.11.
+   * How slurmctld sorts its node table without node ranks: by name, wherever the nodes stand in
+   * slurm.conf; but not at all under topology/block from 23.11 to 24.11.
    *
    * <p>Source of the behaviour: 22.05-26.05 src/slurmctld/read_config.c, src/plugins/topology.
    *
@@ -46,6 +50,20 @@ public final class NodeOrder {
   /** The order in which a configuration lists its nodes. */
   public static NodeOrder of(ClusterConfig config) {
     return new NodeOrder(config.nodes().stream().map(NodeDefinition::name).toList());
+  }
+
+  /** The same nodes in the order of their sorted host list, in which slurmdbd counts them. */
+  public NodeOrder asHostList() {
+    NodeOrder known = asHostList;
+    if (known == null) {
+      List<NodeName> sorted =
+          HostList.of(names.stream().map(NodeName::value).toList()).sorted().hosts().stream()
+              .map(NodeName::of)
+              .toList();
+      known = sorted.equals(names) ? this : new NodeOrder(sorted);
+      asHostList = known;
+    }
+    return known;
   }
 
   public List<NodeName> names() {

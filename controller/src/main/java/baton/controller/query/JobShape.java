@@ -84,7 +84,7 @@ final class JobShape {
 
   void fill(JobInfo.Builder info) {
     List<NodeName> nodes = nodes();
-    info.nodeList(job.givenAway() ? "" : NodeLists.text(state.order(), nodes))
+    info.nodeList(job.givenAway() ? "" : NodeLists.ofJob(state, nodes))
         .selectPluginId(SelectPlugin.idOf(state.config()))
         .nodeIndexes(shares.isEmpty() ? null : NodeLists.bits(state.order(), nodes));
     boolean started = !pending && !shares.isEmpty();

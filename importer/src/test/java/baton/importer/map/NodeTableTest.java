@@ -15,6 +15,8 @@ import baton.controller.model.NodeAllocation;
 import baton.controller.model.NodeDefinition;
 import baton.controller.model.NodeName;
 import baton.controller.model.Parameter;
+import baton.controller.model.TopologyDefinition;
+import baton.controller.model.TopologyUnit;
 import baton.controller.model.collection.SortedTable;
 import baton.controller.rules.job.HetGroups;
 import baton.importer.Fixture;
@@ -223,6 +225,22 @@ class NodeTableTest {
     Collections.reverse(saved);
     assertEquals(List.of(runs.id()), NodeTable.withDisplacedScripts(byRank, Release.V24_11, saved));
     assertEquals(List.of(), NodeTable.withDisplacedScripts(byName, Release.V24_11, saved));
+
+    // A reconfigure has ranked n3 first since the job started.
+    TopologyDefinition tree =
+        TopologyDefinition.builder()
+            .plugin("tree")
+            .units(List.of(TopologyUnit.builder().name("s").nodes("n[1-2]").build()))
+            .build();
+    List<NodeDefinition> nodes = new ArrayList<>(byRank.config().nodes());
+    Collections.reverse(nodes);
+    ClusterState reordered =
+        byRank.toBuilder()
+            .config(byRank.config().toBuilder().nodes(nodes).topologies(List.of(tree)).build())
+            .build();
+    assertEquals(
+        List.of(runs.id()),
+        NodeTable.withDisplacedScripts(reordered, Release.V24_11, fixture.nodes().records()));
   }
 
   @ParameterizedTest

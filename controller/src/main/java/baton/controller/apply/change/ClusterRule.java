@@ -94,6 +94,9 @@ public enum ClusterRule implements FormatRule {
   /** Nodes that come later join a partition that scontrol gave ALL or a set of nodes. */
   PARTITIONS_KEEP_TYPED_SETS(Format.V5),
 
+  /** The nodes that scontrol gives a partition are shown sorted, not in node order. */
+  PARTITION_NODES_ARE_SORTED(Format.V5),
+
   /** Jobs for a partition that takes none go to its Alternate; they were refused. */
   ALTERNATE_PARTITIONS_TAKE_JOBS(Format.V5),
 

@@ -1,9 +1,13 @@
 package baton.controller.rpc.job;
 
+import baton.controller.model.ClusterState;
 import baton.controller.model.StepRequest;
 import baton.controller.model.flag.StepFlag;
 import baton.controller.model.flag.TaskDistribution;
+import baton.controller.rules.EmulatedRelease;
+import baton.controller.rules.node.HostListFunctions;
 import baton.protocol.message.JobStepCreateRequest;
+import baton.protocol.type.Behaviour;
 import baton.protocol.type.NoVal;
 import baton.protocol.type.Uid;
 
@@ -13,6 +17,17 @@ final class StepDescriptions {
   private static final Uid NOBODY = Uid.of(99);
 
   private StepDescriptions() {}
+
+  /** The request with node names in place of host list functions. */
+  static StepRequest withNodeNames(StepRequest asked, ClusterState state) {
+    if (!Behaviour.HOST_LISTS_HAVE_FUNCTIONS.in(EmulatedRelease.of(state.config()))) {
+      return asked;
+    }
+    return asked.toBuilder()
+        .nodes(HostListFunctions.resolved(asked.nodes(), state))
+        .excludedNodes(HostListFunctions.resolved(asked.excludedNodes(), state))
+        .build();
+  }
 
   static StepRequest request(JobStepCreateRequest asked, Uid caller) {
     StepRequest request = asAsked(asked, caller);

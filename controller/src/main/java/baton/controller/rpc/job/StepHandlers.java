@@ -81,7 +81,9 @@ public final class StepHandlers {
             .time(context.now())
             .caller(RequestAuthorization.caller(request, state))
             .jobId(jobId)
-            .request(StepDescriptions.request(asked, request.caller().uid()))
+            .request(
+                StepDescriptions.withNodeNames(
+                    StepDescriptions.request(asked, request.caller().uid()), state))
             .protocolVersion(request.release().protocolVersion())
             .build();
     return context

@@ -5,6 +5,7 @@ import baton.controller.model.Format;
 import baton.controller.model.Holding;
 import baton.controller.model.Node;
 import baton.controller.model.NodeName;
+import baton.controller.model.NodeOrder;
 import baton.controller.model.NodeState;
 import baton.controller.model.Reservation;
 import baton.controller.model.TresKind;
@@ -128,8 +129,11 @@ public final class ClusterRecords {
   }
 
   /** Where nodes stand in the list of the cluster's nodes, such as {@code 0-3,7}; null for none. */
-  static String indexes(ClusterState state, Collection<NodeName> nodes) {
-    String places = NodeLists.bits(state.order(), nodes).ranges();
+  public static String indexes(ClusterState state, Collection<NodeName> nodes) {
+    // Logs before format 5 counted in the node table, which ranks and dynamic nodes leave unsorted.
+    NodeOrder order =
+        state.facts().format().atLeast(Format.V5) ? state.order().asHostList() : state.order();
+    String places = NodeLists.bits(order, nodes).ranges();
     return places.isEmpty() ? null : places;
   }
 

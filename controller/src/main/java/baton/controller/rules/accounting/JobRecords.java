@@ -116,7 +116,7 @@ public final class JobRecords {
             .requestedTres(TresNumbers.of(JobTres.asked(state, job)))
             .allocatedTres(held(state, job))
             .allocatedNodes(nodes.size())
-            .nodeList(NodeLists.text(state.order(), nodes))
+            .nodeList(NodeLists.ofJob(state, nodes))
             .nodeIndexes(ClusterRecords.indexes(state, nodes));
     if (!StorageSettings.NO_STDIO.in(state.config())) {
       record
@@ -243,7 +243,7 @@ public final class JobRecords {
         .exitCode(job.exitCode())
         .failedNode(job.failedNode() == null ? null : job.failedNode().value())
         .jobState(outcome == JobState.PENDING ? JobFlag.REQUEUE.bit() : outcome.value())
-        .nodeList(NodeLists.text(state.order(), nodes(job)))
+        .nodeList(NodeLists.ofJob(state, nodes(job)))
         .requestUserId(job.requesterUid())
         .submitTime(WireTimes.seconds(submitted(job)))
         .startTime(WireTimes.seconds(job.resizeTime() == null ? job.startTime() : job.resizeTime()))

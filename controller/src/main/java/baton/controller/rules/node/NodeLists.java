@@ -1,5 +1,6 @@
 package baton.controller.rules.node;
 
+import baton.controller.model.ClusterState;
 import baton.controller.model.NodeName;
 import baton.controller.model.NodeOrder;
 import baton.protocol.type.BitString;
@@ -25,6 +26,13 @@ public final class NodeLists {
    */
   public static String counted(NodeOrder order, Collection<NodeName> nodes) {
     return nodes.isEmpty() ? null : list(order, nodes).ranged();
+  }
+
+  /** A job's nodes; null for none. Under a topology, the list shows the order of their ranks. */
+  public static String ofJob(ClusterState state, Collection<NodeName> nodes) {
+    return state.config().topologies().isEmpty()
+        ? text(state.order(), nodes)
+        : counted(state.order(), nodes);
   }
 
   private static HostList list(NodeOrder order, Collection<NodeName> nodes) {
