@@ -11,12 +11,14 @@ import baton.controller.model.NodeResources;
 import baton.controller.model.Partition;
 import baton.controller.model.Step;
 import baton.controller.model.flag.OverSubscribeFlag;
+import baton.controller.model.flag.ShareMode;
 import baton.controller.model.resource.Resources;
 import baton.controller.rules.SelectPlugin;
 import baton.controller.rules.gres.GresRequest;
 import baton.controller.rules.job.JobLifecycle;
 import baton.controller.rules.node.NodeLists;
 import baton.controller.rules.node.ReportedCpus;
+import baton.controller.rules.placement.ExclusiveBlocks;
 import baton.controller.rules.step.StepResources;
 import baton.controller.rules.topology.TaskRanks;
 import baton.protocol.message.JobResources;
@@ -78,7 +80,7 @@ public final class JobHoldings {
             .cpuCount(cpuCount(job, allocation, held))
             .nodeRequirement(requirement(state, job, allocation))
             .nodeList(NodeLists.counted(state.order(), names))
-            .wholeNode(wholeNode(allocation, release))
+            .wholeNode(wholeNode(job, allocation, release))
             .threadsPerCore(job.request().threadsPerCore())
             .selectTypeParameters(selectType(state, job))
             .cpuArrayRepetitions(cpus.repetitions())
@@ -166,7 +168,11 @@ public final class JobHoldings {
   }
 
   /** A number, or bits. */
-  private static int wholeNode(Allocation allocation, Release release) {
+  private static int wholeNode(Job job, Allocation allocation, Release release) {
+    if (job.request().shareMode() == ShareMode.FOR_TOPOLOGY
+        && Behaviour.WHOLE_NODES_ARE_BITS.in(release)) {
+      return allocation.wholeNode() | ExclusiveBlocks.WHOLE_TOPO;
+    }
     boolean label = allocation.wholeNode() == WHOLE_FOR_LABEL;
     return label && Behaviour.WHOLE_NODES_ARE_BITS.in(release) ? LABEL_BIT : allocation.wholeNode();
   }

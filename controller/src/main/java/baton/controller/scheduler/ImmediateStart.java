@@ -14,6 +14,7 @@ import baton.controller.rules.license.FreeLicenses;
 import baton.controller.rules.limit.NodeLimit;
 import baton.controller.rules.limit.StartLimits;
 import baton.controller.rules.limit.WallLimits;
+import baton.controller.rules.placement.Misfit;
 import baton.controller.rules.reservation.MagneticReservations;
 import baton.controller.rules.reservation.Reservations;
 import baton.controller.rules.reservation.ReservedNodes;
@@ -221,6 +222,9 @@ public final class ImmediateStart {
         }
         if (partitions.size() > 1 && partitionFilter.neverFits(asked, partition)) {
           continue;
+        }
+        if (partitions.size() == 1) {
+          hindrance = Misfit.errorOf(answer.text()).orElse(null);
         }
         boolean busy =
             answer.reserved() && NodeSelector.lacksOnlyReservedCores(open, asked, partition);

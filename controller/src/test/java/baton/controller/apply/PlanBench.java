@@ -14,6 +14,7 @@ import baton.controller.model.NodeRegistration;
 import baton.controller.model.Parameter;
 import baton.controller.model.accounting.AssociationId;
 import baton.controller.model.accounting.TresAmounts;
+import baton.controller.model.topology.Topology;
 import baton.controller.scheduler.Budget;
 import baton.controller.scheduler.Plan;
 import baton.controller.scheduler.Scheduler;
@@ -32,15 +33,16 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * {@code PlanBench NODES JOBS PARAMETERS SECONDS [USERS|idle|alike|wide]}: processor time of plans
- * that consider the whole queue while every node is busy, as a line of JSON. {@code bin/bench
- * --only plan} starts it, and gives slurmctld the same jobs.
+ * {@code PlanBench NODES JOBS PARAMETERS SECONDS [USERS|idle|alike|wide [tree|block]]}: processor
+ * time of plans that consider the whole queue while every node is busy, as a line of JSON. {@code
+ * bin/bench --only plan} starts it, and gives slurmctld the same jobs.
  *
  * <p>Arguments: nodes of four cores; jobs that wait; SchedulerParameters; after how many seconds of
  * processor time a plan is given up, which {@code complete} tells; how many users have the waiting
  * jobs, each at a limit of his association. With {@code idle} no node is busy, and each plan begins
  * with that; with {@code alike} all jobs want one CPU for an hour besides. With {@code wide} one
- * job has all nodes, so every waiting job can choose among all.
+ * job has all nodes, so every waiting job can choose among all. {@code tree} adds three levels of
+ * switches, and {@code block} blocks.
  */
 public final class PlanBench {
   /** A job that fills ten nodes, and one that waits; bin/bench says the same to the load client. */
@@ -50,6 +52,8 @@ public final class PlanBench {
   private static final JobShapes ALIKE = shapes(new Span(1, 1), new Span(60, 60));
   private static final int NODES_OF_A_FILLING_JOB = 10;
   private static final int CPUS = 4;
+  private static final int NODES_OF_A_LEAF = 20;
+  private static final int LEAVES_OF_A_SPINE = 20;
 
   /** The first tell what a plan costs, the last what it costs once its code is compiled. */
   private static final int PLANS = 16;
@@ -95,7 +99,7 @@ public final class PlanBench {
     boolean wide = last.equals("wide");
     PlanBench bench = new PlanBench(idle || wide ? 0 : Integer.parseInt(last), idle);
     JobShapes waiting = last.equals("alike") ? ALIKE : WAITING;
-    bench.begin(nodes, words[2]);
+    bench.begin(nodes, words[2], words.length > 5 ? words[5] : Topology.FLAT);
     if (wide) {
       bench.start(shapes(new Span(nodes * CPUS, nodes * CPUS), new Span(60, 60)), 1);
     } else if (!idle) {
@@ -156,13 +160,18 @@ public final class PlanBench {
     return some[some.length / 2];
   }
 
-  private void begin(int nodes, String parameters) {
+  private void begin(int nodes, String parameters, String topology) {
     state = state.with(state.facts().toBuilder().format(Format.newest()).build());
     ClusterConfig.Builder config =
         Fixture.config(nodes).toBuilder()
             .schedulerType("sched/backfill")
             .schedulerParameters(parameters)
             .maxJobCount(Integer.MAX_VALUE);
+    if (topology.equals(Topology.TREE)) {
+      config.topologies(List.of(TestTopologies.tree(nodes, NODES_OF_A_LEAF, LEAVES_OF_A_SPINE)));
+    } else if (topology.equals(Topology.BLOCK)) {
+      config.topologies(List.of(TestTopologies.blocks(nodes, NODES_OF_A_LEAF)));
+    }
     if (users > 0) {
       config.accountingStorageEnforce(LIMITS).parameters(List.of(Fixture.SLURMDBD, NO_STORE));
     }

@@ -1,6 +1,7 @@
 package baton.controller.scheduler;
 
 import baton.controller.apply.Fixture;
+import baton.controller.apply.TestTopologies;
 import baton.controller.command.JobChanges;
 import baton.controller.command.ReservationChanges;
 import baton.controller.command.SubmitHetJob;
@@ -95,11 +96,24 @@ final class RandomCluster {
               .maxShare(any(List.of(1, 1, 1, 0, 2, 0x8002)))
               .build());
     }
+    if (chance(4)) {
+      int each = 1 + random.nextInt(3);
+      config.topologies(
+          List.of(
+              any(
+                  List.of(
+                      TestTopologies.tree(nodeCount, each, 2),
+                      TestTopologies.islands(nodeCount, each),
+                      TestTopologies.blocks(nodeCount, each)))));
+    }
+    if (chance(1)) {
+      config.schedulerParameters("pack_serial_at_end,bf_busy_nodes");
+    }
     return config
         .release(any(RELEASES))
         .nodes(nodes)
         .partitions(partitions)
-        .selectTypeParameters(any(List.of(0x14, 0x14, 0x4, 0x11, 0x12)));
+        .selectTypeParameters(any(List.of(0x14, 0x14, 0x4014, 0x4, 0x11, 0x12)));
   }
 
   /** Some jobs come in, some end, and time goes on. */
@@ -163,7 +177,7 @@ final class RandomCluster {
       request.maxNodes(nodes + random.nextInt(2));
     }
     if (chance(2)) {
-      request.shareMode(any(List.of(0, 1, 2)));
+      request.shareMode(any(List.of(0, 1, 2, 4)));
     }
     if (chance(2)) {
       request.features(any(CONSTRAINTS));
@@ -185,6 +199,9 @@ final class RandomCluster {
     }
     if (chance(1)) {
       request.partitions(PARTITIONS.stream().map(PartitionName::of).toList());
+    }
+    if (chance(2)) {
+      request.segmentSize(1 + random.nextInt(2)).nodeSwitches(1).waitForSwitchesSeconds(300);
     }
     return request;
   }

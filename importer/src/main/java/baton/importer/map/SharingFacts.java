@@ -30,11 +30,13 @@ final class SharingFacts {
     if (saved.shareResources() == ShareMode.SHARED && saved.wholeNode() == 0) {
       return ShareMode.SHARED;
     }
+    if ((saved.wholeNode() & ~WHOLE) == TOPOLOGY_BIT) {
+      return ShareMode.FOR_TOPOLOGY;
+    }
     return switch (wholeNode(saved.wholeNode(), saved)) {
       case WHOLE -> ShareMode.ALONE;
       case WHOLE_FOR_USER -> ShareMode.FOR_USER;
       case WHOLE_FOR_LABEL -> ShareMode.FOR_LABEL;
-      case TOPOLOGY_BIT -> ShareMode.FOR_TOPOLOGY;
       default -> saved.shareResources() == 0 ? ShareMode.APART : ShareMode.UNSET;
     };
   }

@@ -282,6 +282,9 @@ class AnyJobTest {
     if (!release.atLeast(Release.V23_02)) {
       said.extra(null).containerId(null).nodeCounts(null);
     }
+    if (!release.atLeast(Release.V24_05)) {
+      said.segmentSize(0);
+    }
     if (!release.atLeast(Release.V24_11)) {
       said.tasksPerGpu(NoVal.NO_VAL16).x11(0).x11MagicCookie(null).x11Target(null).x11TargetPort(0);
       said.oomKillStep(NoVal.NO_VAL16);
@@ -301,6 +304,7 @@ class AnyJobTest {
         .qosId(QosId.NONE)
         .waitedFor(JobReason.NONE)
         .preferred(false)
+        .switchWaitStart(null)
         .sluid(Behaviour.CLUSTERS_HAVE_A_NUMBER.in(release) ? job.sluid() : Sluid.NONE)
         .launchState(JobLifecycle.isFinished(job) ? LaunchState.NONE : job.launchState())
         .launchTime(null)

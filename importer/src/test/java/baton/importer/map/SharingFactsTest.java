@@ -26,7 +26,7 @@ class SharingFactsTest {
     "254, 8, 4", // --exclusive=topo
     "0, 3, 0", // --exclusive=user in a partition with OverSubscribe=EXCLUSIVE, from 24.05 on
     "0, 5, 0", // --exclusive=mcs there
-    "0, 9, 0", // --exclusive=topo there
+    "0, 9, 4", // --exclusive=topo there
     "254, 0, 65534", // nothing was said
     "0, 0, 256", // scontrol update OverSubscribe=no
   })

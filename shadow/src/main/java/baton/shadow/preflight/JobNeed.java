@@ -51,12 +51,6 @@ record JobNeed(
               "Hold them (scontrol hold) before the takeover, if the limit matters."),
           new JobNeed(
               Verdict.WARN,
-              "that ask for few switches (--switches)",
-              job -> job.requiredSwitches() != 0,
-              "They start on any available nodes.",
-              "Name nodes of one switch: scontrol update JobId=... ReqNodeList=...."),
-          new JobNeed(
-              Verdict.WARN,
               "that are suspended",
               job -> isIn(job, JobState.SUSPENDED),
               "Jobs that slurmctld suspended for other jobs stay suspended: Baton does"

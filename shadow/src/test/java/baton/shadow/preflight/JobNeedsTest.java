@@ -37,9 +37,7 @@ final class JobNeedsTest {
   @Test
   void jobsAreCountedByNeedAndTheFirstIsNamed() throws Exception {
     assertEquals(
-        List.of(
-            "no-go jobs that ask for a burst buffer: 2, such as job 3",
-            "warn jobs that ask for few switches (--switches): 1, such as job 4"),
+        List.of("no-go jobs that ask for a burst buffer: 2, such as job 3"),
         found(
             "BurstBufferType=burst_buffer/lua",
             job(3, JobState.PENDING).burstBuffer("#BB"),

@@ -75,7 +75,7 @@ final class SettingsCheckTest {
             "TopologyParam=SwitchAsNodeRank,RouteTree",
             "LaunchParameters=use_interactive_step",
             "SchedulerParameters=bf_interval=2,bf_window=60",
-            "PartitionName=main Nodes=ALL MaxTime=60 LLN=NO AllowAccounts=ALL");
+            "PartitionName=main Nodes=ALL MaxTime=60 LLN=YES AllowAccounts=ALL");
     assertEquals(1, findings.size(), findings::toString);
     assertEquals(Verdict.GO, findings.get(0).verdict());
   }
@@ -86,7 +86,7 @@ final class SettingsCheckTest {
         Verdict.WARN,
         "slurm.conf:2 JobSubmitPlugins=lua",
         of("ClusterName=c", "JobSubmitPlugins=lua"));
-    one(Verdict.WARN, "slurm.conf:1 LLN=YES", of("PartitionName=a Nodes=ALL LLN=YES"));
+    one(Verdict.WARN, "slurm.conf:1 Alternate=x", of("PartitionName=a Nodes=ALL Alternate=x"));
     one(Verdict.NO_GO, "slurm.conf:1 AuthType=auth/slurm", of("AuthType=auth/slurm"));
     one(Verdict.NO_GO, "slurm.conf:1 FrontendName=f1", of("FrontendName=f1"));
     String ranked = "TopologyPlugin=topology/hypercube";
@@ -108,13 +108,13 @@ final class SettingsCheckTest {
   void manyPlacesAreOneFinding() throws IOException {
     one(
         Verdict.WARN,
-        "slurm.conf:1 LLN=YES, %1$s/slurm.conf:2 LLN=YES, %1$s/slurm.conf:3 LLN=YES and 1 more"
+        "slurm.conf:1 Alternate=x, %1$s/slurm.conf:2 Alternate=x, %1$s/slurm.conf:3 Alternate=x and 1 more"
             .formatted(directory),
         of(
-            "PartitionName=a LLN=YES",
-            "PartitionName=b LLN=YES",
-            "PartitionName=c LLN=YES",
-            "PartitionName=d LLN=YES"));
+            "PartitionName=a Alternate=x",
+            "PartitionName=b Alternate=x",
+            "PartitionName=c Alternate=x",
+            "PartitionName=d Alternate=x"));
   }
 
   @Test
@@ -127,11 +127,11 @@ final class SettingsCheckTest {
   void programsAreToldOfAllPlaces() throws IOException {
     String[] lines = new String[10];
     for (int i = 0; i < lines.length; i++) {
-      lines[i] = "PartitionName=p" + i + " LLN=YES";
+      lines[i] = "PartitionName=p" + i + " Alternate=x";
     }
     List<Finding> findings = of(lines);
     assertTrue(findings.get(0).brief().endsWith("and 7 more"), findings::toString);
-    assertTrue(findings.get(0).found().endsWith("slurm.conf:10 LLN=YES"), findings::toString);
+    assertTrue(findings.get(0).found().endsWith("slurm.conf:10 Alternate=x"), findings::toString);
   }
 
   @Test

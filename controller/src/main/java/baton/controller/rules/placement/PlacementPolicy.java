@@ -66,14 +66,10 @@ public final class PlacementPolicy {
     if (busyFirst && isLater && !request.contiguous()) {
       return Method.BUSY_FIRST;
     }
-    if (PartitionFlag.LEAST_LOADED.isIn(partition.flags())
-        || SelectTypeParameter.CR_LLN.isIn(state.config().selectTypeParameters())) {
+    if (isLeastLoaded(partition)) {
       return Method.LEAST_LOADED;
     }
-    if (serialAtEnd
-        && request.minCpus() == 1
-        && request.maxNodes() <= 1
-        && partition.minNodes() <= 1) {
+    if (goesToTheEnd(request, partition)) {
       return Method.SERIAL_AT_END;
     }
     boolean usesTree =
@@ -84,12 +80,27 @@ public final class PlacementPolicy {
     return usesTree ? Method.TREE : Method.CONSECUTIVE;
   }
 
+  private boolean isLeastLoaded(Partition partition) {
+    return PartitionFlag.LEAST_LOADED.isIn(partition.flags())
+        || SelectTypeParameter.CR_LLN.isIn(state.config().selectTypeParameters());
+  }
+
+  private boolean goesToTheEnd(JobRequest request, Partition partition) {
+    return serialAtEnd
+        && request.minCpus() == 1
+        && request.maxNodes() <= 1
+        && partition.minNodes() <= 1;
+  }
+
+  /** As in 26.05.5. In 26.05.3, first fit also overrides LLN and pack_serial_at_end. */
   private boolean isFirstFit(JobRequest request, Partition partition) {
     boolean oneTask =
         request.maxNodes() == 0
             && request.taskCount() == 1
             && Math.max(request.minNodes(), partition.minNodes()) <= 1;
     return Behaviour.SINGLE_NODES_ARE_FIRST_FIT.in(release)
+        && !isLeastLoaded(partition)
+        && !goesToTheEnd(request, partition)
         && (oneTask || request.maxNodes() == 1 || partition.maxNodes() == 1);
   }
 

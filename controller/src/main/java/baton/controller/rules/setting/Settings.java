@@ -103,11 +103,11 @@ public final class Settings {
   public static final Setting<String> TOPOLOGY_PLUGIN = Setting.text("TopologyPlugin");
   public static final Setting<String> TOPOLOGY_PARAM = Setting.text("TopologyParam");
   public static final Setting<Boolean> DRAGONFLY =
-      Setting.optionSubstring("TopologyParam", "Dragonfly");
+      Setting.optionSubstring("TopologyParam", "dragonfly");
   public static final Setting<Boolean> TOPO_OPTIONAL =
-      Setting.optionSubstring("TopologyParam", "TopoOptional");
+      Setting.optionSubstring("TopologyParam", "topooptional");
   public static final Setting<Long> TOPO_MAX_SIZE_UNROLL =
-      Setting.optionNumber("TopologyParam", "TopoMaxSizeUnroll", -1, 0, Integer.MAX_VALUE);
+      Setting.optionNumber("TopologyParam", "topomaxsizeunroll", -1, 0, Integer.MAX_VALUE);
   public static final Setting<Boolean> SWITCH_AS_NODE_RANK =
       Setting.optionFlag("TopologyParam", "SwitchAsNodeRank");
   public static final Setting<Boolean> BLOCK_AS_NODE_RANK =

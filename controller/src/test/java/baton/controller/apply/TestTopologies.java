@@ -1,0 +1,53 @@
+package baton.controller.apply;
+
+import baton.controller.model.TopologyDefinition;
+import baton.controller.model.TopologyUnit;
+import baton.controller.model.topology.Topology;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.IntStream;
+
+/** Topologies over the nodes n1, n2 and so on. */
+public final class TestTopologies {
+  private TestTopologies() {}
+
+  /** Three levels: leaves of so many nodes, spines of so many leaves, and one root. */
+  public static TopologyDefinition tree(int nodes, int perLeaf, int perSpine) {
+    List<TopologyUnit> units = new ArrayList<>(leaves(nodes, perLeaf));
+    List<String> spines = ranges("leaf", units.size(), perSpine);
+    for (int i = 0; i < spines.size(); i++) {
+      units.add(TopologyUnit.builder().name("spine" + i).children(spines.get(i)).build());
+    }
+    units.add(
+        TopologyUnit.builder()
+            .name("root")
+            .children("spine[0-" + (spines.size() - 1) + "]")
+            .build());
+    return TopologyDefinition.builder().plugin(Topology.TREE).units(units).build();
+  }
+
+  /** Leaf switches without a parent. */
+  public static TopologyDefinition islands(int nodes, int perLeaf) {
+    return TopologyDefinition.builder().plugin(Topology.TREE).units(leaves(nodes, perLeaf)).build();
+  }
+
+  public static TopologyDefinition blocks(int nodes, int perBlock) {
+    return TopologyDefinition.builder()
+        .plugin(Topology.BLOCK)
+        .units(leaves(nodes, perBlock))
+        .build();
+  }
+
+  private static List<TopologyUnit> leaves(int nodes, int each) {
+    List<String> ranges = ranges("n", nodes, each);
+    return IntStream.range(0, ranges.size())
+        .mapToObj(i -> TopologyUnit.builder().name("leaf" + (i + 1)).nodes(ranges.get(i)).build())
+        .toList();
+  }
+
+  private static List<String> ranges(String prefix, int count, int each) {
+    return IntStream.iterate(0, done -> done < count, done -> done + each)
+        .mapToObj(done -> prefix + "[" + (done + 1) + "-" + Math.min(count, done + each) + "]")
+        .toList();
+  }
+}

@@ -1,0 +1,165 @@
+package baton.controller.scheduler;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNull;
+
+import baton.controller.apply.Fixture;
+import baton.controller.apply.TestTopologies;
+import baton.controller.apply.change.Reply;
+import baton.controller.command.JobChanges;
+import baton.controller.model.Job;
+import baton.controller.model.JobReason;
+import baton.controller.model.JobRequest;
+import baton.controller.model.JobState;
+import baton.controller.model.TopologyDefinition;
+import baton.controller.model.flag.ShareMode;
+import baton.controller.rules.placement.ExclusiveBlocks;
+import baton.protocol.error.SlurmError;
+import baton.protocol.type.JobId;
+import baton.protocol.type.NoVal;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** Node selection on twelve nodes of four cores, in leaves or blocks of three. */
+final class PlacementTest {
+  private static final TopologyDefinition TREE = TestTopologies.tree(12, 3, 2);
+  private static final TopologyDefinition BLOCKS = TestTopologies.blocks(12, 3);
+
+  private final Fixture cluster = Fixture.withNodes(12);
+
+  private void use(String release, TopologyDefinition topology) {
+    cluster.configure(config -> config.release(release).topologies(List.of(topology)));
+  }
+
+  private static JobRequest.Builder nodes(int count) {
+    return Fixture.batch().minNodes(count).maxNodes(count).minCpus(count);
+  }
+
+  /** The job's nodes after a plan; null if it waits. */
+  private String placed(JobId id) {
+    cluster.schedule();
+    return cluster.job(id).allocation().stream().map(PendingReport::nodes).findFirst().orElse(null);
+  }
+
+  private String placed(JobRequest.Builder request) {
+    return placed(cluster.accepted(request));
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = ';',
+      value = {"2; n7; n[8-9]", "3; n1; n[4-6]", "6; n1; n[7-12]"})
+  void aTreeGivesTheTightestSwitch(int count, String excluded, String expected) {
+    use("24.11", TREE);
+    assertEquals(expected, placed(nodes(count).excludedNodes(excluded)));
+  }
+
+  @ParameterizedTest
+  @CsvSource({"22.05, NODE", "24.11, TOPO", "26.05, NODE"})
+  void noJobSpansSeparateTrees(String release, String blamed) {
+    use(release, TestTopologies.islands(12, 3));
+    assertEquals(
+        Reply.rejected(SlurmError.valueOf("ESLURM_REQUESTED_" + blamed + "_CONFIG_UNAVAILABLE")),
+        cluster.submit(nodes(4).build()));
+  }
+
+  @Test
+  void aJobThatANewTopologyCannotHoldIsHeld() {
+    JobId id = cluster.accepted(nodes(4));
+    use("24.11", TestTopologies.islands(12, 3));
+    cluster.schedule();
+    assertEquals(JobReason.BAD_CONSTRAINTS, cluster.job(id).reason());
+  }
+
+  @Test
+  void aJobWaitsForItsSwitchesAndThenTakesAny() {
+    use("24.11", TREE);
+    JobId id = cluster.accepted(nodes(4).nodeSwitches(1).waitForSwitchesSeconds(60));
+    cluster.pass(59);
+    assertNull(placed(id));
+    cluster.pass(1);
+    assertEquals("n[1-4]", placed(id));
+  }
+
+  @Test
+  void aHeldJobsWaitBeginsAtItsRelease() {
+    use("24.11", TREE);
+    JobId id =
+        cluster.accepted(nodes(4).nodeSwitches(1).waitForSwitchesSeconds(60).priorityAsked(0));
+    cluster.pass(600);
+    cluster.update(id, JobChanges.builder().priority(NoVal.INFINITE));
+    assertNull(placed(id));
+    cluster.pass(60);
+    assertEquals("n[1-4]", placed(id));
+  }
+
+  @Test
+  void anUpdateBeginsTheWait() {
+    use("24.11", TREE);
+    JobId id = cluster.accepted(nodes(4));
+    cluster.pass(600);
+    cluster.update(id, JobChanges.builder().nodeSwitches(1).waitForSwitchesSeconds(60));
+    assertNull(placed(id));
+  }
+
+  @ParameterizedTest
+  @CsvSource({"22.05,", "24.11, n[1-3]"})
+  void aRangeShrinksToItsSwitchesInLaterReleases(String release, String expected) {
+    use(release, TREE);
+    assertEquals(expected, placed(nodes(2).maxNodes(8).nodeSwitches(1).waitForSwitchesSeconds(60)));
+  }
+
+  @Test
+  void eachSegmentLiesInOneBlock() {
+    use("24.11", BLOCKS);
+    assertEquals("n[7-8,10-11]", placed(nodes(4).segmentSize(2)));
+  }
+
+  @Test
+  void anExclusiveBlockKeepsOthersOutWithinOnePlanAndLater() {
+    use("24.11", BLOCKS);
+    JobId owner = cluster.accepted(nodes(1).shareMode(ShareMode.FOR_TOPOLOGY));
+    JobId other = cluster.accepted(nodes(1).requiredNodes("n11"));
+    assertEquals("n10", placed(owner));
+    assertNull(placed(other));
+    assertEquals("{10, 11}", ExclusiveBlocks.blocked(cluster.state()).toString());
+    cluster.end(owner, 0);
+    assertEquals("n11", placed(other));
+  }
+
+  @Test
+  void anOutdatedPlanStartsNothingInAnExclusiveBlock() {
+    use("24.11", BLOCKS);
+    JobId other = cluster.accepted(nodes(1).requiredNodes("n11"));
+    Plan outdated = Scheduler.plan(cluster.state(), cluster.now(), Budget.unlimited());
+    Job waiting = cluster.job(other);
+    cluster.update(other, JobChanges.builder().priority(0));
+    assertEquals("n10", placed(nodes(1).shareMode(ShareMode.FOR_TOPOLOGY)));
+    cluster.show(state -> state.with(waiting));
+    cluster.apply(outdated.toCommand(cluster.now()));
+    assertEquals(JobState.PENDING, cluster.job(other).state());
+  }
+
+  @Test
+  void leastLoadedNodesComeFirst() {
+    cluster.configure(config -> config.release("24.11").selectTypeParameters(0x4014));
+    assertEquals("n[1-11]", placed(nodes(11)));
+    assertEquals("n[1,12]", placed(nodes(2)));
+  }
+
+  @ParameterizedTest
+  @CsvSource({"24.11", "26.05"})
+  void serialJobsGoToTheEnd(String release) {
+    cluster.configure(config -> config.release(release).schedulerParameters("pack_serial_at_end"));
+    assertEquals("n12", placed(nodes(1)));
+  }
+
+  @Test
+  void aRetryKeepsAsManySmallNodesAsTheJobNeeds() {
+    use("24.11", TREE);
+    assertEquals("n[1-2]", placed(nodes(2).minCpus(6).tasksPerNode(3)));
+    assertEquals("n[2-3]", placed(nodes(2).minCpus(5).excludedNodes("n[4-12]")));
+  }
+}
