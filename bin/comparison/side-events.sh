@@ -22,6 +22,12 @@ event_restart() {
   fi
 }
 
+# event_join NODE KEY=VALUE...: starts or restarts the slurmd of a dynamic node.
+event_join() {
+  [ ! -e "$dir/run/$1.pid" ] || cluster stop "$name" "$1"
+  start_node "$1" -Z --conf "${*:2}"
+}
+
 event_kill() {
   cluster kill "$name" "$1"
   start_node "$1"
@@ -48,7 +54,7 @@ start_node() {
   within 10 has_registered_since "$1" "$before" || true
 }
 
-slurmd_start_time() { as_root scontrol -a show node "$1" | grep -o 'SlurmdStartTime=\S*'; }
+slurmd_start_time() { as_root scontrol -a show node "$1" | grep -o 'SlurmdStartTime=\S*' || true; }
 has_registered_since() { [ "$(slurmd_start_time "$1")" != "$2" ]; }
 
 # A node that stays unknown is for the session's queries to find.

@@ -16,6 +16,7 @@ reset_cluster() {
   [[ $played != *strigger* ]] || quietly 'for id in $(strigger --get -n | cut -c1-8); do strigger --clear --id=$id; done'
   within 60 cancel_all || die "jobs do not end with ${controller##*/}: $(as_root squeue -a)"
   [[ $played != *Reservation* ]] || quietly 'for name in one two; do scontrol delete ReservationName=$name; done'
+  [[ $played != *'create NodeName'* ]] || quietly 'for node in d1 d2; do scontrol delete NodeName=$node; done'
   [[ $played != *sacctmgr* ]] || reset_accounting
   if [[ $played =~ PartitionName|event\ (set|user) ]]; then
     cp "$dir/conf/slurm.conf.original" "$dir/conf/slurm.conf"

@@ -231,7 +231,6 @@ public final class StateImporter {
     changes.addAll(scripts.changes());
     losses.addAll(scripts.losses());
     List<Fault> odd = UnsupportedNodes.lost(scripts.state());
-    changes.addAll(UnsupportedNodes.mapped(scripts.state()));
     changes.addAll(odd);
     losses.addAll(odd);
     List<Fault> rebooting = SavedReboots.awaited(scripts.state());

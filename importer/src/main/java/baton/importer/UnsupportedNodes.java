@@ -44,17 +44,6 @@ final class UnsupportedNodes {
     return faults;
   }
 
-  /** Names those that serve until their slurmd is started again. */
-  static List<Fault> mapped(ClusterState state) {
-    return state.nodes().values().stream()
-        .filter(node -> NodeLifecycle.has(node, NodeFlag.DYNAMIC_FUTURE))
-        .map(
-            node ->
-                fault(
-                    node, "registered with slurmd -F: from now on start it with -N " + node.name()))
-        .toList();
-  }
-
   private static Fault fault(Node node, String what) {
     return Fault.of(StateFormats.NODES.fileName(), "node " + node.name() + " " + what);
   }

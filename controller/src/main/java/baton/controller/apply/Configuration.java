@@ -150,7 +150,7 @@ final class Configuration {
     NodeFailure.gone(change, gone);
   }
 
-  private static Node created(ClusterConfig config, NodeDefinition definition, Instant now) {
+  static Node created(ClusterConfig config, NodeDefinition definition, Instant now) {
     // What never had a reason has it from root.
     boolean roots = NodeReasons.areKept(config);
     return Node.builder()

@@ -46,11 +46,12 @@ final class DeletedNodes {
       }
     }
     Set<NodeName> gone = LargeSets.copyOf(command.nodes());
+    remember(change, gone);
     change.put(DynamicNodes.without(change.config(), gone));
     List.copyOf(change.partitions().values())
         .forEach(one -> ConfiguredPartitions.follow(change, one));
     NodeFailure.gone(change, gone.stream().sorted().toList());
-    remember(change, gone);
+
     ReservationTimes.reconfigured(change);
     return Reply.ACCEPTED;
   }
@@ -58,7 +59,7 @@ final class DeletedNodes {
   /** slurmctld would make them anew of what it had saved. */
   private static void remember(Change change, Set<NodeName> gone) {
     Set<NodeName> all = new TreeSet<>(change.facts().deletedNodes());
-    all.addAll(gone);
+    gone.stream().filter(name -> !change.node(name).createdAtRuntime()).forEach(all::add);
     change.put(change.facts().toBuilder().deletedNodes(List.copyOf(all)));
   }
 

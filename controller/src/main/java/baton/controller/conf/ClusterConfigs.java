@@ -3,6 +3,7 @@ package baton.controller.conf;
 import baton.controller.conf.node.ConfiguredNode;
 import baton.controller.conf.node.ConfiguredNodeState;
 import baton.controller.conf.node.DownNodesLine;
+import baton.controller.conf.node.GresConf;
 import baton.controller.conf.node.NodeLine;
 import baton.controller.conf.node.NodeSetLine;
 import baton.controller.conf.node.PartitionLine;
@@ -245,6 +246,19 @@ public final class ClusterConfigs {
   }
 
   private NodeDefinition node(ConfiguredNode node, DownNodesLine down) {
+    return definition(
+        node,
+        down,
+        conf.values().isSet("GresTypes"),
+        conf.mayBeOff(node.line()) ? conf.gres() : null);
+  }
+
+  /**
+   * @param down null if no DownNodes line names the node
+   * @param devices null if the node reports its devices before a job needs them
+   */
+  static NodeDefinition definition(
+      ConfiguredNode node, DownNodesLine down, boolean hasGresTypes, GresConf devices) {
     NodeLine line = node.line();
     return NodeDefinition.builder()
         .name(NodeName.of(node.name()))
@@ -265,12 +279,12 @@ public final class ClusterConfigs {
         .weight(line.weight())
         .topology(line.topology())
         .features(line.features())
-        .gres(conf.values().isSet("GresTypes") ? line.gres() : null) // else slurmctld has none
+        .gres(hasGresTypes ? line.gres() : null) // else slurmctld has none
         .reason(down == null ? line.reason() : down.reason())
         .state(state(down == null ? line.state() : down.state()))
         .cpuBind(cpuBind(line.cpuBind()))
         .restrictedCoresPerGpu(line.restrictedCoresPerGpu())
-        .gresLines(conf.mayBeOff(line) ? conf.gres().of(node.name()) : List.of())
+        .gresLines(devices == null ? List.of() : devices.of(node.name()))
         .build();
   }
 

@@ -6,8 +6,10 @@ import baton.controller.conf.node.GresConf;
 import baton.controller.conf.node.NodeLine;
 import baton.controller.conf.node.NodesAndPartitions;
 import baton.controller.conf.node.PartitionLine;
+import baton.controller.conf.text.ConfAssignment;
 import baton.controller.conf.text.ConfProblems;
 import baton.controller.conf.text.ConfReader;
+import baton.controller.conf.text.ConfSection;
 import baton.controller.conf.text.ConfTable;
 import baton.controller.conf.text.ConfValues;
 import baton.controller.conf.text.PlacedSetting;
@@ -22,6 +24,7 @@ import baton.protocol.type.Release;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.stream.Stream;
 
@@ -56,6 +59,7 @@ public final class SlurmConf {
   private final List<PlacedSetting> unsupportedTopologies;
   private final NodesAndPartitions lines;
   private final GresConf gres;
+  private final Map<String, ConfAssignment> nodeDefaults;
 
   SlurmConf(
       Path file,
@@ -100,8 +104,9 @@ public final class SlurmConf {
             release,
             topology::nodeOrder);
     topology.check(lines);
+    this.nodeDefaults = table.defaults(ConfSection.NODE);
     this.gres =
-        nodes().stream().anyMatch(one -> mayBeOff(one.line()))
+        values.isSet("MaxNodeCount") || nodes().stream().anyMatch(one -> mayBeOff(one.line()))
             ? GresConf.beside(file, release, problems)
             : null;
   }
@@ -140,7 +145,12 @@ public final class SlurmConf {
     return file;
   }
 
-  /** gres.conf beside it; null if no node {@link #mayBeOff}. */
+  /** Reads the lines of dynamic nodes with this file's defaults. */
+  public NodeLineReader nodeLineReader() {
+    return new NodeLineReader(nodeDefaults, slurmdPort, values.isSet("GresTypes"), gres);
+  }
+
+  /** gres.conf beside it; null if no node {@link #mayBeOff} and none can be created. */
   GresConf gres() {
     return gres;
   }

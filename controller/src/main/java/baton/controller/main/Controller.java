@@ -382,7 +382,9 @@ public final class Controller implements AutoCloseable {
       StepCredentials credentials)
       throws IOException {
     HandlerTable.Builder table = HandlerTable.builder();
-    new SlurmdHandlers(log, () -> configuration.conf().messageTimeout()).register(table);
+    new SlurmdHandlers(
+            log, () -> configuration.conf().messageTimeout(), configuration::nodeLineReader)
+        .register(table);
     ClientCommands commands =
         new ClientCommands(replicator, log, () -> configuration.conf().messageTimeout());
     RpcContext context =

@@ -4,6 +4,7 @@ import baton.controller.apply.change.Reply;
 import baton.controller.clock.TimeSource;
 import baton.controller.command.Caller;
 import baton.controller.command.Command;
+import baton.controller.command.CreateNodes;
 import baton.controller.command.DeleteNodes;
 import baton.controller.command.DeletePartition;
 import baton.controller.command.DeleteReservation;
@@ -13,6 +14,7 @@ import baton.controller.command.UpdateJob;
 import baton.controller.command.UpdateNodes;
 import baton.controller.command.UpdatePartition;
 import baton.controller.command.UpdateReservation;
+import baton.controller.model.NodeDefinition;
 import baton.controller.model.NodeName;
 import baton.protocol.type.HostList;
 import baton.protocol.type.JobId;
@@ -59,6 +61,12 @@ public final class RequestLog {
       return by(job.caller(), job(job.jobId(), job.arrayTasks()) + " changed");
     } else if (command instanceof UpdateNodes nodes) {
       return by(nodes.caller(), "nodes " + names(nodes.nodes()) + " changed");
+    } else if (command instanceof CreateNodes nodes) {
+      return by(
+          nodes.caller(),
+          "creation of nodes "
+              + names(nodes.nodes().stream().map(NodeDefinition::name).toList())
+              + " requested");
     } else if (command instanceof DeleteNodes nodes) {
       return by(nodes.caller(), "nodes " + names(nodes.nodes()) + " deleted");
     } else if (command instanceof UpdatePartition partition) {

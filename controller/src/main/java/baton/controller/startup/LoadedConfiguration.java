@@ -4,6 +4,7 @@ import baton.controller.conf.ClusterConfigs;
 import baton.controller.conf.ConfOutcome;
 import baton.controller.conf.ConfigFiles;
 import baton.controller.conf.ControllerHost;
+import baton.controller.conf.NodeLineReader;
 import baton.controller.conf.SlurmConf;
 import baton.controller.conf.SystemGroups;
 import baton.controller.conf.SystemUsers;
@@ -226,6 +227,11 @@ public final class LoadedConfiguration implements SharedConfiguration {
             .toBuilder();
     tuned.forEach(setting -> apply(setting, shown));
     return shown.build();
+  }
+
+  @Override
+  public NodeLineReader nodeLineReader() {
+    return conf().nodeLineReader();
   }
 
   @Override

@@ -15,6 +15,7 @@ import baton.controller.command.NodesSilent;
 import baton.controller.command.SubmitJob;
 import baton.controller.command.UpdateJob;
 import baton.controller.command.UpdateNodes;
+import baton.controller.conf.NodeLineReader;
 import baton.controller.fault.Failure;
 import baton.controller.model.BlobId;
 import baton.controller.model.ClusterConfig;
@@ -41,6 +42,7 @@ import baton.protocol.type.Uid;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.function.UnaryOperator;
 
 /** A small cluster, driven command by command: nodes n1, n2 ... of four cores and 1,000 MiB. */
@@ -50,6 +52,8 @@ public final class Fixture {
   public static final Caller ALICE = Caller.builder().uid(Uid.of(2001)).gid(Gid.of(2001)).build();
 
   /** The setting after which jobs are told to slurmdbd. */
+  public static final NodeLineReader NODE_LINES = new NodeLineReader(Map.of(), 6818, true, null);
+
   public static final Parameter SLURMDBD =
       Parameter.builder()
           .name("AccountingStorageType")

@@ -247,8 +247,8 @@ class SlurmConfTest {
         problems(directory, load(directory, "FirstJobId=5\nMaxJobId=4\n")));
     assertEquals(
         List.of(
-            "slurm.conf: error: no node is defined; add NodeName lines. Dynamic nodes "
-                + "(slurmd -Z) are not supported yet",
+            "slurm.conf: error: no node is defined; add NodeName lines, or MaxNodeCount for"
+                + " dynamic nodes",
             "slurm.conf: warning: no partition has Default=YES; jobs must name one"),
         problems(directory, load(directory, "ClusterName=t\nSlurmctldHost=c\nPartitionName=p\n")));
     assertEquals(

@@ -8,6 +8,7 @@ import baton.controller.clock.TimeSource;
 import baton.controller.command.Command;
 import baton.controller.command.Configure;
 import baton.controller.command.NodeRegistered;
+import baton.controller.conf.NodeLineReader;
 import baton.controller.dispatch.credential.AddressCredentials;
 import baton.controller.dispatch.credential.PromptIdentities;
 import baton.controller.dispatch.credential.StepCredentials;
@@ -120,7 +121,7 @@ final class RpcFixture implements ClusterLog {
       apply(NodeRegistered.builder().time(START).registration(said).build());
     }
     HandlerTable.Builder builder = HandlerTable.builder();
-    new SlurmdHandlers(this, () -> Duration.ZERO).register(builder);
+    new SlurmdHandlers(this, () -> Duration.ZERO, () -> Fixture.NODE_LINES).register(builder);
     Quarantine quarantine = new Quarantine(new NoFaults(), System::nanoTime);
     RpcContext context =
         new RpcContext(
@@ -363,6 +364,11 @@ final class RpcFixture implements ClusterLog {
     @Override
     public ClusterConfiguration shown(ClusterFacts facts, Requester requester) {
       return ClusterConfiguration.builder().lastUpdate(requester.asOf().getEpochSecond()).build();
+    }
+
+    @Override
+    public NodeLineReader nodeLineReader() {
+      return Fixture.NODE_LINES;
     }
 
     @Override

@@ -1,5 +1,6 @@
 package baton.controller.sim;
 
+import baton.controller.apply.Fixture;
 import baton.controller.apply.change.Delta;
 import baton.controller.apply.change.Reply;
 import baton.controller.clock.TimeSource;
@@ -97,7 +98,7 @@ final class ControllerLife
     this.agents = new Agents(this, world.plant().log(this), followers::add);
     agents.start();
     HandlerTable.Builder table = HandlerTable.builder();
-    new SlurmdHandlers(this, () -> PATIENCE).register(table);
+    new SlurmdHandlers(this, () -> PATIENCE, () -> Fixture.NODE_LINES).register(table);
     this.handlers = table.build(this::pass, quarantine);
     this.starting = false;
     feed(() -> followers.forEach(follower -> follower.loaded(published)));

@@ -4,6 +4,7 @@ import baton.controller.model.Allocation;
 import baton.controller.model.ClusterConfig;
 import baton.controller.model.ClusterState;
 import baton.controller.model.Job;
+import baton.controller.model.Node;
 import baton.controller.model.NodeAllocation;
 import baton.controller.model.NodeDefinition;
 import baton.controller.model.NodeName;
@@ -23,6 +24,8 @@ import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -74,7 +77,9 @@ public final class NodeTable {
    */
   static ClusterState counted(ClusterState state, Release release, List<SavedNode> saved) {
     ClusterConfig config =
-        state.config().toBuilder().nodes(loaded(state.config(), release, saved)).build();
+        state.config().toBuilder()
+            .nodes(loaded(state.config(), release, withoutReplaced(state, saved)))
+            .build();
     NodeOrder order = NodeOrder.of(config);
     SortedTable<JobId, Job> jobs = state.jobs();
     boolean same = order.equals(state.order());
@@ -101,7 +106,9 @@ public final class NodeTable {
       ClusterState state, Release release, List<SavedNode> saved) {
     NodeOrder table =
         NodeOrder.of(
-            state.config().toBuilder().nodes(loaded(state.config(), release, saved)).build());
+            state.config().toBuilder()
+                .nodes(loaded(state.config(), release, withoutReplaced(state, saved)))
+                .build());
     return state.jobs().values().stream()
         .filter(job -> JobLifecycle.isRunning(job) || JobLifecycle.isSuspended(job))
         .filter(job -> job.request().batch())
@@ -119,6 +126,18 @@ public final class NodeTable {
         .flatMap(held -> held.nodes().stream())
         .limit(1)
         .anyMatch(share -> share.node().equals(job.batchHost()));
+  }
+
+  /**
+   * Drops the records whose names now belong to new dynamic nodes, which may have other hardware.
+   */
+  static List<SavedNode> withoutReplaced(ClusterState state, List<SavedNode> saved) {
+    Set<String> created =
+        state.nodes().values().stream()
+            .filter(Node::createdAtRuntime)
+            .map(node -> node.name().value())
+            .collect(Collectors.toSet());
+    return saved.stream().filter(node -> !created.contains(node.nodeName())).toList();
   }
 
   private static boolean isScriptFirst(Job job, NodeOrder order) {

@@ -133,7 +133,7 @@ public final class StateExport {
     state.nodes().values().forEach(node -> others.put(node.name(), node));
     Set<NodeName> deleted = Set.copyOf(state.facts().deletedNodes());
     List<SavedNode> nodes = new ArrayList<>();
-    for (SavedNode one : was) {
+    for (SavedNode one : NodeTable.withoutReplaced(state, was)) {
       Node now = isNamed(one.nodeName()) ? others.remove(NodeName.of(one.nodeName())) : null;
       if (now == null) {
         // one that slurm.conf does not have may have joined by itself

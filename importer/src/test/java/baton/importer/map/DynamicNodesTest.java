@@ -114,6 +114,23 @@ class DynamicNodesTest {
         new StateExport.Background(release, nodes, List.of(), List.of(), OptionalInt.empty()));
   }
 
+  @Test
+  void aRecreatedNodeInheritsNeitherTheOldRecordNorItsPlace() {
+    Node node = cluster().nodes().require(NodeName.of("d1"));
+    ClusterState state =
+        cluster()
+            .with(
+                node.toBuilder()
+                    .createdAtRuntime(true)
+                    .definition(node.definition().toBuilder().port(7000).build())
+                    .build());
+    List<SavedNode> was = saved("d1", "d2");
+    List<SavedNode> nodes = export(state, "26.05", was).nodes(was);
+    assertEquals(was.size(), nodes.size());
+    SavedNode last = nodes.get(nodes.size() - 1);
+    assertEquals("d1:7000", last.nodeName() + ":" + last.port());
+  }
+
   private static List<HeldGres> gpus(int... devices) {
     return List.of(
         HeldGres.builder()

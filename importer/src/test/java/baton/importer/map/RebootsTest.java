@@ -1,6 +1,7 @@
 package baton.importer.map;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -111,10 +112,10 @@ class RebootsTest {
   }
 
   @Test
-  void aNodeThatSlurmctldChoseForItsSlurmdIsNamed() throws IOException {
+  void aNodeThatSlurmctldChoseForItsSlurmdNeedsNoChange() throws IOException {
     StateImporter importer = importer(flagged(NodeName.of("n1"), NodeFlag.DYNAMIC_FUTURE.bit()));
     importer.read(fixture.configured());
-    assertTrue(importer.changes().toString().contains("start it with -N n1"));
+    assertFalse(importer.changes().toString().contains("node n1"));
   }
 
   @Test

@@ -18,18 +18,18 @@ import java.util.Map;
  * <p>Source of the behaviour: 22.05-26.05 src/common/read_config.c and node_conf.c, built for
  * several slurmd on one host (as Debian's is).
  */
-final class NodeLines {
+public final class NodeLines {
   private final ConfProblems problems;
   private final int defaultPort;
   private final List<ConfiguredNode> nodes = new ArrayList<>();
   private final Map<String, ConfLine> lineOfNode = new HashMap<>();
 
-  NodeLines(ConfProblems problems, int defaultPort) {
+  public NodeLines(ConfProblems problems, int defaultPort) {
     this.problems = problems;
     this.defaultPort = defaultPort;
   }
 
-  List<ConfiguredNode> read(List<ConfEntry> entries) {
+  public List<ConfiguredNode> read(List<ConfEntry> entries) {
     for (ConfEntry entry : entries) {
       if (entry.name().equalsIgnoreCase("ALL") || entry.name().isEmpty()) {
         problems.error(entry.line(), "NodeName=" + entry.name() + ": a node cannot have that name");

@@ -37,11 +37,9 @@ public record NodesAndPartitions(
     List<ConfiguredNode> nodes =
         new NodeLines(problems, slurmdPort).read(table.entries(ConfSection.NODE));
     nodes.sort(Comparator.comparing(ConfiguredNode::name, nodeOrder.apply(nodes)));
-    if (nodes.isEmpty() && !problems.refused()) {
+    if (nodes.isEmpty() && table.setting("MaxNodeCount") == null && !problems.refused()) {
       problems.error(
-          file,
-          "no node is defined; add NodeName lines. Dynamic nodes (slurmd -Z) are not"
-              + " supported yet");
+          file, "no node is defined; add NodeName lines, or MaxNodeCount for dynamic nodes");
     }
     List<NodeSetLine> sets = new ArrayList<>();
     for (ConfEntry entry : table.entries(ConfSection.NODE_SET)) {

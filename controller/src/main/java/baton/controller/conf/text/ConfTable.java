@@ -54,13 +54,18 @@ public final class ConfTable implements ConfReader.Sink {
     return entries.getOrDefault(section, List.of());
   }
 
+  /** The values of a section's DEFAULT lines so far, by lower-case key. */
+  public Map<String, ConfAssignment> defaults(ConfSection section) {
+    return Map.copyOf(defaults.getOrDefault(section, Map.of()));
+  }
+
   /** Every key that was set, lower case. */
   Map<String, ConfAssignment> settings() {
     return settings;
   }
 
   /** Keys that no release knows, each where it stands first. */
-  List<PlacedSetting> unknown() {
+  public List<PlacedSetting> unknown() {
     return List.copyOf(unknown.values());
   }
 

@@ -2,11 +2,13 @@ package baton.controller.rpc.cluster;
 
 import baton.controller.apply.change.Reply;
 import baton.controller.apply.node.Reboots;
+import baton.controller.command.CreateNodes;
 import baton.controller.command.DeleteNodes;
 import baton.controller.command.RebootNodes;
 import baton.controller.command.UpdateNodes;
 import baton.controller.model.ClusterState;
 import baton.controller.model.Format;
+import baton.controller.model.NodeDefinition;
 import baton.controller.model.NodeName;
 import baton.controller.model.flag.RebootFlag;
 import baton.controller.rpc.handler.HandlerTable;
@@ -26,16 +28,11 @@ import baton.protocol.type.Behaviour;
 import baton.protocol.type.HostList;
 import baton.protocol.type.HostListException;
 import java.util.List;
-import java.util.Locale;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 
-/**
- * Changing, making and deleting nodes: for SlurmUser and root. None can be made yet, which is
- * refused as slurmctld refuses it without MaxNodeCount.
- */
+/** Changing, making and deleting nodes: for SlurmUser and root. */
 public final class NodeUpdateHandlers {
-  private static final String NODE_NAME = "NODENAME=";
 
   private final RpcContext context;
 
@@ -45,7 +42,7 @@ public final class NodeUpdateHandlers {
 
   public void register(HandlerTable.Builder table) {
     table.on(MessageType.REQUEST_UPDATE_NODE, this::update);
-    table.atOnce(MessageType.REQUEST_CREATE_NODE, HandlerTable.Support.UNCONFIGURED, this::create);
+    table.on(MessageType.REQUEST_CREATE_NODE, this::create);
     table.on(MessageType.REQUEST_DELETE_NODE, this::delete);
     table.on(MessageType.REQUEST_REBOOT_NODES, this::reboot);
   }
@@ -103,23 +100,28 @@ public final class NodeUpdateHandlers {
     }
   }
 
-  private Answer create(Request request) {
-    String line = ((UpdateNodeRequest) request.body()).extra();
+  private CompletionStage<Answer> create(Request request) {
+    ClusterState state = context.snapshots().current();
     if (!context.access(request).may(Permission.ADMINISTER_CLUSTER)) {
-      return Answer.returnCode(SlurmError.ESLURM_USER_ID_MISSING);
+      return Replies.refusedNow(SlurmError.ESLURM_USER_ID_MISSING);
     }
-    String words = line == null ? "" : line.toUpperCase(Locale.ROOT);
-    boolean allowed = words.contains("STATE=FUTURE") || words.contains("STATE=CLOUD");
-    int key = words.lastIndexOf(NODE_NAME);
-    String named = key < 0 ? words : words.substring(key + NODE_NAME.length()).split(" ", 2)[0];
-    String name = named.toLowerCase(Locale.ROOT);
-    return allowed
-        ? Replies.refused(
-            SlurmError.ESLURM_NODE_TABLE_FULL,
-            "Unable to add node, node table is full (" + name + ")")
-        : Replies.refused(
-            SlurmError.ESLURM_INVALID_NODE_STATE,
-            "Only State=FUTURE and State=CLOUD allowed for nodes created by scontrol");
+    if (!state.facts().format().atLeast(Format.V5)) {
+      return Replies.refusedNow(SlurmError.ESLURM_NOT_SUPPORTED);
+    }
+    String line = ((UpdateNodeRequest) request.body()).extra();
+    List<NodeDefinition> nodes = context.configuration().nodeLineReader().read(line);
+    if (nodes.isEmpty()) {
+      return Replies.now(
+          Replies.refused(
+              SlurmError.SLURM_ERROR, "Failed to parse nodeline '%.1000s'".formatted(line)));
+    }
+    CreateNodes command =
+        CreateNodes.builder()
+            .time(context.now())
+            .caller(RequestAuthorization.caller(request, state))
+            .nodes(nodes)
+            .build();
+    return context.commands().submit(command).thenApply(Replies::done);
   }
 
   private CompletionStage<Answer> delete(Request request) {

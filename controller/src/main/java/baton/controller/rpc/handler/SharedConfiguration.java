@@ -1,5 +1,6 @@
 package baton.controller.rpc.handler;
 
+import baton.controller.conf.NodeLineReader;
 import baton.controller.model.ClusterFacts;
 import baton.controller.query.Requester;
 import baton.protocol.message.ClusterConfiguration;
@@ -16,6 +17,9 @@ public interface SharedConfiguration {
 
   /** The answer to REQUEST_CONFIG, of a node's slurmd or of a client. */
   ConfigResponse files(Release release, boolean node);
+
+  /** Reads the lines of dynamic nodes. */
+  NodeLineReader nodeLineReader();
 
   /** Takes over what an administrator set; lost when the files are read again. */
   void tuned(TunedSetting setting);

@@ -1,16 +1,21 @@
 package baton.controller.rpc.node;
 
 import baton.controller.apply.change.Reply;
+import baton.controller.apply.node.FutureNodes;
 import baton.controller.command.BatchScriptCompleted;
 import baton.controller.command.Caller;
+import baton.controller.command.ClaimFutureNode;
 import baton.controller.command.Command;
 import baton.controller.command.EpilogCompleted;
 import baton.controller.command.NodeRegistered;
 import baton.controller.command.PrologCompleted;
 import baton.controller.command.RelayStepRecord;
 import baton.controller.command.StepCompleted;
+import baton.controller.conf.NodeLineReader;
 import baton.controller.journal.ClusterLog;
 import baton.controller.model.Format;
+import baton.controller.model.Node;
+import baton.controller.model.NodeDefinition;
 import baton.controller.model.NodeName;
 import baton.controller.model.StepUsage;
 import baton.controller.model.flag.RegistrationFlag;
@@ -41,6 +46,7 @@ import baton.protocol.type.JobId;
 import baton.protocol.type.NoVal;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -55,7 +61,13 @@ import org.slf4j.event.Level;
 public final class SlurmdHandlers {
   private static final Logger LOG = LoggerFactory.getLogger(SlurmdHandlers.class);
 
+  /** The dynamicType in registrations of slurmd -F and slurmd -Z. */
+  private static final int DYNAMIC_FUTURE = 1;
+
+  private static final int DYNAMIC_NORMAL = 2;
+
   private final ClusterLog log;
+  private final Supplier<NodeLineReader> nodeLines;
   private final Supplier<Duration> patience;
   private final GatheredReports<CommitOutcome<Reply>> prologs =
       new GatheredReports<>((job, nodes) -> propose(prologReport(job, nodes, 0)));
@@ -65,7 +77,9 @@ public final class SlurmdHandlers {
   /**
    * @param patience how long what a node says may wait for a leader
    */
-  public SlurmdHandlers(ClusterLog log, Supplier<Duration> patience) {
+  public SlurmdHandlers(
+      ClusterLog log, Supplier<Duration> patience, Supplier<NodeLineReader> nodeLines) {
+    this.nodeLines = nodeLines;
     this.log = log;
     this.patience = patience;
   }
@@ -110,21 +124,72 @@ public final class SlurmdHandlers {
     if (isEmpty(said.nodeName())) {
       return Replies.refusedNow(SlurmError.EINVAL);
     }
+    boolean mayJoin =
+        RegistrationFlag.WANTS_RESPONSE.isIn(said.flags())
+            && log.state().facts().format().atLeast(Format.V5);
+    if (mayJoin && said.dynamicType() == DYNAMIC_FUTURE) {
+      return claimFutureNode(request, said);
+    }
     NodeRegistered command =
         NodeRegistered.builder()
             .time(log.now())
             .registration(Registrations.of(said, request.release(), log.now()))
             .address(request.peer().getAddress().getHostAddress())
+            .dynamicNode(mayJoin && said.dynamicType() == DYNAMIC_NORMAL ? dynamicNode(said) : null)
             .build();
     return submit(
         command,
         reply -> {
-          if (reply instanceof Reply.Rejected) {
+          if (reply instanceof Reply.Rejected rejected && command.dynamicNode() != null) {
+            LOG.warn(
+                "dynamic node {} was not created: {}. Check MaxNodeCount and restart its slurmd",
+                said.nodeName(),
+                rejected.error());
+          } else if (reply instanceof Reply.Rejected) {
             LOG.warn("node {} tried to register but is not in slurm.conf", said.nodeName());
           }
           return !RegistrationFlag.WANTS_RESPONSE.isIn(said.flags())
               ? Answer.success()
               : Answer.of(MessageType.RESPONSE_NODE_REGISTRATION, Registrations.tres(log.state()));
+        });
+  }
+
+  /** Returns null if the line of slurmd -Z does not define exactly its own node. */
+  private NodeDefinition dynamicNode(NodeRegistrationStatus said) {
+    List<NodeDefinition> nodes = nodeLines.get().read(said.dynamicConfig());
+    if (nodes.size() == 1 && nodes.get(0).name().value().equals(said.nodeName())) {
+      return nodes.get(0);
+    }
+    LOG.warn("dynamic node {} has an invalid definition. Check slurmd's --conf", said.nodeName());
+    return null;
+  }
+
+  private CompletionStage<Answer> claimFutureNode(Request request, NodeRegistrationStatus said) {
+    if (isEmpty(said.hostname())) {
+      return Replies.refusedNow(SlurmError.EINVAL);
+    }
+    ClaimFutureNode command =
+        ClaimFutureNode.builder()
+            .time(log.now())
+            .registration(Registrations.of(said, request.release(), log.now()))
+            .address(request.peer().getAddress().getHostAddress())
+            .feature(said.dynamicFeature())
+            .build();
+    return submit(
+        command,
+        reply -> {
+          Optional<Node> node = FutureNodes.claimedBy(log.state(), command.registration());
+          if (node.isEmpty()) {
+            LOG.warn(
+                "no FUTURE node matches slurmd -F on {}. Define one with the output of slurmd -C",
+                said.hostname());
+            return Answer.success();
+          }
+          return Answer.of(
+              MessageType.RESPONSE_NODE_REGISTRATION,
+              Registrations.tres(log.state()).toBuilder()
+                  .nodeName(node.get().name().value())
+                  .build());
         });
   }
 

@@ -50,7 +50,8 @@ public final class DynamicNodes {
         .build();
   }
 
-  private static Partition with(
+  /** The partition with those of the new nodes that its ALL or its NodeSets cover. */
+  public static Partition with(
       ClusterConfig config, Partition partition, List<NodeDefinition> more) {
     List<NodeName> members = new ArrayList<>(partition.members());
     more.stream()

@@ -375,6 +375,12 @@ public enum Behaviour {
   UNEXPECTED_REBOOTS_CANCEL_REQUESTS(V24_11),
   /** cloud_reg_addrs holds for dynamic nodes, too (slurmctld/node_mgr.c). */
   DYNAMIC_NODES_TELL_ADDRESSES(V23_02),
+  /** A slurmd -Z that starts down or drained sets its node's reason (slurmctld/node_mgr.c). */
+  DYNAMIC_NODES_SET_REASONS(V23_02),
+  /** scontrol create node fails for a duplicate or a full table (slurmctld/node_mgr.c). */
+  NODE_CREATION_REPORTS_ERRORS(V23_11),
+  /** A node may have State=EXTERNAL (slurmctld/node_mgr.c). */
+  NODES_MAY_BE_EXTERNAL(V25_05),
   /**
    * Each registration of a cloud or dynamic node tells where it is; before, a valid one did with
    * cloud_reg_addrs (slurmctld/node_mgr.c, power_save.c).
