@@ -18,7 +18,7 @@ event_restart() {
     start_controller -R # Baton always keeps changed partitions (differences.md).
     await_nodes
   else
-    start_node "$1"
+    start_node "$@"
   fi
 }
 

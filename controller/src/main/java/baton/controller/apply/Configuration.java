@@ -13,6 +13,7 @@ import baton.controller.apply.job.Priorities;
 import baton.controller.apply.job.UnsavedWork;
 import baton.controller.apply.node.NodeDevices;
 import baton.controller.apply.node.NodeFailure;
+import baton.controller.apply.node.ReportedFeatures;
 import baton.controller.apply.node.RestoredNodes;
 import baton.controller.apply.node.TopologyUpdates;
 import baton.controller.apply.node.WaitingClients;
@@ -29,6 +30,7 @@ import baton.controller.model.NodeName;
 import baton.controller.model.NodeState;
 import baton.controller.model.Partition;
 import baton.controller.model.flag.NodeFlag;
+import baton.controller.rules.node.ChangeableFeatures;
 import baton.controller.rules.node.DynamicNodes;
 import baton.controller.rules.node.NodeLifecycle;
 import baton.protocol.error.SlurmError;
@@ -130,6 +132,7 @@ final class Configuration {
                   command.start() ? RestoredNodes.atStart(change, known) : known,
                   definition(change, known, definition),
                   command);
+      node = ReportedFeatures.reconfigured(change.before().config(), command.config(), known, node);
       boolean counted =
           change.follows(JobRule.GRES_ARE_COUNTED)
               && change.attempt(
@@ -161,7 +164,7 @@ final class Configuration {
         .reason(definition.reason())
         .weight(definition.weight())
         .featuresAvailable(definition.features())
-        .featuresActive(definition.features())
+        .featuresActive(ChangeableFeatures.fixedOf(config, definition.features()))
         .lastResponse(now)
         .registrationOwed(true)
         .reasonUid(roots ? Uid.ROOT : Uid.of(NoVal.NO_VAL))

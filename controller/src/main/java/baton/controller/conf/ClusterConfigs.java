@@ -99,6 +99,7 @@ public final class ClusterConfigs {
             .release(release.label())
             .slurmUserUid(conf.slurmUser().uid())
             .nodes(nodes())
+            .featureHelpers(conf.featureHelpers())
             .topologies(conf.topologies())
             .partitions(conf.partitions().stream().map(this::partition).toList())
             .nodeSets(conf.lines().nodeSets().stream().map(ClusterConfigs::nodeSet).toList())

@@ -17,6 +17,7 @@ import baton.controller.conf.topology.TopologyFiles;
 import baton.controller.conf.value.EnforcePartLimits;
 import baton.controller.conf.value.HealthCheck;
 import baton.controller.conf.value.MemoryLimit;
+import baton.controller.model.FeatureHelpers;
 import baton.controller.model.TopologyDefinition;
 import baton.controller.model.flag.PrologFlag;
 import baton.controller.model.flag.SelectTypeParameter;
@@ -59,6 +60,7 @@ public final class SlurmConf {
   private final List<PlacedSetting> unsupportedTopologies;
   private final NodesAndPartitions lines;
   private final GresConf gres;
+  private final FeatureHelpers featureHelpers;
   private final Map<String, ConfAssignment> nodeDefaults;
 
   SlurmConf(
@@ -104,6 +106,9 @@ public final class SlurmConf {
             release,
             topology::nodeOrder);
     topology.check(lines);
+    this.featureHelpers =
+        HelpersConf.beside(
+            file, values.set("NodeFeaturesPlugins"), release, problems, host.users());
     this.nodeDefaults = table.defaults(ConfSection.NODE);
     this.gres =
         values.isSet("MaxNodeCount") || nodes().stream().anyMatch(one -> mayBeOff(one.line()))
@@ -143,6 +148,11 @@ public final class SlurmConf {
   /** The file itself. */
   public Path file() {
     return file;
+  }
+
+  /** helpers.conf beside it; null without node_features/helpers. */
+  FeatureHelpers featureHelpers() {
+    return featureHelpers;
   }
 
   /** Reads the lines of dynamic nodes with this file's defaults. */

@@ -232,7 +232,7 @@ public final class Dispatcher implements Worker, StateFollower<ClusterState, Del
           } else if (effect.kind().isToClient()) {
             clients.see(state, effect, !old, now);
           } else if (ScriptEffects.pays(effect.kind())) {
-            scripts.see(effect);
+            scripts.see(effect, old);
           } else {
             effects.see(state, effect, old, now);
           }

@@ -26,6 +26,7 @@ import baton.controller.rules.gres.GresCounts;
 import baton.controller.rules.gres.GresInventory;
 import baton.controller.rules.gres.GresText;
 import baton.controller.rules.gres.RestrictedCores;
+import baton.controller.rules.node.ChangeableFeatures;
 import baton.controller.rules.node.NodeExclusivity;
 import baton.controller.rules.node.SystemCores;
 import baton.controller.rules.topology.Topologies;
@@ -381,7 +382,10 @@ public final class NodeAnswers {
         .allocatedTresWeighted((double) cpus)
         .owner(owner)
         .mcsLabel(mcsLabel)
-        .nodeState(shownState(node, running, completing));
+        .nodeState(
+            shownState(node, running, completing)
+                & ~ChangeableFeatures.hiddenFlags(
+                    state.config(), node, EmulatedRelease.of(state.config())));
     if ((running || completing) && SelectPlugin.isLinear(state.config())) {
       // select/linear counts all of a node as allocated
       info.allocatedCpus(node.definition().cpus()).allocatedTres(info.tres());

@@ -57,6 +57,7 @@ final class RequestShape {
           request.taskDistribution(),
           request.bitFlags(),
           request.tasksPerGpu(),
+          bootDelayEnd(job),
           request.segmentSize(),
           request.nodeSwitches(),
           switchWaitEnd == null ? 0 : switchWaitEnd.getEpochSecond(),
@@ -82,6 +83,14 @@ final class RequestShape {
         request.reservation(),
         request.mcsLabel(),
         request.reservation() == null ? null : request.account());
+  }
+
+  /** Jobs whose --delay-boot ends at different times may use different nodes. */
+  private static long bootDelayEnd(Job job) {
+    long delay = job.request().features() == null ? 0 : job.request().delayBootSeconds();
+    return delay == 0 || job.eligibleTime() == null
+        ? delay
+        : job.eligibleTime().getEpochSecond() + delay;
   }
 
   Duration time() {

@@ -7,6 +7,7 @@ import baton.controller.model.NodeName;
 import baton.controller.model.NodeState;
 import baton.controller.model.flag.NodeFlag;
 import baton.controller.rules.gres.GresInventory;
+import baton.controller.rules.node.PowerSaving;
 import baton.controller.rules.setting.Settings;
 import baton.controller.rules.topology.Topologies;
 import baton.protocol.state.SavedNode;
@@ -166,6 +167,19 @@ final class NodeFacts {
         .importedProtocolVersion(
             Release.of(saved.protocolVersion()).map(Release::protocolVersion).orElse(0))
         .build();
+  }
+
+  /**
+   * Without power saving, a POWERING_UP node reboots for a job. Baton times that as REBOOT_ISSUED.
+   */
+  static Node withReboot(ClusterConfig config, Node node) {
+    boolean reboots =
+        config.featureHelpers() != null
+            && NodeFlag.POWERING_UP.isIn(node.flags())
+            && PowerSaving.of(config, config.partitions()).isEmpty();
+    return reboots
+        ? node.toBuilder().flags(node.flags() | NodeFlag.REBOOT_ISSUED.bit()).build()
+        : node;
   }
 
   /** Without the flags that slurmctld overlooks in such a state, and that Baton would wait on. */

@@ -9,6 +9,7 @@ import baton.controller.model.JobRequest;
 import baton.controller.model.JobState;
 import baton.controller.model.Node;
 import baton.controller.model.NodeName;
+import baton.controller.model.NodeState;
 import baton.controller.model.Partition;
 import baton.controller.model.PartitionName;
 import baton.controller.model.Reservation;
@@ -21,6 +22,8 @@ import baton.controller.model.flag.ShowFlag;
 import baton.controller.query.JobAnswers;
 import baton.controller.query.Requester;
 import baton.controller.rules.job.JobArrays;
+import baton.controller.rules.job.JobLifecycle;
+import baton.controller.rules.node.ChangeableFeatures;
 import baton.controller.rules.node.HostListFunctions;
 import baton.controller.rules.reservation.Reservations;
 import baton.importer.map.accounting.CountedTres;
@@ -188,7 +191,26 @@ public final class StateExport {
     if (unsavedDevices.mustRegisterFirst(now, saved)) {
       saved = saved.toBuilder().nodeState(saved.nodeState() | NodeFlag.NO_RESPOND.bit()).build();
     }
-    return withoutPastMarks(saved, now.name());
+    return withoutPastMarks(withReboot(saved, now), now.name());
+  }
+
+  /**
+   * A starting slurmctld forgets a reboot for a job, and would put other jobs on the node before it
+   * goes down. So it becomes an ordinary reboot, unless DOWN would end an allocation there.
+   */
+  private SavedNode withReboot(SavedNode saved, Node node) {
+    if (!ChangeableFeatures.isRebooting(state.config(), node)) {
+      return saved;
+    }
+    boolean isHeld =
+        state.holdingsOn(node.name()).stream()
+            .anyMatch(
+                held -> JobLifecycle.isRunning(settled(state, state.jobs().require(held.jobId()))));
+    long rebooting =
+        (saved.nodeState() & ~(NodeFlag.BASE_STATE | NodeFlag.POWERING_UP.bit()))
+            | NodeState.DOWN.value();
+    long hidden = ChangeableFeatures.hiddenFlags(state.config(), node, release);
+    return saved.toBuilder().nodeState(isHeld ? saved.nodeState() & ~hidden : rebooting).build();
   }
 
   /**

@@ -109,9 +109,10 @@ public final class StateImport {
     Node known = nodes.get(name);
     try {
       if (known != null) {
-        nodes.put(name, withGres(saved, NodeFacts.take(saved, known)));
+        nodes.put(
+            name, withGres(saved, NodeFacts.withReboot(config, NodeFacts.take(saved, known))));
       } else if (NodeFlag.DYNAMIC_NORM.isIn(saved.nodeState())) {
-        Node made = NodeFacts.take(saved, config);
+        Node made = NodeFacts.withReboot(config, NodeFacts.take(saved, config));
         nodes.put(name, made);
         dynamic.add(made.definition());
       } else {

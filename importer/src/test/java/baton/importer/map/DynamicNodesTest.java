@@ -1,11 +1,13 @@
 package baton.importer.map;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import baton.controller.dispatch.node.NodeTargets;
 import baton.controller.model.Allocation;
 import baton.controller.model.ClusterConfig;
 import baton.controller.model.ClusterState;
+import baton.controller.model.FeatureHelpers;
 import baton.controller.model.HeldGres;
 import baton.controller.model.Job;
 import baton.controller.model.JobReason;
@@ -15,6 +17,7 @@ import baton.controller.model.Node;
 import baton.controller.model.NodeAllocation;
 import baton.controller.model.NodeName;
 import baton.controller.model.NodeResources;
+import baton.controller.model.NodeState;
 import baton.controller.model.Parameter;
 import baton.controller.model.Reservation;
 import baton.controller.model.ReservationName;
@@ -25,6 +28,7 @@ import baton.controller.model.StepRequest;
 import baton.controller.model.StepShare;
 import baton.controller.model.flag.NodeFlag;
 import baton.controller.model.resource.Resources;
+import baton.controller.rules.node.ChangeableFeatures;
 import baton.controller.rules.node.DynamicNodes;
 import baton.protocol.state.JobStateHeader;
 import baton.protocol.state.SavedJob;
@@ -129,6 +133,27 @@ class DynamicNodesTest {
     assertEquals(was.size(), nodes.size());
     SavedNode last = nodes.get(nodes.size() - 1);
     assertEquals("d1:7000", last.nodeName() + ":" + last.port());
+  }
+
+  @Test
+  void aRebootForFeaturesSurvivesATakeoverAndAHandback() {
+    ClusterConfig config =
+        cluster().config().toBuilder().featureHelpers(FeatureHelpers.builder().build()).build();
+    SavedNode booting =
+        dynamic("d2").toBuilder()
+            .nodeState(dynamic("d2").nodeState() | NodeFlag.POWERING_UP.bit())
+            .build();
+    Node node = NodeFacts.withReboot(config, NodeFacts.take(booting, config));
+    assertTrue(ChangeableFeatures.isRebooting(config, node));
+    List<SavedNode> was = saved("d1", "d2");
+    List<SavedNode> nodes =
+        export(cluster().toBuilder().config(config).build().with(node), "26.05", was).nodes(was);
+    assertEquals(
+        NodeState.DOWN.value()
+            | NodeFlag.DYNAMIC_NORM.bit()
+            | NodeFlag.REBOOT_ISSUED.bit()
+            | NodeFlag.NO_RESPOND.bit(),
+        nodes.get(nodes.size() - 1).nodeState());
   }
 
   private static List<HeldGres> gpus(int... devices) {

@@ -7,6 +7,7 @@ import baton.controller.model.Job;
 import baton.controller.model.Node;
 import baton.controller.model.NodeName;
 import baton.controller.model.flag.NodeFlag;
+import baton.controller.rules.node.ChangeableFeatures;
 import baton.controller.rules.node.NodeLifecycle;
 import baton.controller.rules.node.PowerSaving;
 import baton.controller.rules.setting.PowerSettings;
@@ -66,7 +67,8 @@ public final class NodePowerUp {
       return;
     }
     for (Node node : List.copyOf(change.nodes().values())) {
-      if (NodeLifecycle.hasAny(node, OFF | NodeFlag.POWERING_UP.bit())) {
+      if (NodeLifecycle.hasAny(node, OFF | NodeFlag.POWERING_UP.bit())
+          && !ChangeableFeatures.isRebooting(change.before().config(), node)) {
         long flags = node.flags() & ~(OFF | NodeFlag.POWERING_UP.bit());
         change.put(node.toBuilder().flags(flags).powerTime(null).registrationOwed(true).build());
       }

@@ -6,6 +6,7 @@ import baton.controller.apply.change.Change;
 import baton.controller.apply.change.JobRule;
 import baton.controller.apply.change.Reply;
 import baton.controller.apply.change.Transitions;
+import baton.controller.apply.health.FeatureReboots;
 import baton.controller.apply.health.NodePowerUp;
 import baton.controller.apply.health.NodeReasons;
 import baton.controller.apply.notice.ControllerScripts;
@@ -201,7 +202,7 @@ public final class JobStarts {
         return false;
       }
     }
-    return true;
+    return FeatureReboots.allow(change, job, start);
   }
 
   /** The partition may have changed since the plan began. */
@@ -224,6 +225,7 @@ public final class JobStarts {
     Partition partition = change.partition(start.partition());
     List<NodeName> nodes = allocation.nodes().stream().map(NodeAllocation::node).toList();
     boolean hasProlog = ControllerScripts.hasProlog(change);
+    FeatureReboots.begin(change, job, start);
     boolean boots = NodePowerUp.wake(change, job.id(), nodes);
     boolean waits = hasProlog || boots;
     long flags = job.stateFlags() & ~JobFlag.RESERVATION_DELETED.bit();

@@ -4,6 +4,7 @@ import baton.controller.apply.change.Change;
 import baton.controller.apply.change.Effects;
 import baton.controller.apply.change.NodeRule;
 import baton.controller.apply.change.Reply;
+import baton.controller.apply.health.FeatureReboots;
 import baton.controller.apply.job.JobEnd;
 import baton.controller.apply.job.Signalling;
 import baton.controller.command.EffectAnswered;
@@ -42,6 +43,9 @@ public final class EffectResponses {
     }
     if (effect.kind() == EffectKind.SIGNAL_JOB) {
       Signalling.passed(change, effect);
+    }
+    if (FeatureReboots.isOrder(effect) && command.returnCode() != 0) {
+      nodes.forEach(node -> FeatureReboots.doubt(change, node));
     }
     if (!terminates) {
       Effects.answeredBy(change, effect, nodes);

@@ -2,9 +2,11 @@ package baton.controller.apply.node;
 
 import baton.controller.apply.change.Change;
 import baton.controller.command.UpdateNodes;
+import baton.controller.model.ClusterConfig;
 import baton.controller.model.Node;
 import baton.controller.model.NodeName;
 import baton.controller.model.collection.LargeSets;
+import baton.controller.rules.node.ChangeableFeatures;
 import baton.protocol.type.NaturalOrder;
 import java.util.Comparator;
 import java.util.List;
@@ -14,9 +16,14 @@ import java.util.Set;
 final class FeatureUpdates {
   private FeatureUpdates() {}
 
-  static void apply(UpdateNodes command, Node node, Node.Builder next) {
+  static void apply(ClusterConfig config, UpdateNodes command, Node node, Node.Builder next) {
     String available = orNull(command.features(), node.featuresAvailable());
-    next.featuresAvailable(available).featuresActive(orNull(command.featuresActive(), available));
+    next.featuresAvailable(available)
+        .featuresActive(
+            config.featureHelpers() == null
+                ? orNull(command.featuresActive(), available)
+                : ChangeableFeatures.replaced(
+                    config, node.featuresActive(), command.featuresActive()));
   }
 
   static boolean areIn(UpdateNodes command) {

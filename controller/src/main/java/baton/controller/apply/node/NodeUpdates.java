@@ -213,7 +213,7 @@ public final class NodeUpdates {
       Change change, UpdateNodes command, Node node, boolean withFeatures) {
     Node.Builder next = node.toBuilder();
     if (withFeatures && FeatureUpdates.areIn(command)) {
-      FeatureUpdates.apply(command, node, next);
+      FeatureUpdates.apply(change.config(), command, node, next);
     }
     if (command.reason() != null && !command.reason().isEmpty()) {
       // Health checks repeat their drain, and sinfo -R should show when the fault began.

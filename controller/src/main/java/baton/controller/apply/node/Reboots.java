@@ -14,6 +14,7 @@ import baton.controller.model.NodeState;
 import baton.controller.model.flag.NodeFlag;
 import baton.controller.rules.EmulatedRelease;
 import baton.controller.rules.access.Permission;
+import baton.controller.rules.node.ChangeableFeatures;
 import baton.controller.rules.node.NodeLifecycle;
 import baton.controller.rules.node.PowerSaving;
 import baton.controller.rules.node.TemporaryDrain;
@@ -78,6 +79,10 @@ public final class Reboots {
     }
     Node node = change.node(name);
     long flags = (node.flags() & ~PASSED_OVER) | NodeFlag.REBOOT_REQUESTED.bit();
+    if (ChangeableFeatures.isRebooting(change.config(), node)) {
+      // A forced reboot replaces the one for a job.
+      flags &= ~(NodeFlag.POWERING_UP.bit() | NodeFlag.NO_RESPOND.bit());
+    }
     long nextState = nextState(change, command);
     String given = reasonFor(change, command, node);
     String reason = given == null ? node.reason() : given;
@@ -240,6 +245,7 @@ public final class Reboots {
   /** An order that has not reached a node would end the jobs that it gets from now on. */
   static void withdraw(Change change, Node node) {
     if (change.follows(NodeRule.RESUMED_NODES_OWE_NO_REBOOT)
+        && !ChangeableFeatures.isRebooting(change.config(), node)
         && NodeLifecycle.has(node, NodeFlag.REBOOT_ISSUED)) {
       forget(change, node.name());
     }

@@ -5,6 +5,7 @@ import baton.controller.apply.change.JobRule;
 import baton.controller.apply.change.NodeRule;
 import baton.controller.apply.change.Reply;
 import baton.controller.apply.health.Draining;
+import baton.controller.apply.health.FeatureReboots;
 import baton.controller.apply.health.NodePowerUp;
 import baton.controller.apply.health.NodeReasons;
 import baton.controller.apply.job.RestoredJobs;
@@ -57,8 +58,10 @@ public final class Registration {
         change.follows(NodeRule.UNKNOWN_WORK_KEEPS_NODES_UP)
             && UnknownWork.mayBeUp(change.facts(), node, change.now());
     if (!mayBeUp && NodePowerUp.isOutdated(node, said.bootTime())) {
+      FeatureReboots.repeatIfInDoubt(change, node);
       return Reply.ACCEPTED;
     }
+    node = FeatureReboots.end(change, node);
     boolean askedAgain = ReportedWork.compare(change, node, said);
     Node.Builder next =
         change.node(node.name()).toBuilder()
@@ -79,6 +82,7 @@ public final class Registration {
       next.gres(gres.gres());
       fault = joined(gres.fault(), fault);
     }
+    fault = joined(ReportedFeatures.register(change.config(), said, next), fault);
     next.definition(NodeAddresses.registered(change, node, command, fault == null));
     boolean wasUp = !NodeLifecycle.has(node, NodeFlag.POWERING_UP);
     boolean rebooted =

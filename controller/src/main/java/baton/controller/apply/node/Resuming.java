@@ -9,6 +9,7 @@ import baton.controller.model.NodeState;
 import baton.controller.model.flag.NodeFlag;
 import baton.controller.rules.EmulatedRelease;
 import baton.controller.rules.job.JobLifecycle;
+import baton.controller.rules.node.ChangeableFeatures;
 import baton.controller.rules.node.NodeLifecycle;
 import baton.controller.rules.node.TemporaryDrain;
 import baton.protocol.error.SlurmError;
@@ -54,7 +55,9 @@ public final class Resuming {
 
   private static void resumed(Change change, Node node) {
     Reboots.withdraw(change, node);
-    Node.Builder next = node.toBuilder().flags(node.flags() & ~(DRAIN_OR_FAIL | REBOOTING));
+    // A reboot for a job goes on, and keeps its timeout.
+    long reboot = ChangeableFeatures.isRebooting(change.config(), node) ? 0 : REBOOTING;
+    Node.Builder next = node.toBuilder().flags(node.flags() & ~(DRAIN_OR_FAIL | reboot));
     if (isOut(node) || NodeLifecycle.has(node, NodeFlag.DRAIN)) {
       next = asked(change, next);
     }

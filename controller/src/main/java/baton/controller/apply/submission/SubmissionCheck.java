@@ -21,6 +21,7 @@ import baton.controller.rules.fit.ArbitraryLayout;
 import baton.controller.rules.fit.BatchFeatures;
 import baton.controller.rules.fit.Constraints;
 import baton.controller.rules.fit.ExtraConstraint;
+import baton.controller.rules.fit.FeatureRequest;
 import baton.controller.rules.fit.RequiredNodes;
 import baton.controller.rules.job.GenericResources;
 import baton.controller.rules.job.JobArrays;
@@ -342,7 +343,14 @@ public final class SubmissionCheck {
       return refusal;
     }
     Set<String> judged = ignoresPreference(change) ? null : known;
-    return Constraints.refusalOfPreference(request.prefer(), judged, release);
+    refusal = Constraints.refusalOfPreference(request.prefer(), judged, release);
+    if (FeatureRequest.isForbidden(change.state(), request.features(), request.userId())) {
+      return SlurmError.ESLURM_INVALID_FEATURE;
+    }
+    return refusal == null
+            && FeatureRequest.isForbidden(change.state(), request.prefer(), request.userId())
+        ? SlurmError.ESLURM_INVALID_PREFER
+        : refusal;
   }
 
   /** True if only the syntax of {@code --constraint} is checked. */

@@ -13,6 +13,7 @@ import baton.controller.rules.EmulatedRelease;
 import baton.controller.rules.access.Access;
 import baton.controller.rules.access.Permission;
 import baton.controller.rules.fit.Constraints;
+import baton.controller.rules.fit.FeatureRequest;
 import baton.controller.rules.job.Dependencies;
 import baton.controller.rules.job.Expansion;
 import baton.controller.rules.job.JobLifecycle;
@@ -179,7 +180,9 @@ final class JobPlacement {
     Set<String> known =
         SubmissionCheck.ignoresConstraint(change) ? null : SubmissionCheck.features(change);
     SlurmError refusal = Constraints.refusal(features, known, release);
-    return refusal == null && SubmissionCheck.omitsBatchFeatures(change, job.request(), features)
+    return refusal == null
+            && (SubmissionCheck.omitsBatchFeatures(change, job.request(), features)
+                || FeatureRequest.isForbidden(change.state(), features, job.request().userId()))
         ? SlurmError.ESLURM_INVALID_FEATURE
         : refusal;
   }
@@ -197,7 +200,9 @@ final class JobPlacement {
     Set<String> known =
         SubmissionCheck.ignoresPreference(change) ? null : SubmissionCheck.features(change);
     SlurmError refusal = Constraints.refusal(prefer, known, EmulatedRelease.of(change.config()));
-    return refusal == null && !SubmissionCheck.omitsBatchFeatures(change, job.request(), prefer)
+    return refusal == null
+            && !SubmissionCheck.omitsBatchFeatures(change, job.request(), prefer)
+            && !FeatureRequest.isForbidden(change.state(), prefer, job.request().userId())
         ? null
         : SlurmError.ESLURM_INVALID_PREFER;
   }

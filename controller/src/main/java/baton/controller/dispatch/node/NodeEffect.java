@@ -34,6 +34,11 @@ final class NodeEffect {
       dueNanos = now + BackOff.nanos(failures);
       failures++;
     }
+
+    /** True after a failed attempt, or if an earlier leader may have made one. */
+    boolean wasTried() {
+      return mayComeLate || failures > 0;
+    }
   }
 
   final EffectId id;

@@ -1,5 +1,6 @@
 package baton.controller.dispatch.node;
 
+import baton.controller.apply.health.FeatureReboots;
 import baton.controller.clock.TimeSource;
 import baton.controller.command.EffectAnswered;
 import baton.controller.command.KillRepeated;
@@ -199,6 +200,11 @@ public final class NodeEffects {
     }
     if (NodeOrders.followsScript(state, effect, job)) {
       due.forEach(node -> debt.shares.get(node).dueNanos = now + JobGoneCheck.LOOK_NANOS);
+      return;
+    }
+    if (FeatureReboots.isOrder(effect)
+        && due.stream().map(debt.shares::get).anyMatch(NodeEffect.Share::wasTried)) {
+      due.forEach(node -> answered(debt, node, SlurmError.SLURM_ERROR.wireNumber()));
       return;
     }
     due.removeIf(node -> isAborting(state, effect, debt, node, now));

@@ -21,6 +21,7 @@ import baton.controller.model.NodeState;
 import baton.controller.model.Ownership;
 import baton.controller.model.StepKey;
 import baton.controller.model.flag.NodeFlag;
+import baton.controller.rules.node.ChangeableFeatures;
 import baton.controller.rules.node.NodeLifecycle;
 import baton.controller.rules.node.UnknownWork;
 import baton.protocol.message.MessageType;
@@ -316,7 +317,8 @@ public final class NodeWatch implements Worker {
 
   /** A lost controller may have heard that it is up, and it says so only once. */
   private boolean mayBeUp(ClusterState state, Node node) {
-    if (UnknownWork.mayBeUp(state.facts(), node, log.now())) {
+    if (UnknownWork.mayBeUp(state.facts(), node, log.now())
+        || (node.registrationOwed() && ChangeableFeatures.isRebooting(state.config(), node))) {
       return true;
     }
     return state.facts().unsavedAt() != null

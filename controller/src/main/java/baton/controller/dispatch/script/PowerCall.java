@@ -49,7 +49,14 @@ final class PowerCall {
     environment.replaceAll(
         variable ->
             variable.startsWith(RESUME_FILE) ? RESUME_FILE + file(state, owed, all) : variable);
-    return owed.get(0).toBuilder().arguments(List.of(all)).environment(environment).build();
+    List<String> arguments = new ArrayList<>(owed.get(0).arguments());
+    arguments.set(0, all);
+    return owed.get(0).toBuilder().arguments(arguments).environment(environment).build();
+  }
+
+  /** Effects can share a run if they have the same program and the same features to activate. */
+  static String mergeKey(Effect owed) {
+    return owed.text() + owed.arguments().stream().skip(1).toList();
   }
 
   private static String nodes(Effect owed) {

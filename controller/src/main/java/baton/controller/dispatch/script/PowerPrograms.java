@@ -17,6 +17,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.BiConsumer;
+import java.util.stream.Stream;
 
 /**
  * Runs SuspendProgram, ResumeProgram and ResumeFailProgram, each at most once a second for all that
@@ -117,7 +118,10 @@ final class PowerPrograms {
           .effects()
           .get(id)
           .ifPresent(
-              one -> byProgram.computeIfAbsent(one.text(), any -> new ArrayList<>()).add(one));
+              one ->
+                  byProgram
+                      .computeIfAbsent(PowerCall.mergeKey(one), any -> new ArrayList<>())
+                      .add(one));
     }
     for (List<Effect> owed : byProgram.values()) {
       try {
@@ -138,7 +142,7 @@ final class PowerPrograms {
     }
     ScriptRunner.Script program =
         runner.run(
-            List.of(path, call.arguments().get(0)),
+            Stream.concat(Stream.of(path), call.arguments().stream()).toList(),
             call.environment(),
             PowerSaving.of(state).flatMap(PowerSaving::programLimit).orElse(null),
             well -> submitter.post(() -> ends(owed, well)));

@@ -1,5 +1,6 @@
 package baton.controller.dispatch.script;
 
+import baton.controller.apply.health.FeatureReboots;
 import baton.controller.clock.TimeSource;
 import baton.controller.command.ScriptEnded;
 import baton.controller.conf.value.MailProgram;
@@ -88,6 +89,15 @@ public final class ScriptEffects {
     running.clear();
     waiting.clear();
     ended.clear();
+  }
+
+  /** A reboot that another leader may have begun is not repeated: its job may run by now. */
+  public void see(Effect effect, boolean old) {
+    if (old && FeatureReboots.isOrder(effect) && !power.known().contains(effect.id())) {
+      ends(effect.id(), true);
+    } else {
+      see(effect);
+    }
   }
 
   public void see(Effect effect) {

@@ -1,5 +1,6 @@
 package baton.controller.rpc.job;
 
+import baton.controller.conf.text.ConfTime;
 import baton.controller.journal.JobText;
 import baton.controller.model.BlobId;
 import baton.controller.model.ClusterConfig;
@@ -139,9 +140,14 @@ final class JobDescriptions {
         .x11TargetPort(asked.x11TargetPort());
   }
 
+  private static long defaultBootDelay(ClusterConfig config) {
+    return orDefault(ConfTime.seconds(SchedulerParameters.DELAY_BOOT.in(config).orElse(null)), 0);
+  }
+
   private static void switches(
       JobDescription asked, ClusterConfig config, JobRequest.Builder request) {
     request
+        .delayBootSeconds(orDefault(asked.delayBoot(), defaultBootDelay(config)))
         .requeue(asked.requeue() == NoVal.NO_VAL16 ? config.jobRequeue() : asked.requeue() != 0)
         .reboot(asked.reboot() != NoVal.NO_VAL16 && asked.reboot() != 0)
         .killOnNodeFail(asked.killOnNodeFail() != 0)
@@ -253,8 +259,7 @@ final class JobDescriptions {
         .timeLimitMinutes(asked.timeLimit())
         .timeMinMinutes(orDefault(asked.timeMin(), 0))
         .beginTime(instant(asked.beginTime()))
-        .deadline(instant(asked.deadline()))
-        .delayBootSeconds(orDefault(asked.delayBoot(), 0));
+        .deadline(instant(asked.deadline()));
   }
 
   /** The script's bytes; null for a job without one. */

@@ -11,6 +11,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * A job's constraint on node features ({@code -C}): names joined by {@code &} or {@code |}, read
@@ -194,6 +195,45 @@ public final class Constraints {
       last = term.next();
     }
     return whole;
+  }
+
+  /**
+   * The sets of features that each satisfy an expression without brackets and counts, from left to
+   * right. Empty if there are more than {@code limit}.
+   */
+  List<List<String>> combinations(int limit) {
+    List<List<String>> whole = List.of(List.of());
+    Joint beforePart = Joint.AND;
+    for (Part part : parts(terms)) {
+      List<List<String>> group = List.of(List.of());
+      Joint joint = Joint.AND;
+      for (Term term : part.members()) {
+        group = combined(group, joint, List.of(List.of(term.name())));
+        joint = term.next();
+        if (group.size() > limit) {
+          return List.of();
+        }
+      }
+      whole = combined(whole, beforePart, group);
+      beforePart = joint;
+      if (whole.size() > limit) {
+        return List.of();
+      }
+    }
+    return whole;
+  }
+
+  private static List<List<String>> combined(
+      List<List<String>> left, Joint joint, List<List<String>> right) {
+    if (joint != Joint.AND) {
+      return Stream.concat(left.stream(), right.stream()).toList();
+    }
+    List<List<String>> product = new ArrayList<>();
+    for (List<String> one : left) {
+      right.forEach(
+          other -> product.add(Stream.concat(one.stream(), other.stream()).distinct().toList()));
+    }
+    return product;
   }
 
   /** The features that are named, whatever joins them. */

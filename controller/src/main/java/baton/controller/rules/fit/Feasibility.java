@@ -95,6 +95,7 @@ public record Feasibility(ClusterState state) {
     RequiredNodes named = RequiredNodes.of(request);
     HostList required = named.all();
     Constraints wanted = Constraints.of(request.features());
+    FeatureRequest features = FeatureRequest.of(config, request);
     boolean memory = allocatesMemory(partition);
     long least = leastNodes(request, partition);
     long most = mostNodes(request, required.hosts().size());
@@ -122,7 +123,7 @@ public record Feasibility(ClusterState state) {
       if (node == null
           || !named.allows(name.value())
           || excluded.contains(name.value())
-          || !wanted.accepts(NodeLifecycle.activeFeatures(node))) {
+          || !features.accepts(node)) {
         continue;
       }
       String lacks = blamedFor(request, node.definition());
@@ -172,14 +173,14 @@ public record Feasibility(ClusterState state) {
             : job.timeLimitMinutes();
     ReservedNodes reserved =
         ReservedNodes.of(state, job, partition, now, now, now.plus(Duration.ofMinutes(minutes)));
-    Constraints wanted = Constraints.of(request.features());
+    FeatureRequest features = FeatureRequest.of(state.config(), request);
     boolean awaits = reserved.hindrance() == JobReason.NODE_NOT_AVAILABLE;
     List<String> named = RequiredNodes.of(request).all().hosts();
     for (String host : named) {
       Node node = state.nodes().get(NodeName.of(host)).orElse(null);
       if (node == null
           || !state.has(partition.name(), node.name())
-          || !wanted.accepts(NodeLifecycle.activeFeatures(node))
+          || !features.accepts(node)
           || blamedFor(request, node.definition()) != null) {
         return false;
       }

@@ -67,6 +67,7 @@ public final class SchedulerParameters {
   public static final Setting<Boolean> ALLOW_ZERO_LIC = Setting.optionFlag(KEY, "allow_zero_lic");
   public static final Setting<Boolean> IGNORE_CONSTRAINT_VALIDATION =
       Setting.optionFlag(KEY, "ignore_constraint_validation");
+  public static final Setting<Optional<String>> DELAY_BOOT = Setting.optionText(KEY, "delay_boot");
   public static final Setting<Boolean> DEFER = Setting.optionSubstring(KEY, "defer");
   public static final Setting<Boolean> DEFER_BATCH = Setting.optionSubstring(KEY, "defer_batch");
   public static final Setting<Boolean> IGNORE_PREFER_VALIDATION =

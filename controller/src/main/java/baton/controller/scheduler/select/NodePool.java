@@ -105,7 +105,18 @@ public final class NodePool {
 
   /** The same without some nodes, by their places. */
   public NodePool without(BitSet places) {
-    return new NodePool(nodes, from, until, heldAt, places);
+    return new NodePool(nodes, from, until, heldAt, places).overlapping(overlap);
+  }
+
+  /** The same with a later end. */
+  NodePool longerBy(Duration time) {
+    return until.equals(Instant.MAX)
+        ? this
+        : new NodePool(nodes, from, until.plus(time), heldAt, closed);
+  }
+
+  boolean beginsBefore(Instant moment) {
+    return from.isBefore(moment);
   }
 
   /** A pool of the same nodes that nobody uses. */

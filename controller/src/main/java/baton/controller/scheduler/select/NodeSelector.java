@@ -22,6 +22,7 @@ import baton.controller.model.topology.SwitchTree;
 import baton.controller.rules.EmulatedRelease;
 import baton.controller.rules.fit.ArbitraryLayout;
 import baton.controller.rules.fit.Constraints;
+import baton.controller.rules.fit.FeatureRequest;
 import baton.controller.rules.fit.LinearFit;
 import baton.controller.rules.fit.NodeCounts;
 import baton.controller.rules.fit.PartitionMemory;
@@ -93,7 +94,8 @@ public final class NodeSelector {
   static JobRequest asked(NodePool pool, Job job, Partition partition) {
     ClusterState state = pool.nodes().snapshot();
     JobRequest sized = RequiredNodes.covered(state, NodeRanges.within(state, job, partition));
-    JobRequest request = PartitionMemory.in(state, partition, sized);
+    JobRequest request =
+        RebootChoice.afterDelay(pool, job, PartitionMemory.in(state, partition, sized));
     if (SwitchWait.isOver(job, pool.isIdle() ? Instant.MAX : pool.nodes().now())) {
       request = request.toBuilder().waitForSwitchesSeconds(0).build();
     }
@@ -331,7 +333,22 @@ public final class NodeSelector {
         : OverlapSearch.find(pool, job, partition, wider -> of(wider, job, partition).allocate());
   }
 
+  private boolean mayReboot() {
+    ClusterConfig config = pool.nodes().snapshot().config();
+    return config.featureHelpers() != null && FeatureRequest.of(config, request).mayReboot();
+  }
+
   private Allocation allocate() {
+    return mayReboot()
+        ? RebootChoice.allocate(
+            pool,
+            request,
+            partition,
+            open -> new NodeSelector(open, request, partition, reserved).allocateInPool())
+        : allocateInPool();
+  }
+
+  private Allocation allocateInPool() {
     Allocation any = allocateAnywhere();
     ReservedNodes first = any == null ? null : reserved.firstChoice().orElse(null);
     Allocation own =
@@ -443,7 +460,7 @@ public final class NodeSelector {
   /** What nodes offer to all who ask alike; null where each is to be looked at for this job. */
   private ConsecutiveNodeCache standing(boolean near) {
     Set<NodeName> others = reserved.closedAlone().orElse(null);
-    if (others == null || !pool.isNow() || pool.isExhaustive()) {
+    if (others == null || mayReboot() || !pool.isNow() || pool.isExhaustive()) {
       return null;
     }
     return pool.nodes()

@@ -17,9 +17,11 @@ import baton.controller.model.resource.Resources;
 import baton.controller.rules.EmulatedRelease;
 import baton.controller.rules.SelectPlugin;
 import baton.controller.rules.fit.Constraints;
+import baton.controller.rules.fit.FeatureRequest;
 import baton.controller.rules.fit.RequiredNodes;
 import baton.controller.rules.gang.Gang;
 import baton.controller.rules.gres.GresInventory;
+import baton.controller.rules.node.ChangeableFeatures;
 import baton.controller.rules.node.NodeCapacity;
 import baton.controller.rules.node.NodeExclusivity;
 import baton.controller.rules.node.NodeLifecycle;
@@ -88,7 +90,12 @@ final class PlannedNodes {
    * @param minNodes decides whether the named nodes are a choice; 0 if none are named
    */
   private record Texts(
-      PartitionName partition, String features, String named, long minNodes, String excluded) {}
+      PartitionName partition,
+      String features,
+      boolean mayReboot,
+      String named,
+      long minNodes,
+      String excluded) {}
 
   /** What nodes have in common that offer the same to everybody while nobody uses them. */
   private record Kind(
@@ -297,6 +304,7 @@ final class PlannedNodes {
         new Texts(
             partition.name(),
             request.features(),
+            ChangeableFeatures.mayChange(snapshot.config(), request.userId()),
             request.requiredNodes(),
             request.requiredNodes() == null ? 0 : request.minNodes(),
             request.excludedNodes());
@@ -309,6 +317,7 @@ final class PlannedNodes {
     HostList excluded = NodeSelector.hosts(request.excludedNodes());
     RequiredNodes named = RequiredNodes.of(request);
     Constraints wanted = Constraints.of(request.features());
+    FeatureRequest changed = FeatureRequest.of(snapshot.config(), request);
     if (excluded.isEmpty() && named.any().isEmpty() && wanted.isNone()) {
       return found;
     }
@@ -318,7 +327,9 @@ final class PlannedNodes {
           place,
           !excluded.contains(name)
               && named.allows(name)
-              && (wanted.isNone() || wanted.accepts(featuresOf(nodes[place]))));
+              && (wanted.isNone()
+                  || wanted.accepts(featuresOf(nodes[place]))
+                  || (changed.mayReboot() && changed.accepts(nodes[place]))));
     }
     return found;
   }

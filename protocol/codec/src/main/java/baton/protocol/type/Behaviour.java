@@ -375,6 +375,15 @@ public enum Behaviour {
   UNEXPECTED_REBOOTS_CANCEL_REQUESTS(V24_11),
   /** cloud_reg_addrs holds for dynamic nodes, too (slurmctld/node_mgr.c). */
   DYNAMIC_NODES_TELL_ADDRESSES(V23_02),
+  /** A constraint with changeable features may use | and parentheses (node_features_helpers.c). */
+  CHANGEABLE_FEATURES_ALLOW_OR(V23_02),
+  /** A node that registers without an expected active feature is invalid (slurmctld/node_mgr.c). */
+  ACTIVE_FEATURES_ARE_VALIDATED(V23_02),
+  /**
+   * A reboot for a job shows as REBOOT_ISSUED, and does not use ResumeProgram
+   * (slurmctld/job_scheduler.c).
+   */
+  JOB_REBOOTS_ARE_ISSUED(V26_05),
   /** A slurmd -Z that starts down or drained sets its node's reason (slurmctld/node_mgr.c). */
   DYNAMIC_NODES_SET_REASONS(V23_02),
   /** scontrol create node fails for a duplicate or a full table (slurmctld/node_mgr.c). */

@@ -1,0 +1,166 @@
+package baton.controller.apply.health;
+
+import baton.controller.apply.change.Change;
+import baton.controller.command.JobStart;
+import baton.controller.model.Effect;
+import baton.controller.model.EffectKind;
+import baton.controller.model.Job;
+import baton.controller.model.JobRequest;
+import baton.controller.model.Node;
+import baton.controller.model.NodeName;
+import baton.controller.model.flag.NodeFlag;
+import baton.controller.rules.EmulatedRelease;
+import baton.controller.rules.fit.FeatureRequest;
+import baton.controller.rules.node.ChangeableFeatures;
+import baton.controller.rules.node.NodeLifecycle;
+import baton.controller.rules.node.PowerSaving;
+import baton.controller.rules.node.UnknownWork;
+import baton.controller.rules.setting.PowerSettings;
+import baton.protocol.type.Behaviour;
+import baton.protocol.type.JobId;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+
+/**
+ * Reboots the nodes of a starting job that lack its features. They are POWERING_UP until they
+ * register with a later boot time, and the job is CONFIGURING.
+ *
+ * <p>A repeated order could reach a node that is back and runs the job. So the dispatcher sends
+ * each order once at most. If it may be lost, the node is asked to register, and gets a new order
+ * only if it shows that it has not rebooted.
+ *
+ * <p>Source of the behaviour: 22.05-26.05 src/slurmctld/job_scheduler.c.
+ */
+public final class FeatureReboots {
+  private FeatureReboots() {}
+
+  /** Whether the planned nodes still suit the job, and no job is on one that must reboot. */
+  public static boolean allow(Change change, Job job, JobStart start) {
+    if (change.config().featureHelpers() == null) {
+      return true;
+    }
+    FeatureRequest features = request(change, job, start);
+    return nodes(change, start).stream()
+        .allMatch(
+            node ->
+                features.accepts(node) && (!features.needsReboot(node) || isFree(change, node)));
+  }
+
+  private static boolean isFree(Change change, Node node) {
+    return ChangeableFeatures.canReboot(node)
+        && change.holdingsOn(node.name()).isEmpty()
+        && !change.state().isFenced(node.name())
+        && !UnknownWork.mayRunOn(change.facts(), node);
+  }
+
+  /** Orders the reboots of a start that {@link #allow} has passed. */
+  public static void begin(Change change, Job job, JobStart start) {
+    if (change.config().featureHelpers() == null) {
+      return;
+    }
+    FeatureRequest features = request(change, job, start);
+    List<Node> nodes = nodes(change, start);
+    Optional<String> common = features.toActivate(nodes);
+    for (Node node : nodes) {
+      if (features.needsReboot(node)) {
+        reboot(change, node, common.or(() -> features.toActivate(List.of(node))).orElseThrow());
+      }
+    }
+  }
+
+  private static FeatureRequest request(Change change, Job job, JobStart start) {
+    JobRequest asked = job.request();
+    return FeatureRequest.of(
+        change.config(), start.preferred() ? asked.prefer() : asked.features(), asked.userId());
+  }
+
+  private static List<Node> nodes(Change change, JobStart start) {
+    return start.allocation().nodes().stream().map(share -> change.node(share.node())).toList();
+  }
+
+  private static void reboot(Change change, Node before, String features) {
+    Node node =
+        before.toBuilder()
+            .featuresActive(
+                ChangeableFeatures.replaced(change.config(), before.featuresActive(), features))
+            .build();
+    Node booting = NodePowerUp.comingUp(node, change.now());
+    if (NodeLifecycle.has(node, NodeFlag.CLOUD)) {
+      change.put(node); // It is woken as usual, with the job's features in the resume file.
+    } else if (usesResumeProgram(change, node)) {
+      change.put(booting);
+      change.owe(
+          effect(EffectKind.RUN_POWER_PROGRAM, PowerSettings.RESUME_PROGRAM.name())
+              .arguments(List.of(node.name().value(), features))
+              .environment(List.of("SLURM_CONF=")));
+    } else {
+      order(
+          change,
+          booting.toBuilder().flags(booting.flags() | NodeFlag.REBOOT_ISSUED.bit()).build(),
+          features);
+    }
+  }
+
+  private static boolean usesResumeProgram(Change change, Node node) {
+    return NodeLifecycle.has(node, NodeFlag.POWERED_DOWN)
+        || (PowerSaving.of(change.state()).isPresent()
+            && !Behaviour.JOB_REBOOTS_ARE_ISSUED.in(EmulatedRelease.of(change.config())));
+  }
+
+  private static void order(Change change, Node node, String features) {
+    change.put(node.toBuilder().registrationOwed(false).build());
+    change.owe(effect(EffectKind.REBOOT, features).nodes(List.of(node.name())));
+  }
+
+  private static Effect.Builder effect(EffectKind kind, String text) {
+    return Effect.builder().kind(kind).jobId(JobId.of(0)).text(text);
+  }
+
+  /** True for the effects that must not be delivered twice. */
+  public static boolean isOrder(Effect effect) {
+    return (effect.kind() == EffectKind.REBOOT && effect.text() != null)
+        || (effect.kind() == EffectKind.RUN_POWER_PROGRAM && effect.arguments().size() > 1);
+  }
+
+  /** The node's order may be lost. */
+  public static void doubt(Change change, NodeName name) {
+    Node node = change.node(name);
+    if (node != null) {
+      change.put(node.toBuilder().registrationOwed(true).build());
+    }
+  }
+
+  /** The node has registered with its old boot time. */
+  public static void repeatIfInDoubt(Change change, Node node) {
+    if (ChangeableFeatures.isRebooting(change.config(), node) && node.registrationOwed()) {
+      withdraw(change, node.name());
+      order(
+          change,
+          node,
+          Objects.requireNonNullElse(
+              ChangeableFeatures.changeableOf(change.config(), node.featuresActive()), ""));
+    }
+  }
+
+  /** Ends the reboot of a node that is back, if it has one, and returns the node. */
+  public static Node end(Change change, Node node) {
+    if (NodeLifecycle.has(node, NodeFlag.POWERING_UP) && change.config().featureHelpers() != null) {
+      withdraw(change, node.name());
+      change.put(node.toBuilder().flags(node.flags() & ~NodeFlag.REBOOT_ISSUED.bit()).build());
+    }
+    return change.node(node.name());
+  }
+
+  private static void withdraw(Change change, NodeName name) {
+    for (Effect effect : List.copyOf(change.effectsOf(JobId.of(0)))) {
+      boolean reboots =
+          effect.kind() == EffectKind.REBOOT
+              ? effect.nodes().contains(name)
+              : isOrder(effect) && effect.arguments().get(0).equals(name.value());
+      if (reboots) {
+        change.settle(effect.id());
+      }
+    }
+  }
+}

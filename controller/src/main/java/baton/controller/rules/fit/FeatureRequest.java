@@ -1,0 +1,114 @@
+package baton.controller.rules.fit;
+
+import baton.controller.model.ClusterConfig;
+import baton.controller.model.ClusterState;
+import baton.controller.model.JobRequest;
+import baton.controller.model.Node;
+import baton.controller.model.flag.Words;
+import baton.controller.rules.EmulatedRelease;
+import baton.controller.rules.node.ChangeableFeatures;
+import baton.controller.rules.node.NodeLifecycle;
+import baton.protocol.type.Behaviour;
+import baton.protocol.type.Uid;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+
+/**
+ * A job's constraint, with the changes of features that could satisfy it. Immutable.
+ *
+ * <p>Source of the behaviour: 22.05-26.05 src/plugins/node_features/helpers.
+ */
+public final class FeatureRequest {
+  private static final int MAX_COMBINATIONS = 64;
+
+  private final ClusterConfig config;
+  private final Constraints wanted;
+
+  /** Empty if the job changes no features. */
+  private final List<List<String>> combinations;
+
+  private FeatureRequest(ClusterConfig config, String expression, boolean mayChange) {
+    this.config = config;
+    this.wanted = Constraints.of(expression);
+    this.combinations = mayChange && namesChangeable() ? validCombinations(expression) : List.of();
+  }
+
+  public static FeatureRequest of(ClusterConfig config, JobRequest request) {
+    return of(config, request.features(), request.userId());
+  }
+
+  public static FeatureRequest of(ClusterConfig config, String expression, Uid user) {
+    return new FeatureRequest(config, expression, ChangeableFeatures.mayChange(config, user));
+  }
+
+  /** Whether helpers.conf forbids an expression that is otherwise valid. */
+  public static boolean isForbidden(ClusterState state, String expression, Uid user) {
+    ClusterConfig config = state.config();
+    if (config.featureHelpers() == null) {
+      return false;
+    }
+    FeatureRequest request = new FeatureRequest(config, expression, true);
+    boolean isOutOfReach =
+        !ChangeableFeatures.mayChange(config, user)
+            && request.wanted.names().stream()
+                .anyMatch(
+                    name ->
+                        ChangeableFeatures.isChangeable(config, name) && !isActive(state, name));
+    return request.namesChangeable() && (!request.mayReboot() || isOutOfReach);
+  }
+
+  private static boolean isActive(ClusterState state, String feature) {
+    return state.nodes().values().stream()
+        .anyMatch(node -> NodeLifecycle.activeFeatures(node).contains(feature));
+  }
+
+  private boolean namesChangeable() {
+    return wanted.names().stream().anyMatch(name -> ChangeableFeatures.isChangeable(config, name));
+  }
+
+  private List<List<String>> validCombinations(String expression) {
+    String forbidden =
+        Behaviour.CHANGEABLE_FEATURES_ALLOW_OR.in(EmulatedRelease.of(config)) ? "[]*" : "[]*()|";
+    if (expression.chars().anyMatch(c -> forbidden.indexOf(c) >= 0)) {
+      return List.of();
+    }
+    List<List<String>> all = wanted.combinations(MAX_COMBINATIONS);
+    return all.stream().anyMatch(this::hasExclusivePair) ? List.of() : all;
+  }
+
+  private boolean hasExclusivePair(List<String> features) {
+    return config.featureHelpers().exclusive().stream()
+        .anyMatch(line -> features.stream().filter(Words.of(line)::contains).count() > 1);
+  }
+
+  /** True if the job may have nodes rebooted for its features. */
+  public boolean mayReboot() {
+    return !combinations.isEmpty();
+  }
+
+  /** True if the node suits the job as it is, or after a reboot. */
+  public boolean accepts(Node node) {
+    return wanted.accepts(NodeLifecycle.activeFeatures(node))
+        || (mayReboot() && firstCombination(List.of(node)).isPresent());
+  }
+
+  /** True if the node does not suit the job as it is, and the job may change that. */
+  public boolean needsReboot(Node node) {
+    return mayReboot() && !wanted.accepts(NodeLifecycle.activeFeatures(node));
+  }
+
+  /** The changeable features of the first combination that all these nodes can have. */
+  public Optional<String> toActivate(List<Node> nodes) {
+    return firstCombination(nodes)
+        .map(features -> ChangeableFeatures.changeableOf(config, String.join(",", features)));
+  }
+
+  private Optional<List<String>> firstCombination(List<Node> nodes) {
+    List<Set<String>> attainable =
+        nodes.stream().map(node -> ChangeableFeatures.attainable(config, node)).toList();
+    return combinations.stream()
+        .filter(features -> attainable.stream().allMatch(has -> has.containsAll(features)))
+        .findFirst();
+  }
+}

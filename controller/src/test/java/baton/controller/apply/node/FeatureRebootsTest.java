@@ -1,0 +1,185 @@
+package baton.controller.apply.node;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import baton.controller.apply.Fixture;
+import baton.controller.apply.change.Reply;
+import baton.controller.apply.health.FeatureReboots;
+import baton.controller.command.EffectAnswered;
+import baton.controller.command.TimePassed;
+import baton.controller.model.Effect;
+import baton.controller.model.FeatureHelpers;
+import baton.controller.model.JobRequest;
+import baton.controller.model.LaunchState;
+import baton.controller.model.NodeName;
+import baton.controller.model.Parameter;
+import baton.controller.model.flag.NodeFlag;
+import baton.controller.rules.job.JobLifecycle;
+import baton.controller.rules.node.NodeLifecycle;
+import baton.protocol.error.SlurmError;
+import baton.protocol.type.JobId;
+import baton.protocol.type.Uid;
+import java.time.Instant;
+import java.util.List;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** Two nodes have mode a, and can reboot into mode b. */
+class FeatureRebootsTest {
+  private static final NodeName N1 = NodeName.of("n1");
+  private static final NodeName N2 = NodeName.of("n2");
+  private static final FeatureHelpers HELPERS =
+      FeatureHelpers.builder().changeable(List.of("a", "b")).exclusive(List.of("a,b")).build();
+  private final Fixture cluster = Fixture.withNodes(2);
+  private final Instant firstBoot = cluster.now().minusSeconds(1000);
+
+  @BeforeEach
+  void registerModes() {
+    cluster.configure(config -> config.release("24.11").featureHelpers(HELPERS));
+    register(N1, "a", firstBoot);
+    register(N2, "a", firstBoot);
+  }
+
+  private void register(NodeName node, String active, Instant boot) {
+    cluster.register(
+        node, said -> said.featuresAvailable("a,b").featuresActive(active).bootTime(boot));
+  }
+
+  private JobId scheduled(JobRequest.Builder request) {
+    JobId id = cluster.accepted(request);
+    cluster.schedule();
+    return id;
+  }
+
+  private static JobRequest.Builder modeB() {
+    return Fixture.batch().features("b");
+  }
+
+  private List<Effect> orders() {
+    return cluster.state().effects().values().stream().filter(FeatureReboots::isOrder).toList();
+  }
+
+  @Test
+  void aJobWaitsUntilItsNodeIsBack() {
+    JobId job = scheduled(modeB());
+    assertEquals("b", orders().get(0).text());
+    cluster.configure(config -> config);
+    register(N1, "a", firstBoot);
+    assertTrue(JobLifecycle.isConfiguring(cluster.job(job)));
+    assertTrue(JobLifecycle.isPending(cluster.job(scheduled(Fixture.batch().requiredNodes("n1")))));
+    cluster.pass(30);
+    register(N1, "b", cluster.now());
+    assertEquals(LaunchState.OWED, cluster.job(job).launchState());
+    assertEquals(List.of(), orders());
+    assertTrue(NodeLifecycle.isAvailable(cluster.state().nodes().require(N1)));
+  }
+
+  @Test
+  void aNodeThatNeedsNoRebootComesFirst() {
+    scheduled(modeB().requiredNodes("n2"));
+    register(N2, "b", cluster.now());
+    assertEquals(N2, cluster.job(scheduled(modeB())).batchHost());
+    assertEquals(List.of(), orders());
+  }
+
+  @Test
+  void noNodeRebootsUnderAnotherJob() {
+    scheduled(Fixture.batch().requiredNodes("n1"));
+    assertEquals(N2, cluster.job(scheduled(modeB())).batchHost());
+    assertTrue(JobLifecycle.isPending(cluster.job(scheduled(modeB().requiredNodes("n1")))));
+    assertEquals(1, orders().size());
+  }
+
+  @Test
+  void onePlanStartsNoTwoModesOnANode() {
+    cluster.accepted(modeB().requiredNodes("n1"));
+    assertTrue(
+        JobLifecycle.isPending(
+            cluster.job(scheduled(Fixture.batch().features("a").requiredNodes("n1")))));
+  }
+
+  @Test
+  void aLostOrderIsRepeatedOnlyAfterTheNodeShowsItsOldBootTime() {
+    scheduled(modeB());
+    cluster.apply(
+        EffectAnswered.builder()
+            .time(cluster.now())
+            .effectId(orders().get(0).id())
+            .nodes(List.of(N1))
+            .returnCode(SlurmError.SLURM_ERROR.wireNumber())
+            .build());
+    assertEquals(List.of(), orders());
+    register(N1, "a", firstBoot);
+    assertEquals("b", orders().get(0).text());
+  }
+
+  @Test
+  void aNodeThatStaysAwayGoesDownAndItsJobIsRequeued() {
+    JobId job = scheduled(modeB());
+    cluster.pass(61);
+    cluster.apply(TimePassed.builder().time(cluster.now()).build());
+    assertEquals("reboot timed out", cluster.state().nodes().require(N1).reason());
+    assertTrue(JobLifecycle.isPending(cluster.job(job)));
+    assertEquals(List.of(), orders());
+  }
+
+  @Test
+  void aNodeThatReturnsInTheWrongModeIsInvalid() {
+    scheduled(modeB());
+    register(N1, "a", cluster.now());
+    assertTrue(
+        NodeLifecycle.has(cluster.state().nodes().require(N1), NodeFlag.INVALID_REGISTRATION));
+  }
+
+  @Test
+  void delayBootPostponesTheReboot() {
+    JobId job = scheduled(modeB().delayBootSeconds(60));
+    assertTrue(JobLifecycle.isPending(cluster.job(job)));
+    cluster.pass(60);
+    cluster.schedule();
+    assertTrue(JobLifecycle.isConfiguring(cluster.job(job)));
+  }
+
+  @Test
+  void withPowerSavingResumeProgramReboots() {
+    cluster.configure(
+        config ->
+            config.parameters(
+                Stream.of("ResumeProgram=/up", "SuspendProgram=/down", "SuspendTime=999")
+                    .map(line -> line.split("=", 2))
+                    .map(pair -> Parameter.builder().name(pair[0]).value(pair[1]).build())
+                    .toList()));
+    JobId job = scheduled(modeB());
+    assertEquals(List.of("n1", "b"), orders().get(0).arguments());
+    register(N1, "b", cluster.now());
+    assertEquals(List.of(), orders());
+    assertEquals(LaunchState.OWED, cluster.job(job).launchState());
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "24.11, 2001, a&b, true",
+    "24.11, 2001, a|b, false",
+    "22.05, 2001, a|b, true",
+    "24.11, 2001, (a|b)&a, true",
+    "24.11, 2001, [a|b], true",
+    "24.11, 2001, a*1, true",
+    "24.11, 0, b, true",
+    "24.11, 0, a, false"
+  })
+  void helpersConfLimitsConstraints(
+      String release, long bootUser, String constraint, boolean refused) {
+    cluster.configure(
+        config ->
+            config
+                .release(release)
+                .featureHelpers(HELPERS.toBuilder().bootUsers(List.of(Uid.of(bootUser))).build()));
+    assertEquals(
+        refused,
+        cluster.submit(Fixture.batch().features(constraint).build()) instanceof Reply.Rejected);
+  }
+}
