@@ -4,6 +4,7 @@ import baton.controller.fault.Failures;
 import baton.controller.model.ClusterConfig;
 import baton.controller.model.ClusterState;
 import baton.controller.model.Format;
+import baton.controller.model.GangRole;
 import baton.controller.model.Holding;
 import baton.controller.model.Job;
 import baton.controller.model.JobState;
@@ -354,7 +355,7 @@ public final class NodeAnswers {
 
   /**
    * What jobs use. A job that is being cleaned up uses nothing any more but keeps its node in
-   * COMPLETING; one that is suspended keeps its memory alone.
+   * COMPLETING; one that an operator has suspended keeps its memory alone.
    */
   private static void used(
       ClusterState state, Node node, NodeExclusivity exclusivity, NodeInfo.Builder info) {
@@ -369,7 +370,9 @@ public final class NodeAnswers {
       running |= job.state() == JobState.RUNNING;
       completing |= !holds;
       if (holds) {
-        used = used.plus(holding.taken());
+        // select/linear counts only the CPUs of running jobs
+        boolean isIdle = GangRole.isWaiting(job) && SelectPlugin.isLinear(state.config());
+        used = used.plus(isIdle ? holding.held().withoutCores() : holding.taken());
         owner = exclusivity.ownsNode(holding) ? holding.userId() : owner;
         mcsLabel = mcsLabel == null ? exclusivity.nodeLabel(holding) : mcsLabel;
       }

@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 import baton.controller.model.Allocation;
 import baton.controller.model.ClusterConfig;
 import baton.controller.model.ClusterState;
+import baton.controller.model.GangRole;
 import baton.controller.model.Job;
 import baton.controller.model.JobReason;
 import baton.controller.model.JobRequest;
@@ -181,6 +182,23 @@ class StateExportTest {
     assertEquals(JobState.PENDING.value(), saved.jobState());
     assertEquals(NoVal.NO_VAL, saved.resources().nodeCount());
     assertEquals(List.of(), saved.steps());
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"22.05", "23.11", "24.11", "26.05"})
+  void gangSuspendedJobWithAnUnsentLaunchIsPendingAgain(String release) {
+    ImportedFixture fixture = ImportedFixture.of(release);
+    Instant now = fixture.state().facts().now();
+    Job owed =
+        started(fixture.job("script"), now, NodeName.of("n3")).toBuilder()
+            .launchState(LaunchState.OWED)
+            .state(JobState.SUSPENDED)
+            .gangRole(GangRole.WAITING)
+            .suspendTime(now)
+            .build();
+    SavedJob saved = savedAlone(fixture, owed);
+    assertEquals(JobState.PENDING.value(), saved.jobState());
+    assertEquals(0, saved.suspendTime());
   }
 
   @ParameterizedTest

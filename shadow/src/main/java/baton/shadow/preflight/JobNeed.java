@@ -51,13 +51,6 @@ record JobNeed(
               "Hold them (scontrol hold) before the takeover, if the limit matters."),
           new JobNeed(
               Verdict.WARN,
-              "that are suspended",
-              job -> isIn(job, JobState.SUSPENDED),
-              "Jobs that slurmctld suspended for other jobs stay suspended: Baton does"
-                  + " not resume them automatically.",
-              "After the takeover: scontrol resume."),
-          new JobNeed(
-              Verdict.WARN,
               "that are being preempted",
               job -> job.preemptTime() != 0 && isIn(job, JobState.RUNNING),
               "They keep running, and the preempting jobs stay pending.",

@@ -80,7 +80,8 @@ public final class CoreOverlap {
     // select/cons_tres also slices jobs that did not ask to oversubscribe
     boolean slices = asks || (!linear && !byQos && !isExclusive(job, partition));
     int rows = slices && !isProtected ? Gang.rows(partition) : 1;
-    return new Extent(ANY_TIER, rows, byQos && (asks || linear));
+    boolean extraRow = asks || linear || Behaviour.QOS_SUSPENDS_WITHOUT_OVERSUBSCRIBE.in(release);
+    return new Extent(ANY_TIER, rows, byQos && extraRow);
   }
 
   /** The extents to try, in order: the lowest tiers, then ever more rows. */

@@ -27,6 +27,7 @@ import baton.controller.model.PartitionName;
 import baton.controller.model.flag.OverSubscribeFlag;
 import baton.controller.model.flag.PreemptFlag;
 import baton.controller.model.resource.Resources;
+import baton.controller.rules.gang.Gang;
 import baton.controller.rules.gang.Granularity;
 import baton.controller.rules.job.JobLifecycle;
 import baton.controller.rules.preemption.PreemptMode;
@@ -266,6 +267,16 @@ class GangSchedulingTest {
       seconds.add(Duration.between(resumed, orders.get(0).madeAt()).toSeconds());
     }
     assertEquals(Set.of(0L, 15L, 75L, 375L), seconds);
+  }
+
+  @Test
+  void reservationsCountTheLimitOnceForEachRow() {
+    site(1, 3, PreemptMode.SUSPEND);
+    Partition low = cluster.state().partitions().require(PartitionName.of("low"));
+    Instant now = cluster.now();
+    assertEquals(
+        now.plusSeconds(180), Gang.latestEnd(cluster.state(), low, now, now.plusSeconds(60)));
+    assertEquals(Instant.MAX, Gang.latestEnd(cluster.state(), low, now, Instant.MAX));
   }
 
   @Test

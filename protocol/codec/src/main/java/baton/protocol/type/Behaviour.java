@@ -443,6 +443,8 @@ public enum Behaviour {
   UNPREEMPTABLE_PARTITIONS_OVERSUBSCRIBE(V23_11),
   /** Gang scheduling compares cores under CR_CPU, even without a task plugin (gang.c). */
   GANG_NEVER_COUNTS_CPUS(V23_11),
+  /** A QOS suspends jobs even for one that does not oversubscribe (job_test.c). */
+  QOS_SUSPENDS_WITHOUT_OVERSUBSCRIBE(V24_11),
   /** PreemptExemptTime also protects a job from suspension (job_test.c). */
   EXEMPT_JOBS_KEEP_THEIR_CORES(V26_05),
   /** With --ntasks-per-node a job may get more nodes than it has tasks (common_topo.c). */
