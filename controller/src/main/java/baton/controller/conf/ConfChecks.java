@@ -261,6 +261,13 @@ final class ConfChecks {
     if (given.isEmpty() && Behaviour.EMPTY_SELECT_PARAMETERS_ARE_NONE.in(release)) {
       given = absent;
     }
+    if (selectType.equalsIgnoreCase("select/linear")
+        && "topology/tree".equalsIgnoreCase(values.set("TopologyPlugin"))
+        && !Behaviour.LINEAR_FOLLOWS_SWITCHES.in(release)) {
+      problems.error(
+          table.setting("TopologyPlugin").line(),
+          "Slurm 24.05 and later refuse topology/tree with select/linear; use select/cons_tres");
+    }
     if (!SelectTypeParameter.fit(selectType, given)) {
       problems.error(
           table.setting("SelectTypeParameters").line(),

@@ -96,7 +96,10 @@ public final class PartitionAnswers {
             .nodeBitmap(state.groups().partitions().require(partition.name()).places())
             .tres(TresText.of(tres, others, billing))
             .billingWeights(partition.billingWeights())
-            .flags(partition.flags() & MAX_FLAGS_16)
+            .flags(
+                Behaviour.PARTITION_FLAGS_HAVE_32_BITS.in(requester.release())
+                    ? partition.flags()
+                    : partition.flags() & MAX_FLAGS_16)
             .stateUp(partition.stateUp())
             .consumableResources(partition.crType())
             .cpuBind(partition.cpuBind())

@@ -122,6 +122,17 @@ class SlurmConfTest {
   }
 
   @Test
+  void newerReleasesRefuseLinearWithATree() {
+    Path file =
+        SampleConf.write(
+            directory,
+            "slurm.conf",
+            SMALL + "SelectType=select/linear\nTopologyPlugin=topology/tree\n");
+    String problems = SlurmConf.load(file, Release.V24_11, SampleConf.HOST).problems().toString();
+    assertTrue(problems.contains("refuse topology/tree"), problems);
+  }
+
+  @Test
   void valuesAsSet() {
     SlurmConf conf =
         loaded(

@@ -61,6 +61,9 @@ public enum Behaviour {
   /** A partition has one of four Exclusive values, and TOPO implies NODE. */
   PARTITIONS_HAVE_ONE_EXCLUSIVE_MODE(V26_05),
 
+  /** Clients also get a partition's flags above bit 15, such as ExclusiveTopo. */
+  PARTITION_FLAGS_HAVE_32_BITS(V24_05),
+
   /** The mark of select/linear in a job's resources is bit 5, not bit 15. */
   LINEAR_HAS_ITS_OWN_BIT(V25_11),
 
