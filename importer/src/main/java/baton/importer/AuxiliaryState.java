@@ -48,6 +48,7 @@ record AuxiliaryState(
             .usageCountedAt(decay.map(DecayState::lastRan).map(AuxiliaryState::time).orElse(null))
             .usageResetAt(decay.map(DecayState::lastReset).map(AuxiliaryState::time).orElse(null))
             .triggers(TriggerMap.taken(files.triggers().records()))
+            .suspendExclusions(PowerExceptions.imported(files.nodes(), configured.config()))
             .last(true)
             .build();
     return accounted

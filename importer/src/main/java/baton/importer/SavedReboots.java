@@ -1,6 +1,5 @@
 package baton.importer;
 
-import baton.controller.model.ClusterConfig;
 import baton.controller.model.ClusterState;
 import baton.controller.model.Job;
 import baton.controller.model.Node;
@@ -8,7 +7,6 @@ import baton.controller.model.flag.NodeFlag;
 import baton.controller.rules.job.JobLifecycle;
 import baton.controller.rules.node.NodeLifecycle;
 import baton.controller.rules.node.PowerSaving;
-import baton.controller.rules.setting.SlurmctldParameters;
 import baton.importer.state.Fault;
 import baton.importer.state.StateFormats;
 import baton.protocol.type.NoVal;
@@ -24,7 +22,7 @@ final class SavedReboots {
    * counts as booting: such a job would start before the reboot, or fail when its node is back.
    */
   static List<Fault> awaited(ClusterState state) {
-    if (PowerSaving.of(state.config(), state.partitions().values()).isPresent()) {
+    if (PowerSaving.of(state).isPresent()) {
       return List.of();
     }
     return state.jobs().values().stream()
@@ -46,11 +44,6 @@ final class SavedReboots {
         .flatMap(held -> held.nodes().stream())
         .flatMap(share -> state.nodes().get(share.node()).stream())
         .anyMatch(node -> NodeLifecycle.has(node, NodeFlag.POWERING_UP));
-  }
-
-  /** Baton would have the node run a RebootProgram that is meant for the controller's host. */
-  static boolean areRunByController(ClusterConfig config) {
-    return SlurmctldParameters.REBOOT_FROM_CONTROLLER.in(config);
   }
 
   /**

@@ -226,7 +226,7 @@ public final class StateExporter {
     List<SavedNode> nodes = export.nodes(was.records());
     tell(StateFormats.NODES.fileName(), "node");
     NodeStateHeader saved = was.header().orElse(NodeStateHeader.DEFAULT);
-    NodeStateHeader configured = PowerExceptions.configured(saved, state.config(), release);
+    NodeStateHeader configured = PowerExceptions.exported(saved, state, release);
     if (configured.equals(saved) && files.copied(was, StateFormats.NODES.fileName(), nodes)) {
       return;
     }

@@ -222,7 +222,7 @@ public final class StateImporter {
     ImportParts.checkRoom(removed.state().reservations().values(), configured.facts().format());
     faults.addAll(taken.faults());
     changes.addAll(taken.changes());
-    changes.addAll(PowerExceptions.dropped(files.nodes(), configured.config()));
+    changes.addAll(PowerExceptions.notices(files.nodes(), configured.config()));
     changes.addAll(removed.changes());
     losses.addAll(taken.losses());
     losses.addAll(removed.changes());
@@ -245,8 +245,7 @@ public final class StateImporter {
         withShownNodes(
             PartitionFacts.withUnsaved(
                 logged.hold(scripts.state(), savedAt(), changes::add), told));
-    boolean dropsReboots =
-        (!stillRuns() && isUnfinished()) || SavedReboots.areRunByController(state.config());
+    boolean dropsReboots = !stillRuns() && isUnfinished();
     return dropsReboots ? SavedReboots.withoutRequests(state, changes::add) : state;
   }
 

@@ -37,8 +37,8 @@ final class UnsupportedNodes {
         faults.add(
             fault(
                 node,
-                "was powered down by hand, and Baton powers nodes up only where SuspendTime is set:"
-                    + " set it, however long"));
+                "was powered down by hand, and Baton powers nodes up only with both SuspendProgram"
+                    + " and ResumeProgram: set them"));
       }
     }
     return faults;

@@ -15,6 +15,7 @@ import baton.controller.apply.node.NodeDevices;
 import baton.controller.apply.node.NodeFailure;
 import baton.controller.apply.node.ReportedFeatures;
 import baton.controller.apply.node.RestoredNodes;
+import baton.controller.apply.node.SuspendExclusionUpdates;
 import baton.controller.apply.node.TopologyUpdates;
 import baton.controller.apply.node.WaitingClients;
 import baton.controller.apply.notice.Triggers;
@@ -95,6 +96,7 @@ final class Configuration {
     change.put(next);
     ReservationTimes.reconfigured(change);
     NodePowerUp.reconfigured(change);
+    SuspendExclusionUpdates.reconfigured(change, before, keepsManualChanges(command));
     Priorities.configured(change, before);
     if (command.byAgent() && !config.nodes().equals(before.nodes())) {
       // Jobs that needed a removed machine may fit on its replacement.

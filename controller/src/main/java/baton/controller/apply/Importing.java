@@ -197,6 +197,7 @@ final class Importing {
             .keepsPartitions(last.keepsPartitions())
             .prioritiesAt(last.usageCountedAt())
             .usageResetAt(last.usageResetAt())
+            .suspendExclusions(last.suspendExclusions())
             .lastTriggerId(Triggers.lastId(last.triggers())));
     change.putTriggers(last.triggers());
     change.put(change.facts().toBuilder().unsavedAt(null));

@@ -202,7 +202,9 @@ public final class ClusterConfigs {
         .all()
         .forEach(
             (name, value) -> {
-              boolean each = SCRIPTS.contains(name) && Behaviour.SCRIPT_KEYS_ADD_UP.in(release);
+              boolean each =
+                  name.equals("PowerAction")
+                      || (SCRIPTS.contains(name) && Behaviour.SCRIPT_KEYS_ADD_UP.in(release));
               List<String> all = each ? conf.values().list(name) : List.of(inDecimal(name, value));
               all.forEach(one -> parameters.add(Parameter.builder().name(name).value(one).build()));
             });
@@ -285,6 +287,7 @@ public final class ClusterConfigs {
         .state(state(down == null ? line.state() : down.state()))
         .cpuBind(cpuBind(line.cpuBind()))
         .restrictedCoresPerGpu(line.restrictedCoresPerGpu())
+        .suspendTimeSeconds(line.suspendTimeSeconds())
         .gresLines(devices == null ? List.of() : devices.of(node.name()))
         .build();
   }

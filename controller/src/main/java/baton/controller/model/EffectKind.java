@@ -61,7 +61,11 @@ public enum EffectKind {
   /** SRUN_STEP_MISSING: a node does not know the step. */
   CLIENT_STEP_MISSING(40),
   /** A program that strigger has set, run by the leader. */
-  RUN_TRIGGER(41);
+  RUN_TRIGGER(41),
+  /** ResvProlog or ResvEpilog, run by the leader. */
+  RUN_RESERVATION_SCRIPT(42),
+  /** REQUEST_RUN_POWER_ACTION to each node that powers itself down. */
+  POWER_ACTION(43);
 
   private static final long FIRST_OF_CLIENTS = 20;
   private static final long LAST_OF_CLIENTS = 40;

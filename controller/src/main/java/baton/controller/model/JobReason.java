@@ -112,6 +112,8 @@ public enum JobReason {
   RESERVATION_DELETED(198),
   /** Too few nodes match its --extra at present. */
   CONSTRAINTS(200),
+  /** Waking its nodes would exceed max_powered_nodes. */
+  MAX_POWERED_NODES(219),
 
   // Limits of associations and QOS, by the names that Slurm has for them (WAIT_...).
   QOS_GRP_CPU(40, "QOSGrpCpuLimit"),

@@ -152,7 +152,7 @@ final class BlockedPartitions {
     Node node = snapshot.nodes().get(name).orElse(null);
     int place = snapshot.order().indexOf(name);
     boolean promised = place >= 0 && (blockedNodes.get(place) || named.get(place));
-    return node != null && !promised && NodeLifecycle.isAvailable(node);
+    return node != null && !promised && NodeLifecycle.isAvailable(snapshot, node);
   }
 
   void block(Partition partition) {

@@ -77,7 +77,7 @@ final class CoresInOrder {
   /** What neither others have reserved nor jobs will still use. */
   private BitString free(NodeName name) {
     Node node = state.nodes().require(name);
-    if (!NodeLifecycle.isAvailable(node) || !reserved.isOpen(name)) {
+    if (!NodeLifecycle.isAvailable(state, node) || !reserved.isOpen(name)) {
       return BitString.EMPTY;
     }
     BitString free =

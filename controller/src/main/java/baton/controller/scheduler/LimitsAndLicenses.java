@@ -11,6 +11,7 @@ import baton.controller.model.resource.Licenses;
 import baton.controller.rules.license.FreeLicenses;
 import baton.controller.rules.limit.NodeLimit;
 import baton.controller.rules.limit.StartLimits;
+import baton.controller.rules.node.PoweredNodes;
 import baton.controller.scheduler.select.NodePool;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -36,10 +37,12 @@ final class LimitsAndLicenses {
   private final StartLimits limits;
   private final FreeLicenses licenses;
   private final IdleClusterFit idle;
+  private final PoweredNodes powered;
 
   LimitsAndLicenses(ClusterState snapshot, NodePool pool, Instant now) {
     this.config = snapshot.config();
     this.now = now;
+    this.powered = new PoweredNodes(snapshot);
     this.idle = new IdleClusterFit(pool);
     this.limits = new StartLimits(snapshot, now, idle);
     this.licenses = FreeLicenses.of(snapshot, now);
@@ -57,7 +60,9 @@ final class LimitsAndLicenses {
 
   /** Why it may not have just this; null if it may. */
   JobReason refusal(Job job, Partition partition, Allocation allocation) {
-    return limits.of(job, partition, allocation);
+    return powered.admits(List.of(allocation))
+        ? limits.of(job, partition, allocation)
+        : JobReason.MAX_POWERED_NODES;
   }
 
   private JobReason refusal(Job job, PartitionName name, Partition partition) {
@@ -101,6 +106,7 @@ final class LimitsAndLicenses {
   /** A job starts: the next one finds less left. */
   void started(Job job, Partition partition, Allocation allocation) {
     limits.started(job, partition, allocation);
+    powered.add(allocation);
     if (job.request().licenses() != null) {
       licenses.take(grant(job, partition));
     }
@@ -120,11 +126,17 @@ final class LimitsAndLicenses {
 
   /** Why jobs may not start together; null if they may, and then they have. */
   JobReason startedTogether(List<StartLimits.Start> starts) {
+    List<Allocation> allocations = starts.stream().map(StartLimits.Start::allocation).toList();
+    if (!powered.admits(allocations)) {
+      return JobReason.MAX_POWERED_NODES;
+    }
     List<Licenses> taken = takeLicenses(starts);
     JobReason refusal =
         taken.size() < starts.size() ? JobReason.LICENSES : limits.ofTogether(starts);
     if (refusal != null) {
       taken.forEach(licenses::giveBack);
+    } else {
+      allocations.forEach(powered::add);
     }
     return refusal;
   }

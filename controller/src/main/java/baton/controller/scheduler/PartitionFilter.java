@@ -215,7 +215,13 @@ final class PartitionFilter {
 
   private List<NodeName> available(Partition partition) {
     return partition.members().stream()
-        .filter(name -> snapshot.nodes().get(name).filter(NodeLifecycle::isAvailable).isPresent())
+        .filter(
+            name ->
+                snapshot
+                    .nodes()
+                    .get(name)
+                    .filter(node -> NodeLifecycle.isAvailable(snapshot, node))
+                    .isPresent())
         .toList();
   }
 

@@ -19,6 +19,7 @@ import baton.controller.model.JobState;
 import baton.controller.model.NodeName;
 import baton.controller.model.NodeState;
 import baton.controller.model.Partition;
+import baton.controller.model.ReservationName;
 import baton.controller.model.flag.RequestFlag;
 import baton.controller.model.flag.ReservationFlag;
 import baton.controller.rpc.job.StartNow;
@@ -331,5 +332,36 @@ class AdaptingReservationTest {
     JobId id = cluster.accepted(whole(null));
     cluster.schedule();
     assertEquals("n1", place(id));
+  }
+
+  @ParameterizedTest
+  @CsvSource({"24.11, n1", "26.05, n2"})
+  void aNodeThatLeftThePartitionIsReplaced(String release, String expected) {
+    Fixture site = Fixture.withNodes(2);
+    site.configure(config -> config.release(release));
+    ReservationChanges counted =
+        ReservationChanges.builder()
+            .name("r")
+            .nodeCount(1)
+            .users("root")
+            .start(site.now())
+            .durationMinutes(60)
+            .build();
+    site.apply(
+        UpdateReservation.builder()
+            .time(site.now())
+            .caller(Fixture.ROOT)
+            .create(true)
+            .changes(counted)
+            .build());
+    Partition rest =
+        site.state().config().partitions().get(0).toBuilder()
+            .members(List.of(NodeName.of("n2")))
+            .build();
+    site.configure(config -> config.partitions(List.of(rest)));
+    site.schedule();
+    assertEquals(
+        List.of(NodeName.of(expected)),
+        site.state().reservations().get(ReservationName.of("r")).orElseThrow().nodes());
   }
 }

@@ -1,6 +1,7 @@
 package baton.importer.map;
 
 import baton.controller.model.ClusterConfig;
+import baton.controller.model.ClusterState;
 import baton.controller.model.Node;
 import baton.controller.model.NodeDefinition;
 import baton.controller.model.NodeName;
@@ -96,6 +97,12 @@ final class NodeFacts {
               Node::instanceType,
               Node.Builder::instanceType)
           .add(
+              Conversion.TEXT,
+              SavedNode::powerAction,
+              SavedNode.Builder::powerAction,
+              Node::powerAction,
+              Node.Builder::powerAction)
+          .add(
               Conversion.TIME,
               SavedNode::resumeAfter,
               SavedNode.Builder::resumeAfter,
@@ -154,6 +161,10 @@ final class NodeFacts {
     String location = Conversion.TEXT.read(saved.topology());
     node.topology(Objects.equals(location, configured.definition().topology()) ? null : location);
     node.flags(flags(node.baseState(), node.flags()));
+    if ((saved.nodeState() & NodeFlag.BASE_STATE) == NodeState.ALLOCATED.value()) {
+      // PowerDownOnIdle marks a node before it is woken for its job.
+      node.flags(node.flags() | (saved.nodeState() & NodeFlag.POWERED_DOWN.bit()));
+    }
     NodeDefinition.Builder definition =
         configured.definition().toBuilder().cpuBind(saved.cpuBind());
     boolean told =
@@ -172,11 +183,11 @@ final class NodeFacts {
   /**
    * Without power saving, a POWERING_UP node reboots for a job. Baton times that as REBOOT_ISSUED.
    */
-  static Node withReboot(ClusterConfig config, Node node) {
+  static Node withReboot(ClusterState configured, Node node) {
     boolean reboots =
-        config.featureHelpers() != null
+        configured.config().featureHelpers() != null
             && NodeFlag.POWERING_UP.isIn(node.flags())
-            && PowerSaving.of(config, config.partitions()).isEmpty();
+            && PowerSaving.of(configured).isEmpty();
     return reboots
         ? node.toBuilder().flags(node.flags() | NodeFlag.REBOOT_ISSUED.bit()).build()
         : node;

@@ -19,7 +19,9 @@ import java.util.Objects;
 /** Reservations: what they are for, when, and for whom. */
 final class ReservationFacts {
   /** slurmctld's own flags: the prolog and the epilog have run. */
-  private static final long SCRIPTS_RAN = 0x30;
+  private static final long PROLOG_RAN = 0x20;
+
+  private static final long EPILOG_RAN = 0x10;
 
   /** slurmctld's own flags: the names are exceptions. It does not look at their signs for that. */
   private static final long EXCEPT_QOS = 0x40;
@@ -43,6 +45,8 @@ final class ReservationFacts {
         .floatsBySeconds(floats ? saved.startTime() : 0)
         .durationMinutes(saved.duration())
         .flags(saved.flags())
+        .prologRan((saved.controllerFlags() & PROLOG_RAN) != 0)
+        .epilogRan((saved.controllerFlags() & EPILOG_RAN) != 0)
         .nodes(known(Conversion.nodes(saved.nodeList()), order))
         .cores(ReservedParts.take(saved, order, gres))
         .partition(isSet(saved.partition()) ? PartitionName.of(saved.partition()) : null)
@@ -120,11 +124,11 @@ final class ReservationFacts {
     if (before == null || !isForTheSame(now, before)) {
       saved.associations(null); // slurmctld finds them anew
     }
-    if (before == null || !before.start().equals(now.start())) {
-      saved.controllerFlags(was.controllerFlags() & ~SCRIPTS_RAN);
-    }
     saved.controllerFlags(
-        (saved.build().controllerFlags() & ~(EXCEPT_QOS | EXCEPT_PARTITIONS))
+        (saved.build().controllerFlags()
+                & ~(PROLOG_RAN | EPILOG_RAN | EXCEPT_QOS | EXCEPT_PARTITIONS))
+            | (now.prologRan() ? PROLOG_RAN : 0)
+            | (now.epilogRan() ? EPILOG_RAN : 0)
             | (hasExceptions(now.qos()) ? EXCEPT_QOS : 0)
             | (hasExceptions(now.allowedPartitions()) ? EXCEPT_PARTITIONS : 0));
     if (before == null || moved || !holdsTheSame(now, before)) {

@@ -110,9 +110,9 @@ public final class StateImport {
     try {
       if (known != null) {
         nodes.put(
-            name, withGres(saved, NodeFacts.withReboot(config, NodeFacts.take(saved, known))));
+            name, withGres(saved, NodeFacts.withReboot(configured, NodeFacts.take(saved, known))));
       } else if (NodeFlag.DYNAMIC_NORM.isIn(saved.nodeState())) {
-        Node made = NodeFacts.withReboot(config, NodeFacts.take(saved, config));
+        Node made = NodeFacts.withReboot(configured, NodeFacts.take(saved, config));
         nodes.put(name, made);
         dynamic.add(made.definition());
       } else {

@@ -143,7 +143,10 @@ class DynamicNodesTest {
         dynamic("d2").toBuilder()
             .nodeState(dynamic("d2").nodeState() | NodeFlag.POWERING_UP.bit())
             .build();
-    Node node = NodeFacts.withReboot(config, NodeFacts.take(booting, config));
+    Node node =
+        NodeFacts.withReboot(
+            ImportedFixture.of("24.11").configured().toBuilder().config(config).build(),
+            NodeFacts.take(booting, config));
     assertTrue(ChangeableFeatures.isRebooting(config, node));
     List<SavedNode> was = saved("d1", "d2");
     List<SavedNode> nodes =

@@ -76,14 +76,14 @@ class RebootsTest {
   }
 
   @Test
-  void aRequestThatTheControllerWasToCarryOutIsNamed() throws IOException {
+  void aRequestThatTheControllerWasToCarryOutStays() throws IOException {
     Parameter own =
         Parameter.builder().name("SlurmctldParameters").value("reboot_from_controller").build();
     ClusterState configured = fixture.configured();
     ClusterConfig config = configured.config().toBuilder().parameters(List.of(own)).build();
     StateImporter importer = importer(flagged(NodeName.of("n1"), NodeFlag.REBOOT_REQUESTED.bit()));
     importer.after(SlurmctldEnd.ORDERLY).read(configured.toBuilder().config(config).build());
-    assertTrue(importer.changes().toString().contains("node n1 will not get its requested reboot"));
+    assertFalse(importer.changes().toString().contains("requested reboot"));
   }
 
   @Test

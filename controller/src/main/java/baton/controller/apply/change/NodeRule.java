@@ -103,6 +103,9 @@ public enum NodeRule implements FormatRule {
   /** SuspendExcNodes may name a NodeSet or ALL, and its count includes nodes that run jobs. */
   EXCLUSIONS_KNOW_SETS_AND_JOBS(Format.V5),
 
+  /** PowerDownOnIdle marks the nodes of a starting job; it was ignored. */
+  PARTITIONS_POWER_DOWN_ON_IDLE(Format.V5),
+
   /** ResumeRate is 300 by default, as in slurmctld; it was 60. */
   RESUME_RATE_DEFAULTS_TO_300(Format.V5),
 

@@ -27,6 +27,9 @@ public enum ReservationRule implements FormatRule {
   /** Reservations may have nodes replaced and draw jobs in, which was always refused. */
   RESERVATIONS_ADAPT(Format.V5),
 
+  /** ResvProlog and ResvEpilog run; they were ignored. */
+  RESERVATIONS_RUN_SCRIPTS(Format.V5),
+
   /** {@code Nodes+=} and {@code Nodes-=} change a reservation; they were refused as wrong names. */
   RESERVED_NODES_ARE_ADDED_AND_REMOVED(Format.V5),
 

@@ -13,6 +13,7 @@ import baton.controller.rules.EmulatedRelease;
 import baton.controller.rules.fit.FeatureRequest;
 import baton.controller.rules.node.ChangeableFeatures;
 import baton.controller.rules.node.NodeLifecycle;
+import baton.controller.rules.node.PowerActions;
 import baton.controller.rules.node.PowerSaving;
 import baton.controller.rules.node.UnknownWork;
 import baton.controller.rules.setting.PowerSettings;
@@ -91,9 +92,8 @@ public final class FeatureReboots {
     } else if (usesResumeProgram(change, node)) {
       change.put(booting);
       change.owe(
-          effect(EffectKind.RUN_POWER_PROGRAM, PowerSettings.RESUME_PROGRAM.name())
-              .arguments(List.of(node.name().value(), features))
-              .environment(List.of("SLURM_CONF=")));
+          PowerActions.effect(
+              PowerSettings.RESUME_PROGRAM, null, List.of(node.name().value(), features)));
     } else {
       order(
           change,
@@ -110,11 +110,7 @@ public final class FeatureReboots {
 
   private static void order(Change change, Node node, String features) {
     change.put(node.toBuilder().registrationOwed(false).build());
-    change.owe(effect(EffectKind.REBOOT, features).nodes(List.of(node.name())));
-  }
-
-  private static Effect.Builder effect(EffectKind kind, String text) {
-    return Effect.builder().kind(kind).jobId(JobId.of(0)).text(text);
+    change.owe(PowerActions.reboot(change.state(), node.name(), null, features));
   }
 
   /** True for the effects that must not be delivered twice. */

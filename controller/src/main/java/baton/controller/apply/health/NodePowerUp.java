@@ -9,14 +9,19 @@ import baton.controller.model.NodeName;
 import baton.controller.model.flag.NodeFlag;
 import baton.controller.rules.node.ChangeableFeatures;
 import baton.controller.rules.node.NodeLifecycle;
+import baton.controller.rules.node.PowerActions;
 import baton.controller.rules.node.PowerSaving;
+import baton.controller.rules.setting.PowerAction;
 import baton.controller.rules.setting.PowerSettings;
 import baton.controller.rules.setting.Setting;
 import baton.protocol.type.HostList;
 import baton.protocol.type.JobId;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 
 /** Nodes that are powered up for the jobs that got them. */
 public final class NodePowerUp {
@@ -63,9 +68,10 @@ public final class NodePowerUp {
 
   /** Where nodes are not powered down any more, none is off for that reason. */
   public static void reconfigured(Change change) {
-    if (PowerSaving.of(change.config(), change.partitions().values()).isPresent()) {
+    if (PowerSaving.of(change.state()).isPresent()) {
       return;
     }
+    PowerDownOnIdle.unmarkAll(change);
     for (Node node : List.copyOf(change.nodes().values())) {
       if (NodeLifecycle.hasAny(node, OFF | NodeFlag.POWERING_UP.bit())
           && !ChangeableFeatures.isRebooting(change.before().config(), node)) {
@@ -75,22 +81,59 @@ public final class NodePowerUp {
     }
   }
 
+  /** Queues a power program, and uses up the actions that were requested for the nodes. */
   public static void owe(
       Change change, Setting<String> program, List<NodeName> nodes, String resumeFile) {
     if (nodes.isEmpty() || program.in(change.config()).isEmpty()) {
       return;
     }
-    List<String> environment = new ArrayList<>(List.of("SLURM_CONF="));
-    if (resumeFile != null) {
-      environment.add("SLURM_RESUME_FILE=" + resumeFile);
+    Map<String, List<NodeName>> byAction = new LinkedHashMap<>();
+    for (NodeName name : nodes) {
+      byAction
+          .computeIfAbsent(takeAction(change, program, name), any -> new ArrayList<>())
+          .add(name);
     }
-    change.owe(
-        Effect.builder()
-            .kind(EffectKind.RUN_POWER_PROGRAM)
-            .jobId(JobId.of(0))
-            .text(program.name())
-            .arguments(List.of(ranged(nodes)))
-            .environment(environment));
+    byAction.forEach(
+        (action, some) -> change.owe(effect(change, program, action, some, resumeFile)));
+  }
+
+  /** An action counts only with its request: one left by a cancelled reboot must not power down. */
+  private static String takeAction(Change change, Setting<String> program, NodeName name) {
+    Node node = change.node(name);
+    if (node.powerAction() == null) {
+      return null;
+    }
+    change.put(node.toBuilder().powerAction(null).build());
+    NodeFlag request =
+        program.equals(PowerSettings.SUSPEND_PROGRAM) ? NodeFlag.POWER_DOWN : NodeFlag.POWER_UP;
+    boolean requested =
+        change
+            .before()
+            .nodes()
+            .get(name)
+            .filter(was -> NodeLifecycle.has(was, request))
+            .isPresent();
+    return requested ? node.powerAction() : null;
+  }
+
+  private static Effect.Builder effect(
+      Change change,
+      Setting<String> program,
+      String requested,
+      List<NodeName> nodes,
+      String resumeFile) {
+    Optional<PowerAction> action = PowerActions.find(change.state(), program, requested);
+    if (action.isPresent() && !action.get().onController()) {
+      return Effect.builder()
+          .kind(EffectKind.POWER_ACTION)
+          .jobId(JobId.of(0))
+          .text(action.get().name())
+          .nodes(nodes);
+    }
+    Effect.Builder effect = PowerActions.effect(program, requested, List.of(ranged(nodes)));
+    return resumeFile == null
+        ? effect
+        : effect.environment(List.of("SLURM_CONF=", "SLURM_RESUME_FILE=" + resumeFile));
   }
 
   /** What ResumeProgram may read: up to 22.05 by some names, later by others. */

@@ -9,6 +9,7 @@ import baton.controller.apply.change.Transitions;
 import baton.controller.apply.health.FeatureReboots;
 import baton.controller.apply.health.NodePowerUp;
 import baton.controller.apply.health.NodeReasons;
+import baton.controller.apply.health.PowerDownOnIdle;
 import baton.controller.apply.notice.ControllerScripts;
 import baton.controller.apply.notice.MailOfV1;
 import baton.controller.apply.reservation.nodes.ReplacedNodes;
@@ -195,7 +196,7 @@ public final class JobStarts {
     }
     for (NodeAllocation share : start.allocation().nodes()) {
       Node node = change.node(share.node());
-      if (node == null || !NodeLifecycle.isAvailable(node)) {
+      if (node == null || !NodeLifecycle.isAvailable(change.state(), node)) {
         return false;
       }
       if (!OversubscriptionGuard.allows(change, job, start, share)) {
@@ -256,6 +257,7 @@ public final class JobStarts {
             .stateFlags(flags);
     change.put(JobTres.priced(change.state(), running));
     NodeReasons.busy(change, nodes);
+    PowerDownOnIdle.jobStarted(change, partition, nodes);
     ReplacedNodes.replace(change, start.replacements());
     Job started = change.job(job.id());
     MailOfV1.began(change, started);

@@ -8,6 +8,7 @@ import baton.controller.model.Job;
 import baton.controller.model.Partition;
 import baton.controller.rules.AccountingSettings;
 import baton.controller.rules.limit.StartLimits;
+import baton.controller.rules.node.PoweredNodes;
 import baton.controller.rules.partition.JobsPartition;
 import baton.protocol.type.JobId;
 import java.util.HashMap;
@@ -24,6 +25,7 @@ import java.util.Optional;
 final class LimitRecheck {
   private final Change change;
   private final long rivalStarts;
+  private final PoweredNodes powered;
   private final Map<JobId, Allocation> places = new HashMap<>();
 
   /** Null until a start needs it. */
@@ -31,6 +33,7 @@ final class LimitRecheck {
 
   private LimitRecheck(Change change, long rivalStarts) {
     this.change = change;
+    this.powered = new PoweredNodes(change.state());
     this.rivalStarts = rivalStarts;
   }
 
@@ -44,6 +47,15 @@ final class LimitRecheck {
 
   /** Whether these jobs may start together. If so, they count against later starts. */
   boolean admit(List<JobStart> starts) {
+    List<Allocation> allocations = starts.stream().map(JobStart::allocation).toList();
+    boolean admitted = powered.admits(allocations) && keepToLimits(starts);
+    if (admitted) {
+      allocations.forEach(powered::add);
+    }
+    return admitted;
+  }
+
+  private boolean keepToLimits(List<JobStart> starts) {
     if (!change.follows(AccountingRule.CONCURRENT_ALLOCATIONS_KEEP_TO_LIMITS)
         || !AccountingSettings.enforcesLimits(change.config())
         || starts.get(0).knownRivalStarts() == rivalStarts) {

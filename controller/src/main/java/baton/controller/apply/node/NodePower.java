@@ -4,7 +4,9 @@ import baton.controller.apply.change.Change;
 import baton.controller.apply.change.NodeRule;
 import baton.controller.apply.health.Draining;
 import baton.controller.apply.health.NodePowerUp;
+import baton.controller.apply.health.PowerDownOnIdle;
 import baton.controller.apply.job.JobLaunch;
+import baton.controller.command.UpdateNodes;
 import baton.controller.model.ClusterState;
 import baton.controller.model.Holding;
 import baton.controller.model.Job;
@@ -14,12 +16,15 @@ import baton.controller.model.NodeState;
 import baton.controller.model.flag.NodeFlag;
 import baton.controller.rules.job.JobLifecycle;
 import baton.controller.rules.node.NodeLifecycle;
+import baton.controller.rules.node.PowerActions;
 import baton.controller.rules.node.PowerSaving;
+import baton.controller.rules.node.PoweredNodes;
 import baton.controller.rules.node.UnknownWork;
 import baton.controller.rules.setting.PowerSettings;
 import baton.controller.rules.setting.Setting;
 import baton.controller.rules.setting.SlurmctldParameters;
 import baton.protocol.error.SlurmError;
+import baton.protocol.type.NoVal;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -72,7 +77,7 @@ public final class NodePower {
     Set<NodeName> busy = new HashSet<>();
     for (Node node : nodes) {
       boolean free = state.holdingsOn(node.name()).isEmpty();
-      if (NodeLifecycle.isAvailable(node) && !NodeLifecycle.hasAny(node, IN_MOTION)) {
+      if (NodeLifecycle.isAvailable(state, node) && !NodeLifecycle.hasAny(node, IN_MOTION)) {
         (free ? usable : busy).add(node.name());
       }
       if (NodeLifecycle.has(node, NodeFlag.POWERING_DOWN)) {
@@ -112,7 +117,8 @@ public final class NodePower {
       ClusterState state, Node node, Instant now, Predicate<NodeRule> follows) {
     return (UnknownWork.mayRunOn(state.facts(), node)
             || UnknownWork.mayBeUp(state.facts(), node, now))
-        && !NodeLifecycle.has(node, NodeFlag.POWER_DOWN)
+        && (!NodeLifecycle.has(node, NodeFlag.POWER_DOWN)
+            || PowerDownOnIdle.appliesTo(state, node.name()))
         && follows.test(NodeRule.UNKNOWN_WORK_KEEPS_NODES_UP);
   }
 
@@ -149,7 +155,7 @@ public final class NodePower {
   }
 
   public static void timePassed(Change change) {
-    Optional<PowerSaving> saving = PowerSaving.of(change.config(), change.partitions().values());
+    Optional<PowerSaving> saving = PowerSaving.of(change.state());
     if (saving.isEmpty()) {
       return;
     }
@@ -223,9 +229,21 @@ public final class NodePower {
     return nodes.stream().map(Node::name).toList();
   }
 
+  /** Why a power request is refused as a whole, before it ends any job; null if it is not. */
+  static SlurmError refusal(ClusterState state, UpdateNodes command) {
+    boolean up = command.state() != NoVal.NO_VAL && NodeFlag.POWER_UP.isIn(command.state());
+    if (up && !new PoweredNodes(state).hasRoomFor(command.nodes())) {
+      return SlurmError.ESLURM_MAX_POWERED_NODES;
+    }
+    Setting<String> key = up ? PowerSettings.RESUME_PROGRAM : PowerSettings.SUSPEND_PROGRAM;
+    return command.powerAction() == null || PowerActions.canRun(state, key, command.powerAction())
+        ? null
+        : SlurmError.ESLURM_INVALID_POWER_ACTION;
+  }
+
   /** scontrol update NodeName=… State=power_up, power_down, power_down_asap or power_down_force. */
-  static SlurmError update(Change change, Node node, long wanted) {
-    if (PowerSaving.of(change.config(), change.partitions().values()).isEmpty()) {
+  static SlurmError update(Change change, Node node, long wanted, String action) {
+    if (PowerSaving.of(change.state()).isEmpty()) {
       return SlurmError.ESLURM_INVALID_NODE_STATE;
     }
     if (!NodeFlag.POWER_DOWN.isIn(wanted)) {
@@ -235,6 +253,7 @@ public final class NodePower {
         change.put(
             node.toBuilder()
                 .flags(flags | NodeFlag.POWERED_DOWN.bit() | NodeFlag.POWER_UP.bit())
+                .powerAction(action)
                 .build());
       }
       return null;
@@ -255,7 +274,11 @@ public final class NodePower {
         NodeFlag.POWERED_DOWN.isIn(wanted) && change.follows(NodeRule.POWER_GOES_AT_ONCE);
     boolean stops = forced || NodeLifecycle.isDown(now);
     long gone = NodeFlag.POWERED_DOWN.bit() | (stops ? NodeFlag.POWERING_UP.bit() : 0);
-    change.put(now.toBuilder().flags((now.flags() & ~gone) | NodeFlag.POWER_DOWN.bit()).build());
+    change.put(
+        now.toBuilder()
+            .flags((now.flags() & ~gone) | NodeFlag.POWER_DOWN.bit())
+            .powerAction(action)
+            .build());
     return null;
   }
 

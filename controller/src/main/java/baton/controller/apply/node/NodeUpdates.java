@@ -48,6 +48,11 @@ public final class NodeUpdates {
         return Reply.rejected(SlurmError.ESLURM_INVALID_NODE_NAME);
       }
     }
+    SlurmError refusal = NodePower.refusal(change.state(), command);
+    return refusal == null ? updateKnown(change, command) : Reply.rejected(refusal);
+  }
+
+  private static Reply updateKnown(Change change, UpdateNodes command) {
     List<String> addresses = hosts(command.nodeAddresses(), command);
     List<String> hostNames = hosts(command.nodeHostNames(), command);
     boolean unreadable =
@@ -122,7 +127,7 @@ public final class NodeUpdates {
     boolean forces =
         wanted != NoVal.NO_VAL
             && (wanted & FORCED_DOWN) == FORCED_DOWN
-            && PowerSaving.of(change.config(), change.partitions().values()).isPresent();
+            && PowerSaving.of(change.state()).isPresent();
     return command.nodes().stream()
         .map(change::node)
         .filter(
@@ -312,7 +317,7 @@ public final class NodeUpdates {
     }
     return (wanted & POWER) == 0
         ? SlurmError.ESLURM_INVALID_NODE_STATE
-        : NodePower.update(change, node, wanted);
+        : NodePower.update(change, node, wanted, command.powerAction());
   }
 
   private static boolean changesNothing(Change change, Node node, long wanted) {

@@ -16,9 +16,11 @@ import baton.controller.rules.EmulatedRelease;
 import baton.controller.rules.access.Permission;
 import baton.controller.rules.node.ChangeableFeatures;
 import baton.controller.rules.node.NodeLifecycle;
+import baton.controller.rules.node.PowerActions;
 import baton.controller.rules.node.PowerSaving;
 import baton.controller.rules.node.TemporaryDrain;
 import baton.controller.rules.node.UnknownWork;
+import baton.controller.rules.setting.PowerSettings;
 import baton.protocol.error.SlurmError;
 import baton.protocol.type.Behaviour;
 import baton.protocol.type.JobId;
@@ -55,6 +57,11 @@ public final class Reboots {
   public static Reply request(Change change, RebootNodes command) {
     if (!change.access(command.caller()).may(Permission.ADMINISTER_CLUSTER)) {
       return Reply.rejected(SlurmError.EACCES);
+    }
+    if (command.powerAction() != null
+        && !PowerActions.canRun(
+            change.state(), PowerSettings.REBOOT_PROGRAM, command.powerAction())) {
+      return Reply.rejected(SlurmError.ESLURM_INVALID_POWER_ACTION);
     }
     for (NodeName name : command.nodes()) {
       if (change.node(name) == null) {
@@ -98,7 +105,8 @@ public final class Reboots {
       flags |= NodeFlag.DRAIN.bit();
       reason = reason == null ? ASAP : reason;
     }
-    Node.Builder next = node.toBuilder().flags(flags).nextState(nextState);
+    Node.Builder next =
+        node.toBuilder().flags(flags).nextState(nextState).powerAction(command.powerAction());
     if (given != null || node.reason() == null) {
       next.reason(reason == null ? "reboot requested" : reason)
           .reasonTime(change.now())
@@ -162,10 +170,9 @@ public final class Reboots {
 
   private static void reboot(Change change, Node node) {
     long flags = (node.flags() & ~NodeFlag.REBOOT_REQUESTED.bit()) | NodeFlag.REBOOT_ISSUED.bit();
-    Node.Builder next = node.toBuilder().flags(flags).powerTime(change.now());
+    Node.Builder next = node.toBuilder().flags(flags).powerTime(change.now()).powerAction(null);
     NodeTransitions.bring(change, because(change, next, "reboot issued"), NodeState.DOWN);
-    change.owe(
-        Effect.builder().kind(EffectKind.REBOOT).jobId(JobId.of(0)).nodes(List.of(node.name())));
+    change.owe(PowerActions.reboot(change.state(), node.name(), node.powerAction(), null));
   }
 
   private static void giveUp(Change change, Node node) {
@@ -254,7 +261,8 @@ public final class Reboots {
   /** Whoever is told later would reboot once more. */
   private static void forget(Change change, NodeName name) {
     for (Effect effect : List.copyOf(change.effectsOf(JobId.of(0)))) {
-      if (effect.kind() == EffectKind.REBOOT && effect.nodes().contains(name)) {
+      if ((effect.kind() == EffectKind.REBOOT && effect.nodes().contains(name))
+          || (PowerActions.isReboot(effect) && effect.arguments().get(0).equals(name.value()))) {
         change.settle(effect.id());
       }
     }

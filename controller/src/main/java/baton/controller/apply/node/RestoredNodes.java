@@ -30,7 +30,9 @@ public final class RestoredNodes {
       return;
     }
     for (Effect effect : List.copyOf(change.effectsOf(JobId.of(0)))) {
-      if (effect.kind() == EffectKind.REBOOT || effect.kind() == EffectKind.RUN_POWER_PROGRAM) {
+      if (effect.kind() == EffectKind.REBOOT
+          || effect.kind() == EffectKind.POWER_ACTION
+          || effect.kind() == EffectKind.RUN_POWER_PROGRAM) {
         change.settle(effect.id());
       }
     }

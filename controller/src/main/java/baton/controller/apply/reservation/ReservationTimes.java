@@ -161,7 +161,8 @@ public final class ReservationTimes {
     }
     for (Reservation one : change.reservations().values()) {
       if (one.id() == next.reservationId() && isOver(one, change.now())) {
-        StoredReservations.put(change, repeated(one, next.start(), next.end()));
+        Reservation ended = ReservationScripts.queueDue(change, one);
+        StoredReservations.put(change, repeated(ended, next.start(), next.end()));
       }
     }
   }
@@ -172,6 +173,8 @@ public final class ReservationTimes {
         .start(start)
         .end(end)
         .begun(false)
+        .prologRan(false)
+        .epilogRan(false)
         .skipped(false)
         .idleSince(null)
         .build();
@@ -205,6 +208,7 @@ public final class ReservationTimes {
   public static boolean isDue(ClusterState state, Instant now) {
     for (Reservation one : state.reservations().values()) {
       if (begins(one, now)
+          || ReservationScripts.areDue(state, one, now)
           || (isOver(one, now) && ends(state, one, now))
           || !idleSince(state, one, now).equals(one)) {
         return true;
@@ -223,8 +227,8 @@ public final class ReservationTimes {
 
   private static void timePassed(Change change, Reservation one) {
     Instant now = change.now();
-    Reservation next = begins(one, now) ? one.toBuilder().begun(true).build() : one;
-    next = idleSince(change.state(), next, now);
+    Reservation next = ReservationScripts.queueDue(change, idleSince(change.state(), one, now));
+    next = begins(one, now) ? next.toBuilder().begun(true).build() : next;
     if (!next.equals(one)) {
       StoredReservations.put(change, next);
     }

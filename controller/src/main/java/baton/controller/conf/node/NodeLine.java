@@ -26,6 +26,7 @@ import baton.protocol.type.MemoryMiB;
  * @param cpuBind CpuBind as written; may be null
  * @param tresWeights TRESWeights; may be null
  * @param restrictedCoresPerGpu RestrictedCoresPerGPU
+ * @param suspendTimeSeconds SuspendTime; NO_VAL if it is not set
  */
 public record NodeLine(
     String nodeNames,
@@ -47,4 +48,5 @@ public record NodeLine(
     String topology,
     String cpuBind,
     String tresWeights,
-    int restrictedCoresPerGpu) {}
+    int restrictedCoresPerGpu,
+    long suspendTimeSeconds) {}

@@ -91,7 +91,8 @@ public final class NodeLines {
         entry.text("Topology"),
         entry.text("CpuBind"),
         entry.text("TRESWeights"),
-        (int) entry.number("RestrictedCoresPerGPU", 0));
+        (int) entry.number("RestrictedCoresPerGPU", 0),
+        PartitionLines.suspendTime(entry, entry.text("SuspendTime"), problems));
   }
 
   private int atLeastOne(ConfEntry entry, String key, int absent) {

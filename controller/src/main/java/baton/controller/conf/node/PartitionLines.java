@@ -107,7 +107,7 @@ final class PartitionLines {
         preemptMode(entry),
         selectType(entry),
         (int) entry.number("ResumeTimeout", NoVal.NO_VAL16),
-        suspendTime(entry),
+        suspendTime(entry, entry.own("SuspendTime"), problems),
         (int) entry.number("SuspendTimeout", NoVal.NO_VAL16),
         allowAccounts,
         allUnlessSet(entry.text("AllowGroups")),
@@ -247,8 +247,7 @@ final class PartitionLines {
     return 0;
   }
 
-  private long suspendTime(ConfEntry entry) {
-    String text = entry.own("SuspendTime");
+  static long suspendTime(ConfEntry entry, String text, ConfProblems problems) {
     if (text == null) {
       return NoVal.NO_VAL;
     }

@@ -88,7 +88,7 @@ public final class ConfTable implements ConfReader.Sink {
   private void takeTop(ConfLine line, KeyValue pair) {
     String rest = line.text().substring(pair.end());
     Optional<ConfKey> key = known(line, ConfSection.TOP, pair);
-    boolean lineOfKeys = key.isEmpty() || key.get().name().equals("PowerAction");
+    boolean lineOfKeys = key.isEmpty() || key.get().name().equals(PowerActionLine.KEY);
     if (!rest.isBlank() && !lineOfKeys) {
       problems.error(
           line,
@@ -105,7 +105,8 @@ public final class ConfTable implements ConfReader.Sink {
     if (key.isEmpty() || !valid(line, key.get(), pair)) {
       return;
     }
-    ConfAssignment setting = new ConfAssignment(key.get().name(), pair.value(), line);
+    String value = lineOfKeys ? PowerActionLine.value(line, pair, problems) : pair.value();
+    ConfAssignment setting = new ConfAssignment(key.get().name(), value, line);
     if (key.get().type() == ConfKey.Type.LIST) {
       lists.computeIfAbsent(pair.lowerKey(), k -> new ArrayList<>()).add(setting);
     } else if (settings.containsKey(pair.lowerKey())) {

@@ -95,6 +95,8 @@ final class ClientMessages {
           RUN_PROLOG,
           RUN_EPILOG,
           RUN_TRIGGER,
+          RUN_RESERVATION_SCRIPT,
+          POWER_ACTION,
           SEND_MAIL ->
           throw new IllegalStateException(effect.kind() + " is not a client effect");
     };

@@ -19,7 +19,6 @@ import baton.controller.model.NodeName;
 import baton.controller.model.collection.LargeSets;
 import baton.controller.rules.job.LateLaunch;
 import baton.protocol.error.SlurmError;
-import baton.protocol.message.MessageType;
 import baton.protocol.net.client.Delivered;
 import baton.protocol.net.client.NodeTarget;
 import baton.protocol.net.client.Replied;
@@ -207,6 +206,7 @@ public final class NodeEffects {
       due.forEach(node -> answered(debt, node, SlurmError.SLURM_ERROR.wireNumber()));
       return;
     }
+    due.removeIf(node -> dropsPowerAction(state, effect, debt, node));
     due.removeIf(node -> isAborting(state, effect, debt, node, now));
     if (NodeOrders.isKill(effect) && job.nothingLate() && debt.mayComeLate(due)) {
       repeat(debt);
@@ -318,9 +318,19 @@ public final class NodeEffects {
     toSchedule.add(debt);
   }
 
+  private boolean dropsPowerAction(
+      ClusterState state, Effect effect, NodeEffect debt, NodeName node) {
+    boolean drops =
+        effect.kind() == EffectKind.POWER_ACTION && !NodeOrders.takesPowerAction(state, node);
+    if (drops) {
+      answered(debt, node, 0);
+    }
+    return drops;
+  }
+
   /** It is not said again: who has rebooted would do so once more. */
   private static boolean isRebootPerhaps(Message message, SendOutcome outcome) {
-    return message.type() == MessageType.REQUEST_REBOOT_NODES
+    return NodeOrders.isUnanswered(message)
         && outcome instanceof SendFailure failure
         && failure.reason().mayHaveArrived();
   }

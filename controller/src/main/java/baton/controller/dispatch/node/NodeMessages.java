@@ -334,7 +334,11 @@ final class NodeMessages {
 
   /** REQUEST_REBOOT_NODES. */
   static Message reboot(Effect effect) {
-    RebootNodesRequest body = RebootNodesRequest.builder().features(effect.text()).build();
+    RebootNodesRequest body =
+        RebootNodesRequest.builder()
+            .features(effect.text())
+            .powerActionName(effect.arguments().stream().findFirst().orElse(null))
+            .build();
     return new Message(MessageType.REQUEST_REBOOT_NODES, body);
   }
 

@@ -7,12 +7,16 @@ import baton.controller.model.Effect;
 import baton.controller.model.EffectKind;
 import baton.controller.model.Job;
 import baton.controller.model.LaunchState;
+import baton.controller.model.NodeName;
+import baton.controller.model.flag.NodeFlag;
 import baton.controller.rules.job.DeferredLaunch;
 import baton.controller.rules.job.JobLifecycle;
+import baton.controller.rules.node.NodeLifecycle;
 import baton.protocol.message.Address;
 import baton.protocol.message.JobCredential;
 import baton.protocol.message.JobCredentialBody;
 import baton.protocol.message.MessageType;
+import baton.protocol.message.PowerActionRequest;
 import baton.protocol.message.PrologLaunch;
 import baton.protocol.net.frame.Message;
 import baton.protocol.type.Behaviour;
@@ -79,6 +83,22 @@ final class NodeOrders {
             || !(JobLifecycle.isRunning(job) || JobLifecycle.isSuspended(job)));
   }
 
+  /** A late power action could hit the node's next job, and an older slurmd does not know it. */
+  static boolean takesPowerAction(ClusterState state, NodeName name) {
+    return state
+            .nodes()
+            .get(name)
+            .filter(node -> NodeLifecycle.has(node, NodeFlag.POWERING_DOWN))
+            .isPresent()
+        && Behaviour.SLURMD_RUNS_POWER_ACTIONS.in(NodeTargets.release(state, name));
+  }
+
+  /** slurmd does not answer these, since they may take its node down. */
+  static boolean isUnanswered(Message message) {
+    return message.type() == MessageType.REQUEST_REBOOT_NODES
+        || message.type() == MessageType.REQUEST_RUN_POWER_ACTION;
+  }
+
   /** True for what must not overtake the launch of its job. */
   static boolean isEarly(Effect effect, Job job) {
     return AFTER_LAUNCH.contains(effect.kind())
@@ -114,7 +134,13 @@ final class NodeOrders {
       Release release,
       boolean heard) {
     return switch (effect.kind()) {
-      case LAUNCH_BATCH, RUN_POWER_PROGRAM, RUN_PROLOG, RUN_EPILOG, RUN_TRIGGER, SEND_MAIL ->
+      case LAUNCH_BATCH,
+          RUN_POWER_PROGRAM,
+          RUN_PROLOG,
+          RUN_EPILOG,
+          RUN_TRIGGER,
+          RUN_RESERVATION_SCRIPT,
+          SEND_MAIL ->
           throw new IllegalStateException(effect.kind() + " is not handled here");
       case LAUNCH_PROLOG ->
           withAddresses(
@@ -130,6 +156,10 @@ final class NodeOrders {
       case SUSPEND_JOB, RESUME_JOB -> NodeMessages.suspend(effect, job);
       case NOTIFY_JOB -> NodeMessages.notice(effect);
       case RECONFIGURE -> Message.empty(MessageType.REQUEST_RECONFIGURE);
+      case POWER_ACTION ->
+          new Message(
+              MessageType.REQUEST_RUN_POWER_ACTION,
+              PowerActionRequest.builder().actionName(effect.text()).build());
       case REBOOT -> NodeMessages.reboot(effect);
       case REGISTER -> Message.empty(MessageType.REQUEST_NODE_REGISTRATION_STATUS);
       case TERMINATE_STEP -> NodeMessages.signal(effect, state.config().maxStepCount());

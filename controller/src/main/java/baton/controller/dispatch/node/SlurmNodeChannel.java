@@ -1,6 +1,5 @@
 package baton.controller.dispatch.node;
 
-import baton.protocol.message.MessageType;
 import baton.protocol.net.client.NodeTarget;
 import baton.protocol.net.client.NodeTree;
 import baton.protocol.net.client.SendFailure;
@@ -32,7 +31,7 @@ public final class SlurmNodeChannel implements NodeChannel {
   @Override
   public void send(NodeTarget node, Message message, BiConsumer<NodeTarget, SendOutcome> told) {
     TreeOptions now = options.get();
-    boolean answered = message.type() != MessageType.REQUEST_REBOOT_NODES;
+    boolean answered = !NodeOrders.isUnanswered(message);
     SendOptions direct =
         new SendOptions(now.timeout(), now.audience(), now.digest(), answered, answered);
     CompletionStage<Void> unused =
@@ -45,7 +44,7 @@ public final class SlurmNodeChannel implements NodeChannel {
   @Override
   public void sendToAll(
       List<NodeTarget> nodes, Message message, BiConsumer<NodeTarget, SendOutcome> each) {
-    if (message.type() == MessageType.REQUEST_REBOOT_NODES) {
+    if (NodeOrders.isUnanswered(message)) {
       // who reboots gives no answer, and passes nothing on
       nodes.forEach(node -> send(node, message, each));
       return;

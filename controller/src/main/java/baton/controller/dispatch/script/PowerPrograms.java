@@ -6,8 +6,8 @@ import baton.controller.model.ClusterState;
 import baton.controller.model.Effect;
 import baton.controller.model.EffectId;
 import baton.controller.model.EffectKind;
+import baton.controller.rules.node.PowerActions;
 import baton.controller.rules.node.PowerSaving;
-import baton.controller.rules.setting.PowerSettings;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -135,14 +135,14 @@ final class PowerPrograms {
 
   private void start(ClusterState state, List<Effect> owed) {
     Effect call = PowerCall.merged(state, owed);
-    String path = PowerSettings.program(state.config(), call.text());
-    if (path.isEmpty()) {
+    List<String> command = PowerActions.command(state, call);
+    if (command.isEmpty()) {
       owed.forEach(one -> ended.accept(one.id(), true));
       return;
     }
     ScriptRunner.Script program =
         runner.run(
-            Stream.concat(Stream.of(path), call.arguments().stream()).toList(),
+            Stream.concat(command.stream(), call.arguments().stream()).toList(),
             call.environment(),
             PowerSaving.of(state).flatMap(PowerSaving::programLimit).orElse(null),
             well -> submitter.post(() -> ends(owed, well)));

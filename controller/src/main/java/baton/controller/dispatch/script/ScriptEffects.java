@@ -15,6 +15,7 @@ import baton.controller.model.EffectId;
 import baton.controller.model.EffectKind;
 import baton.controller.model.Ownership;
 import baton.controller.model.collection.LargeSets;
+import baton.controller.rules.node.PowerActions;
 import baton.controller.rules.setting.Settings;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -26,9 +27,10 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * Runs what the controller itself owes to run: PrologSlurmctld, EpilogSlurmctld, MailProg, the
- * programs that power nodes up and down, and those of strigger. A leader that comes while one runs
- * elsewhere runs it again, as slurmctld does after a restart. For the dispatcher's thread alone.
+ * Runs what the controller itself owes to run: PrologSlurmctld, EpilogSlurmctld, MailProg,
+ * ResvProlog, ResvEpilog, the programs that power nodes up and down, and those of strigger. A
+ * leader that comes while one runs elsewhere runs it again, as slurmctld does after a restart. For
+ * the dispatcher's thread alone.
  */
 public final class ScriptEffects {
   private static final String TASK = "recording the script result of effect";
@@ -71,6 +73,7 @@ public final class ScriptEffects {
         || kind == EffectKind.RUN_EPILOG
         || kind == EffectKind.SEND_MAIL
         || kind == EffectKind.RUN_POWER_PROGRAM
+        || kind == EffectKind.RUN_RESERVATION_SCRIPT
         || kind == EffectKind.RUN_TRIGGER;
   }
 
@@ -82,6 +85,7 @@ public final class ScriptEffects {
     if (state.facts().ownership() == Ownership.HANDED_BACK) {
       state.effects().values().stream().filter(PowerPrograms::pays).forEach(this::see);
       power.startAllAndLeave(state);
+      leaveReservationScripts(state);
     } else {
       power.killAll();
     }
@@ -91,9 +95,22 @@ public final class ScriptEffects {
     ended.clear();
   }
 
+  /** The exported state tells slurmctld that they have run. */
+  private void leaveReservationScripts(ClusterState state) {
+    for (Effect effect : state.effects().values()) {
+      if (effect.kind() == EffectKind.RUN_RESERVATION_SCRIPT) {
+        if (!running.containsKey(effect.id()) && !ended.containsKey(effect.id())) {
+          run(state.config(), effect, programs(state.config(), effect));
+        }
+        running.remove(effect.id());
+      }
+    }
+  }
+
   /** A reboot that another leader may have begun is not repeated: its job may run by now. */
   public void see(Effect effect, boolean old) {
-    if (old && FeatureReboots.isOrder(effect) && !power.known().contains(effect.id())) {
+    boolean reboots = FeatureReboots.isOrder(effect) || PowerActions.isReboot(effect);
+    if (old && reboots && !power.known().contains(effect.id())) {
       ends(effect.id(), true);
     } else {
       see(effect);
@@ -211,7 +228,8 @@ public final class ScriptEffects {
           ? List.of(Settings.MAIL_PROG.in(config).orElseGet(MailProgram::standard))
           : List.of();
     }
-    if (effect.kind() == EffectKind.RUN_TRIGGER) {
+    if (effect.kind() == EffectKind.RUN_TRIGGER
+        || effect.kind() == EffectKind.RUN_RESERVATION_SCRIPT) {
       return List.of(effect.text());
     }
     return (effect.kind() == EffectKind.RUN_PROLOG

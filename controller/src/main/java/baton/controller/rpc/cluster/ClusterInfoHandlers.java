@@ -7,6 +7,7 @@ import baton.controller.rpc.handler.HandlerTable;
 import baton.controller.rpc.handler.RequestAuthorization;
 import baton.controller.rpc.handler.RpcContext;
 import baton.controller.rules.access.Permission;
+import baton.controller.rules.node.SuspendExclusion;
 import baton.controller.rules.setting.SlurmctldParameters;
 import baton.protocol.error.SlurmError;
 import baton.protocol.message.BuildInfoRequest;
@@ -47,7 +48,12 @@ public final class ClusterInfoHandlers {
     }
     Requester requester = context.requester(request, state, 0);
     return Answer.of(
-        MessageType.RESPONSE_BUILD_INFO, context.configuration().shown(facts, requester));
+        MessageType.RESPONSE_BUILD_INFO,
+        context.configuration().shown(facts, requester).toBuilder()
+            .suspendExcNodes(SuspendExclusion.NODES.packed(state))
+            .suspendExcParts(SuspendExclusion.PARTITIONS.packed(state))
+            .suspendExcStates(SuspendExclusion.STATES.packed(state))
+            .build());
   }
 
   private Answer files(Request request) {

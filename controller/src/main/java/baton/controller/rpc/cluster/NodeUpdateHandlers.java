@@ -5,6 +5,7 @@ import baton.controller.apply.node.Reboots;
 import baton.controller.command.CreateNodes;
 import baton.controller.command.DeleteNodes;
 import baton.controller.command.RebootNodes;
+import baton.controller.command.SetSuspendExclusions;
 import baton.controller.command.UpdateNodes;
 import baton.controller.model.ClusterState;
 import baton.controller.model.Format;
@@ -18,9 +19,11 @@ import baton.controller.rpc.handler.RpcContext;
 import baton.controller.rules.EmulatedRelease;
 import baton.controller.rules.access.Permission;
 import baton.controller.rules.node.NodeSets;
+import baton.controller.rules.node.SuspendExclusion;
 import baton.protocol.error.SlurmError;
 import baton.protocol.message.MessageType;
 import baton.protocol.message.RebootNodesRequest;
+import baton.protocol.message.SuspendExceptionsRequest;
 import baton.protocol.message.UpdateNodeRequest;
 import baton.protocol.net.server.Answer;
 import baton.protocol.net.server.Request;
@@ -45,6 +48,35 @@ public final class NodeUpdateHandlers {
     table.on(MessageType.REQUEST_CREATE_NODE, this::create);
     table.on(MessageType.REQUEST_DELETE_NODE, this::delete);
     table.on(MessageType.REQUEST_REBOOT_NODES, this::reboot);
+    table.on(
+        MessageType.REQUEST_SET_SUSPEND_EXC_NODES,
+        request -> exclude(request, SuspendExclusion.NODES));
+    table.on(
+        MessageType.REQUEST_SET_SUSPEND_EXC_PARTS,
+        request -> exclude(request, SuspendExclusion.PARTITIONS));
+    table.on(
+        MessageType.REQUEST_SET_SUSPEND_EXC_STATES,
+        request -> exclude(request, SuspendExclusion.STATES));
+  }
+
+  private CompletionStage<Answer> exclude(Request request, SuspendExclusion key) {
+    SuspendExceptionsRequest asked = (SuspendExceptionsRequest) request.body();
+    ClusterState state = context.snapshots().current();
+    if (!context.access(request).may(Permission.ADMINISTER_CLUSTER)) {
+      return Replies.refusedNow(SlurmError.EACCES);
+    }
+    if (!state.facts().format().atLeast(Format.V5)) {
+      return Replies.refusedNow(SlurmError.ESLURM_NOT_SUPPORTED);
+    }
+    SetSuspendExclusions command =
+        SetSuspendExclusions.builder()
+            .time(context.now())
+            .caller(RequestAuthorization.caller(request, state))
+            .key(key.setting().name())
+            .mode(asked.mode())
+            .value(asked.value())
+            .build();
+    return context.commands().submit(command).thenApply(Replies::done);
   }
 
   private CompletionStage<Answer> update(Request request) {
@@ -78,6 +110,7 @@ public final class NodeUpdateHandlers {
             .nodeHostNames(asked.nodeHostname())
             .resumeAfterSeconds(asked.resumeAfter())
             .cpuBind(asked.cpuBind())
+            .powerAction(asked.powerActionName())
             .build();
     return context.commands().submit(command).thenApply(Replies::done);
   }
@@ -168,6 +201,7 @@ public final class NodeUpdateHandlers {
             .nodes(nodes)
             .soon(RebootFlag.ASAP.isIn(asked.flags()))
             .force(force)
+            .powerAction(asked.powerActionName())
             .nextState(asked.nextState())
             .reason(asked.reason())
             .build();

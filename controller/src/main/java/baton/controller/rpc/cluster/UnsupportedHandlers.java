@@ -3,12 +3,10 @@ package baton.controller.rpc.cluster;
 import baton.controller.rpc.handler.HandlerTable;
 import baton.controller.rpc.handler.RpcContext;
 import baton.controller.rules.access.Permission;
-import baton.controller.rules.node.PowerSaving;
 import baton.protocol.error.SlurmError;
 import baton.protocol.message.MessageType;
 import baton.protocol.net.server.Answer;
 import baton.protocol.net.server.Request;
-import java.util.List;
 
 /**
  * What cannot be asked of this controller: each message gets the error that slurmctld gives where
@@ -38,23 +36,6 @@ public final class UnsupportedHandlers {
   private void administration(HandlerTable.Builder table) {
     unconfigured(table, MessageType.REQUEST_CONTROL, SlurmError.ESLURM_DISABLED);
     unconfigured(table, MessageType.REQUEST_UPDATE_FRONT_END, SlurmError.ESLURM_INVALID_NODE_NAME);
-    for (MessageType type :
-        List.of(
-            MessageType.REQUEST_SET_SUSPEND_EXC_NODES,
-            MessageType.REQUEST_SET_SUSPEND_EXC_PARTS,
-            MessageType.REQUEST_SET_SUSPEND_EXC_STATES)) {
-      table.atOnce(
-          type,
-          HandlerTable.Support.UNCONFIGURED,
-          request -> privileged(request, SlurmError.EACCES, exceptionFromSaving()));
-    }
-  }
-
-  /** Taken where power saving is off, as they mean nothing there. */
-  private SlurmError exceptionFromSaving() {
-    return PowerSaving.of(context.snapshots().current()).isPresent()
-        ? SlurmError.ESLURM_NOT_SUPPORTED
-        : SlurmError.SLURM_SUCCESS;
   }
 
   /** What slurmdbd and a backup tell of their own failures: no trigger waits for them here. */

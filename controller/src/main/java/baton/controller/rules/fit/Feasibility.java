@@ -184,7 +184,7 @@ public record Feasibility(ClusterState state) {
           || blamedFor(request, node.definition()) != null) {
         return false;
       }
-      awaits |= !NodeLifecycle.isAvailable(node) || !reserved.isOpen(node.name());
+      awaits |= !NodeLifecycle.isAvailable(state, node) || !reserved.isOpen(node.name());
     }
     return awaits && !named.isEmpty();
   }

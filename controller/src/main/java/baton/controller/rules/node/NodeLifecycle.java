@@ -1,5 +1,8 @@
 package baton.controller.rules.node;
 
+import baton.controller.model.ClusterState;
+import baton.controller.model.Format;
+import baton.controller.model.JobState;
 import baton.controller.model.Node;
 import baton.controller.model.NodeState;
 import baton.controller.model.flag.NodeFlag;
@@ -55,6 +58,18 @@ public final class NodeLifecycle {
   public static boolean isAvailable(Node node) {
     long expected = has(node, NodeFlag.POWERING_UP) ? NodeFlag.NO_RESPOND.bit() : 0;
     return node.baseState() == NodeState.IDLE && (node.flags() & NO_NEW_WORK & ~expected) == 0;
+  }
+
+  /** The same, except that a node that waits to power down takes more jobs while one runs there. */
+  public static boolean isAvailable(ClusterState state, Node node) {
+    boolean staysUp =
+        has(node, NodeFlag.POWER_DOWN)
+            && state.facts().format().atLeast(Format.V5)
+            && state.holdingsOn(node.name()).stream()
+                .flatMap(holding -> state.jobs().get(holding.jobId()).stream())
+                .anyMatch(job -> job.state() == JobState.RUNNING);
+    return isAvailable(
+        staysUp ? node.toBuilder().flags(node.flags() & ~NodeFlag.POWER_DOWN.bit()).build() : node);
   }
 
   /** Features in force there. */

@@ -2,12 +2,12 @@ package baton.controller.rules.node;
 
 import baton.controller.model.ClusterConfig;
 import baton.controller.model.ClusterState;
+import baton.controller.model.Format;
 import baton.controller.model.Node;
 import baton.controller.model.NodeDefinition;
 import baton.controller.model.NodeName;
 import baton.controller.model.Partition;
 import baton.controller.model.PartitionName;
-import baton.controller.model.flag.NodeFlag;
 import baton.controller.rules.EmulatedRelease;
 import baton.controller.rules.setting.PowerSettings;
 import baton.controller.rules.setting.Setting;
@@ -37,35 +37,40 @@ import java.util.stream.IntStream;
  */
 public final class PowerSaving {
 
+  private final ClusterState state;
   private final ClusterConfig config;
   private final Collection<Partition> partitions;
 
   /** The partitions with times of their own, by node; null until a time is asked for. */
   private Map<NodeName, List<Partition>> special;
 
-  private PowerSaving(ClusterConfig config, Collection<Partition> partitions) {
-    this.config = config;
-    this.partitions = partitions;
+  private PowerSaving(ClusterState state) {
+    this.state = state;
+    this.config = state.config();
+    this.partitions = state.partitions().values();
   }
 
   /** Empty where nodes are never powered down. */
-  public static Optional<PowerSaving> of(ClusterConfig config, Collection<Partition> partitions) {
-    boolean programs =
-        PowerSettings.SUSPEND_PROGRAM.in(config).startsWith("/")
-            && PowerSettings.RESUME_PROGRAM.in(config).startsWith("/");
-    if (!programs) {
+  public static Optional<PowerSaving> of(ClusterState state) {
+    if (!PowerActions.canRun(state, PowerSettings.SUSPEND_PROGRAM, null)
+        || !PowerActions.canRun(state, PowerSettings.RESUME_PROGRAM, null)) {
       return Optional.empty();
     }
-    PowerSaving saving = new PowerSaving(config, partitions);
-    boolean times =
-        saving.clusterIdle() != NoVal.INFINITE
-            || partitions.stream().anyMatch(one -> isSet(one.suspendTimeSeconds()));
-    return times ? Optional.of(saving) : Optional.empty();
+    PowerSaving saving = new PowerSaving(state);
+    return saving.needsNoSuspendTime() || saving.hasSuspendTime()
+        ? Optional.of(saving)
+        : Optional.empty();
   }
 
-  /** As {@link #of(ClusterConfig, Collection)}. */
-  public static Optional<PowerSaving> of(ClusterState state) {
-    return of(state.config(), state.partitions().values());
+  /** These are also the releases in which a node may have its own SuspendTime. */
+  private boolean needsNoSuspendTime() {
+    return state.facts().format().atLeast(Format.V5)
+        && Behaviour.POWER_BY_HAND_NEEDS_NO_SUSPEND_TIME.in(EmulatedRelease.of(config));
+  }
+
+  private boolean hasSuspendTime() {
+    return clusterIdle() != NoVal.INFINITE
+        || partitions.stream().anyMatch(one -> isSet(one.suspendTimeSeconds()));
   }
 
   private static boolean isSet(long seconds) {
@@ -83,6 +88,17 @@ public final class PowerSaving {
 
   /** SuspendTime: how long nobody may have used a node; empty for one that stays up. */
   public Optional<Duration> idleTime(NodeName node) {
+    long own =
+        state
+            .nodes()
+            .get(node)
+            .map(one -> one.definition().suspendTimeSeconds())
+            .orElse(NoVal.NO_VAL);
+    long seconds = own == NoVal.NO_VAL ? inheritedIdle(node) : own;
+    return seconds == NoVal.INFINITE ? Optional.empty() : Optional.of(Duration.ofSeconds(seconds));
+  }
+
+  private long inheritedIdle(NodeName node) {
     long most = NoVal.NO_VAL;
     for (Partition partition : partitionsOf(node)) {
       long own = partition.suspendTimeSeconds();
@@ -90,8 +106,7 @@ public final class PowerSaving {
         most = most == NoVal.NO_VAL ? own : Math.max(most, own);
       }
     }
-    long seconds = most == NoVal.NO_VAL ? clusterIdle() : most;
-    return seconds == NoVal.INFINITE ? Optional.empty() : Optional.of(Duration.ofSeconds(seconds));
+    return most == NoVal.NO_VAL ? clusterIdle() : most;
   }
 
   /** ResumeTimeout: how long a node may take to come up. */
@@ -171,7 +186,7 @@ public final class PowerSaving {
       Collection<Node> nodes, Set<NodeName> usable, Set<NodeName> busy, boolean knowsSets) {
     boolean busyCount = Behaviour.BUSY_NODES_COUNT_AS_KEPT_UP.in(EmulatedRelease.of(config));
     Set<NodeName> excluded = new HashSet<>();
-    for (String part : parts(PowerSettings.SUSPEND_EXC_NODES.in(config))) {
+    for (String part : parts(SuspendExclusion.NODES.in(state))) {
       int colon = part.lastIndexOf(':');
       boolean some = colon > 0 && part.substring(colon + 1).matches("[0-9]{1,6}");
       String list = some ? part.substring(0, colon) : part;
@@ -187,27 +202,17 @@ public final class PowerSaving {
           .limit(Math.max(0, count - kept))
           .forEach(excluded::add);
     }
-    for (String name : parts(PowerSettings.SUSPEND_EXC_PARTS.in(config))) {
+    for (String name : parts(SuspendExclusion.PARTITIONS.in(state))) {
       partitions.stream()
           .filter(one -> one.name().equals(PartitionName.of(name)))
           .forEach(one -> excluded.addAll(one.members()));
     }
-    String states = PowerSettings.SUSPEND_EXC_STATES.in(config).toUpperCase(Locale.ROOT);
-    for (String state : parts(states)) {
-      nodes.stream().filter(node -> isIn(node, state)).map(Node::name).forEach(excluded::add);
-    }
+    String states = SuspendExclusion.STATES.in(state).toUpperCase(Locale.ROOT);
+    nodes.stream()
+        .filter(ExcludedStates.matching(state, parts(states)))
+        .map(Node::name)
+        .forEach(excluded::add);
     return excluded;
-  }
-
-  private static boolean isIn(Node node, String state) {
-    return switch (state) {
-      case "DOWN" -> NodeLifecycle.isDown(node);
-      case "DRAIN" -> NodeLifecycle.has(node, NodeFlag.DRAIN);
-      case "FAIL" -> NodeLifecycle.has(node, NodeFlag.FAIL);
-      case "CLOUD" -> NodeLifecycle.has(node, NodeFlag.CLOUD);
-      case "NOT_RESPONDING" -> NodeLifecycle.has(node, NodeFlag.NO_RESPOND);
-      default -> false;
-    };
   }
 
   /** A list between commas that are not in brackets. */

@@ -2,6 +2,7 @@ package baton.controller.rules.setting;
 
 import baton.controller.model.ClusterConfig;
 import baton.protocol.type.NoVal;
+import java.util.List;
 import java.util.stream.Stream;
 
 /** Keys for power saving. Numbers are declared with default and maximum. */
@@ -11,6 +12,9 @@ public final class PowerSettings {
   public static final Setting<String> SUSPEND_PROGRAM = Setting.text("SuspendProgram");
   public static final Setting<String> RESUME_PROGRAM = Setting.text("ResumeProgram");
   public static final Setting<String> RESUME_FAIL_PROGRAM = Setting.text("ResumeFailProgram");
+  public static final Setting<String> REBOOT_PROGRAM = Setting.text("RebootProgram");
+  public static final Setting<List<PowerAction>> POWER_ACTIONS =
+      Setting.lines("PowerAction").map(PowerAction::parse);
   public static final Setting<Long> SUSPEND_TIME_SECONDS =
       Setting.number("SuspendTime", NoVal.INFINITE, MAX);
   public static final Setting<Long> SUSPEND_TIMEOUT_SECONDS =
@@ -34,7 +38,7 @@ public final class PowerSettings {
 
   /** The path of the program with that key, as an effect names it; empty if it is not set. */
   public static String program(ClusterConfig config, String key) {
-    return Stream.of(SUSPEND_PROGRAM, RESUME_PROGRAM, RESUME_FAIL_PROGRAM)
+    return Stream.of(SUSPEND_PROGRAM, RESUME_PROGRAM, RESUME_FAIL_PROGRAM, REBOOT_PROGRAM)
         .filter(program -> program.name().equals(key))
         .map(program -> program.in(config))
         .findFirst()

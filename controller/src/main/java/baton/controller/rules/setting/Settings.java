@@ -72,6 +72,8 @@ public final class Settings {
   // Programs
   public static final Setting<List<String>> PROLOG_SLURMCTLD = Setting.lines("PrologSlurmctld");
   public static final Setting<List<String>> EPILOG_SLURMCTLD = Setting.lines("EpilogSlurmctld");
+  public static final Setting<String> RESV_PROLOG = Setting.text("ResvProlog");
+  public static final Setting<String> RESV_EPILOG = Setting.text("ResvEpilog");
   public static final Setting<Optional<Duration>> PROLOG_EPILOG_TIMEOUT =
       Setting.number("PrologEpilogTimeout", -1, 65_533)
           .map(
@@ -87,6 +89,8 @@ public final class Settings {
       Setting.optionFlag("SlurmdParameters", "config_overrides");
   public static final Setting<Boolean> KEEP_PART_INFO =
       Setting.optionFlag("ReconfigFlags", "KeepPartInfo");
+  public static final Setting<Boolean> KEEP_POWER_SAVE_SETTINGS =
+      Setting.optionFlag("ReconfigFlags", "KeepPowerSaveSettings");
   public static final Setting<Boolean> KEEP_PART_STATE =
       Setting.optionFlag("ReconfigFlags", "KeepPartState");
   public static final Setting<Integer> MAX_NODE_COUNT =

@@ -17,6 +17,8 @@ public final class SlurmctldParameters {
   public static final Setting<Boolean> ENABLE_STEPMGR = Setting.optionFlag(KEY, "enable_stepmgr");
   public static final Setting<Boolean> IDLE_ON_NODE_SUSPEND =
       Setting.optionFlag(KEY, "idle_on_node_suspend");
+  public static final Setting<Optional<Double>> MAX_POWERED_NODES =
+      Setting.optionDecimal(KEY, "max_powered_nodes");
   public static final Setting<Boolean> REBOOT_FROM_CONTROLLER =
       Setting.optionFlag(KEY, "reboot_from_controller");
   public static final Setting<Boolean> USER_RESV_DELETE =

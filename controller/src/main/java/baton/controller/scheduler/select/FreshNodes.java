@@ -38,9 +38,13 @@ final class FreshNodes {
       ReservationFlag.NAMED_NODES.bit() | ReservationFlag.STATIC.bit();
 
   private final PlannedNodes nodes;
+  private final boolean followsPartitions;
 
   FreshNodes(PlannedNodes nodes) {
     this.nodes = nodes;
+    this.followsPartitions =
+        Behaviour.RESERVED_NODES_FOLLOW_THEIR_PARTITION.in(
+            EmulatedRelease.of(nodes.snapshot().config()));
   }
 
   /**
@@ -61,7 +65,9 @@ final class FreshNodes {
     List<NodeName> lost = new ArrayList<>();
     for (NodeName name : one.nodes()) {
       int place = nodes.placeOf(name);
-      if (!isInOrder(place) || (idle && isUsedAt(place, nodes.now()))) {
+      if (!isInOrder(place)
+          || hasLeftPartition(one, name)
+          || (idle && isUsedAt(place, nodes.now()))) {
         lost.add(name);
       }
     }
@@ -84,7 +90,7 @@ final class FreshNodes {
   /** The first free cores of the first node that has as many as the lost one gave. */
   private NodeReplacement moveCores(Reservation one, Instant start) {
     ReservedCores lost = one.cores().get(0);
-    if (isInOrder(nodes.placeOf(lost.node()))) {
+    if (isInOrder(nodes.placeOf(lost.node())) && !hasLeftPartition(one, lost.node())) {
       return null;
     }
     int count = NodeResources.heldBy(lost).cores().cardinality();
@@ -129,6 +135,12 @@ final class FreshNodes {
         && !Reservations.hasAny(one, FIXED)
         && (Reservations.hasWholeNodes(one) || hasCoresOfOneNode(one))
         && Reservations.span(one, nodes.now()).end().isAfter(nodes.now());
+  }
+
+  private boolean hasLeftPartition(Reservation one, NodeName name) {
+    return followsPartitions
+        && partition(one) != null
+        && !nodes.snapshot().has(one.partition(), name);
   }
 
   private static boolean hasCoresOfOneNode(Reservation one) {

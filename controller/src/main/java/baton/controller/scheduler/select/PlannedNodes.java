@@ -164,7 +164,7 @@ final class PlannedNodes {
       if (place >= 0) {
         nodes[place] = node;
         offered[place] = NodeResources.offeredBy(node);
-        available.set(place, NodeLifecycle.isAvailable(node));
+        available.set(place, NodeLifecycle.isAvailable(snapshot, node));
         fenced.set(place, snapshot.isFenced(node.name()));
         kinds[place] = known.computeIfAbsent(Kind.of(node), kind -> known.size());
         cpusOfCore = Math.max(cpusOfCore, NodeCapacity.cpusOfCore(node.definition()));

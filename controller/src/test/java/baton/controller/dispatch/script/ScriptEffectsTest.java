@@ -11,10 +11,14 @@ import baton.controller.fault.Quarantine;
 import baton.controller.fault.RecordingFaultHandler;
 import baton.controller.journal.Submitter;
 import baton.controller.model.ClusterState;
+import baton.controller.model.Effect;
+import baton.controller.model.EffectId;
+import baton.controller.model.EffectKind;
 import baton.controller.model.NodeName;
 import baton.controller.model.Ownership;
 import baton.controller.model.Parameter;
 import baton.controller.model.flag.NodeFlag;
+import baton.protocol.type.JobId;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -99,6 +103,21 @@ final class ScriptEffectsTest {
   void whatPowersNodesIsBegunAtTheLatestWithAHandback() {
     owed().clear(handedBack());
     assertEquals(List.of("/resume"), begun);
+    assertEquals(List.of(), killed);
+  }
+
+  @Test
+  void aReservationScriptOutlivesAHandback() {
+    ScriptEffects effects = owed();
+    Effect script =
+        Effect.builder()
+            .id(EffectId.of(99))
+            .kind(EffectKind.RUN_RESERVATION_SCRIPT)
+            .jobId(JobId.of(0))
+            .text("/reserve")
+            .build();
+    effects.clear(handedBack().with(script));
+    assertEquals(List.of("/resume", "/reserve"), begun);
     assertEquals(List.of(), killed);
   }
 }

@@ -366,6 +366,14 @@ public enum Behaviour {
   NODE_TRANSITIONS_HAVE_THEIR_ERROR(V25_11),
   /** So has what cannot be done to its power. */
   POWER_ACTIONS_HAVE_THEIR_ERROR(V26_05),
+  /** slurmd knows REQUEST_RUN_POWER_ACTION. */
+  SLURMD_RUNS_POWER_ACTIONS(V26_05),
+  /** SuspendProgram and the like may have arguments (common/power_action.c). */
+  POWER_PROGRAMS_TAKE_ARGUMENTS(V26_05),
+  /** max_powered_nodes in SlurmctldParameters. */
+  KNOWS_MAX_POWERED_NODES(V24_05),
+  /** A reservation replaces nodes that have left its partition (slurmctld/reservation.c). */
+  RESERVED_NODES_FOLLOW_THEIR_PARTITION(V26_05),
   /** State=IDLE is refused for a node whose reboot was issued. */
   REBOOTING_NODES_REFUSE_IDLE(V25_11),
   /** A drained or maintained node is not down when it was rebooted. */

@@ -139,7 +139,7 @@ public final class ReplacedNodes {
 
   private static boolean isAvailable(Change change, NodeName name) {
     Node node = change.node(name);
-    return node != null && NodeLifecycle.isAvailable(node);
+    return node != null && NodeLifecycle.isAvailable(change.state(), node);
   }
 
   private static boolean isFree(Change change, Reservation one, NodeReplacement replacement) {

@@ -254,7 +254,7 @@ public final class ReservationNodes {
       if (node != null
           && (features.isNone() || features.accepts(NodeLifecycle.activeFeatures(node)))) {
         Tier tier =
-            NodeLifecycle.isAvailable(node)
+            NodeLifecycle.isAvailable(change.state(), node)
                 ? reserved.getOrDefault(name, Tier.FREE)
                 : Tier.OUT_OF_ORDER;
         long weight = byWeight ? node.weight() : 0;
