@@ -594,6 +594,7 @@ final class SchedulingCycle implements Plan.Sequel {
     }
     if (limit == JobReason.LICENSES) {
       blocked.blockEverything();
+      reasons.waits(entry);
       inFront.add(job.id());
     } else if (StartLimits.isOnTres(limit)) {
       blocked.block(job.request(), entry.partition(), limits.blocksPartition(job));
@@ -716,7 +717,9 @@ final class SchedulingCycle implements Plan.Sequel {
     }
     PendingJob behind = waiting.get(job.id());
     boolean more = !starts.has(job);
-    if (more && schedule.lacksLicenses(entry.asked(), entry.partition(), now)) {
+    if (more
+        && schedule.lacksLicenses(entry.asked(), entry.partition(), now)
+        && Behaviour.BACKFILL_BLAMES_LICENSES.in(EmulatedRelease.of(config))) {
       behind.denied(JobReason.LICENSES, null);
     }
     boolean reserves = limits.mayReserve(job) && SlotPolicy.allowsSlot(config, entry, behind);

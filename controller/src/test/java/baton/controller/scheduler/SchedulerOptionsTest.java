@@ -109,6 +109,16 @@ final class SchedulerOptionsTest {
     assertEquals(!starts, runs(both));
   }
 
+  @ParameterizedTest
+  @CsvSource({"23.11, PRIORITY", "24.05, LICENSES"})
+  void theReasonBehindPlannedLicensesDependsOnTheRelease(String release, JobReason reason) {
+    configure("bf_licenses");
+    cluster.configure(config -> config.release(release));
+    scheduled(nodes(1, 30).licenses("a"));
+    scheduled(nodes(1, 30).licenses("a:2"));
+    assertEquals(reason, cluster.job(scheduled(nodes(1, 60).licenses("a"))).reason());
+  }
+
   @Test
   void jobsTakeLicensesInTurn() {
     configure("bf_licenses,allow_zero_lic");

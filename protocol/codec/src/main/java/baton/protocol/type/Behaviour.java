@@ -276,6 +276,8 @@ public enum Behaviour {
   HET_JOBS_HAVE_DESCRIBED_QOS(V22_05, V23_11),
   /** SchedulerParameters=defer_batch, which lets srun and salloc start at once. */
   KNOWS_DEFER_BATCH(V23_02),
+  /** With bf_licenses, a job whose licenses are planned for another shows Licenses. */
+  BACKFILL_BLAMES_LICENSES(V24_05),
   /** SchedulerParameters=extra_constraints. */
   KNOWS_EXTRA_CONSTRAINTS(V23_11),
   /** SchedulerParameters=time_min_as_soft_limit. */
