@@ -112,11 +112,15 @@ final class SchedulerOptionsTest {
   @ParameterizedTest
   @CsvSource({"23.11, PRIORITY", "24.05, LICENSES"})
   void theReasonBehindPlannedLicensesDependsOnTheRelease(String release, JobReason reason) {
-    configure("bf_licenses");
+    configure("bf_licenses,bf_job_part_count_reserve=1");
     cluster.configure(config -> config.release(release));
     scheduled(nodes(1, 30).licenses("a"));
     scheduled(nodes(1, 30).licenses("a:2"));
-    assertEquals(reason, cluster.job(scheduled(nodes(1, 60).licenses("a"))).reason());
+    JobId behind = scheduled(nodes(1, 60).licenses("a"));
+    assertEquals(reason, cluster.job(behind).reason());
+    assertTrue(runs(scheduled(nodes(1, 10).licenses("a"))));
+    cluster.schedule();
+    assertEquals(reason, cluster.job(behind).reason());
   }
 
   @Test
