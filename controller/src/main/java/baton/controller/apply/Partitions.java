@@ -22,6 +22,7 @@ import baton.controller.rules.access.Permission;
 import baton.controller.rules.job.JobDefaults;
 import baton.controller.rules.job.JobLifecycle;
 import baton.controller.rules.node.NodeSets;
+import baton.controller.rules.preemption.PreemptMode;
 import baton.controller.rules.priority.BillingWeights;
 import baton.protocol.error.SlurmError;
 import baton.protocol.type.Behaviour;
@@ -37,7 +38,6 @@ import java.util.function.LongConsumer;
 
 /** Partitions created, changed and deleted by hand. */
 final class Partitions {
-  private static final int PREEMPT_CANCEL = 8;
 
   private Partitions() {}
 
@@ -67,6 +67,7 @@ final class Partitions {
       return Reply.rejected(refusal);
     }
     numbers(wanted, next);
+    preemptMode(change, wanted, next);
     times(wanted, next);
     long flags = next.build().flags();
     next.flags((flags & ~wanted.flagsClear()) | wanted.flagsSet());
@@ -261,13 +262,20 @@ final class Partitions {
     }
   }
 
+  private static void preemptMode(Change change, PartitionChanges wanted, Partition.Builder next) {
+    int mode = wanted.preemptMode() & ~PreemptFlag.GANG.bit();
+    int flags =
+        change.follows(ClusterRule.PARTITIONS_PREEMPT_BY_PRIORITY) ? PreemptFlag.PRIORITY.bit() : 0;
+    if ((mode & ~flags) <= PreemptMode.CANCEL.bit()) {
+      next.preemptMode(mode);
+    }
+  }
+
   private static void numbers(PartitionChanges wanted, Partition.Builder next) {
     set16(wanted.stateUp(), next::stateUp);
     set16(wanted.crType(), next::crType);
     set16(wanted.overTimeLimitMinutes(), next::overTimeLimitMinutes);
-    if ((wanted.preemptMode() & ~PreemptFlag.GANG.bit()) <= PREEMPT_CANCEL) {
-      next.preemptMode(wanted.preemptMode() & ~PreemptFlag.GANG.bit());
-    }
+
     if (wanted.cpuBind() != 0) {
       next.cpuBind(wanted.cpuBind() == CpuBindFlag.OFF.bit() ? 0 : wanted.cpuBind());
     }

@@ -349,6 +349,9 @@ public final class SchedulerWorker implements Worker, StateFollower<ClusterState
     PlanInProgress made = round;
     round = null;
     nextBegin = nextBegin(made.state, made.now);
+    if (nextBegin == null || made.sequel.nextPreemption().isBefore(nextBegin)) {
+      nextBegin = made.sequel.nextPreemption();
+    }
     if (made.isQuick) {
       pacing.quickPlanEnded(time.monotonicNanos(), made.nanos);
 

@@ -53,6 +53,7 @@ public final class JobTimes {
         .eligibleTime(WireTimes.seconds(eligible(job, now)))
         .accrueTime(WireTimes.seconds(job.accrueTime()))
         .suspendTime(WireTimes.seconds(job.suspendTime()))
+        .preemptTime(WireTimes.seconds(job.preemptTime()))
         .resizeTime(WireTimes.seconds(job.resizeTime()))
         .preSuspendTime(job.beforeSuspendSeconds())
         .lastSchedulingEvaluation(WireTimes.seconds(job.lastScheduleTime()));

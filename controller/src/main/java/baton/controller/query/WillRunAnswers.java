@@ -10,6 +10,8 @@ import baton.controller.rules.node.NodeLists;
 import baton.controller.scheduler.WillRun;
 import baton.protocol.message.JobWillRunResponse;
 import baton.protocol.type.Behaviour;
+import baton.protocol.type.JobId;
+import baton.protocol.type.Longs;
 import baton.protocol.type.Release;
 
 /** What a client is told of the start that a job would have. */
@@ -30,6 +32,10 @@ public final class WillRunAnswers {
                     start.allocation().nodes().stream().map(NodeAllocation::node).toList()))
             .partition(start.partition().value())
             .cpuCount(cpus)
+            .preempteeJobIds(
+                expected.victims().isEmpty()
+                    ? null
+                    : Longs.of(expected.victims().stream().mapToLong(JobId::value).toArray()))
             .startTime(expected.time().getEpochSecond());
     if (Behaviour.WILL_RUN_TELLS_USAGE.in(release)) {
       response.systemUsagePercent(usagePercent(state));

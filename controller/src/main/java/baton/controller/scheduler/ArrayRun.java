@@ -58,6 +58,18 @@ final class ArrayRun {
     return task;
   }
 
+  /** How many more starts the record stands for. */
+  int remaining(Job job) {
+    return JobArrays.isUnsplit(job) ? pending(job).cardinality() : 1;
+  }
+
+  /** Counts a task that waits for its victims against the array's throttle. */
+  void claim(Job job) {
+    if (JobArrays.isPart(job)) {
+      started.merge(job.arrayJobId(), 1, Integer::sum);
+    }
+  }
+
   private BitSet pending(Job job) {
     return pending.computeIfAbsent(job.id(), id -> job.arrayPendingTasks().toBitSet());
   }

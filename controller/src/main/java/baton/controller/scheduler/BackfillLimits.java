@@ -48,12 +48,17 @@ final class BackfillLimits {
    * are found a place, one can but start at once.
    */
   BackfillSchedule.PlannedStart place(Job job, Partition partition) {
+    return place(job, partition, schedule);
+  }
+
+  /** The same in a view of the schedule. */
+  BackfillSchedule.PlannedStart place(Job job, Partition partition, BackfillSchedule view) {
     RequestShape shape = RequestShape.of(job, partition);
-    if (!allows(job, partition) || schedule.isHopeless(shape)) {
+    if (!allows(job, partition) || view.isHopeless(shape)) {
       return null;
     }
     boolean keepsLater = hasSlotLeft(partition);
-    BackfillSchedule.PlannedStart place = schedule.place(job, partition, shape, keepsLater);
+    BackfillSchedule.PlannedStart place = view.place(job, partition, shape, keepsLater);
     if (keepsLater || place != null) {
       count(job, partition);
     }
@@ -114,7 +119,8 @@ final class BackfillLimits {
     return allows(job, partition) ? schedule.placeNow(job, partition, closed) : null;
   }
 
-  private boolean allows(Job job, Partition partition) {
+  /** Whether backfill may still consider a job. */
+  boolean allows(Job job, Partition partition) {
     int users = ofUser.getOrDefault(job.request().userId(), 0);
     int partitions = ofPartition.getOrDefault(partition.name(), 0);
     long perAssociation = SchedulerParameters.BF_MAX_JOB_ASSOC.in(config);

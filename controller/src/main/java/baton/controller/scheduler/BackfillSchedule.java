@@ -12,6 +12,7 @@ import baton.controller.rules.reservation.Reservations;
 import baton.controller.scheduler.select.NodePool;
 import baton.controller.scheduler.select.NodeSelector;
 import baton.protocol.type.Behaviour;
+import baton.protocol.type.JobId;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -23,6 +24,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.NavigableSet;
 import java.util.Objects;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
@@ -40,7 +42,7 @@ final class BackfillSchedule {
   private final NodePool pool;
   private final LicenseSchedule licenses;
   private final QosStops qosStops;
-  private final Map<PartitionName, Integer> slots = new HashMap<>();
+  private final Map<PartitionName, Integer> slots;
   private final Instant now;
   private final Duration window;
   private final boolean freeNodesFirst;
@@ -68,6 +70,7 @@ final class BackfillSchedule {
     this.window = window;
     this.licenses = new LicenseSchedule(snapshot, now);
     this.qosStops = new QosStops(snapshot);
+    this.slots = new HashMap<>();
     this.freeNodesFirst =
         Behaviour.BACKFILL_PREFERS_FREE_NODES.in(EmulatedRelease.of(snapshot.config()));
     this.changes = pool.ends();
@@ -78,6 +81,22 @@ final class BackfillSchedule {
     if (!snapshot.index().fences().isEmpty()) {
       changes.add(now.plusSeconds(1));
     }
+  }
+
+  private BackfillSchedule(BackfillSchedule whole, NodePool pool) {
+    this.pool = pool;
+    this.now = whole.now;
+    this.window = whole.window;
+    this.freeNodesFirst = whole.freeNodesFirst;
+    this.changes = whole.changes;
+    this.licenses = whole.licenses;
+    this.qosStops = whole.qosStops;
+    this.slots = whole.slots;
+  }
+
+  /** A view of this schedule as if some running jobs had ended. */
+  BackfillSchedule withoutJobs(Predicate<JobId> jobs) {
+    return new BackfillSchedule(this, pool.withoutJobs(jobs));
   }
 
   /** Notes that a job was started by the plan itself. */

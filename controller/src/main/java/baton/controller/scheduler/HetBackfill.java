@@ -195,15 +195,19 @@ final class HetBackfill {
   }
 
   /** Starts all components in a gap of the timetable, or keeps the earliest places for them. */
-  void again(Job component) {
+  void again(Job component, PlannedPreemptions preemptions) {
     HetPlacement.Attempt answer = open.remove(component.hetJobId());
     if (hasHeldComponent(answer)) {
       tellObstacles(answer);
       return;
     }
+    boolean isAllowed = places.allows(component, run.partitionsOf(component).get(0));
     BackfillSchedule.Together found =
         places.together(run, answer.components(), limits.mayReserve(component));
-    if (found == null) {
+    boolean waits = found == null || found.start().isAfter(now);
+    if (waits && isAllowed && preemptions.claimTogether(run, answer.components())) {
+      tell(answer);
+    } else if (found == null) {
       tell(answer);
       if (limits.mayReserve(component)) {
         keepPlacesInSight(answer.components());
@@ -269,7 +273,7 @@ final class HetBackfill {
     return null;
   }
 
-  private static List<StartLimits.Start> asStarts(List<HetPlacement.ComponentStart> places) {
+  static List<StartLimits.Start> asStarts(List<HetPlacement.ComponentStart> places) {
     return places.stream()
         .map(one -> new StartLimits.Start(one.job(), one.partition(), one.allocation()))
         .toList();

@@ -323,6 +323,11 @@ public final class ImmediateStart {
     }
     ArrayRun arrays = new ArrayRun(snapshot);
     for (Job other : snapshot.pendingJobs()) {
+      if (other.preemptorTime() != null
+          && clearsNodesOf(snapshot, other, own)
+          && isRival(snapshot, partitionFilter, other, job, now)) {
+        return false;
+      }
       // there may be very many, and this is enough to pass over most of them
       boolean first =
           other.priority() > job.priority() || (strict && other.priority() == job.priority());
@@ -365,6 +370,14 @@ public final class ImmediateStart {
             || !isKeptBack(
                 snapshot,
                 partitionFilter.of(other, JobQueue.partition(snapshot, other, other.partition()))));
+  }
+
+  /** Only a plan knows which free cores a preemptor has claimed. */
+  private static boolean clearsNodesOf(ClusterState snapshot, Job preemptor, Partition partition) {
+    return Eligibility.isWaiting(preemptor)
+        && preemptor.request().partitions().stream()
+            .anyMatch(
+                name -> partition.members().stream().anyMatch(node -> snapshot.has(name, node)));
   }
 
   /** True if slurmctld knows that free nodes would not help a job that waits for this. */

@@ -109,7 +109,7 @@ final class JobQueue {
       }
     }
     waiting.sort(JobQueue::compare);
-    return waiting;
+    return PreemptorsFirst.order(snapshot, waiting, now);
   }
 
   /** Written out, since every plan sorts the whole queue and chained comparators inline badly. */

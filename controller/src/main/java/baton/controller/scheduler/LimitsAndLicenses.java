@@ -17,6 +17,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 
 /**
  * What keeps jobs from starting whatever nodes are free: limits, and licences that others hold.
@@ -110,6 +111,24 @@ final class LimitsAndLicenses {
     if (job.request().licenses() != null) {
       licenses.take(grant(job, partition));
     }
+  }
+
+  /** The licenses that keep a job from starting; none if it can have what it needs. */
+  Set<String> lackingLicenses(Job job, Partition partition) {
+    return grant(job, partition) != null
+        ? Set.of()
+        : licenses.lacking(job, now.plus(RequestShape.time(job, partition)));
+  }
+
+  /** The licenses that a job gets once these others have ended; null if they are too few. */
+  Licenses licensesAfter(List<Job> leaving, Job job, Partition partition) {
+    return licenses.grantAfter(leaving, job, now.plus(RequestShape.time(job, partition)));
+  }
+
+  /** Counts a job as started that still waits for others to leave. */
+  void claimed(Job job, Partition partition, Allocation allocation, Licenses granted) {
+    limits.started(job, partition, allocation);
+    licenses.take(granted);
   }
 
   /** What a job would get of an idle partition. */

@@ -4,6 +4,7 @@ import baton.controller.command.ApplyPlan;
 import baton.controller.command.JobStart;
 import baton.controller.command.JobWait;
 import baton.controller.command.NodeReplacement;
+import baton.controller.command.Preemption;
 import baton.controller.fault.Failure;
 import baton.controller.model.ClusterState;
 import baton.protocol.type.JobId;
@@ -17,6 +18,7 @@ import java.util.Set;
  *
  * @param replacements nodes that reservations get before anything starts
  * @param starts jobs that can start now, in the order in which they were chosen
+ * @param preemptions jobs to preempt, so that a later plan can start others
  * @param waits why others wait, where that differs from what the snapshot says
  * @param examined how many waiting jobs were looked at
  * @param tried how often nodes were looked through for a job
@@ -28,6 +30,7 @@ import java.util.Set;
 public record Plan(
     List<NodeReplacement> replacements,
     List<JobStart> starts,
+    List<Preemption> preemptions,
     List<JobWait> waits,
     int examined,
     int tried,
@@ -53,18 +56,22 @@ public record Plan(
 
     /** The jobs so far that wait for nodes, and come first for them. */
     Set<JobId> jobsInFront();
+
+    /** When time alone may let a pending job preempt; {@link Instant#MAX} for never. */
+    Instant nextPreemption();
   }
 
   public Plan {
     replacements = List.copyOf(replacements);
     starts = List.copyOf(starts);
+    preemptions = List.copyOf(preemptions);
     waits = List.copyOf(waits);
     failures = List.copyOf(failures);
   }
 
   /** True when there is nothing to tell the state. */
   public boolean isEmpty() {
-    return replacements.isEmpty() && starts.isEmpty() && waits.isEmpty();
+    return replacements.isEmpty() && starts.isEmpty() && preemptions.isEmpty() && waits.isEmpty();
   }
 
   /** The command that puts the plan before the state. */
@@ -73,6 +80,7 @@ public record Plan(
         .time(now)
         .replacements(replacements)
         .starts(starts)
+        .preemptions(preemptions)
         .waits(waits)
         .build();
   }

@@ -3,6 +3,7 @@ package baton.controller.scheduler;
 import baton.controller.model.Job;
 import baton.controller.model.JobRequest;
 import baton.controller.model.Partition;
+import baton.controller.model.flag.KillFlag;
 import baton.controller.rules.limit.NodeRanges;
 import baton.controller.rules.partition.JobsPartition;
 import baton.controller.rules.placement.SwitchWait;
@@ -57,6 +58,7 @@ final class RequestShape {
           request.taskDistribution(),
           request.bitFlags(),
           request.tasksPerGpu(),
+          KillFlag.RESERVATION.isIn(request.warnFlags()) ? request.warnTimeSeconds() : -1,
           bootDelayEnd(job),
           request.segmentSize(),
           request.nodeSwitches(),

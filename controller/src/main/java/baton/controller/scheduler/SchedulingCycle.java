@@ -38,7 +38,9 @@ import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
+import java.util.function.Supplier;
 
 /**
  * One look at the whole queue, in as many parts as there is time for: what was given out so far,
@@ -84,6 +86,7 @@ final class SchedulingCycle implements Plan.Sequel {
 
   private final ArrayRun arrays;
   private final PlannedStarts starts;
+  private final PlannedPreemptions preemptions;
   private final PendingReport pendingReport = new PendingReport();
   private final PendingReasons reasons;
 
@@ -147,6 +150,7 @@ final class SchedulingCycle implements Plan.Sequel {
     this.limits = new LimitsAndLicenses(snapshot, pool, now);
     this.arrays = new ArrayRun(snapshot);
     this.starts = new PlannedStarts(snapshot, arrays, pool);
+    this.preemptions = new PlannedPreemptions(snapshot, now, pool, schedule, limits, arrays);
     this.reasons = new PendingReasons(snapshot, now, pool, partitionFilter, schedule, limits);
     this.hetTurns =
         new HetBackfill(
@@ -199,6 +203,7 @@ final class SchedulingCycle implements Plan.Sequel {
     return new Plan(
         takeReplacements(),
         starts.take(),
+        preemptions.take(),
         List.of(),
         examined,
         0,
@@ -265,6 +270,7 @@ final class SchedulingCycle implements Plan.Sequel {
     return new Plan(
         takeReplacements(),
         starts.take(),
+        preemptions.take(),
         told,
         examined,
         looked,
@@ -277,6 +283,11 @@ final class SchedulingCycle implements Plan.Sequel {
   @Override
   public Set<JobId> jobsInFront() {
     return Collections.unmodifiableSet(inFront);
+  }
+
+  @Override
+  public Instant nextPreemption() {
+    return preemptions.nextChange();
   }
 
   @Override
@@ -299,13 +310,23 @@ final class SchedulingCycle implements Plan.Sequel {
       attempt(entry, Turn.LATE);
     }
     return new Plan(
-        List.of(), starts.take(), List.of(), arrived.size(), 0, true, 0, this, failures.take());
+        List.of(),
+        starts.take(),
+        preemptions.take(),
+        List.of(),
+        arrived.size(),
+        0,
+        true,
+        0,
+        this,
+        failures.take());
   }
 
   private void startIfReady(JobQueue.Entry entry) {
     Job job = entry.job();
     boolean ready =
         !HetGroups.isComponent(job)
+            && !preemptions.hasClaim(job)
             && !starts.has(job)
             && !StartDeadline.isMissed(job, now)
             && Eligibility.reason(job, now) == null
@@ -353,7 +374,7 @@ final class SchedulingCycle implements Plan.Sequel {
       }
       return;
     }
-    if (StartDeadline.isMissed(job, now) || starts.has(job)) {
+    if (StartDeadline.isMissed(job, now) || starts.has(job) || preemptions.hasClaim(job)) {
       return;
     }
     JobReason notYet = Eligibility.reason(job, now);
@@ -399,11 +420,29 @@ final class SchedulingCycle implements Plan.Sequel {
       }
       JobReason limit = limits.refusal(entry);
       if (limit != null && !partitionFilter.hides(job, limit)) {
+        if (preemptions.mayLift(limit) && reclaimsLicenses(entry)) {
+          return;
+        }
         waitForLimit(entry, limit);
         return;
       }
       more = startsNow(entry) && arrays.hasNext(job);
     }
+  }
+
+  /** True if it waits for victims now. Behind other jobs, it must try in its turn at backfill. */
+  private boolean reclaimsLicenses(JobQueue.Entry entry) {
+    if (partitionFilter.of(entry.job(), entry.partition()) != null
+        || !preemptions.considers(entry)) {
+      return false;
+    }
+    waitingFor(entry.job()).reserved(entry);
+    boolean claims = preemptions.claim(entry, blocked.awaited());
+    if (claims) {
+      waitingFor(entry.job()).refused(entry, JobReason.RESOURCES, null);
+      inFront.add(entry.job().id());
+    }
+    return claims;
   }
 
   /** True if the job, or a task of it, was started. */
@@ -440,6 +479,9 @@ final class SchedulingCycle implements Plan.Sequel {
       Allocation aside = besideBlocked(entry);
       if (aside != null) {
         return startsWith(entry, aside);
+      }
+      if (!backfill) {
+        preemptions.claim(entry, blocked.awaited());
       }
       holdsUp = !partitionFilter.neverFits(entry.asked(), partition);
       if (!holdsUp && isImpossible(entry, JobReason.RESOURCES)) {
@@ -479,6 +521,7 @@ final class SchedulingCycle implements Plan.Sequel {
     }
     boolean lacksResources = !never && answer.reason() == JobReason.RESOURCES;
     if (lacksResources || answer.reserved()) {
+      preemptions.claim(entry, blocked.named());
       waitingFor(entry.job()).reserved(entry);
     }
     // a job with several partitions also shows Resources in one that it never fits
@@ -649,9 +692,14 @@ final class SchedulingCycle implements Plan.Sequel {
    * @param later whether one will do that begins later; none does for a job at a limit on nodes
    */
   private BackfillSchedule.PlannedStart place(JobQueue.Entry entry, boolean later) {
+    return keep(entry, () -> find(entry, later));
+  }
+
+  private BackfillSchedule.PlannedStart keep(
+      JobQueue.Entry entry, Supplier<BackfillSchedule.PlannedStart> search) {
     JobReason limit = forbidden.isEmpty() ? null : forbidden.get(Held.of(entry));
     if (limit == null) {
-      BackfillSchedule.PlannedStart place = find(entry, later);
+      BackfillSchedule.PlannedStart place = search.get();
       if (place == null) {
         return null;
       }
@@ -712,7 +760,7 @@ final class SchedulingCycle implements Plan.Sequel {
   private void settle(JobQueue.Entry entry) {
     Job job = entry.job();
     if (HetGroups.isComponent(job)) {
-      hetTurns.again(job);
+      hetTurns.again(job, preemptions);
       return;
     }
     PendingJob behind = waiting.get(job.id());
@@ -723,8 +771,12 @@ final class SchedulingCycle implements Plan.Sequel {
       behind.denied(JobReason.LICENSES, null);
     }
     boolean reserves = limits.mayReserve(job) && SlotPolicy.allowsSlot(config, entry, behind);
-    while (more && !arrays.isFull(job) && limits.refusal(entry) == null) {
-      BackfillSchedule.PlannedStart place = place(entry, reserves);
+    boolean preempts = preemptions.considers(entry);
+    while (more
+        && !preemptions.hasClaim(job)
+        && !arrays.isFull(job)
+        && limits.refusal(entry) == null) {
+      BackfillSchedule.PlannedStart place = place(entry, reserves && !preempts);
       if (place == null) {
         break;
       }
@@ -741,7 +793,14 @@ final class SchedulingCycle implements Plan.Sequel {
               && JobArrays.isUnsplit(job)
               && behind.reserved() < SlotPolicy.arraySlots(config, job);
     }
-    if (more && reserves && !arrays.isFull(job) && SlotPolicy.plansHeldJobs(config)) {
+    if (preempts && !starts.has(job) && places.allows(job, entry.partition())) {
+      settlePreemptor(entry, reserves);
+    }
+    if (more
+        && reserves
+        && !preemptions.hasClaim(job)
+        && !arrays.isFull(job)
+        && SlotPolicy.plansHeldJobs(config)) {
       keepSlotIfHeld(entry, behind);
     }
   }
@@ -772,6 +831,33 @@ final class SchedulingCycle implements Plan.Sequel {
     }
   }
 
+  /** Claims room now, or keeps the earliest place that preemption can clear later. */
+  private void settlePreemptor(JobQueue.Entry entry, boolean reserves) {
+    Job job = entry.job();
+    Partition partition = entry.partition();
+    Optional<BackfillSchedule> outlook = preemptions.outlook(entry);
+    boolean more = outlook.map(view -> view.mayHaveRoomNow(entry.asked(), partition)).orElse(true);
+    while (more) {
+      more = preemptions.claim(entry, new BitSet());
+    }
+    PendingJob behind = waiting.get(job.id());
+    more =
+        reserves
+            && !preemptions.hasClaim(job)
+            && !arrays.isFull(job)
+            && limits.refusal(entry) == null
+            && limits.nodeLimit(entry) == null;
+    while (more) {
+      BackfillSchedule.PlannedStart place =
+          keep(entry, () -> places.place(entry.asked(), partition, outlook.orElse(schedule)));
+      if (place == null || !place.start().isAfter(now)) {
+        return;
+      }
+      behind.reserve(place);
+      more = JobArrays.isUnsplit(job) && behind.reserved() < SlotPolicy.arraySlots(config, job);
+    }
+  }
+
   /**
    * Tells why a job waits, and for how long. Of one that its partitions passed over in silence
    * nothing is said.
@@ -791,7 +877,7 @@ final class SchedulingCycle implements Plan.Sequel {
     JobReason reason = behind.reason();
     reason = JobArrays.isPart(job) ? arrays.refused(job, reason) : reason;
     BackfillSchedule.PlannedStart later = behind.later();
-    if (later == null && arrays.isFull(job)) {
+    if (later == null && arrays.isFull(job) && !preemptions.hasClaim(job)) {
       pendingReport.put(job, JobReason.ARRAY_TASK_LIMIT, null);
     } else if (later == null && behind.limit() != null) {
       pendingReport.put(job, behind.limit(), null);

@@ -9,10 +9,12 @@ import baton.controller.model.Partition;
 import baton.controller.model.Reservation;
 import baton.controller.model.collection.SortedTable;
 import baton.controller.rules.placement.SwitchWait;
+import baton.controller.rules.preemption.PreemptionPolicy;
 import baton.controller.rules.reservation.MagneticReservations;
 import baton.controller.rules.reservation.Reservations;
 import baton.protocol.type.JobId;
 import java.time.Instant;
+import java.util.BitSet;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
@@ -32,8 +34,8 @@ public final class WillRun {
 
   private WillRun() {}
 
-  /** A start that would be made at a time. */
-  public record Expectation(JobStart start, Instant time) {}
+  /** A start that would be made at a time, and the preemptable jobs on its nodes. */
+  public record Expectation(JobStart start, Instant time, List<JobId> victims) {}
 
   /**
    * Looks for the first start of a job; of several partitions in the first by PriorityTier that
@@ -75,8 +77,46 @@ public final class WillRun {
     }
     Instant asked = wanted.request().beginTime();
     Instant begin = asked != null && asked.isAfter(now) ? asked : now;
+    List<PreemptableJobs.Candidate> preemptable = preemptable(snapshot, wanted, now);
+    Optional<Expectation> peaceful =
+        preemptable.isEmpty() ? Optional.empty() : start(snapshot, holding, wanted, begin);
+    if (peaceful.isPresent()) {
+      return peaceful;
+    }
+    preemptable.forEach(one -> one.components.forEach(job -> holding.remove(job.id())));
     List<Instant> times = times(snapshot, holding.values(), begin);
-    return first(times.size(), index -> start(snapshot, holding, wanted, times.get(index)));
+    return first(times.size(), index -> start(snapshot, holding, wanted, times.get(index)))
+        .map(found -> withVictims(snapshot, found, preemptable));
+  }
+
+  private static List<PreemptableJobs.Candidate> preemptable(
+      ClusterState snapshot, Job wanted, Instant now) {
+    PreemptionPolicy policy = PreemptionPolicy.of(snapshot);
+    Partition partition = snapshot.partitions().require(wanted.request().partitions().get(0));
+    return policy.isPreemptor(wanted, partition)
+        ? new PreemptableJobs(snapshot, now)
+            .remaining()
+            .filter(one -> policy.prevails(wanted, partition, one.job))
+            .toList()
+        : List.of();
+  }
+
+  /** Like slurmctld, names all preemptable jobs on the nodes, even if fewer would have to go. */
+  private static Expectation withVictims(
+      ClusterState snapshot, Expectation found, List<PreemptableJobs.Candidate> preemptable) {
+    BitSet nodes = new BitSet();
+    found
+        .start()
+        .allocation()
+        .nodes()
+        .forEach(share -> nodes.set(snapshot.order().indexOf(share.node())));
+    return new Expectation(
+        found.start(),
+        found.time(),
+        preemptable.stream()
+            .filter(one -> one.countIn(nodes) > 0)
+            .map(one -> one.job.id())
+            .toList());
   }
 
   /**
@@ -140,6 +180,6 @@ public final class WillRun {
     return Scheduler.plan(then, time, Budget.unlimited()).starts().stream()
         .filter(start -> start.jobId().equals(wanted.id()))
         .findFirst()
-        .map(start -> new Expectation(start, time));
+        .map(start -> new Expectation(start, time, List.of()));
   }
 }

@@ -4,9 +4,11 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import baton.controller.apply.Fixture;
 import baton.controller.apply.job.Dependents;
+import baton.controller.command.ApplyPlan;
 import baton.controller.command.BatchScriptCompleted;
 import baton.controller.command.EpilogCompleted;
 import baton.controller.command.JobChanges;
+import baton.controller.command.Preemption;
 import baton.controller.command.SignalJob;
 import baton.controller.command.SubmitHetJob;
 import baton.controller.command.SubmitJob;
@@ -18,8 +20,12 @@ import baton.controller.fault.Failures;
 import baton.controller.model.JobRequest;
 import baton.controller.model.NodeName;
 import baton.controller.model.NodeState;
+import baton.controller.model.Parameter;
+import baton.controller.model.Partition;
+import baton.controller.model.PartitionName;
 import baton.controller.query.Requester;
 import baton.controller.query.StepAnswers;
+import baton.controller.rules.preemption.PreemptMode;
 import baton.controller.scheduler.Budget;
 import baton.controller.scheduler.Scheduler;
 import baton.protocol.type.Gid;
@@ -43,6 +49,7 @@ final class AmongManyJobs {
         jobSubmitted(),
         jobStarts(),
         jobEnds(),
+        jobIsPreempted(),
         hetJobEnds(),
         oneOfManyDependenciesEnds(),
         timeLimitReached(),
@@ -57,6 +64,36 @@ final class AmongManyJobs {
         halfOfNodesFail(),
         backfillBeforeWideJob(),
         endBeforeOwnSingletons());
+  }
+
+  private static Event jobIsPreempted() {
+    return Event.ofOne(
+        "a job is preempted",
+        size -> {
+          Fixture cluster = Events.cluster(1);
+          Partition low = cluster.state().config().partitions().get(0);
+          Partition high =
+              low.toBuilder().name(PartitionName.of("high")).flags(0).priorityTier(9).build();
+          Parameter type =
+              Parameter.builder().name("PreemptType").value("preempt/partition_prio").build();
+          cluster.configure(
+              config ->
+                  config
+                      .partitions(List.of(low, high))
+                      .parameters(List.of(type))
+                      .preemptMode(PreemptMode.REQUEUE.bit()));
+          for (int i = 0; i < size; i++) {
+            cluster.accepted(Fixture.batch());
+          }
+          cluster.schedule();
+          cluster.accepted(Fixture.batch().partitions(List.of(high.name())));
+          Preemption first =
+              Scheduler.quickPlan(cluster.state(), cluster.now(), Budget.unlimited())
+                  .preemptions()
+                  .get(0);
+          return Events.command(
+              cluster, ApplyPlan.builder().time(cluster.now()).preemptions(List.of(first)).build());
+        });
   }
 
   private static Event arrayWithGapCancelled() {

@@ -27,6 +27,7 @@ import baton.controller.rules.job.HetGroups;
 import baton.controller.rules.job.JobArrays;
 import baton.controller.rules.job.JobLifecycle;
 import baton.controller.rules.job.UnseenScript;
+import baton.controller.rules.preemption.PreemptionPolicy;
 import baton.controller.rules.priority.Multifactor;
 import baton.controller.rules.reservation.Reservations;
 import baton.controller.rules.step.StepManagers;
@@ -161,8 +162,7 @@ final class JobExport {
 
   /** What the job holds and has done since it started. */
   private void addRunParts(AllocationExport allocations) {
-    parts.put(
-        "the reset of its preemption", (now, was, saved, own) -> endPreemption(now, was, saved));
+    parts.put("its grace time", (now, was, saved, own) -> graceTime(now, was, saved));
     parts.put("its prologs", this::prologs);
     parts.put("its allocation", allocations::hold);
     parts.put("its TRES counts", allocations::count);
@@ -388,16 +388,12 @@ final class JobExport {
     }
   }
 
-  /** It has its own end again, or is another run: slurmctld would take its grace time for over. */
-  private static void endPreemption(Job now, SavedJob was, SavedJob.Builder saved) {
-    boolean runs = JobLifecycle.isRunning(now) || JobLifecycle.isSuspended(now);
-    long end = Conversion.TIME.write(now.endTime());
-    boolean again = now.restartCount() != was.restartCount();
-    if (was.preemptTime() != 0 && (again || (runs && end > was.endTime()))) {
-      saved.preemptTime(0);
-      if (runs) {
-        saved.endTime(end);
-      }
+  /** The flag makes slurmctld record an exit in the grace time as a preemption. */
+  private void graceTime(Job now, SavedJob was, SavedJob.Builder saved) {
+    if (Conversion.TIME.write(now.preemptTime()) != was.preemptTime()
+        && Behaviour.EXITS_IN_GRACE_TIME_ARE_PREEMPTIONS.in(release)) {
+      long flag = RequestFlag.GRACE_PREEMPT.bit();
+      saved.bitFlags((saved.bitFlags() & ~flag) | (PreemptionPolicy.isInGraceTime(now) ? flag : 0));
     }
   }
 

@@ -67,6 +67,12 @@ final class JobFacts {
               Job::suspendTime,
               Job.Builder::suspendTime)
           .add(
+              Conversion.TIME,
+              SavedJob::preemptTime,
+              SavedJob.Builder::preemptTime,
+              Job::preemptTime,
+              Job.Builder::preemptTime)
+          .add(
               SavedJob::preSuspendTime,
               SavedJob.Builder::preSuspendTime,
               Job::beforeSuspendSeconds,
@@ -183,7 +189,7 @@ final class JobFacts {
               Job::startTime,
               Job.Builder::startTime)
           .add(
-              saved -> isPending(saved) ? null : Conversion.TIME.read(end(saved)),
+              saved -> isPending(saved) ? null : Conversion.TIME.read(saved.endTime()),
               (saved, time) -> saved.endTime(Conversion.TIME.write(time)),
               Job::endTime,
               Job.Builder::endTime);
@@ -210,27 +216,7 @@ final class JobFacts {
                   JobFacts::begin,
                   Job.Builder::eligibleTime);
 
-  private static final int SECONDS_OF_MINUTE = 60;
-
-  /** What slurmctld gives to a job without a limit. */
-  private static final long MINUTES_OF_YEAR = 365L * 24 * 60;
-
   private JobFacts() {}
-
-  /**
-   * A job that is being preempted has a grace time left, after which slurmctld would queue it again
-   * or end it. Baton preempts nobody: the job has its own time limit again.
-   */
-  private static long end(SavedJob saved) {
-    if (saved.preemptTime() == 0 || hasEnded(saved)) {
-      return saved.endTime();
-    }
-    boolean limited = saved.timeLimit() != NoVal.NO_VAL && saved.timeLimit() != NoVal.INFINITE;
-    long minutes = limited ? saved.timeLimit() : MINUTES_OF_YEAR;
-    return Math.max(
-        saved.endTime(),
-        saved.startTime() + minutes * SECONDS_OF_MINUTE + saved.totalSuspendTime());
-  }
 
   /**
    * None if slurmdbd is to be told of the job again. Before 24.11 slurmctld marks a job with

@@ -16,7 +16,8 @@ final class RequestFacts {
 
   /** Bits that the model tells from elsewhere; they stay as they were saved. */
   private static final long DERIVED =
-      RequestFlag.PARTITION_ASSIGNED.bit()
+      RequestFlag.GRACE_PREEMPT.bit()
+          | RequestFlag.PARTITION_ASSIGNED.bit()
           | RequestFlag.DEPENDENT.bit()
           | RequestFlag.WAS_RUNNING.bit()
           | RequestFlag.USAGE_ADDED_UP.bit();

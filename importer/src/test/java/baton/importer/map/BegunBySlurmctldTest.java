@@ -74,10 +74,10 @@ final class BegunBySlurmctldTest {
     assertEquals(0, signals(after(since, 1), since));
   }
 
-  /** slurmctld had given it a minute, to be queued again after that: Baton preempts nobody. */
+  /** This cluster has no preemption any more, so the job is spared when its grace time ends. */
   @ParameterizedTest
   @ValueSource(longs = {10_000, NoVal.INFINITE})
-  void whoWasBeingPreemptedHasItsOwnTimeAgain(long limit) {
+  void aGraceTimeGoesOn(long limit) {
     Job job =
         taken(
             running.toBuilder()
@@ -85,7 +85,8 @@ final class BegunBySlurmctldTest {
                 .timeLimit(limit)
                 .endTime(savedAt + 60)
                 .build());
-    assertTrue(job.endTime().isAfter(Instant.ofEpochSecond(savedAt + 60)));
+    assertEquals(Instant.ofEpochSecond(savedAt - 10), job.preemptTime());
+    assertEquals(Instant.ofEpochSecond(savedAt + 60), job.endTime());
     assertEquals(JobState.RUNNING, after(job, 70).jobs().require(job.id()).state());
   }
 

@@ -27,6 +27,7 @@ import baton.controller.rules.gres.GresInventory;
 import baton.controller.rules.job.HetGroups;
 import baton.controller.rules.job.JobArrays;
 import baton.controller.rules.job.JobLifecycle;
+import baton.controller.rules.preemption.PreemptionPolicy;
 import baton.controller.rules.reservation.Reservations;
 import baton.controller.scheduler.Budget;
 import baton.controller.scheduler.Plan;
@@ -66,7 +67,8 @@ public final class Forecast {
   private static final Duration LONGEST_REPEAT = Duration.ofDays(8);
 
   /** A reservation or a deadline may end a job before its limit. */
-  private static final Set<JobState> IN_TIME = EnumSet.of(JobState.TIMEOUT, JobState.DEADLINE);
+  private static final Set<JobState> IN_TIME =
+      EnumSet.of(JobState.TIMEOUT, JobState.DEADLINE, JobState.PREEMPTED);
 
   /** What has no part in it: nothing answers. */
   private static final Set<String> UNHEARD =
@@ -263,7 +265,7 @@ public final class Forecast {
 
   private void endJobs() {
     for (Job job : world.jobs().values()) {
-      boolean runs = JobLifecycle.isRunning(job);
+      boolean runs = JobLifecycle.isRunning(job) && !PreemptionPolicy.isInGraceTime(job);
       if (runs && job.endTime() != null && !job.endTime().isAfter(now)) {
         end(job);
       }
@@ -366,7 +368,8 @@ public final class Forecast {
       } else if (JobLifecycle.isPending(job)) {
         times.add(job.request().beginTime());
         times.add(job.eligibleTime());
-      } else if (!job.completingNodes().isEmpty()) {
+      }
+      if (!job.completingNodes().isEmpty()) {
         times.add(now.plusSeconds(1));
       }
     }

@@ -48,13 +48,7 @@ record JobNeed(
               "that wait for an accounting limit",
               job -> isIn(job, JobState.PENDING) && !isKnownReason(job.stateReason()),
               "The limit no longer applies: they start as soon as resources are free.",
-              "Hold them (scontrol hold) before the takeover, if the limit matters."),
-          new JobNeed(
-              Verdict.WARN,
-              "that are being preempted",
-              job -> job.preemptTime() != 0 && isIn(job, JobState.RUNNING),
-              "They keep running, and the preempting jobs stay pending.",
-              "Let the preemption finish before the takeover."));
+              "Hold them (scontrol hold) before the takeover, if the limit matters."));
 
   boolean isOf(SavedJob job) {
     return has.test(job);

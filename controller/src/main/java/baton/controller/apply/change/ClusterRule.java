@@ -87,6 +87,8 @@ public enum ClusterRule implements FormatRule {
 
   /** scontrol gives a partition only a QOS that exists; an unknown one lifted all limits. */
   PARTITIONS_NEED_A_KNOWN_QOS(Format.V5),
+  /** scontrol may add PRIORITY to a partition's PreemptMode. */
+  PARTITIONS_PREEMPT_BY_PRIORITY(Format.V5),
 
   /** From 26.05, an update of a partition's Exclusive also starts or ends whole-node allocation. */
   EXCLUSIVE_MODES_REPLACE_EACH_OTHER(Format.V5),

@@ -55,6 +55,9 @@ public final class JobLaunch {
 
   /** Its time limit counts from now on. */
   static Instant endFromNow(Change change, Job job) {
+    if (job.preemptTime() != null) {
+      return job.endTime();
+    }
     long minutes = job.timeLimitMinutes();
     return RunLimit.endAfter(change.now(), minutes == NoVal.NO_VAL ? NoVal.INFINITE : minutes);
   }

@@ -80,6 +80,7 @@ public final class JobStarts {
         start -> start(change, command, start, splits, limits));
     // if this throws, nothing of the plan may stand: the tasks would be in the record as well
     splits.values().forEach(ArraySplit::finish);
+    ProposedPreemptions.apply(change, command.preemptions(), limits);
     change.each(
         "setting the pending reason of job",
         command.waits(),
@@ -163,14 +164,14 @@ public final class JobStarts {
     }
   }
 
-  private static boolean isCurrent(Job job, long version) {
+  static boolean isCurrent(Job job, long version) {
     return job != null
         && job.version() == version
         && JobLifecycle.isPending(job)
         && !JobLifecycle.isCompleting(job);
   }
 
-  private static boolean fits(Change change, Job waiting, JobStart start) {
+  static boolean fits(Change change, Job waiting, JobStart start) {
     Job job =
         Alternatives.withQos(
             change, Alternatives.inReservation(waiting, start.reservation()), start);

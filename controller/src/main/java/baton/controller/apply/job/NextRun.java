@@ -88,6 +88,7 @@ public final class NextRun {
         .gangRepeatTime(null)
         .resizeTime(null)
         .preemptTime(null)
+        .preemptorTime(null)
         .beforeSuspendSeconds(0)
         .eligibleTime(request.beginTime())
         .accrueTime(change.follows(JobRule.REQUEUED_JOBS_ACCRUE) ? request.beginTime() : null)

@@ -103,6 +103,11 @@ public final class Preempting {
       Job next = requeue ? NextRun.again(change, job).build() : job;
       JobState state = requeue ? JobState.PENDING : JobState.PREEMPTED;
       JobEnd.end(change, next, state, JobState.PREEMPTED, EffectKind.KILL_PREEMPTED);
+      Job ending = change.job(job.id());
+      if (wantsOwnSignal(change.config(), job) && !ending.completingNodes().isEmpty()) {
+        // as with slurmctld, it races with the kill
+        sendOwnSignal(change, ending);
+      }
     }
   }
 

@@ -40,6 +40,9 @@ final class NewTimes {
       Job.Builder next,
       JobRequest.Builder request) {
     long asked = wanted.timeLimitMinutes();
+    if (asked != NoVal.NO_VAL && job.preemptTime() != null) {
+      return SlurmError.ESLURM_JOB_FINISHED;
+    }
     if (asked != NoVal.NO_VAL && asked != job.timeLimitMinutes()) {
       Job there = change.follows(JobRule.UPDATES_ARE_JUDGED_AS_A_WHOLE) ? next.build() : job;
       Partition partition = change.partition(there.partition());
@@ -84,7 +87,7 @@ final class NewTimes {
       Job.Builder next,
       JobRequest.Builder request) {
     if (wanted.endTime() != null) {
-      if (!JobLifecycle.isRunning(job)) {
+      if (!JobLifecycle.isRunning(job) || job.preemptTime() != null) {
         return SlurmError.ESLURM_JOB_NOT_RUNNING;
       }
       if (wanted.endTime().isBefore(change.now())) {

@@ -80,7 +80,14 @@ final class NodeOrders {
     return OF_A_RUN.contains(effect.kind())
         && (job == null
             || job.restartCount() != effect.restartCount()
-            || !(JobLifecycle.isRunning(job) || JobLifecycle.isSuspended(job)));
+            || !(JobLifecycle.isRunning(job)
+                || JobLifecycle.isSuspended(job)
+                || isBeingPreempted(job)));
+  }
+
+  /** Without a grace time, a job gets its own signal together with the kill. */
+  private static boolean isBeingPreempted(Job job) {
+    return job.preemptTime() != null && JobLifecycle.isCompleting(job);
   }
 
   /** A late power action could hit the node's next job, and an older slurmd does not know it. */

@@ -15,6 +15,8 @@ public enum RequestFlag implements LongWireFlag {
   /** --gres-flags=enforce-binding: only cores near the job's devices. */
   GRES_ENFORCE_BINDING(1L << 4),
 
+  /** In slurmctld's state from 24.05: the job is in the grace time of a preemption. */
+  GRACE_PREEMPT(1L << 7),
   /** --spread-job: over as many nodes as it may have. */
   SPREAD(1L << 8),
 

@@ -7,8 +7,12 @@ import baton.controller.model.Reservation;
 import baton.controller.model.resource.Licenses;
 import baton.controller.rules.reservation.Reservations;
 import java.time.Instant;
+import java.util.Collection;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.stream.Collectors;
 
 /**
  * Licences that are left: jobs hold theirs until their nodes have cleaned up, and reservations keep
@@ -67,6 +71,29 @@ public final class FreeLicenses {
       }
     }
     return asked;
+  }
+
+  /** What the job would hold once these others have ended; null if that is still too little. */
+  public Licenses grantAfter(Collection<Job> leaving, Job job, Instant until) {
+    List<Licenses> held = leaving.stream().map(FreeLicenses::heldBy).toList();
+    held.forEach(this::giveBack);
+    Licenses granted = grant(job, until);
+    held.forEach(this::take);
+    return granted;
+  }
+
+  /** The licenses of a job that are too scarce for it. */
+  public Set<String> lacking(Job job, Instant until) {
+    Licenses asked = Licenses.parse(job.request().licenses()).orElse(Licenses.NONE);
+    return asked.counts().keySet().stream()
+        .filter(name -> !isLeft(job, name, asked.of(name), until))
+        .collect(Collectors.toSet());
+  }
+
+  public static Licenses heldBy(Job job) {
+    return job.heldLicenses() == null
+        ? Licenses.NONE
+        : Licenses.parse(job.heldLicenses()).orElse(Licenses.NONE);
   }
 
   private boolean isLeft(Job job, String name, long count, Instant until) {

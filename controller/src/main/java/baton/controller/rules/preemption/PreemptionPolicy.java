@@ -15,6 +15,7 @@ import baton.controller.model.flag.KillFlag;
 import baton.controller.model.flag.PreemptFlag;
 import baton.controller.rules.EmulatedRelease;
 import baton.controller.rules.job.HetGroups;
+import baton.controller.rules.job.JobArrays;
 import baton.controller.rules.job.JobLifecycle;
 import baton.controller.rules.limit.QosOrder;
 import baton.controller.rules.reservation.Reservations;
@@ -110,15 +111,64 @@ public final class PreemptionPolicy {
    * @param partition where the preemptor is to run
    */
   public boolean mayPreempt(Job preemptor, Partition partition, Job victim, Instant now) {
+    return isPreemptable(victim, now) && prevails(preemptor, partition, victim);
+  }
+
+  /** The part of {@link #mayPreempt} that depends on the victim alone. */
+  public boolean isPreemptable(Job victim, Instant now) {
     for (Job component : HetGroups.withOthers(state, victim)) {
-      if (!isActive(component)
-          || !(outranks(preemptor, partition, component) || borrowsFrom(component, preemptor))
-          || component.id().equals(preemptor.expands())
-          || isExempt(component, now)) {
+      if (!isActive(component) || isExempt(component, now)) {
         return false;
       }
     }
     return modeOf(victim) != PreemptMode.OFF;
+  }
+
+  /** The part of {@link #mayPreempt} that compares the two jobs. */
+  public boolean prevails(Job preemptor, Partition partition, Job victim) {
+    for (Job component : HetGroups.withOthers(state, victim)) {
+      if (!(outranks(preemptor, partition, component) || borrowsFrom(component, preemptor))
+          || component.id().equals(preemptor.expands())) {
+        return false;
+      }
+    }
+    return true;
+  }
+
+  /** False if a job can preempt nobody, whatever runs. */
+  public boolean isPreemptor(Job job, Partition partition) {
+    boolean hasLowerRanks =
+        switch (type) {
+          case NONE -> false;
+          case PARTITION_PRIO ->
+              state.partitions().values().stream()
+                  .anyMatch(
+                      other ->
+                          other.priorityTier() < partition.priorityTier()
+                              && other.preemptMode() != PreemptMode.OFF.bit());
+          case QOS ->
+              has(PreemptFlag.WITHIN, partition, job.qosId())
+                  || qos(job.qosId()).filter(qos -> !qos.preempts().isEmpty()).isPresent();
+        };
+    return hasLowerRanks
+        || (job.request().reservation() != null && lendingReservations(job).findAny().isPresent());
+  }
+
+  /** When a job may preempt again. Each task of an array may need victims of its own. */
+  public Instant nextWave(Job preemptor) {
+    ClusterConfig config = state.config();
+    return preemptor.preemptorTime() == null || JobArrays.isUnsplit(preemptor)
+        ? Instant.MIN
+        : preemptor
+            .preemptorTime()
+            .plusSeconds((long) config.killWaitSeconds() + config.messageTimeoutSeconds());
+  }
+
+  /** True if a job that has not named a reservation may run on its nodes. */
+  public boolean mayBorrow(Job job, Reservation reservation) {
+    return reservation.maxStartDelaySeconds() != 0
+        && job.request().warnTimeSeconds() <= reservation.maxStartDelaySeconds()
+        && yieldsToReservations(job);
   }
 
   /** True if PreemptType ranks a job above another, regardless of exemptions. */
@@ -161,6 +211,16 @@ public final class PreemptionPolicy {
       }
     }
     return job.startTime().plus(duration(PreemptSettings.EXEMPT_SECONDS.in(state.config())));
+  }
+
+  /** PreemptEligibleTime, which clients also see after the job has ended; null for none. */
+  public Instant shownEligibleTime(Job job) {
+    return isEnabled()
+            && !JobLifecycle.isPending(job)
+            && job.startTime() != null
+            && modeOf(job) != PreemptMode.OFF
+        ? eligibleTime(job)
+        : null;
   }
 
   /** How long a victim may still run. */
@@ -211,7 +271,7 @@ public final class PreemptionPolicy {
   }
 
   /** The job's reservations that lend their nodes, through MaxStartDelay. */
-  public Stream<Reservation> lendingReservations(Job job) {
+  private Stream<Reservation> lendingReservations(Job job) {
     return Reservations.namedBy(state.reservations(), job.request())
         .filter(reservation -> reservation.maxStartDelaySeconds() != 0);
   }

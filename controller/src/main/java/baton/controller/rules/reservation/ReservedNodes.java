@@ -17,6 +17,7 @@ import baton.controller.model.flag.ReservationFlag;
 import baton.controller.model.resource.Resources;
 import baton.controller.rules.EmulatedRelease;
 import baton.controller.rules.gang.Gang;
+import baton.controller.rules.preemption.PreemptionPolicy;
 import baton.controller.rules.reservation.Reservations.Span;
 import baton.protocol.type.Behaviour;
 import baton.protocol.type.BitString;
@@ -71,7 +72,7 @@ public final class ReservedNodes {
     if (request.reservation() == null) {
       return reservations.isEmpty()
           ? NONE
-          : outside(reservations.values(), partition, now, from, until);
+          : outside(closedTo(state, job), partition, now, from, until);
     }
     return chosen(state, job, partition, from)
         .map(mine -> inside(state, mine, now, from, until))
@@ -156,6 +157,14 @@ public final class ReservedNodes {
             .orElse(Resources.ofCores(BitString.full(open.cores().size())));
     return Resources.ofCores(whole.cores().andNot(open.cores()))
         .withGres(whole.gres().besides(open.gres()));
+  }
+
+  private static Collection<Reservation> closedTo(ClusterState state, Job job) {
+    Collection<Reservation> all = state.reservations().values();
+    PreemptionPolicy policy = PreemptionPolicy.of(state);
+    return policy.yieldsToReservations(job)
+        ? all.stream().filter(one -> !policy.mayBorrow(job, one)).toList()
+        : all;
   }
 
   private static ReservedNodes outside(

@@ -10,6 +10,7 @@ import baton.controller.model.NodeAllocation;
 import baton.controller.model.NodeResources;
 import baton.controller.model.Partition;
 import baton.controller.model.Reservation;
+import baton.controller.model.flag.KillFlag;
 import baton.controller.model.flag.ReservationFlag;
 import baton.controller.rules.SelectPlugin;
 import baton.controller.rules.gang.Gang;
@@ -20,6 +21,7 @@ import baton.controller.scheduler.profile.AvailabilitySearch;
 import baton.controller.scheduler.profile.NodeDemand;
 import baton.controller.scheduler.profile.ResourceProfile;
 import baton.controller.scheduler.profile.Slots;
+import baton.protocol.type.JobId;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -28,6 +30,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.NavigableSet;
 import java.util.TreeSet;
+import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
 
 /**
@@ -49,17 +52,38 @@ public final class NodePool {
   /** Reduces a node's occupations to what a job may not overlap; null if it may overlap nothing. */
   private final UnaryOperator<List<Occupation>> overlap;
 
+  private final AbsentJobs absent;
+
   /** The pool as it is at {@code now}. */
   public NodePool(ClusterState snapshot, Instant now) {
-    this(new PlannedNodes(snapshot, now, false), now, Instant.MAX, now, new BitSet());
+    this(
+        new PlannedNodes(snapshot, now, false),
+        now,
+        Instant.MAX,
+        now,
+        new BitSet(),
+        AbsentJobs.NONE);
   }
 
   /** A pool that examines every node at every time. Tests hold the shortcuts against it. */
   public static NodePool exhaustive(ClusterState snapshot, Instant now) {
-    return new NodePool(new PlannedNodes(snapshot, now, true), now, Instant.MAX, now, new BitSet());
+    return new NodePool(
+        new PlannedNodes(snapshot, now, true),
+        now,
+        Instant.MAX,
+        now,
+        new BitSet(),
+        AbsentJobs.NONE);
   }
 
-  private NodePool(PlannedNodes nodes, Instant from, Instant until, Instant heldAt, BitSet closed) {
+  private NodePool(
+      PlannedNodes nodes,
+      Instant from,
+      Instant until,
+      Instant heldAt,
+      BitSet closed,
+      AbsentJobs absent) {
+    this.absent = absent;
     this.nodes = nodes;
     this.from = from;
     this.until = until;
@@ -74,6 +98,7 @@ public final class NodePool {
     this.until = pool.until;
     this.heldAt = pool.heldAt;
     this.closed = pool.closed;
+    this.absent = pool.absent;
     this.overlap = overlap;
   }
 
@@ -95,33 +120,43 @@ public final class NodePool {
 
   /** The same pool, for a job that runs from {@code start} until {@code end}. */
   public NodePool during(Instant start, Instant end) {
-    return new NodePool(nodes, start, end, start, closed);
+    return new NodePool(nodes, start, end, start, closed, absent);
   }
 
   /** The same, but what runs now is taken to hold its cores and memory until then. */
   public NodePool besidesWhatRuns(Instant start, Instant end) {
-    return new NodePool(nodes, start, end, nodes.now(), closed);
+    return new NodePool(nodes, start, end, nodes.now(), closed, absent);
   }
 
   /** The same without some nodes, by their places. */
   public NodePool without(BitSet places) {
-    return new NodePool(nodes, from, until, heldAt, places).overlapping(overlap);
+    return new NodePool(nodes, from, until, heldAt, places, absent).overlapping(overlap);
   }
 
   /** The same with a later end. */
   NodePool longerBy(Duration time) {
     return until.equals(Instant.MAX)
         ? this
-        : new NodePool(nodes, from, until.plus(time), heldAt, closed);
+        : new NodePool(nodes, from, until.plus(time), heldAt, closed, absent);
   }
 
   boolean beginsBefore(Instant moment) {
     return from.isBefore(moment);
   }
 
+  /** The same as if some running jobs had ended. */
+  public NodePool withoutJobs(Predicate<JobId> jobs) {
+    return new NodePool(nodes, from, until, heldAt, closed, new AbsentJobs(jobs));
+  }
+
+  private static boolean entersReservations(JobRequest request) {
+    return request.reservation() != null || KillFlag.RESERVATION.isIn(request.warnFlags());
+  }
+
   /** A pool of the same nodes that nobody uses. */
   public NodePool idle() {
-    return new NodePool(nodes, Instant.MAX, Instant.MAX, Instant.MAX, new BitSet());
+    return new NodePool(
+        nodes, Instant.MAX, Instant.MAX, Instant.MAX, new BitSet(), AbsentJobs.NONE);
   }
 
   /** True for a start after running jobs have ended. */
@@ -162,14 +197,14 @@ public final class NodePool {
 
   /** True if what somebody has of a node is not free here. */
   boolean concerns(Occupation occupation) {
-    return occupation.concerns(heldAt, from, until);
+    return occupation.concerns(heldAt, from, until) && !absent.has(occupation);
   }
 
   /** Places of the nodes that a job may have, but for those that are certainly too full. */
   BitSet open(JobRequest request, Partition partition, NodeDemand need) {
     ResourceProfile.Region region = nodes.region(request, partition);
     ResourceProfile ahead =
-        isIdle() || isExhaustive() ? null : nodes.knownProfile(request.reservation() != null);
+        isIdle() || isExhaustive() ? null : nodes.knownProfile(entersReservations(request), absent);
     BitSet open = region.nodes();
     if (ahead != null) {
       Slots slots = ahead.slots();
@@ -177,7 +212,7 @@ public final class NodePool {
     }
     BitSet rest = (BitSet) open.clone();
     rest.andNot(closed);
-    if (heldAt.equals(nodes.now()) && !isExhaustive()) {
+    if (heldAt.equals(nodes.now()) && !isExhaustive() && absent.isNone()) {
       rest.andNot(nodes.full());
     }
     return rest;
@@ -210,9 +245,9 @@ public final class NodePool {
     return closed;
   }
 
-  /** True for a job that would begin at this moment. */
+  /** True for a job that would begin at this moment, beside all that run. */
   boolean isNow() {
-    return from.equals(nodes.now()) && heldAt.equals(from);
+    return from.equals(nodes.now()) && heldAt.equals(from) && absent.isNone();
   }
 
   /** True if a node can be had at all: it is in order, and not for others. */
@@ -236,7 +271,7 @@ public final class NodePool {
       return first.isAfter(last) ? null : first;
     }
     JobRequest request = NodeSelector.asked(this, job, partition);
-    ResourceProfile ahead = nodes.profile(request.reservation() != null);
+    ResourceProfile ahead = nodes.profile(entersReservations(request), absent);
     Slots slots = ahead.slots();
     NodeDemand need =
         NodeSelector.need(nodes, request, partition, NodeOffer.sharesCores(request, partition));
@@ -276,7 +311,7 @@ public final class NodePool {
     List<Instant> later = new ArrayList<>();
     int found = 0;
     for (int place = open.nextSetBit(0); place >= 0; place = open.nextSetBit(place + 1)) {
-      Instant free = nodes.earliest(place, need, from, until);
+      Instant free = nodes.earliest(place, need, from, until, absent);
       if (!free.isAfter(from)) {
         found++;
         if (found == need.nodes()) {

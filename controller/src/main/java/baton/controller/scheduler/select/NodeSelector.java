@@ -85,7 +85,7 @@ public final class NodeSelector {
   /** The places of the nodes that are for others, whatever is free there. */
   private final BitSet barred;
 
-  private static NodeSelector of(NodePool pool, Job job, Partition partition) {
+  static NodeSelector of(NodePool pool, Job job, Partition partition) {
     return new NodeSelector(
         pool, asked(pool, job, partition), partition, pool.reserved(job, partition));
   }
@@ -692,6 +692,20 @@ public final class NodeSelector {
       }
     }
     return offers;
+  }
+
+  /** The CPUs that one node could contribute to the job; 0 if it is of no use. */
+  int usableCpus(int place) {
+    NodeName name = pool.nodes().at(place).name();
+    NodeOffer offer =
+        reserved.isOpen(name) ? offer(place, mayShare(), reserved.closedPart(name)) : null;
+    return offer == null || (mostNodes() == 1 && !maySuffice(1, offer.cpus())) ? 0 : offer.cpus();
+  }
+
+  /** False if the job certainly needs more than so many nodes with so many usable CPUs. */
+  boolean maySuffice(int nodes, long cpus) {
+    return nodes >= leastNodes()
+        && (request.overcommit() || wantsDevices || cpus >= request.minCpus());
   }
 
   private NodeOffer offer(int place, boolean share, Resources closed) {

@@ -41,6 +41,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -67,10 +68,10 @@ final class PlannedNodes {
   private final Map<Texts, Region> regions = new HashMap<>();
   private final Map<NodeName, Set<String>> features = new HashMap<>();
 
-  /** What is left to jobs without a reservation, and to all. */
-  private ResourceProfile unreserved;
+  private final Map<Outlook, ResourceProfile> profiles = new LinkedHashMap<>();
 
-  private ResourceProfile whole;
+  /** Whom a profile serves: jobs that may use reserved nodes or not, and whom they may preempt. */
+  private record Outlook(boolean reserved, AbsentJobs absent) {}
 
   final OfferCache offers;
   final NodeExclusivity exclusivity;
@@ -239,7 +240,7 @@ final class PlannedNodes {
   /** A reservation has other nodes from here on. */
   void replace(Reservation next) {
     snapshot = snapshot.with(next);
-    unreserved = null;
+    profiles.keySet().removeIf(outlook -> !outlook.reserved());
   }
 
   Instant now() {
@@ -344,44 +345,46 @@ final class PlannedNodes {
   }
 
   /** The same as {@link #profile}, but null if nobody has looked ahead yet. */
-  ResourceProfile knownProfile(boolean reserved) {
-    return reserved ? whole : unreserved;
+  ResourceProfile knownProfile(boolean reserved, AbsentJobs absent) {
+    return profiles.get(new Outlook(reserved, absent));
   }
 
   /** What is left over time, to those who have a reservation or to those who have none. */
-  ResourceProfile profile(boolean reserved) {
-    if (reserved) {
-      whole = whole == null ? profile() : whole;
-      return whole;
-    }
-    if (unreserved == null) {
-      unreserved = profile();
+  ResourceProfile profile(boolean reserved, AbsentJobs absent) {
+    return profiles.computeIfAbsent(new Outlook(reserved, absent), this::newProfile);
+  }
+
+  private ResourceProfile newProfile(Outlook outlook) {
+    ResourceProfile profile = profileWithout(outlook.absent());
+    if (!outlook.reserved()) {
       for (Reservation reservation : snapshot.reservations().values()) {
         if (Reservations.hasWholeNodes(reservation)) {
           Reservations.Span span = Reservations.span(reservation, now);
-          reservation.nodes().forEach(name -> close(name, span.start(), span.end()));
+          reservation.nodes().forEach(name -> close(profile, name, span.start(), span.end()));
         }
       }
     }
-    return unreserved;
+    return profile;
   }
 
-  private void close(NodeName name, Instant from, Instant until) {
+  private void close(ResourceProfile profile, NodeName name, Instant from, Instant until) {
     int place = order.indexOf(name);
     if (place >= 0 && nodes[place] != null) {
       Resources all = offered[place];
-      unreserved.take(place, from, until, all.cores().size(), all.memoryMiB());
+      profile.take(place, from, until, all.cores().size(), all.memoryMiB());
     }
   }
 
-  private ResourceProfile profile() {
+  private ResourceProfile profileWithout(AbsentJobs absent) {
     Duration window = SchedulerParameters.BF_WINDOW.in(snapshot.config());
     ResourceProfile profile = new ResourceProfile(Slots.of(now, window), nodes.length);
     for (int place = 0; place < nodes.length; place++) {
       if (nodes[place] != null) {
         profile.add(place, offered[place].cores().size(), offered[place].memoryMiB());
         for (Occupation occupation : occupations.get(place)) {
-          take(profile, place, occupation);
+          if (!absent.has(occupation)) {
+            take(profile, place, occupation);
+          }
         }
       }
     }
@@ -402,13 +405,15 @@ final class PlannedNodes {
    * When a node may have what is needed, at this moment or later: who is there in this span of time
    * is in the way of all that begins before he leaves.
    */
-  Instant earliest(int place, NodeDemand need, Instant from, Instant until) {
+  Instant earliest(int place, NodeDemand need, Instant from, Instant until, AbsentJobs absent) {
     Instant moment = from;
     while (true) {
       Resources free = offered[place];
       Instant next = null;
       for (Occupation occupation : occupations.get(place)) {
-        if (occupation.until().isAfter(moment) && occupation.from().isBefore(until)) {
+        if (occupation.until().isAfter(moment)
+            && occupation.from().isBefore(until)
+            && !absent.has(occupation)) {
           Resources taken = occupation.taken();
           free = free.minus(occupation.shares() ? taken.withoutCores() : taken);
           next = next == null || occupation.until().isBefore(next) ? occupation.until() : next;
@@ -433,10 +438,8 @@ final class PlannedNodes {
     }
     all.add(occupation);
     offers.taken(place, occupation, occupation.from().isAfter(now));
-    for (ResourceProfile profile : new ResourceProfile[] {unreserved, whole}) {
-      if (profile != null) {
-        take(profile, place, occupation);
-      }
+    for (ResourceProfile profile : profiles.values()) {
+      take(profile, place, occupation);
     }
   }
 }

@@ -1,0 +1,136 @@
+package baton.controller.scheduler;
+
+import baton.controller.model.ClusterState;
+import baton.controller.model.Job;
+import baton.controller.rules.job.HetGroups;
+import baton.controller.rules.job.JobLifecycle;
+import baton.controller.rules.preemption.PreemptionPolicy;
+import baton.protocol.type.JobId;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.BitSet;
+import java.util.Comparator;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Objects;
+import java.util.Set;
+import java.util.stream.Stream;
+
+/**
+ * The running jobs that preemption may cancel or requeue, in the order in which they are tried, and
+ * the jobs that are leaving anyway. Lives within one planning.
+ */
+final class PreemptableJobs {
+  /** A job that cleans up for longer may be stuck, so preemptors stop waiting for it. */
+  private static final Duration MAX_CLEANUP = Duration.ofMinutes(5);
+
+  private final ClusterState snapshot;
+  private final Instant now;
+  private final List<Candidate> candidates = new ArrayList<>();
+  private final Set<JobId> leaving = new HashSet<>();
+  private final List<Job> leavingWithLicenses = new ArrayList<>();
+  private final BitSet vacatedNodes = new BitSet();
+  private Instant nextChange = Instant.MAX;
+
+  /** A job, or a heterogeneous job with all its components. */
+  static final class Candidate {
+    final Job job;
+    final List<Job> components;
+
+    /** Its nodes, by their places in the cluster's order. */
+    final int[] places;
+
+    private Candidate(ClusterState snapshot, List<Job> components) {
+      this.job = components.get(0);
+      this.components = components;
+      this.places =
+          components.stream()
+              .flatMap(one -> one.allocation().get(0).nodes().stream())
+              .mapToInt(share -> snapshot.order().indexOf(share.node()))
+              .filter(place -> place >= 0)
+              .toArray();
+    }
+
+    int countIn(BitSet nodes) {
+      int count = 0;
+      for (int place : places) {
+        count += nodes.get(place) ? 1 : 0;
+      }
+      return count;
+    }
+  }
+
+  PreemptableJobs(ClusterState snapshot, Instant now) {
+    this.snapshot = snapshot;
+    this.now = now;
+    PreemptionPolicy policy = PreemptionPolicy.of(snapshot);
+    for (Job job : snapshot.jobs().values()) {
+      if (!job.allocation().isEmpty() && !JobLifecycle.isCompleted(job)) {
+        classify(policy, job);
+      }
+    }
+    candidates.sort(Comparator.comparing(one -> one.job, policy.victimOrder()));
+  }
+
+  private void classify(PreemptionPolicy policy, Job job) {
+    if (JobLifecycle.isCompleting(job) || PreemptionPolicy.isInGraceTime(job)) {
+      // a job that was suspended ends with the time of its suspension
+      Instant patience =
+          Stream.of(job.endTime(), job.preemptTime())
+              .filter(Objects::nonNull)
+              .max(Comparator.naturalOrder())
+              .orElse(now)
+              .plus(MAX_CLEANUP);
+      if (patience.isAfter(now)) {
+        leave(new Candidate(snapshot, List.of(job)));
+        retryAt(patience);
+      }
+    } else if (!JobLifecycle.isPending(job) && policy.modeOf(job).endsRun()) {
+      if (!policy.isPreemptable(job, now)) {
+        retryAt(policy.eligibleTime(job));
+      } else if (!HetGroups.isFollower(job)) {
+        candidates.add(new Candidate(snapshot, HetGroups.of(snapshot, job)));
+      }
+    }
+  }
+
+  /** The candidates that this plan has not preempted yet, in order. */
+  Stream<Candidate> remaining() {
+    return candidates.stream().filter(one -> !isLeaving(one.job.id()));
+  }
+
+  void leave(Candidate victim) {
+    for (Job job : victim.components) {
+      if (leaving.add(job.id()) && job.heldLicenses() != null) {
+        leavingWithLicenses.add(job);
+      }
+    }
+    Arrays.stream(victim.places).forEach(vacatedNodes::set);
+  }
+
+  boolean isLeaving(JobId id) {
+    return leaving.contains(id);
+  }
+
+  List<Job> leavingWithLicenses() {
+    return leavingWithLicenses;
+  }
+
+  /** The nodes of jobs that are leaving. Callers must not change the set. */
+  BitSet vacatedNodes() {
+    return vacatedNodes;
+  }
+
+  void retryAt(Instant time) {
+    if (time.isAfter(now) && time.isBefore(nextChange)) {
+      nextChange = time;
+    }
+  }
+
+  /** When time alone may allow another preemption; {@link Instant#MAX} for never. */
+  Instant nextChange() {
+    return nextChange;
+  }
+}

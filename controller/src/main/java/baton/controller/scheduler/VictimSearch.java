@@ -1,0 +1,184 @@
+package baton.controller.scheduler;
+
+import baton.controller.model.Allocation;
+import baton.controller.model.ClusterConfig;
+import baton.controller.model.ClusterState;
+import baton.controller.model.Job;
+import baton.controller.model.Partition;
+import baton.controller.model.resource.Licenses;
+import baton.controller.rules.license.FreeLicenses;
+import baton.controller.rules.setting.PreemptSettings;
+import baton.controller.scheduler.PreemptableJobs.Candidate;
+import baton.controller.scheduler.select.Clearance;
+import baton.controller.scheduler.select.NodePool;
+import java.util.ArrayList;
+import java.util.BitSet;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Objects;
+import java.util.Set;
+import java.util.stream.Stream;
+
+/**
+ * Chooses the victims for one pending job.
+ *
+ * <p>A pass finds the shortest prefix of the candidates that makes room. Its last job was certainly
+ * needed, so the next pass tries that one first, and may spare others. The victims are the jobs of
+ * the last prefix that hold a chosen node or a lacking license.
+ *
+ * <p>Source of the behaviour: 22.05 select/cons_common, 24.11-26.05 select/cons_tres, job_test.c.
+ */
+final class VictimSearch {
+  private static final int MAX_REORDER_COUNT = 16;
+
+  private final ClusterState snapshot;
+  private final NodePool pool;
+  private final PreemptableJobs running;
+  private final LimitsAndLicenses limits;
+  private final Job job;
+  private final Partition partition;
+  private final Set<String> lacking;
+  private final BitSet promising;
+
+  /** What the job gets once the victims, and the jobs that are leaving anyway, have gone. */
+  record Room(Allocation allocation, Licenses licenses, List<Candidate> victims) {}
+
+  /**
+   * @param promising includes all nodes that offer the job something without new victims; the
+   *     search clears the others
+   */
+  VictimSearch(
+      ClusterState snapshot,
+      NodePool pool,
+      PreemptableJobs running,
+      LimitsAndLicenses limits,
+      Job job,
+      Partition partition,
+      BitSet promising) {
+    this.snapshot = snapshot;
+    this.pool = pool;
+    this.running = running;
+    this.limits = limits;
+    this.job = job;
+    this.partition = partition;
+    this.promising = promising;
+    this.lacking = limits.lackingLicenses(job, partition);
+  }
+
+  /** Null if the job does not fit even without all of these. */
+  Room among(Stream<Candidate> candidates) {
+    Room room = shortestPrefix(candidates.iterator());
+    if (room == null) {
+      return null;
+    }
+    // slurmctld reorders once more than it is told to
+    for (int pass = 0; pass <= reorderCount() && room.victims().size() > 1; pass++) {
+      room = Objects.requireNonNullElse(shortestPrefix(reordered(room).iterator()), room);
+    }
+    BitSet chosen = placesOf(room.allocation());
+    List<Candidate> needed =
+        room.victims().stream()
+            .filter(one -> one.countIn(chosen) > 0 || holdsLacking(one))
+            .toList();
+    // a job on other nodes can be in the way too, as with an exclusive topology
+    boolean suffices =
+        needed.size() == room.victims().size() || shortestPrefix(needed.iterator()) != null;
+    return suffices ? new Room(room.allocation(), room.licenses(), needed) : null;
+  }
+
+  /** Doubles the step until the job fits, and then bisects. */
+  private Room shortestPrefix(Iterator<Candidate> order) {
+    Clearance clearance = new Clearance(pool, job, partition, running::isLeaving, promising);
+    promising.and(clearance.usefulNodes());
+    List<Candidate> removed = new ArrayList<>();
+    while (!clearance.maySuffice()) {
+      if (!removeMore(clearance, order, removed, 1)) {
+        return null;
+      }
+    }
+    int tooFew = removed.size() - 1;
+    Room room = roomAfter(clearance, removed);
+    for (int step = 1; room == null; step *= 2) {
+      tooFew = removed.size();
+      if (!removeMore(clearance, order, removed, step)) {
+        return null;
+      }
+      room = roomAfter(clearance, removed);
+    }
+    while (room.victims().size() - tooFew > 1) {
+      int middle = (tooFew + room.victims().size()) / 2;
+      Room cheaper = roomAfter(clearance, removed.subList(0, middle));
+      if (cheaper == null) {
+        tooFew = middle;
+      } else {
+        room = cheaper;
+      }
+    }
+    return room;
+  }
+
+  /** Removes up to {@code count} jobs that are in the way; false if there is none. */
+  private boolean removeMore(
+      Clearance clearance, Iterator<Candidate> order, List<Candidate> removed, int count) {
+    int before = removed.size();
+    while (removed.size() < before + count && order.hasNext()) {
+      Candidate next = order.next();
+      if (clearance.wantsAny(next.places) || holdsLacking(next)) {
+        clearance.remove(next.components, next.places);
+        removed.add(next);
+      }
+    }
+    return removed.size() > before;
+  }
+
+  private Room roomAfter(Clearance clearance, List<Candidate> prefix) {
+    List<Job> holders = new ArrayList<>(leavingLicenseHolders());
+    prefix.stream().filter(this::holdsLacking).forEach(one -> holders.addAll(one.components));
+    Licenses licenses = limits.licensesAfter(holders, job, partition);
+    Allocation allocation = licenses == null ? null : clearance.allocationAfter(prefix.size());
+    return allocation == null ? null : new Room(allocation, licenses, List.copyOf(prefix));
+  }
+
+  /** The jobs that are leaving anyway, and hold a license that the job lacks. */
+  List<Job> leavingLicenseHolders() {
+    return lacking.isEmpty()
+        ? List.of()
+        : running.leavingWithLicenses().stream().filter(this::holdsLacking).toList();
+  }
+
+  private boolean holdsLacking(Candidate candidate) {
+    return !lacking.isEmpty() && candidate.components.stream().anyMatch(this::holdsLacking);
+  }
+
+  private boolean holdsLacking(Job holder) {
+    return !Collections.disjoint(lacking, FreeLicenses.heldBy(holder).counts().keySet());
+  }
+
+  private List<Candidate> reordered(Room room) {
+    List<Candidate> order = new ArrayList<>(room.victims());
+    Collections.rotate(order, 1);
+    ClusterConfig config = snapshot.config();
+    if (!PreemptSettings.STRICT_ORDER.in(config) && !PreemptSettings.OLD_STRICT_ORDER.in(config)) {
+      BitSet chosen = placesOf(room.allocation());
+      order.subList(1, order.size()).sort(Comparator.comparingInt(one -> -one.countIn(chosen)));
+    }
+    return order;
+  }
+
+  private int reorderCount() {
+    return PreemptSettings.REORDER_COUNT
+        .in(snapshot.config())
+        .or(() -> PreemptSettings.OLD_REORDER_COUNT.in(snapshot.config()))
+        .filter(count -> count >= 0)
+        .map(count -> Math.min(count.intValue(), MAX_REORDER_COUNT))
+        .orElse(1);
+  }
+
+  private BitSet placesOf(Allocation allocation) {
+    BitSet places = new BitSet();
+    allocation.nodes().forEach(share -> places.set(snapshot.order().indexOf(share.node())));
+    return places;
+  }
+}

@@ -1,0 +1,343 @@
+package baton.controller.scheduler;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNull;
+
+import baton.controller.apply.Fixture;
+import baton.controller.command.AccountingChanged;
+import baton.controller.command.ApplyPlan;
+import baton.controller.command.EpilogCompleted;
+import baton.controller.command.JobChanges;
+import baton.controller.command.TimePassed;
+import baton.controller.fault.Failures;
+import baton.controller.model.ClusterState;
+import baton.controller.model.Job;
+import baton.controller.model.JobReason;
+import baton.controller.model.JobRequest;
+import baton.controller.model.JobState;
+import baton.controller.model.NodeName;
+import baton.controller.model.Parameter;
+import baton.controller.model.Partition;
+import baton.controller.model.PartitionName;
+import baton.controller.model.Qos;
+import baton.controller.model.accounting.QosId;
+import baton.controller.model.flag.NodeFlag;
+import baton.controller.model.flag.PreemptFlag;
+import baton.controller.rules.preemption.PreemptMode;
+import baton.protocol.type.JobId;
+import baton.protocol.type.NoVal;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+
+/** Plans and applies preemptions on two nodes, with partitions low, mid and high. */
+class PreemptionTest {
+  private Fixture cluster = Fixture.withNodes(2);
+
+  private void configure(int mode, int graceSeconds, String... lines) {
+    List<Parameter> parameters =
+        Stream.concat(Stream.of(lines), Stream.of("PreemptType=preempt/partition_prio"))
+            .map(line -> line.split("=", 2))
+            .map(pair -> Parameter.builder().name(pair[0]).value(pair[1]).build())
+            .toList();
+    List<Partition> partitions = new ArrayList<>();
+    for (String name : List.of("low", "mid", "high")) {
+      partitions.add(
+          Partition.builder()
+              .name(PartitionName.of(name))
+              .members(cluster.state().order().names())
+              .priorityTier(partitions.size() + 1)
+              .graceTimeSeconds(graceSeconds)
+              .build());
+    }
+    cluster.configure(
+        config ->
+            config
+                .schedulerType("sched/backfill")
+                .maxJobCount(1_000_000)
+                .preemptMode(mode)
+                .parameters(parameters)
+                .partitions(partitions));
+  }
+
+  private void cancelling(String... lines) {
+    configure(PreemptMode.CANCEL.bit(), 0, lines);
+  }
+
+  private static JobRequest.Builder job(String partition, int cpus) {
+    return Fixture.batch()
+        .partitions(List.of(PartitionName.of(partition)))
+        .minCpus(cpus)
+        .taskCount(cpus)
+        .maxNodes((cpus + 3) / 4)
+        .minNodes((cpus + 3) / 4)
+        .timeLimitMinutes(60);
+  }
+
+  private JobId planned(JobRequest.Builder request) {
+    JobId id = cluster.accepted(request);
+    cluster.schedule();
+    cluster.pass(1);
+    return id;
+  }
+
+  private Plan plan() {
+    return Scheduler.plan(cluster.state(), cluster.now(), Budget.unlimited());
+  }
+
+  private void pass(long seconds) {
+    cluster.pass(seconds);
+    cluster.apply(TimePassed.builder().time(cluster.now()).build());
+  }
+
+  private void cleanUp(JobId id) {
+    for (NodeName node : cluster.job(id).completingNodes()) {
+      cluster.apply(EpilogCompleted.builder().time(cluster.now()).jobId(id).node(node).build());
+    }
+    cluster.schedule();
+  }
+
+  private List<JobId> preempted() {
+    return cluster.state().jobs().values().stream()
+        .filter(job -> job.preemptTime() != null)
+        .map(Job::id)
+        .toList();
+  }
+
+  private JobState stateOf(JobId id) {
+    return cluster.job(id).state();
+  }
+
+  @Test
+  void theLowestTierGoesAndNobodyElseWhileItCleansUp() {
+    cancelling();
+    planned(job("mid", 4));
+    JobId low = planned(job("low", 4));
+    JobId high = planned(job("high", 4));
+    assertEquals(JobState.PREEMPTED, stateOf(low));
+    assertEquals(JobReason.RESOURCES, cluster.job(high).reason());
+    pass(120);
+    cluster.schedule();
+    assertEquals(List.of(low), preempted());
+    cleanUp(low);
+    assertEquals(JobState.RUNNING, stateOf(high));
+  }
+
+  @Test
+  void aVictimThatNeverCleansUpIsGivenUp() {
+    cancelling();
+    List<JobId> low = List.of(planned(job("low", 4)), planned(job("low", 4)));
+    planned(job("high", 4));
+    pass(Duration.between(cluster.now(), plan().sequel().nextPreemption()).toSeconds());
+    cluster.schedule();
+    assertEquals(low.subList(0, 1), preempted());
+    pass(Duration.between(cluster.now(), plan().sequel().nextPreemption()).toSeconds());
+    cluster.schedule();
+    assertEquals(low, preempted());
+  }
+
+  @Test
+  void freedCoresDoNotGoToLowerJobs() {
+    cancelling();
+    JobId first = planned(job("low", 4));
+    planned(job("low", 4));
+    JobId brief = planned(job("low", 1).timeLimitMinutes(1));
+    planned(job("high", 8));
+    cleanUp(first);
+    assertEquals(JobState.PENDING, stateOf(brief));
+    Job allocation = cluster.job(cluster.accepted(job("low", 1).batch(false).script(null)));
+    assertNull(
+        ImmediateStart.of(
+                cluster.state(),
+                allocation.toBuilder().priority(NoVal.NO_VAL - 1).build(),
+                cluster.now())
+            .start());
+  }
+
+  @Test
+  void reorderingSparesAJobThatNeedNotGo() {
+    cancelling();
+    planned(job("high", 4));
+    planned(job("low", 1));
+    JobId large = planned(job("low", 3));
+    planned(job("high", 3));
+    assertEquals(List.of(large), preempted());
+  }
+
+  @Test
+  void youngestFirst() {
+    cancelling("PreemptParameters=youngest_first");
+    planned(job("low", 4));
+    JobId young = planned(job("mid", 4));
+    planned(job("high", 4));
+    assertEquals(List.of(young), preempted());
+  }
+
+  @Test
+  void onlyRequeueableJobsAreRequeuedAfterTheGraceTime() {
+    configure(PreemptMode.REQUEUE.bit(), 100);
+    JobId again = planned(job("low", 4));
+    JobId once = planned(job("low", 4).requeue(false));
+    planned(job("high", 8));
+    pass(98);
+    assertEquals(List.of(), plan().preemptions());
+    assertEquals(JobState.RUNNING, stateOf(again));
+    pass(1);
+    assertEquals(JobState.PREEMPTED, stateOf(once));
+    cleanUp(again);
+    assertEquals(JobState.PENDING, stateOf(again));
+    assertEquals(1, cluster.job(again).restartCount());
+    assertEquals(List.of(once), preempted());
+  }
+
+  @Test
+  void switchingPreemptionOffSparesAJobInItsGraceTime() {
+    configure(PreemptMode.CANCEL.bit(), 100);
+    JobId low = planned(job("low", 8));
+    Instant end = cluster.job(low).endTime();
+    planned(job("high", 1));
+    assertEquals(List.of(low), preempted());
+    configure(0, 100);
+    pass(100);
+    assertEquals(JobState.RUNNING, stateOf(low));
+    assertEquals(end, cluster.job(low).endTime());
+  }
+
+  @Test
+  void thePlanKnowsWhenAnExemptionEnds() {
+    cancelling("PreemptExemptTime=10:00");
+    JobId low = planned(job("low", 8));
+    planned(job("high", 1));
+    assertEquals(List.of(), preempted());
+    assertEquals(cluster.job(low).startTime().plusSeconds(600), plan().sequel().nextPreemption());
+    pass(600);
+    cluster.schedule();
+    assertEquals(List.of(low), preempted());
+  }
+
+  @Test
+  void priorityCanProtectAJob() {
+    cancelling("PreemptParameters=min_exempt_priority=0");
+    planned(job("low", 8));
+    JobId high = planned(job("high", 1));
+    cluster.show(state -> state.with(cluster.job(high).toBuilder().priority(5).build()));
+    cluster.show(state -> state.with(cluster.job(JobId.of(1)).toBuilder().priority(6).build()));
+    configure(PreemptMode.CANCEL.bit() | PreemptFlag.PRIORITY.bit(), 0);
+    cluster.schedule();
+    assertEquals(List.of(), preempted());
+    cancelling();
+    assertEquals(1, plan().preemptions().size());
+  }
+
+  @Test
+  void licensesAreReclaimedOnlyOnRequest() {
+    cancelling("Licenses=a:1");
+    planned(job("low", 1));
+    JobId holder = planned(job("low", 1).licenses("a"));
+    JobId high = planned(job("high", 4).licenses("a"));
+    assertEquals(List.of(), preempted());
+    cancelling("Licenses=a:1", "PreemptParameters=reclaim_licenses");
+    planned(job("low", 1).licenses("a"));
+    assertEquals(List.of(holder), preempted());
+    cleanUp(holder);
+    assertEquals(JobState.RUNNING, stateOf(high));
+  }
+
+  @Test
+  void anArrayPreemptsOnlyUpToItsThrottle() {
+    configure(PreemptMode.CANCEL.bit(), 600);
+    planned(job("low", 1).arrayIndexes("1-8"));
+    planned(job("high", 1).arrayIndexes("1-9%3"));
+    assertEquals(3, preempted().size());
+    pass(100);
+    assertEquals(List.of(), plan().preemptions());
+  }
+
+  @Test
+  void aPreemptorWaitsOnlyForJobsThatItCannotPreempt() {
+    cancelling();
+    planned(job("low", 4));
+    JobId peer = planned(job("high", 4).timeLimitMinutes(10));
+    JobId wide = planned(job("high", 8));
+    planned(job("high", 4));
+    assertEquals(cluster.job(peer).endTime(), cluster.job(wide).expectedStart());
+    assertEquals(List.of(), preempted(), "the last job would delay the wide one");
+    planned(job("high", 4).timeLimitMinutes(5));
+    assertEquals(1, preempted().size());
+  }
+
+  @Test
+  void anOutdatedPlanPreemptsNobody() {
+    cancelling();
+    planned(job("low", 4));
+    JobId low = planned(job("low", 4));
+    JobId high = cluster.accepted(job("high", 8));
+    ClusterState before = cluster.state();
+    ApplyPlan plan = plan().toCommand(cluster.now());
+    List<Runnable> changes =
+        List.of(
+            () -> cluster.update(high, JobChanges.builder().priority(0)),
+            () -> cluster.setNode(NodeName.of("n1"), NodeFlag.DRAIN.bit()),
+            () -> cancelling("PreemptExemptTime=10:00"),
+            () -> configure(0, 0),
+            () ->
+                cluster.show(
+                    state -> state.with(cluster.job(low).toBuilder().restartCount(1).build())));
+    for (Runnable change : changes) {
+      change.run();
+      cluster.apply(plan);
+      assertEquals(List.of(), preempted());
+      cluster.show(state -> before);
+    }
+    cluster.apply(plan);
+    assertEquals(2, preempted().size());
+  }
+
+  @Test
+  void aJobQueuesBehindThoseThatMayPreemptIt() {
+    cancelling("PreemptType=preempt/qos");
+    List<Job> jobs = new ArrayList<>();
+    for (int qos : List.of(2, 1, 4, 3)) {
+      jobs.add(
+          cluster.job(cluster.accepted(job("low", 1))).toBuilder().qosId(QosId.of(qos)).build());
+    }
+    List<Qos> chain =
+        Stream.of(2, 3)
+            .map(
+                id ->
+                    Qos.builder()
+                        .id(QosId.of(id))
+                        .name("q" + id)
+                        .preempts(List.of(QosId.of(id - 1)))
+                        .build())
+            .toList();
+    cluster.apply(AccountingChanged.builder().time(cluster.now()).qos(chain).build());
+    assertEquals(
+        Stream.of(4, 3, 2, 1).map(QosId::of).toList(),
+        JobQueue.of(cluster.state(), jobs, cluster.now(), new Failures()).stream()
+            .map(entry -> entry.job().qosId())
+            .toList());
+  }
+
+  @Test
+  void manyPreemptorsEachClearOneNode() {
+    int nodes = Integer.getInteger("preemption.nodes", 20);
+    cluster = Fixture.withNodes(nodes);
+    configure(PreemptMode.CANCEL.bit(), 600);
+    for (int i = 0; i < 4 * nodes; i++) {
+      cluster.accepted(job(i % 4 == 0 ? "mid" : "low", 1));
+    }
+    cluster.schedule();
+    for (int i = 0; i < nodes / 4; i++) {
+      cluster.accepted(job("high", 4).timeLimitMinutes(10 + i));
+    }
+    int preemptors = cluster.schedule().preemptions().size();
+    assertEquals(Math.min(500, nodes / 4), preemptors);
+    assertEquals(4 * preemptors, preempted().size());
+    pass(100);
+    assertEquals(List.of(), plan().preemptions());
+  }
+}
