@@ -145,8 +145,7 @@ class DynamicNodesTest {
             .build();
     Node node =
         NodeFacts.withReboot(
-            ImportedFixture.of("24.11").configured().toBuilder().config(config).build(),
-            NodeFacts.take(booting, config));
+            cluster().toBuilder().config(config).build(), NodeFacts.take(booting, config));
     assertTrue(ChangeableFeatures.isRebooting(config, node));
     List<SavedNode> was = saved("d1", "d2");
     List<SavedNode> nodes =
