@@ -61,7 +61,10 @@ final class PlacementTest {
   void noJobSpansSeparateTrees(String release, String blamed) {
     use(release, TestTopologies.islands(12, 3));
     assertEquals(
-        new Reply.JobFailed(JobId.of(1), SlurmError.valueOf("ESLURM_REQUESTED_" + blamed + "_CONFIG_UNAVAILABLE"), null),
+        new Reply.JobFailed(
+            JobId.of(1),
+            SlurmError.valueOf("ESLURM_REQUESTED_" + blamed + "_CONFIG_UNAVAILABLE"),
+            null),
         cluster.submit(nodes(4).build()));
   }
 

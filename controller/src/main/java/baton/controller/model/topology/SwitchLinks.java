@@ -2,6 +2,7 @@ package baton.controller.model.topology;
 
 import java.util.Arrays;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicReferenceArray;
 import java.util.stream.IntStream;
 
 /** The links of a {@link SwitchTree}, in a form that is quick to walk. */
@@ -9,8 +10,12 @@ public final class SwitchLinks {
   private final int[] levels;
   private final int[][] neighbours;
 
+  /** Filled on use. Threads may race to set an entry: they compute equal values. */
+  private final AtomicReferenceArray<int[]> leavesByTop;
+
   SwitchLinks(List<SwitchTree.Switch> switches) {
     levels = switches.stream().mapToInt(SwitchTree.Switch::level).toArray();
+    leavesByTop = new AtomicReferenceArray<>(levels.length);
     List<IntStream.Builder> links = switches.stream().map(one -> IntStream.builder()).toList();
     for (int parent = 0; parent < levels.length; parent++) {
       for (int child : switches.get(parent).children()) {
@@ -30,8 +35,17 @@ public final class SwitchLinks {
     return walk(start, false);
   }
 
-  /** The leaf switches below a switch, in file order. A leaf is below itself. */
+  /**
+   * The leaf switches below a switch, in file order. A leaf is below itself. Do not change them.
+   */
   public int[] leavesBelow(int top) {
+    if (leavesByTop.get(top) == null) {
+      leavesByTop.set(top, findLeaves(top));
+    }
+    return leavesByTop.get(top);
+  }
+
+  private int[] findLeaves(int top) {
     int[] hops = walk(top, true);
     int[] leaves = new int[hops.length];
     int count = 0;

@@ -23,6 +23,11 @@ final class NearestLeaves {
   /** The sum of each switch's hops to the switches in use. */
   private final int[] distances;
 
+  /** What a switch must have to suffice, while the next leaf is chosen. */
+  private int missingNodes;
+
+  private long missingCpus;
+
   /**
    * @param cpus what each switch offers
    */
@@ -48,6 +53,8 @@ final class NearestLeaves {
       use(unit);
     }
     while (!demand.isDone()) {
+      missingNodes = demand.missingNodes();
+      missingCpus = countsRemainder ? demand.missingCpus() : 0;
       int best = NONE;
       for (int leaf : leaves) {
         if (nodes[leaf] > 0 && (best == NONE || beats(leaf, best))) {
@@ -106,8 +113,7 @@ final class NearestLeaves {
   }
 
   private boolean suffices(int unit) {
-    return nodes[unit] >= demand.missingNodes()
-        && (!countsRemainder || cpus[unit] >= demand.missingCpus());
+    return nodes[unit] >= missingNodes && cpus[unit] >= missingCpus;
   }
 
   private boolean haveDifferentParents(int one, int other) {

@@ -72,7 +72,17 @@ public final class Supply<C extends Candidate> {
     this.units = units;
     this.byPlace = byPlace;
     all.countOnce();
-    candidates.forEach(this::add);
+    Group group = null;
+    long weight = 0;
+    for (C node : candidates) {
+      // neighbours mostly have one weight, which saves the look-up
+      if (group == null || node.weight() != weight) {
+        weight = node.weight();
+        group = byWeight.computeIfAbsent(weight, key -> new Group());
+      }
+      all.change(node, 1);
+      group.change(node, 1);
+    }
   }
 
   /** A supply of candidates that are in the cluster's node order. */

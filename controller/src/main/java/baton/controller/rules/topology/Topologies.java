@@ -26,6 +26,9 @@ public final class Topologies {
 
   /** The partition's topology, or the default if it names none that still exists. */
   public static Topology of(ClusterState state, Partition partition) {
+    if (partition.topology() == null) {
+      return of(state);
+    }
     return state.groups().topologies().named(partition.topology()).orElseGet(() -> of(state));
   }
 }
