@@ -4,6 +4,7 @@ import baton.controller.apply.change.Change;
 import baton.controller.apply.change.Reply;
 import baton.controller.apply.node.NodeDevices;
 import baton.controller.apply.node.Registration;
+import baton.controller.apply.node.TopologyUpdates;
 import baton.controller.apply.reservation.ReservationTimes;
 import baton.controller.command.CreateNodes;
 import baton.controller.command.NodeRegistered;
@@ -66,6 +67,13 @@ final class NodeCreation {
         return new Reply.Rejected(error, text + " (" + node.name() + ")");
       }
     }
+    if (!TopologyUpdates.fit(change, nodes.values())) {
+      return new Reply.Rejected(
+          SlurmError.ESLURM_REQUESTED_TOPO_CONFIG_UNAVAILABLE,
+          "Requested topology configuration is not available ("
+              + nodes.keySet().iterator().next()
+              + ")");
+    }
     add(change, nodes.values());
     return Reply.ACCEPTED;
   }
@@ -102,6 +110,7 @@ final class NodeCreation {
         isOut && Behaviour.DYNAMIC_NODES_SET_REASONS.in(EmulatedRelease.of(change.config()));
     return node.toBuilder()
         .name(command.registration().node())
+        .topology(TopologyUpdates.fit(change, List.of(node)) ? node.topology() : null)
         .address(command.address())
         .hostName(command.registration().hostName())
         .state(isOut ? node.state() : NodeState.UNKNOWN.value())

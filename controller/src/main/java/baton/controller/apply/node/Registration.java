@@ -62,6 +62,7 @@ public final class Registration {
       return Reply.ACCEPTED;
     }
     node = FeatureReboots.end(change, node);
+    String misplaced = TopologyUpdates.registered(change, node, command);
     boolean askedAgain = ReportedWork.compare(change, node, said);
     Node.Builder next =
         change.node(node.name()).toBuilder()
@@ -83,6 +84,7 @@ public final class Registration {
       fault = joined(gres.fault(), fault);
     }
     fault = joined(ReportedFeatures.register(change.config(), said, next), fault);
+    fault = joined(fault, misplaced);
     next.definition(NodeAddresses.registered(change, node, command, fault == null));
     boolean wasUp = !NodeLifecycle.has(node, NodeFlag.POWERING_UP);
     boolean rebooted =

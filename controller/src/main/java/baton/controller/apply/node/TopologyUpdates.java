@@ -1,7 +1,10 @@
 package baton.controller.apply.node;
 
 import baton.controller.apply.change.Change;
+import baton.controller.command.NodeRegistered;
+import baton.controller.model.ClusterConfig;
 import baton.controller.model.Node;
+import baton.controller.model.NodeDefinition;
 import baton.controller.model.NodeName;
 import baton.controller.model.Partition;
 import baton.controller.model.flag.NodeFlag;
@@ -11,10 +14,12 @@ import baton.controller.rules.node.DynamicNodes;
 import baton.controller.rules.node.NodeLifecycle;
 import baton.protocol.error.SlurmError;
 import baton.protocol.type.Behaviour;
+import java.time.Instant;
+import java.util.Collection;
 import java.util.Comparator;
-import java.util.HashSet;
+import java.util.HashMap;
 import java.util.List;
-import java.util.Set;
+import java.util.Map;
 
 /**
  * Sets a node's {@code Topology=}, and decides how long it lasts. Only properties of format 5
@@ -32,18 +37,55 @@ public final class TopologyUpdates {
     if (location == null) {
       return null;
     }
-    TopologyIndex before = change.before().groups().topologies();
-    TopologyIndex after = before;
-    for (NodeName node : nodes) {
-      after = after.with(node, location);
-    }
-    Set<NodeName> tolerated = new HashSet<>(before.misplaced());
-    nodes.forEach(tolerated::remove);
-    if (!tolerated.containsAll(after.misplaced())) {
+    Map<NodeName, String> locations = new HashMap<>();
+    nodes.forEach(node -> locations.put(node, location));
+    if (!fit(change, change.config(), locations)) {
       return SlurmError.ESLURM_REQUESTED_TOPO_CONFIG_UNAVAILABLE;
     }
     nodes.forEach(node -> set(change, change.node(node), location));
     return null;
+  }
+
+  /** Whether nodes that are about to be created have a valid {@code Topology=}, or none. */
+  public static boolean fit(Change change, Collection<NodeDefinition> nodes) {
+    Map<NodeName, String> locations = new HashMap<>();
+    nodes.stream()
+        .filter(node -> node.topology() != null)
+        .forEach(node -> locations.put(node.name(), node.topology()));
+    return locations.isEmpty() || fit(change, DynamicNodes.with(change.config(), nodes), locations);
+  }
+
+  /** The locations must be valid, and must not cost another node its leaf switch. */
+  private static boolean fit(Change change, ClusterConfig config, Map<NodeName, String> locations) {
+    TopologyIndex before = change.before().groups().topologies();
+    TopologyIndex after = before.with(config);
+    for (Map.Entry<NodeName, String> one : locations.entrySet()) {
+      after = after.with(one.getKey(), one.getValue());
+    }
+    return after.misplaced().stream()
+        .allMatch(node -> !locations.containsKey(node) && before.misplaced().contains(node));
+  }
+
+  /**
+   * Applies the Topology of a slurmd once for each boot, so that it does not undo a later move.
+   * Returns the reason to drain the node, or null.
+   */
+  static String registered(Change change, Node node, NodeRegistered command) {
+    String location = command.topology();
+    if (location == null
+        || location.equals(TopologyIndex.locationOf(node))
+        || !Behaviour.REGISTRATIONS_SET_TOPOLOGY.in(EmulatedRelease.of(change.config()))) {
+      return null;
+    }
+    Instant boot = command.registration().bootTime();
+    boolean isFirst =
+        node.lastResponse() == null
+            || (node.registration().isEmpty() && node.importedProtocolVersion() == 0);
+    boolean hasBooted =
+        isFirst || NodeLifecycle.isOff(node) || (boot != null && boot.isAfter(node.lastResponse()));
+    return hasBooted && move(change, List.of(node.name()), location) != null
+        ? "Failed to set topology '" + location + "'"
+        : null;
   }
 
   /** The node's next machine may be elsewhere in the network. */

@@ -17,6 +17,9 @@ import baton.protocol.type.WireTimes;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 
 /** A registration in the model's terms, and what it is answered. Pure; any thread. */
 final class Registrations {
@@ -24,7 +27,16 @@ final class Registrations {
   /** Ids from here on are of {@code srun --no-allocate}: no controller knows such jobs. */
   private static final long FIRST_WITHOUT_ALLOCATION = 0xffff0000L;
 
+  private static final Pattern TOPOLOGY =
+      Pattern.compile("(?i)(?:^|\\s)Topology=\"?([^\\s\"]{1,1024})\"?(?:\\s|$)");
+
   private Registrations() {}
+
+  /** The value of Topology in slurmd's --conf; null for none. */
+  static String topology(NodeRegistrationStatus said) {
+    Matcher match = TOPOLOGY.matcher(Objects.toString(said.dynamicConfig(), ""));
+    return match.find() ? match.group(1) : null;
+  }
 
   /**
    * What a slurmd said.

@@ -135,6 +135,7 @@ public final class SlurmdHandlers {
             .time(log.now())
             .registration(Registrations.of(said, request.release(), log.now()))
             .address(request.peer().getAddress().getHostAddress())
+            .topology(Registrations.topology(said))
             .dynamicNode(mayJoin && said.dynamicType() == DYNAMIC_NORMAL ? dynamicNode(said) : null)
             .build();
     return submit(

@@ -8,6 +8,7 @@ import baton.controller.apply.Fixture;
 import baton.controller.apply.change.Reply;
 import baton.controller.command.Configure;
 import baton.controller.command.CreateStep;
+import baton.controller.command.NodeRegistered;
 import baton.controller.command.PartitionChanges;
 import baton.controller.command.UpdateNodes;
 import baton.controller.command.UpdatePartition;
@@ -18,7 +19,9 @@ import baton.controller.conf.SlurmConf;
 import baton.controller.model.ClusterConfig;
 import baton.controller.model.ClusterState;
 import baton.controller.model.Job;
+import baton.controller.model.Node;
 import baton.controller.model.NodeName;
+import baton.controller.model.NodeRegistration;
 import baton.controller.model.PartitionName;
 import baton.controller.model.StepRequest;
 import baton.controller.model.flag.TaskDistribution;
@@ -33,6 +36,7 @@ import baton.protocol.error.SlurmError;
 import baton.protocol.type.JobId;
 import baton.protocol.type.Release;
 import java.nio.file.Path;
+import java.time.Instant;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -143,6 +147,28 @@ class TopologyStateTest {
     restart(YAML.replace("racks", "rows"));
     assertNull(cluster.state().partitions().require(main).topology());
     assertNull(cluster.state().nodes().require(NodeName.of("n1")).topology());
+  }
+
+  private Node registerN1(String location, Instant boot) {
+    NodeName name = NodeName.of("n1");
+    NodeRegistration said =
+        cluster.state().nodes().require(name).registration().get(0).toBuilder()
+            .bootTime(boot)
+            .build();
+    cluster.apply(
+        NodeRegistered.builder().time(cluster.now()).registration(said).topology(location).build());
+    return cluster.state().nodes().require(name);
+  }
+
+  @Test
+  void slurmdMovesItsNodeOnceForEachBoot() {
+    reconfigure("ReturnToService=2");
+    cluster.pass(60);
+    assertEquals("net:even", registerN1("net:even", cluster.now()).topology());
+    moveN1("net:odd");
+    assertEquals("net:odd", registerN1("net:even", cluster.now()).topology());
+    cluster.pass(60);
+    assertEquals("Failed to set topology 'net:x'", registerN1("net:x", cluster.now()).reason());
   }
 
   @Test

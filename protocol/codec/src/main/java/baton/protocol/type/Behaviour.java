@@ -159,6 +159,9 @@ public enum Behaviour {
   /** TopologyParam=BlockAsNodeRank orders the node table. */
   BLOCKS_RANK_NODES(V25_11),
 
+  /** Topology in the --conf of any slurmd moves its node after a boot. */
+  REGISTRATIONS_SET_TOPOLOGY(V25_11),
+
   /** A step picks its nodes and numbers its tasks by leaf switch or block. */
   TOPOLOGIES_RANK_TASKS(V26_05),
 
