@@ -113,7 +113,7 @@ final class ShadowCommand implements Callable<Integer> {
       paramLabel = "NAME",
       description = {
         "Accept a kind of difference or an ignored setting, then exit. Copy NAME from the"
-            + " report, such as JobInfo.comment or PreemptType."
+            + " report, such as JobInfo.comment or AuthAltTypes."
       })
   private String accepted;
 

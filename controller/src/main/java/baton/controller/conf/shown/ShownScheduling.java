@@ -1,9 +1,9 @@
 package baton.controller.conf.shown;
 
 import baton.controller.conf.SlurmConf;
-import baton.controller.conf.text.ConfTime;
 import baton.controller.conf.value.ConfBits;
 import baton.controller.model.flag.SelectTypeParameter;
+import baton.controller.rules.setting.ConfTime;
 import baton.protocol.message.ClusterConfiguration;
 import baton.protocol.type.Behaviour;
 import baton.protocol.type.NoVal;

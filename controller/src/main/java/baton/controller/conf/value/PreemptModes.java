@@ -36,7 +36,9 @@ public final class PreemptModes {
       modes += bit < PreemptFlag.PRIORITY.bit() ? 1 : 0;
       bits |= bit;
     }
-    boolean excluded = PreemptFlag.GANG.isIn(bits) && PreemptFlag.WITHIN.isIn(bits);
+    boolean excluded =
+        PreemptFlag.GANG.isIn(bits)
+            && (PreemptFlag.WITHIN.isIn(bits) || PreemptFlag.PRIORITY.isIn(bits));
     return modes > 1 || excluded ? NoVal.NO_VAL16 : bits;
   }
 

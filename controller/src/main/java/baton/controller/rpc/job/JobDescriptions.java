@@ -1,6 +1,5 @@
 package baton.controller.rpc.job;
 
-import baton.controller.conf.text.ConfTime;
 import baton.controller.journal.JobText;
 import baton.controller.model.BlobId;
 import baton.controller.model.ClusterConfig;
@@ -15,6 +14,7 @@ import baton.controller.rules.EmulatedRelease;
 import baton.controller.rules.SelectPlugin;
 import baton.controller.rules.node.HostListFunctions;
 import baton.controller.rules.node.SystemCores;
+import baton.controller.rules.setting.ConfTime;
 import baton.controller.rules.setting.SchedulerParameters;
 import baton.controller.rules.tres.TresPerTask;
 import baton.controller.snapshot.BlobStore;

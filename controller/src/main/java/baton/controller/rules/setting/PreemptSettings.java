@@ -1,6 +1,5 @@
 package baton.controller.rules.setting;
 
-import baton.controller.conf.text.ConfTime;
 import baton.protocol.type.NoVal;
 import java.util.Optional;
 

@@ -3,6 +3,7 @@ package baton.controller.conf.text;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
 
+import baton.controller.rules.setting.ConfTime;
 import baton.protocol.type.NoVal;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;

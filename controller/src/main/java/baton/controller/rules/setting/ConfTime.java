@@ -1,4 +1,4 @@
-package baton.controller.conf.text;
+package baton.controller.rules.setting;
 
 import baton.protocol.type.NoVal;
 
