@@ -100,8 +100,8 @@ final class SettingsCheckTest {
   @Test
   void includedFilesAndDefaultsCount() throws IOException {
     Files.writeString(
-        directory.resolve("nodes.conf"), "NodeName=DEFAULT SuspendTime=60\nNodeName=n1\n");
-    one(Verdict.WARN, "nodes.conf:1 SuspendTime=60", of("GresTypes=gpu", "Include nodes.conf"));
+        directory.resolve("nodes.conf"), "NodeName=DEFAULT BcastAddr=fast\nNodeName=n1\n");
+    one(Verdict.WARN, "nodes.conf:1 BcastAddr=fast", of("GresTypes=gpu", "Include nodes.conf"));
   }
 
   @Test
