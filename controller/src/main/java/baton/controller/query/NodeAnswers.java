@@ -4,7 +4,6 @@ import baton.controller.fault.Failures;
 import baton.controller.model.ClusterConfig;
 import baton.controller.model.ClusterState;
 import baton.controller.model.Format;
-import baton.controller.model.GangRole;
 import baton.controller.model.Holding;
 import baton.controller.model.Job;
 import baton.controller.model.JobState;
@@ -370,9 +369,7 @@ public final class NodeAnswers {
       running |= job.state() == JobState.RUNNING;
       completing |= !holds;
       if (holds) {
-        // select/linear counts only the CPUs of running jobs
-        boolean isIdle = GangRole.isWaiting(job) && SelectPlugin.isLinear(state.config());
-        used = used.plus(isIdle ? holding.held().withoutCores() : holding.taken());
+        used = used.plus(holding.taken());
         owner = exclusivity.ownsNode(holding) ? holding.userId() : owner;
         mcsLabel = mcsLabel == null ? exclusivity.nodeLabel(holding) : mcsLabel;
       }
@@ -389,7 +386,10 @@ public final class NodeAnswers {
             shownState(node, running, completing)
                 & ~ChangeableFeatures.hiddenFlags(
                     state.config(), node, EmulatedRelease.of(state.config())));
-    if ((running || completing) && SelectPlugin.isLinear(state.config())) {
+    if (!running && !completing && SelectPlugin.isLinear(state.config())) {
+      // of suspended jobs, select/linear shows only the memory
+      info.allocatedCpus(0).allocatedTres(null).allocatedTresWeighted(0.0);
+    } else if (SelectPlugin.isLinear(state.config())) {
       // select/linear counts all of a node as allocated
       info.allocatedCpus(node.definition().cpus()).allocatedTres(info.tres());
     }
