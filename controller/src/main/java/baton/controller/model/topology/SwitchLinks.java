@@ -2,20 +2,17 @@ package baton.controller.model.topology;
 
 import java.util.Arrays;
 import java.util.List;
-import java.util.concurrent.atomic.AtomicReferenceArray;
 import java.util.stream.IntStream;
 
 /** The links of a {@link SwitchTree}, in a form that is quick to walk. */
 public final class SwitchLinks {
   private final int[] levels;
   private final int[][] neighbours;
-
-  /** Filled on use. Threads may race to set an entry: they compute equal values. */
-  private final AtomicReferenceArray<int[]> leavesByTop;
+  private final int[][] leavesByTop;
 
   SwitchLinks(List<SwitchTree.Switch> switches) {
     levels = switches.stream().mapToInt(SwitchTree.Switch::level).toArray();
-    leavesByTop = new AtomicReferenceArray<>(levels.length);
+    leavesByTop = new int[levels.length][];
     List<IntStream.Builder> links = switches.stream().map(one -> IntStream.builder()).toList();
     for (int parent = 0; parent < levels.length; parent++) {
       for (int child : switches.get(parent).children()) {
@@ -24,6 +21,7 @@ public final class SwitchLinks {
       }
     }
     neighbours = links.stream().map(one -> one.build().toArray()).toArray(int[][]::new);
+    Arrays.setAll(leavesByTop, top -> levels[top] == 0 ? new int[] {top} : findLeaves(top));
   }
 
   public int level(int index) {
@@ -39,10 +37,7 @@ public final class SwitchLinks {
    * The leaf switches below a switch, in file order. A leaf is below itself. Do not change them.
    */
   public int[] leavesBelow(int top) {
-    if (leavesByTop.get(top) == null) {
-      leavesByTop.set(top, findLeaves(top));
-    }
-    return leavesByTop.get(top);
+    return leavesByTop[top];
   }
 
   private int[] findLeaves(int top) {
