@@ -109,6 +109,7 @@ public final class Handback {
     if (dryRun) {
       exportAhead(before);
       new UncertainLaunches(move).tellAhead(before);
+      new PendingSuspensions(move).tellAhead(before);
       move.say(
           "would stop serving, rewrite %s for slurmctld %s, and start slurmctld (%s)",
           move.site().state(), move.site().release(), move.site().start().orElse("left to you"));
@@ -119,12 +120,12 @@ public final class Handback {
     if (given && StateSwap.isUsed(move.site().state())) {
       move.say("slurmctld has already run with the state that was handed back");
       start(System.nanoTime());
-      new UncertainLaunches(move).tellLeft(before);
+      tellLeft(before);
       last = Optional.of(before);
     } else {
       StateSwap ahead = move.site().swap();
       try (FetchedBlobs blobs = new FetchedBlobs(move.controllers()::blob)) {
-        ClusterState settled = hasNodes ? new UncertainLaunches(move).settled(before) : before;
+        ClusterState settled = hasNodes ? settled(before) : before;
         Set<Fault> told = tellAhead(export(settled, blobs, ahead));
         move.say("the jobs can be handed back to slurmctld");
         last = Optional.of(give(blobs, told));
@@ -143,6 +144,16 @@ public final class Handback {
       move.interruption().settle(); // the wait can take minutes, and the host may go down meanwhile
       new MissingScripts(move, last.get()).find();
     }
+  }
+
+  /** Waits for messages to nodes that slurmctld would not send again. */
+  private ClusterState settled(ClusterState state) throws IOException, InterruptedException {
+    return new UncertainLaunches(move).settled(new PendingSuspensions(move).settled(state));
+  }
+
+  private void tellLeft(ClusterState given) {
+    new UncertainLaunches(move).tellLeft(given);
+    new PendingSuspensions(move).tellLeft(given);
   }
 
   private void standBy() throws IOException {
@@ -317,7 +328,7 @@ public final class Handback {
       move.tell("stays behind", behind.stream().filter(one -> !told.contains(one)).toList());
       start(began);
       if (hasNodes) {
-        new UncertainLaunches(move).tellLeft(last);
+        tellLeft(last);
       }
       move.say("the previous state files are in %s", swap.before());
       return last;

@@ -9,6 +9,9 @@ import baton.controller.model.Allocation;
 import baton.controller.model.AssociationUsage;
 import baton.controller.model.BlobId;
 import baton.controller.model.ClusterState;
+import baton.controller.model.Effect;
+import baton.controller.model.EffectId;
+import baton.controller.model.EffectKind;
 import baton.controller.model.HeldGres;
 import baton.controller.model.Job;
 import baton.controller.model.JobRequest;
@@ -335,6 +338,41 @@ final class HandbackTest {
     assertTrue(said.indexOf(wait) < said.indexOf("the jobs can be handed back to slurmctld"), said);
     assertFalse(said.contains("cannot confirm that"), said);
     assertTrue(site.isRunning());
+  }
+
+  @ParameterizedTest
+  @EnumSource(names = {"RESUME_JOB", "SUSPEND_JOB"})
+  void anUnconfirmedOrderIsWaitedFor(EffectKind kind) throws Exception {
+    new Takeover(site.move()).run(false);
+    String wait = "waiting for nodes to suspend or resume job ";
+    site.view = state -> site.said().contains(wait) ? state : withOrder(state, kind);
+    new Handback(site.move()).run(true);
+    assertTrue(site.said().contains("at most for nodes to suspend or resume job "), site::said);
+    handBack();
+    assertTrue(site.said().contains(wait), site::said);
+    assertFalse(site.said().contains("may still be"), site::said);
+  }
+
+  @ParameterizedTest
+  @EnumSource(names = {"RESUME_JOB", "SUSPEND_JOB"})
+  void aJobWhoseOrderIsLostIsNamed(EffectKind kind) throws Exception {
+    new Takeover(site.move()).run(false);
+    site.view =
+        state -> site.said().contains("can be handed back") ? withOrder(state, kind) : state;
+    handBack();
+    String doubt = kind == EffectKind.RESUME_JOB ? "stopped" : "running";
+    assertTrue(site.said().contains("may still be " + doubt), site::said);
+  }
+
+  private static ClusterState withOrder(ClusterState state, EffectKind kind) {
+    JobState shown = kind == EffectKind.RESUME_JOB ? JobState.RUNNING : JobState.SUSPENDED;
+    Effect.Builder order = Effect.builder().id(EffectId.of(1_000_000)).kind(kind);
+    return state.jobs().values().stream()
+        .filter(JobLifecycle::isRunning)
+        .findFirst()
+        .map(job -> job.toBuilder().state(shown).build())
+        .map(job -> state.with(job).with(order.jobId(job.id()).build()))
+        .orElse(state);
   }
 
   /** The first one was killed while slurmctld started. */
