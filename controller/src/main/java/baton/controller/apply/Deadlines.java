@@ -166,7 +166,7 @@ public final class Deadlines {
   /** True if something about this job is due at {@code now}; the leader asks before it speaks. */
   public static boolean isDue(ClusterState state, Job job, Instant now) {
     if (PreemptionPolicy.isInGraceTime(job)) {
-      return Preempting.isGraceOver(state, job, now);
+      return Preempting.isGraceOver(state, job, now) || Turns.isRepeatDue(job, now);
     }
     ClusterConfig config = state.config();
     Partition partition = state.partitions().get(job.partition()).orElse(null);
@@ -247,7 +247,12 @@ public final class Deadlines {
 
   private static void fallDue(Change change, Job due) {
     if (PreemptionPolicy.isInGraceTime(due)) {
-      Preempting.endGrace(change, change.job(due.id()));
+      Job victim = change.job(due.id());
+      if (Preempting.isGraceOver(change.state(), victim, change.now())) {
+        Preempting.endGrace(change, victim);
+      } else {
+        Turns.repeatIfDue(change, victim);
+      }
       return;
     }
     Mail.timePassed(change, due);

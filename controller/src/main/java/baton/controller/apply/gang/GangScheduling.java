@@ -72,8 +72,9 @@ public final class GangScheduling {
   }
 
   private static void see(Change change, GangPass pass, JobId id) {
-    Job job = change.job(id);
     Job old = change.jobBefore(id);
+    Turns.repeatIfSwitched(change, old, change.job(id));
+    Job job = change.job(id);
     if (job != null
         && Gang.manages(job)
         && (old == null

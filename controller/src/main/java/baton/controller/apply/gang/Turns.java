@@ -4,7 +4,6 @@ import baton.controller.apply.change.Change;
 import baton.controller.apply.job.Suspension;
 import baton.controller.model.GangRole;
 import baton.controller.model.Job;
-import baton.controller.rules.gang.Gang;
 import baton.controller.rules.job.JobLifecycle;
 import java.time.Duration;
 import java.time.Instant;
@@ -48,7 +47,18 @@ public final class Turns {
   }
 
   public static boolean isRepeatDue(Job job, Instant now) {
-    return job.gangRepeatTime() != null && !job.gangRepeatTime().isAfter(now) && Gang.manages(job);
+    return job.gangRepeatTime() != null && !job.gangRepeatTime().isAfter(now) && hasProcesses(job);
+  }
+
+  /** Also repeats an operator's order, which could cross one of gang scheduling. */
+  static void repeatIfSwitched(Change change, Job old, Job job) {
+    if (hasProcesses(old) && hasProcesses(job) && old.state() != job.state()) {
+      change.put(switched(change, job, job.gangRole()));
+    }
+  }
+
+  private static boolean hasProcesses(Job job) {
+    return job != null && (JobLifecycle.isRunning(job) || JobLifecycle.isSuspended(job));
   }
 
   public static void repeatIfDue(Change change, Job job) {

@@ -269,6 +269,39 @@ class GangSchedulingTest {
     assertEquals(Set.of(0L, 15L, 75L, 375L), seconds);
   }
 
+  /** The repeat of an earlier order could overtake them. */
+  @Test
+  void manualOrdersAreRepeatedToo() {
+    site(1, 1, PreemptMode.SUSPEND);
+    JobId id = submit("low", 4);
+    byHand(id, false);
+    assertRepeated(id, EffectKind.SUSPEND_JOB);
+    byHand(id, true);
+    assertRepeated(id, EffectKind.RESUME_JOB);
+  }
+
+  @Test
+  void ordersAreRepeatedInAGraceTimeWithoutEndingIt() {
+    site(1, 2, PreemptMode.CANCEL);
+    List<Partition> partitions =
+        cluster.state().config().partitions().stream()
+            .map(partition -> partition.toBuilder().graceTimeSeconds(600).build())
+            .toList();
+    cluster.configure(config -> config.partitions(partitions));
+    JobId first = submit("low", 4);
+    JobId victim = submit(request("low", 4).memoryMiB(500));
+    cluster.end(first, 0);
+    submit(request("high", 4).memoryMiB(950));
+    assertEquals(cluster.now(), cluster.job(victim).preemptTime());
+    assertRepeated(victim, EffectKind.RESUME_JOB);
+    assertEquals("CRP", states());
+  }
+
+  private void assertRepeated(JobId id, EffectKind kind) {
+    pass(15);
+    assertEquals(List.of(cluster.now()), effects(id, kind).stream().map(Effect::madeAt).toList());
+  }
+
   @Test
   void reservationsCountTheLimitOnceForEachRow() {
     site(1, 3, PreemptMode.SUSPEND);
