@@ -83,6 +83,11 @@ public enum EffectKind {
     return value;
   }
 
+  /** True for an order that ends a job, and is pending until its nodes have cleaned up. */
+  public boolean isKill() {
+    return this == TERMINATE_JOB || this == KILL_TIME_LIMIT || this == KILL_PREEMPTED;
+  }
+
   /** True for what is owed to a waiting srun or salloc, which outlives the job. */
   public boolean isToClient() {
     return value >= FIRST_OF_CLIENTS && value <= LAST_OF_CLIENTS;

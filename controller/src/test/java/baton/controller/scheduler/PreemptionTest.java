@@ -6,11 +6,14 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 import baton.controller.apply.Fixture;
 import baton.controller.command.AccountingChanged;
 import baton.controller.command.ApplyPlan;
+import baton.controller.command.EffectAnswered;
 import baton.controller.command.EpilogCompleted;
 import baton.controller.command.JobChanges;
 import baton.controller.command.TimePassed;
 import baton.controller.fault.Failures;
 import baton.controller.model.ClusterState;
+import baton.controller.model.Effect;
+import baton.controller.model.EffectKind;
 import baton.controller.model.Job;
 import baton.controller.model.JobReason;
 import baton.controller.model.JobRequest;
@@ -24,6 +27,7 @@ import baton.controller.model.accounting.QosId;
 import baton.controller.model.flag.NodeFlag;
 import baton.controller.model.flag.PreemptFlag;
 import baton.controller.rules.preemption.PreemptMode;
+import baton.protocol.error.SlurmError;
 import baton.protocol.type.JobId;
 import baton.protocol.type.NoVal;
 import java.time.Duration;
@@ -123,6 +127,28 @@ class PreemptionTest {
     cluster.schedule();
     assertEquals(List.of(low), preempted());
     cleanUp(low);
+    assertEquals(JobState.RUNNING, stateOf(high));
+  }
+
+  /** slurmd was restarted during the kill, so it reports no epilog. */
+  @Test
+  void aVictimThatItsNodesNoLongerKnowFreesThem() {
+    cancelling();
+    JobId low = planned(job("low", 8));
+    JobId high = planned(job("high", 8));
+    Effect kill =
+        cluster.state().effectsOf(low).stream()
+            .filter(effect -> effect.kind() == EffectKind.KILL_PREEMPTED)
+            .findFirst()
+            .orElseThrow();
+    cluster.apply(
+        EffectAnswered.builder()
+            .time(cluster.now())
+            .effectId(kill.id())
+            .nodes(kill.nodes())
+            .returnCode(SlurmError.ESLURMD_KILL_JOB_ALREADY_COMPLETE.number())
+            .build());
+    cluster.schedule();
     assertEquals(JobState.RUNNING, stateOf(high));
   }
 

@@ -35,8 +35,6 @@ public final class EffectResponses {
     if (effect == null || nodes.isEmpty()) {
       return;
     }
-    boolean terminates =
-        effect.kind() == EffectKind.TERMINATE_JOB || effect.kind() == EffectKind.KILL_TIME_LIMIT;
     if (effect.kind() == EffectKind.ABORT_JOB) {
       // Others are also reported when they have become void and nobody was asked.
       nodes.forEach(node -> NodeHealth.heard(change, node));
@@ -47,7 +45,7 @@ public final class EffectResponses {
     if (FeatureReboots.isOrder(effect) && command.returnCode() != 0) {
       nodes.forEach(node -> FeatureReboots.doubt(change, node));
     }
-    if (!terminates) {
+    if (!effect.kind().isKill()) {
       Effects.answeredBy(change, effect, nodes);
     } else if (command.returnCode() == SlurmError.ESLURMD_KILL_JOB_ALREADY_COMPLETE.number()) {
       Job job = change.job(effect.jobId());

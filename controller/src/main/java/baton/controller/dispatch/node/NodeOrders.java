@@ -28,10 +28,6 @@ import java.util.Set;
 
 /** Decides which message a node gets for each kind of effect, and when. */
 final class NodeOrders {
-  /** They end a job on its nodes, and are repeated until its epilog is told. */
-  private static final Set<EffectKind> KILLS =
-      EnumSet.of(EffectKind.TERMINATE_JOB, EffectKind.KILL_TIME_LIMIT, EffectKind.KILL_PREEMPTED);
-
   /** A node that is busy with the job answers that they are to be asked again. */
   private static final Set<EffectKind> ASKED_AGAIN =
       EnumSet.of(EffectKind.SIGNAL_JOB, EffectKind.SUSPEND_JOB, EffectKind.RESUME_JOB);
@@ -59,7 +55,7 @@ final class NodeOrders {
 
   /** True for what ends a job on its nodes, and is repeated until its epilog is told. */
   static boolean isKill(Effect effect) {
-    return KILLS.contains(effect.kind());
+    return effect.kind().isKill();
   }
 
   /** True for what a node that is busy with the job wants to be asked again. */

@@ -3,7 +3,6 @@ package baton.controller.rules.job;
 import baton.controller.model.ClusterConfig;
 import baton.controller.model.ClusterState;
 import baton.controller.model.Effect;
-import baton.controller.model.EffectKind;
 import baton.controller.model.Job;
 import baton.controller.model.LaunchState;
 import baton.controller.model.NodeName;
@@ -11,8 +10,6 @@ import baton.controller.rules.setting.Settings;
 import baton.protocol.type.JobId;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.EnumSet;
-import java.util.Set;
 
 /**
  * A launch that reaches its node after the job was ended there. slurmd refuses it for cred_expire
@@ -28,9 +25,6 @@ public final class LateLaunch {
 
   /** A message that was given up after MessageTimeout does not come after so many of them. */
   private static final long MESSAGES = 3;
-
-  private static final Set<EffectKind> KILLS =
-      EnumSet.of(EffectKind.TERMINATE_JOB, EffectKind.KILL_TIME_LIMIT, EffectKind.KILL_PREEMPTED);
 
   private LateLaunch() {}
 
@@ -67,7 +61,7 @@ public final class LateLaunch {
       return Instant.MIN;
     }
     return state.effectsOf(jobId).stream()
-        .filter(effect -> KILLS.contains(effect.kind()) && effect.nodes().contains(node))
+        .filter(effect -> effect.kind().isKill() && effect.nodes().contains(node))
         .filter(kill -> isSlow(job, kill) || outlivesRevocation(state.config()))
         .map(kill -> job.launchDoubtTime() == null ? kill.madeAt() : job.launchDoubtTime())
         .map(sent -> sent.plus(latest(state.config())))
