@@ -212,13 +212,35 @@ final class SchedulerOptionsTest {
   void theRequeueDelayOutlastsLateMessages(String options, String release, long seconds) {
     configure(options);
     cluster.configure(config -> config.release(release).messageTimeoutSeconds(10));
+    assertEquals(cluster.now().plusSeconds(seconds), cluster.job(requeued()).request().beginTime());
+  }
+
+  @ParameterizedTest
+  @CsvSource({"200, RUNNING", "243, CANCELLED"})
+  void aShortRequeueDelayExposesNoRunToTheLastRunsKill(long seconds, JobState expected) {
+    configure("requeue_delay=0");
+    JobId id = requeued();
+    cluster.pass(31);
+    cluster.schedule();
+    cluster.pass(seconds - 31);
+    cluster.apply(
+        SignalJob.builder()
+            .time(cluster.now())
+            .caller(Fixture.ROOT)
+            .jobId(id)
+            .ofNode(true)
+            .build());
+    assertEquals(expected, cluster.job(id).state());
+  }
+
+  private JobId requeued() {
     JobId id = scheduled(nodes(1, 10).requeue(true));
     NodeName node = cluster.job(id).batchHost();
     cluster.show(
         state -> state.with(cluster.job(id).toBuilder().launchState(LaunchState.ACCEPTED).build()));
     cluster.apply(RequeueJob.builder().time(cluster.now()).caller(Fixture.ROOT).jobId(id).build());
     cluster.apply(EpilogCompleted.builder().time(cluster.now()).jobId(id).node(node).build());
-    assertEquals(cluster.now().plusSeconds(seconds), cluster.job(id).request().beginTime());
+    return id;
   }
 
   @ParameterizedTest

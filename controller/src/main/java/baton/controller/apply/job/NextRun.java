@@ -239,10 +239,8 @@ public final class NextRun {
    */
   private static long requeueDelaySeconds(Change change, Job job) {
     ClusterConfig config = change.config();
-    Optional<Integer> wanted = SchedulerParameters.REQUEUE_DELAY_SECONDS.in(config);
-    if (wanted.isEmpty()
-        || !change.follows(JobRule.REQUEUE_DELAY_IS_HONOURED)
-        || !Behaviour.KNOWS_REQUEUE_DELAY.in(EmulatedRelease.of(config))) {
+    Optional<Integer> wanted = configuredDelaySeconds(change);
+    if (wanted.isEmpty()) {
       return lifetimeSeconds(change);
     }
     boolean inDoubt =
@@ -251,6 +249,15 @@ public final class NextRun {
             || mayHaveHadProlog(change);
     return Math.max(
         wanted.get(), inDoubt ? lifetimeSeconds(change) : LateLaunch.latest(config).toSeconds());
+  }
+
+  private static Optional<Integer> configuredDelaySeconds(Change change) {
+    return SchedulerParameters.REQUEUE_DELAY_SECONDS
+        .in(change.config())
+        .filter(
+            given ->
+                change.follows(JobRule.REQUEUE_DELAY_IS_HONOURED)
+                    && Behaviour.KNOWS_REQUEUE_DELAY.in(EmulatedRelease.of(change.config())));
   }
 
   private static long lifetimeSeconds(Change change) {
@@ -302,8 +309,13 @@ public final class NextRun {
       // a node that was stopped says it when it goes on, however short cred_expire is
       lifetime = Math.max(lifetime, CREDENTIAL_LIFETIME_SECONDS + 1);
     }
-    Instant last =
+    // requeue_delay may bring the next start forward, but not the node's message
+    boolean countsFromRequeue =
         JobLifecycle.isPending(job)
+            || (configuredDelaySeconds(change).isPresent()
+                && job.startTime().isBefore(job.submitTime().plusSeconds(lifetime)));
+    Instant last =
+        countsFromRequeue
             ? job.submitTime().plusSeconds(2 * lifetime)
             : job.startTime().plusSeconds(lifetime);
     return JobLifecycle.isCompleting(job) || change.now().isBefore(last);

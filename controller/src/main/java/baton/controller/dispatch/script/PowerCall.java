@@ -5,10 +5,13 @@ import baton.controller.model.Effect;
 import baton.controller.model.Job;
 import baton.controller.model.NodeAllocation;
 import baton.controller.model.NodeName;
+import baton.controller.model.flag.NodeFlag;
 import baton.controller.rules.EmulatedRelease;
 import baton.controller.rules.fit.Constraints;
+import baton.controller.rules.node.NodeLifecycle;
 import baton.controller.rules.node.NodeLists;
 import baton.controller.rules.partition.ShownSharing;
+import baton.controller.rules.setting.PowerSettings;
 import baton.protocol.type.Behaviour;
 import baton.protocol.type.HostList;
 import baton.protocol.type.HostListException;
@@ -37,13 +40,19 @@ final class PowerCall {
   private PowerCall() {}
 
   /**
-   * Returns one effect with the nodes of all.
+   * Returns one effect with the nodes of all; empty if no node is left.
    *
    * @param owed at least one, all for the same program
    */
-  static Effect merged(ClusterState state, List<Effect> owed) {
+  static Optional<Effect> merged(ClusterState state, List<Effect> owed) {
     List<String> hosts = new ArrayList<>();
     owed.forEach(one -> hosts.addAll(hosts(one)));
+    if (powersDown(owed.get(0))) {
+      hosts.removeIf(host -> hasJobsAgain(state, NodeName.of(host)));
+    }
+    if (hosts.isEmpty()) {
+      return Optional.empty();
+    }
     String all = HostList.of(hosts.stream().distinct().toList()).ranged();
     List<String> environment = new ArrayList<>(owed.get(0).environment());
     environment.replaceAll(
@@ -51,7 +60,25 @@ final class PowerCall {
             variable.startsWith(RESUME_FILE) ? RESUME_FILE + file(state, owed, all) : variable);
     List<String> arguments = new ArrayList<>(owed.get(0).arguments());
     arguments.set(0, all);
-    return owed.get(0).toBuilder().arguments(arguments).environment(environment).build();
+    return Optional.of(
+        owed.get(0).toBuilder().arguments(arguments).environment(environment).build());
+  }
+
+  /** ResumeFailProgram counts, because it usually destroys the machine. */
+  private static boolean powersDown(Effect owed) {
+    return owed.text().startsWith(PowerSettings.SUSPEND_PROGRAM.name())
+        || owed.text().startsWith(PowerSettings.RESUME_FAIL_PROGRAM.name());
+  }
+
+  /** A program may outlast SuspendTimeout, and a new leader then repeats it. */
+  private static boolean hasJobsAgain(ClusterState state, NodeName name) {
+    return !state.holdingsOn(name).isEmpty()
+        && state
+            .nodes()
+            .get(name)
+            .filter(
+                node -> !NodeLifecycle.hasAny(node, NodeFlag.POWERING_DOWN, NodeFlag.POWERED_DOWN))
+            .isPresent();
   }
 
   /** Effects can share a run if they have the same program and the same features to activate. */

@@ -134,8 +134,8 @@ final class PowerPrograms {
   }
 
   private void start(ClusterState state, List<Effect> owed) {
-    Effect call = PowerCall.merged(state, owed);
-    List<String> command = PowerActions.command(state, call);
+    Effect call = PowerCall.merged(state, owed).orElse(null);
+    List<String> command = call == null ? List.of() : PowerActions.command(state, call);
     if (command.isEmpty()) {
       owed.forEach(one -> ended.accept(one.id(), true));
       return;

@@ -5,6 +5,8 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 
 import baton.controller.apply.Fixture;
 import baton.controller.clock.WakeSignal;
+import baton.controller.command.TimePassed;
+import baton.controller.command.UpdateNodes;
 import baton.controller.dispatch.HandTime;
 import baton.controller.dispatch.LocalLog;
 import baton.controller.dispatch.effect.EffectGuard;
@@ -12,6 +14,7 @@ import baton.controller.fault.Quarantine;
 import baton.controller.fault.RecordingFaultHandler;
 import baton.controller.journal.Submitter;
 import baton.controller.model.Node;
+import baton.controller.model.NodeName;
 import baton.controller.model.Parameter;
 import baton.controller.model.flag.NodeFlag;
 import com.fasterxml.jackson.databind.JsonNode;
@@ -127,5 +130,25 @@ final class PowerProgramsTest {
     assertEquals("main", job.get("partition").asText());
     assertEquals("a \"b\"", job.get("extra").asText());
     assertEquals("OK", job.get("oversubscribe").asText());
+  }
+
+  /** A new leader finds SuspendProgram pending, because it outlasted SuspendTimeout. */
+  @Test
+  void aRepeatedPowerDownSparesNodesThatHaveJobsAgain() {
+    cluster.apply(
+        UpdateNodes.builder()
+            .time(cluster.now())
+            .caller(Fixture.ROOT)
+            .nodes(List.of(NodeName.of("n1"), NodeName.of("n2")))
+            .state(NodeFlag.POWER_DOWN.bit())
+            .build());
+    cluster.apply(TimePassed.builder().time(cluster.now()).build());
+    cluster.pass(31);
+    cluster.apply(TimePassed.builder().time(cluster.now()).build());
+    wake(1);
+    work();
+    assertEquals(
+        List.of(List.of("/suspend", "n2"), List.of("/resume", "n1")),
+        runs.stream().map(Run::command).toList());
   }
 }
