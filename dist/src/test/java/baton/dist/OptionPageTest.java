@@ -26,12 +26,9 @@ final class OptionPageTest {
   private static final String HONOURED = "Honoured";
   private static final String MISSING = "Not implemented";
 
-  /**
-   * Read only to predict slurmctld, to migrate jobs, to replay old logs, or for a part of their
-   * effect.
-   */
+  /** Read only to predict slurmctld, to migrate jobs, or to replay old logs. */
   private static final Set<String> ONLY_CONSULTED =
-      Set.of("sched_interval", "enable_stepmgr", "kill_invalid_depend", "reduce_completing_frag");
+      Set.of("sched_interval", "enable_stepmgr", "kill_invalid_depend");
 
   @TempDir Path directory;
 

@@ -176,10 +176,10 @@ public final class SchedulerWorker implements Worker, StateFollower<ClusterState
     if (round != null && !round.isQuick) {
       reviewFullPlan();
     }
-    if (CompleteWait.holdsScheduler(log.state(), log.now())) {
+    if (CompleteWait.isRunning(log.state(), log.now())) {
       last = null;
       // a plan in progress goes on, or a busy cluster might never reach its backfill
-      if (round == null) {
+      if (round == null && CompleteWait.holdsScheduler(log.state(), log.now())) {
         return done;
       }
     }
@@ -480,7 +480,7 @@ public final class SchedulerWorker implements Worker, StateFollower<ClusterState
   }
 
   private static Instant nextBegin(ClusterState state, Instant now) {
-    Instant next = null;
+    Instant next = CompleteWait.nextExpiry(state, now);
     for (Job job : state.pendingJobs()) {
       next = sooner(next, job.request().beginTime(), now);
       next = sooner(next, SwitchWait.end(job), now);

@@ -61,6 +61,7 @@ import baton.controller.rpc.cluster.StatisticsHandlers;
 import baton.controller.rpc.handler.Gate;
 import baton.controller.rpc.handler.HandlerTable;
 import baton.controller.rpc.handler.MemberGate;
+import baton.controller.rpc.handler.RateLimitGate;
 import baton.controller.rpc.handler.RpcContext;
 import baton.controller.rpc.job.StepHandlers;
 import baton.controller.rpc.node.SlurmdHandlers;
@@ -534,12 +535,14 @@ public final class Controller implements AutoCloseable {
   }
 
   private Gate gate(Executor executor) {
-    return new MemberGate(
-        replicator::awaitCurrent,
-        configurator::isInForce,
-        workers.clock()::isRecoveringFromPause,
-        configuration::controllers,
-        executor);
+    Gate member =
+        new MemberGate(
+            replicator::awaitCurrent,
+            configurator::isInForce,
+            workers.clock()::isRecoveringFromPause,
+            configuration::controllers,
+            executor);
+    return new RateLimitGate(() -> log.state().config(), time, member);
   }
 
   /**

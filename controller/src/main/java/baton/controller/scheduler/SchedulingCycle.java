@@ -10,6 +10,7 @@ import baton.controller.model.ClusterState;
 import baton.controller.model.Job;
 import baton.controller.model.JobReason;
 import baton.controller.model.Partition;
+import baton.controller.model.PartitionName;
 import baton.controller.model.Reservation;
 import baton.controller.model.ReservationName;
 import baton.controller.model.accounting.AssociationId;
@@ -72,6 +73,7 @@ final class SchedulingCycle implements Plan.Sequel {
   private final BackfillLimits places;
   private final PartitionFilter partitionFilter;
   private final BlockedPartitions blocked;
+  private final Set<PartitionName> paused;
   private final LimitsAndLicenses limits;
   private final Map<RequestShape, NodeSelector.Selected> failed = new HashMap<>();
   private final Map<Held, JobReason> heldBack = new HashMap<>();
@@ -147,6 +149,8 @@ final class SchedulingCycle implements Plan.Sequel {
     this.places = new BackfillLimits(snapshot.config(), schedule);
     this.partitionFilter = new PartitionFilter(snapshot, now);
     this.blocked = new BlockedPartitions(snapshot);
+    this.paused = CompleteWait.pausedPartitions(snapshot, now);
+    this.isBackfillOver = !paused.isEmpty();
     this.limits = new LimitsAndLicenses(snapshot, pool, now);
     this.arrays = new ArrayRun(snapshot);
     this.starts = new PlannedStarts(snapshot, arrays, pool);
@@ -177,7 +181,7 @@ final class SchedulingCycle implements Plan.Sequel {
     while (queue.hasNext() && budget.allowsAnother()) {
       attempt(queue.next(), Turn.FIRST);
     }
-    int end = queue.hasNext() ? 0 : open.size();
+    int end = queue.hasNext() || isBackfillOver ? 0 : open.size();
     while (settled < end && budget.allowsAnother()) {
       if (mayStartNow(open.get(end - 1))) {
         attempt(open.get(settled++), Turn.AGAIN);
@@ -368,7 +372,8 @@ final class SchedulingCycle implements Plan.Sequel {
   private void consider(JobQueue.Entry entry) {
     Job job = entry.job();
     if (HetGroups.isComponent(job)) {
-      if (hetTurns.first(job, blocked, reasons, backfill)) {
+      // slurmctld starts these only in backfill, which CompleteWait pauses everywhere
+      if (paused.isEmpty() && hetTurns.first(job, blocked, reasons, backfill)) {
         inFront.add(job.id());
         open.add(entry);
       }
@@ -385,7 +390,7 @@ final class SchedulingCycle implements Plan.Sequel {
     }
     if (isBeforeItsReservation(job)) {
       awaitReservation(entry);
-    } else {
+    } else if (!paused.contains(entry.name())) {
       startAsManyAsCanBe(entry);
     }
     PendingJob known = waiting.get(job.id());

@@ -24,6 +24,7 @@ import baton.controller.replication.proposal.CommitOutcome;
 import baton.controller.replication.state.StateAt;
 import baton.controller.replication.state.StateFollower;
 import baton.controller.report.ConfDifference;
+import baton.controller.rules.EmulatedRelease;
 import baton.controller.rules.node.DynamicNodes;
 import baton.controller.rules.partition.MissingInUse;
 import baton.controller.rules.setting.SlurmctldParameters;
@@ -31,6 +32,7 @@ import baton.protocol.error.SlurmError;
 import baton.protocol.message.MessageType;
 import baton.protocol.net.client.NodeTarget;
 import baton.protocol.net.frame.Message;
+import baton.protocol.type.Behaviour;
 import baton.protocol.type.Release;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -76,6 +78,9 @@ public final class Configurator implements StateFollower<ClusterState, Delta> {
   private volatile boolean othersLed;
 
   private volatile Optional<String> rival = Optional.empty();
+
+  /** reconfig_on_restart waits for the channel; for the background thread. */
+  private boolean owesReconfigure;
 
   /** What the log has named last; for the background thread. */
   private String warned = "";
@@ -123,6 +128,7 @@ public final class Configurator implements StateFollower<ClusterState, Delta> {
   /** Nodes can be told of a reconfiguration from now on. */
   public void tellThrough(NodeChannel nodes) {
     channel = nodes;
+    background.execute(this::tellNodesOfStart);
   }
 
   /** Whether the state has a configuration to serve with. */
@@ -243,6 +249,23 @@ public final class Configurator implements StateFollower<ClusterState, Delta> {
       // should the lead have been lost meanwhile, its successor does it
       inForce = committed;
       againAt = System.nanoTime() + (committed ? 0 : TRY_AGAIN_NANOS);
+    }
+    owesReconfigure = committed && reconfiguresOnRestart(log.state());
+    tellNodesOfStart();
+  }
+
+  /** Files that the start has refused must not reach the nodes. */
+  private boolean reconfiguresOnRestart(ClusterState state) {
+    return SlurmctldParameters.RECONFIG_ON_RESTART.in(state.config())
+        && Behaviour.KNOWS_RECONFIG_ON_RESTART.in(EmulatedRelease.of(state.config()))
+        && state.facts().ownership().runs()
+        && isInForceHere();
+  }
+
+  private void tellNodesOfStart() {
+    if (owesReconfigure && channel != null) {
+      owesReconfigure = false;
+      tellNodes(log.state().machines().settings().source() == ConfSource.GROUP);
     }
   }
 

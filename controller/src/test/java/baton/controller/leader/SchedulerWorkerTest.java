@@ -57,6 +57,8 @@ import java.util.List;
 import java.util.function.Predicate;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** When plans are made: after what matters to them, and not one after the other without a rest. */
 final class SchedulerWorkerTest {
@@ -488,9 +490,14 @@ final class SchedulerWorkerTest {
     assertEquals(List.of(), StartNow.with(log.state().without(unlimited), salloc).starts());
   }
 
-  @Test
-  void nothingStartsForCompleteWaitWhileAJobIsCompleting() {
-    ClusterConfig config = log.state().config().toBuilder().completeWaitSeconds(30).build();
+  @ParameterizedTest
+  @ValueSource(strings = {"", "reduce_completing_frag"})
+  void nothingStartsForCompleteWaitWhileAJobIsCompleting(String options) {
+    ClusterConfig config =
+        log.state().config().toBuilder()
+            .completeWaitSeconds(30)
+            .schedulerParameters(options)
+            .build();
     log.apply(Configure.builder().time(time.now()).config(config).build());
     JobId first = submit(NoVal.NO_VAL);
     work();

@@ -233,6 +233,17 @@ final class SchedulerOptionsTest {
     assertEquals(expected, cluster.job(id).state());
   }
 
+  @Test
+  void aCompletingJobPausesOnlyItsOwnPartition() {
+    configure("reduce_completing_frag");
+    cluster.configure(config -> config.completeWaitSeconds(30));
+    JobId ending = scheduled(nodes(1, 10));
+    cluster.apply(
+        SignalJob.builder().time(cluster.now()).caller(Fixture.ROOT).jobId(ending).build());
+    assertEquals(JobState.PENDING, cluster.job(scheduled(nodes(1, 10))).state());
+    assertEquals(JobState.RUNNING, cluster.job(scheduled(side(1, 10))).state());
+  }
+
   private JobId requeued() {
     JobId id = scheduled(nodes(1, 10).requeue(true));
     NodeName node = cluster.job(id).batchHost();

@@ -46,6 +46,8 @@ import java.util.concurrent.Executors;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Starts of a group whose first leader has this or that slurm.conf. */
 final class ConfiguratorTest {
@@ -88,7 +90,7 @@ final class ConfiguratorTest {
       ReplicatorLog log = new ReplicatorLog(replicator, time);
       Configurator configurator =
           new Configurator(
-              LoadedConfiguration.read(directory.resolve("slurm.conf"), "24.11.0"),
+              LoadedConfiguration.read(directory.resolve("slurm.conf"), "25.11.0"),
               new Configurator.StartMode(false, alone),
               new ForeignControllers(List::of, log::state, false),
               log,
@@ -136,6 +138,37 @@ final class ConfiguratorTest {
     start(false, (configurator, log) -> assertEquals(2, nodes(log), "it is a new one"));
     write(3);
     start(true, (configurator, log) -> assertEquals(3, nodes(log), "there is no other"));
+  }
+
+  @ParameterizedTest
+  @CsvSource({"reconfig_on_restart, 1", "cloud_dns, 0"})
+  void aRestartReconfiguresNodesOnRequest(String option, int messages) throws Exception {
+    Files.writeString(
+        directory.resolve("slurm.conf"),
+        """
+        ClusterName=c
+        SlurmctldHost=ctl
+        SlurmUser=root
+        SlurmctldParameters=%s
+        NodeName=n1 NodeAddr=127.0.0.1
+        PartitionName=p Nodes=ALL
+        """
+            .formatted(option));
+    NodeRegistration node = NodeRegistration.builder().node(NodeName.of("n1")).build();
+    start(
+        true,
+        (configurator, log) ->
+            log.submit(NodeRegistered.builder().time(log.now()).registration(node).build())
+                .toCompletableFuture()
+                .join());
+    start(
+        true,
+        (configurator, log) -> {
+          RecordedChannel nodes = new RecordedChannel();
+          configurator.tellThrough(nodes);
+          background.submit(() -> {}).get();
+          assertEquals(messages, nodes.all(MessageType.REQUEST_RECONFIGURE).size());
+        });
   }
 
   @Test

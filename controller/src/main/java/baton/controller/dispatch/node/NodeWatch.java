@@ -37,6 +37,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -358,7 +359,8 @@ public final class NodeWatch implements Worker {
       return;
     }
     healthNanos = now + check.interval().toNanos();
-    List<NodeTarget> nodes = new ArrayList<>();
+    HealthCheckMessages messages = new HealthCheckMessages(state);
+    Map<Message, List<NodeTarget>> receivers = new LinkedHashMap<>();
     quarantine.each(
         "checking the health of node",
         state.nodes().values(),
@@ -368,15 +370,22 @@ public final class NodeWatch implements Worker {
               !node.registration().isEmpty()
                   && !NodeLifecycle.hasAny(node, NodeFlag.NO_RESPOND.bit() | NOT_TO_BE_ASKED);
           if (alive && isChecked(check.nodes(), state, node)) {
-            targets.target(state, node.name()).ifPresent(nodes::add);
+            targets
+                .target(state, node.name())
+                .ifPresent(
+                    target ->
+                        receivers
+                            .computeIfAbsent(
+                                messages.to(node, target.release()), any -> new ArrayList<>())
+                            .add(target));
           }
         });
-    if (!nodes.isEmpty()) {
-      channel.sendToAll(
-          nodes,
-          Message.empty(MessageType.REQUEST_HEALTH_CHECK),
-          (node, outcome) -> LOG.debug("health check of {}: {}", node.name(), outcome));
-    }
+    receivers.forEach(
+        (message, nodes) ->
+            channel.sendToAll(
+                nodes,
+                message,
+                (node, outcome) -> LOG.debug("health check of {}: {}", node.name(), outcome)));
   }
 
   private static boolean isChecked(Set<HealthCheck.Word> words, ClusterState state, Node node) {

@@ -209,6 +209,10 @@ public enum Behaviour {
   KNOWS_MAX_TRES_GRES(V25_05),
   /** disable_http in CommunicationParameters. */
   KNOWS_DISABLE_HTTP(V25_11),
+  /** rl_enable in SlurmctldParameters. */
+  KNOWS_RATE_LIMITS(V23_02),
+  /** reconfig_on_restart in SlurmctldParameters. */
+  KNOWS_RECONFIG_ON_RESTART(V25_11),
   /** health_check_report in SlurmctldParameters. */
   KNOWS_HEALTH_CHECK_REPORT(V26_05),
 
