@@ -121,6 +121,12 @@ final class BackfillSchedule {
         && !start.equals(licenses.firstFree(job, start, RequestShape.time(job, partition)));
   }
 
+  /** False if bf_licenses or assoc_limit_stop would hold a job even after these jobs have gone. */
+  boolean admitsWithout(List<Job> leaving, Job job, Partition partition) {
+    return !qosStops.stops(job, partition)
+        && licenses.areFreeWithout(leaving, job, RequestShape.time(job, partition));
+  }
+
   /** How many later places are kept in a partition. */
   int slotsIn(Partition partition) {
     return slots.getOrDefault(partition.name(), 0);

@@ -1,5 +1,6 @@
 package baton.controller.scheduler;
 
+import baton.controller.model.ClusterConfig;
 import baton.controller.model.ClusterState;
 import baton.controller.model.Job;
 import baton.controller.model.Reservation;
@@ -24,6 +25,7 @@ import java.util.TreeMap;
  * FreeLicenses} still decides each start. Lives within one planning.
  */
 final class LicenseSchedule {
+  private final ClusterConfig config;
   private final Instant now;
   private final boolean enabled;
   private final Map<String, Long> totals = new HashMap<>();
@@ -33,6 +35,7 @@ final class LicenseSchedule {
   private final Map<String, NavigableMap<Instant, Long>> use = new HashMap<>();
 
   LicenseSchedule(ClusterState snapshot, Instant now) {
+    this.config = snapshot.config();
     this.now = now;
     this.enabled = SlotPolicy.plansLicenses(snapshot.config());
     if (!enabled) {
@@ -46,12 +49,27 @@ final class LicenseSchedule {
     snapshot.reservations().values().stream()
         .filter(one -> one.licenses() != null)
         .forEach(reservations::add);
-    for (Job job : snapshot.jobs().values()) {
-      Licenses held = StateIndex.heldLicenses(job);
-      if (!held.isNone()) {
-        hold(held, now, ExpectedTimes.end(snapshot.config(), job, now));
-      }
+    snapshot.jobs().values().forEach(job -> book(job, 1));
+  }
+
+  /** Adds a running job's licenses to the use, or with a sign of -1 takes them out. */
+  private void book(Job job, int sign) {
+    Licenses held = StateIndex.heldLicenses(job);
+    if (!held.isNone()) {
+      Instant end = ExpectedTimes.end(config, job, now);
+      held.counts().forEach((name, count) -> add(useOf(name), sign * count, now, end));
     }
+  }
+
+  /** True if a job's licenses stay free from now on for that long, once these jobs have gone. */
+  boolean areFreeWithout(List<Job> leaving, Job job, Duration time) {
+    if (!concerns(job)) {
+      return true;
+    }
+    leaving.forEach(one -> book(one, -1));
+    boolean free = now.equals(firstFree(job, now, time));
+    leaving.forEach(one -> book(one, 1));
+    return free;
   }
 
   /** False if licenses cannot delay this job's slot. */

@@ -128,6 +128,7 @@ final class LimitsAndLicenses {
   /** Counts a job as started that still waits for others to leave. */
   void claimed(Job job, Partition partition, Allocation allocation, Licenses granted) {
     limits.started(job, partition, allocation);
+    powered.add(allocation);
     licenses.take(granted);
   }
 

@@ -5,13 +5,19 @@ import baton.controller.command.Preemption;
 import baton.controller.command.Victim;
 import baton.controller.model.Allocation;
 import baton.controller.model.ClusterState;
+import baton.controller.model.Holding;
 import baton.controller.model.Job;
 import baton.controller.model.JobReason;
+import baton.controller.model.Node;
 import baton.controller.model.Partition;
 import baton.controller.model.accounting.AssociationId;
 import baton.controller.model.accounting.QosId;
+import baton.controller.model.flag.NodeFlag;
 import baton.controller.model.flag.PreemptFlag;
 import baton.controller.rules.accounting.JobQos;
+import baton.controller.rules.fit.FeatureRequest;
+import baton.controller.rules.job.JobLifecycle;
+import baton.controller.rules.node.NodeLifecycle;
 import baton.controller.rules.preemption.PreemptType;
 import baton.controller.rules.preemption.PreemptionPolicy;
 import baton.controller.rules.reservation.MagneticReservations;
@@ -25,6 +31,7 @@ import baton.protocol.type.JobId;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.BitSet;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -32,6 +39,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -68,7 +76,8 @@ final class PlannedPreemptions {
   private PreemptableJobs running;
 
   /** Jobs of one rank may preempt the same jobs. */
-  private record Rank(int tier, QosId qos, long priority, String reservation, JobId expands) {}
+  private record Rank(
+      int tier, QosId qos, long priority, String reservation, boolean borrows, JobId expands) {}
 
   private record Demand(
       RequestShape shape, Rank rank, AssociationId association, QosId qos, String licenses) {}
@@ -130,8 +139,7 @@ final class PlannedPreemptions {
     if ((limit != null && !mayLift(limit)) || failed.contains(demand)) {
       return false;
     }
-    VictimSearch search = search(entry.asked(), partition, closed);
-    Room room = search.among(victimsFor(job, partition));
+    Room room = room(entry.asked(), partition, closed, () -> victimsFor(job, partition));
     if (room == null || limits.refusal(job, partition, room.allocation()) != null) {
       if (closed.isEmpty() && !awaitsNextWave(job)) {
         failed.add(demand);
@@ -140,9 +148,9 @@ final class PlannedPreemptions {
     }
     limits.claimed(job, partition, room.allocation(), room.licenses());
     propose(
-        List.of(keep(job, partition, room.allocation())),
+        List.of(keep(job, partition, room.allocation(), entry.prefers())),
         room.victims(),
-        search.leavingLicenseHolders());
+        room.licenseHolders());
     return true;
   }
 
@@ -157,24 +165,79 @@ final class PlannedPreemptions {
       return false;
     }
     Map<JobId, Room> rooms = new LinkedHashMap<>();
-    List<HetPlacement.ComponentStart> places =
-        placement.places(
-            components,
-            (job, partition) -> {
-              Room room = search(job, partition, new BitSet()).among(victimsFor(job, partition));
-              rooms.put(job.id(), room);
-              return room == null ? null : room.allocation();
-            });
+    List<HetPlacement.ComponentStart> places = List.of();
+    if (components.get(0).preemptorTime() != null) {
+      // otherwise one component could take the room that another has cleared
+      places = placeTogether(placement, components, rooms, false);
+    }
+    if (places.isEmpty()) {
+      places = placeTogether(placement, components, rooms, true);
+    }
     if (places.isEmpty() || limits.startedTogether(HetBackfill.asStarts(places)) != null) {
       return false;
     }
     List<JobStart> starts = new ArrayList<>();
-    places.forEach(place -> starts.add(keep(place.job(), place.partition(), place.allocation())));
+    places.forEach(
+        place -> starts.add(keep(place.job(), place.partition(), place.allocation(), false)));
     propose(
         starts,
         rooms.values().stream().flatMap(room -> room.victims().stream()).distinct().toList(),
         List.of());
     return true;
+  }
+
+  /** A component first tries the victims of the others, which must go anyway. */
+  private List<HetPlacement.ComponentStart> placeTogether(
+      HetPlacement placement, List<Job> components, Map<JobId, Room> rooms, boolean withVictims) {
+    return placement.places(
+        components,
+        (job, partition) -> {
+          rooms.remove(job.id());
+          Set<Candidate> chosen = new HashSet<>();
+          rooms.values().forEach(room -> chosen.addAll(room.victims()));
+          Supplier<Stream<Candidate>> candidates =
+              () ->
+                  victimsFor(job, partition)
+                      .sorted(Comparator.comparing(one -> !chosen.contains(one)));
+          Room room = room(job, partition, new BitSet(), withVictims ? candidates : Stream::empty);
+          if (room == null) {
+            return null;
+          }
+          rooms.put(job.id(), room);
+          return room.allocation();
+        });
+  }
+
+  /** Room in which a later plan will start the job; null for none. */
+  private Room room(
+      Job job, Partition partition, BitSet closed, Supplier<Stream<Candidate>> candidates) {
+    Room room = search(job, partition, closed).among(candidates.get());
+    if (room != null && powersDown(room)) {
+      BitSet marked = (BitSet) closed.clone();
+      snapshot.nodes().values().stream()
+          .filter(node -> NodeLifecycle.has(node, NodeFlag.POWER_DOWN))
+          .forEach(node -> marked.set(snapshot.order().indexOf(node.name())));
+      room = search(job, partition, marked).among(candidates.get());
+    }
+    if (room == null) {
+      return null;
+    }
+    List<Job> gone =
+        Stream.concat(running.leavingWithLicenses().stream(), room.victimJobs()).toList();
+    return schedule.admitsWithout(gone, job, partition) ? room : null;
+  }
+
+  /** True if a chosen node that waits to power down would lose its last running job. */
+  private boolean powersDown(Room room) {
+    Set<JobId> victims = room.victimJobs().map(Job::id).collect(Collectors.toSet());
+    return nodesOf(room.allocation())
+        .filter(node -> NodeLifecycle.has(node, NodeFlag.POWER_DOWN))
+        .anyMatch(
+            node ->
+                snapshot.holdingsOn(node.name()).stream()
+                    .map(Holding::jobId)
+                    .filter(id -> !victims.contains(id) && !running.isLeaving(id))
+                    .noneMatch(id -> JobLifecycle.isRunning(snapshot.jobs().require(id))));
   }
 
   private VictimSearch search(Job job, Partition partition, BitSet closed) {
@@ -203,8 +266,11 @@ final class PlannedPreemptions {
     return running().remaining().filter(one -> policy.prevails(job, partition, one.job));
   }
 
-  private JobStart keep(Job job, Partition partition, Allocation allocation) {
-    schedule.started(job, partition, allocation);
+  private JobStart keep(Job job, Partition partition, Allocation allocation, boolean prefers) {
+    // a job beside it would prevent the reboot, and become the next victim
+    boolean reboots = needsReboot(prefers ? JobQueue.preferring(job) : job, allocation);
+    schedule.started(
+        job, partition, reboots ? allocation.toBuilder().wholeNode(1).build() : allocation);
     arrays.claim(job);
     claims.merge(job.id(), 1, Integer::sum);
     return JobStart.builder()
@@ -212,10 +278,20 @@ final class PlannedPreemptions {
         .version(job.version())
         .partition(partition.name())
         .allocation(allocation)
+        .preferred(prefers)
         .knownRivalStarts(snapshot.facts().startedAtOnce())
         .qos(JobQos.chosen(job))
         .reservation(MagneticReservations.of(job.request()))
         .build();
+  }
+
+  private boolean needsReboot(Job job, Allocation allocation) {
+    FeatureRequest features = FeatureRequest.of(snapshot.config(), job.request());
+    return features.mayReboot() && nodesOf(allocation).anyMatch(features::needsReboot);
+  }
+
+  private Stream<Node> nodesOf(Allocation allocation) {
+    return allocation.nodes().stream().map(share -> snapshot.nodes().require(share.node()));
   }
 
   private void propose(List<JobStart> starts, List<Candidate> victims, List<Job> licenseHolders) {
@@ -261,6 +337,7 @@ final class PlannedPreemptions {
         byQos ? job.qosId() : QosId.NONE,
         byPriority ? job.priority() : 0,
         job.request().reservation(),
+        policy.yieldsToReservations(job),
         job.expands());
   }
 

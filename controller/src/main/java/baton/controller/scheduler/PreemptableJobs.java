@@ -6,7 +6,6 @@ import baton.controller.rules.job.HetGroups;
 import baton.controller.rules.job.JobLifecycle;
 import baton.controller.rules.preemption.PreemptionPolicy;
 import baton.protocol.type.JobId;
-import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -14,7 +13,6 @@ import java.util.BitSet;
 import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
-import java.util.Objects;
 import java.util.Set;
 import java.util.stream.Stream;
 
@@ -23,9 +21,6 @@ import java.util.stream.Stream;
  * the jobs that are leaving anyway. Lives within one planning.
  */
 final class PreemptableJobs {
-  /** A job that cleans up for longer may be stuck, so preemptors stop waiting for it. */
-  private static final Duration MAX_CLEANUP = Duration.ofMinutes(5);
-
   private final ClusterState snapshot;
   private final Instant now;
   private final List<Candidate> candidates = new ArrayList<>();
@@ -75,14 +70,8 @@ final class PreemptableJobs {
   }
 
   private void classify(PreemptionPolicy policy, Job job) {
-    if (JobLifecycle.isCompleting(job) || PreemptionPolicy.isInGraceTime(job)) {
-      // a job that was suspended ends with the time of its suspension
-      Instant patience =
-          Stream.of(job.endTime(), job.preemptTime())
-              .filter(Objects::nonNull)
-              .max(Comparator.naturalOrder())
-              .orElse(now)
-              .plus(MAX_CLEANUP);
+    if (policy.isLeaving(job)) {
+      Instant patience = PreemptionPolicy.awaitedUntil(job, now);
       if (patience.isAfter(now)) {
         leave(new Candidate(snapshot, List.of(job)));
         retryAt(patience);

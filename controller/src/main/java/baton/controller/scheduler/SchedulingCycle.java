@@ -199,7 +199,7 @@ final class SchedulingCycle implements Plan.Sequel {
     int examined = 0;
     while (queue.hasNext() && budget.allowsAnother()) {
       JobQueue.Entry entry = queue.next();
-      if (!isBehindOthers(entry)) {
+      if (!isBehindOthers(entry) || isPreemptorWithLicenses(entry.job())) {
         examined++;
         attempt(entry, Turn.FIRST);
       }
@@ -396,7 +396,15 @@ final class SchedulingCycle implements Plan.Sequel {
     PendingJob known = waiting.get(job.id());
     if (backfill && known != null && known.isOpenAt(entry)) {
       open.add(entry);
+      if (isPreemptorWithLicenses(job) && !preemptions.hasClaim(job)) {
+        // It renews its claim in backfill. Before that, any partition could take its licenses.
+        blocked.blockEverything();
+      }
     }
+  }
+
+  private static boolean isPreemptorWithLicenses(Job job) {
+    return job.preemptorTime() != null && job.request().licenses() != null;
   }
 
   private boolean isBeforeItsReservation(Job job) {
@@ -442,7 +450,7 @@ final class SchedulingCycle implements Plan.Sequel {
       return false;
     }
     waitingFor(entry.job()).reserved(entry);
-    boolean claims = preemptions.claim(entry, blocked.awaited());
+    boolean claims = !isBehindOthers(entry) && preemptions.claim(entry, blocked.awaited());
     if (claims) {
       waitingFor(entry.job()).refused(entry, JobReason.RESOURCES, null);
       inFront.add(entry.job().id());

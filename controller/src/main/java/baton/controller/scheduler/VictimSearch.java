@@ -3,15 +3,19 @@ package baton.controller.scheduler;
 import baton.controller.model.Allocation;
 import baton.controller.model.ClusterConfig;
 import baton.controller.model.ClusterState;
+import baton.controller.model.Holding;
 import baton.controller.model.Job;
 import baton.controller.model.Partition;
 import baton.controller.model.resource.Licenses;
+import baton.controller.model.topology.UnitIndex;
 import baton.controller.rules.license.FreeLicenses;
+import baton.controller.rules.placement.ExclusiveBlocks;
 import baton.controller.rules.setting.PreemptSettings;
 import baton.controller.scheduler.PreemptableJobs.Candidate;
 import baton.controller.scheduler.select.Clearance;
 import baton.controller.scheduler.select.NodePool;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.BitSet;
 import java.util.Collections;
 import java.util.Comparator;
@@ -26,7 +30,7 @@ import java.util.stream.Stream;
  *
  * <p>A pass finds the shortest prefix of the candidates that makes room. Its last job was certainly
  * needed, so the next pass tries that one first, and may spare others. The victims are the jobs of
- * the last prefix that hold a chosen node or a lacking license.
+ * the last prefix that hold a chosen node, an exclusive block or a lacking license.
  *
  * <p>Source of the behaviour: 22.05 select/cons_common, 24.11-26.05 select/cons_tres, job_test.c.
  */
@@ -42,8 +46,17 @@ final class VictimSearch {
   private final Set<String> lacking;
   private final BitSet promising;
 
-  /** What the job gets once the victims, and the jobs that are leaving anyway, have gone. */
-  record Room(Allocation allocation, Licenses licenses, List<Candidate> victims) {}
+  /**
+   * What the job gets once the victims, and the jobs that are leaving anyway, have gone.
+   *
+   * @param licenseHolders those of the latter that hold a license which the job lacks
+   */
+  record Room(
+      Allocation allocation, Licenses licenses, List<Candidate> victims, List<Job> licenseHolders) {
+    Stream<Job> victimJobs() {
+      return victims.stream().flatMap(one -> one.components.stream());
+    }
+  }
 
   /**
    * @param promising includes all nodes that offer the job something without new victims; the
@@ -80,12 +93,35 @@ final class VictimSearch {
     BitSet chosen = placesOf(room.allocation());
     List<Candidate> needed =
         room.victims().stream()
-            .filter(one -> one.countIn(chosen) > 0 || holdsLacking(one))
+            .filter(
+                one -> one.countIn(chosen) > 0 || holdsLacking(one) || contestsBlock(one, chosen))
             .toList();
-    // a job on other nodes can be in the way too, as with an exclusive topology
+    // a selection can depend on nodes that it does not choose
     boolean suffices =
         needed.size() == room.victims().size() || shortestPrefix(needed.iterator()) != null;
-    return suffices ? new Room(room.allocation(), room.licenses(), needed) : null;
+    return suffices
+        ? new Room(room.allocation(), room.licenses(), needed, room.licenseHolders())
+        : null;
+  }
+
+  /** True if a candidate is in a block with a chosen node, and either job wants it for itself. */
+  private boolean contestsBlock(Candidate candidate, BitSet chosen) {
+    if (!ExclusiveBlocks.arePossible(snapshot)) {
+      return false;
+    }
+    UnitIndex own = ExclusiveBlocks.of(snapshot, job.request(), partition);
+    return candidate.components.stream()
+        .flatMap(one -> Holding.heldBy(one).stream())
+        .anyMatch(
+            held ->
+                sharesBlock(own, held, chosen)
+                    || sharesBlock(ExclusiveBlocks.of(snapshot, held), held, chosen));
+  }
+
+  private boolean sharesBlock(UnitIndex blocks, Holding held, BitSet nodes) {
+    return blocks != null
+        && Arrays.stream(blocks.unitsOf(snapshot.order().indexOf(held.node())))
+            .anyMatch(block -> blocks.nodesOf(block).intersects(nodes));
   }
 
   /** Doubles the step until the job fits, and then bisects. */
@@ -134,15 +170,16 @@ final class VictimSearch {
   }
 
   private Room roomAfter(Clearance clearance, List<Candidate> prefix) {
-    List<Job> holders = new ArrayList<>(leavingLicenseHolders());
+    List<Job> leaving = leavingLicenseHolders();
+    List<Job> holders = new ArrayList<>(leaving);
     prefix.stream().filter(this::holdsLacking).forEach(one -> holders.addAll(one.components));
     Licenses licenses = limits.licensesAfter(holders, job, partition);
     Allocation allocation = licenses == null ? null : clearance.allocationAfter(prefix.size());
-    return allocation == null ? null : new Room(allocation, licenses, List.copyOf(prefix));
+    return allocation == null ? null : new Room(allocation, licenses, List.copyOf(prefix), leaving);
   }
 
   /** The jobs that are leaving anyway, and hold a license that the job lacks. */
-  List<Job> leavingLicenseHolders() {
+  private List<Job> leavingLicenseHolders() {
     return lacking.isEmpty()
         ? List.of()
         : running.leavingWithLicenses().stream().filter(this::holdsLacking).toList();

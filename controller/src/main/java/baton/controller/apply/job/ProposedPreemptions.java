@@ -93,7 +93,8 @@ final class ProposedPreemptions {
         change.holdingsOn(share.node()).forEach(holding -> gone.add(holding.jobId()));
       }
     }
-    gone.removeIf(id -> !isLeaving(change.job(id)));
+    PreemptionPolicy policy = PreemptionPolicy.of(change.state());
+    gone.removeIf(id -> change.job(id) == null || !policy.isLeaving(change.job(id)));
     for (Victim victim : proposal.victims()) {
       HetGroups.withOthers(change.state(), change.job(victim.jobId()))
           .forEach(job -> gone.add(job.id()));
@@ -103,9 +104,5 @@ final class ProposedPreemptions {
       state = state.without(id);
     }
     return state;
-  }
-
-  private static boolean isLeaving(Job job) {
-    return job != null && (JobLifecycle.isCompleting(job) || PreemptionPolicy.isInGraceTime(job));
   }
 }

@@ -41,6 +41,9 @@ public final class PreemptionPolicy {
   /** slurmctld ranks victims by 16 bits of their QOS's priority. */
   private static final long MAX_RANK = 0xffff;
 
+  /** A job that cleans up for longer may be stuck, so preemptors stop waiting for it. */
+  private static final Duration MAX_CLEANUP = Duration.ofMinutes(5);
+
   private final ClusterState state;
   private final PreemptType type;
 
@@ -64,6 +67,24 @@ public final class PreemptionPolicy {
   /** True for a job that has been preempted, and keeps its allocation until its end time. */
   public static boolean isInGraceTime(Job job) {
     return job.preemptTime() != null && isActive(job);
+  }
+
+  /**
+   * True if a job will free its allocation without another preemption. A PreemptTime does not prove
+   * that: slurmctld also gives one to the jobs that it suspends.
+   */
+  public boolean isLeaving(Job job) {
+    return JobLifecycle.isCompleting(job) || (isInGraceTime(job) && modeOf(job).endsRun());
+  }
+
+  /** When preemptors stop waiting for a job that is leaving. */
+  public static Instant awaitedUntil(Job job, Instant now) {
+    // a job that was suspended ends with the time of its suspension
+    return Stream.of(job.endTime(), job.preemptTime())
+        .filter(Objects::nonNull)
+        .max(Comparator.naturalOrder())
+        .orElse(now)
+        .plus(MAX_CLEANUP);
   }
 
   private static boolean isActive(Job job) {
@@ -128,6 +149,7 @@ public final class PreemptionPolicy {
   public boolean prevails(Job preemptor, Partition partition, Job victim) {
     for (Job component : HetGroups.withOthers(state, victim)) {
       if (!(outranks(preemptor, partition, component) || borrowsFrom(component, preemptor))
+          || wouldBorrowFrom(preemptor, component)
           || component.id().equals(preemptor.expands())) {
         return false;
       }
@@ -274,6 +296,13 @@ public final class PreemptionPolicy {
   private Stream<Reservation> lendingReservations(Job job) {
     return Reservations.namedBy(state.reservations(), job.request())
         .filter(reservation -> reservation.maxStartDelaySeconds() != 0);
+  }
+
+  /** True if the victim's reservation would take its nodes back, so each would end the other. */
+  private boolean wouldBorrowFrom(Job preemptor, Job victim) {
+    return yieldsToReservations(preemptor)
+        && lendingReservations(victim)
+            .anyMatch(reservation -> !Reservations.isNamedBy(reservation, preemptor.request()));
   }
 
   private boolean borrowsFrom(Job victim, Job preemptor) {

@@ -10,7 +10,6 @@ import baton.controller.model.Partition;
 import baton.controller.model.resource.Resources;
 import baton.controller.rules.fit.Feasibility;
 import baton.controller.rules.fit.LinearFit;
-import baton.controller.rules.gang.Gang;
 import baton.controller.rules.gres.GresInventory;
 import baton.controller.rules.node.NodeCapacity;
 import java.util.ArrayList;
@@ -37,7 +36,7 @@ final class LinearOffers {
     }
     Resources free = pool.nodes().offeredBy(place);
     // under gang scheduling, OverlapSearch decides which jobs are obstacles
-    boolean gang = pool.isNow() && Gang.isOn(pool.nodes().snapshot());
+    boolean gang = pool.followsGang();
     int room = gang ? 1 : LinearFit.jobsPerNode(request, partition);
     for (Occupation other : pool.obstaclesOn(place)) {
       if (!pool.concerns(other)) {

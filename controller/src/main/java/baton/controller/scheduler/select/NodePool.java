@@ -250,6 +250,11 @@ public final class NodePool {
     return from.equals(nodes.now()) && heldAt.equals(from) && absent.isNone();
   }
 
+  /** True if gang scheduling decides which cores a job may share, also once victims have gone. */
+  boolean followsGang() {
+    return from.equals(nodes.now()) && heldAt.equals(from) && Gang.isOn(nodes.snapshot());
+  }
+
   /** True if a node can be had at all: it is in order, and not for others. */
   boolean isOpen(int place) {
     return nodes.isAvailable(place) && !closed.get(place);

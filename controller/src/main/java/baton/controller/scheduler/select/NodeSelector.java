@@ -27,7 +27,6 @@ import baton.controller.rules.fit.LinearFit;
 import baton.controller.rules.fit.NodeCounts;
 import baton.controller.rules.fit.PartitionMemory;
 import baton.controller.rules.fit.RequiredNodes;
-import baton.controller.rules.gang.Gang;
 import baton.controller.rules.gres.GpuDefaults;
 import baton.controller.rules.gres.GresRequest;
 import baton.controller.rules.gres.fit.GresOffer;
@@ -384,7 +383,7 @@ public final class NodeSelector {
   }
 
   private boolean mayShare() {
-    if (pool.isNow() && Gang.isOn(pool.nodes().snapshot())) {
+    if (pool.followsGang()) {
       return false; // OverlapSearch decides
     }
     return !exclusive && NodeOffer.sharesCores(request, partition);

@@ -1,12 +1,15 @@
 package baton.controller.scheduler.select;
 
 import baton.controller.model.Allocation;
+import baton.controller.model.ClusterState;
 import baton.controller.model.Holding;
 import baton.controller.model.Job;
 import baton.controller.model.Partition;
 import baton.controller.model.resource.Resources;
 import baton.controller.rules.gang.CoreOverlap;
+import baton.controller.rules.preemption.PreemptionPolicy;
 import baton.protocol.type.BitString;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -29,6 +32,9 @@ final class OverlapSearch {
     if (overlap == null || !pool.isNow()) {
       return null;
     }
+    if (job.preemptorTime() != null && select.apply(withoutLeavingJobs(pool)) != null) {
+      return null; // its victims are making room, and an overlap would cost more of them
+    }
     Function<CoreOverlap.Extent, Allocation> within =
         extent -> select.apply(pool.overlapping(all -> obstacles(all, overlap, extent)));
     // Most jobs that get here must wait, and one selection shows that.
@@ -44,6 +50,20 @@ final class OverlapSearch {
         .filter(Objects::nonNull)
         .findFirst()
         .orElse(any);
+  }
+
+  private static NodePool withoutLeavingJobs(NodePool pool) {
+    ClusterState state = pool.nodes().snapshot();
+    Instant now = pool.nodes().now();
+    PreemptionPolicy policy = PreemptionPolicy.of(state);
+    return pool.withoutJobs(
+        id ->
+            state
+                .jobs()
+                .get(id)
+                .filter(policy::isLeaving)
+                .filter(job -> PreemptionPolicy.awaitedUntil(job, now).isAfter(now))
+                .isPresent());
   }
 
   private static List<Occupation> obstacles(

@@ -1,0 +1,215 @@
+package baton.controller.scheduler;
+
+import static baton.controller.scheduler.TieredCluster.job;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import baton.controller.apply.Fixture;
+import baton.controller.apply.TestTopologies;
+import baton.controller.model.FeatureHelpers;
+import baton.controller.model.Job;
+import baton.controller.model.JobRequest;
+import baton.controller.model.JobState;
+import baton.controller.model.Node;
+import baton.controller.model.NodeName;
+import baton.controller.model.Reservation;
+import baton.controller.model.ReservationName;
+import baton.controller.model.flag.KillFlag;
+import baton.controller.model.flag.NodeFlag;
+import baton.controller.model.flag.OverSubscribeFlag;
+import baton.controller.model.flag.PreemptFlag;
+import baton.controller.model.flag.SelectTypeParameter;
+import baton.controller.model.flag.ShareMode;
+import baton.controller.rules.preemption.PreemptMode;
+import baton.protocol.type.JobId;
+import java.util.List;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Beside other features, preemption must end exactly the jobs that let the preemptor start. */
+class NeedlessVictimsTest {
+  private static final String RECLAIM = "PreemptParameters=reclaim_licenses";
+  private static final int GANG = PreemptFlag.GANG.bit() | PreemptMode.CANCEL.bit();
+
+  private TieredCluster site;
+  private Fixture cluster;
+
+  private void site(int nodes, String... lines) {
+    site = new TieredCluster(nodes, lines);
+    cluster = site.cluster;
+  }
+
+  private static List<NodeName> nodes(String... names) {
+    return Stream.of(names).map(NodeName::of).toList();
+  }
+
+  private void flag(String name, NodeFlag flag) {
+    Node node = cluster.state().nodes().require(NodeName.of(name));
+    cluster.show(state -> state.with(node.toBuilder().flags(flag.bit()).build()));
+  }
+
+  private void assertStarts(JobId preemptor, JobId... victims) {
+    site.passMinute();
+    site.passMinute();
+    assertEquals(List.of(victims), site.victims());
+    assertEquals(JobState.RUNNING, cluster.job(preemptor).state());
+  }
+
+  private void rebootableSite() {
+    site(1, "ResumeTimeout=3600");
+    FeatureHelpers helpers = FeatureHelpers.builder().changeable(List.of("a", "b")).build();
+    cluster.configure(config -> config.featureHelpers(helpers));
+    cluster.register(NodeName.of("n1"), said -> said.featuresAvailable("a,b").featuresActive("a"));
+  }
+
+  @Test
+  void noJobEntersANodeThatIsClearedForAReboot() {
+    rebootableSite();
+    JobId low = site.planned(job("low", 1));
+    JobId high = site.planned(job("high", 1).features("b"));
+    site.planned(job("low", 1));
+    assertStarts(high, low);
+  }
+
+  @Test
+  void aPreferredFeatureNeedsNoReboot() {
+    rebootableSite();
+    site.planned(job("high", 2));
+    JobId low = site.planned(job("low", 2));
+    assertStarts(site.planned(job("high", 2).features("b").prefer("a")), low);
+  }
+
+  @Test
+  void aNodeThatWouldPowerDownIsPassedOver() {
+    site(2);
+    site.planned(job("low", 4));
+    JobId second = site.planned(job("low", 4));
+    flag("n1", NodeFlag.POWER_DOWN);
+    assertStarts(site.planned(job("high", 4)), second);
+  }
+
+  @Test
+  void aClaimCountsAgainstMaxPoweredNodes() {
+    site(3, "SlurmctldParameters=max_powered_nodes=2");
+    flag("n2", NodeFlag.POWERED_DOWN);
+    flag("n3", NodeFlag.POWERED_DOWN);
+    JobId low = site.planned(job("low", 4));
+    site.planned(job("high", 8).requiredNodes("n[1-2]"));
+    assertEquals(List.of(low), site.victims());
+    assertEquals(JobState.PENDING, cluster.job(site.planned(job("low", 4))).state());
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void licensesThatArePlannedForAnEarlierJobCostNoVictim(boolean victimHoldsThem) {
+    site(2, "Licenses=a:1", RECLAIM);
+    cluster.configure(config -> config.schedulerParameters("bf_licenses"));
+    site.planned(job("high", 4).timeLimitMinutes(10));
+    JobId low =
+        site.planned(job("low", 4).timeLimitMinutes(5).licenses(victimHoldsThem ? "a" : null));
+    site.planned(job("high", 4).excludedNodes("n2").licenses("a"));
+    site.planned(job("high", 4).licenses("a"));
+    assertEquals(List.of(), site.victims());
+    assertStarts(site.planned(job("high", 4).timeLimitMinutes(5).licenses("a")), low);
+  }
+
+  @Test
+  void aReclaimedLicenseDoesNotGoToTheNextVictim() {
+    site(3, "Licenses=a:1", RECLAIM);
+    site.change("high", partition -> partition.members(nodes("n1", "n2")));
+    site.change("low", partition -> partition.members(nodes("n3")));
+    site.planned(job("high", 4));
+    site.planned(job("high", 8));
+    JobId holder = site.planned(job("low", 1).licenses("a"));
+    site.planned(job("low", 1).licenses("a").arrayIndexes("1-5"));
+    assertStarts(site.planned(job("high", 1).timeLimitMinutes(5).licenses("a")), holder);
+  }
+
+  @Test
+  void anExclusiveBlockIsClearedAsAWhole() {
+    site(2);
+    cluster.configure(config -> config.topologies(List.of(TestTopologies.blocks(2, 2))));
+    JobId first = site.planned(job("low", 4));
+    JobId second = site.planned(job("low", 4));
+    assertStarts(site.planned(job("high", 1).shareMode(ShareMode.FOR_TOPOLOGY)), first, second);
+  }
+
+  @Test
+  void componentsShareAVictim() {
+    site(3);
+    JobId wide = site.planned(job("low", 8));
+    site.planned(job("low", 4));
+    site.submitTogether(job("high", 4).requiredNodes("n1"), job("high", 4));
+    assertStarts(JobId.of(3), wide);
+  }
+
+  @Test
+  void componentsKeepToTheRoomThatTheyHaveCleared() {
+    site(3);
+    site.change("low", partition -> partition.graceTimeSeconds(100));
+    JobId first = site.planned(job("low", 4));
+    site.planned(job("low", 4));
+    site.planned(job("high", 2));
+    site.submitTogether(job("high", 2).excludedNodes("n2"), job("high", 4));
+    cluster.schedule();
+    assertStarts(JobId.of(4), first);
+  }
+
+  @Test
+  void underGangAPreemptorWaitsForItsVictims() {
+    site(3, "Licenses=a:1", RECLAIM);
+    cluster.configure(config -> config.preemptMode(GANG));
+    JobId holder = site.planned(job("low", 4).licenses("a"));
+    JobId second = site.planned(job("low", 4));
+    site.planned(job("low", 4));
+    assertStarts(site.planned(job("high", 8).licenses("a")), holder, second);
+  }
+
+  @Test
+  void underGangAndLinearAFreeRowOfAnotherPartitionIsNoRoom() {
+    site(1);
+    cluster.configure(
+        config ->
+            config
+                .preemptMode(GANG)
+                .selectType("select/linear")
+                .selectTypeParameters(SelectTypeParameter.CR_MEMORY.bit()));
+    for (String name : List.of("low", "high")) {
+      site.change(name, partition -> partition.maxShare(OverSubscribeFlag.FORCE.bit() | 2));
+    }
+    JobId low = site.planned(job("low", 4));
+    assertStarts(site.planned(job("high", 4)), low);
+  }
+
+  /** slurmctld also gives a PreemptTime to the jobs that it suspends. */
+  @Test
+  void aJobWhoseModeDoesNotEndItIsNotAwaited() {
+    site(2);
+    site.change("high", partition -> partition.preemptMode(PreemptMode.SUSPEND.bit()));
+    Job stays = cluster.job(site.planned(job("high", 4)));
+    cluster.show(state -> state.with(stays.toBuilder().preemptTime(cluster.now()).build()));
+    JobId low = site.planned(job("low", 4));
+    site.planned(job("high", 8));
+    assertEquals(JobState.RUNNING, cluster.job(low).state());
+  }
+
+  @Test
+  void aBorrowerSparesTheJobsThatWouldPreemptItInTurn() {
+    site(1);
+    Reservation lender =
+        Reservation.builder()
+            .name(ReservationName.of("r"))
+            .nodes(nodes("n1"))
+            .start(cluster.now())
+            .end(cluster.now().plusSeconds(86_400))
+            .maxStartDelaySeconds(60)
+            .build();
+    Job owner = cluster.job(site.planned(job("low", 4)));
+    JobRequest inside = owner.request().toBuilder().reservation("r").build();
+    cluster.show(state -> state.with(lender).with(owner.toBuilder().request(inside).build()));
+    site.planned(
+        job("high", 4).warnFlags(KillFlag.RESERVATION.bit()).warnSignal(10).warnTimeSeconds(30));
+    assertEquals(List.of(), site.victims());
+  }
+}

@@ -1,0 +1,216 @@
+package baton.controller.scheduler;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import baton.controller.apply.Fixture;
+import baton.controller.apply.TestTopologies;
+import baton.controller.command.SubmitJob;
+import baton.controller.model.ClusterState;
+import baton.controller.model.FeatureHelpers;
+import baton.controller.model.GresLine;
+import baton.controller.model.Job;
+import baton.controller.model.JobRequest;
+import baton.controller.model.NodeDefinition;
+import baton.controller.model.NodeName;
+import baton.controller.model.flag.OverSubscribeFlag;
+import baton.controller.model.flag.PartitionFlag;
+import baton.controller.model.flag.PreemptFlag;
+import baton.controller.model.flag.SelectTypeParameter;
+import baton.controller.model.flag.ShareMode;
+import baton.controller.rules.gres.GresFlag;
+import baton.controller.rules.preemption.PreemptMode;
+import baton.protocol.type.JobId;
+import baton.protocol.type.Uid;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.EnumSet;
+import java.util.List;
+import java.util.Random;
+import java.util.Set;
+import java.util.SplittableRandom;
+import org.junit.jupiter.api.Test;
+
+/**
+ * One preemptor arrives in a busy cluster with random features. If an idle cluster would start it,
+ * it must start after one wave of victims. Otherwise it must have none.
+ */
+class RandomPreemptionTest {
+  private static final int NODES = 6;
+
+  private enum Feature {
+    LINEAR,
+    TREE,
+    BLOCKS,
+    MCS,
+    EXCLUSIVE_USER,
+    GANG,
+    GRACE,
+    SHARED_LOW,
+    SHARED_HIGH,
+    LICENSES,
+    HETEROGENEOUS,
+    ARRAY,
+    REBOOTS,
+    OLD_RELEASE,
+    GPUS
+  }
+
+  private final Set<Feature> features = EnumSet.noneOf(Feature.class);
+  private Random random;
+  private TieredCluster site;
+  private Fixture cluster;
+
+  @Test
+  void oneWaveOfVictimsStartsThePreemptor() {
+    List<String> faults = new ArrayList<>();
+    for (int seed = 0; seed < Integer.getInteger("preemption.seeds", 300); seed++) {
+      random = new Random(new SplittableRandom(seed).nextLong());
+      features.clear();
+      Arrays.stream(Feature.values()).filter(any -> random.nextInt(5) == 0).forEach(features::add);
+      configure();
+      String fault = run();
+      if (fault != null) {
+        faults.add("seed " + seed + " " + features + ": " + fault);
+      }
+    }
+    assertEquals(List.of(), faults);
+  }
+
+  private void configure() {
+    site =
+        new TieredCluster(
+            NODES,
+            "Licenses=a:2",
+            "PreemptParameters=reclaim_licenses",
+            "MCSParameters=ondemand,select",
+            "GresTypes=gpu",
+            "ResumeTimeout=3600");
+    cluster = site.cluster;
+    if (features.contains(Feature.LINEAR)) {
+      features.removeAll(List.of(Feature.TREE, Feature.BLOCKS));
+    }
+    if (features.contains(Feature.HETEROGENEOUS)) {
+      features.remove(Feature.LICENSES); // such jobs reclaim none
+    }
+    features.forEach(this::enable);
+    registerNodes();
+  }
+
+  private void enable(Feature feature) {
+    int twoRows = OverSubscribeFlag.FORCE.bit() | 2;
+    switch (feature) {
+      case LINEAR ->
+          cluster.configure(
+              c ->
+                  c.selectType("select/linear")
+                      .selectTypeParameters(SelectTypeParameter.CR_MEMORY.bit()));
+      case TREE -> cluster.configure(c -> c.topologies(List.of(TestTopologies.tree(NODES, 2, 2))));
+      case BLOCKS -> cluster.configure(c -> c.topologies(List.of(TestTopologies.blocks(NODES, 3))));
+      case MCS -> cluster.configure(c -> c.mcsPlugin("mcs/label"));
+      case EXCLUSIVE_USER ->
+          site.change(
+              random.nextBoolean() ? "low" : "high",
+              p -> p.flags(PartitionFlag.EXCLUSIVE_USER.bit()));
+      case GANG ->
+          cluster.configure(c -> c.preemptMode(PreemptMode.CANCEL.bit() | PreemptFlag.GANG.bit()));
+      case GRACE -> site.change("low", p -> p.graceTimeSeconds(100));
+      case SHARED_LOW -> site.change("low", p -> p.maxShare(twoRows));
+      case SHARED_HIGH -> site.change("high", p -> p.maxShare(twoRows));
+      case OLD_RELEASE -> cluster.configure(c -> c.release("23.11"));
+      case REBOOTS ->
+          cluster.configure(
+              c ->
+                  c.featureHelpers(FeatureHelpers.builder().changeable(List.of("a", "b")).build()));
+      case GPUS -> {
+        List<NodeDefinition> nodes =
+            cluster.state().config().nodes().stream()
+                .map(node -> node.toBuilder().gres("gpu:2").build())
+                .toList();
+        cluster.configure(c -> c.nodes(nodes));
+      }
+      case LICENSES, HETEROGENEOUS, ARRAY -> {}
+    }
+  }
+
+  private void registerNodes() {
+    GresLine two = GresLine.builder().name("gpu").count(2).flags(GresFlag.HAS_FILE.bit()).build();
+    List<GresLine> gpus = features.contains(Feature.GPUS) ? List.of(two) : List.of();
+    for (NodeName node : cluster.state().order().names()) {
+      cluster.register(node, said -> said.featuresAvailable("a,b").featuresActive("a").gres(gpus));
+    }
+  }
+
+  private boolean sometimes(Feature feature) {
+    return features.contains(feature) && random.nextInt(3) == 0;
+  }
+
+  private JobRequest.Builder request(String partition) {
+    JobRequest.Builder job =
+        TieredCluster.job(partition, 1 + random.nextInt(random.nextBoolean() ? 4 : 10))
+            .userId(Uid.of(2001 + random.nextInt(2)))
+            .memoryMiB(100 + 300L * random.nextInt(3))
+            .timeLimitMinutes(30 + random.nextInt(60))
+            .tresPerNode(sometimes(Feature.GPUS) ? "gres/gpu:" + (1 + random.nextInt(2)) : null)
+            .licenses(sometimes(Feature.LICENSES) ? "a" : null)
+            .mcsLabel(sometimes(Feature.MCS) ? "label" + random.nextInt(2) : null);
+    if (sometimes(Feature.BLOCKS)) {
+      job.shareMode(ShareMode.FOR_TOPOLOGY);
+    } else if (random.nextInt(6) == 0) {
+      job.shareMode(0);
+    }
+    if (sometimes(Feature.TREE)) {
+      job.nodeSwitches(1).waitForSwitchesSeconds(300);
+    }
+    if (partition.equals("high") && sometimes(Feature.REBOOTS)) {
+      job.features("b").prefer(random.nextBoolean() ? "a" : null);
+    }
+    return job;
+  }
+
+  private void submit(String partition) {
+    if (sometimes(Feature.HETEROGENEOUS)) {
+      site.submitTogether(
+          request(partition).userId(Fixture.ALICE.uid()),
+          request(partition).userId(Fixture.ALICE.uid()));
+    } else {
+      JobRequest request =
+          request(partition).arrayIndexes(sometimes(Feature.ARRAY) ? "1-2" : null).build();
+      cluster.apply(
+          SubmitJob.builder().time(cluster.now()).caller(Fixture.ROOT).request(request).build());
+    }
+  }
+
+  private static boolean isHigh(Job job) {
+    return job.partition().value().equals("high");
+  }
+
+  /** What went wrong; null for nothing. */
+  private String run() {
+    for (int i = 0; i < 14; i++) {
+      submit("low");
+    }
+    cluster.schedule();
+    submit("high");
+    ClusterState idle = cluster.state();
+    for (Job job : cluster.state().jobs().values()) {
+      idle = isHigh(job) ? idle : idle.without(job.id());
+    }
+    boolean fits = !Scheduler.starts(idle, cluster.now(), Budget.unlimited()).isEmpty();
+    Plan plan = cluster.schedule();
+    List<JobId> victims = site.victims();
+    if (!plan.failures().isEmpty()) {
+      return plan.failures().toString();
+    }
+    if (victims.isEmpty() && !plan.preemptions().isEmpty()) {
+      return "apply refused a current plan";
+    }
+    for (int i = 0; i < 3; i++) {
+      site.passMinute();
+    }
+    if (cluster.state().jobs().values().stream()
+        .noneMatch(job -> isHigh(job) && !job.allocation().isEmpty())) {
+      return !site.victims().isEmpty() ? "victims in vain" : fits ? "no preemption" : null;
+    }
+    return victims.equals(site.victims()) ? null : "more victims than " + victims;
+  }
+}
