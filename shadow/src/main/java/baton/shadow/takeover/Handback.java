@@ -16,6 +16,7 @@ import baton.shadow.takeover.Interruption.Runner;
 import baton.shadow.takeover.danger.Danger;
 import baton.shadow.takeover.danger.DisplacedScripts;
 import baton.shadow.takeover.danger.NewerAccounts;
+import baton.shadow.takeover.danger.RebootingAllocations;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -246,7 +247,7 @@ public final class Handback {
       throws IOException, MigrationRefused {
     SavedFiles kept = new SavedFiles(state.facts().savedFiles(), blobs);
     try {
-      requireScriptsFound(state, kept);
+      requireJobsSurvive(state, kept);
       return StateExporter.export(state, kept, blobs, move.site().release(), written, swap.next());
     } catch (UncheckedIOException failure) {
       throw failure.getCause();
@@ -264,8 +265,11 @@ public final class Handback {
   }
 
   /** Also asked of the last state: such a job may start while the first one is written. */
-  private void requireScriptsFound(ClusterState state, SavedFiles kept) throws MigrationRefused {
-    Danger lost = DisplacedScripts.of(state, kept, move.site().release()).orElse(null);
+  private void requireJobsSurvive(ClusterState state, SavedFiles kept) throws MigrationRefused {
+    Danger lost =
+        DisplacedScripts.of(state, kept, move.site().release())
+            .or(() -> RebootingAllocations.of(state))
+            .orElse(null);
     if (lost != null) {
       throw new MigrationRefused(
           "%s: %s; %s"

@@ -12,6 +12,7 @@ import baton.controller.model.ClusterState;
 import baton.controller.model.Effect;
 import baton.controller.model.EffectId;
 import baton.controller.model.EffectKind;
+import baton.controller.model.FeatureHelpers;
 import baton.controller.model.HeldGres;
 import baton.controller.model.Job;
 import baton.controller.model.JobRequest;
@@ -536,6 +537,32 @@ final class HandbackTest {
     site.view = state -> state.with(runs.toBuilder().request(byFeature).build());
     handBack();
     assertTrue(site.isRunning());
+  }
+
+  @Test
+  void anAllocationThatWaitsForARebootRefusesTheHandback() throws Exception {
+    new Takeover(site.move()).run(false);
+    Job runs = first(JobState.RUNNING);
+    site.view = state -> withRebootFor(state, runs);
+    String said = assertThrows(MigrationRefused.class, this::handBack).getMessage();
+    assertTrue(said.contains("waits for nodes to reboot"), said);
+
+    // the reboot begins after the first check
+    site.view = state -> state.facts().ownership().runs() ? state : withRebootFor(state, runs);
+    said = assertThrows(IOException.class, this::handBack).getMessage();
+    assertTrue(said.contains("waits for nodes to reboot"), said);
+    assertEquals(Ownership.ACTIVE, site.ownership());
+    assertFalse(site.isRunning());
+  }
+
+  private static ClusterState withRebootFor(ClusterState state, Job job) {
+    Node node = state.nodes().require(job.allocation().get(0).nodes().get(0).node());
+    long rebooting = NodeFlag.POWERING_UP.bit() | NodeFlag.REBOOT_ISSUED.bit();
+    return state.toBuilder()
+        .config(state.config().toBuilder().featureHelpers(FeatureHelpers.builder().build()).build())
+        .build()
+        .with(node.toBuilder().flags(rebooting).build())
+        .with(job.toBuilder().request(job.request().toBuilder().batch(false).build()).build());
   }
 
   private Job first(JobState state) throws IOException {
