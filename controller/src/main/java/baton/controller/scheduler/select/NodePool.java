@@ -7,6 +7,7 @@ import baton.controller.model.Holding;
 import baton.controller.model.Job;
 import baton.controller.model.JobRequest;
 import baton.controller.model.NodeAllocation;
+import baton.controller.model.NodeName;
 import baton.controller.model.NodeResources;
 import baton.controller.model.Partition;
 import baton.controller.model.Reservation;
@@ -375,7 +376,10 @@ public final class NodePool {
   /** Sets an allocation of this plan aside. */
   public void promise(
       Job job, Partition partition, Allocation allocation, Instant start, Instant end) {
+    Predicate<NodeName> reboots = RebootChoice.rebootedFor(nodes.snapshot(), job.request());
     for (NodeAllocation share : allocation.nodes()) {
+      // Any other job on the node would put off the reboot, and a stream of them would for ever.
+      boolean alone = reboots.test(share.node());
       Holding holding =
           new Holding(
               job.id(),
@@ -384,10 +388,11 @@ public final class NodePool {
               job.request().userId(),
               job.request().mcsLabel(),
               NodeResources.heldBy(share),
-              allocation.wholeNode(),
+              alone ? 1 : allocation.wholeNode(),
               false);
       Occupation occupation =
-          new Occupation(holding, holding.taken(), allocation.oversubscribed(), start, end);
+          new Occupation(
+              holding, holding.taken(), !alone && allocation.oversubscribed(), start, end);
       nodes.occupy(occupation);
       nodes.claims.add(ExclusiveBlocks.of(nodes.snapshot(), job.request(), partition), occupation);
     }

@@ -1,8 +1,10 @@
 package baton.controller.scheduler.select;
 
 import baton.controller.model.Allocation;
+import baton.controller.model.ClusterState;
 import baton.controller.model.Job;
 import baton.controller.model.JobRequest;
+import baton.controller.model.NodeName;
 import baton.controller.model.Partition;
 import baton.controller.model.collection.LargeSets;
 import baton.controller.rules.fit.FeatureRequest;
@@ -17,6 +19,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Set;
 import java.util.function.Function;
+import java.util.function.Predicate;
 
 /**
  * Limits a job to as few nodes as possible that must reboot for its features. Such a node must be
@@ -80,6 +83,15 @@ final class RebootChoice {
       }
     }
     return best;
+  }
+
+  /** Tests whether a node must reboot before the request can use it. */
+  static Predicate<NodeName> rebootedFor(ClusterState state, JobRequest request) {
+    if (state.config().featureHelpers() == null) {
+      return name -> false;
+    }
+    FeatureRequest features = FeatureRequest.of(state.config(), request);
+    return name -> features.needsReboot(state.nodes().require(name));
   }
 
   private static boolean canReboot(NodePool pool, int place) {

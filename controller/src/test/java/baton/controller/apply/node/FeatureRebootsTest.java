@@ -95,6 +95,22 @@ class FeatureRebootsTest {
   }
 
   @Test
+  void backfillKeepsTheWholeNodeForAReboot() {
+    scheduled(Fixture.batch().excludedNodes("n2").timeLimitMinutes(10));
+    scheduled(modeB().excludedNodes("n2").timeLimitMinutes(10));
+    JobId delaying = scheduled(Fixture.batch().excludedNodes("n2").timeLimitMinutes(20));
+    JobId harmless = scheduled(Fixture.batch().excludedNodes("n2").timeLimitMinutes(5));
+    assertTrue(JobLifecycle.isPending(cluster.job(delaying)));
+    assertTrue(JobLifecycle.isRunning(cluster.job(harmless)));
+  }
+
+  @Test
+  void aPlanPutsNoOtherJobOnANodeThatItReboots() {
+    cluster.accepted(modeB().requiredNodes("n1"));
+    assertEquals(N2, cluster.job(scheduled(Fixture.batch().features("a"))).batchHost());
+  }
+
+  @Test
   void onePlanStartsNoTwoModesOnANode() {
     cluster.accepted(modeB().requiredNodes("n1"));
     assertTrue(
