@@ -52,6 +52,11 @@ public final class IdentityCache implements Identities {
   }
 
   @Override
+  public Set<String> lastGroupNames(Uid uid, Gid gid) {
+    return groupNames.last(new Key(uid, gid)).orElse(Set.of());
+  }
+
+  @Override
   public CompletionStage<List<Long>> groupIds(List<String> groups) {
     return lookUps.ask(() -> new SystemGroups().ids(groups));
   }

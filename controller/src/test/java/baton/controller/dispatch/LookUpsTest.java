@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import baton.controller.conf.NameServiceFailure;
 import baton.controller.dispatch.names.LookUps;
 import java.time.Duration;
+import java.util.Optional;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutorService;
@@ -67,6 +68,15 @@ final class LookUpsTest {
     hangsFor = ALICE;
     patience = Duration.ofMillis(1);
     assertEquals("user" + ALICE, ask(ALICE));
+  }
+
+  @Test
+  void theLastAnswerOutlivesItsExpiry() {
+    assertEquals(Optional.empty(), names.last(ALICE));
+    String answer = ask(ALICE);
+    time.pass(Duration.ofHours(1));
+    hangsFor = ALICE;
+    assertEquals(Optional.of(answer), names.last(ALICE));
   }
 
   @Test

@@ -354,6 +354,11 @@ final class RpcFixture implements ClusterLog {
     }
 
     @Override
+    public Set<String> lastGroupNames(Uid uid, Gid gid) {
+      return Set.of();
+    }
+
+    @Override
     public CompletionStage<List<Long>> groupIds(List<String> groups) {
       return CompletableFuture.completedStage(List.of());
     }

@@ -192,6 +192,11 @@ public final class OwnAnswers {
     }
 
     @Override
+    public Set<String> lastGroupNames(Uid uid, Gid gid) {
+      return host.lastGroupNames(uid, gid);
+    }
+
+    @Override
     public CompletionStage<List<Long>> groupIds(List<String> groups) {
       return host.groupIds(groups);
     }

@@ -422,6 +422,11 @@ class AnswerVerifierTest {
     }
 
     @Override
+    public Set<String> lastGroupNames(Uid uid, Gid gid) {
+      return Set.of();
+    }
+
+    @Override
     public CompletionStage<List<Long>> groupIds(List<String> groups) {
       return CompletableFuture.completedStage(List.of());
     }

@@ -5,6 +5,7 @@ import baton.controller.clock.TimeSource;
 import baton.controller.conf.NameServiceFailure;
 import java.time.Duration;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
@@ -83,6 +84,11 @@ public final class LookUps<K, V> {
         lookUp.end().whenComplete((found, fault) -> underWay.remove(key, lookUp));
     CompletableFuture<V> answer = within(lookUp.end(), now - lookUp.began());
     return known == null ? answer : answer.exceptionally(silent -> known.answer());
+  }
+
+  /** Returns the last answer, however old, without a look-up. */
+  public Optional<V> last(K key) {
+    return Optional.ofNullable(kept.get(key)).map(Kept::answer);
   }
 
   /** Asks something else, whose answer is not kept. */

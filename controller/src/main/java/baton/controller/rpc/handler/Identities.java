@@ -38,6 +38,9 @@ public interface Identities {
    */
   CompletionStage<Set<String>> groupNames(Uid uid, Gid gid);
 
+  /** The last result of {@link #groupNames}; empty if there was none. Any thread. */
+  Set<String> lastGroupNames(Uid uid, Gid gid);
+
   /** The ids of these groups. Never blocks; any thread. */
   CompletionStage<List<Long>> groupIds(List<String> groups);
 }

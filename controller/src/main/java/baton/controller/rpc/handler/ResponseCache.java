@@ -12,6 +12,7 @@ import java.time.Instant;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 
 /**
  * Whole answers about the latest state, as they go over the wire. Those who ask the same of one
@@ -37,12 +38,13 @@ public final class ResponseCache {
           requester.showFlags(),
           requester.operator(),
           JobAnswers.arePersonal(state, requester)
-              ? Optional.of(new User(requester.uid(), requester.gid()))
+              ? Optional.of(new User(requester.uid(), requester.gid(), requester.groups()))
               : Optional.empty());
     }
   }
 
-  private record User(Uid uid, Gid gid) {}
+  /** A user's groups can change while the state does not. */
+  private record User(Uid uid, Gid gid, Set<String> groups) {}
 
   /**
    * @param only the one second that it is good for; empty if it is good until something changes

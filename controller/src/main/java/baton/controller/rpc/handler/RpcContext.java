@@ -17,7 +17,7 @@ import baton.protocol.net.server.Request;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.Set;
-import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.function.BiFunction;
 import java.util.function.Function;
 
@@ -83,7 +83,9 @@ public record RpcContext(
         request.release(),
         showFlags,
         view.time().truncatedTo(ChronoUnit.SECONDS),
-        groups(request, view.state()).getNow(Set.of()));
+        McsPrivacy.needsGroups(view.state().config())
+            ? identities.lastGroupNames(request.caller().uid(), request.caller().gid())
+            : Set.of());
   }
 
   /**
@@ -92,7 +94,8 @@ public record RpcContext(
   public MessageHandler withGroups(MessageHandler handler) {
     return request ->
         McsPrivacy.needsGroups(snapshots.current().config())
-            ? groups(request, snapshots.current()).thenCompose(cached -> handler.handle(request))
+                && !access(request).may(Permission.SEE_ALL)
+            ? groups(request).thenCompose(cached -> handler.handle(request))
             : handler.handle(request);
   }
 
@@ -101,14 +104,10 @@ public record RpcContext(
     return withGroups(request -> Replies.now(answer.apply(request)));
   }
 
-  /** A caller whose groups cannot be looked up has none, and so sees fewer jobs. */
-  private CompletableFuture<Set<String>> groups(Request request, ClusterState state) {
-    if (!McsPrivacy.needsGroups(state.config())) {
-      return CompletableFuture.completedFuture(Set.of());
-    }
+  /** A caller whose groups could never be looked up has none, and so sees fewer jobs. */
+  private CompletionStage<Set<String>> groups(Request request) {
     return identities
         .groupNames(request.caller().uid(), request.caller().gid())
-        .toCompletableFuture()
         .exceptionally(outage -> Set.of());
   }
 

@@ -13,6 +13,7 @@ import baton.controller.model.ClusterState;
 import baton.controller.model.Job;
 import baton.controller.model.JobRequest;
 import baton.controller.model.JobState;
+import baton.controller.model.Parameter;
 import baton.controller.model.Partition;
 import baton.controller.model.PartitionName;
 import baton.controller.model.collection.SortedTable;
@@ -27,6 +28,7 @@ import baton.protocol.type.Uid;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import org.junit.jupiter.api.Test;
 
 /** Nobody gets an answer that was made for another, or for a state that has passed. */
@@ -104,6 +106,23 @@ final class JobInfoCacheTest {
     EncodedBody first = ask(state, ALICE);
     assertSame(first, ask(state, BOB));
     assertSame(first, answers.all(state, asker(BOB, false, NOW.plusSeconds(60))));
+  }
+
+  @Test
+  void aUserWhoLeavesAnMcsGroupNoLongerSeesItsJobs() {
+    ClusterConfig config =
+        ClusterConfig.builder()
+            .privateData(PRIVATE_JOBS)
+            .mcsPlugin("mcs/group")
+            .parameters(
+                List.of(Parameter.builder().name("MCSParameters").value("privatedata:lab").build()))
+            .build();
+    Job labelled = job().request(job().request().toBuilder().mcsLabel("lab").build()).build();
+    ClusterState state = state(config, main().build()).with(labelled);
+    Requester member =
+        new Requester(BOB, Gid.of(100), false, Release.V22_05, 0, NOW, Set.of("lab"));
+    assertTrue(answers.all(state, member).bytes() > HEAD_BYTES);
+    assertEquals(HEAD_BYTES, ask(state, BOB).bytes());
   }
 
   @Test
