@@ -6,7 +6,9 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
+import java.util.stream.Collectors;
 
 /** Whether nodes, all idle, suffice for a job with its constraint on their features. */
 final class FeatureFit {
@@ -100,7 +102,7 @@ final class FeatureFit {
     if (listed != null && !holdsListed(some, Math.max(least, all.size()), most, minCpus)) {
       return false;
     }
-    long cpus = cpusOfLargest(some, mostCounted);
+    long cpus = cpusWithRequired(some);
     long found = some.stream().filter(one -> all.contains(one.name())).count();
     return some.size() >= least && cpus >= minCpus && found == all.size();
   }
@@ -109,6 +111,14 @@ final class FeatureFit {
   private boolean holdsListed(List<Candidate> some, long least, long most, long minCpus) {
     int count = listed.largestUpTo(Math.min(most, some.size()));
     return count >= least && cpusOfLargest(some, count) >= minCpus;
+  }
+
+  /** A required node uses up one of the job's nodes, however small it is. */
+  private long cpusWithRequired(List<Candidate> some) {
+    Map<Boolean, List<Candidate>> named =
+        some.stream().collect(Collectors.partitioningBy(one -> required.contains(one.name())));
+    return cpusOfLargest(named.get(true), mostCounted)
+        + cpusOfLargest(named.get(false), mostCounted - named.get(true).size());
   }
 
   private static long cpusOfLargest(List<Candidate> some, long count) {

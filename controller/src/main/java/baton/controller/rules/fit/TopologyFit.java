@@ -8,7 +8,6 @@ import baton.controller.model.Partition;
 import baton.controller.model.flag.SelectTypeParameter;
 import baton.controller.model.topology.Topology;
 import baton.controller.rules.EmulatedRelease;
-import baton.controller.rules.SelectPlugin;
 import baton.controller.rules.gres.GresRequest;
 import baton.controller.rules.placement.CountedDemand;
 import baton.controller.rules.placement.CountedDemand.IdleNode;
@@ -64,8 +63,7 @@ final class TopologyFit {
     // JobRule.TOPOLOGIES_BIND_JOBS
     boolean isBound =
         state.facts().format().atLeast(Format.V5)
-            && !(Topologies.of(state, partition) instanceof Topology.Flat)
-            && !SelectPlugin.isLinear(state.config());
+            && !(Topologies.of(state, partition) instanceof Topology.Flat);
     this.placement = isBound ? new PlacementPolicy(state).binding(request, partition, among) : null;
   }
 

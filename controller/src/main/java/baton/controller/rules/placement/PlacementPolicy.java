@@ -10,6 +10,7 @@ import baton.controller.model.flag.SelectTypeParameter;
 import baton.controller.model.topology.BlockLayout;
 import baton.controller.model.topology.SwitchTree;
 import baton.controller.rules.EmulatedRelease;
+import baton.controller.rules.SelectPlugin;
 import baton.controller.rules.fit.ArbitraryLayout;
 import baton.controller.rules.setting.SchedulerParameters;
 import baton.controller.rules.setting.Settings;
@@ -127,8 +128,19 @@ public final class PlacementPolicy {
     return new TreePlacement(tree, release, dragonfly, dragonfly && maxLeaves > 1 ? 0 : maxLeaves);
   }
 
+  /** Whether select/linear keeps the job below one switch, if there is a tree. */
+  public boolean linearFollowsTree(JobRequest request) {
+    return Behaviour.LINEAR_FOLLOWS_SWITCHES.in(release)
+        && (!treeIsOptional || request.nodeSwitches() > 0);
+  }
+
   /** The placement that binds a request among these nodes, however long it waits; null for none. */
   public Placement binding(JobRequest request, Partition partition, List<NodeName> among) {
+    if (SelectPlugin.isLinear(state.config())) {
+      return Topologies.of(state, partition) instanceof SwitchTree && linearFollowsTree(request)
+          ? tree(partition, 0)
+          : null;
+    }
     Placement blocks = blocks(request, partition);
     if (blocks != null
         && among.stream()

@@ -4,11 +4,9 @@ import baton.controller.model.ClusterConfig;
 import baton.controller.model.JobRequest;
 import baton.controller.model.Partition;
 import baton.controller.model.topology.SwitchTree;
-import baton.controller.rules.EmulatedRelease;
 import baton.controller.rules.fit.LinearFit;
 import baton.controller.rules.setting.Settings;
 import baton.controller.rules.topology.Topologies;
-import baton.protocol.type.Behaviour;
 import baton.protocol.type.JobId;
 import java.util.ArrayList;
 import java.util.BitSet;
@@ -31,18 +29,18 @@ record LinearStrategy(NodePool pool, Partition partition, SelectionStrategy fit)
     implements SelectionStrategy {
   static LinearStrategy of(NodePool pool, JobRequest request, Partition partition) {
     ClusterConfig config = pool.nodes().snapshot().config();
-    if (Behaviour.LINEAR_FOLLOWS_SWITCHES.in(EmulatedRelease.of(config))
-        && Topologies.of(pool.nodes().snapshot()) instanceof SwitchTree tree
-        && (request.nodeSwitches() > 0 || !Settings.TOPO_OPTIONAL.in(config))) {
+    if (Topologies.of(pool.nodes().snapshot()) instanceof SwitchTree tree
+        && pool.nodes().placement.linearFollowsTree(request)) {
       return new LinearStrategy(
           pool, partition, new LinearTreeFit(tree, Settings.DRAGONFLY.in(config)));
     }
     return new LinearStrategy(pool, partition, new LinearBestFit());
   }
 
+  /** A tree's fit ignores node sizes, so an accepted job might never get its CPUs. */
   @Override
   public boolean retriesWithoutSmallNodes() {
-    return false;
+    return fit instanceof LinearTreeFit;
   }
 
   @Override

@@ -1,16 +1,20 @@
 package baton.controller.scheduler.select;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 
 import baton.controller.apply.Fixture;
+import baton.controller.apply.TestTopologies;
 import baton.controller.apply.change.Reply;
 import baton.controller.model.JobRequest;
+import baton.controller.model.NodeDefinition;
 import baton.controller.model.Partition;
 import baton.controller.model.PartitionName;
 import baton.controller.model.flag.SelectTypeParameter;
 import baton.controller.model.flag.ShareMode;
 import baton.protocol.error.SlurmError;
 import baton.protocol.type.JobId;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.BeforeEach;
@@ -77,6 +81,39 @@ final class LinearTest {
     assertEquals(
         Reply.rejected(SlurmError.ESLURM_UNSUPPORTED_GRES),
         cluster.submit(in("main").tresPerJob("gres:gpu:1").build()));
+  }
+
+  @Test
+  void aTreeSkipsNodesThatAreTooSmall() {
+    shrinkFirstNode();
+    cluster.configure(
+        config -> config.release("22.05").topologies(List.of(TestTopologies.islands(4, 4))));
+    assertEquals("n2,n3", nodesOf(onTwoNodes(8)));
+  }
+
+  @Test
+  void aJobThatWouldSpanSeparateTreesIsRefused() {
+    cluster.configure(
+        config -> config.release("22.05").topologies(List.of(TestTopologies.islands(4, 1))));
+    assertInstanceOf(Reply.JobFailed.class, cluster.submit(onTwoNodes(2).build()));
+  }
+
+  @Test
+  void aSmallRequiredNodeCountsWithItsOwnCpus() {
+    shrinkFirstNode();
+    assertInstanceOf(
+        Reply.JobFailed.class, cluster.submit(onTwoNodes(6).requiredNodes("n1").build()));
+    assertEquals("n1,n4", nodesOf(onTwoNodes(5).requiredNodes("n1")));
+  }
+
+  private void shrinkFirstNode() {
+    List<NodeDefinition> nodes = new ArrayList<>(cluster.state().config().nodes());
+    nodes.set(0, nodes.get(0).toBuilder().cpus(1).coresPerSocket(1).build());
+    cluster.configure(config -> config.nodes(nodes));
+  }
+
+  private static JobRequest.Builder onTwoNodes(int tasks) {
+    return in("main").minNodes(2).maxNodes(2).taskCount(tasks).minCpus(tasks);
   }
 
   private String nodesOf(JobRequest.Builder request) {
