@@ -150,7 +150,7 @@ final class NodeCreation {
         definitions.stream()
             .map(node -> node.toBuilder().state(node.state() | NodeFlag.DYNAMIC_NORM.bit()).build())
             .toList();
-    ClusterConfig config = DynamicNodes.with(change.config(), nodes);
+    ClusterConfig config = DynamicNodes.withCreated(change.config(), nodes);
     change.put(config);
     for (NodeDefinition definition : nodes) {
       Node node =
@@ -160,7 +160,7 @@ final class NodeCreation {
       change.put(NodeDevices.counted(change, config, node));
     }
     for (Partition partition : List.copyOf(change.partitions().values())) {
-      Partition grown = DynamicNodes.with(config, partition, nodes);
+      Partition grown = DynamicNodes.withCreated(config, partition, nodes);
       if (!grown.equals(partition)) {
         change.put(grown);
       }

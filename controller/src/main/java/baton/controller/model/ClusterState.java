@@ -316,9 +316,16 @@ public record ClusterState(
     public Builder config(ClusterConfig next) {
       config = next;
       NodeOrder listed = NodeOrder.of(next);
-      groups = groups == null || !listed.equals(order) ? null : groups.with(next);
+      groups = groups != null && keepsPlaces(listed) ? groups.with(next) : null;
       order = listed;
       return this;
+    }
+
+    /** True if the order is the same, or only appends nodes that no partition lists yet. */
+    private boolean keepsPlaces(NodeOrder next) {
+      return next.equals(order)
+          || (NodeGroups.startsWith(next.names(), order.names())
+              && partitions.values().stream().allMatch(groups::placesAllOf));
     }
 
     public Builder facts(ClusterFacts next) {

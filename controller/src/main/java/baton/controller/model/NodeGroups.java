@@ -44,17 +44,21 @@ public record NodeGroups(
   public record Members(BitString places, NodeTotals totals) {
     private static Members of(
         NodeOrder order, SortedTable<NodeName, Node> nodes, Partition partition) {
-      BitSet places = new BitSet(order.size());
+      return new Members(BitString.EMPTY, NodeTotals.NONE).plus(order, nodes, partition.members());
+    }
+
+    private Members plus(NodeOrder order, SortedTable<NodeName, Node> nodes, List<NodeName> added) {
+      BitSet grown = places.toBitSet();
       List<NodeDefinition> there = new ArrayList<>();
-      for (NodeName name : partition.members()) {
+      for (NodeName name : added) {
         int place = order.indexOf(name);
         // one that is no longer configured counts for nothing, though a job may still have it
         if (place >= 0) {
-          places.set(place);
+          grown.set(place);
           nodes.get(name).map(Node::definition).ifPresent(there::add);
         }
       }
-      return new Members(BitString.of(order.size(), places), NodeTotals.of(there));
+      return new Members(BitString.of(order.size(), grown), totals.plus(NodeTotals.of(there)));
     }
   }
 
@@ -81,11 +85,26 @@ public record NodeGroups(
         TopologyIndex.of(config, nodes.values()));
   }
 
-  /** The groups with another configuration of the same nodes. */
+  static boolean startsWith(List<NodeName> names, List<NodeName> first) {
+    return names.size() >= first.size() && names.subList(0, first.size()).equals(first);
+  }
+
+  /** False if the partition lists a node that is not configured. */
+  boolean placesAllOf(Partition partition) {
+    return partitions.require(partition.name()).places().cardinality()
+        == partition.members().size();
+  }
+
+  /** The groups with another configuration, in which the partitions' nodes keep their places. */
   NodeGroups with(ClusterConfig config) {
+    Map<PartitionName, Members> resized = new TreeMap<>();
+    for (Map.Entry<PartitionName, Members> one : partitions.entries()) {
+      BitString places = BitString.of(config.nodes().size(), one.getValue().places().toBitSet());
+      resized.put(one.getKey(), new Members(places, one.getValue().totals()));
+    }
     return new NodeGroups(
         NodeTotals.of(config.nodes()),
-        partitions,
+        SortedTable.copyOf(resized),
         features,
         knownFeatures,
         topologies.with(config));
@@ -98,15 +117,18 @@ public record NodeGroups(
    */
   NodeGroups with(
       NodeOrder order, SortedTable<NodeName, Node> nodes, Partition old, Partition next) {
-    boolean same = old != null && old.members().equals(next.members());
-    return same
-        ? this
-        : new NodeGroups(
-            all,
-            partitions.with(next.name(), Members.of(order, nodes, next)),
-            features,
-            knownFeatures,
-            topologies);
+    List<NodeName> names = next.members();
+    if (old != null && old.members().equals(names)) {
+      return this;
+    }
+    Members members =
+        old != null && startsWith(names, old.members())
+            ? partitions
+                .require(next.name())
+                .plus(order, nodes, names.subList(old.members().size(), names.size()))
+            : Members.of(order, nodes, next);
+    return new NodeGroups(
+        all, partitions.with(next.name(), members), features, knownFeatures, topologies);
   }
 
   NodeGroups without(PartitionName name) {

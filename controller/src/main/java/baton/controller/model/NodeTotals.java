@@ -31,6 +31,12 @@ public record NodeTotals(Tres tres, long effectiveCpus, Map<String, Integer> gre
     return new NodeTotals(NodeResources.of(nodes), effectiveCpus, gres);
   }
 
+  NodeTotals plus(NodeTotals other) {
+    Map<String, Integer> texts = new TreeMap<>(gres);
+    other.gres.forEach((text, count) -> texts.merge(text, count, Integer::sum));
+    return new NodeTotals(tres.plus(other.tres), effectiveCpus + other.effectiveCpus, texts);
+  }
+
   /** True if two definitions of a node count alike; null stands for no such node. */
   static boolean countAlike(NodeDefinition one, NodeDefinition other) {
     return one != null

@@ -12,6 +12,7 @@ import baton.controller.command.CreateNodes;
 import baton.controller.command.DeleteNodes;
 import baton.controller.command.NodeRegistered;
 import baton.controller.model.ClusterConfig;
+import baton.controller.model.ClusterState;
 import baton.controller.model.Holding;
 import baton.controller.model.Node;
 import baton.controller.model.NodeName;
@@ -20,6 +21,7 @@ import baton.controller.model.NodeSet;
 import baton.controller.model.Parameter;
 import baton.controller.model.Partition;
 import baton.controller.model.PartitionName;
+import baton.controller.rules.node.DynamicNodes;
 import baton.controller.rules.node.NodeLifecycle;
 import baton.protocol.error.SlurmError;
 import baton.protocol.type.JobId;
@@ -121,6 +123,16 @@ class NodeCreationTest {
       cluster.configure(config -> written.toBuilder());
     }
     assertEquals(SlurmError.ESLURM_NODE_TABLE_FULL, error(join("a3", "")));
+  }
+
+  @Test
+  void extendedListsAndTotalsEqualRecomputedOnes() {
+    join("a2", "Feature=fast");
+    join("a1", "Feature=fast Gres=gpu:2");
+    ClusterState state = cluster.state();
+    assertEquals("a[1-2]", state.partitions().require(PartitionName.of("fast")).nodes());
+    assertEquals(DynamicNodes.with(written, DynamicNodes.of(state.config())), state.config());
+    assertEquals(state.toBuilder().nodes(state.nodes()).build().groups(), state.groups());
   }
 
   @Test

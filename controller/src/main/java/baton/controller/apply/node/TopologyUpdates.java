@@ -48,11 +48,14 @@ public final class TopologyUpdates {
 
   /** Whether nodes that are about to be created have a valid {@code Topology=}, or none. */
   public static boolean fit(Change change, Collection<NodeDefinition> nodes) {
+    // A location in use was checked before. Thousands of nodes may register at once.
+    TopologyIndex known = change.before().groups().topologies();
     Map<NodeName, String> locations = new HashMap<>();
     nodes.stream()
         .filter(node -> node.topology() != null)
         .forEach(node -> locations.put(node.name(), node.topology()));
-    return locations.isEmpty() || fit(change, DynamicNodes.with(change.config(), nodes), locations);
+    return locations.values().stream().distinct().allMatch(known::hasNodeAt)
+        || fit(change, DynamicNodes.withCreated(change.config(), List.copyOf(nodes)), locations);
   }
 
   /** The locations must be valid, and must not cost another node its leaf switch. */

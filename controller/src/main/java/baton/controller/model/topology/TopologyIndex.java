@@ -80,6 +80,11 @@ public final class TopologyIndex {
     return node.topology() == null ? node.definition().topology() : node.topology();
   }
 
+  /** Whether some node has exactly this {@code Topology=}. It resolves nothing. */
+  public boolean hasNodeAt(String location) {
+    return locations.values().contains(location);
+  }
+
   /** Every topology, the cluster's default first; never empty. */
   public List<Topology> all() {
     return resolved().topologies();

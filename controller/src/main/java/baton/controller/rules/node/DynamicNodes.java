@@ -50,13 +50,48 @@ public final class DynamicNodes {
         .build();
   }
 
-  /** The partition with those of the new nodes that its ALL or its NodeSets cover. */
-  public static Partition with(
+  /** The configuration with nodes that were just created. */
+  public static ClusterConfig withCreated(ClusterConfig config, List<NodeDefinition> created) {
+    List<NodeDefinition> nodes = new ArrayList<>(config.nodes());
+    nodes.addAll(created);
+    return config.toBuilder()
+        .nodes(nodes)
+        .partitions(
+            config.partitions().stream().map(one -> withCreated(config, one, created)).toList())
+        .build();
+  }
+
+  /**
+   * The partition with those of the created nodes that its ALL or its NodeSets cover. Thousands may
+   * register at once, so this extends the host list instead of sorting all names again.
+   */
+  public static Partition withCreated(
+      ClusterConfig config, Partition partition, List<NodeDefinition> created) {
+    List<NodeName> joining = joining(config, partition, created);
+    if (joining.isEmpty()) {
+      return partition;
+    }
+    List<NodeName> members = new ArrayList<>(partition.members());
+    members.addAll(joining);
+    String added = HostList.of(joining.stream().map(NodeName::value).toList()).ranged();
+    HostList all = parsed(partition.nodes() == null ? added : partition.nodes() + "," + added);
+    return all.size() == members.size()
+        ? partition.toBuilder().members(members).nodes(all.sorted().ranged()).build()
+        : with(partition, members);
+  }
+
+  private static List<NodeName> joining(
+      ClusterConfig config, Partition partition, List<NodeDefinition> nodes) {
+    return nodes.stream()
+        .filter(node -> belongs(config, partition.nodeSets(), node))
+        .map(NodeDefinition::name)
+        .toList();
+  }
+
+  private static Partition with(
       ClusterConfig config, Partition partition, List<NodeDefinition> more) {
     List<NodeName> members = new ArrayList<>(partition.members());
-    more.stream()
-        .filter(node -> belongs(config, partition.nodeSets(), node))
-        .forEach(node -> members.add(node.name()));
+    members.addAll(joining(config, partition, more));
     return with(partition, members);
   }
 
@@ -104,7 +139,7 @@ public final class DynamicNodes {
    * @param names as typed, with node sets; null for none
    */
   private static boolean belongs(ClusterConfig config, String names, NodeDefinition node) {
-    List<String> hosts = hosts(names);
+    List<String> hosts = parsed(names).hosts();
     return ALL.equalsIgnoreCase(names)
         || hosts.contains(node.name().value())
         || config.nodeSets().stream()
@@ -116,14 +151,14 @@ public final class DynamicNodes {
     String features = node.features() == null ? "" : node.features();
     return (set.feature() != null && Arrays.asList(features.split(",", -1)).contains(set.feature()))
         || ALL.equalsIgnoreCase(set.nodes())
-        || hosts(set.nodes()).contains(node.name().value());
+        || parsed(set.nodes()).hosts().contains(node.name().value());
   }
 
-  private static List<String> hosts(String names) {
+  private static HostList parsed(String names) {
     try {
-      return names == null ? List.of() : HostList.parse(names).hosts();
+      return HostList.parse(names);
     } catch (HostListException notHosts) {
-      return List.of();
+      return HostList.empty();
     }
   }
 }
