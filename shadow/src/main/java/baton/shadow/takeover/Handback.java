@@ -108,12 +108,7 @@ public final class Handback {
     checkUsage(before);
     move.say("the controllers have %d jobs", before.jobs().size());
     if (dryRun) {
-      exportAhead(before);
-      new UncertainLaunches(move).tellAhead(before);
-      new PendingSuspensions(move).tellAhead(before);
-      move.say(
-          "would stop serving, rewrite %s for slurmctld %s, and start slurmctld (%s)",
-          move.site().state(), move.site().release(), move.site().start().orElse("left to you"));
+      preview(before);
       return;
     }
     Optional<ClusterState> last = Optional.empty();
@@ -155,6 +150,15 @@ public final class Handback {
   private void tellLeft(ClusterState given) {
     new UncertainLaunches(move).tellLeft(given);
     new PendingSuspensions(move).tellLeft(given);
+  }
+
+  private void preview(ClusterState before) throws IOException, MigrationRefused {
+    exportAhead(before);
+    new UncertainLaunches(move).tellAhead(before);
+    new PendingSuspensions(move).tellAhead(before);
+    move.say(
+        "would stop serving, rewrite %s for slurmctld %s, and start slurmctld (%s)",
+        move.site().state(), move.site().release(), move.site().start().orElse("left to you"));
   }
 
   private void standBy() throws IOException {
