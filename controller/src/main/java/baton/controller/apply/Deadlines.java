@@ -7,13 +7,13 @@ import baton.controller.apply.change.NodeRule;
 import baton.controller.apply.change.Reply;
 import baton.controller.apply.change.Transitions;
 import baton.controller.apply.gang.GangScheduling;
-import baton.controller.apply.gang.Turns;
 import baton.controller.apply.health.Draining;
 import baton.controller.apply.job.Dependents;
 import baton.controller.apply.job.JobEnd;
 import baton.controller.apply.job.Preempting;
 import baton.controller.apply.job.Priorities;
 import baton.controller.apply.job.Requeueing;
+import baton.controller.apply.job.SuspendRepeats;
 import baton.controller.apply.node.NodePower;
 import baton.controller.apply.node.NodeTransitions;
 import baton.controller.apply.node.Reboots;
@@ -166,7 +166,7 @@ public final class Deadlines {
   /** True if something about this job is due at {@code now}; the leader asks before it speaks. */
   public static boolean isDue(ClusterState state, Job job, Instant now) {
     if (PreemptionPolicy.isInGraceTime(job)) {
-      return Preempting.isGraceOver(state, job, now) || Turns.isRepeatDue(job, now);
+      return Preempting.isGraceOver(state, job, now) || SuspendRepeats.isDue(job, now);
     }
     ClusterConfig config = state.config();
     Partition partition = state.partitions().get(job.partition()).orElse(null);
@@ -174,7 +174,7 @@ public final class Deadlines {
             && !LaunchLifecycle.awaitsNodes(state, job))
         || isInactive(config, partition, job, now)
         || ClientNotices.isWarningDue(job, now)
-        || Turns.isRepeatDue(job, now)
+        || SuspendRepeats.isDue(job, now)
         || Mail.isDue(job, now)
         || missesDeadline(state, job, now)
         || OldRecords.isForgettable(config, state.arrays(), job, now);
@@ -251,12 +251,12 @@ public final class Deadlines {
       if (Preempting.isGraceOver(change.state(), victim, change.now())) {
         Preempting.endGrace(change, victim);
       } else {
-        Turns.repeatIfDue(change, victim);
+        SuspendRepeats.repeatIfDue(change, victim);
       }
       return;
     }
     Mail.timePassed(change, due);
-    Turns.repeatIfDue(change, change.job(due.id()));
+    SuspendRepeats.repeatIfDue(change, change.job(due.id()));
     Job job = change.job(due.id());
     Partition partition = change.partition(job.partition());
     Instant now = change.now();

@@ -254,6 +254,9 @@ public enum JobRule implements FormatRule {
   /** A suspended job misses no result of a prolog, and ends by no inactivity or reservation. */
   SUSPENDED_JOBS_LOSE_NOTHING(Format.V5),
 
+  /** Orders to suspend and resume are repeated; a late one could stop a running job for good. */
+  SUSPEND_ORDERS_ARE_REPEATED(Format.V5),
+
   /** A failed prolog on any node gives a restarted job up; only the first node's did. */
   ALL_PROLOGS_COUNT_IN_LATER_RUNS(Format.V5),
 

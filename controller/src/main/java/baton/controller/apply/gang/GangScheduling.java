@@ -1,6 +1,7 @@
 package baton.controller.apply.gang;
 
 import baton.controller.apply.change.Change;
+import baton.controller.apply.job.SuspendRepeats;
 import baton.controller.model.ClusterFacts;
 import baton.controller.model.ClusterState;
 import baton.controller.model.GangRole;
@@ -65,7 +66,7 @@ public final class GangScheduling {
   private static void adopt(Change change, GangPass pass, Job job) {
     if (Gang.manages(job)) {
       if (takesOver(change)) {
-        change.put(job.toBuilder().gangRepeatTime(change.now().plus(Turns.FIRST_REPEAT)));
+        change.put(SuspendRepeats.begin(change, job.toBuilder()));
       }
       join(change, pass, change.job(job.id()));
     }
@@ -73,7 +74,6 @@ public final class GangScheduling {
 
   private static void see(Change change, GangPass pass, JobId id) {
     Job old = change.jobBefore(id);
-    Turns.repeatIfSwitched(change, old, change.job(id));
     Job job = change.job(id);
     if (job != null
         && Gang.manages(job)

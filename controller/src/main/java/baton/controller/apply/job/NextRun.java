@@ -85,7 +85,7 @@ public final class NextRun {
         .suspendTime(null)
         .gangRole(GangRole.NONE)
         .gangPlace(0)
-        .gangRepeatTime(null)
+        .suspendRepeatTime(null)
         .resizeTime(null)
         .preemptTime(null)
         .preemptorTime(null)

@@ -62,7 +62,7 @@ public final class Suspension {
     Instant since = job.suspendTime() != null ? job.suspendTime() : job.startTime();
     long ranSeconds = Math.max(0, Duration.between(since, change.now()).toSeconds());
     change.put(
-        Transitions.bring(change, next, JobState.SUSPENDED)
+        Transitions.bring(change, SuspendRepeats.begin(change, next), JobState.SUSPENDED)
             .beforeSuspendSeconds(job.beforeSuspendSeconds() + ranSeconds));
     tell(change, job, EffectKind.SUSPEND_JOB, EffectKind.RESUME_JOB);
   }
@@ -87,7 +87,7 @@ public final class Suspension {
 
   /** Resumes a suspended job. {@code next} is the job with the caller's own changes. */
   public static void resumeProcesses(Change change, Job job, Job.Builder next) {
-    Transitions.bring(change, next, JobState.RUNNING);
+    Transitions.bring(change, SuspendRepeats.begin(change, next), JobState.RUNNING);
     if (job.timeLimitMinutes() != NoVal.INFINITE && job.preemptTime() == null) {
       long leftSeconds = job.timeLimitMinutes() * 60 - job.beforeSuspendSeconds();
       next.endTime(change.now().plusSeconds(leftSeconds));
@@ -114,7 +114,7 @@ public final class Suspension {
   }
 
   /** Tells a job's nodes its state again. This replaces an order that some have not answered. */
-  public static void repeatOrder(Change change, Job job) {
+  static void repeatOrder(Change change, Job job) {
     EffectKind kind =
         JobLifecycle.isSuspended(job) ? EffectKind.SUSPEND_JOB : EffectKind.RESUME_JOB;
     tell(change, job, kind, kind);

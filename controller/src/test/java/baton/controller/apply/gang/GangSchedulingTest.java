@@ -266,7 +266,7 @@ class GangSchedulingTest {
       assertEquals(1, orders.size());
       seconds.add(Duration.between(resumed, orders.get(0).madeAt()).toSeconds());
     }
-    assertEquals(Set.of(0L, 15L, 75L, 375L), seconds);
+    assertEquals(Set.of(0L, 15L, 75L, 135L, 195L, 255L, 315L), seconds);
   }
 
   /** The repeat of an earlier order could overtake them. */
