@@ -14,6 +14,7 @@ import baton.controller.model.NodeState;
 import baton.controller.rules.license.ClusterLicenses;
 import baton.controller.snapshot.LogPosition;
 import baton.protocol.type.NoVal;
+import java.time.Instant;
 import java.util.BitSet;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -35,6 +36,11 @@ public final class Auditor {
   /** How far two clocks are apart at most. */
   private static final long CLOCKS_SECONDS = 8;
 
+  /** How long a node of a healthy cluster may lag behind a suspension or a resumption. */
+  private static final long LAG_NANOS = 100 * NANOS;
+
+  private final Tiers tiers;
+  private final PreemptionAudit preemption;
   private final LongSupplier now;
   private final long startSeconds;
   private final long memoryOfNode;
@@ -50,13 +56,16 @@ public final class Auditor {
   private Violation violation;
   private ClusterState last;
   private int scripts;
+  private int suspensions;
 
   /**
    * @param now the time, in nanoseconds
    * @param startSeconds what clocks show when that is 0, in seconds of the epoch
    * @param memoryOfNode MiB that each node has
    */
-  public Auditor(LongSupplier now, long startSeconds, long memoryOfNode) {
+  public Auditor(LongSupplier now, long startSeconds, long memoryOfNode, Tiers tiers) {
+    this.tiers = tiers;
+    this.preemption = new PreemptionAudit(tiers, this::found);
     this.now = now;
     this.startSeconds = startSeconds;
     this.memoryOfNode = memoryOfNode;
@@ -77,6 +86,16 @@ public final class Auditor {
   /** Scripts that were started. */
   public int scripts() {
     return scripts;
+  }
+
+  /** Runs that preemption has ended. */
+  public int preemptions() {
+    return preemption.preemptions();
+  }
+
+  /** How often a node has stopped a script. */
+  public int suspensions() {
+    return suspensions;
   }
 
   /** Jobs that users were told of. */
@@ -129,13 +148,25 @@ public final class Auditor {
     }
   }
 
+  /** An operator is about to suspend a job, or all tasks of its array. */
+  public void suspendAsked(String token) {
+    preemption.suspendAsked(token);
+  }
+
   // --- what controllers do ---
+
+  /** A controller has applied one command of an entry. */
+  public void commandApplied(LogPosition position, ClusterState before, ClusterState after) {
+    if (tiers.preempts() && position.index() > states.newest()) {
+      preemption.check(before, after);
+    }
+  }
 
   /**
    * A controller sends the launch of a run. If it leads the term in which the run ended, and has
    * not applied that yet, it may: the job's termination comes from the same controller, and later.
    *
-   * @param seen the term that it leads, or -1, and the last entry that it has applied
+   * @param seen the term that it leads, or 0, and the last entry that it has applied
    */
   public void launchSent(String controller, LogPosition seen, long id, int restartCount) {
     JobBook book = jobs.get(id);
@@ -236,12 +267,17 @@ public final class Auditor {
     if (job.restartCount() < book.restartCount) {
       found("I5", book + " is in run " + job.restartCount() + " after " + book.restartCount);
     }
-    boolean begins = job.state() == JobState.RUNNING && book.state != JobState.RUNNING;
-    if (begins) {
-      // an entry may be committed long after it was made, when all controllers were away
-      long logged = (job.startTime().getEpochSecond() - startSeconds) * NANOS;
-      book.runningSinceNanos = Math.min(now.getAsLong(), logged);
+    boolean suspended = job.state() == JobState.SUSPENDED;
+    if ((suspended || job.state() == JobState.RUNNING) && !book.isActive()) {
+      book.runningSinceNanos = nanosOf(job.startTime());
       book.nodeFailed = false;
+    }
+    if (suspended && book.state != JobState.SUSPENDED) {
+      book.suspendedSinceNanos = now.getAsLong();
+    } else if (job.state() == JobState.RUNNING && book.state == JobState.SUSPENDED) {
+      // only the time that was certainly suspended, by any controller's clock
+      book.runningSinceNanos +=
+          nanosOf(job.suspendTime()) - book.suspendedSinceNanos - CLOCKS_SECONDS / 2 * NANOS;
     }
     if (!job.allocation().isEmpty()) {
       for (NodeAllocation share : job.allocation().get(0).nodes()) {
@@ -255,6 +291,11 @@ public final class Auditor {
     }
     book.state = job.state();
     book.restartCount = job.restartCount();
+  }
+
+  /** An entry may be committed long after it was made, when all controllers were away. */
+  private long nanosOf(Instant logged) {
+    return Math.min(now.getAsLong(), (logged.getEpochSecond() - startSeconds) * NANOS);
   }
 
   /** Counts what is given out, by the jobs alone. */
@@ -272,7 +313,8 @@ public final class Auditor {
       String node = share.node().value();
       BitSet taken = cores.computeIfAbsent(node, name -> new BitSet());
       BitSet more = share.cores().toBitSet();
-      if (taken.intersects(more)) {
+      // with tiers, PreemptionAudit checks each pair of jobs
+      if (!tiers.preempts() && taken.intersects(more)) {
         found("I3", "cores " + more + " of " + node + " are given to job " + job.id() + " too");
       }
       taken.or(more);
@@ -319,7 +361,7 @@ public final class Auditor {
       }
     }
     NodeBook.Use next = new NodeBook.Use(id, restartCount, cores, memoryMiB);
-    NodeBook.Use way = book(node).inTheWay(next, memoryOfNode);
+    NodeBook.Use way = book(node).inTheWay(next, memoryOfNode, preemption::mayShare);
     if (way != null) {
       found(
           "I3",
@@ -327,6 +369,38 @@ public final class Auditor {
     }
     next.orphan = orphan;
     book(node).uses.add(next);
+  }
+
+  /** A node has stopped a running script, or continued a stopped one. */
+  public void scriptSwitched(String node, long id, int restartCount, boolean stopped) {
+    suspensions += stopped ? 1 : 0;
+    NodeBook.Use use = book(node).find(id, restartCount);
+    use.stopped = stopped;
+    use.astrayNanos = 0;
+    use.crowdedNanos = 0;
+  }
+
+  /** Time has passed without faults, so nodes must catch up with the state. */
+  public void healthyFor(long nanos) {
+    for (NodeBook node : nodes.values()) {
+      for (NodeBook.Use use : node.uses) {
+        JobBook job = jobs.get(use.job);
+        // without gang scheduling, scontrol resume runs a job beside those that got its cores
+        use.crowdedNanos = tiers.hasGang() && node.isCrowded(use) ? use.crowdedNanos + nanos : 0;
+        if (use.crowdedNanos > LAG_NANOS) {
+          found("I3", job + " keeps running on another script's cores of " + node.name);
+        }
+        if (!use.over
+            && runs(job, use.restartCount)
+            && use.stopped != (job.state == JobState.SUSPENDED)) {
+          use.astrayNanos += nanos;
+        }
+        if (use.astrayNanos > LAG_NANOS) {
+          String fact = use.stopped ? "stays stopped" : "keeps running";
+          found("suspend", job + " is " + job.state + ", and " + fact + " on " + node.name);
+        }
+      }
+    }
   }
 
   /** A script has ended by itself. */
@@ -353,6 +427,7 @@ public final class Auditor {
     boolean orphan = use != null && use.orphan;
     if (!(cancelAsked.contains(job.token)
         || requeueAsked.contains(job.token)
+        || preemption.isPreempted(id, restartCount)
         || job.nodeFailed
         || orphan
         || timeIsUp)) {
@@ -360,9 +435,9 @@ public final class Auditor {
     }
   }
 
-  /** Whether the cluster means this run to be running. */
+  /** Whether the cluster means this run to be running or suspended. */
   private static boolean runs(JobBook job, int restartCount) {
-    return job.state == JobState.RUNNING && job.restartCount == restartCount;
+    return job.isActive() && job.restartCount == restartCount;
   }
 
   private NodeBook.Use end(String node, long id, int restartCount) {
@@ -419,6 +494,9 @@ public final class Auditor {
         && !isInteractive(job)
         && job.exits.getOrDefault(job.restartCount, 0) == 0) {
       found("lost", job + " counts as failed, and its script has not");
+    } else if (job.state == JobState.PREEMPTED
+        && !preemption.isPreempted(job.id, job.restartCount)) {
+      found("preempt", job + " was preempted without having run");
     } else if (job.state == JobState.NODE_FAIL && !job.nodeFailed) {
       found("lost", job + " counts as lost with a node, and none was");
     }

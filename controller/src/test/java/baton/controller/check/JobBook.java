@@ -10,7 +10,11 @@ final class JobBook {
   final String token;
   JobState state = JobState.PENDING;
   int restartCount;
+
+  /** When its run began, plus the time that it was suspended. */
   long runningSinceNanos;
+
+  long suspendedSinceNanos;
   long limitSeconds = Long.MAX_VALUE;
 
   /** A node of its present run was down while it ran. */
@@ -28,6 +32,10 @@ final class JobBook {
   JobBook(long id, String token) {
     this.id = id;
     this.token = token;
+  }
+
+  boolean isActive() {
+    return state == JobState.RUNNING || state == JobState.SUSPENDED;
   }
 
   boolean isFinished() {

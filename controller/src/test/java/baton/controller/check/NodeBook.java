@@ -5,6 +5,7 @@ import java.util.BitSet;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.function.BiPredicate;
 
 /** What really uses a node, as the node itself says. */
 final class NodeBook {
@@ -15,6 +16,13 @@ final class NodeBook {
     final BitSet cores;
     final long memoryMiB;
     boolean over;
+    boolean stopped;
+
+    /** For how long it has been stopped or running against the state, since it last switched. */
+    long astrayNanos;
+
+    /** For how long it has run on another running script's cores, without a break. */
+    long crowdedNanos;
 
     /** The cluster had given the node up while this was there: its epilog is not awaited. */
     boolean orphan;
@@ -24,6 +32,10 @@ final class NodeBook {
       this.restartCount = restartCount;
       this.cores = cores;
       this.memoryMiB = memoryMiB;
+    }
+
+    boolean runs() {
+      return !over && !stopped;
     }
   }
 
@@ -54,13 +66,21 @@ final class NodeBook {
     return null;
   }
 
+  /** True if a script and another one run on the same core. */
+  boolean isCrowded(Use use) {
+    return use.runs()
+        && uses.stream()
+            .anyMatch(other -> other != use && other.runs() && other.cores.intersects(use.cores));
+  }
+
   /** A use that stands in the way of another, or null. */
-  Use inTheWay(Use next, long memoryOfNode) {
+  Use inTheWay(Use next, long memoryOfNode, BiPredicate<Use, Use> mayShare) {
     long memory = next.memoryMiB;
     for (Use use : uses) {
       if (!(use.orphan && use.over)) {
         memory += use.memoryMiB;
-        if (use.cores.intersects(next.cores) || memory > memoryOfNode) {
+        if ((use.cores.intersects(next.cores) && !mayShare.test(use, next))
+            || memory > memoryOfNode) {
           return use;
         }
       }

@@ -5,6 +5,7 @@ import baton.protocol.error.SlurmError;
 import baton.protocol.message.KillJob;
 import baton.protocol.message.MessageType;
 import baton.protocol.message.ReturnCode;
+import baton.protocol.message.SuspendInternal;
 import baton.protocol.net.client.NodeTarget;
 import baton.protocol.net.client.Replied;
 import baton.protocol.net.client.SendFailure;
@@ -59,11 +60,14 @@ final class ChannelPlants {
   }
 
   private static SendOutcome done() {
-    long code = SlurmError.ESLURMD_KILL_JOB_ALREADY_COMPLETE.wireNumber();
+    return reply(SlurmError.ESLURMD_KILL_JOB_ALREADY_COMPLETE);
+  }
+
+  private static SendOutcome reply(SlurmError error) {
     return new Replied(
         Release.V22_05,
         MessageType.RESPONSE_SLURM_RC,
-        ReturnCode.builder().returnCode(code).build(),
+        ReturnCode.builder().returnCode(error.wireNumber()).build(),
         Optional.empty());
   }
 
@@ -77,6 +81,30 @@ final class ChannelPlants {
             NodeTarget node, Message message, BiConsumer<NodeTarget, SendOutcome> told) {
           if (message.type() == MessageType.REQUEST_ABORT_JOB) {
             from.after(0, () -> told.accept(node, done()));
+          } else {
+            sound.send(node, message, told);
+          }
+        }
+      };
+    }
+  }
+
+  /** Orders to suspend, or else orders to resume, count as delivered and are never sent. */
+  record OrderLost(boolean suspends) implements Plant {
+    @Override
+    public boolean needsPreemption() {
+      return true;
+    }
+
+    @Override
+    public NodeChannel channel(NodeChannel sound, ControllerLife from) {
+      return new Wrapped(sound) {
+        @Override
+        public void send(
+            NodeTarget node, Message message, BiConsumer<NodeTarget, SendOutcome> told) {
+          if (message.body() instanceof SuspendInternal order
+              && SuspendOrders.suspends(order) == suspends) {
+            from.after(0, () -> told.accept(node, reply(SlurmError.SLURM_SUCCESS)));
           } else {
             sound.send(node, message, told);
           }

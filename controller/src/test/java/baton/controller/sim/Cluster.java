@@ -41,7 +41,7 @@ final class Cluster implements ControllerMachine.World {
     this.network = new Network(timeline, chance.of("network"), hosts());
     this.trouble = new Trouble(this);
     this.moments = new Moments(this, chance.of("moments"));
-    this.auditor = new Auditor(timeline::now, START_SECONDS, shape.memoryMiB());
+    this.auditor = new Auditor(timeline::now, START_SECONDS, shape.memoryMiB(), shape.tiers());
     for (int id = 0; id < shape.controllers(); id++) {
       Chance own = chance.of("controller" + id);
       controllers.add(new ControllerMachine(id, this, plant::disk, clock(own), own));

@@ -1,11 +1,16 @@
 package baton.controller.sim;
 
+import baton.controller.check.Tiers;
+import baton.controller.check.Tiers.Tier;
 import baton.controller.model.ClusterConfig;
 import baton.controller.model.NodeDefinition;
 import baton.controller.model.NodeName;
 import baton.controller.model.Parameter;
 import baton.controller.model.Partition;
 import baton.controller.model.PartitionName;
+import baton.controller.model.flag.OverSubscribeFlag;
+import baton.controller.model.flag.PreemptFlag;
+import baton.controller.rules.preemption.PreemptMode;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -25,6 +30,7 @@ import java.util.List;
  * @param gpus of each node
  * @param licenses of the one kind that there is
  * @param snapshotEvery how many entries after which a controller takes a snapshot
+ * @param tiers the partitions that preempt each other
  */
 record ClusterShape(
     int controllers,
@@ -39,10 +45,11 @@ record ClusterShape(
     boolean hasEpilog,
     int gpus,
     int licenses,
-    int snapshotEvery) {
+    int snapshotEvery,
+    Tiers tiers) {
   static final String LICENSE = "matlab";
 
-  static ClusterShape of(Chance chance) {
+  static ClusterShape of(Chance chance, boolean preempts) {
     return new ClusterShape(
         chance.perMille(250) ? 1 : 3,
         chance.pick(List.of(1, 1, 2, 3, 4)),
@@ -56,7 +63,26 @@ record ClusterShape(
         chance.perMille(700),
         chance.of("gpus").pick(List.of(0, 1, 2, 3)),
         chance.of("licenses").number(1, 3),
-        chance.number(40, 200));
+        chance.number(40, 200),
+        preempts ? randomTiers(chance.of("tiers")) : Tiers.NONE);
+  }
+
+  private static Tiers randomTiers(Chance chance) {
+    boolean gang = chance.perMille(600);
+    List<PreemptMode> modes = new ArrayList<>(List.of(PreemptMode.CANCEL, PreemptMode.REQUEUE));
+    if (gang) {
+      modes.addAll(List.of(PreemptMode.SUSPEND, PreemptMode.SUSPEND));
+    }
+    List<Tier> partitions = new ArrayList<>();
+    for (int level = chance.number(2, 3); level > 0; level--) {
+      partitions.add(
+          new Tier(
+              level,
+              chance.perMille(100) ? PreemptMode.OFF : chance.pick(modes),
+              chance.pick(List.of(0, 0, 5, 30, 150)),
+              gang ? chance.number(1, 3) : 1));
+    }
+    return new Tiers(partitions, gang ? chance.pick(List.of(5, 30, 30)) : 0);
   }
 
   /** Sometimes the least that slurmd takes: it forgets what was ended before late messages came. */
@@ -88,23 +114,52 @@ record ClusterShape(
     }
     Partition partition =
         Partition.builder().name(PartitionName.of("main")).members(names).flags(1).build();
-    return ClusterConfig.builder()
-        .clusterName("simulated")
-        .release("22.05")
-        .nodes(definitions)
-        .partitions(List.of(partition))
-        .selectTypeParameters(0x14)
-        .killWaitSeconds(killWaitSeconds)
-        .slurmdTimeoutSeconds(slurmdTimeoutSeconds)
-        .minJobAgeSeconds(minJobAgeSeconds)
-        .returnToService(2)
-        .hasProlog(hasProlog)
-        .hasEpilog(hasEpilog)
-        .parameters(
-            List.of(
-                parameter("AuthInfo", "cred_expire=" + credentialSeconds),
-                parameter("GresTypes", "gpu"),
-                parameter("Licenses", LICENSE + ":" + licenses)))
+    ClusterConfig plain =
+        ClusterConfig.builder()
+            .clusterName("simulated")
+            .release("22.05")
+            .nodes(definitions)
+            .partitions(List.of(partition))
+            .selectTypeParameters(0x14)
+            .killWaitSeconds(killWaitSeconds)
+            .slurmdTimeoutSeconds(slurmdTimeoutSeconds)
+            .minJobAgeSeconds(minJobAgeSeconds)
+            .returnToService(2)
+            .hasProlog(hasProlog)
+            .hasEpilog(hasEpilog)
+            .parameters(
+                List.of(
+                    parameter("AuthInfo", "cred_expire=" + credentialSeconds),
+                    parameter("GresTypes", "gpu"),
+                    parameter("Licenses", LICENSE + ":" + licenses)))
+            .build();
+    return tiers.preempts() ? withTiers(plain, names) : plain;
+  }
+
+  private ClusterConfig withTiers(ClusterConfig plain, List<NodeName> names) {
+    List<Partition> partitions = new ArrayList<>();
+    for (Tier tier : tiers.partitions()) {
+      partitions.add(
+          Partition.builder()
+              .name(tier.name())
+              .members(names)
+              .priorityTier(tier.level())
+              .preemptMode(tier.mode().bit())
+              .graceTimeSeconds(tier.graceSeconds())
+              .maxShare(tiers.hasGang() ? OverSubscribeFlag.FORCE.bit() | tier.rows() : 1)
+              .build());
+    }
+    List<Parameter> parameters = new ArrayList<>(plain.parameters());
+    parameters.add(parameter("PreemptType", "preempt/partition_prio"));
+    int mode = PreemptMode.CANCEL.bit();
+    if (tiers.hasGang()) {
+      parameters.add(parameter("SchedulerTimeSlice", String.valueOf(tiers.sliceSeconds())));
+      mode = PreemptMode.SUSPEND.bit() | PreemptFlag.GANG.bit();
+    }
+    return plain.toBuilder()
+        .partitions(partitions)
+        .preemptMode(mode)
+        .parameters(parameters)
         .build();
   }
 

@@ -348,6 +348,7 @@ final class ControllerLife
       }
       quarantine.failed(applied.passedOver());
       machine.blobs().putAll(applied.blobs());
+      world.auditor().commandApplied(position, state, applied.next());
       state = applied.next();
       replies.add(applied.reply());
       deltas.add(applied.delta());

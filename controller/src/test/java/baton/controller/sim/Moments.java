@@ -2,6 +2,7 @@ package baton.controller.sim;
 
 import baton.protocol.message.BatchJobLaunch;
 import baton.protocol.message.KillJob;
+import baton.protocol.message.SuspendInternal;
 import baton.protocol.net.frame.Message;
 import java.util.List;
 
@@ -56,6 +57,12 @@ final class Moments {
       launching(machine, node, launch.jobId().value());
     } else if (message.body() instanceof KillJob && strikes(Moment.KILL)) {
       killing(node);
+    } else if (message.body() instanceof SuspendInternal order && strikes(Moment.KILL)) {
+      killing(node);
+      if (chance.perMille(300)) {
+        // the order may reach the job's next run
+        cluster.users().requeue(order.jobId().value());
+      }
     }
   }
 

@@ -26,6 +26,11 @@ interface Plant {
   /** No bug. */
   Plant NONE = new Plant() {};
 
+  /** Whether the bug shows only in a cluster that preempts. */
+  default boolean needsPreemption() {
+    return false;
+  }
+
   /** The cluster's configuration. */
   default ClusterConfig config(ClusterConfig sound) {
     return sound;

@@ -28,7 +28,7 @@ enum Plants {
   /** A leader that was deposed goes on, and takes for committed what it cannot commit. */
   DEPOSED_LEADER_LAUNCHES(9, LogPlants.DeposedLeaderLaunches::new),
   /** A leader acts without a proof that it still leads (ADR 0035). */
-  LEAD_NOT_PROVEN(22, LogPlants.LeadNotProven::new),
+  LEAD_NOT_PROVEN(42, LogPlants.LeadNotProven::new),
   /** A leader takes the one before it for ended, which lives and has a launch under way. */
   SENDER_TAKEN_FOR_ENDED(3032, LogPlants.SenderTakenForEnded::new),
   /** What is under way of a launch comes to its node though its sender has ended. */
@@ -47,6 +47,16 @@ enum Plants {
   JOB_ID_REUSED(99, ApplyPlants.JobIdReused::new),
   /** The end of a job frees its cores at once, whatever its nodes still do. */
   EPILOG_NOT_AWAITED(1, ApplyPlants.EpilogNotAwaited::new),
+  /** Nodes are not told to suspend, so two scripts use the same cores. */
+  SUSPEND_LOST(13, () -> new ChannelPlants.OrderLost(true)),
+  /** Nodes are not told to resume. */
+  RESUME_LOST(1, () -> new ChannelPlants.OrderLost(false)),
+  /** Jobs share cores, and take no turns. */
+  CORES_USED_TWICE(2, TierPlant::withoutGang),
+  /** Lower tiers preempt higher ones. */
+  TIERS_REVERSED(1, TierPlant::reversed),
+  /** A victim is killed without its grace time. */
+  GRACE_SKIPPED(8, TierPlant::withoutGrace),
   /** Entries for another term are applied too. */
   STAMP_NOT_CHECKED(
       245,

@@ -13,6 +13,9 @@ final class Script {
   private boolean started;
   private boolean over;
   private boolean aborted;
+  private boolean stopped;
+  private long ranNanos;
+  private long sinceNanos;
 
   Script(BatchJobLaunch launch, Actor process) {
     this.launch = launch;
@@ -72,8 +75,24 @@ final class Script {
     return started;
   }
 
-  void start() {
+  void start(long now) {
     started = true;
+    sinceNanos = now;
+  }
+
+  boolean isStopped() {
+    return stopped;
+  }
+
+  void setStopped(boolean stop, long now) {
+    ranNanos += stopped ? 0 : now - sinceNanos;
+    sinceNanos = now;
+    stopped = stop;
+  }
+
+  /** When it ends unless it is stopped. A stopped script makes no progress. */
+  long endNanos() {
+    return stopped ? Long.MAX_VALUE : sinceNanos + runSeconds() * Timeline.SECOND - ranNanos;
   }
 
   /** The script has ended, whether the controller knows it or not. */

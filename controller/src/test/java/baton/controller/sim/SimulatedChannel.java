@@ -4,6 +4,7 @@ import baton.controller.dispatch.node.NodeChannel;
 import baton.controller.sim.Network.Answered;
 import baton.controller.snapshot.LogPosition;
 import baton.protocol.message.BatchJobLaunch;
+import baton.protocol.message.SuspendInternal;
 import baton.protocol.net.client.NodeTarget;
 import baton.protocol.net.client.SendOutcome;
 import baton.protocol.net.frame.Message;
@@ -36,7 +37,7 @@ final class SimulatedChannel implements NodeChannel {
     if (message.body() instanceof BatchJobLaunch launch) {
       LogPosition seen =
           new LogPosition(
-              from.raft().leads() ? from.raft().term() : -1, from.published().position().index());
+              from.raft().leads() ? from.raft().term() : 0, from.published().position().index());
       cluster
           .auditor()
           .launchSent(machine.name(), seen, launch.jobId().value(), launch.restartCount());
@@ -73,6 +74,9 @@ final class SimulatedChannel implements NodeChannel {
           + launch.restartCount()
           + " made "
           + launch.credential().body().creationTime();
+    }
+    if (message.body() instanceof SuspendInternal order) {
+      return "job " + order.jobId() + (SuspendOrders.suspends(order) ? " suspend" : " resume");
     }
     return message.body() instanceof baton.protocol.message.KillJob kill
         ? "job " + kill.stepId().jobId() + " time " + kill.time() + " start " + kill.startTime()

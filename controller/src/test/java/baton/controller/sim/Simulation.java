@@ -35,6 +35,8 @@ final class Simulation {
       long events,
       int jobs,
       int scripts,
+      int preemptions,
+      int suspensions,
       long seconds,
       List<String> trace) {
     String summary() {
@@ -56,19 +58,24 @@ final class Simulation {
   private final Cluster cluster;
   private final long troubled;
 
-  private Simulation(long seed, Plant plant, boolean traced) {
+  private Simulation(long seed, Plant plant, boolean traced, boolean preempts) {
     this.seed = seed;
     this.trace = new Trace(traced);
     Chance chance = new Chance(seed);
     Chance scale = chance.of("scale");
-    this.cluster = new Cluster(ClusterShape.of(chance.of("shape")), plant, trace, chance);
+    this.cluster = new Cluster(ClusterShape.of(chance.of("shape"), preempts), plant, trace, chance);
     this.troubled = scale.between(60, 300) * Timeline.SECOND;
     new Disturbances(cluster, chance.of("disturbances")).plan(troubled);
     cluster.users().plan(scale.number(5, 14), troubled / 3);
   }
 
+  /** Every fifth seed preempts. With a planted bug, all seeds do or none. */
   static Result run(long seed, Plant plant, boolean traced) {
-    Simulation simulation = new Simulation(seed, plant, traced);
+    boolean preempts = plant.equals(Plant.NONE) ? seed % 5 == 4 : plant.needsPreemption();
+    return run(new Simulation(seed, plant, traced, preempts));
+  }
+
+  private static Result run(Simulation simulation) {
     Auditor auditor = simulation.cluster.auditor();
     try {
       simulation.live();
@@ -79,14 +86,20 @@ final class Simulation {
     }
     Timeline timeline = simulation.cluster.timeline();
     return new Result(
-        seed,
+        simulation.seed,
         auditor.violation(),
         simulation.trace.digest(),
         timeline.steps(),
         auditor.acknowledged(),
         auditor.scripts(),
+        auditor.preemptions(),
+        auditor.suspensions(),
         timeline.now() / Timeline.SECOND,
         simulation.trace.lines());
+  }
+
+  static Result runPreempting(long seed, Plant plant, boolean traced) {
+    return run(new Simulation(seed, plant, traced, true));
   }
 
   private void live() {
@@ -127,6 +140,7 @@ final class Simulation {
       if (!passes(cluster.timeline().now() + LOOK)) {
         return false;
       }
+      cluster.auditor().healthyFor(LOOK);
     }
     return true;
   }
@@ -207,7 +221,11 @@ final class Simulation {
     }
     List<Long> held = new ArrayList<>();
     for (Job job : state().jobs().values()) {
-      if (JobLifecycle.isPending(job) && job.priority() == 0) {
+      boolean suspended = JobLifecycle.isSuspended(job);
+      if (suspended) {
+        cluster.users().resume(job);
+      }
+      if ((suspended || JobLifecycle.isPending(job)) && job.priority() == 0) {
         held.add(job.id().value());
       }
     }

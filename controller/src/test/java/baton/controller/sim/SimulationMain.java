@@ -13,6 +13,7 @@ public final class SimulationMain {
   private boolean traced;
   private boolean listed;
   private boolean goOn;
+  private boolean preempts;
   private String word;
   private Supplier<Plant> plant = () -> Plant.NONE;
 
@@ -38,6 +39,7 @@ public final class SimulationMain {
                     .or(() -> ContainedPlants.named(word).map(known -> known::make))
                     .orElseThrow(() -> new IllegalArgumentException("no such plant"));
           }
+          case "--preempt" -> preempts = true;
           case "--trace" -> traced = true;
           case "--list" -> listed = true;
           case "--go-on" -> goOn = true;
@@ -55,13 +57,20 @@ public final class SimulationMain {
     long began = System.nanoTime();
     long events = 0;
     long scripts = 0;
+    long preemptions = 0;
+    long suspensions = 0;
     long failed = 0;
     long runs = 0;
     for (long each = seed; each < seed + count; each++) {
-      Simulation.Result result = Simulation.run(each, plant.get(), traced);
+      Simulation.Result result =
+          preempts
+              ? Simulation.runPreempting(each, plant.get(), traced)
+              : Simulation.run(each, plant.get(), traced);
       runs++;
       events += result.events();
       scripts += result.scripts();
+      preemptions += result.preemptions();
+      suspensions += result.suspensions();
       result.trace().forEach(System.out::println);
       if (traced || listed || count == 1) {
         System.out.println(result.summary());
@@ -78,11 +87,14 @@ public final class SimulationMain {
     double seconds = (System.nanoTime() - began) / 1e9;
     System.out.printf(
         Locale.ROOT,
-        "%d seeds, %d violations, %d events, %d scripts, %.1f s, %.0f seeds/s%n",
+        "%d seeds, %d violations, %d events, %d scripts, %d preemptions, %d suspensions,"
+            + " %.1f s, %.0f seeds/s%n",
         runs,
         failed,
         events,
         scripts,
+        preemptions,
+        suspensions,
         seconds,
         runs / seconds);
     return failed == 0 ? 0 : FOUND;
@@ -92,6 +104,7 @@ public final class SimulationMain {
     return "bin/tools/simulate --seed "
         + each
         + (word == null ? "" : " --plant " + word)
+        + (preempts ? " --preempt" : "")
         + " --trace";
   }
 }

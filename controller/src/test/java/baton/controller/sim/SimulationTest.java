@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.util.List;
 import java.util.stream.LongStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -39,6 +40,16 @@ final class SimulationTest {
   @Test
   void freshSeedsAreWell() {
     runAll(System.currentTimeMillis() % 1_000_000_000 * 1000, FRESH);
+  }
+
+  @Test
+  void someSeedsPreemptAndSuspend() {
+    assertTrue(firstRuns().anyMatch(result -> result.preemptions() > 0));
+    assertTrue(firstRuns().anyMatch(result -> result.suspensions() > 0));
+  }
+
+  private static Stream<Simulation.Result> firstRuns() {
+    return LongStream.rangeClosed(1, 50).mapToObj(seed -> Simulation.run(seed, Plant.NONE, false));
   }
 
   /** On all cores: nobody else's test takes so long. */

@@ -17,6 +17,7 @@ import baton.protocol.message.PingSlurmdResponse;
 import baton.protocol.message.ReturnCode;
 import baton.protocol.message.SignalTasks;
 import baton.protocol.message.StepId;
+import baton.protocol.message.SuspendInternal;
 import baton.protocol.net.client.Replied;
 import baton.protocol.net.frame.Message;
 import baton.protocol.slurmd.Revocations;
@@ -88,6 +89,7 @@ final class Slurmd {
 
   private final Set<JobId> launched = new LinkedHashSet<>();
   private Actor process;
+  private SuspendOrders suspendOrders;
   private long bootNanos;
   private long startSeconds;
   private boolean on = true;
@@ -135,6 +137,9 @@ final class Slurmd {
     }
     on = true;
     process = new Actor(name);
+    suspendOrders =
+        new SuspendOrders(
+            timeline, process, chance.of("suspend"), launched::contains, this::setStopped);
     startSeconds = clock.now().getEpochSecond();
     launched.clear();
     launched.addAll(scripts.keySet());
@@ -177,8 +182,13 @@ final class Slurmd {
                 answer.accept(reply);
                 return true;
               });
-      case REQUEST_TERMINATE_JOB, REQUEST_KILL_TIMELIMIT, REQUEST_KILL_PREEMPTED ->
+      case REQUEST_TERMINATE_JOB, REQUEST_KILL_TIMELIMIT ->
           terminate((KillJob) message.body(), answer);
+      case REQUEST_KILL_PREEMPTED -> preempt((KillJob) message.body(), answer);
+      case REQUEST_SUSPEND_INT -> {
+        code(answer, SlurmError.SLURM_SUCCESS);
+        suspendOrders.obey((SuspendInternal) message.body());
+      }
       case REQUEST_ABORT_JOB -> abort((KillJob) message.body(), answer);
       case REQUEST_SIGNAL_TASKS -> code(answer, signal((SignalTasks) message.body()));
       case REQUEST_PING -> answer.accept(ping());
@@ -251,7 +261,7 @@ final class Slurmd {
       timeline.after(Timeline.SECOND, process, () -> around.cancel(process, jobId));
       return;
     }
-    script.start();
+    script.start(timeline.now());
     scripts.put(jobId, script);
     launched.add(jobId);
     if (launched.size() > LAUNCHED_KEPT) {
@@ -260,11 +270,29 @@ final class Slurmd {
     around.say("starts job", jobId, "run", script.restartCount());
     auditor.scriptStarted(
         name, jobId.value(), script.restartCount(), script.cores(), script.memoryMiB());
+    awaitExit(script);
+  }
+
+  private void setStopped(JobId jobId, boolean stop) {
+    Script script = scripts.get(jobId);
+    if (script == null || script.isOver() || script.isStopped() == stop) {
+      return;
+    }
+    script.setStopped(stop, timeline.now());
+    around.say(stop ? "stops job" : "continues job", jobId, "run", script.restartCount());
+    auditor.scriptSwitched(name, jobId.value(), script.restartCount(), stop);
+    if (!stop) {
+      awaitExit(script);
+    }
+  }
+
+  private void awaitExit(Script script) {
+    JobId jobId = script.jobId();
     timeline.after(
-        script.runSeconds() * Timeline.SECOND,
+        script.endNanos() - timeline.now(),
         script.process(),
         () -> {
-          if (!script.isOver()) {
+          if (!script.isOver() && script.endNanos() <= timeline.now()) {
             script.end();
             auditor.scriptEnded(name, jobId.value(), script.restartCount(), script.exitCode());
             around.say("job", jobId, "has ended");
@@ -312,6 +340,15 @@ final class Slurmd {
     }
   }
 
+  /** slurmd answers first. If nothing is left to end, it reports that as an epilog. */
+  private void preempt(KillJob kill, Consumer<Replied> answer) {
+    code(answer, SlurmError.SLURM_SUCCESS);
+    terminate(kill, unsent -> {});
+    if (!ending.containsKey(kill.stepId().jobId())) {
+      cleanedUp(kill.stepId().jobId(), false);
+    }
+  }
+
   private void terminate(KillJob kill, Consumer<Replied> answer) {
     JobId jobId = kill.stepId().jobId();
     Boolean aborted = ending.get(jobId);
@@ -326,6 +363,7 @@ final class Slurmd {
     boolean nothing = !starting.containsKey(jobId) && !scripts.containsKey(jobId);
     if (nothing && !shape.hasEpilog()) {
       launched.remove(jobId);
+      suspendOrders.forget(jobId);
       revocations.beginExpiry(jobId, timeline.now());
       auditor.cleaned(name, jobId.value());
       code(answer, SlurmError.ESLURMD_KILL_JOB_ALREADY_COMPLETE);
@@ -359,8 +397,9 @@ final class Slurmd {
     if (script != null && !script.isOver()) {
       boolean obeys = chance.perMille(700);
       long last = Math.max(shape.killWaitSeconds(), 5) * Timeline.SECOND;
-      long after = abort || obeys ? chance.between(0, Timeline.SECOND) : last;
-      timeline.after(after, script.process(), () -> kill(script, abort || !obeys ? 9 : 15));
+      boolean atOnce = abort || script.isStopped();
+      long after = atOnce || obeys ? chance.between(0, Timeline.SECOND) : last;
+      timeline.after(after, script.process(), () -> kill(script, atOnce || !obeys ? 9 : 15));
     }
     awaitGone(jobId, abort);
   }
@@ -373,6 +412,7 @@ final class Slurmd {
       return;
     }
     launched.remove(jobId);
+    suspendOrders.forget(jobId);
     boolean first = revocations.beginExpiry(jobId, timeline.now());
     long epilog = shape.hasEpilog() && first ? chance.between(0, 3 * Timeline.SECOND) : 0;
     timeline.after(epilog, process, () -> cleanedUp(jobId, abort));

@@ -9,13 +9,16 @@ import baton.controller.command.JobChanges;
 import baton.controller.command.RequeueJob;
 import baton.controller.command.SignalJob;
 import baton.controller.command.SubmitJob;
+import baton.controller.command.SuspendJob;
 import baton.controller.command.UpdateJob;
 import baton.controller.command.UpdateNodes;
 import baton.controller.journal.JobText;
+import baton.controller.model.Job;
 import baton.controller.model.JobRequest;
 import baton.controller.model.NodeName;
 import baton.controller.replication.proposal.CommitOutcome;
 import baton.controller.rpc.job.StartNow;
+import baton.controller.rules.job.JobLifecycle;
 import baton.controller.sim.Network.Answered;
 import baton.controller.sim.Timeline.Actor;
 import baton.controller.snapshot.BlobStore;
@@ -53,6 +56,10 @@ final class Users {
   /** What jobs ask for besides cores and memory. */
   private final Chance wishes;
 
+  /** The decisions that only a cluster with tiers needs. */
+  private final Chance tiered;
+
+  private final Set<String> suspended = new HashSet<>();
   private final int host;
   private final Actor process = new Actor("users");
   private final List<Long> ids = new ArrayList<>();
@@ -66,6 +73,7 @@ final class Users {
     this.auditor = world.auditor();
     this.chance = chance;
     this.wishes = chance.of("wishes");
+    this.tiered = chance.of("tiered");
     this.host = host;
   }
 
@@ -79,7 +87,14 @@ final class Users {
       if (chance.perMille(600)) {
         world.timeline().after(chance.between(0, within + within / 3), process, this::meddle);
       }
+      if (preempts() && tiered.perMille(300)) {
+        world.timeline().after(tiered.between(0, 2 * within), process, this::suspendForAWhile);
+      }
     }
+  }
+
+  private boolean preempts() {
+    return world.shape().tiers().preempts();
   }
 
   private void submit() {
@@ -88,8 +103,9 @@ final class Users {
     boolean array = !interactive && chance.perMille(120);
     String token = (interactive ? "salloc" : "job") + submitted;
     int tasks = array ? chance.number(2, 4) : 1;
-    byte[] script =
-        JobText.ofScript(Script.text(chance.between(1, 80), chance.perMille(150) ? 1 : 0));
+    // a script must outlast the repeats of an order to show that it was lost
+    long seconds = preempts() && tiered.perMille(100) ? 200 : chance.between(1, 80);
+    byte[] script = JobText.ofScript(Script.text(seconds, chance.perMille(150) ? 1 : 0));
     byte[] environment = JobText.ofEnvironment(List.of("TOKEN=" + token));
     JobRequest.Builder request =
         JobRequest.builder()
@@ -101,13 +117,7 @@ final class Users {
             .memoryMiB(chance.between(50, 600))
             .timeLimitMinutes(chance.pick(List.of(1, 2, 10, 10)))
             .requeue(chance.perMille(700));
-    int gpus = world.shape().gpus();
-    if (gpus > 0 && wishes.perMille(400)) {
-      request.tresPerNode("gres:gpu:" + wishes.number(1, gpus));
-    }
-    if (wishes.perMille(150)) {
-      request.licenses(ClusterShape.LICENSE);
-    }
+    addWishes(request);
     if (interactive) {
       int port = FIRST_PORT + submitted;
       waiting.add(port);
@@ -142,6 +152,22 @@ final class Users {
         },
         1,
         reply -> accepted(token, interactive ? FIRST_PORT + submittedOf(token) : 0, reply));
+  }
+
+  private void addWishes(JobRequest.Builder request) {
+    int gpus = world.shape().gpus();
+    if (gpus > 0 && wishes.perMille(400)) {
+      request.tresPerNode("gres:gpu:" + wishes.number(1, gpus));
+    }
+    if (wishes.perMille(150)) {
+      request.licenses(ClusterShape.LICENSE);
+    }
+    if (preempts()) {
+      request.partitions(List.of(tiered.pick(world.shape().tiers().partitions()).name()));
+      if (tiered.perMille(600)) {
+        request.memoryMiB(100); // suspended jobs keep their memory
+      }
+    }
   }
 
   private static int submittedOf(String token) {
@@ -246,6 +272,46 @@ final class Users {
           TRIES,
           reply -> {});
     }
+  }
+
+  private void suspendForAWhile() {
+    if (ids.isEmpty()) {
+      return;
+    }
+    List<Job> started =
+        auditor.newest().jobs().values().stream()
+            .filter(job -> JobLifecycle.isRunning(job) || JobLifecycle.isSuspended(job))
+            .toList();
+    if (started.isEmpty()) {
+      return;
+    }
+    Job job = tiered.pick(started);
+    auditor.suspendAsked(job.request().name());
+    suspended.add(job.request().name());
+    askSuspension(job.id(), false);
+    long lasts = tiered.between(0, tiered.pick(List.of(2, 20, 60)) * Timeline.SECOND);
+    world.timeline().after(lasts, process, () -> resume(job));
+  }
+
+  /** Ends only a manual suspension. Resuming other jobs would hide those that Baton forgot. */
+  void resume(Job job) {
+    if (suspended.contains(job.request().name())) {
+      askSuspension(job.id(), true);
+    }
+  }
+
+  private void askSuspension(JobId id, boolean resume) {
+    world.trace().say("users:", resume ? "resume job" : "suspend job", id);
+    ask(
+        controller ->
+            SuspendJob.builder()
+                .time(controller.now())
+                .caller(ROOT)
+                .jobId(id)
+                .resume(resume)
+                .build(),
+        TRIES,
+        reply -> {});
   }
 
   /** A user wants a job to run again. */
