@@ -50,6 +50,13 @@ class DifferenceRulesTest {
   }
 
   @Test
+  void theFlagOfAGraceTimeIsExplainedInReleasesThatHaveIt() {
+    Difference difference = difference("bitFlags", "445644800", "445644928");
+    assertTrue(DifferenceRules.own().about(difference, Release.V24_11).isPresent());
+    assertFalse(DifferenceRules.own().about(difference, Release.V22_05).isPresent());
+  }
+
+  @Test
   void theFirstRuleThatMatchesJudges() {
     DifferenceRules rules =
         DifferenceRules.parse(
