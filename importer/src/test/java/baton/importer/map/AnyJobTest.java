@@ -67,6 +67,7 @@ class AnyJobTest {
   private static final long DERIVED =
       RequestFlag.PARTITION_ASSIGNED.bit()
           | RequestFlag.DEPENDENT.bit()
+          | RequestFlag.GRACE_PREEMPT.bit()
           | RequestFlag.WAS_RUNNING.bit()
           | RequestFlag.USAGE_ADDED_UP.bit();
 

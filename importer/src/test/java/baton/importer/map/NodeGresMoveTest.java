@@ -21,6 +21,7 @@ import baton.controller.rules.gres.GresInventory;
 import baton.controller.rules.node.NodeLifecycle;
 import baton.protocol.state.SavedNode;
 import java.util.List;
+import java.util.function.LongUnaryOperator;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -35,13 +36,17 @@ class NodeGresMoveTest {
   }
 
   private Node take(String release, String text, long count, long flags) {
+    return take(release, text, count, state -> state | flags);
+  }
+
+  private Node take(String release, String text, long count, LongUnaryOperator state) {
     ImportedFixture fixture = ImportedFixture.of(release);
     taken = new StateImport(fixture.configured());
     for (SavedNode node : fixture.nodes().records()) {
       taken.accept(
           "n1".equals(node.nodeName())
               ? node.toBuilder()
-                  .nodeState(node.nodeState() | flags)
+                  .nodeState(state.applyAsLong(node.nodeState()))
                   .gres(text)
                   .gresState(List.of(node.gresState().get(0).toBuilder().available(count).build()))
                   .build()
@@ -83,7 +88,15 @@ class NodeGresMoveTest {
   @Test
   void aNodeThatIsToBePoweredDownOnceMoreIsDueForIt() {
     long twice = NodeFlag.POWERED_DOWN.bit() | NodeFlag.POWER_DOWN.bit();
-    assertEquals(NodeFlag.POWER_DOWN.bit(), take("24.11", "gpu:tesla:2", 2, twice).flags() & twice);
+    Node idle = take("24.11", "gpu:tesla:2", 2, state -> NodeState.IDLE.value() | twice);
+    assertEquals(NodeFlag.POWER_DOWN.bit(), idle.flags() & twice);
+  }
+
+  @Test
+  void aNodeThatMustWakeForItsJobStaysPoweredDown() {
+    long both = NodeFlag.POWERED_DOWN.bit() | NodeFlag.POWER_DOWN.bit();
+    Node busy = take("24.11", "gpu:tesla:2", 2, state -> NodeState.ALLOCATED.value() | both);
+    assertEquals(both, busy.flags() & both);
   }
 
   /** Only a node that is down loses REBOOT_ISSUED when it registers. */
