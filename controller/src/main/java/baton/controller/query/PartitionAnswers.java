@@ -97,7 +97,8 @@ public final class PartitionAnswers {
             .tres(TresText.of(tres, others, billing))
             .billingWeights(partition.billingWeights())
             .flags(
-                Behaviour.PARTITION_FLAGS_HAVE_32_BITS.in(requester.release())
+                partition.flags() <= MAX_FLAGS_16
+                        || Behaviour.PARTITION_FLAGS_HAVE_32_BITS.in(requester.release())
                     ? partition.flags()
                     : partition.flags() & MAX_FLAGS_16)
             .stateUp(partition.stateUp())
