@@ -26,7 +26,7 @@ enum Plants {
   /** A submission is answered as soon as the leader has made up its mind. */
   ACKNOWLEDGED_BEFORE_COMMIT(2, LogPlants.AcknowledgedBeforeCommit::new),
   /** A leader that was deposed goes on, and takes for committed what it cannot commit. */
-  DEPOSED_LEADER_LAUNCHES(9, LogPlants.DeposedLeaderLaunches::new),
+  DEPOSED_LEADER_LAUNCHES(11, LogPlants.DeposedLeaderLaunches::new),
   /** A leader acts without a proof that it still leads (ADR 0035). */
   LEAD_NOT_PROVEN(42, LogPlants.LeadNotProven::new),
   /** A leader takes the one before it for ended, which lives and has a launch under way. */
@@ -59,7 +59,7 @@ enum Plants {
   GRACE_SKIPPED(8, TierPlant::withoutGrace),
   /** Entries for another term are applied too. */
   STAMP_NOT_CHECKED(
-      245,
+      891,
       () ->
           new Plant() {
             @Override
