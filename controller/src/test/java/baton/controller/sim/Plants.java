@@ -33,7 +33,7 @@ enum Plants {
   SENDER_TAKEN_FOR_ENDED(3032, LogPlants.SenderTakenForEnded::new),
   /** What is under way of a launch comes to its node though its sender has ended. */
   LAUNCH_OUTLIVES_SENDER(
-      453,
+      641,
       () ->
           new Plant() {
             @Override
