@@ -13,13 +13,12 @@ import baton.controller.model.Partition;
 import baton.controller.model.accounting.AssociationId;
 import baton.controller.model.accounting.QosId;
 import baton.controller.model.flag.NodeFlag;
-import baton.controller.model.flag.PreemptFlag;
 import baton.controller.rules.accounting.JobQos;
 import baton.controller.rules.fit.FeatureRequest;
 import baton.controller.rules.job.JobLifecycle;
 import baton.controller.rules.node.NodeLifecycle;
-import baton.controller.rules.preemption.PreemptType;
 import baton.controller.rules.preemption.PreemptionPolicy;
+import baton.controller.rules.preemption.PreemptionPolicy.Rank;
 import baton.controller.rules.reservation.MagneticReservations;
 import baton.controller.rules.setting.PreemptSettings;
 import baton.controller.rules.setting.SchedulerParameters;
@@ -75,10 +74,6 @@ final class PlannedPreemptions {
   /** Null until a preemptor has to wait. */
   private PreemptableJobs running;
 
-  /** Jobs of one rank may preempt the same jobs. */
-  private record Rank(
-      int tier, QosId qos, long priority, String reservation, boolean borrows, JobId expands) {}
-
   private record Demand(
       RequestShape shape, Rank rank, AssociationId association, QosId qos, String licenses) {}
 
@@ -132,7 +127,7 @@ final class PlannedPreemptions {
     Demand demand =
         new Demand(
             RequestShape.of(entry.asked(), partition),
-            rank(job, partition),
+            policy.rankOf(job, partition),
             job.associationId(),
             job.qosId(),
             job.request().licenses());
@@ -315,7 +310,7 @@ final class PlannedPreemptions {
    * The backfill schedule without the jobs that this one may preempt; empty if there are too many.
    */
   Optional<BackfillSchedule> outlook(JobQueue.Entry entry) {
-    Rank rank = rank(entry.job(), entry.partition());
+    Rank rank = policy.rankOf(entry.job(), entry.partition());
     if (!outlooks.containsKey(rank) && outlooks.size() < MAX_OUTLOOKS) {
       Set<JobId> below =
           rankedBelow(entry.job(), entry.partition())
@@ -325,20 +320,6 @@ final class PlannedPreemptions {
       outlooks.put(rank, schedule.withoutJobs(id -> below.contains(id) || running.isLeaving(id)));
     }
     return Optional.ofNullable(outlooks.get(rank));
-  }
-
-  private Rank rank(Job job, Partition partition) {
-    boolean byQos = policy.type() == PreemptType.QOS;
-    boolean byPriority =
-        policy.has(PreemptFlag.PRIORITY, partition, job.qosId())
-            || policy.has(PreemptFlag.WITHIN, partition, job.qosId());
-    return new Rank(
-        byQos ? 0 : partition.priorityTier(),
-        byQos ? job.qosId() : QosId.NONE,
-        byPriority ? job.priority() : 0,
-        job.request().reservation(),
-        policy.yieldsToReservations(job),
-        job.expands());
   }
 
   private PreemptableJobs running() {

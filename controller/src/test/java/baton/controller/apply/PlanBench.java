@@ -33,16 +33,17 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * {@code PlanBench NODES JOBS PARAMETERS SECONDS [USERS|idle|alike|wide [tree|block]]}: processor
- * time of plans that consider the whole queue while every node is busy, as a line of JSON. {@code
- * bin/bench --only plan} starts it, and gives slurmctld the same jobs.
+ * {@code PlanBench NODES JOBS PARAMETERS SECONDS [USERS|idle|alike|wide [tree|block|linear|gang]]}:
+ * processor time of plans that consider the whole queue while every node is busy, as a line of
+ * JSON. {@code bin/bench --only plan} starts it, and gives slurmctld the same jobs.
  *
  * <p>Arguments: nodes of four cores; jobs that wait; SchedulerParameters; after how many seconds of
  * processor time a plan is given up, which {@code complete} tells; how many users have the waiting
  * jobs, each at a limit of his association. With {@code idle} no node is busy, and each plan begins
  * with that; with {@code alike} all jobs want one CPU for an hour besides. With {@code wide} one
  * job has all nodes, so every waiting job can choose among all. {@code tree} adds three levels of
- * switches, and {@code block} blocks.
+ * switches, and {@code block} blocks. {@code linear} is select/linear on nodes of two weights.
+ * {@code gang} lets two jobs take turns on each core.
  */
 public final class PlanBench {
   /** A job that fills ten nodes, and one that waits; bin/bench says the same to the load client. */
@@ -160,17 +161,23 @@ public final class PlanBench {
     return some[some.length / 2];
   }
 
-  private void begin(int nodes, String parameters, String topology) {
+  private void begin(int nodes, String parameters, String site) {
     state = state.with(state.facts().toBuilder().format(Format.newest()).build());
     ClusterConfig.Builder config =
         Fixture.config(nodes).toBuilder()
             .schedulerType("sched/backfill")
             .schedulerParameters(parameters)
             .maxJobCount(Integer.MAX_VALUE);
-    if (topology.equals(Topology.TREE)) {
-      config.topologies(List.of(TestTopologies.tree(nodes, NODES_OF_A_LEAF, LEAVES_OF_A_SPINE)));
-    } else if (topology.equals(Topology.BLOCK)) {
-      config.topologies(List.of(TestTopologies.blocks(nodes, NODES_OF_A_LEAF)));
+    switch (site) {
+      case Topology.FLAT -> {}
+      case Topology.TREE ->
+          config.topologies(
+              List.of(TestTopologies.tree(nodes, NODES_OF_A_LEAF, LEAVES_OF_A_SPINE)));
+      case Topology.BLOCK ->
+          config.topologies(List.of(TestTopologies.blocks(nodes, NODES_OF_A_LEAF)));
+      case "linear" -> TestSites.linearWithTwoWeights(config);
+      case "gang" -> TestSites.gangWithTwoRows(config);
+      default -> throw new IllegalArgumentException("unknown kind of site: " + site);
     }
     if (users > 0) {
       config.accountingStorageEnforce(LIMITS).parameters(List.of(Fixture.SLURMDBD, NO_STORE));

@@ -1,6 +1,7 @@
 package baton.controller.growth;
 
 import baton.controller.apply.Fixture;
+import baton.controller.apply.TestSites;
 import baton.controller.command.Configure;
 import baton.controller.command.SetTriggers;
 import baton.controller.command.UpdateNodes;
@@ -23,6 +24,7 @@ import baton.protocol.type.Gid;
 import baton.protocol.type.Release;
 import baton.protocol.type.Uid;
 import java.util.List;
+import java.util.function.UnaryOperator;
 
 /** What happens to all nodes at once, and questions about all of them. */
 final class OfAllNodes {
@@ -44,6 +46,12 @@ final class OfAllNodes {
                       .build());
             }),
         Event.ofAll("a plan fills idle nodes with jobs that want GPUs", OfAllNodes::filling),
+        Event.ofAll(
+            "a plan fills unequal nodes under select/linear",
+            size -> startingAll(size, size, TestSites::linearWithTwoWeights)),
+        Event.ofAll(
+            "a plan fills two rows under gang scheduling",
+            size -> startingAll(size / 2, size, TestSites::gangWithTwoRows)),
         Event.ofAll(
             "sinfo is answered where partitions weigh what they bill",
             size -> {
@@ -105,6 +113,20 @@ final class OfAllNodes {
         .nodes(config.nodes().subList(0, 1))
         .partitions(List.of(main.toBuilder().members(main.members().subList(0, 1)).build()))
         .build();
+  }
+
+  private static Runnable startingAll(
+      int nodes, int jobs, UnaryOperator<ClusterConfig.Builder> site) {
+    Fixture cluster = Events.cluster(nodes);
+    cluster.configure(site);
+    for (int i = 0; i < jobs; i++) {
+      cluster.accepted(Fixture.batch().minCpus(4).taskCount(4));
+    }
+    return () -> {
+      if (Scheduler.starts(cluster.state(), cluster.now(), Budget.unlimited()).size() != jobs) {
+        throw new IllegalStateException("not all jobs start");
+      }
+    };
   }
 
   private static Runnable filling(int size) {

@@ -20,6 +20,7 @@ import baton.protocol.type.Uid;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
+import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 
 /** A small cluster of nodes, partitions and jobs of every kind, all from one seed. */
@@ -34,10 +35,14 @@ final class RandomCluster {
   private final Fixture fixture;
 
   RandomCluster(long seed) {
+    this(seed, UnaryOperator.identity());
+  }
+
+  RandomCluster(long seed, UnaryOperator<ClusterConfig.Builder> site) {
     random = new Random(seed);
     nodeCount = 1 + random.nextInt(9);
     fixture = Fixture.withNodes(nodeCount);
-    fixture.configure(this::shape);
+    fixture.configure(config -> site.apply(shape(config)));
     for (Node node : fixture.state().nodes().values()) {
       NodeDefinition defined = node.definition();
       fixture.register(

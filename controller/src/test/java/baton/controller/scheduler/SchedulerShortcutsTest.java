@@ -7,6 +7,10 @@ import baton.controller.command.JobStart;
 import baton.controller.command.JobWait;
 import baton.controller.model.ClusterConfig;
 import baton.controller.model.ClusterState;
+import baton.controller.model.Parameter;
+import baton.controller.model.flag.PreemptFlag;
+import baton.controller.model.flag.SelectTypeParameter;
+import baton.controller.rules.preemption.PreemptMode;
 import baton.controller.scheduler.select.NodePool;
 import java.util.ArrayList;
 import java.util.List;
@@ -22,7 +26,36 @@ class SchedulerShortcutsTest {
 
   @Property(tries = 2000)
   void bothStartTheSameJobsAndPromiseTheSamePlaces(@ForAll long seed) {
-    RandomCluster cluster = new RandomCluster(seed);
+    assertSamePlans(new RandomCluster(seed));
+  }
+
+  @Property(tries = 200)
+  void bothAgreeUnderSelectLinear(@ForAll long seed) {
+    assertSamePlans(new RandomCluster(seed, SchedulerShortcutsTest::linear));
+  }
+
+  @Property(tries = 200)
+  void bothAgreeUnderGangScheduling(
+      @ForAll long seed, @ForAll boolean linear, @ForAll boolean suspends) {
+    Parameter type =
+        Parameter.builder().name("PreemptType").value("preempt/partition_prio").build();
+    assertSamePlans(
+        new RandomCluster(
+            seed,
+            config ->
+                (linear ? linear(config) : config)
+                    .preemptMode(
+                        PreemptFlag.GANG.bit() | (suspends ? PreemptMode.SUSPEND.bit() : 0))
+                    .parameters(suspends ? List.of(type) : List.of())));
+  }
+
+  private static ClusterConfig.Builder linear(ClusterConfig.Builder config) {
+    return config
+        .selectType("select/linear")
+        .selectTypeParameters(SelectTypeParameter.CR_MEMORY.bit());
+  }
+
+  private static void assertSamePlans(RandomCluster cluster) {
     for (int round = 0; round < ROUNDS; round++) {
       cluster.liveOn();
       Fixture fixture = cluster.fixture();

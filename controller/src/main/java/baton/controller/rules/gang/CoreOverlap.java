@@ -4,6 +4,7 @@ import baton.controller.model.ClusterState;
 import baton.controller.model.Holding;
 import baton.controller.model.Job;
 import baton.controller.model.Partition;
+import baton.controller.model.PartitionName;
 import baton.controller.model.flag.OverSubscribeFlag;
 import baton.controller.model.resource.SharedCores;
 import baton.controller.rules.EmulatedRelease;
@@ -49,6 +50,10 @@ public final class CoreOverlap {
    */
   public record Extent(int tier, int rows, boolean extraRow) {}
 
+  /** All that {@link #obstacles} reads of the starting job. The scheduler caches offers by it. */
+  public record JobClass(
+      PartitionName partition, PreemptionPolicy.Rank rank, int shareMode, PreemptMode mode) {}
+
   private CoreOverlap(ClusterState state, Job job, Partition partition, Instant now) {
     this.state = state;
     this.job = job;
@@ -65,6 +70,14 @@ public final class CoreOverlap {
     return Gang.isOn(state) && !HetGroups.isComponent(job) && partition.maxShare() != 0
         ? Optional.of(new CoreOverlap(state, job, partition, now))
         : Optional.empty();
+  }
+
+  public JobClass jobClass() {
+    return new JobClass(
+        partition.name(),
+        policy.rankOf(job, partition),
+        job.request().shareMode(),
+        policy.modeOf(job));
   }
 
   /** The most that the job may overlap. */

@@ -21,6 +21,7 @@ import baton.controller.rules.limit.QosOrder;
 import baton.controller.rules.reservation.Reservations;
 import baton.controller.rules.setting.PreemptSettings;
 import baton.protocol.type.Behaviour;
+import baton.protocol.type.JobId;
 import baton.protocol.type.NoVal;
 import java.time.Duration;
 import java.time.Instant;
@@ -155,6 +156,24 @@ public final class PreemptionPolicy {
       }
     }
     return true;
+  }
+
+  /** All that {@link #prevails} reads of a preemptor. Jobs of one rank have the same victims. */
+  public record Rank(
+      int tier, QosId qos, long priority, String reservation, boolean borrows, JobId expands) {}
+
+  public Rank rankOf(Job preemptor, Partition partition) {
+    boolean byQos = type == PreemptType.QOS;
+    boolean byPriority =
+        has(PreemptFlag.PRIORITY, partition, preemptor.qosId())
+            || has(PreemptFlag.WITHIN, partition, preemptor.qosId());
+    return new Rank(
+        byQos ? 0 : partition.priorityTier(),
+        byQos ? preemptor.qosId() : QosId.NONE,
+        byPriority ? preemptor.priority() : 0,
+        preemptor.request().reservation(),
+        yieldsToReservations(preemptor),
+        preemptor.expands());
   }
 
   /** False if a job can preempt nobody, whatever runs. */

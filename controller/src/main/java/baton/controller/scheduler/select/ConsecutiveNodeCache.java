@@ -11,6 +11,7 @@ import java.util.HashMap;
 import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.IntFunction;
@@ -194,6 +195,38 @@ final class ConsecutiveNodeCache {
   /** In the cluster's node order; the list is the caller's. */
   List<ConsecutiveNodes> runs() {
     return new ArrayList<>(runs.values());
+  }
+
+  /** The places of the nodes that offer something; the set is the caller's. */
+  BitSet offered() {
+    BitSet all = new BitSet();
+    bySize.values().forEach(all::or);
+    return all;
+  }
+
+  /** Groups some nodes by the CPUs that they offer. No group is empty. */
+  NavigableMap<Long, BitSet> bySize(BitSet among) {
+    NavigableMap<Long, BitSet> groups = new TreeMap<>();
+    bySize.forEach(
+        (size, places) -> {
+          if (places.intersects(among)) {
+            BitSet group = (BitSet) places.clone();
+            group.and(among);
+            groups.put(size, group);
+          }
+        });
+    return groups;
+  }
+
+  /** Consecutive offers as one run, whatever their weights. */
+  ConsecutiveNodes run(int first, int end) {
+    ConsecutiveNodes run = new ConsecutiveNodes(Arrays.asList(offers).subList(first, end));
+    if (end - first < Long.SIZE) {
+      run.cpus = cpus(first, end);
+    } else {
+      bySize.forEach((size, places) -> run.cpus += size * places.get(first, end).cardinality());
+    }
+    return run;
   }
 
   Collection<NodeOffer> sorted(Comparator<NodeOffer> order) {

@@ -1,8 +1,11 @@
 package baton.controller.scheduler.select;
 
 import java.util.ArrayList;
+import java.util.BitSet;
 import java.util.Comparator;
+import java.util.IntSummaryStatistics;
 import java.util.List;
+import java.util.NavigableMap;
 
 /**
  * The choice of select/linear without a topology: the tightest run of consecutive nodes that
@@ -10,17 +13,33 @@ import java.util.List;
  * largest nodes wherever they are.
  */
 final class LinearBestFit implements SelectionStrategy {
-  /** Among equal nodes, select/cons_tres makes the same choice. */
-  @Override
-  public boolean selectCached(Tally tally, ConsecutiveNodeCache offers) {
-    return new ConsecutiveStrategy(false).selectCached(tally, offers);
+  /** The same choice as {@link #select}, among some cached offers and without a pass over them. */
+  boolean selectAmong(Tally tally, ConsecutiveNodeCache offers, BitSet open) {
+    NavigableMap<Long, BitSet> bySize = offers.bySize(open);
+    if (needsLargeNodes(tally, bySize.firstKey(), bySize.lastKey())) {
+      for (BitSet places : bySize.descendingMap().values()) {
+        for (int at = places.length() - 1;
+            at >= 0 && !tally.isDone();
+            at = places.previousSetBit(at - 1)) {
+          tally.take(offers.at(at));
+        }
+      }
+      return tally.hasMinimum();
+    }
+    List<ConsecutiveNodes> runs = new ArrayList<>();
+    for (int first = open.nextSetBit(0); first >= 0; ) {
+      int end = open.nextClearBit(first);
+      runs.add(offers.run(first, end));
+      first = open.nextSetBit(end);
+    }
+    return takeRuns(tally, runs);
   }
 
   @Override
   public boolean select(Tally tally, List<NodeOffer> offers) {
     tally.takeRequired(offers);
-    boolean contiguous = tally.request().contiguous();
-    if (!contiguous && needsLargeNodes(tally, offers)) {
+    IntSummaryStatistics cpus = offers.stream().mapToInt(NodeOffer::cpus).summaryStatistics();
+    if (needsLargeNodes(tally, cpus.getMin(), cpus.getMax())) {
       tally.takeInOrder(
           offers.stream()
               .sorted(
@@ -30,20 +49,24 @@ final class LinearBestFit implements SelectionStrategy {
               .toList());
       return tally.hasMinimum();
     }
-    List<ConsecutiveNodes> runs = runs(tally, offers);
+    return takeRuns(tally, runs(tally, offers));
+  }
+
+  private static boolean takeRuns(Tally tally, List<ConsecutiveNodes> runs) {
     while (!tally.isDone()) {
       ConsecutiveNodes best = ConsecutiveStrategy.best(tally, runs);
       if (best == null) {
         break;
       }
-      tally.takeInOrder(
-          best.members.stream().filter(offer -> offer.index() > best.firstRequired).toList());
-      tally.takeInOrder(
-          best.members.stream()
-              .filter(offer -> offer.index() < best.firstRequired)
-              .sorted(Comparator.comparingInt(NodeOffer::index).reversed())
-              .toList());
-      if (contiguous) {
+      int below = 0;
+      while (below < best.members.size() && best.members.get(below).index() < best.firstRequired) {
+        below++;
+      }
+      tally.takeInOrder(best.members.subList(below, best.members.size()));
+      for (int i = below - 1; i >= 0 && !tally.isDone(); i--) {
+        tally.take(best.members.get(i));
+      }
+      if (tally.request().contiguous()) {
         break;
       }
       runs.remove(best);
@@ -51,10 +74,10 @@ final class LinearBestFit implements SelectionStrategy {
     return tally.hasMinimum();
   }
 
-  private static boolean needsLargeNodes(Tally tally, List<NodeOffer> offers) {
-    long fewest = offers.stream().mapToInt(NodeOffer::cpus).min().orElse(0);
-    return tally.missingCpus() > fewest * tally.missingNodes()
-        && offers.stream().anyMatch(offer -> offer.cpus() > fewest);
+  private static boolean needsLargeNodes(Tally tally, long fewestCpus, long mostCpus) {
+    return !tally.request().contiguous()
+        && mostCpus > fewestCpus
+        && tally.missingCpus() > fewestCpus * tally.missingNodes();
   }
 
   /** A change of weight does not end a run. */

@@ -1,45 +1,51 @@
 package baton.controller.scheduler.select;
 
 import baton.controller.model.Node;
-import baton.controller.scheduler.profile.ResourceProfile;
+import java.util.BitSet;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.TreeMap;
 
 /**
  * Groups nodes of equal hardware, features and weight, as a NodeName line does. Lives within one
  * planning, and does no work unless select/linear asks.
  */
 final class LinearNodeSets {
-  private final PlannedNodes nodes;
-  private final Map<ResourceProfile.Region, Boolean> uniform = new HashMap<>();
-  private int[] sets;
+  private static final Key ANY_SET = new Key(0, Set.of());
 
-  private record Key(int kind, Set<String> features, long weight) {}
+  private final PlannedNodes nodes;
+  private final Map<Boolean, List<BitSet>> steps = new HashMap<>();
+
+  private record Key(int kind, Set<String> features) {}
 
   LinearNodeSets(PlannedNodes nodes) {
     this.nodes = nodes;
   }
 
-  /** The number of a node's set. Sets are numbered in the order of their first nodes. */
-  int of(int place) {
-    if (sets == null) {
-      sets = new int[nodes.count()];
-      Map<Key, Integer> known = new HashMap<>();
-      for (int i = 0; i < sets.length; i++) {
-        Node node = nodes.at(i);
-        if (node != null) {
-          Key key = new Key(nodes.kindOf(i), nodes.featuresOf(node), NodeOffer.weightOf(node));
-          sets[i] = known.computeIfAbsent(key, any -> known.size());
-        }
-      }
-    }
-    return sets[place];
+  /**
+   * The nodes that each step adds to a job's candidates, the lightest first.
+   *
+   * @param wholeWeights whether the sets of one weight come in one step
+   */
+  List<BitSet> steps(boolean wholeWeights) {
+    return steps.computeIfAbsent(wholeWeights, this::findSteps);
   }
 
-  /** True if all nodes of a region are in one set. */
-  boolean isUniform(ResourceProfile.Region region) {
-    return uniform.computeIfAbsent(
-        region, any -> region.nodes().stream().map(this::of).distinct().count() <= 1);
+  private List<BitSet> findSteps(boolean wholeWeights) {
+    Map<Long, Map<Key, BitSet>> byWeight = new TreeMap<>();
+    for (int place = 0; place < nodes.count(); place++) {
+      Node node = nodes.at(place);
+      if (node != null) {
+        Key key = wholeWeights ? ANY_SET : new Key(nodes.kindOf(place), nodes.featuresOf(node));
+        byWeight
+            .computeIfAbsent(NodeOffer.weightOf(node), any -> new LinkedHashMap<>())
+            .computeIfAbsent(key, any -> new BitSet())
+            .set(place);
+      }
+    }
+    return byWeight.values().stream().flatMap(sets -> sets.values().stream()).toList();
   }
 }

@@ -10,11 +10,11 @@ import baton.controller.rules.topology.Topologies;
 import baton.protocol.type.JobId;
 import java.util.ArrayList;
 import java.util.BitSet;
-import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.function.Predicate;
 
 /**
  * select/linear widens the candidates until a fit succeeds: set by set from the lowest weight, and
@@ -46,34 +46,49 @@ record LinearStrategy(NodePool pool, Partition partition, SelectionStrategy fit)
   @Override
   public boolean selectCached(Tally tally, ConsecutiveNodeCache offers) {
     return !shares(tally)
-        && pool.nodes().linearSets.isUniform(pool.nodes().region(tally.request(), partition))
-        && fit.selectCached(tally, offers);
+        && fit instanceof LinearBestFit bestFit
+        && widen(
+            tally,
+            offers.offered(),
+            open -> {
+              tally.begin();
+              return open.cardinality() >= tally.minNodes()
+                  && bestFit.selectAmong(tally, offers, open);
+            });
   }
 
   @Override
   public boolean select(Tally tally, List<NodeOffer> offers) {
+    BitSet offered = new BitSet();
+    offers.forEach(offer -> offered.set(offer.index()));
+    return widen(
+        tally,
+        offered,
+        open ->
+            byLoad(
+                tally,
+                open.equals(offered)
+                    ? offers
+                    : offers.stream().filter(offer -> open.get(offer.index())).toList()));
+  }
+
+  /** Tries ever more of the offered nodes. True as soon as the job fits. */
+  private boolean widen(Tally tally, BitSet offered, Predicate<BitSet> fits) {
     // sharing, switches and preemption need a wide choice, so sets of one weight come together
     boolean wholeWeights =
         shares(tally)
             || Topologies.of(pool.nodes().snapshot()).leaves().size() > 1
             || pool.nodes().snapshot().config().preemptMode() != 0;
-    Comparator<NodeOffer> byWeight = Comparator.comparingLong(NodeOffer::weight);
-    Comparator<NodeOffer> order =
-        wholeWeights
-            ? byWeight
-            : byWeight.thenComparingInt(offer -> pool.nodes().linearSets.of(offer.index()));
-    List<NodeOffer> sorted = offers.stream().sorted(order).toList();
     BitSet open = new BitSet();
     tally.required().forEach(open::set);
-    for (int i = 0; i < sorted.size(); i++) {
-      open.set(sorted.get(i).index());
-      boolean tries =
-          i == sorted.size() - 1
-              || (order.compare(sorted.get(i), sorted.get(i + 1)) != 0
-                  && open.cardinality() >= tally.wantedNodes());
-      if (tries
-          && byLoad(tally, offers.stream().filter(offer -> open.get(offer.index())).toList())) {
-        return true;
+    for (BitSet step : pool.nodes().linearSets.steps(wholeWeights)) {
+      if (step.intersects(offered)) {
+        open.or(step);
+        open.and(offered);
+        if ((open.cardinality() >= tally.wantedNodes() || open.equals(offered))
+            && fits.test(open)) {
+          return true;
+        }
       }
     }
     return false;

@@ -14,6 +14,7 @@ import baton.controller.model.Reservation;
 import baton.controller.model.flag.KillFlag;
 import baton.controller.model.flag.ReservationFlag;
 import baton.controller.rules.SelectPlugin;
+import baton.controller.rules.fit.LinearFit;
 import baton.controller.rules.gang.Gang;
 import baton.controller.rules.placement.ExclusiveBlocks;
 import baton.controller.rules.reservation.Reservations;
@@ -32,7 +33,6 @@ import java.util.List;
 import java.util.NavigableSet;
 import java.util.TreeSet;
 import java.util.function.Predicate;
-import java.util.function.UnaryOperator;
 
 /**
  * What is held on each node during a span of time, while one plan is made: what running jobs hold
@@ -50,8 +50,8 @@ public final class NodePool {
   /** Nodes that are for others whatever is free there, by their places. */
   private final BitSet closed;
 
-  /** Reduces a node's occupations to what a job may not overlap; null if it may overlap nothing. */
-  private final UnaryOperator<List<Occupation>> overlap;
+  /** Null if the job may overlap nothing. */
+  private final Overlap overlap;
 
   private final AbsentJobs absent;
 
@@ -93,7 +93,7 @@ public final class NodePool {
     this.overlap = null;
   }
 
-  private NodePool(NodePool pool, UnaryOperator<List<Occupation>> overlap) {
+  private NodePool(NodePool pool, Overlap overlap) {
     this.nodes = pool.nodes;
     this.from = pool.from;
     this.until = pool.until;
@@ -104,19 +104,24 @@ public final class NodePool {
   }
 
   /** The same pool for one job that may get allocated cores. */
-  NodePool overlapping(UnaryOperator<List<Occupation>> obstacles) {
-    return new NodePool(this, obstacles);
+  NodePool overlapping(Overlap allowed) {
+    return new NodePool(this, allowed);
   }
 
-  /** True if caches and the profile do not describe this pool. */
-  boolean isExhaustive() {
-    return nodes.exhaustive || overlap != null;
+  /** Null if the job may overlap nothing. */
+  Overlap.Key overlapKey() {
+    return overlap == null ? null : overlap.key();
+  }
+
+  /** The same pool without the places that begin later. */
+  NodePool atThisMoment() {
+    return during(from, from).overlapping(overlap);
   }
 
   /** What may keep a job from a node's resources. */
   List<Occupation> obstaclesOn(int place) {
     List<Occupation> all = nodes.occupationsOf(place);
-    return overlap == null ? all : overlap.apply(all.stream().filter(this::concerns).toList());
+    return overlap == null ? all : overlap.obstacles(all.stream().filter(this::concerns).toList());
   }
 
   /** The same pool, for a job that runs from {@code start} until {@code end}. */
@@ -148,6 +153,15 @@ public final class NodePool {
   /** The same as if some running jobs had ended. */
   public NodePool withoutJobs(Predicate<JobId> jobs) {
     return new NodePool(nodes, from, until, heldAt, closed, new AbsentJobs(jobs));
+  }
+
+  private PlannedNodes.Outlook outlook(JobRequest request, Partition partition) {
+    boolean shares =
+        nodes.rules.wholeNodes()
+            ? LinearFit.jobsPerNode(request, partition) > 1
+            : NodeOffer.sharesCores(request, partition);
+    return new PlannedNodes.Outlook(
+        entersReservations(request), absent, shares ? Gang.rows(partition) : 1);
   }
 
   private static boolean entersReservations(JobRequest request) {
@@ -204,8 +218,9 @@ public final class NodePool {
   /** Places of the nodes that a job may have, but for those that are certainly too full. */
   BitSet open(JobRequest request, Partition partition, NodeDemand need) {
     ResourceProfile.Region region = nodes.region(request, partition);
+    boolean ignoresProfile = nodes.exhaustive || overlap != null;
     ResourceProfile ahead =
-        isIdle() || isExhaustive() ? null : nodes.knownProfile(entersReservations(request), absent);
+        isIdle() || ignoresProfile ? null : nodes.knownProfile(outlook(request, partition));
     BitSet open = region.nodes();
     if (ahead != null) {
       Slots slots = ahead.slots();
@@ -213,8 +228,11 @@ public final class NodePool {
     }
     BitSet rest = (BitSet) open.clone();
     rest.andNot(closed);
-    if (heldAt.equals(nodes.now()) && !isExhaustive() && absent.isNone()) {
+    if (heldAt.equals(nodes.now()) && !ignoresProfile && absent.isNone()) {
       rest.andNot(nodes.full());
+    }
+    if (!nodes.exhaustive && isNow() && followsGang()) {
+      nodes.gangRoom.removeFull(rest, this, need);
     }
     return rest;
   }
@@ -277,10 +295,9 @@ public final class NodePool {
       return first.isAfter(last) ? null : first;
     }
     JobRequest request = NodeSelector.asked(this, job, partition);
-    ResourceProfile ahead = nodes.profile(entersReservations(request), absent);
+    ResourceProfile ahead = nodes.profile(outlook(request, partition));
     Slots slots = ahead.slots();
-    NodeDemand need =
-        NodeSelector.need(nodes, request, partition, NodeOffer.sharesCores(request, partition));
+    NodeDemand need = NodeSelector.need(nodes, request, partition);
     AvailabilitySearch availability = ahead.outlook(nodes.region(request, partition), need);
     int length = slots.within(time);
     Instant moment = first;

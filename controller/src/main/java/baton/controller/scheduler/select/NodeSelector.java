@@ -459,14 +459,14 @@ public final class NodeSelector {
   /** What nodes offer to all who ask alike; null where each is to be looked at for this job. */
   private ConsecutiveNodeCache standing(boolean near) {
     Set<NodeName> others = reserved.closedAlone().orElse(null);
-    if (others == null || mayReboot() || !pool.isNow() || pool.isExhaustive()) {
+    if (others == null || mayReboot() || !pool.isNow() || pool.nodes().exhaustive) {
       return null;
     }
     return pool.nodes()
         .offers
         .of(
             request,
-            pool.until(),
+            pool,
             NodeExclusivity.ownsNode(request, partition),
             near,
             pool.nodes().region(request, partition),
@@ -663,7 +663,7 @@ public final class NodeSelector {
   private List<NodeOffer> offers(boolean share) {
     PlannedNodes nodes = pool.nodes();
     // one that has too little for a job of one node still stands between others
-    BitSet open = pool.open(request, partition, need(nodes, request, partition, share, false));
+    BitSet open = pool.open(request, partition, need(nodes, request, partition, false));
     open.andNot(barred);
     List<NodeOffer> offers = new ArrayList<>();
     // by the kind of node: when a wide job ends, thousands offer the same
@@ -714,23 +714,19 @@ public final class NodeSelector {
   }
 
   /** The least that the job needs: where there is less need not be looked at. */
-  static NodeDemand need(
-      PlannedNodes nodes, JobRequest request, Partition partition, boolean share) {
-    return need(nodes, request, partition, share, mostNodes(request, partition) == 1);
+  static NodeDemand need(PlannedNodes nodes, JobRequest request, Partition partition) {
+    return need(nodes, request, partition, mostNodes(request, partition) == 1);
   }
 
   private static NodeDemand need(
-      PlannedNodes nodes, JobRequest request, Partition partition, boolean share, boolean alone) {
+      PlannedNodes nodes, JobRequest request, Partition partition, boolean alone) {
     int perTask = NodeCapacity.cpusPerTask(request);
     long tasks = Math.max(1, request.tasksPerNode());
     long cpus = Math.max(tasks * perTask, request.minCpusPerNode());
     if (alone) {
       cpus = Math.max(cpus, request.minCpus());
     }
-    long cores = share ? 0 : (cpus + nodes.cpusOfCore() - 1) / nodes.cpusOfCore();
-    if (nodes.rules.wholeNodes()) {
-      cores = LinearFit.jobsPerNode(request, partition) > 1 ? 0 : cores;
-    }
+    long cores = (cpus + nodes.cpusOfCore() - 1) / nodes.cpusOfCore();
     long memoryMiB = 0;
     if (nodes.allocatesMemory(partition)) {
       // all memory is that of a node that nobody uses, whatever it has

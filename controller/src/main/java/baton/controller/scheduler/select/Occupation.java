@@ -2,7 +2,10 @@ package baton.controller.scheduler.select;
 
 import baton.controller.model.Holding;
 import baton.controller.model.resource.Resources;
+import baton.controller.model.resource.SharedCores;
+import baton.protocol.type.BitString;
 import java.time.Instant;
+import java.util.List;
 
 /**
  * What a job has of a node for a while: one that runs, or one that the plan gave a place.
@@ -14,6 +17,16 @@ import java.time.Instant;
  * @param until when it ends, by the time limit
  */
 record Occupation(Holding holding, Resources taken, boolean shares, Instant from, Instant until) {
+
+  /** Its cores that fewer than {@code rows} of the others hold during its time. */
+  BitString coresWithFreeRow(List<Occupation> others, int rows) {
+    List<BitString> held =
+        others.stream()
+            .filter(other -> other.concerns(from, from, until))
+            .map(other -> other.taken.cores())
+            .toList();
+    return taken.cores().andNot(SharedCores.full(held, rows));
+  }
 
   /** True if it is there at a moment, or at any time of a span. */
   boolean concerns(Instant moment, Instant start, Instant end) {

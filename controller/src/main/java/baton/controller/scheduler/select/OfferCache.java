@@ -136,6 +136,7 @@ final class OfferCache {
    * @param reserved those that are reserved for others
    * @param closed those that others wait for, by their places
    * @param devices null for none
+   * @param overlap null for none
    * @param reach the last of the later starts that the job would still run at; null for none
    */
   private record Key(
@@ -144,10 +145,11 @@ final class OfferCache {
       BitSet closed,
       Asked asked,
       Devices devices,
+      Overlap.Key overlap,
       Instant reach) {
     /** One that stays as it is: who waits for which nodes changes within a plan. */
     Key kept() {
-      return new Key(region, reserved, (BitSet) closed.clone(), asked, devices, reach);
+      return new Key(region, reserved, (BitSet) closed.clone(), asked, devices, overlap, reach);
     }
   }
 
@@ -176,7 +178,7 @@ final class OfferCache {
   /**
    * What nodes offer to a request.
    *
-   * @param until when the job would end
+   * @param pool says when the job would end, and what it may overlap
    * @param forUser whether nodes are for one user at a time, by the request or its partition
    * @param near whether it is to have only cores near its devices
    * @param first looks at all nodes, if nobody has asked alike before
@@ -184,7 +186,7 @@ final class OfferCache {
    */
   ConsecutiveNodeCache of(
       JobRequest request,
-      Instant until,
+      NodePool pool,
       boolean forUser,
       boolean near,
       Region region,
@@ -200,7 +202,8 @@ final class OfferCache {
             closed,
             Asked.of(request, forUser || haveUsers),
             plain ? null : Devices.of(request, near),
-            laterStarts.lower(until));
+            pool.overlapKey(),
+            laterStarts.lower(pool.until()));
     ConsecutiveNodeCache offers = known.get(key);
     if (offers == null) {
       offers = new ConsecutiveNodeCache(nodes, first.get());

@@ -2,16 +2,11 @@ package baton.controller.scheduler.select;
 
 import baton.controller.model.Allocation;
 import baton.controller.model.ClusterState;
-import baton.controller.model.Holding;
 import baton.controller.model.Job;
 import baton.controller.model.Partition;
-import baton.controller.model.resource.Resources;
 import baton.controller.rules.gang.CoreOverlap;
 import baton.controller.rules.preemption.PreemptionPolicy;
-import baton.protocol.type.BitString;
 import java.time.Instant;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.Objects;
 import java.util.function.Function;
 
@@ -36,7 +31,7 @@ final class OverlapSearch {
       return null; // its victims are making room, and an overlap would cost more of them
     }
     Function<CoreOverlap.Extent, Allocation> within =
-        extent -> select.apply(pool.overlapping(all -> obstacles(all, overlap, extent)));
+        extent -> select.apply(pool.overlapping(new Overlap(overlap, extent)));
     // Most jobs that get here must wait, and one selection shows that.
     CoreOverlap.Extent widest = overlap.widest();
     Allocation any = within.apply(widest);
@@ -64,28 +59,5 @@ final class OverlapSearch {
                 .filter(policy::isLeaving)
                 .filter(job -> PreemptionPolicy.awaitedUntil(job, now).isAfter(now))
                 .isPresent());
-  }
-
-  private static List<Occupation> obstacles(
-      List<Occupation> all, CoreOverlap overlap, CoreOverlap.Extent extent) {
-    List<Holding> left = overlap.obstacles(all.stream().map(Occupation::holding).toList(), extent);
-    List<Occupation> obstacles = new ArrayList<>(all.size());
-    for (int i = 0; i < all.size(); i++) {
-      Occupation one = all.get(i);
-      Resources taken = left.get(i).taken().withMemory(one.taken().memoryMiB());
-      obstacles.add(new Occupation(left.get(i), taken, false, one.from(), one.until()));
-    }
-    return obstacles;
-  }
-
-  /** The cores of one occupation that no other of its node has at the same time. */
-  static BitString unsharedCores(Occupation one, List<Occupation> all) {
-    BitString cores = one.taken().cores();
-    for (Occupation other : all) {
-      if (!other.equals(one) && other.concerns(one.from(), one.from(), one.until())) {
-        cores = cores.andNot(other.taken().cores());
-      }
-    }
-    return cores;
   }
 }

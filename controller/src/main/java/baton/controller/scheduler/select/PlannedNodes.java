@@ -70,10 +70,15 @@ final class PlannedNodes {
 
   private final Map<Outlook, ResourceProfile> profiles = new LinkedHashMap<>();
 
-  /** Whom a profile serves: jobs that may use reserved nodes or not, and whom they may preempt. */
-  private record Outlook(boolean reserved, AbsentJobs absent) {}
+  /**
+   * Whom a profile serves: jobs that may use reserved nodes or not, and whom they may preempt.
+   *
+   * @param rows how many jobs may hold a core; the profile counts each core so many times
+   */
+  record Outlook(boolean reserved, AbsentJobs absent, int rows) {}
 
   final OfferCache offers;
+  final GangRoom gangRoom = new GangRoom();
   final NodeExclusivity exclusivity;
   final LinearNodeSets linearSets = new LinearNodeSets(this);
 
@@ -345,45 +350,47 @@ final class PlannedNodes {
   }
 
   /** The same as {@link #profile}, but null if nobody has looked ahead yet. */
-  ResourceProfile knownProfile(boolean reserved, AbsentJobs absent) {
-    return profiles.get(new Outlook(reserved, absent));
+  ResourceProfile knownProfile(Outlook outlook) {
+    return profiles.get(outlook);
   }
 
   /** What is left over time, to those who have a reservation or to those who have none. */
-  ResourceProfile profile(boolean reserved, AbsentJobs absent) {
-    return profiles.computeIfAbsent(new Outlook(reserved, absent), this::newProfile);
+  ResourceProfile profile(Outlook outlook) {
+    return profiles.computeIfAbsent(outlook, this::newProfile);
   }
 
   private ResourceProfile newProfile(Outlook outlook) {
-    ResourceProfile profile = profileWithout(outlook.absent());
+    ResourceProfile profile = profileOfJobs(outlook);
     if (!outlook.reserved()) {
       for (Reservation reservation : snapshot.reservations().values()) {
         if (Reservations.hasWholeNodes(reservation)) {
           Reservations.Span span = Reservations.span(reservation, now);
-          reservation.nodes().forEach(name -> close(profile, name, span.start(), span.end()));
+          reservation.nodes().forEach(name -> close(profile, outlook.rows(), name, span));
         }
       }
     }
     return profile;
   }
 
-  private void close(ResourceProfile profile, NodeName name, Instant from, Instant until) {
+  private void close(ResourceProfile profile, int rows, NodeName name, Reservations.Span span) {
     int place = order.indexOf(name);
     if (place >= 0 && nodes[place] != null) {
       Resources all = offered[place];
-      profile.take(place, from, until, all.cores().size(), all.memoryMiB());
+      profile.take(place, span.start(), span.end(), rows * all.cores().size(), all.memoryMiB());
     }
   }
 
-  private ResourceProfile profileWithout(AbsentJobs absent) {
+  private ResourceProfile profileOfJobs(Outlook outlook) {
     Duration window = SchedulerParameters.BF_WINDOW.in(snapshot.config());
     ResourceProfile profile = new ResourceProfile(Slots.of(now, window), nodes.length);
     for (int place = 0; place < nodes.length; place++) {
       if (nodes[place] != null) {
-        profile.add(place, offered[place].cores().size(), offered[place].memoryMiB());
-        for (Occupation occupation : occupations.get(place)) {
-          if (!absent.has(occupation)) {
-            take(profile, place, occupation);
+        profile.add(
+            place, outlook.rows() * offered[place].cores().size(), offered[place].memoryMiB());
+        List<Occupation> all = occupations.get(place);
+        for (int index = 0; index < all.size(); index++) {
+          if (!outlook.absent().has(all.get(index))) {
+            take(profile, outlook.rows(), place, index);
           }
         }
       }
@@ -391,13 +398,13 @@ final class PlannedNodes {
     return profile;
   }
 
-  private void take(ResourceProfile profile, int place, Occupation by) {
-    // cores that are shared may be had by others
-    BitString own =
-        Gang.isOn(snapshot)
-            ? OverlapSearch.unsharedCores(by, occupations.get(place))
-            : by.taken().cores();
-    int cores = by.shares() ? 0 : own.cardinality();
+  /** Enters a node's occupation in a profile. No core may count more often than it has rows. */
+  private void take(ResourceProfile profile, int rows, int place, int index) {
+    Occupation by = occupations.get(place).get(index);
+    int cores =
+        by.shares() || Gang.isOn(snapshot)
+            ? by.coresWithFreeRow(occupations.get(place).subList(0, index), rows).cardinality()
+            : rows * by.taken().cores().cardinality();
     profile.take(place, by.from(), by.until(), cores, by.taken().memoryMiB());
   }
 
@@ -437,9 +444,11 @@ final class PlannedNodes {
       occupations.set(place, all);
     }
     all.add(occupation);
-    offers.taken(place, occupation, occupation.from().isAfter(now));
-    for (ResourceProfile profile : profiles.values()) {
-      take(profile, place, occupation);
+    if (!occupation.from().isAfter(now)) {
+      gangRoom.taken(place);
     }
+    offers.taken(place, occupation, occupation.from().isAfter(now));
+    int index = all.size() - 1;
+    profiles.forEach((outlook, profile) -> take(profile, outlook.rows(), place, index));
   }
 }
