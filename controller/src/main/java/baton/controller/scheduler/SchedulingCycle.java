@@ -536,9 +536,17 @@ final class SchedulingCycle implements Plan.Sequel {
     if (lacksResources || answer.reserved()) {
       preemptions.claim(entry, blocked.named());
       waitingFor(entry.job()).reserved(entry);
+    } else if (!never && namesAwaitedNodes(entry)) {
+      waitingFor(entry.job()).reserved(entry);
     }
     // a job with several partitions also shows Resources in one that it never fits
     return lacksResources && !partitionFilter.neverFits(entry.asked(), entry.partition());
+  }
+
+  /** True if its --nodelist is unavailable only because jobs in front name the same nodes. */
+  private boolean namesAwaitedNodes(JobQueue.Entry entry) {
+    return NodeSelector.misses(pool.without(blocked.named()), entry.asked(), entry.partition())
+        && !NodeSelector.misses(pool, entry.asked(), entry.partition());
   }
 
   /** Includes a job with several partitions if a reservation gets the blame in this one. */

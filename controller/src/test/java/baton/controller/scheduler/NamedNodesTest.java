@@ -55,6 +55,27 @@ final class NamedNodesTest {
     assertEquals(JobState.RUNNING, cluster.job(wide).state());
   }
 
+  @ParameterizedTest
+  @CsvSource({"10, RUNNING", "100, PENDING"})
+  void aShortJobIsBackfilledOnANodeThatAnotherAwaits(int minutes, JobState expected) {
+    assertEquals(JobState.RUNNING, onFirstNode(1, 60).state());
+    assertEquals(JobState.PENDING, onFirstNode(4, 60).state());
+    assertEquals(expected, onFirstNode(1, minutes).state());
+  }
+
+  private Job onFirstNode(int cpus, int minutes) {
+    JobId id =
+        cluster.accepted(
+            Fixture.batch()
+                .requiredNodes("n1")
+                .memoryMiB(1)
+                .minCpus(cpus)
+                .maxNodes(1)
+                .timeLimitMinutes(minutes));
+    cluster.schedule();
+    return cluster.job(id);
+  }
+
   @Test
   void anAwaitedNodeIsTakenFromThoseLeftOnlyOnce() {
     cluster.setNode(NodeName.of("n3"), NodeFlag.DRAIN.bit());
