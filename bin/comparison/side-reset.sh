@@ -18,7 +18,7 @@ reset_cluster() {
   [[ $played != *Reservation* ]] || quietly 'for name in one two; do scontrol delete ReservationName=$name; done'
   [[ $played != *'create NodeName'* ]] || quietly 'for node in d1 d2; do scontrol delete NodeName=$node; done'
   [[ $played != *sacctmgr* ]] || reset_accounting
-  if [[ $played =~ PartitionName|event\ (set|user) ]]; then
+  if [[ $played =~ PartitionName|SuspendExc|event\ (set|user) ]]; then
     cp "$dir/conf/slurm.conf.original" "$dir/conf/slurm.conf"
     event_reconfigure
   fi
@@ -41,13 +41,14 @@ reset_accounting() {
 }
 
 reset_nodes() {
-  local nodes rest features weight
+  local nodes rest features weight modes='' mode=''
+  [ ! -e "$dir/conf/helpers.conf" ] || modes=,plain,turbo mode=,plain
   while read -r nodes rest; do
     [[ $nodes = NodeName=* ]] || continue
     features='' weight=1
     [[ ! $rest =~ Features?=([^ ]+) ]] || features=${BASH_REMATCH[1]}
     [[ ! $rest =~ Weight=([0-9]+) ]] || weight=${BASH_REMATCH[1]}
-    quietly "scontrol update '$nodes' AvailableFeatures=$features ActiveFeatures=$features Weight=$weight Comment= Extra=" </dev/null
+    quietly "scontrol update '$nodes' AvailableFeatures=$features$modes ActiveFeatures=$features$mode Weight=$weight Comment= Extra=" </dev/null
   done <"$dir/conf/slurm.conf"
   quietly 'for node in $(sinfo -a -h -o %n); do scontrol update NodeName=$node State=RESUME; done'
   within 30 all_nodes_idle || die "nodes do not become idle with ${controller##*/}: $(as_root sinfo -a -N)"
