@@ -450,11 +450,12 @@ public final class NodeWatch implements Worker {
       channel.sendToAll(
           nodes,
           Message.empty(type),
-          (node, outcome) -> submitter.post(() -> told(NodeName.of(node.name()), outcome, asked)));
+          (node, outcome) -> submitter.post(() -> told(node, outcome, asked)));
     }
   }
 
-  private void told(NodeName name, SendOutcome outcome, Instant asked) {
+  private void told(NodeTarget target, SendOutcome outcome, Instant asked) {
+    NodeName name = NodeName.of(target.name());
     Sight sight = sights.get(name);
     if (sight == null) {
       return;
@@ -469,7 +470,9 @@ public final class NodeWatch implements Worker {
     }
     if (!(outcome instanceof Replied reply)) {
       LOG.debug("{}: {}", name, outcome);
-      failed(name, sight, asked);
+      if (!hasRegisteredInAnotherRelease(name, target.release())) {
+        failed(name, sight, asked);
+      }
       return;
     }
     long now = time.monotonicNanos();
@@ -481,6 +484,13 @@ public final class NodeWatch implements Worker {
       response.cpuLoad(ping.cpuLoad()).freeMemoryMiB(ping.freeMemoryMib());
     }
     responded.add(response.build());
+  }
+
+  /** A wrong guess at its release crossed its registration. That says nothing of its health. */
+  private boolean hasRegisteredInAnotherRelease(NodeName name, Release tried) {
+    ClusterState state = log.state();
+    return state.nodes().get(name).filter(node -> !node.registration().isEmpty()).isPresent()
+        && NodeTargets.release(state, name) != tried;
   }
 
   private long afterBackOff(int failures) {

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import baton.controller.clock.WakeSignal;
 import baton.controller.command.ChangeOwnership;
 import baton.controller.command.Configure;
+import baton.controller.command.NodeRegistered;
 import baton.controller.command.RestoreCluster;
 import baton.controller.conf.value.HealthCheck;
 import baton.controller.dispatch.HandTime;
@@ -23,6 +24,7 @@ import baton.controller.model.Job;
 import baton.controller.model.Node;
 import baton.controller.model.NodeDefinition;
 import baton.controller.model.NodeName;
+import baton.controller.model.NodeRegistration;
 import baton.controller.model.NodeState;
 import baton.controller.model.Ownership;
 import baton.controller.model.Parameter;
@@ -95,6 +97,29 @@ final class NodeWatchTest {
     assertEquals(
         NodeFlag.NO_RESPOND.bit(),
         log.state().nodes().require(N1).flags() & NodeFlag.NO_RESPOND.bit());
+  }
+
+  @Test
+  void aWrongGuessAtTheReleaseDoesNotSilenceANodeThatHasRegistered() {
+    pass(2);
+    channel.last(MessageType.REQUEST_NODE_REGISTRATION_STATUS).fail(SendFailure.Reason.TIMEOUT);
+    pass(4);
+    assertEquals(2, asked());
+    NodeRegistration said =
+        NodeRegistration.builder()
+            .node(N1)
+            .protocolVersion(Release.V22_05.protocolVersion())
+            .cpus(4)
+            .sockets(1)
+            .coresPerSocket(4)
+            .threadsPerCore(1)
+            .realMemoryMiB(1000)
+            .build();
+    // It arrived before the second request was sent, and is committed only now.
+    log.apply(NodeRegistered.builder().time(time.now().minusSeconds(4)).registration(said).build());
+    channel.last(MessageType.REQUEST_NODE_REGISTRATION_STATUS).fail(SendFailure.Reason.TIMEOUT);
+    pass(2);
+    assertEquals(0, log.state().nodes().require(N1).flags() & NodeFlag.NO_RESPOND.bit());
   }
 
   @Test
