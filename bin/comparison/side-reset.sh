@@ -42,7 +42,7 @@ reset_accounting() {
 
 reset_nodes() {
   local nodes rest features weight modes='' mode=''
-  [ ! -e "$dir/conf/helpers.conf" ] || modes=,plain,turbo mode=,plain
+  [ ! -e "$dir/conf/$release/helpers.conf" ] || modes=,plain,turbo mode=,plain
   while read -r nodes rest; do
     [[ $nodes = NodeName=* ]] || continue
     features='' weight=1
